@@ -9,6 +9,15 @@ import { put } from '../harness/requests.ts'
 
 const EPOCH = 1_800_000_000_000
 
+/** More writes than the request window holds. With long values, the log does not keep them all. */
+function fillWindow(cluster: Cluster, value = ''): void {
+  const { leader } = cluster
+  for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 100; i += 500) {
+    const asked = Array.from({ length: 500 }, () => leader.begin(put('b', value)))
+    cluster.until(() => asked.every((one) => one.answer !== undefined))
+  }
+}
+
 test('the age of a request says where its first try can not be, in this life and the next', () => {
   const sql = new NodeSql()
   sql.run('CREATE TABLE member(name TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID')
@@ -36,12 +45,37 @@ test('a second try that comes too late is not done again, and its caller hears t
   cluster.run(1000)
   const again = { ...named, retry: true, ageMs: 1000 }
   expect(m2.ask(again).code).toBeFalsy()
-  for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 100; i += 500) {
-    const calls = Array.from({ length: 500 }, () => ({ ...put('b'), requestId: cluster.mintId() }))
-    const asked = calls.map((call) => m1.begin(call))
-    cluster.until(() => asked.every((one) => one.answer !== undefined))
-  }
+  fillWindow(cluster)
   const late = m2.answerTo({ ...again, ageMs: cluster.now + 1000 })
   expect([late?.code, late?.unknown]).toEqual([4, true])
   expect(m1.get('a')).toBe('new')
+})
+
+test('a first try that was held up at a member that was cut off does not undo a newer write', () => {
+  const cluster = new Cluster({ sleepless: true })
+  const { leader, follower } = cluster
+  leader.put('a', 'first')
+  follower.cut()
+  const call = { ...put('a', 'old'), requestId: cluster.mintId(), timeoutMs: 60_000 }
+  const first = follower.begin(call)
+  cluster.run(20_000)
+  leader.ask({ ...call, retry: true, ageMs: 20_000 })
+  leader.put('a', 'new')
+  fillWindow(cluster, 'v'.repeat(2000))
+  follower.heal()
+  cluster.run(10_000)
+  expect(leader.get('a')).toBe('new')
+  // Its member got a snapshot, and can't tell.
+  expect([first.answer?.code, first.answer?.unknown]).toEqual([14, true])
+})
+
+test('more writes at once than the request window holds are all done, each once', () => {
+  const cluster = new Cluster({ sleepless: true })
+  const before = cluster.leader.put('a')
+  const asked = cluster.members.flatMap((member) =>
+    Array.from({ length: REQUEST_WINDOW_ENTRIES * 0.45 }, () => member.begin(put('b'))),
+  )
+  cluster.run(7000)
+  expect(asked.filter(({ answer }) => !answer || answer.code).length).toBe(0)
+  expect(cluster.leader.put('a')).toBe(before + asked.length + 1)
 })

@@ -4,10 +4,10 @@ import { invariant } from '../../base/invariant.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
 import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { isReadOnly } from '../../mvcc/index.ts'
+import { isReadOnly, type RecentEntry } from '../../mvcc/index.ts'
 import type { Clock, Host, Random, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { type LogIndex, logIndex, type Revision, revision } from '../../types.ts'
+import { logIndex, type Revision, revision } from '../../types.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Answered } from '../replica/turn-order.ts'
@@ -270,21 +270,23 @@ export class Calls {
       replies: [reply],
       deadline: this.#deadline(call),
       retry: call.retry ?? false,
-      since: recent === null ? this.#noTryUpTo(call) : logIndex(recent.index - 1),
+      ...this.#triesOf(call, recent),
       proposedAt: null,
     })
   }
 
   /**
-   * No try of a write is at this log index or before it. `recent` knows of none, so there is none
-   * among the entries it remembers. At least 1: a log never begins with a write, and a member that
-   * has applied nothing yet would else say that it does not know.
+   * Where in the log earlier tries of a write can be. `recent`: one that this member remembers to
+   * have applied. `since` is at least 1: a log never begins with a write, and a member that has
+   * applied nothing yet would else say that it does not know.
    */
-  #noTryUpTo(call: Call): LogIndex {
+  #triesOf(call: Call, recent: RecentEntry | null): Pick<PendingWrite, 'since' | 'isTracked'> {
+    if (recent !== null) return { since: logIndex(recent.index - 1), isTracked: false }
     const { store, pastCommits, ticks } = this.#replica
     const { retry, ageMs } = call
     const since = retry && ageMs ? pastCommits.before(ticks, ageMs) : store.appliedIndex
-    return logIndex(Math.max(1, store.remembers(since) ? store.appliedIndex : since))
+    const isTracked = store.remembers(since)
+    return { since: logIndex(Math.max(1, isTracked ? store.appliedIndex : since)), isTracked }
   }
 
   /** Apply reads no clock, so a grant carries the time at which it was asked for. */

@@ -33,6 +33,7 @@ export interface CatchUpHost {
   readonly raft: Raft
   readonly peers: Peers
   readonly roster: Roster
+  readonly writes: { onSnapshot(store: Store): void }
   readonly membership: Membership
   readonly flags: Flags
   readonly clusters: Clusters
@@ -194,6 +195,7 @@ export class CatchUp {
     )
     this.#wantsSnapshot = false
     this.#applier.skipTo(snapshot.index)
+    this.#host.writes.onSnapshot(store)
     if (snapshot.index > commit) {
       raft.step(m)
       const behind = raft.status().commit < snapshot.index

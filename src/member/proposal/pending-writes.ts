@@ -6,6 +6,7 @@
 import type { Principal } from '../../auth/index.ts'
 import { Errors } from '../../errors.ts'
 import { MAX_WAITING_BYTES, MAX_WAITING_CALLS, REPROPOSE_TICKS } from '../../limits.ts'
+import type { Store } from '../../mvcc/index.ts'
 import type { Random } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { type LogIndex, logIndex, type RequestId } from '../../types.ts'
@@ -33,7 +34,12 @@ export interface PendingWrite {
   /** The caller says that this is another try, or the write has left this member before. */
   retry: boolean
   /** No earlier try is at this log index or before it; 0: not known. */
-  readonly since: LogIndex
+  since: LogIndex
+  /**
+   * No try is among the entries that this member has applied, and it would see one among the next.
+   * So `since` follows the applied index, and an entry that comes too late is only proposed again.
+   */
+  isTracked: boolean
   /** What its first caller waits for. */
   readonly waits?: Waits
   /** Tick of the last proposal; null: not proposed since the leader is known. */
@@ -55,7 +61,7 @@ export function ownWrite(
   const id = mintRequestId(random)
   const replies = reply === undefined ? [] : [reply]
   // The same done twice by the member itself does no harm, and it must not be given up.
-  const first = { retry: false, since: logIndex(0), proposedAt: null }
+  const first = { retry: false, since: logIndex(0), isTracked: false, proposedAt: null }
   return { id, method, body, who, request, replies, deadline, ...first }
 }
 
@@ -135,9 +141,9 @@ export class PendingWrites {
 
   /**
    * Entries to propose now, in the cluster's format. An entry that may have been proposed before is
-   * marked.
+   * marked. `applied`: this member's applied index.
    */
-  collect(tick: number, maxBytes: number, format: number): Uint8Array[] {
+  collect(tick: number, maxBytes: number, format: number, applied: LogIndex): Uint8Array[] {
     const entries: Uint8Array[] = []
     let bytes = 0
     this.unproposed = false
@@ -147,6 +153,7 @@ export class PendingWrites {
         this.unproposed = true
         break
       }
+      if (write.isTracked && applied > write.since) write.since = applied
       entries.push(encodeEntry(write, write, format))
       bytes += write.body.length
       write.proposedAt = tick
@@ -159,6 +166,24 @@ export class PendingWrites {
   proposeAgain(): void {
     for (const write of this.#pending.values()) write.proposedAt = null
     this.unproposed = this.#pending.size > 0
+  }
+
+  /**
+   * A snapshot has taken the place of entries. Where it does not say whether a write was among
+   * them, the write times out, as in etcd, but at once: another member may know.
+   */
+  onSnapshot(store: Pick<Store, 'recent' | 'remembers'>): void {
+    for (const write of this.#pending.values()) {
+      if (!write.isTracked) continue
+      if (store.recent(write.id) !== null) write.isTracked = false
+      else if (!store.remembers(write.since)) this.#timeOut(write)
+    }
+  }
+
+  #timeOut(write: PendingWrite): void {
+    this.take(write.id)
+    const timeout = Errors.timeout().fields
+    for (const reply of write.replies) reply({ ...timeout, unknown: write.retry })
   }
 
   /**
@@ -180,10 +205,8 @@ export class PendingWrites {
     }
     for (const write of this.#pending.values()) {
       if (isOver(write.deadline, now)) {
-        this.take(write.id)
+        this.#timeOut(write)
         late++
-        const timeout = Errors.timeout().fields
-        for (const reply of write.replies) reply({ ...timeout, unknown: write.retry })
       } else if (write.proposedAt !== null && tick - write.proposedAt >= REPROPOSE_TICKS) {
         write.proposedAt = null
         this.unproposed = true

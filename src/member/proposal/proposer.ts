@@ -27,7 +27,7 @@ import { ownWrite, type PendingWrites } from './pending-writes.ts'
 /** What it needs of the member it is part of. */
 export interface ProposalsHost {
   readonly identity: { readonly id: MemberId }
-  readonly store: Pick<Store, 'restoring'>
+  readonly store: Pick<Store, 'restoring' | 'appliedIndex'>
   readonly log: Pick<SqlLog, 'mayPropose'>
   readonly raft: Pick<Raft, 'propose'>
   readonly peers: Pick<Peers, 'send'>
@@ -81,13 +81,13 @@ export class Proposer {
    * entry of the new term.
    */
   onElected(): readonly Uint8Array[] {
-    const { writes, log, ticks, flags, identity, term } = this.#host
+    const { writes, log, identity, term } = this.#host
     const kept = this.#kept?.term === term ? this.#kept.data : []
     this.#kept = null
     writes.proposeAgain()
     this.#sentAhead = { to: identity.id, term }
     if (!log.mayPropose) return []
-    return writes.collect(ticks, MAX_UNCOMMITTED_BYTES, flags.format).concat(kept)
+    return this.#collect(MAX_UNCOMMITTED_BYTES).concat(kept)
   }
 
   /** Another leader is known: what was on its way to the former leader may be lost. */
@@ -107,20 +107,25 @@ export class Proposer {
     const { changes, writes, leader, addressee } = this.#host
     changes.propose()
     if (!writes.unproposed || addressee === NO_MEMBER) return
-    const { role, log, raft, ticks, flags } = this.#host
+    const { role, log, raft } = this.#host
     if (role === Role.Leader) {
       if (!log.mayPropose) return
-      const entries = writes.collect(ticks, MAX_UNCOMMITTED_BYTES, flags.format)
+      const entries = this.#collect(MAX_UNCOMMITTED_BYTES)
       if (entries.length > 0) raft.propose(entries)
       return
     }
     const { identity, term, peers } = this.#host
     if (leader === NO_MEMBER) this.#sentAhead = { to: addressee, term }
     while (writes.unproposed) {
-      const data = writes.collect(ticks, FORWARD_BYTES, flags.format)
+      const data = this.#collect(FORWARD_BYTES)
       if (data.length === 0) return
       peers.send(this.#forwards.make(identity.id, addressee, term, data))
     }
+  }
+
+  #collect(maxBytes: number): Uint8Array[] {
+    const { writes, ticks, flags, store } = this.#host
+    return writes.collect(ticks, maxBytes, flags.format, store.appliedIndex)
   }
 
   /** A long entry whose slices are done here may show everywhere: see member/apply/applier.ts. */

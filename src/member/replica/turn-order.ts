@@ -86,6 +86,9 @@ function noteApplied(
   const answered: Answered[] = []
   for (const one of applied) {
     if (one.kind === 'write') leases.onApplied(one.id, one.request, one.outcome, one.index)
+    // Not proposed again at once: more writes than the request window holds would keep each other
+    // too late for ever.
+    if (one.kind === 'tooLate' && writes.get(one.id)?.isTracked) continue
     const write = writes.take(one.id)
     applyMeter.onApplied(one, write?.waits)
     if (write !== undefined) answered.push({ write, applied: one })
