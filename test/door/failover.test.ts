@@ -121,6 +121,8 @@ const asked = () =>
   fake.sent.map(({ object }) => object.split('/')[1]).filter((m, i, all) => m !== all[i - 1])
 
 describe('a write', () => {
+  const tooLate = answering({ ...Errors.tooLate().fields, unknown: true })
+
   test.each([
     ['refuses', answering(noLeader), 50],
     ['breaks before it has done anything', broken, 50],
@@ -152,7 +154,7 @@ describe('a write', () => {
     expect(version('k')).toBe(1)
   })
 
-  test('says at the next member how old it is, and ends where nobody can know any more', async () => {
+  test('says at the next member how old it is, and goes on where that one can not know', async () => {
     const asked: (readonly [string, boolean, number])[] = []
     const note = (member: string, behaviour: Behaviour) =>
       behave(member, (calls, object) => {
@@ -160,16 +162,23 @@ describe('a write', () => {
         return behaviour(calls, object)
       })
     note('m1', cutOff)
-    note('m2', (calls) => calls.map(() => ({ ...Errors.tooLate().fields, unknown: true })))
+    note('m2', tooLate)
     note('m3', serves)
     const { answer, ms } = await timed(put('k'))
-    expect([answer.code, answer.unknown]).toEqual([4, true])
+    expect(answer.code).toBeFalsy()
     expect(asked.map(([member, retry]) => [member, retry])).toEqual([
       ['m1', false],
       ['m2', true],
+      ['m3', true],
     ])
     expect(asked[1]?.[2]).toBe(ms)
     expect(ms).toBeGreaterThan(1000)
+  })
+
+  test('that comes too late for all ends so that it is not sent again', async () => {
+    for (const member of ['m1', 'm2', 'm3']) behave(member, tooLate)
+    const { answer } = await timed(put('k'))
+    expect([answer.code, answer.unknown]).toEqual([4, true])
   })
 
   test('that none has done says so in a way that may be read as "not done"', async () => {

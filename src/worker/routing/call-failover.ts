@@ -84,6 +84,7 @@ class CallTries {
   #stopped = 0
   #maybeDone = false
   #refusal: Answer | undefined
+  #tooLate: Answer | undefined
 
   constructor(call: Call, firstSentAt: number) {
     this.#call = call
@@ -112,8 +113,8 @@ class CallTries {
 
   #onAnswer(answer: Answer, address: MemberAddress): CallResult | 'next' {
     const reason = reasonOf(answer)
-    // No other member knows it either.
-    if (reason === 'tooLate') return { answer, address, maybeDone: true }
+    // The next may know better: this one may have been away when the write was first sent.
+    if (reason === 'tooLate') this.#tooLate = answer
     if (answer.unknown) this.#maybeDone = true
     // A member that refuses a second try before it looks at it does not know about the first.
     else if (this.#isWrite && this.#maybeDone && isTurnedAway(answer)) return UNKNOWN
@@ -133,6 +134,7 @@ class CallTries {
    */
   inVain(asked: number): CallResult {
     const gone = this.#stopped === asked
+    if (this.#tooLate !== undefined) return { answer: this.#tooLate, maybeDone: true }
     if (this.#isWrite && this.#maybeDone) return { ...UNKNOWN, gone }
     return { answer: this.#refusal ?? TIMEOUT, notCreated: this.#blank === asked, gone }
   }
