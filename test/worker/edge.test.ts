@@ -197,6 +197,15 @@ describe('headers', () => {
     expect(asked[0]).toMatchObject(call)
   })
 
+  it("the caller's age counts for the id that the caller gave, not for a new one", async () => {
+    const { post, asked } = edge()
+    const age = { 'quorate-request-age': '3600000', 'grpc-timeout': '5S' }
+    await post('/v3/kv/put', { key: KEY }, { ...age, 'quorate-request-id': 'ab'.repeat(16) })
+    await post('/v3/kv/put', { key: KEY }, age)
+    const hours = asked.map(({ firstSentAt = 0 }) => (Date.now() - firstSentAt) / 3_600_000)
+    expect(hours.map(Math.round)).toEqual([1, 0])
+  })
+
   it("the caller's request id is the write's", async () => {
     const { post, asked } = edge()
     await post(

@@ -55,7 +55,8 @@ class Connection implements Listener {
   #wanted = 1
   #timer: NodeJS.Timeout | null = null
   #request: PlainRequest | null = null
-  #begunAt = 0
+  /** When it was first sent, milliseconds since the epoch; 0: it was not. */
+  #sentAt = 0
   #giveUpAt = 0
   #session: Session | null = null
   #id = 0
@@ -144,8 +145,8 @@ class Connection implements Listener {
     this.#bytes = rest.length
     this.#wanted = 1
     this.#request = request
-    this.#begunAt = Date.now()
-    this.#giveUpAt = this.#begunAt + TRY_MS
+    this.#sentAt = 0
+    this.#giveUpAt = Date.now() + TRY_MS
     this.#call(request)
   }
 
@@ -169,21 +170,35 @@ class Connection implements Listener {
       () => {
         if (isOver()) return
         this.#request = null
-        this.#chunks.unshift(request.bytes)
+        this.#chunks.unshift(this.#withAge(request))
         this.#passOn()
       },
     )
   }
 
+  get #ageMs(): number {
+    return this.#sentAt === 0 ? 0 : Math.max(1, Date.now() - this.#sentAt)
+  }
+
+  /** The request as it came. One with a name that has been sent before says how long ago. */
+  #withAge({ bytes, requestId }: PlainRequest): Buffer {
+    if (requestId === null || this.#sentAt === 0) return bytes
+    const at = bytes.indexOf('\n') + 1
+    const header = Buffer.from(`Quorate-Request-Age: ${this.#ageMs}\r\n`)
+    return Buffer.concat([bytes.subarray(0, at), header, bytes.subarray(at)])
+  }
+
   #start(session: Session, request: PlainRequest): void {
     const { method, body, token, requestId, minRevision } = request
+    const ageMs = this.#ageMs
+    this.#sentAt ||= Date.now()
     this.#session = session
     this.#id = session.call(
       {
         method,
         request: body,
         json: true,
-        ...(requestId !== null && { requestId, ageMs: Date.now() - this.#begunAt }),
+        ...(requestId !== null && { requestId, ageMs }),
         ...(minRevision > 0 && { minRevision }),
       },
       token,

@@ -228,6 +228,19 @@ test('what is asked in a session that is cut is asked again, if that does no har
   expect([heard(), asked.length]).toEqual(['', 7])
 })
 
+test('a named write that is passed on after its session was cut says how old it is', async () => {
+  const cluster = createServer(({ headers }, answer) =>
+    answer.end(`age ${headers['quorate-request-age']}`),
+  )
+  serveSessions(cluster, () => {
+    serveSessions(cluster.removeAllListeners('upgrade'), [])
+    return null
+  })
+  const { port } = await portBefore(cluster)
+  const named = request('named', `Quorate-Request-Id: ${'ab'.repeat(16)}\r\n`, '/v3/kv/put')
+  expect(await told(port, named)).toMatch(/age [1-9]\d*$/)
+})
+
 test('who leaves is forgotten, and who only says that he sends no more is answered', async () => {
   const port = await opened()
   const { socket, heard } = dial(port)

@@ -103,14 +103,16 @@ export function callOf(
   write: boolean,
   options: CallOptions,
 ): ClientCall {
+  const isNamed = options.requestId !== null
   return {
     method,
     body,
     timeoutMs: options.timeoutMs,
     minRevision: options.minRevision,
     ...(write ? { requestId: options.requestId ?? mintRequestId() } : {}),
-    ...(write ? { firstSentAt: Date.now() - options.ageMs } : {}),
-    ...(write && options.requestId !== null ? { named: true } : {}),
+    // An id that is minted here is new, however long its caller has been asking (for a lock, say).
+    ...(write ? { firstSentAt: Date.now() - (isNamed ? options.ageMs : 0) } : {}),
+    ...(write && isNamed ? { named: true } : {}),
     ...(options.token !== null ? { token: options.token } : {}),
     ...(options.verified !== null ? { verified: options.verified } : {}),
     ...(options.closed ? { closed: true } : {}),
