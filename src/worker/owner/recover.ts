@@ -35,7 +35,6 @@ export async function recover<E extends GateEnv & AuthEnv>(
   if (owner instanceof Response) return owner
   const { proof } = owner
   const force = readForce(await readBody(context.request))
-  if (!force) await refuseWhereMajorityLives(name, context, ports)
   const body = quorate.member.RecoverRequest.encode({ force }).finish()
   // The edge accepts the owner here. The member checks everybody else.
   const who =
@@ -44,9 +43,11 @@ export async function recover<E extends GateEnv & AuthEnv>(
       : await optionsOf(context)
   const change = { ...changeOf(Method.RECOVER, body), name }
   const call = callOf(Method.RECOVER, body, false, who)
-  const answer = await audit(context, change, proof === 'open' ? proofOf(who) : proof, (told) =>
-    ask(ports.client(context.target, context), { ...call, ...told }, false),
-  )
+  const by = proof === 'open' ? proofOf(who) : proof
+  const answer = await audit(context, change, by, async (told) => {
+    if (!force) await refuseWhereMajorityLives(name, context, ports)
+    return ask(ports.client(context.target, context), { ...call, ...told }, false)
+  })
   const error = errorOf(answer)
   if (error !== null) return errorAnswer(error, answer.unknown ?? false)
   const { cluster, member, revision, unsure, lost } = quorate.member.Recovered.decode(
