@@ -1,5 +1,5 @@
 import { PIN_MS } from '../limits.ts'
-import type { Revision } from '../types.ts'
+import { lower, MAX_REVISION, preceding, type Revision } from '../types.ts'
 import type { Pin } from './state.ts'
 import type { Store } from './store.ts'
 import type { Watcher } from './watcher.ts'
@@ -25,16 +25,14 @@ export class HistoryHold {
     this.#pin ??= this.#store.pin(heard, this.#now() + PIN_MS)
   }
 
-  /** To be called in each turn: goes on as long as one of these watchers needs it. */
+  /** To be called in each turn: keeps no more than these watchers still need. */
   settle(behind: Iterable<Watcher>): void {
     if (this.#pin === null) return
-    for (const watcher of behind) {
-      if (!watcher.isHeld) continue
-      this.#store.renew(this.#pin, this.#now() + PIN_MS)
-      return
-    }
+    let next = MAX_REVISION
+    for (const watcher of behind) if (watcher.isHeld) next = lower(next, watcher.next)
     this.#store.unpin(this.#pin)
     this.#pin = null
+    if (next < MAX_REVISION) this.begin(preceding(next))
   }
 
   /** History below this must not be read. */
