@@ -14,7 +14,8 @@ interface Mark {
 /**
  * Guards what was committed how long ago, so that the age of a request says where in the log its
  * first try can't be. In a life, time is counted in ticks, since a clock may be set: a member that
- * was busy or asleep takes things for older than they are, which is safe.
+ * was busy or asleep takes its marks for younger than they are, which is safe. Between lives
+ * there is only the clock.
  */
 export class PastCommits {
   readonly #sql: Sql
