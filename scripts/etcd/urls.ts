@@ -32,6 +32,8 @@ export function urlsIn(text: string, given: string): readonly string[] {
     .map((url) => url.trim())
     .filter((url) => url !== '')
   for (const url of urls) {
+    if (/^unixs?:/i.test(url))
+      throw new FlagError(`--${given}: Unix sockets are not served; take a port on 127.0.0.1`)
     // A URL object leaves out a port that is its scheme's own.
     if (!/^https?:\/\/([^/?#@:[\]]+|\[[\da-f:.]+\]):\d{1,5}\/?$/i.test(url) || !URL.canParse(url))
       throw new FlagError(
