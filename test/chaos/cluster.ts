@@ -168,12 +168,16 @@ export class Cluster {
   readonly program: Program
   /** Where its members have their data and write their logs. */
   readonly dir: string
+  readonly #onExit = (): void => {
+    for (const member of this.members) member.signal('SIGKILL')
+  }
 
   private constructor(program: Program, dir: string, members: readonly Member[], wire: Wire) {
     this.program = program
     this.dir = dir
     this.members = members
     this.wire = wire
+    process.once('exit', this.#onExit)
   }
 
   static async start(program: Program, dir: string, size: number): Promise<Cluster> {
@@ -196,11 +200,8 @@ export class Cluster {
     const wire = new Wire()
     for (const [i, { name, peer, listen }] of places.entries())
       await wire.join(name, peer, listen, () => members[i]?.pid)
-    process.once('exit', () => {
-      for (const member of members) member.signal('SIGKILL')
-    })
-    for (const member of members) member.start()
     const all = new Cluster(program, dir, members, wire)
+    for (const member of members) member.start()
     if ((await all.ill(START_MS)).length > 0) {
       await all.end()
       throw new Error(`the cluster does not start: see ${dir}`)
@@ -237,6 +238,7 @@ export class Cluster {
   async end(): Promise<void> {
     await Promise.all(this.members.map((member) => member.kill()))
     this.wire.end()
+    process.off('exit', this.#onExit)
   }
 }
 

@@ -18,7 +18,7 @@ import { tableOf } from './table.ts'
 
 const HELP = `npm run chaos -- [options]
   --faults N     so many faults; without it 200, or as many as there is time for
-  --minutes N    for so long
+  --minutes N    for so long; a run that is interrupted shows the table of its whole rounds
   --seed N       draws the faults and the load; without it by chance
   --only KIND    these kinds of faults alone, as the table names them: --only 'kill all,disk full'
   --etcd DIR     then the same with etcd's binaries, etcd and etcdutl, in this directory
@@ -41,8 +41,12 @@ if (values.help) {
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const dir = mkdtempSync(join(tmpdir(), 'quorate-chaos-'))
+const results = new Map<string, Result>()
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-  process.once(signal, () => process.exit(1))
+  process.once(signal, () => {
+    if (results.size > 0) process.stdout.write(tableOf([...results]))
+    process.exit(1)
+  })
 
 const checker = buildChecker()
 let passed = 0
@@ -65,11 +69,11 @@ const options = {
   checker,
   dir,
 }
-const results: [string, Result][] = [['Quorate', await run(buildQuorate(dir), options)]]
+for await (const result of run(buildQuorate(dir), options)) results.set('Quorate', result)
 if (values.etcd !== undefined) {
-  results.push(['etcd', await run(findEtcd(values.etcd), options)])
+  for await (const result of run(findEtcd(values.etcd), options)) results.set('etcd', result)
 }
-process.stdout.write(tableOf(results))
+process.stdout.write(tableOf([...results]))
 for (const [, { faults, violations }] of results) {
   passed += faults.length
   failed += violations.length

@@ -45,7 +45,8 @@ export interface Result {
   readonly violations: readonly string[]
 }
 
-export async function run(program: Program, options: Options): Promise<Result> {
+/** Yields after each round what all rounds so far have come to. */
+export async function* run(program: Program, options: Options): AsyncGenerator<Result> {
   const cluster = await Cluster.start(program, join(options.dir, program.name), MEMBERS)
   const end = performance.now() + options.minutes * 60_000
   const rounds: Result[] = []
@@ -61,10 +62,14 @@ export async function run(program: Program, options: Options): Promise<Result> {
         `${program.name}: round ${rounds.length}, ${round.faults.length} faults, ${calls} calls, ${violations.length} violations`,
       )
       for (const violation of violations) console.log(`VIOLATION ${violation}`)
+      yield totalOf(rounds)
     }
   } finally {
     await cluster.end()
   }
+}
+
+function totalOf(rounds: readonly Result[]): Result {
   const sum = (of: (round: Result) => number) => rounds.reduce((all, round) => all + of(round), 0)
   return {
     faults: rounds.flatMap(({ faults }) => faults),
