@@ -57,7 +57,8 @@ export function replay(
   const auth = new AuthModel()
   const alarms = new AlarmModel()
   const seen = new Map<string, string>()
-  const counted = new Set<string>()
+  /** The index of the entry that counts, by request id. */
+  const counted = new Map<string, number>()
   let format = firstFormat
   for (let index = 1; index <= upTo; index++) {
     const entry = committed[index]
@@ -65,19 +66,20 @@ export function replay(
     if (entry.data[0] === 0) continue // the finish of a long entry: it asks for nothing
     const wire = quorate.member.LogEntry.decode(entry.data)
     format = Math.max(format, wire.raiseFormat ?? 0)
-    // Whether an earlier try was applied may be forgotten, so this one is not.
+    const requestId = Buffer.from(wire.requestId).toString('hex')
+    // Unless an earlier try is remembered, one may be forgotten: then this one is not applied.
+    const forgotten = index - 1 - REQUEST_WINDOW_ENTRIES
+    const isRemembered = (counted.get(requestId) ?? forgotten) > forgotten
     const since = num(wire.since)
-    const late = format >= FORMAT_4 && since > 0 && since < index - 1 - REQUEST_WINDOW_ENTRIES
+    const late = format >= FORMAT_4 && since > 0 && since < forgotten && !isRemembered
     if (wire.request === 'alarm') {
-      if (late) continue
-      const id = Buffer.from(wire.requestId).toString('hex')
-      if (!counted.has(id)) alarms.apply(wire.alarm ?? NOTHING)
-      counted.add(id)
+      if (late || counted.has(requestId)) continue
+      alarms.apply(wire.alarm ?? NOTHING)
+      counted.set(requestId, index)
       continue
     }
     const request = requestOf(wire)
     if (request === null) continue
-    const requestId = Buffer.from(wire.requestId).toString('hex')
     const who = { user: wire.user, revision: wire.user === '' ? 0 : num(wire.authRevision) }
     const text = JSON.stringify(request)
     const what = JSON.stringify([SECURING_TEXTS.has(text) ? '' : wire.user, request])
@@ -97,7 +99,7 @@ export function replay(
       refused =
         request.kind === 'auth' && next ? auth.apply(who, request) : auth.refuses(who, request)
     const first = next && (refused !== OLD_REVISION || format < FORMAT_2)
-    if (first) counted.add(requestId)
+    if (first) counted.set(requestId, index)
     logged.push({ index, requestId, who, request, own, first, refused })
   }
   return { logged, auth }
