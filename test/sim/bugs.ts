@@ -628,8 +628,8 @@ export const BUGS: readonly Bug[] = [
     'begin a restore anew when its first step comes late',
     150,
     'member/bootstrap/restore-staging.ts',
-    '      if (this.#is(id)) return false\n',
-    '',
+    'if (this.#is(id)) return false\n      others = [',
+    'if (!this.#is(id) && this.#id.length > 0) others = [',
   ),
   bug(
     'keep what nobody goes on to restore',
