@@ -127,3 +127,15 @@ test.each([
     expect(leasesAtFirst(cluster)).toBe(0)
   },
 )
+
+test('a lease does not end early where its leader’s clock jumped between two sleeps', () => {
+  const cluster = newCluster(3)
+  cluster.m1.grant(7, 600)
+  cluster.sleep()
+  cluster.m1.put('a')
+  cluster.leader.node.jump(3_600_000)
+  cluster.sleep()
+  cluster.m1.put('a')
+  cluster.run(3000)
+  expect(cluster.m1.timeToLive(7).ttl).toBeGreaterThan(500)
+})

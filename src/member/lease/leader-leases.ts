@@ -157,7 +157,12 @@ export class LeaderLeases implements LeaseRole {
   }
 
   tick(now: number, tick: number): void {
-    this.#clock.now()
+    const { marker } = this.#parts
+    const { behind } = this.#clock
+    // The marker outlasts a waking. A jump of the clock that it does not know of would count as
+    // time asleep, the next time that it is read.
+    if (marker.value !== null && behind > marker.value.behind)
+      marker.set({ ...marker.value, behind, at: now })
     this.#expire()
     this.#announceDue(tick, now)
   }
