@@ -116,6 +116,27 @@ describe('a lease', () => {
     expect(m1.keepAlive(7)).toBe(2)
   })
 
+  it('is not kept alive where an earlier term’s revoke waits behind such a delete', () => {
+    cluster = new Cluster({ size: 1, sleepless: true })
+    const { m1 } = cluster
+    for (let k = 0; k < 500; k++) m1.ask(manyPuts(100, (i) => `k${k}-${i}`))
+    m1.grant(7, 2)
+    m1.grant(8, 60)
+    m1.node.service = 200
+    m1.begin(del('k', { rangeEnd: 'l' }))
+    cluster.until(() => m1.liveReplica.counters.leasesExpired === 1)
+    cluster.run(1000)
+    m1.kill(10)
+    cluster.run(50)
+    const [over, alive] = [m1.begin(keepAlive(7)), m1.begin(keepAlive(8))]
+    cluster.until(() => alive.answer !== undefined)
+    expect(ttlOf(alive.answer)).toBe(60)
+    expect(m1.hasLease(7)).toBe(true)
+    m1.node.service = 0.05
+    cluster.until(() => over.answer !== undefined)
+    expect(ttlOf(over.answer)).toBe(0)
+  })
+
   it('is answered 0 once its revoke is on its way', () => {
     cluster = Cluster.sleepless(3)
     const { leader } = cluster

@@ -14,11 +14,23 @@ import { invariant } from '../../base/invariant.ts'
 import { APPLY_BATCH_ENTRIES, APPLY_SLICE_ROWS } from '../../limits.ts'
 import { type Batch, errorOf, type RecentEntry, Result, type Store } from '../../mvcc/index.ts'
 import { type ConfChange, decodeConfChange, type Entry, EntryType } from '../../raft/index.ts'
-import { higher, type LogIndex, logIndex, preceding, type RequestId } from '../../types.ts'
+import {
+  higher,
+  type LeaseId,
+  type LogIndex,
+  logIndex,
+  preceding,
+  type RequestId,
+} from '../../types.ts'
 import { FORMAT_2 } from '../../version.ts'
 import { permitsWrite } from '../access/permissions.ts'
 import { changeFromEntry } from '../storage/conf-entry.ts'
-import { decodeEntry, isStateRequest, type LoggedRequest } from '../storage/log-entry.ts'
+import {
+  decodeEntry,
+  expiredLeaseOf,
+  isStateRequest,
+  type LoggedRequest,
+} from '../storage/log-entry.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 import type { BusyReason, WakeReason } from '../turn/awake-reason.ts'
 import type { Applied } from './applied.ts'
@@ -101,6 +113,19 @@ export class Applier {
     return this.#backlog.confChanges
   }
 
+  /**
+   * The leases that a leader found over and whose revoke waits here, each with the index of the
+   * last such entry. It reads all that waits.
+   */
+  waitingExpiries(): Map<LeaseId, LogIndex> {
+    const expiries = new Map<LeaseId, LogIndex>()
+    for (const entry of this.#backlog.entries()) {
+      const id = isRequest(entry) ? expiredLeaseOf(entry.data) : null
+      if (id !== null) expiries.set(id, entry.index)
+    }
+    return expiries
+  }
+
   push(entries: readonly Entry[]): void {
     for (const e of entries) {
       this.#backlog.push(e)
@@ -140,7 +165,7 @@ export class Applier {
         'entries are applied in order, each once',
       )
       if (entry.type === EntryType.ConfChange) this.#applyConfChange(batch, entry)
-      else if (entry.data.length === 0 || finishedBy(entry) !== null) batch.note(entry.index, null)
+      else if (!isRequest(entry)) batch.note(entry.index, null)
       else {
         const one = this.#applyRequest(batch, entry)
         if (one === null) break
@@ -230,6 +255,10 @@ export function encodeFinish(long: LogIndex): Uint8Array {
   const data = new Uint8Array(9)
   new DataView(data.buffer).setBigUint64(1, BigInt(long))
   return data
+}
+
+function isRequest(e: Entry): boolean {
+  return e.type !== EntryType.ConfChange && e.data.length > 0 && finishedBy(e) === null
 }
 
 function finishedBy(e: Entry): LogIndex | null {

@@ -53,7 +53,16 @@ export class Backlog {
   /** The next entry to apply; undefined: none waits. The log must have it still. */
   first(): Entry | undefined {
     const first = this.#entries[this.#head]
-    return first?.data === null ? this.#log.entry(first.index) : first
+    return first && this.#withData(first)
+  }
+
+  /** All that wait, in their order. */
+  *entries(): Generator<Entry> {
+    for (const entry of this.#entries) if (entry !== undefined) yield this.#withData(entry)
+  }
+
+  #withData(entry: Entry | Left): Entry {
+    return entry.data === null ? this.#log.entry(entry.index) : entry
   }
 
   /** The first entry is applied. */

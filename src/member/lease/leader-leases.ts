@@ -29,6 +29,11 @@ export class LeaderLeases implements LeaseRole {
   #stopped = false
   /** Requests confirmed in this term, to be answered as soon as no entry is half done. */
   #confirmed: ReceivedLeaseRequest[] = []
+  /**
+   * Leases that an earlier leader found over, each with the index of its revoke, where that was
+   * not applied yet at this term's first confirmation; null: none has come.
+   */
+  #expiredBefore: ReadonlyMap<LeaseId, LogIndex> | null = null
   /** Keepalives of leases that are over: the revoke decides their answer. */
   readonly #awaitingRevoke = new Map<LeaseId, ReceivedLeaseRequest[]>()
   readonly #responses = new LeaseResponses()
@@ -142,8 +147,16 @@ export class LeaderLeases implements LeaseRole {
   answerConfirmed(renewalsOnly: boolean): void {
     if (this.#confirmed.length === 0) return
     const confirmed = this.#confirmed
-    this.#confirmed = renewalsOnly ? confirmed.filter(({ renew }) => !renew) : []
-    for (const request of confirmed) if (request.renew || !renewalsOnly) this.#answer(request)
+    const { store, applier } = this.#parts.host
+    // A round confirms only once all entries of earlier terms are committed. But they may wait
+    // behind a long one: a lease renewed now would end when its revoke's turn comes.
+    this.#expiredBefore ??= applier.waitingExpiries()
+    this.#confirmed = []
+    for (const request of confirmed) {
+      const isEnding = (this.#expiredBefore.get(request.id) ?? 0) > store.appliedIndex
+      if (isEnding || (renewalsOnly && !request.renew)) this.#confirmed.push(request)
+      else this.#answer(request)
+    }
   }
 
   /** At the turn's end: sets the alarm for what is due next. */

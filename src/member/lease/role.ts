@@ -7,6 +7,7 @@ import type { Ports } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import type { Raft, Role } from '../../raft/index.ts'
 import type { LeaseId, LogIndex, MemberId, RequestId, Term } from '../../types.ts'
+import type { Applier } from '../apply/applier.ts'
 import type { Flags } from '../apply/flags.ts'
 import type { Peers } from '../peer/peers.ts'
 import type { PendingReads } from '../proposal/pending-reads.ts'
@@ -29,6 +30,7 @@ export interface LeaseHost {
   /** The flags, whose alarms say whether a lease may end. */
   readonly flags: Flags
   readonly raft: Pick<Raft, 'settleTerm'>
+  readonly applier: Pick<Applier, 'waitingExpiries'>
   readonly reads: PendingReads
   readonly writes: PendingWrites
   readonly peers: Peers

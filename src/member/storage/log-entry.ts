@@ -27,7 +27,7 @@ import { requestIdOf } from '../../mvcc/bytes.ts'
 import type { WriteRequest } from '../../mvcc/types.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { authRevision, type LogIndex, logIndex, type RequestId } from '../../types.ts'
+import { authRevision, type LeaseId, type LogIndex, logIndex, type RequestId } from '../../types.ts'
 import { FORMAT_2, FORMAT_3, FORMAT_4 } from '../../version.ts'
 
 const Method = quorate.member.Method
@@ -152,6 +152,12 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
     request: requestOf(wire, format),
     since: logIndex(format < FORMAT_4 ? 0 : toNumber(wire.since)),
   }
+}
+
+/** The lease that a leader's own revoke ends because it is over; null: the entry is another. */
+export function expiredLeaseOf(data: Uint8Array): LeaseId | null {
+  const { leaseRevoke, granted } = quorate.member.LogEntry.decode(data)
+  return leaseRevoke && toNumber(granted) > 0 ? decodeLeaseRevoke(leaseRevoke).id : null
 }
 
 function requestOf(e: quorate.member.LogEntry, format: number): EntryRequest {
