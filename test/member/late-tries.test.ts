@@ -5,6 +5,7 @@ import { PastCommits } from '../../src/member/proposal/past-commits.ts'
 import { logIndex } from '../../src/types.ts'
 import { Cluster } from '../harness/cluster.ts'
 import { NodeSql } from '../harness/node-sql.ts'
+import { sampleOf } from '../harness/prometheus.ts'
 import { put } from '../harness/requests.ts'
 
 const EPOCH = 1_800_000_000_000
@@ -67,6 +68,7 @@ test('a first try that was held up at a member that was cut off does not undo a 
   expect(leader.get('a')).toBe('new')
   // Its member got a snapshot, and can't tell.
   expect([first.answer?.code, first.answer?.unknown]).toEqual([14, true])
+  expect(sampleOf(follower.metrics(), 'etcd_server_proposals_failed_total')).toBe(1)
 })
 
 test('more writes at once than the request window holds are all done, each once', () => {

@@ -118,7 +118,7 @@ function ofProposals(replica: Replica): Family[] {
     counter(
       'etcd_server_proposals_failed_total',
       'The total number of failed proposals seen.',
-      counters.proposalsFailed,
+      replica.writes.timedOut,
     ),
     counter(
       'etcd_server_slow_apply_total',

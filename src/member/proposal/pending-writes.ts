@@ -75,6 +75,8 @@ export class PendingWrites {
   unproposed = false
   /** Writes that callers asked of this member, in this life. */
   asked = 0
+  /** Writes that were answered with a timeout, in this life. */
+  timedOut = 0
 
   get size(): number {
     return this.#pending.size
@@ -182,37 +184,34 @@ export class PendingWrites {
 
   #timeOut(write: PendingWrite): void {
     this.take(write.id)
+    this.timedOut++
     const timeout = Errors.timeout().fields
     for (const reply of write.replies) reply({ ...timeout, unknown: write.retry })
   }
 
   /**
-   * Answers the writes whose time is up, and returns how many. A write that was proposed too long
-   * ago is taken for lost, and is proposed again. `working`: a long entry is being applied here.
-   * Then no write times out and none is proposed again: all writes wait behind the entry.
+   * Answers the writes whose time is up. A write that was proposed too long ago is taken for lost,
+   * and is proposed again. `working`: a long entry is being applied here. Then no write times out
+   * and none is proposed again: all writes wait behind the entry.
    */
-  expire(now: number, tick: number, working: boolean): number {
+  expire(now: number, tick: number, working: boolean): void {
     const sinceLast = this.#tickedAt === 0 ? 0 : now - this.#tickedAt
     this.#tickedAt = now
-    let late = 0
     if (working) {
       for (const write of this.#pending.values()) {
         write.deadline += sinceLast
         if (write.proposedAt !== null) write.proposedAt++
         for (const reply of write.replies) reply.working?.()
       }
-      return 0
+      return
     }
     for (const write of this.#pending.values()) {
-      if (isOver(write.deadline, now)) {
-        this.#timeOut(write)
-        late++
-      } else if (write.proposedAt !== null && tick - write.proposedAt >= REPROPOSE_TICKS) {
+      if (isOver(write.deadline, now)) this.#timeOut(write)
+      else if (write.proposedAt !== null && tick - write.proposedAt >= REPROPOSE_TICKS) {
         write.proposedAt = null
         this.unproposed = true
       }
     }
-    return late
   }
 }
 

@@ -424,7 +424,7 @@ export class Replica {
   #expireWrites(now: number): void {
     const working =
       this.store.pendingJob !== null && this.applier.held === null && !this.catchUp.receives
-    this.counters.proposalsFailed += this.writes.expire(now, this.#ticks, working)
+    this.writes.expire(now, this.#ticks, working)
   }
 
   /**

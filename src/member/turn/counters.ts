@@ -78,8 +78,6 @@ export class Counters {
   /** Ticks of a leader that came too late for its heartbeats. */
   lateTicks = 0
   learnersPromoted = 0
-  /** Writes whose callers were answered with a timeout. */
-  proposalsFailed = 0
   leasesGranted = 0
   leasesRevoked = 0
   leasesRenewed = 0
