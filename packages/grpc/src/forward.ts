@@ -6,6 +6,7 @@ import type { Cluster } from './cluster.ts'
 import type { Way } from './methods.ts'
 import { RangeChunks, refusalOfStream } from './range-stream.ts'
 import { RefusedError } from './refusal.ts'
+import { RequestAge } from './request-age.ts'
 import type { Handler } from './server.ts'
 import type { Listener, Request, Session } from './session.ts'
 import { Code, OK, type Status } from './status.ts'
@@ -95,8 +96,7 @@ class Forwarding implements Listener {
   readonly #way: Way
   readonly #tokenOf: Callers['tokenOf']
   #request: Request | null = null
-  /** When it was first sent, milliseconds since the epoch; 0: it was not. */
-  #sentAt = 0
+  readonly #age = new RequestAge()
   #giveUpAt = 0
   #session: Session | null = null
   #id = 0
@@ -198,8 +198,7 @@ class Forwarding implements Listener {
 
   #start(session: Session, request: Request, token: string): void {
     this.#session = session
-    const ageMs = this.#sentAt === 0 ? 0 : Date.now() - this.#sentAt
-    if (this.#sentAt === 0) this.#sentAt = Date.now()
+    const ageMs = this.#age.onSend()
     this.#id = session.call(ageMs > 0 ? { ...request, ageMs } : request, token, this)
     for (const { message, last } of this.#waiting.splice(0))
       session.request(this.#id, message, last)

@@ -9,6 +9,7 @@ import type { Cluster } from './cluster.ts'
 import { quorate } from './generated/session.js'
 import { type PlainRequest, readPlain } from './plain-request.ts'
 import { LEFT_MS, leave, passOn, type Serve } from './port.ts'
+import { RequestAge } from './request-age.ts'
 import type { Listener, Session } from './session.ts'
 import { Code, httpStatus, OK, type Status } from './status.ts'
 import type { Upstream } from './upstream.ts'
@@ -55,8 +56,7 @@ class Connection implements Listener {
   #wanted = 1
   #timer: NodeJS.Timeout | null = null
   #request: PlainRequest | null = null
-  /** When it was first sent, milliseconds since the epoch; 0: it was not. */
-  #sentAt = 0
+  #age = new RequestAge()
   #giveUpAt = 0
   #session: Session | null = null
   #id = 0
@@ -145,7 +145,7 @@ class Connection implements Listener {
     this.#bytes = rest.length
     this.#wanted = 1
     this.#request = request
-    this.#sentAt = 0
+    this.#age = new RequestAge()
     this.#giveUpAt = Date.now() + TRY_MS
     this.#call(request)
   }
@@ -176,22 +176,18 @@ class Connection implements Listener {
     )
   }
 
-  get #ageMs(): number {
-    return this.#sentAt === 0 ? 0 : Math.max(1, Date.now() - this.#sentAt)
-  }
-
   /** The request as it came. One with a name that has been sent before says how long ago. */
   #withAge({ bytes, requestId }: PlainRequest): Buffer {
-    if (requestId === null || this.#sentAt === 0) return bytes
+    const ageMs = this.#age.onSend()
+    if (requestId === null || ageMs === 0) return bytes
     const at = bytes.indexOf('\n') + 1
-    const header = Buffer.from(`Quorate-Request-Age: ${this.#ageMs}\r\n`)
+    const header = Buffer.from(`Quorate-Request-Age: ${ageMs}\r\n`)
     return Buffer.concat([bytes.subarray(0, at), header, bytes.subarray(at)])
   }
 
   #start(session: Session, request: PlainRequest): void {
     const { method, body, token, requestId, minRevision } = request
-    const ageMs = this.#ageMs
-    this.#sentAt ||= Date.now()
+    const ageMs = this.#age.onSend()
     this.#session = session
     this.#id = session.call(
       {

@@ -6,9 +6,10 @@ import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import { connect, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { type WebSocket, WebSocketServer } from 'ws'
 import { quorate } from '../src/generated/session.js'
+import { Client } from './client.ts'
 import { portBefore } from './fake.ts'
 
 const { ClientMessage, ServerMessage, Method } = quorate.session
@@ -240,6 +241,30 @@ test('a named write that is passed on after its session was cut says how old it 
   const named = request('named', `Quorate-Request-Id: ${'ab'.repeat(16)}\r\n`, '/v3/kv/put')
   expect(await told(port, named)).toMatch(/age [1-9]\d*$/)
 })
+
+test.each(['JSON', 'gRPC'])(
+  'a write by %s that is sent again says its age, though the clock was set back',
+  async (protocol) => {
+    const ages: number[] = []
+    const port = await opened(({ method, ageMs }) => {
+      if (method !== Method.KV_PUT) return [{ message: Buffer.alloc(0) }]
+      if (ages.push(ageMs ?? 0) > 1) return [{ message: Buffer.from('done') }]
+      for (const end = performance.now() + 20; performance.now() < end; );
+      vi.setSystemTime(Date.now() - 3_600_000)
+      return null
+    })
+    onTestFinished(() => void vi.useRealTimers())
+    if (protocol === 'JSON')
+      await told(port, request('', `Quorate-Request-Id: ${'ab'.repeat(16)}\r\n`, '/v3/kv/put'))
+    else {
+      const client = new Client(`http://127.0.0.1:${port}`)
+      onTestFinished(() => client.close())
+      await client.call('/etcdserverpb.KV/Put', Buffer.alloc(0))
+    }
+    expect(ages[0]).toBe(0)
+    expect(ages[1]).toBeGreaterThanOrEqual(20)
+  },
+)
 
 test('who leaves is forgotten, and who only says that he sends no more is answered', async () => {
   const port = await opened()
