@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { quorate } from '../../src/proto/generated/member.js'
 import { createApp } from '../../src/worker/app.ts'
 import { type Answer, type ClientCall, Method } from '../../src/worker/http/contract.ts'
 import { foundAt, recordOf } from '../door/fake.ts'
@@ -160,6 +161,16 @@ describe('what came of it', () => {
     )
     expect(audits()).toMatchObject([
       { code: 'PermissionDenied', error: 'etcdserver: permission denied', name: 'bob' },
+    ])
+  })
+
+  it('a recovery that the edge refuses, since a majority lives', async () => {
+    const members = ['m1', 'm2', 'm3'].map((name) => ({ name }))
+    const body = quorate.member.MemberAddresses.encode({ members }).finish()
+    await edge(() => ({ body })).post('/members/m2/recover', '')
+    const error = expect.stringContaining('3 of 3 voters live')
+    expect(audits()).toMatchObject([
+      { change: 'recover', name: 'm2', code: 'FailedPrecondition', error },
     ])
   })
 

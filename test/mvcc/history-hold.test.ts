@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest'
+import { HistoryHold } from '../../src/mvcc/history-hold.ts'
+import type { Watcher } from '../../src/mvcc/index.ts'
+import { revision } from '../../src/types.ts'
+import { NOW, Replica } from './replica.ts'
+import { compaction, put } from './requests.ts'
+
+const behind = (next: number, isHeld = true) => ({ next: revision(next), isHeld }) as Watcher
+
+test('compaction follows the last watcher for whom history is held', () => {
+  const replica = new Replica()
+  for (let i = 0; i < 10; i++) replica.apply(put('a', String(i)))
+  const hold = new HistoryHold(replica.store, () => NOW)
+  hold.begin(revision(2))
+  replica.apply(compaction(10))
+  const floorWith = (...watchers: readonly Watcher[]): number => {
+    hold.settle(watchers)
+    replica.compactAll()
+    return replica.store.floor
+  }
+  expect(floorWith(behind(3), behind(8))).toBe(2)
+  expect(floorWith(behind(6), behind(8))).toBe(5)
+  expect(floorWith(behind(6, false), behind(8))).toBe(7)
+  expect(floorWith()).toBe(10)
+})
