@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
 import { type Answer, type ClientCall, Method } from '../../src/worker/http/contract.ts'
+import { secured } from '../harness/secured.ts'
 import { edge } from './fake.ts'
 
 const made: Answer = {
@@ -92,6 +93,22 @@ describe('recover', () => {
     // It was removed, and says who is there without it.
     seen.set('m1', ['m2', 'm3'])
     expect((await post('/members/m2/recover', '')).status).toBe(200)
+  })
+
+  it('tells how many voters live only to who may recover', async () => {
+    const { cluster, root, ann } = secured()
+    // No quorum confirms anything to this member.
+    cluster.m2.cut()
+    const { post, asked } = edge(
+      ({ method, body, token = '' }) =>
+        cluster
+          .member(asked.at(-1)?.target.member ?? '')
+          .answerTo({ method, body, token }) as Answer,
+    )
+    const told = async (headers = {}) => (await post('/members/m2/recover', '', headers)).text()
+    expect(await told()).toContain('etcdserver: user name is empty')
+    expect(await told({ authorization: ann.token })).toContain('etcdserver: permission denied')
+    expect(await told({ authorization: root.token })).toContain('3 of 3 voters live')
   })
 
   it('is of a member alone, and by POST', async () => {

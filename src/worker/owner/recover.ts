@@ -45,8 +45,15 @@ export async function recover<E extends GateEnv & AuthEnv>(
   const call = callOf(Method.RECOVER, body, false, who)
   const by = proof === 'open' ? proofOf(who) : proof
   const answer = await audit(context, change, by, async (told) => {
-    if (!force) await refuseWhereMajorityLives(name, context, ports)
-    return ask(ports.client(context.target, context), { ...call, ...told }, false)
+    const client = ports.client(context.target, context)
+    const refusal = force ? null : await majorityLives(name, context, ports)
+    if (refusal === null) return ask(client, { ...call, ...told }, false)
+    if (proof === 'root password') return refusal.fields
+    // Only who may recover hears how many live. Root alone may read the member's events, and the
+    // member checks that by itself; AUTH_ADMIT would need a quorum.
+    const events = callOf(Method.EVENTS, new Uint8Array(0), false, who)
+    const checked = await ask(client, { ...events, audited: true }, false)
+    return errorOf(checked) === null ? { ...refusal.fields, user: checked.user ?? '' } : checked
   })
   const error = errorOf(answer)
   if (error !== null) return errorAnswer(error, answer.unknown ?? false)
@@ -65,14 +72,14 @@ export async function recover<E extends GateEnv & AuthEnv>(
 
 /**
  * A member that is only cut off from the others takes them for lost. They would forget their data
- * when they hear of it again, so the edge looks for them as well. Throws an EtcdError where a
- * majority of voters answers it.
+ * when they hear of it again, so the edge looks for them as well. Returns the refusal where a
+ * majority of voters answers it; else null.
  */
-async function refuseWhereMajorityLives<E>(
+async function majorityLives<E>(
   member: string,
   context: RequestContext<E>,
   ports: EdgePorts<E>,
-): Promise<void> {
+): Promise<EtcdError | null> {
   const membersAsSeenBy = async (name: string): Promise<readonly string[]> => {
     const call = callOf(Method.MEMBER_ADDRESSES, new Uint8Array(0), false, {
       ...callOptions(new Headers()),
@@ -91,9 +98,9 @@ async function refuseWhereMajorityLives<E>(
     others.map(async (name) => (await membersAsSeenBy(name)).includes(name)),
   )
   // The cluster may have begun anew at an earlier try of this call.
-  if (others.length === 0) return
+  if (others.length === 0) return null
   const live = lives.filter((one) => one).length + (voters.length - others.length)
-  if (live * 2 > voters.length) throw Errors.majorityLives(live, voters.length)
+  return live * 2 > voters.length ? Errors.majorityLives(live, voters.length) : null
 }
 
 function readForce(body: Uint8Array): boolean {
