@@ -44,3 +44,29 @@ test.each(['together', 'one by one'])(
     cluster.until(() => m1.replica?.store.physicalDone(revision + 1) === true, 60_000)
   },
 )
+
+test('a client that takes nothing holds no history, and loses only watches whose events wait', () => {
+  const cluster = new Cluster()
+  const { m1 } = cluster
+  for (let from = 0; from < KEYS; from += 100)
+    m1.ask(manyPuts(100, (i) => `k${from + i}`.padEnd(200, '-')))
+  const socket = m1.watch(
+    { create_request: { key: btoa('k'), range_end: btoa('l'), watch_id: 1 } },
+    { create_request: { key: btoa('touched'), watch_id: 2 } },
+    { create_request: { key: btoa('untouched'), watch_id: 3 } },
+  )
+  cluster.run(100)
+  socket.fast = false
+  m1.ask(del('k', { rangeEnd: 'l' }))
+  m1.put('touched')
+  const revision = m1.put('other')
+  m1.compact(revision)
+  cluster.until(() => m1.replica?.store.physicalDone(revision) === true, 20_000)
+  socket.take()
+  socket.fast = true
+  m1.put('untouched')
+  cluster.run(1000)
+  const told = toldTo(socket)
+  expect(told.filter(({ canceled }) => canceled)).toMatchObject([{ watch_id: '2' }])
+  expect(told.flatMap(({ events = [] }) => events)).toHaveLength(KEYS + 1)
+})
