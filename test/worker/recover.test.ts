@@ -95,6 +95,15 @@ describe('recover', () => {
     expect((await post('/members/m2/recover', '')).status).toBe(200)
   })
 
+  it('is refused where the member does not say in time who the others are', async () => {
+    const silent = { code: 14, message: 'etcdserver: request timed out' }
+    const { post, asked } = edge(({ method }) =>
+      method === Method.MEMBER_ADDRESSES ? silent : made,
+    )
+    expect((await post('/members/m2/recover', '')).status).toBeGreaterThan(500)
+    expect(asked.some(({ method }) => method === Method.RECOVER)).toBe(false)
+  })
+
   it('tells how many voters live only to who may recover', async () => {
     const { cluster, root, ann } = secured()
     // No quorum confirms anything to this member.

@@ -73,7 +73,8 @@ export async function recover<E extends GateEnv & AuthEnv>(
 /**
  * A member that is only cut off from the others takes them for lost. They would forget their data
  * when they hear of it again, so the edge looks for them as well. Returns the refusal where a
- * majority of voters answers it; else null.
+ * majority of voters answers it; else null. Throws an EtcdError where the member does not say who
+ * the voters are: it may wake a moment later, and begin anew with nobody looked for.
  */
 async function majorityLives<E>(
   member: string,
@@ -86,8 +87,9 @@ async function majorityLives<E>(
       timeoutMs: ANSWER_MS,
     })
     const target = { ...context.target, member: name }
-    const answer = await ask(ports.client(target, context), call, true).catch(() => null)
-    if (answer === null || errorOf(answer) !== null) return []
+    const answer = await ask(ports.client(target, context), call, true)
+    const error = errorOf(answer)
+    if (error !== null) throw error
     const { members } = quorate.member.MemberAddresses.decode(answer.body ?? new Uint8Array(0))
     return members.filter((m) => !m.learner).map((m) => m.name ?? '')
   }
@@ -95,7 +97,9 @@ async function majorityLives<E>(
   const others = voters.filter((name) => name !== member)
   // Who was removed answers too, and is not on his own list.
   const lives = await Promise.all(
-    others.map(async (name) => (await membersAsSeenBy(name)).includes(name)),
+    others.map(async (name) =>
+      (await membersAsSeenBy(name).catch((): string[] => [])).includes(name),
+    ),
   )
   // The cluster may have begun anew at an earlier try of this call.
   if (others.length === 0) return null
