@@ -129,6 +129,11 @@ export class Store {
     return this.#state.importing === null
   }
 
+  /** How many keys there are; null: they have to be counted. */
+  get keyCount(): number | null {
+    return this.#state.keys
+  }
+
   /** How many states there were in this life: a full snapshot brings another. */
   get states(): number {
     return this.#states.count

@@ -5,7 +5,7 @@ import { Cluster } from '../harness/cluster.ts'
 import type { ClusterMember } from '../harness/member.ts'
 import { sampleOf } from '../harness/prometheus.ts'
 import { refusal } from '../harness/refused.ts'
-import { deletes, manyPuts, reads, writes } from '../harness/requests.ts'
+import { del, deletes, manyPuts, reads, writes } from '../harness/requests.ts'
 
 const rpc = (service: string, method: string) => ({
   grpc_service: `etcdserverpb.${service}`,
@@ -152,6 +152,18 @@ describe('by etcd’s names', () => {
     expect(sampleOf(m, 'etcd_debugging_mvcc_watch_stream_total')).toBe(2)
     expect(sampleOf(m, 'etcd_debugging_mvcc_watcher_total')).toBe(3)
     expect(sampleOf(m, 'etcd_debugging_mvcc_events_total')).toBe(3)
+  })
+
+  it('the number of keys follows puts and deletes, and outlasts the memory', () => {
+    const cluster = new Cluster({ seed: 5 })
+    const keys = () => sampleOf(cluster.m1.metrics(), 'etcd_debugging_mvcc_keys_total')
+    for (const key of ['a', 'b', 'b', 'c']) cluster.m1.put(key)
+    cluster.m1.ask(del('a'))
+    expect(keys()).toBe(2)
+    cluster.m1.kill(10)
+    cluster.run(50)
+    cluster.m1.put('d')
+    expect(keys()).toBe(3)
   })
 
   it('compaction is counted by the versions it removed', () => {

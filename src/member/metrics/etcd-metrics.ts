@@ -246,6 +246,9 @@ function ofStore({ store, counters }: Replica, size: number): Family[] {
       'The total size of put kv pairs seen by this member.',
       counters.putBytes,
     ),
+    ...(store.keyCount === null
+      ? []
+      : [gauge('etcd_debugging_mvcc_keys_total', 'Total number of keys.', store.keyCount)]),
     gauge('etcd_debugging_mvcc_current_revision', 'The current revision of store.', store.revision),
     gauge(
       'etcd_debugging_mvcc_compact_revision',
