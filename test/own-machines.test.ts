@@ -103,6 +103,7 @@ test('what changes only how an etcd works is noted, what asks for something else
     ['--name', 'flag needs an argument: -name', 2],
     ['--auto-tls=perhaps', 'invalid boolean value "perhaps"', 2],
     ['--wal-dir=x', 'log and keys lie in one database', 1],
+    ['grpc-proxy', "etcd's own works in front of a member", 1],
     ['--unsafe-no-fsync', 'what is acknowledged is on disk', 1],
   ]
   for (const [flag, message, exitCode] of refused)
@@ -194,6 +195,7 @@ test('a peer that can never be called is one that does not answer, and ends nobo
   }
   const cases: readonly (readonly [PeerSecurity, url: string])[] = [
     [open, 'http://127.0.0.1:99999'],
+    [open, `unix:///${'long'.repeat(100)}`],
     [{ ...open, call: torn }, 'https://127.0.0.1:2380'],
   ]
   for (const [security, url] of cases) {
@@ -223,10 +225,29 @@ test('a disk of its own may be the data directory, with what its file system has
   await expect(lockDir(dir, 'test')).rejects.toThrow('not empty')
 })
 
+test("who names an etcd's data directory hears how its keys can move", async () => {
+  const dir = dirname(file('lock', ''))
+  mkdirSync(join(dir, 'member/snap'), { recursive: true })
+  writeFileSync(join(dir, 'member/snap/db'), '')
+  await expect(lockDir(dir, 'test')).rejects.toThrow('--initial-snapshot')
+})
+
 test.runIf(existsSync('/dev/full'))('a full disk of logs ends no member', async () => {
   const log = openLog({ 'log-level': 'info', 'log-format': 'json', 'log-outputs': '/dev/full' })
   log('info', 'lost')
   await setTimeout(50)
+})
+
+test('a URL to listen on names an address, or a path that a socket can have', () => {
+  const urls = 'http://localhost:1,https://[::1]:2,unixs:///run/q.sock,unix://localhost:3'
+  expect(listenURLs(urls, 'flag')).toMatchObject([
+    { isSecure: false, address: { host: '127.0.0.1', port: 1 } },
+    { isSecure: true, address: { host: '::1', port: 2 } },
+    { isSecure: true, address: { path: '/run/q.sock' } },
+    { isSecure: false, address: { path: join(process.cwd(), 'localhost:3') } },
+  ])
+  expect(() => listenURLs('http://127.example:1', 'flag')).toThrow('expected IP')
+  expect(() => listenURLs(`unix:///${'x'.repeat(107)}`, 'flag')).toThrow('too long for a socket')
 })
 
 test('founders come in one order, whatever they are called and however they are listed', () => {

@@ -202,6 +202,8 @@ function nameOf(text: string): string {
 function fromArguments(argv: readonly string[]): Texts | Other {
   const texts = new Map<string, string>()
   const rest = [...argv]
+  if (rest[0] === 'gateway' || rest[0] === 'grpc-proxy')
+    throw new FlagError(`there is no ${rest[0]} here: etcd's own works in front of a member`)
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
     const [, written, value] = /^--?([a-z][\w-]*)(?:=(.*))?$/s.exec(arg) ?? []
     if (written === undefined)

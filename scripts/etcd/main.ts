@@ -2,11 +2,10 @@
  * `quorate etcd`: one member of a cluster on a machine of its own, as etcd's own binary runs one.
  * This process has the ports; the member's Worker runs in workerd, in a process beside it.
  */
-import { once } from 'node:events'
-import { existsSync, rmSync } from 'node:fs'
+import { chmodSync, existsSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { openPort, type PortOptions, TlsFileError } from '../../packages/grpc/src/index.ts'
+import { TlsFileError } from '../../packages/grpc/src/index.ts'
 import { ETCD_VERSION } from '../../src/version.ts'
 import { bundle, compatibility } from '../start/bundle.ts'
 import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../start/config.ts'
@@ -14,6 +13,7 @@ import { DataDirError, makeDir, writeRunFile } from '../start/data.ts'
 import { GRPC_SECRET } from '../start/front.ts'
 import { Runtime } from '../start/runtime.ts'
 import { tlsOptions } from '../start/tls.ts'
+import { serveClients } from './clients.ts'
 import { type Birth, type Home, MEMBER_DIR, openHome } from './data.ts'
 import { FlagError, type Flags, HELP, readFlags } from './flags.ts'
 import { type Log, openLog } from './log.ts'
@@ -21,7 +21,7 @@ import { serveMetrics } from './metrics.ts'
 import { acceptPeers, callPeers } from './peers.ts'
 import { peerSecurity, tlsBounds } from './security.ts'
 import { type Settings, settingsOf } from './settings.ts'
-import { foundersIn, type ListenURL, listenURLs, urlsIn } from './urls.ts'
+import { addressOf, foundersIn, listenURLs, urlsIn } from './urls.ts'
 import { handOver, tend } from './watch-over.ts'
 
 /** Names of the sockets between this process and workerd. */
@@ -45,7 +45,7 @@ try {
 
 async function run(flags: Flags): Promise<void> {
   // Of what is made from here on, by workerd too, nothing is for others.
-  process.umask(0o077)
+  const umask = process.umask(0o077)
   const log = openLog(flags)
   for (const note of notes) log('warn', note)
   // All of them have gRPC and JSON.
@@ -70,8 +70,11 @@ async function run(flags: Flags): Promise<void> {
   rmSync(insideSocket(PEERS), { force: true })
   await callPeers(insideSocket(PEERS), security, log)
   await acceptPeers(peers, insideSocket(INSIDE), security, log)
-  await serveClients(clients, options, log)
+  await serveClients(clients, portSocket(CLIENT), options, log)
   await serveMetrics(metrics, portSocket(CLIENT), tls, log)
+  // Who may call by a socket is the operator's choice, as with etcd.
+  for (const { address } of [...clients, ...metrics])
+    if ('path' in address) chmodSync(address.path, 0o777 & ~umask)
   if (!(await runtime.start())) {
     log('fatal', 'workerd did not start; what it said is above')
     process.exit(1)
@@ -156,7 +159,7 @@ function tlsOf(flags: Flags, home: Home, log: Log) {
 function hostsOf(flags: Flags): readonly string[] {
   const names = ['listen-client-urls', 'listen-client-http-urls', 'advertise-client-urls'] as const
   const urls = names.flatMap((name) => urlsIn(flags[name], name))
-  return urls.map((url) => new URL(url).hostname.replace(/^\[|\]$/g, ''))
+  return urls.map(addressOf).flatMap((address) => ('host' in address ? [address.host] : []))
 }
 
 /** The Worker, and how workerd runs it. */
@@ -208,18 +211,4 @@ function stopBySignal(runtime: Runtime, log: Log): void {
     process.kill(process.pid, signal)
   }
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, stop)
-}
-
-async function serveClients(
-  urls: readonly ListenURL[],
-  options: PortOptions,
-  log: Log,
-): Promise<void> {
-  for (const { text, host, port, isSecure } of urls) {
-    // Behind the port there is no TLS.
-    const upstream = { url: new URL(`http://localhost:${port}`), socketPath: portSocket(CLIENT) }
-    const { server } = openPort(upstream, isSecure ? options : {})
-    await once(server.listen({ host, port, exclusive: true }), 'listening')
-    log('info', `serving client traffic ${isSecure ? 'securely' : 'insecurely'}`, { address: text })
-  }
 }

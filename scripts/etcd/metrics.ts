@@ -1,8 +1,8 @@
 /** `--listen-metrics-urls`: ports that say how the member is, and nothing else. */
-import { once } from 'node:events'
 import { createServer, type RequestListener, request } from 'node:http'
 import { createServer as createPort, type Socket } from 'node:net'
 import { SecurePort, type TlsOptions } from '../../packages/grpc/src/index.ts'
+import { listen } from './listen.ts'
 import type { Log } from './log.ts'
 import type { ListenURL } from './urls.ts'
 
@@ -29,10 +29,10 @@ export async function serveMetrics(
       .on('error', () => answer.writeHead(503).end())
       .end()
   }
-  for (const { text, host, port, isSecure } of urls) {
+  for (const { text, address, isSecure } of urls) {
     const plain = createServer(listener)
     const server = isSecure ? secured(tls(), (socket) => plain.emit('connection', socket)) : plain
-    await once(server.listen({ host, port, exclusive: true }), 'listening')
+    await listen(server, address)
     log('info', 'serving metrics', { address: text })
   }
 }

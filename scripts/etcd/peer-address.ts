@@ -13,7 +13,7 @@ export async function addressRefusal(socket: TLSSocket): Promise<string | null> 
   const namesMachines = hosts.length > 0 || names.some((name) => name.startsWith('IP Address:'))
   if (certificate === undefined || !namesMachines) return null
   const address = socket.remoteAddress?.replace(/^::ffff:/, '')
-  if (address === undefined) return 'it has left'
+  if (address === undefined) return 'it has left, or calls by a Unix socket, which has no address'
   if (certificate.checkIP(address) !== undefined) return null
   const why = `its certificate is of ${names.join()}, and it calls from ${address}`
   return hosts.length > 0 && (await isOf(address, hosts)) ? null : why

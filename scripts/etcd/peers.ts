@@ -4,14 +4,22 @@
  * (security.ts).
  */
 import { once } from 'node:events'
-import { Agent, type ClientRequest, createServer, type IncomingMessage, request } from 'node:http'
+import {
+  Agent,
+  type ClientRequest,
+  type ClientRequestArgs,
+  createServer,
+  type IncomingMessage,
+  request,
+} from 'node:http'
 import { connect, createServer as createPort, isIP, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { connect as connectTls } from 'node:tls'
+import { listen } from './listen.ts'
 import type { Log } from './log.ts'
 import type { PeerSecurity } from './security.ts'
-import type { ListenURL } from './urls.ts'
+import { addressOf, type ListenURL } from './urls.ts'
 import { PEER_URLS_HEADER } from './wire.ts'
 
 /** How long a machine that does not answer is tried before its next URL is. */
@@ -28,11 +36,11 @@ export async function acceptPeers(
   security: PeerSecurity,
   log: Log,
 ): Promise<void> {
-  for (const { host, port, text } of urls) {
+  for (const { address, text } of urls) {
     const serve = (socket: Socket): void => join(socket.setNoDelay(), connect(path))
     const refused = (why: string) => log('warn', 'rejected connection on peer endpoint', { why })
     const server = createPort({ noDelay: true }, security.guard(serve, refused))
-    await once(server.listen({ host, port, exclusive: true }), 'listening')
+    await listen(server, address)
     log('info', 'serving peer traffic', { address: text })
   }
 }
@@ -67,7 +75,7 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
     socket.on('error', (error) => {
       if (!('syscall' in error) || error.syscall !== 'connect')
         warn('a peer is not one that we know', {
-          url: `${options.host}:${options.port}`,
+          url: calledBy(options),
           why: error.message.trim(),
         })
     })
@@ -80,7 +88,7 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
       // A certificate without its key, while both are replaced, or a port that is none: Node throws
       // at once, and that would end this process.
       const why = error instanceof Error ? error : new Error(String(error))
-      warn("a peer can't be called", { url: `${options.host}:${options.port}`, why: why.message })
+      warn("a peer can't be called", { url: calledBy(options), why: why.message })
       done?.(why, null as never)
       return null
     }
@@ -123,6 +131,10 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
   await once(server.listen(path), 'listening')
 }
 
+function calledBy({ socketPath, host, port }: ClientRequestArgs): string {
+  return socketPath ?? `${host}:${port}`
+}
+
 function urlsOf({ headers }: IncomingMessage): readonly string[] {
   return String(headers[PEER_URLS_HEADER] ?? '')
     .split(',')
@@ -145,10 +157,11 @@ function reach(
     failed('this member has no peer URL')
     return
   }
-  const [, host = '', port] = /^https?:\/\/(.*):(\d+)$/.exec(url) ?? []
+  const address = addressOf(url)
+  const where = 'path' in address ? { socketPath: address.path } : address
   const { method, url: path } = from
   const { [PEER_URLS_HEADER]: _, ...headers } = from.headers
-  const asked = request({ agent, method, path, headers, host: host.replace(/^\[|\]$/g, ''), port })
+  const asked = request({ agent, method, path, headers, ...where })
   let isReached = false
   const reached = (): void => {
     isReached = true

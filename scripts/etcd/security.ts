@@ -19,7 +19,7 @@ import { SecurePort, type TlsFiles, type TlsOptions } from '../../packages/grpc/
 import { MIN_SECRET_CHARS } from '../../src/limits.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { addressRefusal } from './peer-address.ts'
-import { isLoopback, type ListenURL } from './urls.ts'
+import { isFar, type ListenURL } from './urls.ts'
 
 type Serve = (socket: Socket) => void
 type Warn = (why: string) => void
@@ -72,7 +72,7 @@ export function peerSecurity(
   const isNamed = flags['peer-cert-allowed-cn'] + flags['peer-cert-allowed-hostname'] !== ''
   const isAsked =
     flags['peer-trusted-ca-file'] !== '' || (flags['peer-client-cert-auth'] && isNamed)
-  const far = urls.find(({ host }) => !isLoopback(host))
+  const far = urls.find(isFar)
   if (far !== undefined && !flags['insecure-peers'] && !(isSecure && cert !== '' && isAsked))
     throw new FlagError(
       `whoever reaches ${far.text} could be a member of the cluster: give all members a secret by --peer-secret-file, ` +

@@ -12,7 +12,7 @@ import { parseQuota } from '../../src/member/proposal/quota.ts'
 import { GRPC_SECRET } from '../start/front.ts'
 import type { Birth } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
-import { isLoopback, type ListenURL, urlsIn } from './urls.ts'
+import { isFar, type ListenURL, urlsIn } from './urls.ts'
 
 /** Raft waits for a silent leader ten ticks and more. */
 const ELECTION_TICKS = 10
@@ -53,8 +53,7 @@ export function settingsOf(
   const secrets = secretsOf(flags, env)
   // Whoever comes from elsewhere may call, as with etcd, unless there is a password. On this
   // machine alone that is not needed, and a browser's pages stay out.
-  const isFar = clients.some(({ host }) => !isLoopback(host))
-  const isOpen = isFar && secrets.QUORATE_ROOT_PASSWORD === undefined
+  const isOpen = clients.some(isFar) && secrets.QUORATE_ROOT_PASSWORD === undefined
   return {
     vars: {
       QUORATE_MEMBERS: members.join(),

@@ -1,29 +1,53 @@
 /** URLs of etcd's flags. */
 import { createHash } from 'node:crypto'
+import { isIP } from 'node:net'
+import { resolve } from 'node:path'
 import { isName } from '../../src/cluster/names.ts'
 import { FlagError } from './flags.ts'
+
+/** A port, or the whole path of a Unix socket. */
+export type Address = { readonly host: string; readonly port: number } | { readonly path: string }
 
 export interface ListenURL {
   readonly text: string
   readonly isSecure: boolean
-  readonly host: string
-  readonly port: number
+  readonly address: Address
+}
+
+/** As in etcd: `unix:///run/etcd.sock` is a whole path, `unix://etcd.sock` a relative one. */
+const UNIX_URL = /^unixs?:\/\/(.+)$/i
+/** Bytes of a socket's path: Linux takes no more. */
+const MAX_SOCKET_PATH_BYTES = 107
+/** The process goes to another directory later. */
+const START_DIR = process.cwd()
+
+export function addressOf(url: string): Address {
+  const [, path] = UNIX_URL.exec(url) ?? []
+  if (path !== undefined) return { path: resolve(START_DIR, path) }
+  const [, host = '', port] = /^https?:\/\/(.*):(\d+)$/i.exec(url) ?? []
+  return { host: host.replace(/^\[|\]$/g, '').toLowerCase(), port: Number(port) }
 }
 
 /** `given`: the flag, for who made the mistake. */
 export function listenURLs(text: string, given: string): readonly ListenURL[] {
-  return urlsIn(text, given).map((url) => {
-    const { protocol, hostname } = new URL(url)
-    const host = hostname.replace(/^\[|\]$/g, '')
-    if (host !== 'localhost' && !/^[\d.]+$/.test(host) && !host.includes(':'))
-      throw new FlagError(`--${given}: expected IP in URL for binding (${url})`)
-    return {
-      text: url,
-      isSecure: protocol === 'https:',
-      host: host === 'localhost' ? '127.0.0.1' : host,
-      port: Number(/\d+$/.exec(url)?.[0]),
-    }
-  })
+  return urlsIn(text, given).map((url) => ({
+    text: url,
+    isSecure: /^\w+s:/i.test(url),
+    address: bindingOf(url, given),
+  }))
+}
+
+function bindingOf(url: string, given: string): Address {
+  const address = addressOf(url)
+  if ('path' in address) {
+    if (Buffer.byteLength(address.path) <= MAX_SOCKET_PATH_BYTES) return address
+    throw new FlagError(
+      `--${given}: ${address.path} is too long for a socket, which has ${MAX_SOCKET_PATH_BYTES} bytes`,
+    )
+  }
+  if (address.host === 'localhost') return { ...address, host: '127.0.0.1' }
+  if (isIP(address.host) !== 0) return address
+  throw new FlagError(`--${given}: expected IP in URL for binding (${url})`)
 }
 
 export function urlsIn(text: string, given: string): readonly string[] {
@@ -32,8 +56,7 @@ export function urlsIn(text: string, given: string): readonly string[] {
     .map((url) => url.trim())
     .filter((url) => url !== '')
   for (const url of urls) {
-    if (/^unixs?:/i.test(url))
-      throw new FlagError(`--${given}: Unix sockets are not served; take a port on 127.0.0.1`)
+    if (UNIX_URL.test(url)) continue
     // A URL object leaves out a port that is its scheme's own.
     if (!/^https?:\/\/([^/?#@:[\]]+|\[[\da-f:.]+\]):\d{1,5}\/?$/i.test(url) || !URL.canParse(url))
       throw new FlagError(
@@ -43,8 +66,9 @@ export function urlsIn(text: string, given: string): readonly string[] {
   return urls.map((url) => url.replace(/\/$/, ''))
 }
 
-export function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127\./.test(host)
+/** Whether other machines can reach it. */
+export function isFar({ address }: ListenURL): boolean {
+  return 'host' in address && address.host !== '::1' && !address.host.startsWith('127.')
 }
 
 /** A member of `--initial-cluster`. */

@@ -218,6 +218,10 @@ function refuseForeign(path: string): void {
   const isOurs = (name: string): boolean =>
     name === LOCK || name === LOST || name.startsWith(BIRTH) || existsSync(join(path, name, BIRTH))
   if (names.includes(BIRTH) || names.every(isOurs)) return
+  if (existsSync(join(path, 'member/snap/db')))
+    throw new DataDirError(
+      `${path} has the data of an etcd: its keys move by a snapshot (etcdctl snapshot save), which quorate etcd takes with --initial-snapshot and another --data-dir.`,
+    )
   throw new DataDirError(
     `${path} is not empty and not a data directory of Quorate (it has no ${BIRTH}).`,
   )

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request as plainRequest } from 'node:http'
 import { request } from 'node:https'
 import { connect, createServer } from 'node:net'
@@ -10,7 +10,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { extension, Id, issue, selfSigned } from '../../packages/grpc/src/certificates.ts'
 import { der, SEQUENCE } from '../../packages/grpc/src/der.ts'
 import { address, root, start, temporaryDir, waitFor } from './cluster.ts'
-import { hasDisks, machines, ready } from './own.ts'
+import { hasDisks, type Machine, machines, ready } from './own.ts'
 
 interface Listed {
   readonly ID: string
@@ -225,6 +225,58 @@ test("who has to show a certificate to clients' ports has to for metrics; paths 
     })
   expect(await statusFor({ cert: ann.cert, key: ann.key })).toBe(200)
   await expect(statusFor({})).rejects.toThrow()
+})
+
+test('clients, peers and metrics are served by Unix sockets, also after a death', async () => {
+  const dir = temporaryDir(onTestFinished)
+  const [m1, m2] = await machines(dir, 'm1', 'm2')
+  if (!m1 || !m2) throw new Error('two machines were asked for')
+  const run = ({ name, run }: Machine, client = `${name}.sock`) => {
+    const [own, peer] = [`unix://${dir}/${client}`, `unix://${dir}/${name}.peer`]
+    return run(
+      ...['--initial-cluster', `m1=unix://${dir}/m1.peer,m2=unix://${dir}/m2.peer`],
+      ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
+      ...['--listen-client-urls', own, '--advertise-client-urls', own],
+      ...['--listen-metrics-urls', `unix://${relative(root, dir)}/${name}.metrics`],
+    )
+  }
+  const ask = async (socket: string, path: string, body?: object) => {
+    const method = body ? 'POST' : 'GET'
+    const asked = plainRequest({ socketPath: join(dir, socket), path, method, agent: false })
+    const [answer] = await once(asked.end(JSON.stringify(body)), 'response')
+    return text(answer)
+  }
+  const [first, second] = [run(m1), run(m2)]
+  await ready(first, second)
+  await ask('m1.sock', '/v3/kv/put', { key: btoa('a'), value: btoa('by socket') })
+  expect(await ask('m2.metrics', '/health')).toContain('"health":"true"')
+  expect(statSync(join(dir, 'm1.peer')).mode & 0o077).toBe(0)
+
+  second.child.kill('SIGKILL')
+  await second.exited
+  // Neither the socket of who lives is taken away, nor a file.
+  writeFileSync(join(dir, 'notes'), 'mine')
+  for (const taken of ['m1.sock', 'notes']) {
+    const refused = run(m2, taken)
+    expect(await refused.exited).toBe(1)
+    expect(refused.output()).toContain('EADDRINUSE')
+  }
+  expect(readFileSync(join(dir, 'notes'), 'utf8')).toBe('mine')
+  await ready(run(m2))
+  for (const socket of ['m1.sock', 'm2.sock'])
+    expect(await ask(socket, '/v3/kv/range', { key: btoa('a') })).toContain(btoa('by socket'))
+})
+
+test('an address that is named with TLS and without speaks both', async () => {
+  const [m1] = await machines(temporaryDir(onTestFinished), 'm1')
+  if (!m1) throw new Error('a machine was asked for')
+  const secure = m1.url.replace('http:', 'https:')
+  await ready(m1.run('--listen-client-urls', `${m1.url},${secure}`, '--auto-tls'))
+  await put(m1.url, 'a', 'in clear')
+  const ca = readFileSync(join(m1.dir, 'tls/cert.pem'))
+  const asked = request(`${secure}/v3/kv/range`, { method: 'POST', ca, agent: false })
+  const [answer] = await once(asked.end(JSON.stringify({ key: btoa('a') })), 'response')
+  expect(await text(answer)).toContain(btoa('in clear'))
 })
 
 test('keys move to a cluster of npm start by a snapshot, and back', async () => {

@@ -15,6 +15,7 @@ import { isHere, type Upstream } from './upstream.ts'
 import { Vouching } from './vouch.ts'
 
 export { selfSigned } from './certificates.ts'
+export { createMixedPort } from './port.ts'
 export { SecurePort, TlsFileError, type TlsFiles, type TlsOptions } from './tls.ts'
 export type { Upstream } from './upstream.ts'
 

@@ -59,6 +59,14 @@ export function createSecurePort(tls: Serve): Server {
   return createPort((begin) => (begin[0] === HANDSHAKE ? tls : refuseClear))
 }
 
+/** One address for two ports, of which neither listens itself: one with TLS, one without. */
+export function createMixedPort(secure: Server, open: Server): Server {
+  return createPort((begin) => {
+    const server = begin[0] === HANDSHAKE ? secure : open
+    return (socket) => server.emit('connection', socket)
+  })
+}
+
 function refuseClear(socket: Socket): void {
   socket.write(NO_TLS)
   leave(socket)
