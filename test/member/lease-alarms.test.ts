@@ -139,3 +139,16 @@ test('a lease does not end early where its leader’s clock jumped between two s
   cluster.run(3000)
   expect(cluster.m1.timeToLive(7).ttl).toBeGreaterThan(500)
 })
+
+test('a lease does not end late where its leader’s clock went back between two sleeps', () => {
+  const cluster = newCluster(3)
+  cluster.m1.grant(7, 60)
+  const end = cluster.now + 60_000
+  cluster.sleep()
+  cluster.m1.put('a')
+  cluster.leader.node.jump(-3_600_000)
+  cluster.loop.run(end - 1500)
+  expect(cluster.hasLease(7)).toBe(true)
+  cluster.loop.run(end + 3000)
+  expect(cluster.hasLease(7)).toBe(false)
+})

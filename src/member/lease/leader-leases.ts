@@ -173,8 +173,9 @@ export class LeaderLeases implements LeaseRole {
     const { marker } = this.#parts
     const { behind } = this.#clock
     // The marker outlasts a waking. A jump of the clock that it does not know of would count as
-    // time asleep, the next time that it is read.
-    if (marker.value !== null && behind > marker.value.behind)
+    // time asleep, the next time that it is read; one backwards would undo all time since the
+    // marker, at every waking.
+    if (marker.value !== null && behind !== marker.value.behind)
       marker.set({ ...marker.value, behind, at: now })
     this.#expire()
     this.#announceDue(tick, now)
