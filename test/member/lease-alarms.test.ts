@@ -152,3 +152,23 @@ test('a lease does not end late where its leader’s clock went back between two
   cluster.loop.run(end + 3000)
   expect(cluster.hasLease(7)).toBe(false)
 })
+
+test.each([1, 3])(
+  'of %i members a lease does not end early where its leader’s clock jumped just before it slept',
+  (size) => {
+    const sleepsAfter = (cluster: Cluster): number => {
+      cluster.m1.grant(7, 600)
+      return cluster.until(() => cluster.m1.asleep)
+    }
+    const awakeMs = sleepsAfter(newCluster(size))
+    for (const before of [5, 150]) {
+      const cluster = newCluster(size)
+      cluster.m1.grant(7, 600)
+      cluster.run(awakeMs - before)
+      expect(cluster.m1.asleep).toBe(false)
+      cluster.m1.node.jump(3_600_000)
+      cluster.sleep()
+      expect(cluster.m1.timeToLive(7).ttl).toBeGreaterThan(500)
+    }
+  },
+)

@@ -122,6 +122,18 @@ export class LeaderLeases implements LeaseRole {
     return true
   }
 
+  /**
+   * Keeps the marker, which outlasts a waking, true to the clock. A jump that it does not know of
+   * would count as time asleep, the next time that it is read; one backwards would undo all time
+   * since the marker, at every waking.
+   */
+  noteJump(): void {
+    const { marker, ports } = this.#parts
+    const { behind } = this.#clock
+    if (marker.value !== null && behind !== marker.value.behind)
+      marker.set({ ...marker.value, behind, at: ports.clock.now() })
+  }
+
   /** The time of the sleep counts for leases too. */
   onWake(): void {
     const { marker, ports } = this.#parts
@@ -170,13 +182,7 @@ export class LeaderLeases implements LeaseRole {
   }
 
   tick(now: number, tick: number): void {
-    const { marker } = this.#parts
-    const { behind } = this.#clock
-    // The marker outlasts a waking. A jump of the clock that it does not know of would count as
-    // time asleep, the next time that it is read; one backwards would undo all time since the
-    // marker, at every waking.
-    if (marker.value !== null && behind !== marker.value.behind)
-      marker.set({ ...marker.value, behind, at: now })
+    this.noteJump()
     this.#expire()
     this.#announceDue(tick, now)
   }

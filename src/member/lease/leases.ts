@@ -77,6 +77,11 @@ export class Leases {
     return this.#leaderLeases?.beforeSleep() ?? true
   }
 
+  /** The member falls asleep: no tick has come here since it fell silent. */
+  onSleep(): void {
+    this.#leaderLeases?.noteJump()
+  }
+
   /** After a planned sleep that memory outlasted: the time of the sleep counts for leases too. */
   onWake(): void {
     this.#leaderLeases?.onWake()

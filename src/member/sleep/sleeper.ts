@@ -312,7 +312,7 @@ export class Sleeper {
   }
 
   #beforeSleep(why: SleepReason): void {
-    const { raft, store, leader, consensus, absent, deadlines, physical } = this.#host
+    const { raft, store, leader, consensus, absent, deadlines, physical, leases } = this.#host
     raft.sleep()
     // What few entries did is left to the log: a new life applies them again.
     if (!store.isUnwrittenWithin(SLEEP_ENTRIES, SLEEP_BYTES)) store.flush()
@@ -321,6 +321,7 @@ export class Sleeper {
     if (isNew) this.#lastLeader = leader
     if (isNew || !consensus.isCommitSaved) consensus.saveLastLeader(this.#lastLeader)
     absent.beforeSleep()
+    leases.onSleep()
     deadlines.rest()
     this.#mustLetGo = true
     this.meter.onSleep(why)
