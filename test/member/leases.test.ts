@@ -10,6 +10,7 @@ import {
   keepAlives,
   Method,
   manyPuts,
+  revoke,
   status,
 } from '../harness/requests.ts'
 
@@ -135,6 +136,23 @@ describe('a lease', () => {
     m1.node.service = 0.05
     cluster.until(() => over.answer !== undefined)
     expect(ttlOf(over.answer)).toBe(0)
+  })
+
+  it('is kept alive where what waits there is the revoke of an earlier lease with its id', () => {
+    cluster = new Cluster({ size: 1, sleepless: true })
+    const { m1 } = cluster
+    for (let k = 0; k < 750; k++) m1.ask(manyPuts(100, (i) => `${k < 250 ? 'j' : 'k'}${k}-${i}`))
+    m1.grant(7, 2)
+    m1.node.service = 200
+    m1.begin(del('j', { rangeEnd: 'k' }))
+    m1.begin(revoke(7))
+    const granted = m1.begin(grant(7, 3))
+    m1.begin(del('k', { rangeEnd: 'l' }))
+    cluster.until(() => granted.answer !== undefined)
+    expect(m1.liveReplica.counters.leasesExpired).toBe(1)
+    m1.kill(10)
+    cluster.run(50)
+    expect(m1.keepAlive(7, { timeoutMs: 30_000 })).toBe(3)
   })
 
   it('is answered 0 once its revoke is on its way', () => {

@@ -115,13 +115,15 @@ export class Applier {
 
   /**
    * The leases that a leader found over and whose revoke waits here, each with the index of the
-   * last such entry. It reads all that waits.
+   * last such entry. A revoke of an earlier lease with the same id ends nothing, and is left out.
+   * It reads all that waits.
    */
   waitingExpiries(): Map<LeaseId, LogIndex> {
     const expiries = new Map<LeaseId, LogIndex>()
     for (const entry of this.#backlog.entries()) {
-      const id = isRequest(entry) ? expiredLeaseOf(entry.data) : null
-      if (id !== null) expiries.set(id, entry.index)
+      const over = isRequest(entry) ? expiredLeaseOf(entry.data) : null
+      if (over !== null && this.#store.lease(over.id)?.index === over.index)
+        expiries.set(over.id, entry.index)
     }
     return expiries
   }

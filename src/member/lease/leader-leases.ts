@@ -33,7 +33,7 @@ export class LeaderLeases implements LeaseRole {
    * Leases that an earlier leader found over, each with the index of its revoke, where that was
    * not applied yet at this term's first confirmation; null: none has come.
    */
-  #expiredBefore: ReadonlyMap<LeaseId, LogIndex> | null = null
+  #expiredBefore: Map<LeaseId, LogIndex> | null = null
   /** Keepalives of leases that are over: the revoke decides their answer. */
   readonly #awaitingRevoke = new Map<LeaseId, ReceivedLeaseRequest[]>()
   readonly #responses = new LeaseResponses()
@@ -161,7 +161,8 @@ export class LeaderLeases implements LeaseRole {
     const confirmed = this.#confirmed
     const { store, applier } = this.#parts.host
     // A round confirms only once all entries of earlier terms are committed. But they may wait
-    // behind a long one: a lease renewed now would end when its revoke's turn comes.
+    // behind a long one: a lease renewed now would end when its revoke's turn comes. The grant
+    // that such a revoke names was applied by its proposer, and so it is here by now.
     this.#expiredBefore ??= applier.waitingExpiries()
     this.#confirmed = []
     for (const request of confirmed) {
@@ -201,6 +202,7 @@ export class LeaderLeases implements LeaseRole {
   /** A revoke was applied, whichever member proposed it. */
   onRevoked({ request, id }: AppliedRevoke): void {
     this.#revokes.delete(request)
+    this.#expiredBefore?.delete(id)
     this.#lessor.revoked(id)
     this.#hasRoom = true
     this.#answerAwaiting(id)

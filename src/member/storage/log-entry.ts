@@ -23,11 +23,12 @@ import {
   decodeAlarm,
   decodeDowngrade,
 } from '../../etcd/maintenance.ts'
+import type { Expired } from '../../lease/index.ts'
 import { requestIdOf } from '../../mvcc/bytes.ts'
 import type { WriteRequest } from '../../mvcc/types.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { authRevision, type LeaseId, type LogIndex, logIndex, type RequestId } from '../../types.ts'
+import { authRevision, type LogIndex, logIndex, type RequestId } from '../../types.ts'
 import { FORMAT_2, FORMAT_3, FORMAT_4 } from '../../version.ts'
 
 const Method = quorate.member.Method
@@ -155,9 +156,10 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
 }
 
 /** The lease that a leader's own revoke ends because it is over; null: the entry is another. */
-export function expiredLeaseOf(data: Uint8Array): LeaseId | null {
+export function expiredLeaseOf(data: Uint8Array): Expired | null {
   const { leaseRevoke, granted } = quorate.member.LogEntry.decode(data)
-  return leaseRevoke && toNumber(granted) > 0 ? decodeLeaseRevoke(leaseRevoke).id : null
+  const index = logIndex(toNumber(granted))
+  return leaseRevoke && index > 0 ? { id: decodeLeaseRevoke(leaseRevoke).id, index } : null
 }
 
 function requestOf(e: quorate.member.LogEntry, format: number): EntryRequest {
