@@ -264,13 +264,7 @@ export class ClusterMember {
   }
 
   timeToLive(...request: Rest<typeof requests.timeToLive>): Lifetime {
-    const wire = etcd.LeaseTimeToLiveResponse.decode(this.#body(requests.timeToLive(...request)))
-    return {
-      ttl: toNumber(wire.TTL),
-      granted: toNumber(wire.grantedTTL),
-      keys: wire.keys.map((k) => Buffer.from(k).toString()),
-      revision: toNumber(wire.header?.revision),
-    }
+    return lifetimeOf(this.ask(requests.timeToLive(...request)))
   }
 
   /** Alarms that the answer names, as `member:type`. */
@@ -389,4 +383,15 @@ export class ClusterMember {
 /** What a keepalive was answered. */
 export function ttlOf(answer: IAnswer | null | undefined): number {
   return toNumber(etcd.LeaseKeepAliveResponse.decode(answer?.body ?? NOTHING).TTL)
+}
+
+/** What a question how long a lease has to live was answered. */
+export function lifetimeOf(answer: IAnswer | null | undefined): Lifetime {
+  const wire = etcd.LeaseTimeToLiveResponse.decode(answer?.body ?? NOTHING)
+  return {
+    ttl: toNumber(wire.TTL),
+    granted: toNumber(wire.grantedTTL),
+    keys: wire.keys.map((k) => Buffer.from(k).toString()),
+    revision: toNumber(wire.header?.revision),
+  }
 }

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest'
+import { ANSWERS_BYTES } from '../../src/limits.ts'
 import { Cluster } from '../harness/cluster.ts'
-import { type Pending, ttlOf } from '../harness/member.ts'
+import { lifetimeOf, type Pending, ttlOf } from '../harness/member.ts'
 import { refusal } from '../harness/refused.ts'
 import {
   del,
@@ -12,6 +13,7 @@ import {
   manyPuts,
   revoke,
   status,
+  timeToLive,
 } from '../harness/requests.ts'
 
 let cluster: Cluster
@@ -28,6 +30,13 @@ function rest(): void {
       while (awake.leases.beforeSleep() === false);
     })
   })
+}
+
+/** Answers that nobody takes fill the leader's room, until what is returned is called. */
+function fillRoom(): () => void {
+  const room = cluster.leader.life?.member.room
+  room?.add(ANSWERS_BYTES)
+  return () => room?.remove(ANSWERS_BYTES)
 }
 
 describe('a lease', () => {
@@ -182,6 +191,21 @@ describe('a lease', () => {
     cluster.until(() => !cluster.hasLease(7))
     expect(cluster.now - from).toBeGreaterThanOrEqual(4000)
     expect(cluster.now - from).toBeLessThan(4000 + LITTLE)
+  })
+
+  it('is not shown with the keys of a later lease with its id', () => {
+    cluster = new Cluster({ size: 1, sleepless: true })
+    const { m1 } = cluster
+    m1.grant(7, 600)
+    const release = fillRoom()
+    const asked = m1.begin(timeToLive(7))
+    cluster.run(100)
+    m1.revoke(7)
+    m1.grant(7, 30)
+    m1.put('later', 'v', { lease: 7 })
+    release()
+    cluster.until(() => asked.answer !== undefined)
+    expect(lifetimeOf(asked.answer)).not.toMatchObject({ granted: 600, keys: ['later'] })
   })
 
   it('keeps no key that another lease took, or that was put without', () => {

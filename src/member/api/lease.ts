@@ -155,10 +155,12 @@ export class LeaseCalls {
   #timeToLive(request: convert.LeaseTimeToLiveRequest, call: AskedCall, reply: Reply): void {
     const { store } = this.#replica
     const { id } = request
-    const answer = ({ ttl: grantedTtl, remaining }: LeaseResponse): Answer => {
+    const answer = ({ ttl: grantedTtl, remaining, index }: LeaseResponse): Answer => {
       if (request.keys) this.#replica.access.leases(call, [id], 'read')
       const keys: Uint8Array[] = []
-      if (grantedTtl === 0 || store.lease(id) === null) {
+      const lease = store.lease(id)
+      // One that was granted since the leader's response is another lease with the same id.
+      if (grantedTtl === 0 || lease === null || lease.index > index) {
         return {
           body: convert.encodeLeaseTimeToLiveResponse(this.#owner.header(), {
             id,
