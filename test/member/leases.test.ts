@@ -11,6 +11,7 @@ import {
   keepAlives,
   Method,
   manyPuts,
+  put,
   revoke,
   status,
   timeToLive,
@@ -206,6 +207,22 @@ describe('a lease', () => {
     release()
     cluster.until(() => asked.answer !== undefined)
     expect(lifetimeOf(asked.answer)).not.toMatchObject({ granted: 600, keys: ['later'] })
+  })
+
+  it('is not shown with half of its keys, though the answer has waited for room', () => {
+    cluster = new Cluster({ size: 1, sleepless: true })
+    const { m1 } = cluster
+    m1.grant(7, 600)
+    for (let k = 0; k < 3000; k++) m1.begin(put(`k${k}`, 'v', { lease: 7 }))
+    cluster.run(1000)
+    const release = fillRoom()
+    const asked = m1.begin(timeToLive(7))
+    cluster.run(100)
+    m1.begin(revoke(7))
+    cluster.until(() => m1.liveReplica.store.pendingJob !== null)
+    release()
+    cluster.until(() => asked.answer !== undefined)
+    expect([0, 3000]).toContain(lifetimeOf(asked.answer).keys.length)
   })
 
   it('keeps no key that another lease took, or that was put without', () => {

@@ -18,6 +18,9 @@ export interface CallsOwner {
    */
   read(call: AskedCall, linearizable: boolean, reply: Reply, serve: () => void): void
   write(call: AskedCall, method: PendingWrite['method'], body: Uint8Array, reply: Reply): void
-  /** Builds an answer that may be long and comes in one piece, when there is room for it. */
-  whenRoom(call: AskedCall, reply: Reply, build: () => Answer): void
+  /**
+   * Builds an answer that may be long and comes in one piece, when there is room for it. Where
+   * `build` returns null, it has seen to the reply itself.
+   */
+  whenRoom(call: AskedCall, reply: Reply, build: () => Answer | null): void
 }

@@ -302,8 +302,12 @@ export class Calls {
   }
 
   /** Builds an answer in one piece, however long, when there is room for it. */
-  #whenRoom(call: Call, reply: Reply, build: () => Answer): void {
-    this.#replica.jobs.whenRoom(() => reply(build()), {
+  #whenRoom(call: Call, reply: Reply, build: () => Answer | null): void {
+    const answer = (): void => {
+      const built = build()
+      if (built !== null) reply(built)
+    }
+    this.#replica.jobs.whenRoom(answer, {
       fail: (error) => reply(refusal(error)),
       deadline: this.#deadline(call),
       queued: reply.queued,

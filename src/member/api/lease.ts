@@ -187,8 +187,14 @@ export class LeaseCalls {
         }),
       }
     }
+    const withKeys = (lease: LeaseResponse): Answer | null => {
+      if (store.pendingJob === null) return answer(lease)
+      // A long entry began while the answer waited for room, and may have taken some of the keys.
+      this.#timeToLive(request, call, reply)
+      return null
+    }
     this.#ask(id, false, call, reply, (lease) => {
-      if (request.keys) this.#owner.whenRoom(call, reply, () => answer(lease))
+      if (request.keys) this.#owner.whenRoom(call, reply, () => withKeys(lease))
       else refusing(reply, () => reply(answer(lease)))
     })
   }
