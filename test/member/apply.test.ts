@@ -2,15 +2,19 @@
  * One turn of a member does a little, whatever it is asked for. A turn that takes too long ends its
  * life, and each life after, since the entry is in the log.
  */
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { AuthResult } from '../../src/auth/index.ts'
 import { encodeDeleteRangeRequest, encodeTxnRequest } from '../../src/etcd/requests-write.ts'
+import { PROPOSAL_TIMEOUT_MS } from '../../src/limits.ts'
 import { permitsWrite } from '../../src/member/access/permissions.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { authRevision, type LeaseId } from '../../src/types.ts'
+import { Cluster } from '../harness/cluster.ts'
+import { call, manyPuts, writes } from '../harness/requests.ts'
 import { Solo } from '../harness/solo.ts'
 import { Replica } from '../mvcc/replica.ts'
 import { bytes, del, grant, put, txn } from '../mvcc/requests.ts'
+import { etcd } from '../proto/generated/etcd.js'
 
 const { Method } = quorate.member
 const many = <T>(n: number, make: (i: number) => T): T[] =>
@@ -83,4 +87,21 @@ test('a lease is checked once for all the puts of a transaction', () => {
   const puts = many(100, (i) => put(`k${i}`, '', { lease }))
   expect(permitsWrite(store, who, txn([], puts))).toBe(AuthResult.Ok)
   expect(looks).toBe(1)
+})
+
+test('a transaction that compares for long is answered when it is done, not timed out', () => {
+  const cluster = new Cluster({ size: 1, sleepless: true })
+  onTestFinished(() => cluster.dispose())
+  const { m1 } = cluster
+  for (let k = 0; k < 400; k++) m1.ask(manyPuts(100, (i) => `k${k}-${i}`))
+  m1.node.service = 200
+  const allExist = { key: bytes('k'), rangeEnd: bytes('l'), result: 1, version: 0 }
+  const from = cluster.now
+  const asked = m1.begin(
+    call(Method.TXN, etcd.TxnRequest, { compare: [allExist], success: [writes('x')] }),
+  )
+  cluster.until(() => asked.answer !== undefined)
+  expect(cluster.now - from).toBeGreaterThan(PROPOSAL_TIMEOUT_MS)
+  expect(asked.answer?.message ?? '').toBe('')
+  expect(m1.has('x')).toBe(true)
 })

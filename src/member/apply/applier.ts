@@ -88,6 +88,11 @@ export class Applier {
     return this.#held && job !== null && !this.#finishes.has(job.index) ? job.index : null
   }
 
+  /** An entry takes several turns and waits for nothing; it may only have compared so far. */
+  get isAtWork(): boolean {
+    return (this.#current !== null || this.#store.pendingJob !== null) && this.held === null
+  }
+
   /** Reads at indexes up to this one may be served: they need no entry that does not show yet. */
   get readable(): LogIndex {
     const { appliedIndex, pendingJob } = this.#store

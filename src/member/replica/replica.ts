@@ -422,9 +422,7 @@ export class Replica {
   // ---- time ----
 
   #expireWrites(now: number): void {
-    const working =
-      this.store.pendingJob !== null && this.applier.held === null && !this.catchUp.receives
-    this.writes.expire(now, this.#ticks, working)
+    this.writes.expire(now, this.#ticks, this.applier.isAtWork && !this.catchUp.receives)
   }
 
   /**
