@@ -151,7 +151,12 @@ function tlsOf(flags: Flags, home: Home, log: Log) {
       { pair, years: Number(years), trustedCa, clientCertAuth, crl },
       hostsOf(flags),
     )
-    return { ...options, bounds: tlsBounds(flags), log: (why: string) => log('warn', why) }
+    return {
+      ...options,
+      bounds: tlsBounds(flags),
+      log: (line: string) => log('warn', line),
+      onRefused: (why: string) => log('warn', 'rejected connection on client endpoint', { why }),
+    }
   }
 }
 

@@ -225,6 +225,8 @@ test("who has to show a certificate to clients' ports has to for metrics; paths 
     })
   expect(await statusFor({ cert: ann.cert, key: ann.key })).toBe(200)
   await expect(statusFor({})).rejects.toThrow()
+  const isLogged = () => started.output().includes('rejected connection on client endpoint')
+  expect(await waitFor(isLogged, 5000)).toBe(true)
 })
 
 test('clients, peers and metrics are served by Unix sockets, also after a death', async () => {

@@ -27,6 +27,8 @@ export interface TlsOptions {
   readonly bounds?: Pick<SecureContextOptions, 'minVersion' | 'ciphers'>
   /** Hears why a client was sent away, and of files that can't be read. */
   readonly log?: (line: string) => void
+  /** Hears why a client was sent away, in the place of `log`. */
+  readonly onRefused?: (why: string) => void
 }
 
 /** As long as etcd waits. */
@@ -125,7 +127,9 @@ export class SecurePort {
   }
 
   #onRefused(why: string): void {
-    this.#options.log?.(`a client was sent away by TLS: ${why}`)
+    const { log, onRefused } = this.#options
+    if (onRefused) onRefused(why)
+    else log?.(`a client was sent away by TLS: ${why}`)
   }
 }
 
