@@ -11,6 +11,17 @@ import { course } from './course.ts'
 const SEEDS = Number(process.env.MEMBERSHIP_SEEDS ?? 100)
 const FROM = Number(process.env.MEMBERSHIP_FROM ?? 1)
 
+const machine = {
+  name: 'one',
+  clientURLs: [],
+  peerURLs: {},
+  tickMs: 100,
+  watchProgressMs: 600_000,
+  maxTxnOps: 128,
+  steadyMs: 0,
+  sleeps: true,
+}
+
 describe('adding', () => {
   it('brings a voter to life with the state, which then votes', () => {
     const c = new Cluster()
@@ -41,16 +52,6 @@ describe('adding', () => {
   })
 
   it('takes what a machine says of itself though a hundred changes wait there', () => {
-    const machine = {
-      name: 'one',
-      clientURLs: [],
-      peerURLs: {},
-      tickMs: 100,
-      watchProgressMs: 600_000,
-      maxTxnOps: 128,
-      steadyMs: 0,
-      sleeps: true,
-    }
     const c = new Cluster({ config: (name) => (name === 'm1' ? { machine } : {}) })
     const { lives } = c.m1.node
     c.m2.cut()
@@ -58,6 +59,18 @@ describe('adding', () => {
     for (let n = 0; n < MAX_MEMBER_CHANGES; n++) c.m1.begin(memberAdd(`http://x${n}.weur:2380`))
     c.run(5000)
     expect(c.m1.node.lives).toBe(lives)
+  })
+
+  it.each([
+    ['long together', 6000, 'ok'],
+    ['together for a moment', 0, '14 etcdserver: unhealthy cluster'],
+  ])('by a new leader counts how long machines were there before it: %s', (_, ms, expected) => {
+    const steady = { ...machine, steadyMs: 5000, sleeps: false }
+    const c = new Cluster({ config: (name) => ({ machine: { ...steady, name } }) })
+    c.run(ms)
+    const { leader, follower } = c
+    leader.moveLeader(leader.idOf(follower.name))
+    expect(outcome(() => follower.ask(memberAdd('http://m4.weur:2380')))).toBe(expected)
   })
 
   it('refuses a second learner, a name that is taken, and what is no URL', () => {
