@@ -1,4 +1,5 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto'
+import type { LookupAddress } from 'node:dns'
 import { once } from 'node:events'
 import {
   closeSync,
@@ -21,6 +22,7 @@ import { extension, Id, issue } from '../packages/grpc/src/certificates.ts'
 import { der, SEQUENCE } from '../packages/grpc/src/der.ts'
 import { type Flags, readFlags } from '../scripts/etcd/flags.ts'
 import { openLog } from '../scripts/etcd/log.ts'
+import { peerLookup } from '../scripts/etcd/lookup.ts'
 import { callPeers } from '../scripts/etcd/peers.ts'
 import { type PeerSecurity, peerSecurity, tlsBounds } from '../scripts/etcd/security.ts'
 import { settingsOf } from '../scripts/etcd/settings.ts'
@@ -217,6 +219,27 @@ test('a peer that can never be called is one that does not answer, and ends nobo
   }
 })
 
+test("a peer's name is looked up once at a time, and a silent name server loses no peer", async () => {
+  const asked: PromiseWithResolvers<LookupAddress[]>[] = []
+  const lookup = peerLookup(() => {
+    const one = Promise.withResolvers<LookupAddress[]>()
+    asked.push(one)
+    return one.promise
+  })
+  const find = () =>
+    new Promise((resolve) => lookup('m1', {}, (error, address) => resolve(error ?? address)))
+  const unknown = [find(), find()]
+  expect(asked.length).toBe(1)
+  asked[0]?.reject('no such name')
+  expect(await Promise.all(unknown)).toEqual(['no such name', 'no such name'])
+  for (const address of ['10.0.0.1', '10.0.0.2']) {
+    const found = find()
+    asked.at(-1)?.resolve([{ address, family: 4 }])
+    expect(await found).toBe(address)
+  }
+  expect([await find(), await find(), asked.length]).toEqual(['10.0.0.2', '10.0.0.2', 4])
+})
+
 test('a disk of its own may be the data directory, with what its file system has there', async () => {
   const dir = dirname(file('lock', ''))
   mkdirSync(join(dir, 'lost+found'))
@@ -233,7 +256,7 @@ test("who names an etcd's data directory hears how its keys can move", async () 
 })
 
 test.runIf(existsSync('/dev/full'))('a full disk of logs ends no member', async () => {
-  const log = openLog({ 'log-level': 'info', 'log-format': 'json', 'log-outputs': '/dev/full' })
+  const log = openLog(flagsOf(['--log-outputs', '/dev/full']))
   log('info', 'lost')
   await setTimeout(50)
 })

@@ -10,6 +10,8 @@ export interface Birth {
   /** The member as its object is called; null: it was added to a cluster that was there. */
   readonly key: string | null
   readonly founders: readonly Founder[]
+  /** Of a founder: the SHA-256 of its `--initial-cluster-token`, in hex. */
+  readonly token?: string
 }
 
 export interface Home {

@@ -28,6 +28,7 @@ const TAKEN = {
   'listen-metrics-urls': '',
   'initial-cluster': '',
   'initial-cluster-state': 'new',
+  'initial-cluster-token': 'etcd-cluster',
   'force-new-cluster': false,
   'cert-file': '',
   'key-file': '',
@@ -88,7 +89,7 @@ socket-reuse-address feature-gates metrics bcrypt-cost enable-log-rotation log-r
 discovery-fallback discovery-dial-timeout discovery-request-timeout discovery-keepalive-time
 discovery-keepalive-timeout discovery-insecure-transport discovery-insecure-skip-tls-verify
 distributed-tracing-address distributed-tracing-service-name distributed-tracing-instance-id
-distributed-tracing-sampling-rate initial-cluster-token enable-pprof`.split(/\s+/)
+distributed-tracing-sampling-rate enable-pprof`.split(/\s+/)
 
 const ALL_CLIENTS = 'who has a certificate of --trusted-ca-file may call, and users have roles'
 const DISCOVERY = 'members are named by --initial-cluster: nobody is asked for them'

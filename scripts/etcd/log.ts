@@ -1,6 +1,7 @@
 /** The log, as etcd writes it: JSON, a line each, or for who reads it at a console. */
 import { openSync, writeSync } from 'node:fs'
 import { FlagError, type Flags } from './flags.ts'
+import { ADDED } from './wire.ts'
 
 const LEVELS = ['debug', 'info', 'warn', 'error', 'panic', 'fatal'] as const
 export type Level = (typeof LEVELS)[number]
@@ -12,7 +13,9 @@ export interface Log {
 }
 
 /** Throws a FlagError. */
-export function openLog(flags: Pick<Flags, 'log-level' | 'log-format' | 'log-outputs'>): Log {
+export function openLog(
+  flags: Pick<Flags, 'name' | 'log-level' | 'log-format' | 'log-outputs'>,
+): Log {
   const least = LEVELS.indexOf(flags['log-level'] as Level)
   if (least < 0) throw new FlagError(`unrecognized log level ${JSON.stringify(flags['log-level'])}`)
   const format = flags['log-format']
@@ -32,6 +35,7 @@ export function openLog(flags: Pick<Flags, 'log-level' | 'log-format' | 'log-out
   const log = (...said: [Level, string, object?]): void => write('quorate/etcd', ...said)
   const line = (text: string): void => {
     const { level, event, ...fields } = read(text)
+    if (fields.member === ADDED) fields.member = flags.name
     if (typeof event === 'string') write('quorate/member', level as Level, event, fields)
     else write('workerd', EVERYDAY.test(text) ? 'debug' : 'warn', text)
   }

@@ -2,6 +2,7 @@
  * `quorate etcd`: one member of a cluster on a machine of its own, as etcd's own binary runs one.
  * This process has the ports; the member's Worker runs in workerd, in a process beside it.
  */
+import { createHash } from 'node:crypto'
 import { chmodSync, existsSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -126,7 +127,8 @@ function birthOf(flags: Flags): Birth {
     throw new FlagError(
       `--initial-cluster has ${flags.name}=${self.peerURLs.join()} but --initial-advertise-peer-urls=${own.join()}`,
     )
-  return { key: self.key, founders }
+  const token = createHash('sha256').update(flags['initial-cluster-token']).digest('hex')
+  return { key: self.key, founders, token }
 }
 
 /** TLS of the clients' ports; made once it is asked for. */

@@ -16,12 +16,14 @@ import { log } from '../../src/worker/logging/log.ts'
 import { createCluster } from '../../src/worker/routing/cluster-creation.ts'
 import { homeRecord } from '../../src/worker/routing/cluster-locations.ts'
 import { memberPort } from '../start/member-port.worker.ts'
-import { PEER_URLS_HEADER, type Status } from './wire.ts'
+import { PEER_URLS_HEADER, type Status, TOKEN_HEADER } from './wire.ts'
 
 interface OwnEnv extends Env {
   /** By which this member is found until it is one, as `<cluster>/<name>`. */
   readonly QUORATE_SELF: string
   readonly QUORATE_MACHINE: string
+  /** The digest of `--initial-cluster-token`; empty: this member is no founder. */
+  readonly QUORATE_CLUSTER_TOKEN: string
   /** The starter, for what is to reach the others. */
   readonly PROCESS_peers: Fetcher
 }
@@ -29,7 +31,7 @@ interface OwnEnv extends Env {
 const HAND_OVER_MS = 2000
 /** For so long time may stand still. */
 const STANDSTILL_MS = 500
-/** How often the log says that the disk fails the member. */
+/** How often the log repeats what goes wrong all the time. */
 const REMIND_MS = 10_000
 
 /** The one object of this process, since it was first called. */
@@ -58,6 +60,7 @@ function withPeers(env: OwnEnv): OwnEnv {
     const fetch = (url: string, init: RequestInit = {}): Promise<Response> => {
       const headers = new Headers(init.headers)
       headers.set(PEER_URLS_HEADER, urlsOf(object, env).join())
+      if (env.QUORATE_CLUSTER_TOKEN !== '') headers.set(TOKEN_HEADER, env.QUORATE_CLUSTER_TOKEN)
       return peers.fetch(url, { ...init, headers })
     }
     return { fetch } as unknown as DurableObjectStub
@@ -73,15 +76,18 @@ function own({ MEMBERS }: OwnEnv): DurableObjectStub<QuorateMember> {
 
 let remindAt = 0
 
+function remind(text: string, fields: Readonly<Record<string, string>>): void {
+  if (Date.now() < remindAt) return
+  remindAt = Date.now() + REMIND_MS
+  log('error', text, fields)
+}
+
 /**
  * What the disk did not take, as a full one, ends the member's life before it could say so: those
  * who called it are told, and would take it for lost.
  */
 function onFailed(error: unknown): never {
-  if (/SQLITE_/.test(String(error)) && Date.now() >= remindAt) {
-    remindAt = Date.now() + REMIND_MS
-    log('error', 'the disk fails the member', { reason: String(error) })
-  }
+  if (/SQLITE_/.test(String(error))) remind('the disk fails the member', { reason: String(error) })
   throw error
 }
 
@@ -144,6 +150,16 @@ export class QuorateMember extends Member {
   }
 }
 
+const OTHER_TOKEN = 'a peer has another --initial-cluster-token'
+
+/**
+ * As in etcd, founders with different tokens make no cluster together. A member that was added has
+ * none; and once there is a cluster, its id keeps others out.
+ */
+function hasOtherToken({ headers }: Request, { QUORATE_CLUSTER_TOKEN: own }: OwnEnv): boolean {
+  return here?.self === undefined && own !== '' && (headers.get(TOKEN_HEADER) ?? own) !== own
+}
+
 /** What comes from the other machines. */
 export const inside: ExportedHandler<OwnEnv> = {
   async fetch(request, env) {
@@ -151,6 +167,10 @@ export const inside: ExportedHandler<OwnEnv> = {
     const isOfMember = origin === PEER_ORIGIN || origin === DOOR_ORIGIN
     if (!isOfMember || !pathname.startsWith(`/${DEFAULT_CLUSTER}/`))
       return new Response('no member of this cluster is here', { status: 404 })
+    if (hasOtherToken(request, env)) {
+      remind(OTHER_TOKEN, {})
+      return new Response(OTHER_TOKEN, { status: 412 })
+    }
     return own(env).fetch(request).catch(onFailed)
   },
 }

@@ -18,6 +18,7 @@ import { buffer } from 'node:stream/consumers'
 import { connect as connectTls } from 'node:tls'
 import { listen } from './listen.ts'
 import type { Log } from './log.ts'
+import { peerLookup } from './lookup.ts'
 import type { PeerSecurity } from './security.ts'
 import { addressOf, type ListenURL } from './urls.ts'
 import { PEER_URLS_HEADER } from './wire.ts'
@@ -64,7 +65,7 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
     warnAt = Date.now() + WARN_MS
     log('warn', text, fields)
   }
-  const agent = new Agent({ keepAlive: true })
+  const agent = new Agent({ keepAlive: true, lookup: peerLookup() })
   const open = agent.createConnection.bind(agent)
   const openSecure: typeof open = (options, done) => {
     const tls = security.call()

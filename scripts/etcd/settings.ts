@@ -13,12 +13,11 @@ import { GRPC_SECRET } from '../start/front.ts'
 import type { Birth } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { isFar, type ListenURL, urlsIn } from './urls.ts'
+import { ADDED } from './wire.ts'
 
 /** Raft waits for a silent leader ten ticks and more. */
 const ELECTION_TICKS = 10
 const MAX_ELECTION_MS = 50_000
-/** What a member is called until its cluster has given it a name. */
-const ADDED = 'added-member'
 /** As long as etcd waits until it calls a cluster healthy (its HealthInterval). */
 const HEALTH_MS = 5000
 
@@ -30,7 +29,7 @@ export interface Settings {
 /** Throws a FlagError. */
 export function settingsOf(
   flags: Flags,
-  { key, founders }: Birth,
+  { key, founders, token = '' }: Birth,
   clients: readonly ListenURL[],
   env: Readonly<Record<string, string | undefined>>,
 ): Settings {
@@ -59,6 +58,7 @@ export function settingsOf(
       QUORATE_MEMBERS: members.join(),
       QUORATE_REGIONS: members.map(() => 'auto').join(),
       QUORATE_SELF: `default/${key ?? ADDED}`,
+      QUORATE_CLUSTER_TOKEN: token,
       // Other letters than these can't stand in workerd's configuration as they are.
       QUORATE_MACHINE: JSON.stringify(machine).replace(
         /[^\x20-\x7e]/g,

@@ -3,6 +3,12 @@
 /** Has the peer URLs of the member that a request is for, the starter's to choose from. */
 export const PEER_URLS_HEADER = 'quorate-peer-urls'
 
+/** Has the digest of the `--initial-cluster-token` of a founder that calls another member. */
+export const TOKEN_HEADER = 'quorate-cluster-token'
+
+/** What a member is called until its cluster has given it a name. */
+export const ADDED = 'added-member'
+
 export interface Status {
   readonly state: /** It has not been made a member yet. */
     | 'blank'

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request as plainRequest } from 'node:http'
 import { request } from 'node:https'
 import { connect, createServer } from 'node:net'
@@ -103,6 +103,23 @@ test('three machines with a secret are a cluster: one dies and comes back, one i
   expect(await fourth.exited).toBe(0)
   expect(await m4.run('--peer-secret-file', secret).exited, 'a removed member stays away').toBe(0)
   expect(await waitFor(() => isCut, 15_000)).toBe(true)
+})
+
+test('a founder with another token is left out, until it has the right one', async () => {
+  const [m1, m2, m3] = await machines(temporaryDir(onTestFinished), 'm1', 'm2', 'm3')
+  if (!m1 || !m2 || !m3) throw new Error('three machines were asked for')
+  const ours = ['--initial-cluster-token', 'ours']
+  const stranger = m3.run('--initial-cluster-token', 'theirs')
+  await ready(m1.run(...ours), m2.run(...ours))
+  await put(m1.url, 'a', 'ours')
+  const isTold = () => stranger.output().includes('another --initial-cluster-token')
+  expect(await waitFor(isTold, 30_000)).toBe(true)
+  await expect(get(m3.url, 'a')).rejects.toThrow('waits for its cluster')
+  stranger.child.kill()
+  await stranger.exited
+  rmSync(m3.dir, { recursive: true })
+  await ready(m3.run(...ours))
+  expect(await get(m3.url, 'a')).toBe('ours')
 })
 
 test('a start that failed for a taken port leaves the next one free to say another', async () => {
