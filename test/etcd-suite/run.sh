@@ -44,13 +44,15 @@ fi
 # Some tests wait without end for a line of etcd's log, some panic, and those leave members on ports
 # and in directories that the next one needs. So each has a network, processes and a place of its own.
 go test "$versioned" -c -o "$bin/e2e" .
-ln -s "$source/tests/fixtures" "$bin/fixtures"
+mkdir "$bin/tests"
+ln -s "$source/tests/fixtures" "$bin/tests"
+ln -s "$source/etcd.conf.yml.sample" "$bin"
 failed=0
 for name in $("$bin/e2e" -test.list "$pattern"); do
-  mkdir "$bin/$name" "$bin/tmp"
-  (cd "$bin/$name" && TMPDIR=$bin/tmp unshare -rnpf --kill-child --mount-proc sh -c \
+  mkdir "$bin/tests/e2e" "$bin/tmp"
+  (cd "$bin/tests/e2e" && TMPDIR=$bin/tmp unshare -rnpf --kill-child --mount-proc sh -c \
     'ip link set lo up && "$@"' - "$bin/e2e" -test.v -test.timeout 2m -test.run "^$name\$" -bin-dir "$bin") ||
     { failed=1 && echo "FAILED $name"; }
-  rm -rf "${bin:?}/$name" "$bin/tmp"
+  rm -rf "$bin/tests/e2e" "$bin/tmp"
 done
 exit $failed
