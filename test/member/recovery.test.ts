@@ -3,6 +3,7 @@
  * in.
  */
 import { describe, expect, it } from 'vitest'
+import { PIPELINE_TIMEOUT_MS } from '../../src/limits.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { toU64 } from '../../src/proto/int64.ts'
 import { Cluster } from '../harness/cluster.ts'
@@ -15,6 +16,7 @@ import {
   Method,
   memberAdd,
   memberRemove,
+  put,
 } from '../harness/requests.ts'
 
 function lose(c: Cluster, ...members: ClusterMember[]): void {
@@ -218,6 +220,24 @@ describe('a change of members is in the log that is left', () => {
       expect(c.m2.list()).toHaveLength(1)
     },
   )
+})
+
+it('a founder that lost its data is not introduced again because its first answer was lost', () => {
+  const cluster = new Cluster({ created: false })
+  const { m1, m3 } = cluster
+  const founders = cluster.members.map(({ name, object }) => ({ name, object, region: 'wnam' }))
+  m1.begin(call(Method.CREATE, quorate.member.CreateRequest, { cluster: 'default', founders }))
+  cluster.until(() => m3.inspection?.blank === false)
+  m3.cut()
+  cluster.run(50)
+  m3.heal()
+  const from = cluster.now
+  m3.begin(put('a'))
+  cluster.until(() => m1.liveReplica.roster.unmet.length === 0)
+  expect(cluster.now - from).toBeLessThan(PIPELINE_TIMEOUT_MS - 100)
+  m3.wipe()
+  cluster.run(10_000)
+  expect(m3.inspection?.blank ?? true).toBe(true)
 })
 
 it('a founder that lost its data is not introduced again by the one that made the cluster and was away since', () => {

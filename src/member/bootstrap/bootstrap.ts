@@ -6,6 +6,7 @@
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
+import { INTRODUCE_RETRY_MS, INTRODUCE_TRIES } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toU64 } from '../../proto/int64.ts'
@@ -233,7 +234,7 @@ export class Bootstrap {
     }
     for (const peer of others) {
       this.#introducing.add(peer.id)
-      introduce(this.#ports, replica.identity, replica.membership, replica.conf, peer, (ok) =>
+      this.#introduce(replica, peer, (ok) =>
         this.#owner.turn(() => {
           this.#onIntroduced(peer.id, ok)
           if (!ok) failed = peer.name
@@ -242,6 +243,27 @@ export class Bootstrap {
       )
     }
     if (others.length === 0) finish()
+  }
+
+  /**
+   * Tries for a while, but not once the founder has been heard of: then only the answer was lost,
+   * and another try could find it without its data, and have it vote twice in a term.
+   */
+  #introduce(
+    { identity, membership, conf, roster }: Replica,
+    peer: MemberInfo,
+    done: (ok: boolean) => void,
+  ): void {
+    const attempt = (left: number): void =>
+      introduce(this.#ports, identity, membership, conf, peer, (ok) => {
+        if (ok || left <= 1) done(ok)
+        else
+          this.#ports.clock.setTimer(INTRODUCE_RETRY_MS, () => {
+            if (roster.unmet.some(({ id }) => id === peer.id)) attempt(left - 1)
+            else done(true)
+          })
+      })
+    attempt(INTRODUCE_TRIES)
   }
 
   /**
@@ -313,8 +335,6 @@ export class Bootstrap {
     if (!replica.identity.creator || peer.incarnation !== 0n || this.#introducing.has(peer.id))
       return
     this.#introducing.add(peer.id)
-    introduce(this.#ports, replica.identity, replica.membership, replica.conf, peer, (ok) =>
-      this.#owner.turn(() => this.#onIntroduced(peer.id, ok)),
-    )
+    this.#introduce(replica, peer, (ok) => this.#owner.turn(() => this.#onIntroduced(peer.id, ok)))
   }
 }

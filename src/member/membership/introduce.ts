@@ -5,7 +5,7 @@
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
 import { membershipFromWire, membershipToWire } from '../../cluster/membership.ts'
 import { Code, EtcdError } from '../../errors.ts'
-import { INTRODUCE_RETRY_MS, INTRODUCE_TRIES, PIPELINE_TIMEOUT_MS } from '../../limits.ts'
+import { PIPELINE_TIMEOUT_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
@@ -30,8 +30,7 @@ export interface NewIdentity {
 
 /**
  * Tells a blank founder, or a member that was added, which member it is from now on. An added
- * member takes this only in its life `incarnation`. Tries again for a while; `done` hears whether
- * it worked.
+ * member takes this only in its life `incarnation`. `done` hears whether it worked.
  */
 export function introduce(
   ports: Ports,
@@ -40,7 +39,6 @@ export function introduce(
   conf: ConfState,
   to: MemberInfo,
   done: (ok: boolean) => void,
-  tries = INTRODUCE_TRIES,
   incarnation = 0n,
 ): void {
   const introduction = {
@@ -62,14 +60,9 @@ export function introduce(
     to: idToWire(to.id),
     introduce: introduction,
   }).finish()
-  ports.transport.request(to, body, PIPELINE_TIMEOUT_MS, (result) => {
-    if (result.ok && peerAnswer(result.body)?.refused === '') done(true)
-    else if (tries <= 1) done(false)
-    else
-      ports.clock.setTimer(INTRODUCE_RETRY_MS, () =>
-        introduce(ports, from, membership, conf, to, done, tries - 1, incarnation),
-      )
-  })
+  ports.transport.request(to, body, PIPELINE_TIMEOUT_MS, (result) =>
+    done(result.ok && peerAnswer(result.body)?.refused === ''),
+  )
 }
 
 /** Decodes what a blank member is told. */
