@@ -184,10 +184,11 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       const giving = connect({
         url: server.url,
         session: false,
-        fetch: (url, init) => {
-          const sent = fetch(url, init)
-          if (url.endsWith('/txn')) setTimeout(() => controller.abort(), 1)
-          return sent
+        fetch: async (url, init) => {
+          const answer = await fetch(url, init)
+          // The cluster has done it, and the client has not heard of that yet.
+          if (url.endsWith('/txn')) controller.abort()
+          return answer
         },
       })
       onTestFinished(() => giving.close())
