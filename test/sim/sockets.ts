@@ -212,7 +212,8 @@ export class SimSocket {
   }
 
   private breakDown(): void {
-    this.broken = this.node.prng.chance(0.5)
+    // A socket may be torn and cut: after a message that is lost no later one arrives.
+    if (this.node.prng.chance(0.5)) this.broken = true
     if (this.broken) this.arrived = []
     this.toClient({ over: 'cut' })
   }
