@@ -316,7 +316,8 @@ describe.skipIf(browser === undefined)('the dashboard', () => {
     await page.getByText('1 key that begin with reached').waitFor()
     await q.put('reached', 'after')
     await page.locator('pre', { hasText: 'after' }).waitFor()
-    expect(await page.getByText('The cluster does not answer').count()).toBe(0)
+    // Each part of the page tries again at a time of its own.
+    await page.getByText('The cluster does not answer').first().waitFor({ state: 'detached' })
   })
 
   test('does not say that auth is on when nobody could be asked', async () => {
