@@ -3,7 +3,6 @@
  * in.
  */
 import { describe, expect, it } from 'vitest'
-import { PIPELINE_TIMEOUT_MS } from '../../src/limits.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { toU64 } from '../../src/proto/int64.ts'
 import { Cluster } from '../harness/cluster.ts'
@@ -16,7 +15,6 @@ import {
   Method,
   memberAdd,
   memberRemove,
-  put,
 } from '../harness/requests.ts'
 
 function lose(c: Cluster, ...members: ClusterMember[]): void {
@@ -220,43 +218,4 @@ describe('a change of members is in the log that is left', () => {
       expect(c.m2.list()).toHaveLength(1)
     },
   )
-})
-
-it('a founder that lost its data is not introduced again because its first answer was lost', () => {
-  const cluster = new Cluster({ created: false })
-  const { m1, m3 } = cluster
-  const founders = cluster.members.map(({ name, object }) => ({ name, object, region: 'wnam' }))
-  m1.begin(call(Method.CREATE, quorate.member.CreateRequest, { cluster: 'default', founders }))
-  cluster.until(() => m3.inspection?.blank === false)
-  m3.cut()
-  cluster.run(50)
-  m3.heal()
-  const from = cluster.now
-  m3.begin(put('a'))
-  cluster.until(() => m1.liveReplica.roster.unmet.length === 0)
-  expect(cluster.now - from).toBeLessThan(PIPELINE_TIMEOUT_MS - 100)
-  m3.wipe()
-  cluster.run(10_000)
-  expect(m3.inspection?.blank ?? true).toBe(true)
-})
-
-it('a founder that lost its data is not introduced again by the one that made the cluster and was away since', () => {
-  const cluster = new Cluster({ created: false })
-  const { m1, m2, m3 } = cluster
-  const request = {
-    cluster: 'default',
-    founders: cluster.members.map(({ name, object }) => ({ name, object, region: 'wnam' })),
-  }
-  m1.begin(call(Method.CREATE, quorate.member.CreateRequest, request))
-  cluster.until(() => m2.inspection?.blank === false && m3.inspection?.blank === false)
-  // Their answers are on their way, and nothing else has been heard of them.
-  cluster.run(10.5)
-  m1.cut()
-  m1.crash()
-  m2.put('a')
-  m3.wipe()
-  m1.heal()
-  cluster.run(10_000)
-  expect(m3.inspection?.blank ?? true).toBe(true)
-  expect(m1.has('a')).toBe(true)
 })

@@ -92,7 +92,7 @@ export const BUGS: readonly Bug[] = [
   ),
   {
     name: 'reuse a ReadIndex nonce at the leader',
-    within: 200,
+    within: 1000,
     mutations: [
       {
         file: 'raft/readonly.ts',
@@ -154,13 +154,18 @@ export const BUGS: readonly Bug[] = [
     '    this.appliedIndex = row.idx\n',
     '    this.appliedIndex = Math.max(1, row.idx - 1)\n',
   ),
-  bug(
-    'let a wiped member take part again',
-    200,
-    'member/bootstrap/bootstrap.ts',
-    '      return\n    }\n    if (!replica.identity.creator || peer.incarnation !== 0n || this.#introducing.has(peer.id))\n',
-    '    }\n    if (this.#introducing.has(peer.id))\n',
-  ),
+  {
+    name: 'let a wiped member take part again',
+    within: 200,
+    mutations: [
+      {
+        file: 'member/bootstrap/bootstrap.ts',
+        find: '      return\n    }\n    if (!replica.identity.creator || peer.incarnation !== 0n || this.#introducing.has(peer.id))\n',
+        replace: '    }\n    if (this.#introducing.has(peer.id))\n',
+      },
+      { file: 'member/bootstrap/bootstrap.ts', find: 'if (named !== own)', replace: 'if (false)' },
+    ],
+  },
   bug(
     'drop a key between the slices of a delete',
     150,

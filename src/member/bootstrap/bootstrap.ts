@@ -9,13 +9,19 @@ import { Code, Errors, EtcdError } from '../../errors.ts'
 import { INTRODUCE_RETRY_MS, INTRODUCE_TRIES } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { toU64 } from '../../proto/int64.ts'
+import { fromU64, toU64 } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
 import type { MemberId } from '../../types.ts'
 import { decodeIntroduction, introduce } from '../membership/introduce.ts'
 import type { ReplicaOptions } from '../replica/options.ts'
 import type { Replica } from '../replica/replica.ts'
-import type { Identity } from '../storage/member-table.ts'
+import {
+  type Identity,
+  loadFounderStorages,
+  loadStorageId,
+  saveFounderStorages,
+  saveStorageId,
+} from '../storage/member-table.ts'
 import type { PeerAnswer } from '../storage/peer-codec.ts'
 import { type Answer, refusal, refusing } from '../turn/answer.ts'
 import { mintId } from '../turn/ids.ts'
@@ -246,24 +252,39 @@ export class Bootstrap {
   }
 
   /**
-   * Tries for a while, but not once the founder has been heard of: then only the answer was lost,
-   * and another try could find it without its data, and have it vote twice in a term.
+   * Introduces a founder with one storage only, whose id is asked for and written down first: an
+   * answer can be lost, and then nothing else tells a founder that never was a member from one that
+   * has voted and lost its data. `done` hears whether the founder is to be introduced no more.
    */
   #introduce(
-    { identity, membership, conf, roster }: Replica,
+    replica: Replica,
     peer: MemberInfo,
     done: (ok: boolean) => void,
+    tries = INTRODUCE_TRIES,
   ): void {
-    const attempt = (left: number): void =>
-      introduce(this.#ports, identity, membership, conf, peer, (ok) => {
-        if (ok || left <= 1) done(ok)
-        else
-          this.#ports.clock.setTimer(INTRODUCE_RETRY_MS, () => {
-            if (roster.unmet.some(({ id }) => id === peer.id)) attempt(left - 1)
-            else done(true)
-          })
-      })
-    attempt(INTRODUCE_TRIES)
+    const { sql, clock } = this.#ports
+    const { identity, membership, conf } = replica
+    const storage = loadFounderStorages(sql).get(peer.id) ?? 0n
+    const again = (): void => {
+      if (tries <= 1 || this.#owner.replica !== replica) done(false)
+      else this.#introduce(replica, peer, done, tries - 1)
+    }
+    introduce(this.#ports, identity, membership, conf, peer, { storage }, (answer) => {
+      const found = answer?.storage ?? null
+      if (answer?.refused === '') done(true)
+      else if (this.#owner.replica !== replica) done(false)
+      else if (found === null) clock.setTimer(INTRODUCE_RETRY_MS, again)
+      else if (storage !== 0n) {
+        // It has lost the storage that was written down, and stays out.
+        this.blankPeer(peer, true)
+        done(true)
+      } else {
+        this.#owner.turn(() =>
+          saveFounderStorages(sql, loadFounderStorages(sql).set(peer.id, toU64(found))),
+        )
+        this.#introduce(replica, peer, done, tries)
+      }
+    })
   }
 
   /**
@@ -300,6 +321,11 @@ export class Bootstrap {
     }
     if (identity.incarnation !== 0n && identity.incarnation !== this.#incarnation)
       return { refused: 'another life' }
+    if (wire.storage !== undefined && wire.storage !== null) {
+      const named = toU64(wire.storage)
+      const own = this.#storageId(named === 0n)
+      if (named !== own) return { refused: 'another storage', storage: fromU64(own) }
+    }
     if (isStaged(this.#ports.sql)) {
       this.#staging.remove(() => {})
       if (isStaged(this.#ports.sql)) return { refused: 'removes what a restore left' }
@@ -308,6 +334,13 @@ export class Bootstrap {
     this.#logCreated(identity, membership)
     this.#owner.live()
     return {}
+  }
+
+  /** Names this blank object's storage, through all its lives; 0: nobody has asked for that. */
+  #storageId(isAsked: boolean): bigint {
+    const { sql, random } = this.#ports
+    if (isAsked && loadStorageId(sql) === 0n) saveStorageId(sql, mintId(random))
+    return loadStorageId(sql)
   }
 
   /** Names this life while the object is blank, for the member that introduces it. */

@@ -16,6 +16,7 @@ import {
   confFromWire,
   confToWire,
   idToWire,
+  type PeerAnswer,
   PeerBatch,
   peerAnswer,
   WIRE_VERSION,
@@ -28,9 +29,12 @@ export interface NewIdentity {
   readonly conf: ConfState
 }
 
+/** Who alone takes an introduction: one life of an added member, or one storage of a founder. */
+type Addressee = { readonly incarnation: bigint } | { readonly storage: bigint }
+
 /**
- * Tells a blank founder, or a member that was added, which member it is from now on. An added
- * member takes this only in its life `incarnation`. `done` hears whether it worked.
+ * Tells a blank founder, or a member that was added, which member it is from now on. `done` hears
+ * the answer; null: none came.
  */
 export function introduce(
   ports: Ports,
@@ -38,8 +42,8 @@ export function introduce(
   membership: Membership,
   conf: ConfState,
   to: MemberInfo,
-  done: (ok: boolean) => void,
-  incarnation = 0n,
+  only: Addressee,
+  done: (answer: PeerAnswer | null) => void,
 ): void {
   const introduction = {
     clusterName: from.clusterName,
@@ -48,7 +52,9 @@ export function introduce(
     // A member that comes after changes of the members can't apply them again: it needs the state
     // that they led to.
     restored: from.restored || membership.version > 0,
-    incarnation: idToWire(incarnation),
+    ...('storage' in only
+      ? { storage: idToWire(only.storage) }
+      : { incarnation: idToWire(only.incarnation) }),
     generation: from.generation,
     origin: idToWire(from.origin),
     format: from.format,
@@ -61,7 +67,7 @@ export function introduce(
     introduce: introduction,
   }).finish()
   ports.transport.request(to, body, PIPELINE_TIMEOUT_MS, (result) =>
-    done(result.ok && peerAnswer(result.body)?.refused === ''),
+    done(result.ok ? peerAnswer(result.body) : null),
   )
 }
 

@@ -129,7 +129,7 @@ export class Joining {
       }
       const done = (): void => this.#host.turn(end)
       raft.reportBlank(id)
-      introduce(this.#ports, identity, membership, conf, peer, done, incarnation)
+      introduce(this.#ports, identity, membership, conf, peer, { incarnation }, done)
     }
     reads.addOwn({ serve, fail: end, deadline: this.#ports.clock.now() + PROPOSAL_TIMEOUT_MS })
   }

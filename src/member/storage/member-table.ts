@@ -1,7 +1,7 @@
 /**
  * What a member keeps of itself beside log and data: its identity, its term and vote, the cluster's
  * members. Each is one row in the table `member`. An object without that table is blank: it has
- * written nothing yet.
+ * promised nothing yet.
  */
 import {
   type MemberInfo,
@@ -93,7 +93,21 @@ export function isBlank(sql: Sql): boolean {
   )
 }
 
+/** The id that a blank founder has given its storage; 0: none. */
+export function loadStorageId(sql: Sql): bigint {
+  const table = "SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = 'storage_id'"
+  if (firstRow(sql.query(table)) === null) return 0n
+  return BigInt(String(firstRow(sql.query('SELECT id FROM storage_id'))?.[0]))
+}
+
+/** In a table of its own, so that the object stays blank. */
+export function saveStorageId(sql: Sql, id: bigint): void {
+  sql.run('CREATE TABLE storage_id(id TEXT PRIMARY KEY) WITHOUT ROWID')
+  sql.run('INSERT INTO storage_id VALUES(?)', String(id))
+}
+
 function createTable(sql: Sql): void {
+  sql.run('DROP TABLE IF EXISTS storage_id')
   sql.run('CREATE TABLE member(name TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID')
 }
 
@@ -239,6 +253,20 @@ export function saveKnown(sql: Sql, known: ReadonlySet<MemberId>): void {
     'known',
     quorate.member.ConfState.encode({ voters: [...known].map((id) => fromU64(id)) }).finish(),
   )
+}
+
+/** In a cluster's creator: the id of each other founder's storage. @throws NewerDataError */
+export function loadFounderStorages(sql: Sql): Map<MemberId, bigint> {
+  const wire = quorate.member.FounderStorages.decode(read(sql, 'storages') ?? new Uint8Array(0))
+  if (wire.version > STORAGE_FORMAT) throw new NewerDataError(wire.version)
+  return new Map(wire.members.map((id, i) => [memberId(toU64(id)), toU64(wire.storages[i])]))
+}
+
+export function saveFounderStorages(sql: Sql, all: ReadonlyMap<MemberId, bigint>): void {
+  const members = [...all.keys()].map((id) => fromU64(id))
+  const storages = [...all.values()].map((id) => fromU64(id))
+  const wire = { version: STORAGE_FORMAT, members, storages }
+  write(sql, 'storages', quorate.member.FounderStorages.encode(wire).finish())
 }
 
 /** What is left of a member that was removed; null: the member was not removed. */

@@ -3915,6 +3915,75 @@ export namespace quorate {
         }
 
         /**
+         * Properties of a FounderStorages.
+         * @deprecated Use quorate.member.FounderStorages.$Properties instead.
+         */
+        interface IFounderStorages extends quorate.member.FounderStorages.$Properties {
+        }
+
+        /** Represents a FounderStorages. */
+        class FounderStorages {
+
+            /**
+             * Constructs a new FounderStorages.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.FounderStorages.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FounderStorages version. */
+            version: number;
+
+            /** FounderStorages members. */
+            members: (number|Long)[];
+
+            /** FounderStorages storages. */
+            storages: (number|Long)[];
+
+            /**
+             * Encodes the specified FounderStorages message. Does not implicitly {@link quorate.member.FounderStorages.verify|verify} messages.
+             * @param message FounderStorages message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.FounderStorages.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FounderStorages message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.FounderStorages & quorate.member.FounderStorages.$Shape} FounderStorages
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.FounderStorages & quorate.member.FounderStorages.$Shape;
+        }
+
+        namespace FounderStorages {
+
+            /** Properties of a FounderStorages. */
+            interface $Properties {
+
+                /** FounderStorages version */
+                version?: (number|null);
+
+                /** FounderStorages members */
+                members?: ((number|Long)[]|null);
+
+                /** FounderStorages storages */
+                storages?: ((number|Long)[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FounderStorages. */
+            type $Shape = quorate.member.FounderStorages.$Properties;
+        }
+
+        /**
          * Properties of a PastCommits.
          * @deprecated Use quorate.member.PastCommits.$Properties instead.
          */
@@ -4155,6 +4224,9 @@ export namespace quorate {
             /** Introduce incarnation. */
             incarnation: (number|Long);
 
+            /** Introduce storage. */
+            storage?: (number|Long|null);
+
             /** Introduce generation. */
             generation: (number|Long);
 
@@ -4202,6 +4274,9 @@ export namespace quorate {
 
                 /** Introduce incarnation */
                 incarnation?: (number|Long|null);
+
+                /** Introduce storage */
+                storage?: (number|Long|null);
 
                 /** Introduce generation */
                 generation?: (number|Long|null);
@@ -4929,6 +5004,9 @@ export namespace quorate {
             /** PeerAnswer removal. */
             removal?: (quorate.member.Removal.$Properties|null);
 
+            /** PeerAnswer storage. */
+            storage?: (number|Long|null);
+
             /** PeerAnswer colo. */
             colo: string;
 
@@ -5003,6 +5081,9 @@ export namespace quorate {
 
                 /** PeerAnswer removal */
                 removal?: (quorate.member.Removal.$Properties|null);
+
+                /** PeerAnswer storage */
+                storage?: (number|Long|null);
 
                 /** PeerAnswer colo */
                 colo?: (string|null);

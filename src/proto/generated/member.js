@@ -10108,6 +10108,194 @@ export const quorate = $root.quorate = (() => {
             return LeaseSleepMarker;
         })();
 
+        member.FounderStorages = (function() {
+
+            /**
+             * Properties of a FounderStorages.
+             * @typedef {Object} quorate.member.FounderStorages.$Properties
+             * @property {number|null} [version] FounderStorages version
+             * @property {Array.<number|Long>|null} [members] FounderStorages members
+             * @property {Array.<number|Long>|null} [storages] FounderStorages storages
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a FounderStorages.
+             * @memberof quorate.member
+             * @interface IFounderStorages
+             * @augments quorate.member.FounderStorages.$Properties
+             * @deprecated Use quorate.member.FounderStorages.$Properties instead.
+             */
+
+            /**
+             * Shape of a FounderStorages.
+             * @typedef {quorate.member.FounderStorages.$Properties} quorate.member.FounderStorages.$Shape
+             */
+
+            /**
+             * Constructs a new FounderStorages.
+             * @memberof quorate.member
+             * @classdesc Represents a FounderStorages.
+             * @constructor
+             * @param {quorate.member.FounderStorages.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const FounderStorages = function (properties) {
+                this.members = [];
+                this.storages = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * FounderStorages version.
+             * @member {number} version
+             * @memberof quorate.member.FounderStorages
+             * @instance
+             */
+            FounderStorages.prototype.version = 0;
+
+            /**
+             * FounderStorages members.
+             * @member {Array.<number|Long>} members
+             * @memberof quorate.member.FounderStorages
+             * @instance
+             */
+            FounderStorages.prototype.members = $util.emptyArray;
+
+            /**
+             * FounderStorages storages.
+             * @member {Array.<number|Long>} storages
+             * @memberof quorate.member.FounderStorages
+             * @instance
+             */
+            FounderStorages.prototype.storages = $util.emptyArray;
+
+            /**
+             * Encodes the specified FounderStorages message. Does not implicitly {@link quorate.member.FounderStorages.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.FounderStorages
+             * @static
+             * @param {quorate.member.FounderStorages.$Properties} message FounderStorages message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FounderStorages.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.version);
+                if (message.members != null && message.members.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).fixed64s(message.members);
+                if (message.storages != null && message.storages.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).fixed64s(message.storages);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a FounderStorages message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.FounderStorages
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.FounderStorages & quorate.member.FounderStorages.$Shape} FounderStorages
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FounderStorages.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.FounderStorages();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType === 2) {
+                                if (!(message.members && message.members.length))
+                                    message.members = [];
+                                reader.fixed64s(message.members);
+                                continue;
+                            }
+                            if (wireType !== 1)
+                                break;
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            message.members.push(reader.fixed64());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.storages && message.storages.length))
+                                    message.storages = [];
+                                reader.fixed64s(message.storages);
+                                continue;
+                            }
+                            if (wireType !== 1)
+                                break;
+                            if (!(message.storages && message.storages.length))
+                                message.storages = [];
+                            message.storages.push(reader.fixed64());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FounderStorages;
+        })();
+
         member.PastCommits = (function() {
 
             /**
@@ -10667,6 +10855,7 @@ export const quorate = $root.quorate = (() => {
              * @property {quorate.member.Membership.$Properties|null} [membership] Introduce membership
              * @property {boolean|null} [restored] Introduce restored
              * @property {number|Long|null} [incarnation] Introduce incarnation
+             * @property {number|Long|null} [storage] Introduce storage
              * @property {number|Long|null} [generation] Introduce generation
              * @property {number|Long|null} [origin] Introduce origin
              * @property {number|null} [format] Introduce format
@@ -10742,6 +10931,14 @@ export const quorate = $root.quorate = (() => {
             Introduce.prototype.incarnation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * Introduce storage.
+             * @member {number|Long|null|undefined} storage
+             * @memberof quorate.member.Introduce
+             * @instance
+             */
+            Introduce.prototype.storage = null;
+
+            /**
              * Introduce generation.
              * @member {number|Long} generation
              * @memberof quorate.member.Introduce
@@ -10764,6 +10961,15 @@ export const quorate = $root.quorate = (() => {
              * @instance
              */
             Introduce.prototype.format = 0;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Introduce.prototype, "_storage", {
+                get: $util.oneOfGetter($oneOfFields = ["storage"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             /**
              * Encodes the specified Introduce message. Does not implicitly {@link quorate.member.Introduce.verify|verify} messages.
@@ -10791,6 +10997,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.restored);
                 if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
                     writer.uint32(/* id 10, wireType 1 =*/81).fixed64(message.incarnation);
+                if (message.storage != null && $Object.hasOwnProperty.call(message, "storage"))
+                    writer.uint32(/* id 11, wireType 1 =*/89).fixed64(message.storage);
                 if (message.generation != null && $Object.hasOwnProperty.call(message, "generation") && (typeof message.generation === "object" ? message.generation.low || message.generation.high : message.generation !== 0))
                     writer.uint32(/* id 50, wireType 0 =*/400).uint64(message.generation);
                 if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && (typeof message.origin === "object" ? message.origin.low || message.origin.high : message.origin !== 0))
@@ -10881,6 +11089,13 @@ export const quorate = $root.quorate = (() => {
                                 message.incarnation = value;
                             else
                                 delete message.incarnation;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 1)
+                                break;
+                            message.storage = reader.fixed64();
+                            message._storage = "storage";
                             continue;
                         }
                     case 50: {
@@ -12672,6 +12887,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [incarnation] PeerAnswer incarnation
              * @property {quorate.member.RemovedMember.$Properties|null} [removedMember] PeerAnswer removedMember
              * @property {quorate.member.Removal.$Properties|null} [removal] PeerAnswer removal
+             * @property {number|Long|null} [storage] PeerAnswer storage
              * @property {string|null} [colo] PeerAnswer colo
              * @property {quorate.member.HashResponse.$Properties|null} [hash] PeerAnswer hash
              * @property {number|null} [knows] PeerAnswer knows
@@ -12820,6 +13036,14 @@ export const quorate = $root.quorate = (() => {
             PeerAnswer.prototype.removal = null;
 
             /**
+             * PeerAnswer storage.
+             * @member {number|Long|null|undefined} storage
+             * @memberof quorate.member.PeerAnswer
+             * @instance
+             */
+            PeerAnswer.prototype.storage = null;
+
+            /**
              * PeerAnswer colo.
              * @member {string} colo
              * @memberof quorate.member.PeerAnswer
@@ -12842,6 +13066,15 @@ export const quorate = $root.quorate = (() => {
              * @instance
              */
             PeerAnswer.prototype.knows = 0;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PeerAnswer.prototype, "_storage", {
+                get: $util.oneOfGetter($oneOfFields = ["storage"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             /**
              * Encodes the specified PeerAnswer message. Does not implicitly {@link quorate.member.PeerAnswer.verify|verify} messages.
@@ -12888,6 +13121,8 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.RemovedMember.encode(message.removedMember, writer.uint32(/* id 21, wireType 2 =*/170).fork(), _depth + 1).ldelim();
                 if (message.removal != null && $Object.hasOwnProperty.call(message, "removal"))
                     $root.quorate.member.Removal.encode(message.removal, writer.uint32(/* id 22, wireType 2 =*/178).fork(), _depth + 1).ldelim();
+                if (message.storage != null && $Object.hasOwnProperty.call(message, "storage"))
+                    writer.uint32(/* id 23, wireType 1 =*/185).fixed64(message.storage);
                 if (message.colo != null && $Object.hasOwnProperty.call(message, "colo") && message.colo !== "")
                     writer.uint32(/* id 40, wireType 2 =*/322).string(message.colo);
                 if (message.hash != null && $Object.hasOwnProperty.call(message, "hash"))
@@ -13049,6 +13284,13 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             message.removal = $root.quorate.member.Removal.decode(reader, reader.size(), $undefined, _depth + 1, message.removal);
+                            continue;
+                        }
+                    case 23: {
+                            if (wireType !== 1)
+                                break;
+                            message.storage = reader.fixed64();
+                            message._storage = "storage";
                             continue;
                         }
                     case 40: {

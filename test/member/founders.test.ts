@@ -1,0 +1,88 @@
+/** A founder is a member with one storage only: with a second it would forget what it promised. */
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { PIPELINE_TIMEOUT_MS } from '../../src/limits.ts'
+import { Member } from '../../src/member/member.ts'
+import { peerBatch } from '../../src/member/storage/peer-codec.ts'
+import { quorate } from '../../src/proto/generated/member.js'
+import { Cluster } from '../harness/cluster.ts'
+import { call, Method, put } from '../harness/requests.ts'
+
+/** A cluster whose creation began so many milliseconds ago. */
+function beingMade(ms: number): Cluster {
+  const cluster = new Cluster({ created: false })
+  const founders = cluster.members.map(({ name, object }) => ({ name, object, region: 'wnam' }))
+  const request = { cluster: 'default', founders }
+  cluster.m1.begin(call(Method.CREATE, quorate.member.CreateRequest, request))
+  cluster.run(ms)
+  return cluster
+}
+
+/** Between any two messages of a creation, each of which takes 10 ms. */
+const MOMENTS = [25, 35, 45, 55, 65, 75, 85]
+
+describe.each(MOMENTS)('%i ms after a cluster was asked for', (ms) => {
+  it('no write is lost with a founder’s data, though the creator was away', () => {
+    const cluster = beingMade(ms)
+    const { m1, m2, m3 } = cluster
+    m1.cut()
+    m1.crash()
+    cluster.run(50)
+    const wasMember = m3.replica !== null
+    if (wasMember) m2.put('a')
+    m2.cut()
+    m3.wipe()
+    m1.heal([m3])
+    m1.start()
+    m1.begin(call(Method.CREATE, quorate.member.CreateRequest, {}))
+    cluster.run(10_000)
+    if (wasMember) {
+      expect(m3.replica).toBeNull()
+      expect(cluster.log.join('\n')).toContain('m1 log error member lost its data')
+    }
+    m2.heal()
+    cluster.run(5000)
+    expect(m1.get('a') !== null).toBe(wasMember)
+  })
+
+  it('a founder that loses only its memory becomes a member all the same', () => {
+    const cluster = beingMade(ms)
+    const { m1, m2, m3 } = cluster
+    for (const member of [m1, m3]) member.crash()
+    m1.start()
+    m1.begin(call(Method.CREATE, quorate.member.CreateRequest, {}))
+    cluster.run(10_000)
+    m2.kill()
+    cluster.run(5000)
+    m3.put('a')
+    expect(m1.get('a')).not.toBeNull()
+  })
+})
+
+it('a founder that lost its data is not introduced again because its first answer was lost', () => {
+  const cluster = beingMade(0)
+  const { m1, m3 } = cluster
+  cluster.until(() => m3.replica !== null)
+  m3.cut()
+  cluster.run(50)
+  m3.heal()
+  const from = cluster.now
+  m3.begin(put('a'))
+  cluster.until(() => m1.liveReplica.roster.unmet.length === 0)
+  expect(cluster.now - from).toBeLessThan(PIPELINE_TIMEOUT_MS - 100)
+  m3.wipe()
+  cluster.run(10_000)
+  expect(m3.replica).toBeNull()
+})
+
+it('an introduction that was held up finds no founder that has lost its data since', () => {
+  const peer = vi.spyOn(Member.prototype, 'peer')
+  onTestFinished(() => peer.mockRestore())
+  const { m3 } = beingMade(1000)
+  const bodies = peer.mock.calls.filter((_, i) => peer.mock.contexts[i] === m3.life?.member)
+  const introductions = bodies.flat().filter((body) => peerBatch(body)?.introduce)
+  expect(introductions).not.toEqual([])
+  m3.wipe()
+  m3.answerTo(put('a'))
+  for (const body of introductions) m3.life?.member.peer(body)
+  expect(m3.life?.member.inspect()).toEqual({ blank: true })
+})
