@@ -8,7 +8,7 @@ import type { quorate } from '../proto/generated/member.js'
 import { fromU64, toU64 } from '../proto/int64.ts'
 import type { Bootstrap } from './bootstrap/bootstrap.ts'
 import type { State } from './state.ts'
-import { loadRemovedMember } from './storage/member-table.ts'
+import { loadRemovedMember, removeStorageId } from './storage/member-table.ts'
 import { PeerAnswer, type PeerBatch, WIRE_VERSION } from './storage/peer-codec.ts'
 import type { RemovalReason } from './storage/removal.ts'
 
@@ -37,8 +37,11 @@ export function answerPeer(owner: PeerRequestsOwner, batch: PeerBatch): () => Ui
   if (state.kind === 'living' && state.ending?.kind === 'removed') return say({ refused: 'leaves' })
   if (batch.wipe) return wipe(owner, batch.wipe)
   if (batch.introduce) return say(bootstrap.onIntroduction(batch.introduce))
-  if (state.kind !== 'living')
+  if (state.kind !== 'living') {
+    // A founder that is removed before it was introduced is to cost nothing.
+    if (batch.removal) removeStorageId(owner.sql)
     return say({ blank: true, refused: BLANK, incarnation: fromU64(bootstrap.incarnation) })
+  }
   const answer = state.replica.inbox.onRequest(batch)
   return typeof answer === 'string' ? say({ refused: answer }) : answer
 }

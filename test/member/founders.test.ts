@@ -1,20 +1,36 @@
 /** A founder is a member with one storage only: with a second it would forget what it promised. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { PIPELINE_TIMEOUT_MS } from '../../src/limits.ts'
+import { Bootstrap } from '../../src/member/bootstrap/bootstrap.ts'
 import { Member } from '../../src/member/member.ts'
-import { peerBatch } from '../../src/member/storage/peer-codec.ts'
+import { PeerBatch, peerBatch, WIRE_VERSION } from '../../src/member/storage/peer-codec.ts'
 import { quorate } from '../../src/proto/generated/member.js'
+import { fromU64 } from '../../src/proto/int64.ts'
 import { Cluster } from '../harness/cluster.ts'
 import { call, Method, put } from '../harness/requests.ts'
+
+function beginToMake(cluster: Cluster) {
+  const founders = cluster.members.map(({ name, object }) => ({ name, object, region: 'wnam' }))
+  const request = { cluster: 'default', founders }
+  return cluster.m1.begin(call(Method.CREATE, quorate.member.CreateRequest, request))
+}
 
 /** A cluster whose creation began so many milliseconds ago. */
 function beingMade(ms: number): Cluster {
   const cluster = new Cluster({ created: false })
-  const founders = cluster.members.map(({ name, object }) => ({ name, object, region: 'wnam' }))
-  const request = { cluster: 'default', founders }
-  cluster.m1.begin(call(Method.CREATE, quorate.member.CreateRequest, request))
+  beginToMake(cluster)
   cluster.run(ms)
   return cluster
+}
+
+/** Founders take an introduction for any storage, as older code does. */
+function knowNoStorages(): void {
+  const { onIntroduction } = Bootstrap.prototype
+  const spy = vi.spyOn(Bootstrap.prototype, 'onIntroduction')
+  spy.mockImplementation(function (this: Bootstrap, wire) {
+    return onIntroduction.call(this, { ...wire, storage: null })
+  })
+  onTestFinished(() => spy.mockRestore())
 }
 
 /** Between any two messages of a creation, each of which takes 10 ms. */
@@ -58,21 +74,25 @@ describe.each(MOMENTS)('%i ms after a cluster was asked for', (ms) => {
   })
 })
 
-it('a founder that lost its data is not introduced again because its first answer was lost', () => {
-  const cluster = beingMade(0)
-  const { m1, m3 } = cluster
-  cluster.until(() => m3.replica !== null)
-  m3.cut()
-  cluster.run(50)
-  m3.heal()
-  const from = cluster.now
-  m3.begin(put('a'))
-  cluster.until(() => m1.liveReplica.roster.unmet.length === 0)
-  expect(cluster.now - from).toBeLessThan(PIPELINE_TIMEOUT_MS - 100)
-  m3.wipe()
-  cluster.run(10_000)
-  expect(m3.replica).toBeNull()
-})
+it.each(['this', 'older'])(
+  'a founder of %s code that lost its data is not introduced again because its answer was lost',
+  (code) => {
+    if (code === 'older') knowNoStorages()
+    const cluster = beingMade(0)
+    const { m1, m3 } = cluster
+    cluster.until(() => m3.replica !== null)
+    m3.cut()
+    cluster.run(50)
+    m3.heal()
+    const from = cluster.now
+    m3.begin(put('a'))
+    cluster.until(() => m1.liveReplica.roster.unmet.length === 0)
+    expect(cluster.now - from).toBeLessThan(PIPELINE_TIMEOUT_MS - 100)
+    m3.wipe()
+    cluster.run(10_000)
+    expect(m3.replica).toBeNull()
+  },
+)
 
 it('an introduction that was held up finds no founder that has lost its data since', () => {
   const peer = vi.spyOn(Member.prototype, 'peer')
@@ -85,4 +105,39 @@ it('an introduction that was held up finds no founder that has lost its data sin
   m3.answerTo(put('a'))
   for (const body of introductions) m3.life?.member.peer(body)
   expect(m3.life?.member.inspect()).toEqual({ blank: true })
+})
+
+it('who makes a cluster hears of a founder that lost its storage before it was introduced', () => {
+  const cluster = new Cluster({ created: false })
+  const creation = beginToMake(cluster)
+  cluster.run(45)
+  cluster.m3.wipe()
+  cluster.run(1000)
+  expect(creation.answer?.message).toBe('quorate: founder m3 has lost its data: replace it')
+})
+
+it('a founder that is removed before it was introduced keeps nothing', () => {
+  const cluster = beingMade(35)
+  const { m1, m2, m3 } = cluster
+  const tables = () => [...m3.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")]
+  m3.cut()
+  cluster.run(30_000)
+  expect(tables()).toHaveLength(1)
+  cluster.remove(m1.idOf('m3'), [m1, m2])
+  m3.heal()
+  m1.put('a')
+  cluster.run(60_000)
+  expect(tables()).toEqual([])
+})
+
+it('a creator falls silent whose cluster is deleted while it introduces a founder', () => {
+  const cluster = beingMade(25)
+  const { m1, m3 } = cluster
+  m3.cut()
+  cluster.run(500)
+  const wipe = { cluster: fromU64(m1.liveReplica.identity.origin), clusterName: 'default' }
+  const body = PeerBatch.encode({ version: WIRE_VERSION, wipe }).finish()
+  m1.node.event('peer', (member) => void member.peer(body))
+  cluster.run(60_000)
+  expect(m1.asleep).toBe(true)
 })

@@ -37,6 +37,13 @@ import { isStaged, Staging } from './restore-staging.ts'
 /** How long machines that are to make a cluster are waited for, if most are there. */
 const FOUNDERS_WAIT_MS = 3000
 
+/** Why a founder was not introduced, in the words that follow its name. */
+const FAILURES = {
+  unreachable: "can't be reached; it is introduced once it is back",
+  lost: 'has lost its data: replace it',
+} as const
+type Outcome = 'introduced' | keyof typeof FAILURES
+
 /** Of the object's configuration, what its cluster begins with. */
 interface FoundingConfig extends Partial<Pick<ReplicaOptions, 'machine'>> {
   /** Name of the object. */
@@ -227,23 +234,20 @@ export class Bootstrap {
     const { replica } = this.#owner
     if (replica === null || !replica.identity.creator) return
     const others = replica.roster.unmet
-    let failed = ''
+    let failure = ''
     const finish = (): void => {
       if (this.#introducing.size > 0) return
-      replica.campaign()
-      if (failed === '') reply?.({})
-      else
-        reply?.({
-          code: Code.Unavailable,
-          message: `quorate: founder ${failed} can't be reached; it is introduced once it is back`,
-        })
+      // A campaign would wake a replica that has stopped meanwhile, and for ever.
+      if (this.#owner.replica === replica) replica.campaign()
+      reply?.(failure === '' ? {} : { code: Code.Unavailable, message: failure })
     }
     for (const peer of others) {
       this.#introducing.add(peer.id)
-      this.#introduce(replica, peer, (ok) =>
+      this.#introduce(replica, peer, (outcome) =>
         this.#owner.turn(() => {
-          this.#onIntroduced(peer.id, ok)
-          if (!ok) failed = peer.name
+          this.#onIntroduced(peer, outcome)
+          if (outcome !== 'introduced')
+            failure = `quorate: founder ${peer.name} ${FAILURES[outcome]}`
           finish()
         }),
       )
@@ -254,31 +258,30 @@ export class Bootstrap {
   /**
    * Introduces a founder with one storage only, whose id is asked for and written down first: an
    * answer can be lost, and then nothing else tells a founder that never was a member from one that
-   * has voted and lost its data. `done` hears whether the founder is to be introduced no more.
+   * has voted and lost its data. Tries for a while, but not once the founder has been heard of:
+   * older code takes an introduction for any storage.
    */
   #introduce(
     replica: Replica,
     peer: MemberInfo,
-    done: (ok: boolean) => void,
+    done: (outcome: Outcome) => void,
     tries = INTRODUCE_TRIES,
   ): void {
     const { sql, clock } = this.#ports
-    const { identity, membership, conf } = replica
+    const { identity, membership, conf, roster } = replica
     const storage = loadFounderStorages(sql).get(peer.id) ?? 0n
     const again = (): void => {
-      if (tries <= 1 || this.#owner.replica !== replica) done(false)
+      if (!roster.unmet.some(({ id }) => id === peer.id)) done('introduced')
+      else if (tries <= 1 || this.#owner.replica !== replica) done('unreachable')
       else this.#introduce(replica, peer, done, tries - 1)
     }
     introduce(this.#ports, identity, membership, conf, peer, { storage }, (answer) => {
       const found = answer?.storage ?? null
-      if (answer?.refused === '') done(true)
-      else if (this.#owner.replica !== replica) done(false)
+      if (answer?.refused === '') done('introduced')
+      else if (this.#owner.replica !== replica) done('unreachable')
       else if (found === null) clock.setTimer(INTRODUCE_RETRY_MS, again)
-      else if (storage !== 0n) {
-        // It has lost the storage that was written down, and stays out.
-        this.blankPeer(peer, true)
-        done(true)
-      } else {
+      else if (storage !== 0n || roster.isKnown(peer.id)) done('lost')
+      else {
         this.#owner.turn(() =>
           saveFounderStorages(sql, loadFounderStorages(sql).set(peer.id, toU64(found))),
         )
@@ -288,12 +291,13 @@ export class Bootstrap {
   }
 
   /**
-   * Who has taken its introduction counts as heard of: it may vote for others from now on, without
+   * Who has taken its introduction, or may have, counts as heard of: it may vote for others without
    * a word to this member, and must not begin anew if it ever loses its data.
    */
-  #onIntroduced(id: MemberId, ok: boolean): void {
-    this.#introducing.delete(id)
-    if (ok) this.#owner.replica?.roster.onHeard(id)
+  #onIntroduced(peer: MemberInfo, outcome: Outcome): void {
+    this.#introducing.delete(peer.id)
+    if (outcome !== 'unreachable') this.#owner.replica?.roster.onHeard(peer.id)
+    if (outcome === 'lost') this.blankPeer(peer, true)
   }
 
   #logCreated({ id, creator }: Identity, { members }: Membership): void {
@@ -368,6 +372,8 @@ export class Bootstrap {
     if (!replica.identity.creator || peer.incarnation !== 0n || this.#introducing.has(peer.id))
       return
     this.#introducing.add(peer.id)
-    this.#introduce(replica, peer, (ok) => this.#owner.turn(() => this.#onIntroduced(peer.id, ok)))
+    this.#introduce(replica, peer, (outcome) =>
+      this.#owner.turn(() => this.#onIntroduced(peer, outcome)),
+    )
   }
 }

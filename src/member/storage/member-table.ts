@@ -106,8 +106,12 @@ export function saveStorageId(sql: Sql, id: bigint): void {
   sql.run('INSERT INTO storage_id VALUES(?)', String(id))
 }
 
-function createTable(sql: Sql): void {
+export function removeStorageId(sql: Sql): void {
   sql.run('DROP TABLE IF EXISTS storage_id')
+}
+
+function createTable(sql: Sql): void {
+  removeStorageId(sql)
   sql.run('CREATE TABLE member(name TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID')
 }
 
