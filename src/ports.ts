@@ -53,6 +53,15 @@ export function firstRow(rows: Iterable<SqlValue[]>): SqlValue[] | null {
   return first
 }
 
+/**
+ * `name` is a constant of the code, never a caller's. It stands in the statement and is not bound,
+ * since mvcc/spare.ts renames tables in the text of statements.
+ */
+export function hasTable(sql: Sql, name: string): boolean {
+  const query = `SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = '${name}'`
+  return firstRow(sql.query(query)) !== null
+}
+
 /** A key as the first column for {@link readKeyRows}: of a long one its length alone. */
 export const SHORT_KEY = `iif(length(key) > ${LONG_KEY_BYTES}, length(key), key)`
 

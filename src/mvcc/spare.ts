@@ -2,7 +2,7 @@
  * The second set of the store's tables. All code works on either set by the same statements: the
  * names of tables in them are all that differs.
  */
-import { firstRow, type RowCount, type Sql, type SqlValue } from '../ports.ts'
+import { hasTable, type RowCount, type Sql, type SqlValue } from '../ports.ts'
 import { STORE_TABLES } from './tables.ts'
 
 const SPARE = '_spare'
@@ -57,8 +57,7 @@ export class SpareSql implements Sql {
 
 /** Whether the spare tables were ever made. */
 export function hasSpare(sql: Sql): boolean {
-  const query = `SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = 'mvcc_meta${SPARE}'`
-  return firstRow(sql.query(query)) !== null
+  return hasTable(sql, `mvcc_meta${SPARE}`)
 }
 
 /** What was in the spare tables is the store's now, and the other way round; no row is touched. */

@@ -4,7 +4,7 @@
  */
 import { AUTH_TABLES } from '../auth/index.ts'
 import { LEASE_TABLES } from '../lease/index.ts'
-import { firstRow, type Sql } from '../ports.ts'
+import { hasTable, type Sql } from '../ports.ts'
 import { HISTORY_TABLE } from './history-table.ts'
 import { KEY_TABLE } from './key-table.ts'
 import { readFormat, writeFormat } from './meta.ts'
@@ -49,11 +49,7 @@ export class StoreFormatError extends Error {
  * @throws StoreFormatError
  */
 export function openTables(sql: Sql): void {
-  const made =
-    firstRow(
-      sql.query("SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = 'mvcc_meta'"),
-    ) !== null
-  if (made) {
+  if (hasTable(sql, 'mvcc_meta')) {
     const format = readFormat(sql)
     if (format !== STORE_FORMAT) throw new StoreFormatError(format)
     return

@@ -20,7 +20,7 @@ import {
   type SnapshotHeader,
   type Store,
 } from '../../mvcc/index.ts'
-import { blob, firstRow, type Ports, type Sql } from '../../ports.ts'
+import { blob, firstRow, hasTable, type Ports, type Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
@@ -36,10 +36,7 @@ export const RESTORED_INDEX = logIndex(1)
 
 /** Whether an object has something of a restore that was not finished. */
 export function isStaged(sql: Sql): boolean {
-  return (
-    firstRow(sql.query("SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = 'restore'")) !==
-    null
-  )
+  return hasTable(sql, 'restore')
 }
 
 /** Removes a slice of the uploaded file. True: more is left. */

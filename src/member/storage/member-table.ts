@@ -11,7 +11,7 @@ import {
   membershipToWire,
   memberToWire,
 } from '../../cluster/membership.ts'
-import { blob, firstRow, type Sql } from '../../ports.ts'
+import { blob, firstRow, hasTable, type Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import type { ConfState } from '../../raft/index.ts'
@@ -87,16 +87,12 @@ export class NewerDataError extends Error {
 }
 
 export function isBlank(sql: Sql): boolean {
-  return (
-    firstRow(sql.query("SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = 'member'")) ===
-    null
-  )
+  return !hasTable(sql, 'member')
 }
 
 /** The id that a blank founder has given its storage; 0: none. */
 export function loadStorageId(sql: Sql): bigint {
-  const table = "SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = 'storage_id'"
-  if (firstRow(sql.query(table)) === null) return 0n
+  if (!hasTable(sql, 'storage_id')) return 0n
   return BigInt(String(firstRow(sql.query('SELECT id FROM storage_id'))?.[0]))
 }
 

@@ -12,7 +12,7 @@ import { concat, equalBytes } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
 import { MAX_ATTACHMENT_BYTES, WATCH_ROW_BYTES } from '../../limits.ts'
 import type { WatchSpec } from '../../mvcc/index.ts'
-import { blob, firstRow, type Sql } from '../../ports.ts'
+import { blob, hasTable, type Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { fromI64, toI64, toNumber } from '../../proto/int64.ts'
 import type { Credentials } from '../access/access.ts'
@@ -309,7 +309,7 @@ export function loadRows(
   keyOf: (id: Uint8Array) => string,
 ): StreamRows {
   const found: Map<string, Map<number, Uint8Array[]>> = new Map()
-  if (!hasTable(sql)) return found
+  if (!hasTable(sql, 'watch_stream')) return found
   const over: Uint8Array[] = []
   for (const row of sql.query(
     'SELECT stream, part, chunk, data FROM watch_stream ORDER BY stream, part, chunk',
@@ -346,14 +346,6 @@ function readNumbers(attachment: Uint8Array): StreamNumbers {
     sentBytes: view.getFloat64(17),
     takenBytes: view.getFloat64(25),
   }
-}
-
-function hasTable(sql: Sql): boolean {
-  return (
-    firstRow(
-      sql.query("SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = 'watch_stream'"),
-    ) !== null
-  )
 }
 
 function createTable(sql: Sql): void {
