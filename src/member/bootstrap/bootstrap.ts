@@ -237,8 +237,7 @@ export class Bootstrap {
     let failure = ''
     const finish = (): void => {
       if (this.#introducing.size > 0) return
-      // A campaign would wake a replica that has stopped meanwhile, and for ever.
-      if (this.#owner.replica === replica) replica.campaign()
+      replica.campaign()
       reply?.(failure === '' ? {} : { code: Code.Unavailable, message: failure })
     }
     for (const peer of others) {

@@ -344,6 +344,8 @@ export class Replica {
 
   /** A cluster was made: its creator leads, so that the first write needs no election. */
   campaign(): void {
+    // It would wake a replica that has stopped, and for ever.
+    if (this.#stopped) return
     this.sleeper.wake('created')
     this.raft.campaign()
   }
