@@ -172,11 +172,15 @@ export class Cluster {
     }
   }
 
-  /** m1 makes the cluster; of a state, if one was brought there. */
-  create(restored?: quorate.member.IRestored): IAnswer | null {
+  /** The call by which m1 makes the cluster; of a state, if one was brought there. */
+  createCall(restored?: quorate.member.IRestored): ICall {
     const founders = this.members.map(({ name, object }) => ({ name, object, region: 'wnam' }))
     const request = { cluster: 'default', founders, ...(restored ? { restored } : {}) }
-    return this.m1.answerTo(requests.call(Method.CREATE, quorate.member.CreateRequest, request))
+    return requests.call(Method.CREATE, quorate.member.CreateRequest, request)
+  }
+
+  create(restored?: quorate.member.IRestored): IAnswer | null {
+    return this.m1.answerTo(this.createCall(restored))
   }
 
   /** The disks' memory goes. */

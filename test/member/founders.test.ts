@@ -4,21 +4,14 @@ import { PIPELINE_TIMEOUT_MS } from '../../src/limits.ts'
 import { Bootstrap } from '../../src/member/bootstrap/bootstrap.ts'
 import { Member } from '../../src/member/member.ts'
 import { PeerBatch, peerBatch, WIRE_VERSION } from '../../src/member/storage/peer-codec.ts'
-import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
 import { Cluster } from '../harness/cluster.ts'
-import { call, Method, put } from '../harness/requests.ts'
-
-function beginToMake(cluster: Cluster) {
-  const founders = cluster.members.map(({ name, object }) => ({ name, object, region: 'wnam' }))
-  const request = { cluster: 'default', founders }
-  return cluster.m1.begin(call(Method.CREATE, quorate.member.CreateRequest, request))
-}
+import { put } from '../harness/requests.ts'
 
 /** A cluster whose creation began so many milliseconds ago. */
 function beingMade(ms: number): Cluster {
   const cluster = new Cluster({ created: false })
-  beginToMake(cluster)
+  cluster.m1.begin(cluster.createCall())
   cluster.run(ms)
   return cluster
 }
@@ -49,7 +42,7 @@ describe.each(MOMENTS)('%i ms after a cluster was asked for', (ms) => {
     m3.wipe()
     m1.heal([m3])
     m1.start()
-    m1.begin(call(Method.CREATE, quorate.member.CreateRequest, {}))
+    m1.begin(cluster.createCall())
     cluster.run(10_000)
     if (wasMember) {
       expect(m3.replica).toBeNull()
@@ -65,7 +58,7 @@ describe.each(MOMENTS)('%i ms after a cluster was asked for', (ms) => {
     const { m1, m2, m3 } = cluster
     for (const member of [m1, m3]) member.crash()
     m1.start()
-    m1.begin(call(Method.CREATE, quorate.member.CreateRequest, {}))
+    m1.begin(cluster.createCall())
     cluster.run(10_000)
     m2.kill()
     cluster.run(5000)
@@ -94,6 +87,22 @@ it.each(['this', 'older'])(
   },
 )
 
+it('a founder that lost its data is not introduced again by the one that made the cluster and was away since', () => {
+  const cluster = beingMade(0)
+  const { m1, m2, m3 } = cluster
+  cluster.until(() => m2.inspection?.blank === false && m3.inspection?.blank === false)
+  // Their answers are on their way, and nothing else has been heard of them.
+  cluster.run(10.5)
+  m1.cut()
+  m1.crash()
+  m2.put('a')
+  m3.wipe()
+  m1.heal()
+  cluster.run(10_000)
+  expect(m3.inspection?.blank ?? true).toBe(true)
+  expect(m1.has('a')).toBe(true)
+})
+
 it('an introduction that was held up finds no founder that has lost its data since', () => {
   const peer = vi.spyOn(Member.prototype, 'peer')
   onTestFinished(() => peer.mockRestore())
@@ -109,7 +118,7 @@ it('an introduction that was held up finds no founder that has lost its data sin
 
 it('who makes a cluster hears of a founder that lost its storage before it was introduced', () => {
   const cluster = new Cluster({ created: false })
-  const creation = beginToMake(cluster)
+  const creation = cluster.m1.begin(cluster.createCall())
   cluster.run(45)
   cluster.m3.wipe()
   cluster.run(1000)
