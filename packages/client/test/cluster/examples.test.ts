@@ -116,12 +116,13 @@ test('cron: one run writes at a time, and one that has lost the lock is refused'
   const { server, curl } = await start('examples/cron/wrangler.toml', 'wrangler.toml')
   await server.getWorker().scheduled({ cron: '0 3 * * *' })
   expect(await curl('/')).toMatch(/^the report: by run \d+\n$/)
-  const slow = curl('/run?seconds=2')
-  expect(await waitFor(async () => /at it/.test(await curl('/run')), 5000)).toBe(true)
+  // Either may come first: that one takes its time, and the other one answers at once.
+  const runs = [curl('/run?seconds=6'), curl('/run?seconds=6')]
+  expect(await Promise.race(runs)).toMatch(/at it/)
   await curl('/expire')
   expect(await curl('/run')).toMatch(/^written by run/)
   const report = await curl('/')
-  expect(await slow).toMatch(/is refused/)
+  expect(await Promise.all(runs)).toContainEqual(expect.stringMatching(/is refused/))
   expect(await curl('/')).toBe(report)
 })
 
