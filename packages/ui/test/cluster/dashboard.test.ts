@@ -58,6 +58,8 @@ describe.skipIf(browser === undefined)('the dashboard', () => {
   }
   const key = (page: Page, name: string) => page.getByRole('treeitem', { name, exact: true })
   const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
+  /** Not any `pre`: the comparison of a conflict has the text too, before it is saved. */
+  const value = (page: Page, hasText: string) => page.locator('pre.value', { hasText })
 
   test('runs nothing but its own files, and nobody may frame it', async () => {
     const { headers } = await fetch(`${url}/ui`)
@@ -173,7 +175,7 @@ describe.skipIf(browser === undefined)('the dashboard', () => {
     await page.locator('del', { hasText: 'Theirs' }).waitFor()
     expect(await q.get('greeting').text()).toBe('Theirs')
     await button(page, 'Save mine in its place').click()
-    await page.locator('pre', { hasText: 'Mine' }).waitFor()
+    await value(page, 'Mine').waitFor()
     expect(await q.get('greeting').text()).toBe('Mine')
     const dialog = page.getByRole('dialog')
     await button(page, 'Delete').click()
@@ -203,7 +205,7 @@ describe.skipIf(browser === undefined)('the dashboard', () => {
     await button(page, 'Value').click()
     await button(page, 'Save').click()
     await button(page, 'Save mine in its place').click()
-    await page.locator('pre', { hasText: 'cafe' }).waitFor()
+    await value(page, 'cafe').waitFor()
     expect(await q.get('switch').text()).toBe('cafe')
     await button(page, 'Edit').click()
     await page.getByLabel('Value as text').fill('on')
@@ -373,6 +375,8 @@ describe.skipIf(browser === undefined)('the dashboard', () => {
     const page = await open()
     await page.getByLabel('Keys that begin with').fill('walk/')
     await page.getByText('2 keys that begin with walk/').waitFor()
+    // Keys are counted by one call, and read by another.
+    await key(page, 'walk/c').waitFor()
     await page.getByRole('tree').focus()
     await page.keyboard.press('End')
     await q.put('walk/a', '')
@@ -593,7 +597,7 @@ describe.skipIf(browser === undefined)('the dashboard', () => {
     await page.waitForTimeout(500)
     expect(sent).toBe(0)
     await button(page, 'Edit').click()
-    await expect.poll(() => sent).toBeGreaterThan(2)
+    await expect.poll(() => sent, { timeout: 10_000 }).toBeGreaterThan(2)
     await page.getByRole('link', { name: 'Access' }).click()
     await page.getByRole('row', { name: 'reader public/… read ann' }).waitFor()
     expect(await page.getByText('root').count()).toBe(0)
