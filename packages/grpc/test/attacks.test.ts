@@ -164,7 +164,7 @@ test('a call that logs in is read no further until that is answered', async () =
   let asked = 0
   const { port } = await portBefore(createCluster(() => void asked++))
   flood(port, '/etcdserverpb.Auth/Authenticate')
-  await expect.poll(() => asked).toBe(1)
+  await expect.poll(() => asked, { timeout: 10_000 }).toBe(1)
   await sleep(500)
   expect(asked).toBe(1)
 })

@@ -46,14 +46,17 @@ function serveSessions(server: Server, serve: Serve | string[]): void {
 
 /**
  * The port before such a cluster. Without `serve` it says in JSON's place what it was asked. An
- * array: it takes no sessions, and notes there who asked for one.
+ * array: it takes no sessions, and notes there who asked for one. `onPassedOn` hears of each request
+ * that begins to come by no session.
  */
 async function opened(
   serve: Serve | string[] = ({ method, request }, token) => [
     { message: Buffer.from(`by session: ${method} ${token} ${Buffer.from(request ?? [])}`) },
   ],
+  onPassedOn = (): void => {},
 ): Promise<number> {
   const cluster = createServer((asked, answer) => {
+    onPassedOn()
     let body = ''
     asked.on('data', (piece) => {
       body += piece
@@ -87,6 +90,14 @@ async function told(port: number, bytes: string): Promise<string> {
   socket.write(bytes)
   await expect.poll(heard, PATIENT).toMatch(/\r\n\r\n[\s\S]+/)
   return heard()
+}
+
+/** The port's timers stand still meanwhile: it gives up on nobody because this process stalls. */
+async function inNoTime(work: () => Promise<unknown>): Promise<void> {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+  await work()
+  vi.useRealTimers()
 }
 
 const PATIENT = { timeout: 30_000 }
@@ -152,15 +163,19 @@ test('requests on one connection are answered in their order, also behind one th
 })
 
 test('a request may come byte by byte, and who never ends it is left to the cluster', async () => {
-  const port = await opened()
-  const { socket, heard } = dial(port)
-  for (const byte of request('slow')) {
-    socket.write(byte)
-    await new Promise(setImmediate)
-  }
+  const passedOn = Promise.withResolvers<void>()
+  const { socket, heard } = dial(await opened(undefined, passedOn.resolve))
+  await inNoTime(async () => {
+    const answered = once(socket, 'data')
+    for (const byte of request('slow')) {
+      socket.write(byte)
+      await new Promise(setImmediate)
+    }
+    await answered
+  })
   await expect.poll(heard, PATIENT).toMatch(/by session: 1 {2}slow$/)
   socket.write(request('late').slice(0, -1))
-  await sleep(1500)
+  await passedOn.promise
   socket.write('E')
   await expect.poll(heard, PATIENT).toMatch(/as it came: POST \/v3\/kv\/range latE/)
 })
@@ -269,8 +284,7 @@ test.each(['JSON', 'gRPC'])(
 test('who leaves is forgotten, and who only says that he sends no more is answered', async () => {
   const port = await opened()
   const { socket, heard } = dial(port)
-  socket.end(request('last'))
-  await once(socket, 'end')
+  await inNoTime(() => once(socket.end(request('last')), 'end'))
   expect(heard()).toMatch(/by session: 1 {2}last$/)
   const closing = dial(port)
   closing.socket.write(request('bye', 'Connection: close\r\n'))
@@ -288,8 +302,8 @@ test('who takes no answers is given no more of them', async () => {
   socket.pause()
   const all = 600
   socket.write(request('{}').repeat(all))
+  await expect.poll(() => served, PATIENT).toBeGreaterThan(0)
   for (let before = -1; before < served; await sleep(200)) before = served
-  expect(served).toBeGreaterThan(0)
   // The buffers of both sides' sockets, and one answer.
   expect(served).toBeLessThan(all / 4)
   let bytes = 0
@@ -311,6 +325,7 @@ test('who sends no more, and takes his answers late, has each request carried ou
   socket.pause()
   const all = Array.from({ length: 30 }, (_, i) => String(i))
   socket.write(all.map((name) => request(name, '', '/v3/kv/put')).join(''))
+  await expect.poll(() => asked.length, PATIENT).toBeGreaterThan(0)
   for (let before = -1; before < asked.length; await sleep(200)) before = asked.length
   expect(asked.length).toBeLessThan(all.length)
   socket.end()

@@ -11,6 +11,7 @@ import type { Session } from '../src/session.ts'
 import { Client, frame } from './client.ts'
 
 const { ClientMessage, ServerMessage } = quorate.session
+const PATIENT = { timeout: 10_000 }
 
 /** Answers every call of every session at once. */
 async function answering(): Promise<{ readonly server: Server; readonly open: Set<unknown> }> {
@@ -88,7 +89,7 @@ test('a call that wants a session to itself has one, for as long as it takes', a
   const call = ended(own, '')
   own.retire()
   expect([own.hasRoom(''), await call]).toEqual([false, 0])
-  await expect.poll(() => open.size).toBe(1)
+  await expect.poll(() => open.size, PATIENT).toBe(1)
   expect(cluster.session('')).toBe(shared)
 })
 
@@ -102,7 +103,7 @@ test('sessions that take no more logins are closed when nobody calls', async () 
     })
     expect(new Set(await Promise.all(codes))).toEqual(new Set([0]))
   }
-  await expect.poll(() => open.size).toBe(1)
+  await expect.poll(() => open.size, PATIENT).toBe(1)
 })
 
 test('bad tokens keep nobody waiting where a session needs none', async () => {
@@ -117,7 +118,7 @@ test('nor where it needs one, once a good one has come', async () => {
   const { cluster, open, tried } = await guarded('good')
   const first = await cluster.openSession('good', Date.now() + 5000)
   first.retire()
-  await expect.poll(() => open.size).toBe(0)
+  await expect.poll(() => open.size, PATIENT).toBe(0)
   const bad = strangers(cluster)
   await cluster.openSession('good', Date.now() + 5000)
   await bad
@@ -146,7 +147,8 @@ test.each([
   const path = '/etcdserverpb.KV/Range'
   const calls = Array.from({ length: 200 }, (_, i) => client.begin(path, { token: `bad ${i}` }))
   for (const { stream } of calls) stream.write(frame(Buffer.alloc(0)))
-  await expect.poll(() => tried.length).toBeGreaterThan(10)
+  // Sixteen more are tried every 5 ms: a fast machine has tried a hundred between two usual looks.
+  await expect.poll(() => tried.length, { ...PATIENT, interval: 1 }).toBeGreaterThan(10)
   for (const { stream } of calls) stream.close(code)
   expect(await client.call(path, Buffer.alloc(0), { token: 'good' })).toMatchObject({ code: 0 })
   expect(tried.length).toBeLessThan(100)

@@ -1,5 +1,5 @@
 /** gRPC at `npm start`'s port. A real etcd, where there is one, must answer the same. */
-import { setTimeout as sleep } from 'node:timers/promises'
+import { once } from 'node:events'
 import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
@@ -259,10 +259,9 @@ describe.each(kinds)('$name', (kind) => {
     const goodbye = new Promise((resolve) => {
       own.session.once('goaway', (code, _, data) => resolve([code, String(data)]))
     })
-    for (let i = 0; i < 5; i++) {
-      own.session.ping(() => {})
-      await sleep(20)
-    }
+    // Node drops a ping while it connects. The first one is free, and two more are borne.
+    await once(own.session, 'connect')
+    for (let i = 0; i < 4; i++) await new Promise((resolve) => own.session.ping(resolve))
     expect(await goodbye).toEqual([11, 'too_many_pings'])
   })
 })

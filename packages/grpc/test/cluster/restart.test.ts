@@ -1,6 +1,6 @@
 /** What a client of gRPC notices when workerd dies behind the port: nothing but some time. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
 import { address, find, kill, start, temporaryDir } from '../../../../test/start/cluster.ts'
 import { Client, frame } from '../client.ts'
@@ -34,13 +34,23 @@ test('watches and observers hear everything once, keepalives go on, and writes a
   const [leader] = won.messages.map((message) => etcd.CampaignResponse.decode(message).leader)
   const observer = client.begin('/v3electionpb.Election/Observe')
   observer.stream.end(frame(etcd.LeaderRequest.encode({ name: campaign.name }).finish()))
+  // An observer hears nothing of what was proclaimed before it began.
+  await observer.has(1)
   const proclaimed = ['first']
 
   const counts = { a: 0, b: 0 }
   const killer = (async () => {
-    for (let i = 0; i < 3; i++) {
+    const killed: number[] = []
+    while (killed.length < 3) {
       await sleep(700)
-      kill(find(dir, 'workerd'), 'SIGKILL')
+      // The next one may not have been started yet.
+      const pid = await vi.waitFor(() => {
+        const found = find(dir, 'workerd')
+        expect(killed).not.toContain(found)
+        return found
+      }, 20_000)
+      kill(pid, 'SIGKILL')
+      killed.push(pid)
     }
   })()
   for (let i = 0; i < 400; i++) {
