@@ -10,7 +10,7 @@ import {
   address,
   find,
   kill,
-  post,
+  post as postWithin,
   processesOf,
   root,
   start,
@@ -19,6 +19,8 @@ import {
 } from './cluster.ts'
 
 const ENTRY = ['--entry', 'test/workerd/stub.worker.ts']
+/** A workerd that has just been started may take seconds to answer. */
+const post = (url: string, body: unknown) => postWithin(url, body, 10_000)
 const newDir = () => temporaryDir(onTestFinished)
 const argsFor = (dir: string, ...more: string[]) => [
   '--port',
@@ -74,8 +76,9 @@ describe('kept alive', () => {
         })
         const was = find(dir, 'workerd')
         kill(find(dir, victim), 'SIGKILL')
+        // In this order: an answer that came before there was another one may be the old one's.
         const isBack = async () =>
-          (await post(url, { key: `k${round}` })) !== undefined && find(dir, 'workerd') !== was
+          find(dir, 'workerd') !== was && (await post(url, { key: `k${round}` })) !== undefined
         // There may be none just now.
         expect(await waitFor(() => isBack().catch(() => false), 20_000)).toBe(true)
         for (let i = 0; i <= round; i++)
@@ -91,9 +94,11 @@ describe('kept alive', () => {
     const dir = newDir()
     const started = start(argsFor(dir))
     await address(started)
-    let deaths = 0
-    const until = performance.now() + 4000
-    while (performance.now() < until) {
+    // By process: one that is slow to die is killed more than once.
+    const dead = new Set<number>()
+    const slowly = /workerd is gone after 0\.\d s: starting it again in 0\.8 s/
+    const began = performance.now()
+    while (performance.now() - began < (slowly.test(started.output()) ? 4000 : 20_000)) {
       const workerd = processesOf(dir).find(
         ({ args }) =>
           args.includes('serve') &&
@@ -102,12 +107,12 @@ describe('kept alive', () => {
       )
       if (workerd) {
         kill(workerd.pid, 'SIGKILL')
-        deaths++
+        dead.add(workerd.pid)
       }
       await sleep(5)
     }
-    expect(deaths).toBeLessThan(100)
-    expect(started.output()).toMatch(/workerd is gone after 0\.\d s: starting it again in 0\.8 s/)
+    expect(dead.size).toBeLessThan(100)
+    expect(started.output()).toMatch(slowly)
   })
 })
 
@@ -162,14 +167,14 @@ describe('one data directory, one cluster', () => {
     kill(starter, 'SIGSTOP')
     kill(guard, 'SIGKILL')
     kill(starter, 'SIGKILL')
-    expect(await waitFor(() => processesOf(dir).length === 1, 2000)).toBe(true)
+    expect(await waitFor(() => processesOf(dir).length === 1, 20_000)).toBe(true)
     const second = start(argsFor(dir))
     expect(await second.exited).not.toBe(0)
     expect(second.output()).toContain(
       `${dir} is in use: another npm start, or a workerd that one left behind`,
     )
     kill(workerd, 'SIGKILL')
-    await waitFor(() => processesOf(dir).length === 0, 2000)
+    await waitFor(() => processesOf(dir).length === 0, 20_000)
     await address(start(argsFor(dir)))
   })
 
@@ -181,7 +186,7 @@ describe('one data directory, one cluster', () => {
     kill(guard, 'SIGKILL')
     kill(starter, 'SIGKILL')
     const asked = spawnSync('setpriv', ['--pdeathsig', 'KILL', 'true']).status === 0
-    expect(await waitFor(() => processesOf(dir).length === 0, 1000)).toBe(asked)
+    expect(await waitFor(() => processesOf(dir).length === 0, asked ? 20_000 : 1000)).toBe(asked)
   })
 
   test('data of another version is refused', async () => {

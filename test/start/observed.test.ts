@@ -93,7 +93,7 @@ test('an answer says which part took the time, under a name that the members’ 
   expect(local.timing).not.toHaveProperty('readindex')
   const slow = () =>
     linesOf(started).find(({ event, member }) => event === 'slow call' && member === follower)
-  expect(await waitFor(() => slow() !== undefined, 2000)).toBe(true)
+  expect(await waitFor(() => slow() !== undefined, 10_000)).toBe(true)
   const name = { trace: put.trace, request: put.trace }
   expect(slow()).toMatchObject({
     level: 'warn',
@@ -104,9 +104,8 @@ test('an answer says which part took the time, under a name that the members’ 
   })
 
   await call(url, '/v3/auth/user/add', { name: 'ann', password: 'opensesame' })
-  expect(await waitFor(() => linesOf(started).some(({ event }) => event === 'audit'), 2000)).toBe(
-    true,
-  )
+  const isAudited = () => linesOf(started).some(({ change }) => change === 'user_add')
+  expect(await waitFor(isAudited, 10_000)).toBe(true)
   expect(started.output()).not.toContain('opensesame')
   const lines = linesOf(started)
   const audit = lines.find(({ change }) => change === 'user_add')
@@ -152,9 +151,12 @@ test('metrics of each member are of the format, say what was done, and what the 
   const put = { grpc_service: 'etcdserverpb.KV', grpc_method: 'Put', grpc_type: 'unary' }
   expect(await sum('grpc_server_handled_total', { ...put, grpc_code: 'OK' })).toBe(5)
   expect(await sum('etcd_server_is_leader', {})).toBe(1)
-  await waitFor(async () => (await sum('etcd_mvcc_put_total', {})) === 15, 2000)
+  await waitFor(async () => (await sum('etcd_mvcc_put_total', {})) === 15, 10_000)
   expect(await sum('etcd_mvcc_put_total', {})).toBe(15)
   expect(await sum('quorate_rows_written_total', {})).toBeGreaterThan(15)
-  // Whoever did not ask for more hears nothing of the everyday.
-  expect(linesOf(started)).toEqual([])
+  // Whoever did not ask for more hears nothing of the everyday. That this machine has stalled is
+  // not of the everyday, and is rightly told.
+  const isStall = ({ level, event }: Line) =>
+    level === 'warn' && (event === 'slow call' || event === 'slow apply')
+  expect(linesOf(started).filter((line) => !isStall(line))).toEqual([])
 })

@@ -38,8 +38,10 @@ async function get(url: string, key: string): Promise<string | undefined> {
   return kvs?.[0] && atob(kvs[0].value)
 }
 
+/** Linearizable: that one machine is ready does not say that another has heard of it yet. */
 const membersOf = async (url: string) =>
-  (await call<{ members: Listed[] }>(url, '/v3/cluster/member/list')).members
+  (await call<{ members: Listed[] }>(url, '/v3/cluster/member/list', { linearizable: true }))
+    .members
 
 test('three machines with a secret are a cluster: one dies and comes back, one is added, one removed', async () => {
   const dir = temporaryDir(onTestFinished)

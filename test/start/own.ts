@@ -71,11 +71,14 @@ export async function ready(...started: readonly Started[]): Promise<void> {
   }
 }
 
-/** Below those that the kernel gives to whoever connects: one of these may be gone in a moment. */
+/**
+ * Below those that the kernel gives to whoever connects: one of these may be gone in a moment. And
+ * above 10080, which fetch refuses to call.
+ */
 export async function freePorts(count: number): Promise<readonly number[]> {
   const ports = new Set<number>()
   while (ports.size < count) {
-    const port = 10_000 + Math.floor(Math.random() * 20_000)
+    const port = 10_100 + Math.floor(Math.random() * 20_000)
     if (await isFree(port)) ports.add(port)
   }
   return [...ports]

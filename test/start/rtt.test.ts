@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { DistancesError, readDistances } from '../../scripts/start/rtt.ts'
-import { address, start, temporaryDir } from './cluster.ts'
+import { address, start, temporaryDir, waitFor } from './cluster.ts'
 
 const REGIONS = ['wnam', 'weur', 'apac']
 
@@ -67,8 +67,8 @@ test('a cluster that is far away is felt so: the nearest member answers its own,
     socket.onopen = resolve
   })
   socket.send(JSON.stringify({ create_request: { key, start_revision: '1' } }))
-  for (let i = 0; i < 100 && told.length < 2; i++)
-    await new Promise((resolve) => setTimeout(resolve, 50))
+  // A member that is behind tells of the two writes in two messages.
+  await waitFor(() => told.join('').includes('"mod_revision":"3"'), 10_000)
   expect(told.join('')).toContain('"mod_revision":"3"')
   socket.close()
 })
