@@ -41,7 +41,7 @@ export function Changes({ session, raw }: ChangesProps) {
       else setShown(seen.current)
       count = 0
     }
-    follow(session, { from: raw, to: endOf(raw) }, controller.signal, (changes) => {
+    follow(session, { from: raw, to: endOf(raw) }, { signal: controller.signal }, (changes) => {
       const at = new Date()
       const news = changes.map((change) => ({ at, change })).reverse()
       seen.current = [...news, ...seen.current].slice(0, MOST)

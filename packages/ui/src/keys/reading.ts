@@ -1,5 +1,5 @@
 /** Keys as the cluster has them, as far as the user may read them. */
-import type { Change } from '@quorate/client'
+import type { Change, WatchOptions } from '@quorate/client'
 import type { Session, Span } from '../session.ts'
 import { type Raw, toBytes, toRaw } from './raw.ts'
 
@@ -59,11 +59,11 @@ export async function countKeys(
 export async function follow(
   session: Session,
   range: Span,
-  signal: AbortSignal,
+  options: WatchOptions,
   onChanges: (changes: readonly Change[]) => void,
 ): Promise<void> {
   const watchers = spansIn(session, range).map((span) =>
-    session.client.watch(rangeOf(span), { signal }),
+    session.client.watch(rangeOf(span), options),
   )
   await Promise.all(
     watchers.map(async (watcher) => {

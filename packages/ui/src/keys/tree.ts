@@ -63,8 +63,8 @@ export class KeyTree {
   readonly #onChange: () => void
   readonly #controller = new AbortController()
   #recent: Change[] = []
-  /** The revision at which keys were counted. */
-  #counted = 0n
+  /** Pages wait for this: the watch tells of what came after the count, so none may be older. */
+  #counting: Promise<unknown> = Promise.resolve()
   #rows: readonly Row[] | null = null
 
   /** `separator` ends the names of folders; empty: there are none. */
@@ -80,11 +80,16 @@ export class KeyTree {
   /** Reads the beginning and follows the cluster until `close`. Throws what ends that. */
   async run(): Promise<void> {
     const { signal } = this.#controller
-    const following = follow(this.#session, this.#range, signal, (changes) => this.#apply(changes))
+    const counting = countKeys(this.#session, this.#range)
+    this.#counting = counting.catch(() => {})
     // Where it can't be read, the row that stands for the rest says why, and tries again.
     this.load(this.root).catch(() => {})
     try {
-      await Promise.all([following, this.#countAll()])
+      const { count, revision } = await counting
+      this.count = count
+      this.#changed()
+      const options = { signal, startRevision: revision + 1n }
+      await follow(this.#session, this.#range, options, (changes) => this.#apply(changes))
     } catch (error) {
       if (!signal.aborted) throw error
     }
@@ -119,6 +124,7 @@ export class KeyTree {
   }
 
   async #load(node: Folder): Promise<void> {
+    await this.#counting
     const enough = node.children.length + ENOUGH
     const limit = this.#separator === '' ? PAGE.list : PAGE.tree
     const to = endOf(node.raw)
@@ -139,13 +145,6 @@ export class KeyTree {
       await this.toggle(only)
   }
 
-  async #countAll(): Promise<void> {
-    const { count, revision } = await countKeys(this.#session, this.#range)
-    this.#counted = revision
-    this.count = this.#recent.reduce((sum, change) => sum + this.#more(change), count)
-    this.#changed()
-  }
-
   #changed(): void {
     this.#rows = null
     this.#onChange()
@@ -154,16 +153,10 @@ export class KeyTree {
   #apply(changes: readonly Change[]): void {
     for (const change of changes) {
       this.#applyOne(change)
-      if (this.count !== null) this.count += this.#more(change)
+      if (this.count !== null) this.count += keysAddedBy(change)
     }
     this.#recent = [...this.#recent, ...changes].slice(-KEPT_CHANGES)
     if (changes.length > 0) this.#changed()
-  }
-
-  /** By how many keys there are more after a change than when they were counted. */
-  #more({ revision, entry }: Change): number {
-    if (revision <= this.#counted) return 0
-    return entry === null ? -1 : entry.version === 1 ? 1 : 0
   }
 
   #applyOne({ keyBytes, type }: Change): void {
@@ -234,6 +227,10 @@ export class KeyTree {
     parent.children.splice(indexOf(parent.children, raw), 1)
     this.#prune(parent)
   }
+}
+
+function keysAddedBy({ entry }: Change): number {
+  return entry === null ? -1 : entry.version === 1 ? 1 : 0
 }
 
 /** Where a child is among its siblings, or belongs. */

@@ -385,6 +385,27 @@ describe.skipIf(browser === undefined)('the dashboard', () => {
     await page.locator('pre', { hasText: 'walk/c' }).waitFor()
   })
 
+  test('shows and counts a key that is put before its watch has begun', async () => {
+    await q.put('between/early', '')
+    const page = await chrome.newPage()
+    onTestFinished(() => page.close())
+    const held = Promise.withResolvers<void>()
+    // Without a session each watch has a socket of its own, which can be held up alone.
+    await page.routeWebSocket(/./, (socket) => {
+      if (!socket.url().includes('/watch')) return socket.close()
+      const server = socket.connectToServer()
+      socket.onMessage((message) => void held.promise.then(() => server.send(message)))
+    })
+    await page.goto(`${url}/ui`)
+    await page.getByLabel('Keys that begin with').fill('between/')
+    await page.getByText('1 key that begin').waitFor()
+    await key(page, 'between/early').waitFor()
+    await q.put('between/late', '')
+    held.resolve()
+    await key(page, 'between/late').waitFor()
+    await page.getByText('2 keys that begin with between/').waitFor()
+  })
+
   test('shows the members, moves the leader, compacts and saves a snapshot', async () => {
     const page = await open('/ui#/cluster')
     const leader = page.getByRole('row', { name: /leader/ }).filter({ hasNotText: 'Make leader' })
