@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   globSync,
   mkdirSync,
@@ -45,10 +46,27 @@ function link(name: string): void {
   symlinkSync(join(modules, name), join(project, 'node_modules', name))
 }
 
+/**
+ * Packs a copy of the repository. Packing makes each `dist/` anew, while tests in the other track
+ * of `npm test` make and run those of the repository itself.
+ */
+function pack(): void {
+  const copy = mkdtempSync(join(tmpdir(), 'quorate-packed-'))
+  try {
+    const filter = (path: string) =>
+      !/^(node_modules|dist|\.git|\.quorate|\.wrangler)$/.test(basename(path))
+    cpSync(root, copy, { recursive: true, filter })
+    symlinkSync(modules, join(copy, 'node_modules'))
+    for (const cwd of [join(copy, 'packages/client'), copy])
+      execFileSync('npm', ['pack', '--pack-destination', project], { cwd, stdio: 'ignore' })
+  } finally {
+    rmSync(copy, { recursive: true, force: true })
+  }
+}
+
 beforeAll(() => {
   project = mkdtempSync(join(tmpdir(), 'quorate-client-'))
-  for (const cwd of [home, root])
-    execFileSync('npm', ['pack', '--pack-destination', project], { cwd, stdio: 'ignore' })
+  pack()
   writeFileSync(join(project, 'package.json'), '{"type":"module","private":true}')
   run('npm', 'install', '--offline', ...TARBALLS.map((name) => `./${name}`))
   mkdirSync(join(project, 'node_modules/@types'))
