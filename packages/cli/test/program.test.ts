@@ -217,20 +217,28 @@ test('a flag is switched in all of the ways of Go, and a password may be `true`'
 })
 
 test('a lease is kept alive when nobody has answered for a part of its time', async () => {
-  let outage: number | undefined
+  let wasAway = false
+  onTestFinished(() => void vi.useRealTimers())
   const server = createServer((_, response) => {
-    const isFirst = outage === undefined
-    outage ??= performance.now() + 1700
-    if (!isFirst && performance.now() < outage) return response.destroy()
-    return response.end(`{"result":{"ID":"7","TTL":"${isFirst ? 3 : 0}"}}`)
+    const isFirst = out.mock.calls.length === 0
+    if (isFirst || wasAway) return response.end(`{"result":{"ID":"7","TTL":"${isFirst ? 12 : 0}"}}`)
+    wasAway = true
+    // Longer than a command waits, and shorter than the 8 s that are left. By the clock alone:
+    // a real outage ends when it will on a busy machine.
+    vi.setSystemTime(Date.now() + 3500)
+    return response.destroy()
   }).listen(0, '127.0.0.1')
   onTestFinished(() => void server.close())
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
   const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  const endpoint = ['--endpoints', `127.0.0.1:${port}`, '--command-timeout', '500ms']
+  const endpoint = ['--endpoints', `127.0.0.1:${port}`, '--command-timeout', '3s']
   await run([...endpoint, 'lease', 'keep-alive', '7']).finally(() => out.mockRestore())
+  expect(wasAway).toBe(true)
 })
+
+/** Where calls are counted: one that takes a third of its time is made again. */
+const ONE_TRY = ['--command-timeout', '60s'] as const
 
 test('an answer that is longer than text may be is asked for once', async () => {
   let asked = 0
@@ -245,7 +253,8 @@ test('an answer that is longer than text may be is asked for once', async () => 
     throw new RangeError('Invalid string length')
   })
   onTestFinished(() => decode.mockRestore())
-  await expect(run(['--endpoints', `127.0.0.1:${port}`, 'get', 'a'])).rejects.toThrow('too long')
+  const call = run(['--endpoints', `127.0.0.1:${port}`, ...ONE_TRY, 'get', 'a'])
+  await expect(call).rejects.toThrow('too long')
   expect(asked).toBe(1)
 })
 
@@ -274,7 +283,7 @@ test('a stream asks for no page before the last one is read', async () => {
   onTestFinished(() => void server.close())
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
-  const flags = ['--endpoints', `127.0.0.1:${port}`, '--prefix', '--stream']
+  const flags = ['--endpoints', `127.0.0.1:${port}`, ...ONE_TRY, '--prefix', '--stream']
   const child = spawn(process.execPath, [bin, 'get', 'a', ...flags])
   await vi.waitFor(() => expect(asked).toBeGreaterThan(0), { timeout: 10_000 })
   await sleep(500)

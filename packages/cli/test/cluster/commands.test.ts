@@ -1,5 +1,6 @@
 /** What commands do beside answering, and in every format. etcdctl judges the rest: test:etcd. */
 import { type ChildProcess, spawn } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -64,7 +65,9 @@ test('a lock is held while a command runs, whose exit code it has', async () => 
 })
 
 test('a lock is held while its command runs, however often this is asked to end', async () => {
-  const child = begin('lock', 'hall', '--', 'sh', '-c', 'echo runs; sleep 1.5; exit 3')
+  const done = join(dir, 'done')
+  const script = 'echo runs; until [ -e "$0" ]; do sleep 0.1; done; exit 3'
+  const child = begin('lock', 'hall', '--', 'sh', '-c', script, done)
   await written(child, 'runs')
   const ended = end(child)
   for (let i = 0; i < 3; i++) {
@@ -72,12 +75,14 @@ test('a lock is held while its command runs, however often this is asked to end'
     await sleep(100)
   }
   expect(await quorate('get', '--prefix', 'hall/', '--keys-only')).toContain('hall/')
+  writeFileSync(done, '')
   expect(await ended).toBe(3)
   expect(await quorate('get', '--prefix', 'hall/')).toBe('')
 })
 
 test('a command whose lock is lost is told to end', async () => {
-  const child = begin('lock', 'yard', '--ttl', '1', '--', 'sh', '-c', 'echo runs; exec sleep 60')
+  // Long enough that a busy machine does not lose it before it is revoked.
+  const child = begin('lock', 'yard', '--ttl', '5', '--', 'sh', '-c', 'echo runs; exec sleep 60')
   await written(child, 'runs')
   const error = child.stderr && text(child.stderr)
   const key = await quorate('get', '--prefix', 'yard/', '--keys-only')

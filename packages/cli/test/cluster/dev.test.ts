@@ -15,20 +15,30 @@ test('an app goes on when a member is killed from the terminal, and when two are
   const exited = new Promise<number | null>((resolve) => child.once('close', resolve))
   const url = await address({ child, output: () => output, exited })
   const put = async () => (await post(`${url}/v3/kv/put`, { key: 'Zm9v' }))?.status === 200
+  /** What it has said before is forgotten: it would pass for the answer. */
+  const type = (lines: string): void => {
+    output = ''
+    child.stdin.write(lines)
+  }
 
   expect(await waitFor(put, 20_000)).toBe(true)
-  child.stdin.write('k m2\n')
+  type('k m2\n')
   expect(await waitFor(() => /m2 .* killed\n.*(m1|m3) leads/s.test(output), 20_000)).toBe(true)
   expect(await waitFor(put, 20_000)).toBe(true)
   // What is dead stays so.
-  child.stdin.write('k m2\np m2\nc m3\n')
+  type('k m2\np m2\nc m3\n')
   expect(await waitFor(() => /1 of 3 members is no majority/.test(output), 20_000)).toBe(true)
+  // It says so while the word of the cut is still on its way to the members.
+  expect(await waitFor(async () => !(await put()), 5000)).toBe(true)
   expect(await put()).toBe(false)
-  child.stdin.write('r\n')
+  type('r\n')
   expect(await waitFor(put, 20_000)).toBe(true)
+  // The other two are a majority, while the one that is to be left may still be starting.
+  const read = () => post(`${url}/clusters/default/members/m2/v3/kv/range`, { key: 'Zm9v' })
+  expect(await waitFor(async () => (await read())?.status === 200, 20_000)).toBe(true)
 
   // What is lost for good is given up.
-  child.stdin.write('k m1 m3\n')
+  type('k m1 m3\n')
   expect(await waitFor(() => /m3 .* killed\n.*no majority/s.test(output), 20_000)).toBe(true)
   const recover = ['--endpoints', url, 'recover', '--yes']
   const said = execFileSync('node', [join(cli, 'bin/quorate.js'), ...recover], { stdio: 'pipe' })
