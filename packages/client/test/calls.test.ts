@@ -4,6 +4,8 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { RangeResponse } from '../src/generated/messages.ts'
 import { ServerMessage } from '../src/generated/session.ts'
 import { connect } from '../src/index.ts'
+// Loaded now: its first load would count against the time of a call, and fake timers don't wait for it.
+import '../src/later.ts'
 import { encode } from '../src/protobuf.ts'
 import { Lock, Range } from '../src/rpc.ts'
 import { Session } from '../src/session.ts'
@@ -104,6 +106,32 @@ test('calls need no session where a WebSocket neither opens nor fails', async ()
   await vi.advanceTimersByTimeAsync(1000)
   expect(await first).toBe(7)
   expect(await q.count({})).toBe(7)
+})
+
+test('the first call waits for a session that is wanted', async () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const fetch = vi.fn(async () => Response.json({}, { headers: { 'quorate-version': '1' } }))
+  const send = vi.fn()
+  const Slow = class extends EventTarget {
+    readonly send = send
+    constructor() {
+      super()
+      setTimeout(() => this.dispatchEvent(new Event('open')), 500)
+    }
+    close() {}
+  } as unknown as typeof WebSocket
+  const q = connect({ url: 'http://slow.test', session: true, fetch, WebSocket: Slow })
+  const controller = new AbortController()
+  const call = q.count({}, controller)
+  await vi.advanceTimersByTimeAsync(0)
+  await vi.dynamicImportSettled()
+  await vi.advanceTimersByTimeAsync(500)
+  expect(send).toHaveBeenCalledOnce()
+  expect(fetch.mock.calls).toEqual([['http://slow.test/version', expect.anything()]])
+  controller.abort()
+  await expect(call).rejects.toMatchObject({ code: 'CANCELLED' })
+  q.close()
 })
 
 test('a call takes no longer where the clock is set back meanwhile', async () => {

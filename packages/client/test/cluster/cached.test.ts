@@ -1,6 +1,6 @@
 /** What `cached` promises: how old it may be, and how little it asks. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { type Client, connect } from '../../src/index.ts'
 import { kinds, type Server } from './servers.ts'
 import { Wire } from './wire.ts'
@@ -15,13 +15,13 @@ describe.each(kinds)('$name', ({ start }) => {
   afterAll(() => server.stop())
 
   /** A client, and the calls it has made. */
-  function counted(url = server.url): { q: Client; calls: string[] } {
+  function counted(): { q: Client; calls: string[] } {
     const calls: string[] = []
     const count = (at: string, init?: RequestInit) => {
       calls.push(at.replace(/.*\/v3\//, ''))
       return fetch(at, init)
     }
-    return { q: connect({ url, session: false, fetch: count, timeout: 1000 }), calls }
+    return { q: connect({ url: server.url, session: false, fetch: count }), calls }
   }
 
   test('a hundred thousand reads are one call', async () => {
@@ -89,15 +89,17 @@ describe.each(kinds)('$name', ({ start }) => {
 
   test('while the cluster is away it answers for as long as it may, and then says so', async () => {
     const wire = await Wire.to(server.url)
-    const { q } = counted(wire.url)
-    const flags = q.cached('away/', { maxStale: 3000 })
+    const q = connect({ url: wire.url, session: false, timeout: 1000 })
+    const flags = q.cached('away/', { maxStale: 600_000 })
     await writer.put('away/a', '1')
-    expect(await flags.get('away/a').text()).toBe('1')
+    expect(await flags.get('away/a', { timeout: 15_000 }).text()).toBe('1')
     const read = Date.now()
-    await wire.close()
-    await sleep(1600)
+    wire.close()
+    // The clock is set, and timers stay real: a sleep ends when it will on a busy machine.
+    onTestFinished(() => void vi.useRealTimers())
+    vi.setSystemTime(read + 320_000)
     expect(await flags.get('away/a').text()).toBe('1')
-    await sleep(read + 3001 - Date.now())
+    vi.setSystemTime(read + 600_001)
     await expect(flags.get('away/a')).rejects.toMatchObject({ code: 'UNAVAILABLE' })
   })
 })

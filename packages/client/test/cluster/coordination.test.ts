@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { type Client, connect, type Entry, type Mirror, op } from '../../src/index.ts'
 import { LeaseRevoke, LeaseTimeToLive, Lock } from '../../src/rpc.ts'
-import { type Server, ways } from './servers.ts'
+import { PATIENT, type Server, ways } from './servers.ts'
 import { Wire } from './wire.ts'
 
 describe.each(ways)('$name by $way', ({ start, options }) => {
@@ -18,24 +18,28 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     return server.stop()
   })
 
-  async function throughWire(): Promise<{ wire: Wire; q: Client }> {
+  async function throughWire(onFinished = onTestFinished): Promise<{ wire: Wire; q: Client }> {
     const wire = await Wire.to(server.url)
-    onTestFinished(() => wire.close())
+    onFinished(() => wire.close())
     return { wire, q: connect({ url: wire.url, ...options }) }
   }
 
-  describe('a lease', () => {
-    test('lives longer than its ttl, and takes its keys with it', async () => {
-      const lease = await q.lease(2)
+  // A lease is lost where a process stands still for two thirds of its ttl. So these are long, and
+  // wait side by side.
+  describe.concurrent('a lease', () => {
+    test('lives longer than its ttl, and takes its keys with it', async ({ expect }) => {
+      const lease = await q.lease(5)
       await q.put('servers/a', 'up', { lease })
-      await sleep(4500)
+      await sleep(10_000)
       expect((await q.get('servers/a'))?.lease).toBe(lease.id)
       await lease.revoke()
       expect(await q.get('servers/a')).toBeNull()
       expect(lease.lost.aborted).toBe(false)
     })
 
-    test('is not kept alive after it was revoked, and revoking twice is no mistake', async () => {
+    test('is not kept alive after it was revoked, and revoking twice is no mistake', async ({
+      expect,
+    }) => {
       const calls: string[] = []
       const counting = connect({
         url: server.url,
@@ -44,39 +48,47 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
           return fetch(url, init)
         },
       })
-      const lease = await counting.lease(2)
-      await sleep(1000)
+      const lease = await counting.lease(5)
+      await expect.poll(() => calls, PATIENT).toContain('keepalive')
       await lease.revoke()
       const { length } = calls
-      expect(calls).toContain('keepalive')
-      await sleep(1500)
+      await sleep(4000)
       expect(calls.length).toBe(length)
       await lease.revoke()
       expect(lease.lost.aborted).toBe(false)
     })
 
-    test('that somebody else has ended is noticed', async () => {
-      const lease = await q.lease(3)
+    test('that somebody else has ended is noticed', async ({ expect }) => {
+      const lease = await q.lease(5)
       await q.call(LeaseRevoke, { ID: lease.id })
-      await expect.poll(() => lease.lost.aborted, { timeout: 3000 }).toBe(true)
+      await expect.poll(() => lease.lost.aborted, PATIENT).toBe(true)
       expect(lease.lost.reason).toMatchObject({ code: 'NOT_FOUND' })
     })
 
-    test('counts as lost before it ends, where the cluster is out of reach', async () => {
-      const { wire, q: far } = await throughWire()
-      const lease = await far.lease(3)
-      await q.put('held', 'x', { lease: lease.id })
+    test('counts as lost before it ends, where the cluster is out of reach', async ({
+      expect,
+      onTestFinished,
+    }) => {
+      const { wire, q: far } = await throughWire(onTestFinished)
+      await far.get('held')
+      // Its holder counts from when it asks, the cluster from when it hears: that leaves the time
+      // to look in between.
+      wire.lag = 3000
+      const [lease, ttl] = [far.lease(6, { timeout: 60_000 }), sleep(6000)]
+      const { id, lost } = await lease
       wire.state = 'silent'
-      const began = performance.now()
-      await new Promise((resolve) => lease.lost.addEventListener('abort', resolve))
-      expect(performance.now() - began).toBeLessThan(3100)
+      await q.put('held', 'x', { lease: id })
+      await ttl
+      // By timers and not by a clock: those that are late keep their order.
+      await sleep(100)
+      expect(lost.aborted).toBe(true)
       expect(await q.get('held')).not.toBeNull()
     })
 
-    test('outlives connections that break', async () => {
-      const { wire, q: far } = await throughWire()
-      await using lease = await far.lease(2)
-      for (let i = 0; i < 8; i++) {
+    test('outlives connections that break', async ({ expect, onTestFinished }) => {
+      const { wire, q: far } = await throughWire(onTestFinished)
+      await using lease = await far.lease(6)
+      for (let i = 0; i < 20; i++) {
         await sleep(500)
         wire.cut()
       }
@@ -88,7 +100,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
 
   test('a client that is closed keeps nothing alive, and watches no more', async () => {
     const closing = connect({ url: server.url, ...options })
-    const lease = await closing.lease(2)
+    const lease = await closing.lease(5)
     await closing.put('closing/a', '1', { lease })
     const mirror = await closing.mirror('closing/')
     const watcher = closing.watch('closing/b')
@@ -99,7 +111,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     const waits = q.lock('closing/lock').then(async (lock) => {
       const next = closing.lock('closing/lock')
       next.catch(() => {})
-      await expect.poll(() => q.count({ prefix: 'closing/lock/' })).toBe(2)
+      await expect.poll(() => q.count({ prefix: 'closing/lock/' }), PATIENT).toBe(2)
       return { lock, next }
     })
     const { lock, next } = await waits
@@ -109,7 +121,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     await expect(next).rejects.toMatchObject({ code: 'CANCELLED' })
     await lock.release()
     expect([lease.lost.aborted, mirror.ended.aborted]).toEqual([true, true])
-    await expect.poll(() => q.get('closing/a'), { timeout: 10_000 }).toBeNull()
+    await expect.poll(() => q.get('closing/a'), PATIENT).toBeNull()
   })
 
   describe('a lock', () => {
@@ -129,7 +141,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       const all: Promise<void>[] = []
       for (let i = 0; i < 6; i++) {
         all.push(one(i))
-        await expect.poll(() => q.count({ prefix: 'one/' })).toBe(i + 2)
+        await expect.poll(() => q.count({ prefix: 'one/' }), PATIENT).toBe(i + 2)
       }
       await first.release()
       await Promise.all(all)
@@ -196,7 +208,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       await expect(
         giving.lock('half-way', { lease, signal: controller.signal }),
       ).rejects.toMatchObject({ code: 'CANCELLED' })
-      await using lock = await q.lock('half-way', { timeout: 3000 })
+      await using lock = await q.lock('half-way', PATIENT)
       expect(lock.lost.aborted).toBe(false)
     })
 
@@ -233,13 +245,13 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     const next = election.campaign('bob')
     await ann.proclaim('ann, busy')
     expect((await election.leader())?.text()).toBe('ann, busy')
-    await expect.poll(() => seen.at(-1)).toBe('ann, busy')
+    await expect.poll(() => seen.at(-1), PATIENT).toBe('ann, busy')
     await ann.release()
     await expect(ann.proclaim('still me')).rejects.toMatchObject({ code: 'FAILED_PRECONDITION' })
     const bob = await next
-    await expect.poll(() => seen.at(-1)).toBe('bob')
+    await expect.poll(() => seen.at(-1), PATIENT).toBe('bob')
     await bob.release()
-    await expect.poll(() => seen.at(-1)).toBeUndefined()
+    await expect.poll(() => seen.at(-1), PATIENT).toBeUndefined()
     controller.abort()
     await observed
   })
@@ -319,7 +331,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       expect(texts(flags)).toEqual({ 'flags/dark': 'on', 'flags/beta': 'off' })
       await q.delete('flags/dark')
       const { revision } = await q.put('flags/beta', 'on')
-      await expect.poll(() => flags.revision).toBe(revision)
+      await expect.poll(() => flags.revision, PATIENT).toBe(revision)
       expect([texts(flags), flags.size, flags.get('flags/dark')]).toEqual([
         { 'flags/beta': 'on' },
         1,
@@ -340,9 +352,9 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       await q.put('cut/c', '2')
       await q.compact(q.revision)
       wire.state = 'open'
-      await expect.poll(() => texts(mirror)).toEqual({ 'cut/b': '2', 'cut/c': '2' })
+      await expect.poll(() => texts(mirror), PATIENT).toEqual({ 'cut/b': '2', 'cut/c': '2' })
       await q.put('cut/c', '3')
-      await expect.poll(() => mirror.get('cut/c')?.text()).toBe('3')
+      await expect.poll(() => mirror.get('cut/c')?.text(), PATIENT).toBe('3')
       expect(mirror.ended.aborted).toBe(false)
     })
   })

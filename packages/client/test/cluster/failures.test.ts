@@ -1,12 +1,12 @@
 /** What becomes of calls when endpoints, wires and tokens fail. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { freePort } from '../../../../test/etcd/servers.ts'
 import { type ConnectOptions, connect, QuorateError } from '../../src/index.ts'
 import { AuthEnable, RoleAdd, UserAdd, UserGrantRole } from '../../src/rpc.ts'
-import { kinds, type Server, startQuorate } from './servers.ts'
+import { kinds, PATIENT, type Server, startQuorate } from './servers.ts'
 import { Wire } from './wire.ts'
 
-const NOBODY = `http://127.0.0.1:${await freePort()}`
+/** Not a port that was free a moment ago: a wire or an etcd may be given that one. */
+const NOBODY = 'http://127.0.0.1:2'
 
 async function refusal(call: Promise<unknown>): Promise<QuorateError> {
   const error = await call.then(
@@ -31,25 +31,33 @@ describe.each(kinds)('$name', ({ name, start }) => {
   afterAll(() => server.stop())
 
   test('where one endpoint is down the next is asked, for writes too', async () => {
-    const q = connect({ urls: [NOBODY, server.url] })
+    const asked: string[] = []
+    const noted: ConnectOptions['fetch'] = (url, init) => {
+      asked.push(new URL(url).origin)
+      return fetch(url, init)
+    }
+    const q = connect({ urls: [NOBODY, server.url], fetch: noted })
     await q.put('failover', '1')
     const other = connect({ urls: [NOBODY, server.url] })
     expect(await other.get('failover').text()).toBe('1')
-    const began = performance.now()
+    // It stays with the one that has answered.
+    asked.length = 0
     await q.get('failover')
-    expect(performance.now() - began).toBeLessThan(500)
+    expect(asked).toEqual([server.url])
   })
 
   test('an endpoint that says nothing is left after a third of the time', async () => {
     const wire = await wireTo(server)
     wire.state = 'silent'
-    const q = connect({ urls: [wire.url, server.url], timeout: 1500 })
-    await q.get('silent')
-    wire.state = 'silent'
-    const writer = connect({ urls: [wire.url, server.url], timeout: 1500 })
-    // An etcd may have done it, and knows no names of requests.
-    if (name === 'Quorate') await writer.put('silent', '1')
-    else expect((await refusal(writer.put('silent', '1'))).outcome).toBe('unknown')
+    // The endpoint that answers has a third too, and needs it on a busy machine.
+    const client = () => connect({ urls: [wire.url, server.url], timeout: 9000 })
+    const write = async () => {
+      if (name === 'Quorate') return client().put('silent', '1')
+      // An etcd may have done it, and knows no names of requests.
+      const error = await refusal(client().put('silent', '1', { timeout: 1500 }))
+      return expect(error.outcome).toBe('unknown')
+    }
+    await Promise.all([client().get('silent'), write()])
   })
 
   test('a write whose answer is lost is done once, or its outcome is unknown', async () => {
@@ -59,7 +67,9 @@ describe.each(kinds)('$name', ({ name, start }) => {
     await q.get('lost')
     wire.state = 'deaf'
     const call = q.put('lost', 'x')
-    await expect.poll(() => direct.get('lost')).not.toBeNull()
+    // Others may see the key before the answer has come to the wire.
+    await expect.poll(() => wire.losses, PATIENT).toBeGreaterThan(0)
+    await expect.poll(() => direct.get('lost'), PATIENT).not.toBeNull()
     wire.state = 'open'
     if (name === 'Quorate') expect((await call).revision).toBeGreaterThan(0n)
     else expect(await refusal(call)).toMatchObject({ outcome: 'unknown', code: 'UNAVAILABLE' })
@@ -146,9 +156,9 @@ describe.each(kinds)('$name with auth', ({ name, start }) => {
   })
 
   test('a wrong password is refused at once', async () => {
-    const began = performance.now()
-    const error = await refusal(watched({ username: 'root', password: 'wrong' }).q.get('a'))
+    const { q, seen } = watched({ username: 'root', password: 'wrong' })
+    const error = await refusal(q.get('a'))
     expect([error.code, error.outcome]).toEqual(['INVALID_ARGUMENT', 'not done'])
-    expect(performance.now() - began).toBeLessThan(3000)
+    expect(seen.logins).toBe(1)
   })
 })

@@ -22,6 +22,9 @@ const etcd =
       ? join(given, 'etcd')
       : given
 
+/** For `expect.poll`, which waits one second by itself: a client's backoff alone may be two. */
+export const PATIENT = { timeout: 10_000 } as const
+
 export interface Server {
   readonly url: string
   readonly stop: () => Promise<void>

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type Client, type ConnectOptions, connect } from '../../src/index.ts'
 import { UserAdd, UserChangePassword, UserGrantRole } from '../../src/rpc.ts'
-import { kinds, type Server, startQuorate } from './servers.ts'
+import { kinds, PATIENT, type Server, startQuorate } from './servers.ts'
 import { Wire } from './wire.ts'
 
 let server: Server
@@ -14,7 +14,7 @@ afterAll(() => server.stop())
 
 interface Seen {
   /** Calls over HTTP, by the end of their path. */
-  readonly calls: string[]
+  calls: string[]
   readonly sockets: WebSocket[]
   /** Binary messages that were sent. */
   messages: number
@@ -45,8 +45,16 @@ function client(url: string, options: Omit<ConnectOptions, 'url'> = {}): { q: Cl
   return { q, seen }
 }
 
+/** Calls wait one second for a session, and then go without it: this reads until one carries them. */
+async function awaitSession(q: Client, seen: Seen): Promise<void> {
+  const read = () => q.get('none').then(() => seen.messages)
+  await expect.poll(read, PATIENT).toBeGreaterThan(0)
+  seen.calls = seen.calls.filter((call) => call !== 'range')
+}
+
 test('carries all calls of one turn in one message', async () => {
   const { q, seen } = client(server.url, { session: true })
+  await awaitSession(q, seen)
   await q.put('together', '1')
   const { messages } = seen
   const all = await Promise.all(Array.from({ length: 200 }, () => q.get('together').text()))
@@ -62,7 +70,7 @@ test('is there only while there are many calls, unless one wants it', async () =
   for (let i = 0; i < 200; i++) await q.get('many')
   expect(seen.sockets.length).toBe(1)
   expect(seen.calls.length).toBeLessThan(150)
-  await expect.poll(() => seen.sockets[0]?.readyState, { timeout: 3000 }).toBe(WebSocket.CLOSED)
+  await expect.poll(() => seen.sockets[0]?.readyState, PATIENT).toBe(WebSocket.CLOSED)
   expect(await q.get('few')).toBeNull()
 })
 
@@ -94,11 +102,12 @@ test('doubles no write and loses none while it breaks again and again', async ()
 test('that says nothing more is left for another way', async () => {
   const wire = await Wire.to(server.url)
   onTestFinished(() => wire.close())
-  const { q } = client(wire.url, { session: true, timeout: 3000 })
+  const { q, seen } = client(wire.url, { session: true })
+  await awaitSession(q, seen)
   await q.put('silent', '1')
   wire.state = 'silent'
-  const call = q.put('silent', '2')
-  await sleep(300)
+  const call = q.put('silent', '2', { timeout: 6000 })
+  await expect.poll(() => wire.losses, PATIENT).toBeGreaterThan(0)
   wire.state = 'open'
   // What was on the wire is lost; the server never answers it.
   await call
@@ -125,6 +134,7 @@ test('goes on with another token when its own has ended', async () => {
   await root.call(UserAdd, { name: 'ann', password })
   await root.call(UserGrantRole, { user: 'ann', role: 'root' })
   const { q, seen } = client(closed.url, { username: 'ann', password, session: true })
+  await awaitSession(q, seen)
   await q.put('a', '1')
   const watcher = q.watch('a')
   onTestFinished(() => watcher.close())

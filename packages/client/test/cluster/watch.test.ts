@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { type Change, type Client, connect, QuorateError, type Watcher } from '../../src/index.ts'
-import { kinds, type Server, startQuorate } from './servers.ts'
+import { kinds, PATIENT, type Server, startQuorate } from './servers.ts'
 import { Wire } from './wire.ts'
 
 /** What a watch has told so far; it goes on reading. */
@@ -64,7 +64,7 @@ describe.each([...kinds.flatMap((kind) => ways.map((way) => ({ ...kind, ...way }
       const began = await watcher.started
       const { revision } = await q.put('a', '1')
       await q.delete('a')
-      await expect.poll(() => changes.length).toBe(2)
+      await expect.poll(() => changes.length, PATIENT).toBe(2)
       expect(changes).toMatchObject([
         { type: 'put', key: 'a', revision },
         { type: 'delete', key: 'a', entry: null, revision: revision + 1n },
@@ -79,7 +79,7 @@ describe.each([...kinds.flatMap((kind) => ways.map((way) => ({ ...kind, ...way }
       await q.put('b', '2')
       await q.delete('a')
       const { changes } = told(q.watch().all({ startRevision: revision, only: 'put' }))
-      await expect.poll(() => values(changes)).toEqual(['1', '2'])
+      await expect.poll(() => values(changes), PATIENT).toEqual(['1', '2'])
     })
 
     test('misses nothing and tells nothing twice while its connection breaks again and again', async () => {
@@ -93,7 +93,7 @@ describe.each([...kinds.flatMap((kind) => ways.map((way) => ({ ...kind, ...way }
         await direct.put('broken/a', String(i))
         if (i % 7 === 3) wire.cut()
       }
-      await expect.poll(() => values(changes), { timeout: 10_000 }).toEqual(expected)
+      await expect.poll(() => values(changes), PATIENT).toEqual(expected)
     })
 
     test('is not deaf for long where the wire is cut silently', async () => {
@@ -102,14 +102,14 @@ describe.each([...kinds.flatMap((kind) => ways.map((way) => ({ ...kind, ...way }
       const { changes } = told(watcher)
       await watcher.started
       await direct.put('silent', '1')
-      await expect.poll(() => values(changes)).toEqual(['1'])
+      await expect.poll(() => values(changes), PATIENT).toEqual(['1'])
       wire.state = 'silent'
       await direct.put('silent', '2')
       await sleep(1200)
       expect(values(changes)).toEqual(['1'])
       wire.state = 'open'
       await direct.put('silent', '3')
-      await expect.poll(() => values(changes), { timeout: 5000 }).toEqual(['1', '2', '3'])
+      await expect.poll(() => values(changes), PATIENT).toEqual(['1', '2', '3'])
     })
 
     test('waits for a slow reader, and tells it everything', async () => {
@@ -128,17 +128,25 @@ describe.each([...kinds.flatMap((kind) => ways.map((way) => ({ ...kind, ...way }
     })
 
     test('stays on one connection while nothing changes', async () => {
-      const { wire, q } = await throughWire(300)
+      /** The most signs of life that one connection was asked for, each after the last had come. */
+      let asked = 0
+      class Counted extends WebSocket {
+        #sent = 0
+        override send(data: Parameters<WebSocket['send']>[0]): void {
+          asked = Math.max(asked, this.#sent++)
+          super.send(data)
+        }
+      }
+      const q = connect({ url: server.url, heartbeat: 300, WebSocket: Counted, ...options })
       const watcher = q.watch('quiet')
       const { changes } = told(watcher)
       await watcher.started
-      await sleep(300)
-      const { connections } = wire
-      await sleep(1500)
       // A POST can't be asked for a sign of life, so it is renewed.
-      if (way === 'WebSocket') expect(wire.connections - connections).toBeLessThanOrEqual(1)
+      if (way !== 'WebSocket') await sleep(1800)
+      // Connections are not counted: one whose sign of life is 100 ms late is rightly left.
+      else await expect.poll(() => asked, { timeout: 30_000 }).toBeGreaterThan(5)
       await direct.put('quiet', '1')
-      await expect.poll(() => values(changes)).toEqual(['1'])
+      await expect.poll(() => values(changes), PATIENT).toEqual(['1'])
     })
 
     test('one that is made while nothing can be reached begins when it can', async () => {
@@ -148,7 +156,9 @@ describe.each([...kinds.flatMap((kind) => ways.map((way) => ({ ...kind, ...way }
       const second = told(q.watch('reconnect', { startRevision: direct.revision + 1n }))
       wire.cut()
       await direct.put('reconnect', '1')
-      await expect.poll(() => [values(changes), values(second.changes)]).toEqual([['1'], ['1']])
+      await expect
+        .poll(() => [values(changes), values(second.changes)], PATIENT)
+        .toEqual([['1'], ['1']])
     })
 
     test('leaves no connection behind, whatever there is still to tell', async () => {
@@ -166,7 +176,7 @@ describe.each([...kinds.flatMap((kind) => ways.map((way) => ({ ...kind, ...way }
       // That of a session is everybody's.
       if (way === 'session') q.close()
       // Node keeps what a single call has used for some seconds more.
-      await expect.poll(() => wire.open, { timeout: 10_000 }).toBe(0)
+      await expect.poll(() => wire.open, PATIENT).toBe(0)
     })
 
     test('says where history begins, if that is too late', async () => {
@@ -216,8 +226,8 @@ test('a server that ends every watch at once is not asked all the time', async (
   const q = connect({ url: 'http://127.0.0.1:1', fetch: refuse })
   told(q.watch('a'))
   await sleep(2000)
-  expect(asked).toBeGreaterThan(2)
   expect(asked).toBeLessThan(12)
+  await expect.poll(() => asked, PATIENT).toBeGreaterThan(2)
 })
 
 test('one that never gets through says why', async () => {

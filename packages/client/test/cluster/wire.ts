@@ -10,8 +10,10 @@ export class Wire {
    * - `silent`: it carries nothing and tells nobody, as a cable that is unplugged.
    */
   state: 'open' | 'deaf' | 'silent' = 'open'
-  /** Connections that were made so far. */
-  connections = 0
+  /** Pieces of bytes that were lost so far. */
+  losses = 0
+  /** Milliseconds that what the client says is on its way. */
+  lag = 0
   readonly #sockets = new Set<Socket>()
   readonly #close: () => void
 
@@ -23,7 +25,6 @@ export class Wire {
   static async to(target: string): Promise<Wire> {
     const { hostname, port } = new URL(target)
     const server = createServer((near) => {
-      wire.connections++
       const far = connect({ host: hostname, port: Number(port) })
       for (const [from, to] of [
         [near, far],
@@ -35,9 +36,15 @@ export class Wire {
           wire.#sockets.delete(from)
           if (wire.state !== 'silent') to.destroy()
         })
+        // As TCP, it delivers nothing behind a gap: no client could notice what is missing.
+        let hasGap = false
         from.on('data', (bytes) => {
-          if (wire.state === 'deaf' && from === far) near.resetAndDestroy()
-          else if (wire.state !== 'silent') to.write(bytes)
+          const isDeaf = wire.state === 'deaf' && from === far
+          if (isDeaf) near.resetAndDestroy()
+          hasGap ||= isDeaf || wire.state === 'silent'
+          if (hasGap) wire.losses++
+          else if (wire.lag > 0 && from === near) setTimeout(() => to.write(bytes), wire.lag)
+          else to.write(bytes)
         })
       }
     })

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { freePort } from '../../../../test/etcd/servers.ts'
 import { waitFor } from '../../../../test/start/cluster.ts'
 import { connect } from '../../src/index.ts'
-import { type Server, startQuorate } from './servers.ts'
+import { PATIENT, type Server, startQuorate } from './servers.ts'
 
 const password = 'a good password'
 let server: Server
@@ -75,7 +75,8 @@ test('reads, writes and watches, with one client for all requests', async () => 
   const many = await Promise.all(Array.from({ length: 20 }, (_, i) => ask(`keys/many-${i}`)))
   expect(many).toEqual(many.map(() => ({ result: 'on' })))
   const q = connect({ url: server.url, username: 'root', password })
-  expect(await q.get('seen/a').text()).toBe('keys')
+  // No answer has waited for that write.
+  await expect.poll(() => q.get('seen/a').text(), PATIENT).toBe('keys')
 })
 
 test('locks a section that requests enter at the same time', async () => {
