@@ -197,9 +197,9 @@ async function moved(twin: Twin, { members }: Place): Promise<Told> {
   )
 }
 
-async function revisionOf(twin: Twin): Promise<number> {
+async function revisionOf(twin: Twin, member = 0): Promise<number> {
   const { body } = await ask(
-    `${at(twin)}/v3/kv/range`,
+    `${at(twin, member)}/v3/kv/range`,
     { key: b64('a/none') },
     await tokenOf(twin, 'root'),
   )
@@ -234,17 +234,19 @@ async function place(twin: Twin, n: number): Promise<Place> {
   return { n, revision: await revisionOf(twin), members: ids.get(twin) ?? {} }
 }
 
-/** The same hash at all members of both: at the revision that all have come to. */
+/** The same hash at all members of each twin, at that twin's revision. */
 async function hashes(): Promise<void> {
-  const revision = Math.min(...(await Promise.all(TWINS.map(revisionOf))))
   const told = await Promise.all(
     TWINS.flatMap((twin) =>
       [1, 2, 3].map(async (member) => {
+        // Read at this very member: a hash does not wait for a follower to apply the last write.
+        const revision = await revisionOf(twin, member)
         const { body } = await ask(
           `${at(twin, member)}/v3/maintenance/hashkv`,
           { revision },
           await tokenOf(twin, 'root'),
         )
+        expect(body).toHaveProperty('hash')
         return { twin, hash: body.hash, of: body.hash_revision }
       }),
     ),
