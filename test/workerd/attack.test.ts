@@ -62,7 +62,8 @@ function raw(
   return new Promise((resolve) => {
     const socket = connect(to, '127.0.0.1', () => socket.write(Buffer.from(bytes, 'latin1')))
     let text = ''
-    let timer = setTimeout(() => socket.destroy(), 3000)
+    // Every try is answered, and dozens are made at once: the last may wait for seconds.
+    let timer = setTimeout(() => socket.destroy(), 20_000)
     socket.setEncoding('latin1')
     socket.on('data', (piece: string) => {
       text += piece

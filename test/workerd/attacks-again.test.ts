@@ -38,8 +38,11 @@ function at(number: number): string {
 
 const root = (path: string, body: object, number = 0): Promise<Told> =>
   ask(at(number) + path, body, tokens.root)
-const members = async (): Promise<{ name: string; ID: string }[]> =>
-  (await root('/v3/cluster/member/list', {})).body.members as { name: string; ID: string }[]
+/** Linearizable: the member that is asked may not have applied the last change yet. */
+async function members(): Promise<{ name: string; ID: string }[]> {
+  const { body } = await root('/v3/cluster/member/list', { linearizable: true })
+  return body.members as { name: string; ID: string }[]
+}
 const idOf = async (name: string): Promise<string | undefined> =>
   (await members()).find((one) => one.name === name)?.ID
 

@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { address, find, kill, processesOf, start, temporaryDir, waitFor } from '../start/cluster.ts'
+import { fallsAsleep } from './asleep.ts'
 import { b64, create, eventsOf, postWatch, type RawWatch, socketWatch } from './raw.ts'
 
 const NAMES = ['a', 'b', 'c'] as const
@@ -128,8 +128,9 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
   expect(await states(url)).toEqual(['default ready', 'a ready', 'b ready', 'c ready'])
   expect(await Promise.all(NAMES.map((name) => count(at(name))))).toEqual([PUTS, 1, PUTS])
 
-  await sleep(5000)
-  for (const prefix of [url, ...NAMES.map(at)]) {
+  const prefixes = [url, ...NAMES.map(at)]
+  await Promise.all(prefixes.map(fallsAsleep))
+  for (const prefix of prefixes) {
     for (const member of ['m1', 'm2', 'm3']) {
       const text = await (await fetch(`${prefix}/members/${member}/metrics`)).text()
       expect([prefix, member, /^quorate_awake (\d)/m.exec(text)?.[1]]).toEqual([

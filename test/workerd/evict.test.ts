@@ -2,7 +2,7 @@ import { Miniflare } from 'miniflare'
 import { expect, onTestFinished, test } from 'vitest'
 import { bundle, compatibility } from '../../scripts/start/bundle.ts'
 import { post, waitFor } from '../start/cluster.ts'
-import { b64, create, eventsOf, socketWatch } from './raw.ts'
+import { b64, create, eventsOf, type RawWatch, socketWatch } from './raw.ts'
 
 const LONG = process.env.QUORATE_TEST_LONG !== undefined
 const EVICTIONS = LONG ? 100 : 12
@@ -89,6 +89,12 @@ test(`a member that loses its memory ${EVICTIONS} times while events flow: no wa
     10_000,
   )
   expect(end).toBe(true)
+  // Events come by other sockets than the answers to their puts. What stays out is named below.
+  const hasLast = (stream: RawWatch): boolean => {
+    const events = eventsOf(stream.received())
+    return revisions.every((wanted, i) => events[i]?.includes(wanted.at(-1) ?? ''))
+  }
+  await waitFor(() => streams.every(hasLast), 10_000)
   console.log(`evictions: ${EVICTIONS}, events: ${revisions[0]?.length}`)
   expect(revisions[0]?.length).toBeGreaterThan(EVICTIONS)
   for (const stream of streams) {

@@ -2,7 +2,9 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { PLACE_LOOK_MS } from '../../src/limits.ts'
 import { address, start, temporaryDir, waitFor } from '../start/cluster.ts'
+import { fallsAsleep } from './asleep.ts'
 import { b64 } from './raw.ts'
 
 /** workerd takes the memory of an object that has had nothing to do for ten seconds. */
@@ -85,7 +87,8 @@ test('callers who wait for a lock keep no member in memory, and are woken in ord
     expect(await waitFor(async () => (await waiting(url)) === i + 2, 5000)).toBe(true)
   }
   const before = await lives(url)
-  await pause(IDLE_MS + 3000)
+  expect(await fallsAsleep(url), 'asleep').toBe(true)
+  await pause(IDLE_MS)
   const after = await lives(url)
   expect(after.awake).toBe(0)
   for (const [i, boot] of after.boots.entries())
@@ -173,7 +176,9 @@ describe.each(WAITS)('%s', (kind, path) => {
     const socket = await leaver(url, path, await wants(url, kind))
     expect(await waitFor(async () => (await waiting(url, kind)) === 2, 5000)).toBe(true)
     socket.resetAndDestroy()
-    expect(await waitFor(async () => (await waiting(url, kind)) === 1, 2000)).toBe(true)
+    // Sooner than the edge looks at the place by itself.
+    const hasLeft = async () => (await waiting(url, kind)) === 1
+    expect(await waitFor(hasLeft, PLACE_LOOK_MS - 1000)).toBe(true)
     await giveBack(url, first.body)
   })
 
@@ -191,14 +196,18 @@ describe.each(WAITS)('%s', (kind, path) => {
         const json = JSON.stringify(body)
         const socket = connect(Number(port), hostname)
         const head = `POST ${path} HTTP/${version}\r\nHost: ${host}\r\nConnection: close\r\n${headers}`
+        const closed = once(socket, 'close')
+        const sentAt = performance.now()
         socket.write(`${head}Content-Length: ${json.length}\r\n\r\n${json}`)
         let text = ''
+        let silentMs = 0
         socket.setEncoding('utf8').on('data', (piece: string) => {
+          if (text === '') silentMs = performance.now() - sentAt
           text += piece
         })
-        await pause(2500)
-        expect(text).toBe('')
-        await Promise.all([once(socket, 'close'), meanwhile()])
+        await Promise.all([closed, pause(2600).then(meanwhile)])
+        // Judged afterwards: a pause that ends late may end behind the deadline of the call.
+        expect(silentMs).toBeGreaterThan(2500)
         return text
       }
       const late = await refused(await wants(url, name), 'Grpc-Timeout: 4S\r\n', async () => {})

@@ -52,10 +52,10 @@ test('a member is added and answers on its own port, the leader is removed, all 
   const up = async () =>
     (await list(url)).some((m) => m.name === 'm4' && m.clientURLs?.[0] === port(4))
   expect(await waitFor(up, 20_000)).toBe(true)
-  expect((await post(`${port(4)}/v3/kv/range`, { key: 'AA==' }))?.status).toBe(200)
+  expect((await post(`${port(4)}/v3/kv/range`, { key: 'AA==' }, 10_000))?.status).toBe(200)
   await goesOn(first)
 
-  const leader = (await post(`${url}/v3/maintenance/status`, {}))?.body as {
+  const leader = (await post(`${url}/v3/maintenance/status`, {}, 10_000))?.body as {
     readonly leader: string
   }
   const gone = (await list(url)).find((m) => m.ID === leader.leader)

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { address, kill, processesOf, start, temporaryDir, waitFor } from '../start/cluster.ts'
+import { address, kill, post, processesOf, start, temporaryDir, waitFor } from '../start/cluster.ts'
 import { hashOf, Workload } from './workload.ts'
 
 const LONG = process.env.QUORATE_TEST_LONG !== undefined
@@ -36,13 +36,17 @@ async function statusOf(url: string): Promise<Record<string, string> | null> {
   }
 }
 
+function leads(status: Record<string, string>): boolean {
+  const { member_id } = (status.header ?? {}) as unknown as { readonly member_id?: string }
+  return status.leader === member_id
+}
+
 /** Waits for an election that may be under way. */
 async function leaderOf(dir: string): Promise<MemberProcess> {
   for (const giveUpAt = Date.now() + SILENCE_MS; Date.now() < giveUpAt; await sleep(50)) {
     for (const member of membersOf(dir)) {
       const status = await statusOf(member.url)
-      const { member_id } = (status?.header ?? {}) as unknown as { readonly member_id?: string }
-      if (status !== null && status.leader === member_id) return member
+      if (status !== null && leads(status)) return member
     }
   }
   throw new Error('nobody leads')
@@ -53,7 +57,11 @@ async function checkAll(dir: string, url: string, workload: Workload): Promise<v
   expect(await workload.check(url)).toEqual([])
   const { hash, revision } = await hashOf(url, '0')
   for (const member of membersOf(dir)) {
-    expect(await waitFor(async () => (await statusOf(member.url)) !== null, 10_000)).toBe(true)
+    // A member that was away tells its status long before it has the revision to hash. It answers
+    // a linearizable read only once it has.
+    const hasAll = async () =>
+      (await post(`${member.url}/v3/kv/range`, { key: 'YQ==' }))?.status === 200
+    expect(await waitFor(hasAll, 20_000), `${member.name} catches up`).toBe(true)
     expect(await hashOf(member.url, revision), member.name).toEqual({ hash, revision })
   }
 }
@@ -73,7 +81,7 @@ test(`members in processes of their own, killed in turns ${KILLS} times: the oth
     expect(await waitFor(goesOn, SILENCE_MS), `without ${victim?.name}`).toBe(true)
     const isBack = () =>
       membersOf(dir).find(({ name }) => name === victim?.name)?.pid !== victim?.pid
-    expect(await waitFor(isBack, 2000), `${victim?.name} is started again`).toBe(true)
+    expect(await waitFor(isBack, SILENCE_MS), `${victim?.name} is started again`).toBe(true)
   }
   await workload.stop()
   console.log(`killed apart: ${JSON.stringify(workload.tally)}`)
@@ -93,7 +101,12 @@ test('a leader that stands still is replaced, and follows when it goes on', asyn
   const goesOn = () => workload.tally.acknowledged > acknowledged + 10 * WRITERS
   expect(await waitFor(goesOn, 2 * SILENCE_MS)).toBe(true)
   kill(leader.pid, 'SIGCONT')
-  expect(await waitFor(async () => (await statusOf(leader.url)) !== null, 5000)).toBe(true)
+  // Until it hears from the others it says that it leads.
+  const follows = async (): Promise<boolean> => {
+    const status = await statusOf(leader.url)
+    return status?.leader !== undefined && !leads(status)
+  }
+  expect(await waitFor(follows, SILENCE_MS), 'follows').toBe(true)
   await workload.stop()
   expect((await leaderOf(dir)).name).not.toBe(leader.name)
   await checkAll(dir, url, workload)

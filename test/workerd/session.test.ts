@@ -6,6 +6,7 @@ import { Method } from '../../src/proto/session.ts'
 import { type Said, SessionClient, type SessionOptions } from '../harness/session-client.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import { address, post, start, temporaryDir, waitFor } from '../start/cluster.ts'
+import { fallsAsleep } from './asleep.ts'
 
 const cleanUps: (() => Promise<void>)[] = []
 let url = ''
@@ -113,6 +114,8 @@ describe('a session that is cut', () => {
     for (let ms = 2; writes.some((write) => !write.answered); ms = Math.min(ms * 1.5, 2000)) {
       const client = new SessionClient(port)
       await client.opened
+      // The first hears no answer, even if they all come before its timer does.
+      if (cuts === 0) client.pause()
       const calls = writes
         .filter((write) => !write.answered)
         .map(async (write) => {
@@ -371,6 +374,7 @@ test('a session that is open, with a watch and nothing to do, lets every member 
   const heard = watching(client, watchFrom('quiet'))
   await waitFor(() => heard.responses.length === 1, 5000)
   const before = await boots()
+  expect(await fallsAsleep(url), 'asleep').toBe(true)
   await pause(IDLE_MS)
   const after = await boots()
   expect(after.filter((boot, i) => boot === before[i])).toEqual([])

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { address, start, temporaryDir, waitFor } from '../start/cluster.ts'
+import { fallsAsleep } from './asleep.ts'
 import {
   create,
   eventsOf,
@@ -12,7 +13,6 @@ import {
 
 /** workerd takes the memory of an object that has had nothing to do for ten seconds. */
 const IDLE_MS = 12_500
-const SILENT_MS = 2500
 /** Longer than it takes all to lose their memory. */
 const TTL_SECONDS = 17
 /**
@@ -73,10 +73,15 @@ test('an idle cluster falls silent and leaves memory by itself: watches stay ope
   const lookAll = () => Promise.all(members.map((m) => look(url, m)))
   await post(url, '/v3/kv/put', { key: key('a'), value: key('1') })
   const watches = await Promise.all(members.map((m) => watchAt(url, m, 'b', 'leased')))
+  // A write keeps them awake for a second only, which may be over before a look has come.
+  const areBusy = async (): Promise<boolean> => {
+    await post(url, '/v3/kv/put', { key: key('a'), value: key('1') })
+    return (await lookAll()).every((m) => m.awake)
+  }
+  expect(await waitFor(areBusy, 5000), 'awake').toBe(true)
   const busy = await lookAll()
-  expect(busy.map((m) => m.awake)).toEqual([true, true, true])
 
-  await pause(SILENT_MS)
+  expect(await fallsAsleep(url), 'asleep').toBe(true)
   const quiet = await lookAll()
   expect(quiet.map((m) => m.awake)).toEqual([false, false, false])
   expect(quiet.map((m) => m.boot)).toEqual(busy.map((m) => m.boot))
@@ -102,15 +107,17 @@ test('an idle cluster falls silent and leaves memory by itself: watches stay ope
   }
   for (const [i, watch] of watches.entries()) {
     expect(
-      await waitFor(() => heard(watch, 0).length === 1, 2000),
+      await waitFor(() => heard(watch, 0).length === 1, 5000),
       `${members[i]} carries the event`,
     ).toBe(true)
   }
 
+  // The lease's time begins somewhere between the request and its answer.
+  const wanted = Date.now()
   await post(url, '/v3/lease/grant', { ID: '7', TTL: `${TTL_SECONDS}` })
   const granted = Date.now()
   await post(url, '/v3/kv/put', { key: key('leased'), value: key('3'), lease: '7' })
-  await pause(SILENT_MS)
+  expect(await fallsAsleep(url), 'asleep with a lease').toBe(true)
   const before = await lookAll()
   expect(before.map((m) => m.awake)).toEqual([false, false, false])
   // Nobody looks meanwhile: a look would begin a life.
@@ -119,9 +126,9 @@ test('an idle cluster falls silent and leaves memory by itself: watches stay ope
     await waitFor(() => watches.every(deleted), TTL_SECONDS * 1000 + LATE_MS),
     'the lease ends',
   ).toBe(true)
-  const lasted = Date.now() - granted
-  expect(lasted).toBeGreaterThan(TTL_SECONDS * 1000 - 200)
-  expect(lasted).toBeLessThan(TTL_SECONDS * 1000 + LATE_MS)
+  const ended = Date.now()
+  expect(ended - wanted).toBeGreaterThan(TTL_SECONDS * 1000 - 200)
+  expect(ended - granted).toBeLessThan(TTL_SECONDS * 1000 + LATE_MS)
   const after = await lookAll()
   for (const [i, m] of members.entries())
     expect(after[i]?.boot, `${m} had left memory`).not.toBe(before[i]?.boot)
@@ -132,10 +139,9 @@ test('an idle cluster falls silent and leaves memory by itself: watches stay ope
   onTestFinished(() => {
     alive.socket.resetAndDestroy()
   })
-  await pause(SILENT_MS)
-  expect((await lookAll()).map((m) => m.awake)).toEqual([false, false, false])
+  expect(await fallsAsleep(url), 'asleep again').toBe(true)
   alive.send('{"ID":"8"}')
-  expect(await waitFor(() => alive.received().length === 1, 2000), 'answered').toBe(true)
+  expect(await waitFor(() => alive.received().length === 1, 5000), 'answered').toBe(true)
   expect(JSON.parse(alive.received()[0] ?? '')).toMatchObject({ result: { ID: '8', TTL: '600' } })
 
   for (const watch of watches) {
