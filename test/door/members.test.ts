@@ -9,7 +9,10 @@ import { rememberLocation } from '../../src/worker/routing/cluster-locations.ts'
 import { distance, pointOf } from '../../src/worker/routing/nearness.ts'
 import { LISTS_OUT, SLOW_MS } from '../../src/worker/transport/call-batcher.ts'
 import { laneOf } from '../../src/worker/transport/lanes.ts'
+import { useJumpingClock } from '../harness/timers.ts'
 import { answering, broken, fakeMembers, read, recordOf, silent, write } from './fake.ts'
+
+useJumpingClock()
 
 /** A cluster of its own for each test: what an isolate remembers is by name. */
 let clusters = 0
@@ -48,11 +51,14 @@ describe('lists', () => {
     const fake = fakeMembers()
     const target = { ...newCluster(), member: 'm1' }
     fake.members.set(`${target.cluster}/m1`, silent)
+    const calls: Promise<unknown>[] = []
     for (let i = 0; i < 10; i++) {
-      void clusterClient(target, fake.caller).call(write(Method.PUT, i, 15 * SLOW_MS))
+      calls.push(clusterClient(target, fake.caller).call(write(Method.PUT, i, 15 * SLOW_MS)))
       await new Promise((resolve) => setTimeout(resolve, 1.2 * SLOW_MS))
     }
     expect(fake.sent.length).toBe(LISTS_OUT)
+    // Calls that wait are counted over all clusters: none is left to the next tests.
+    await Promise.all(calls)
   })
 
   test('a sender that is cut off is found out: the others hear that nothing is known, and the queue lives', async () => {

@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
 import { coloOf, durablePlace } from '../../src/durable/place.ts'
 import { Slots } from '../../src/durable/slots.ts'
 import { MAX_CALLS_IN_FLIGHT } from '../../src/limits.ts'
@@ -10,6 +10,7 @@ const TRACE =
 
 const servers: Server[] = []
 afterEach(() => {
+  vi.restoreAllMocks()
   for (const server of servers.splice(0)) {
     server.closeAllConnections()
     server.close()
@@ -42,6 +43,8 @@ test.each([
 })
 
 test('is asked for, and null is all that comes of trouble', async () => {
+  // Nobody is given up here, however slow the machine is.
+  vi.spyOn(AbortSignal, 'timeout').mockReturnValue(new AbortController().signal)
   expect(await ask(await serving(200, TRACE))).toBe('AMS')
   expect(await ask(await serving(500, TRACE))).toBeNull()
   expect(await ask('http://127.0.0.1:1/')).toBeNull()

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { MAX_FOUNDERS, TRIES_PER_USER } from '../../src/limits.ts'
 import { Method } from '../../src/worker/http/contract.ts'
 import { AWAY, b64, Deployment, type Json } from './deployment.ts'
@@ -564,6 +564,9 @@ describe('in a deployment that is closed to strangers', () => {
       { name, password: 'right' },
       await login(`/clusters/${b}`),
     )
+    // The clock stands still: on a slow machine tries would grow again as fast as they are used.
+    const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now())
+    onTestFinished(() => clock.mockRestore())
     const guess = { name, password: 'guess' }
     const status = async () =>
       (await d.json('POST', `/clusters/${a}/v3/auth/authenticate`, guess))[0]

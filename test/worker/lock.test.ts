@@ -1,13 +1,17 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { Errors } from '../../src/errors.ts'
 import { CALLS_AT_PLACE, PLACE_LOOK_MS, WATCH_AGAIN_MS } from '../../src/limits.ts'
 import { standingCount } from '../../src/worker/etcd/queue-places.ts'
 import { type Answer, type ClientCall, Method } from '../../src/worker/http/contract.ts'
+import { useJumpingClock } from '../harness/timers.ts'
 import { edge } from './fake.ts'
 import { TinyMember } from './tiny.ts'
 
+// Also keeps the timer of an answer that one test left unread from going off in another.
+useJumpingClock()
+
 const b64 = (text: string): string => Buffer.from(text).toString('base64')
+const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 const settled = () => sleep(10)
 const DEPLOYED = { QUORATE_OPEN: 'true' }
 

@@ -3,8 +3,12 @@ import * as convert from '../../src/etcd/convert.ts'
 import { PAGE_BYTES } from '../../src/limits.ts'
 import { leaseId, revision } from '../../src/types.ts'
 import { Method } from '../../src/worker/http/contract.ts'
+import { useJumpingClock } from '../harness/timers.ts'
 import { edge, header, healthy } from './fake.ts'
 import { b64 } from './whole.ts'
+
+// The last reader waits for all the others, and a slow machine must not use up its time.
+useJumpingClock()
 
 const READERS = 120
 const kv = {
