@@ -11,6 +11,7 @@ import {
   WATCH_STALL_MS,
   WATCH_TURN_BYTES,
 } from '../../src/limits.ts'
+import { computedMs } from '../harness/cpu.ts'
 import type { FakeSocket } from '../harness/sockets.ts'
 import { Solo } from '../harness/solo.ts'
 import { put } from '../mvcc/requests.ts'
@@ -75,9 +76,9 @@ describe('a client that asks', () => {
       return socket
     }
     const timeOf = (socket: FakeSocket) => {
-      const started = performance.now()
+      const started = computedMs()
       solo.member.onSocketMessage(socket, PROGRESS.repeat(80_000))
-      return performance.now() - started
+      return computedMs() - started
     }
     const [few, socket] = [opened(2), opened(MAX_WATCHES_PER_STREAM)]
     const { length } = socket.taken

@@ -13,6 +13,7 @@ import {
   messageNames,
 } from '../../src/proto/json/schema.ts'
 import { scan } from '../../src/proto/json/syntax.ts'
+import { computedMs } from '../harness/cpu.ts'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
@@ -328,17 +329,17 @@ describe('what is no JSON', () => {
   })
 
   it('what is wrong at the end of a long text is found in no time', () => {
-    const started = performance.now()
+    const started = computedMs()
     const fault = new Uint8Array([0xff, 0x22, 0x7d])
     for (const char of ['a', 'é', '😀', '\\u0061']) {
       const json = concat([encoder.encode(`{"key":"${char.repeat(300_000)}`), fault])
       expect(() => readJSON('PutRequest', json)).toThrow('invalid UTF-8 in string')
     }
-    expect(performance.now() - started).toBeLessThan(3000)
+    expect(computedMs() - started).toBeLessThan(3000)
   })
 
   it('huge numbers take no time', () => {
-    const started = performance.now()
+    const started = computedMs()
     const digits = '9'.repeat(1_000_000)
     for (const n of [
       digits,
@@ -360,6 +361,6 @@ describe('what is no JSON', () => {
         expect((e as Error).message.length).toBeLessThan(400)
       }
     }
-    expect(performance.now() - started).toBeLessThan(1000)
+    expect(computedMs() - started).toBeLessThan(1000)
   })
 })

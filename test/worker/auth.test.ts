@@ -3,6 +3,7 @@ import { exportPKCS8, exportSPKI, generateKeyPair, SignJWT } from 'jose'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { Method } from '../../src/worker/http/contract.ts'
 import { checkPassword, hashPassword } from '../../src/worker/identity/password.ts'
+import { computedMs } from '../harness/cpu.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import type { Env } from './fake.ts'
 import { AWAY, b64, fresh, type Json, secured, whole } from './whole.ts'
@@ -228,10 +229,10 @@ describe('passwords as hashes', () => {
     '$pbkdf2-sha256$i=100000$AAAA$short',
     '$2a$31$5Od9SyC9Mx3tbRdjpZWUEerXzNnTZNRoXwhHXC1Yl2hyUbcuGmNhm',
   ])('a hash like %s fits nothing, at no more than the usual cost', async (hash) => {
-    const begin = performance.now()
+    const begin = computedMs()
     for (const password of ['', 'x'])
       expect(await checkPassword(password, new TextEncoder().encode(hash), {})).toBe(false)
-    expect(performance.now() - begin).toBeLessThan(3000)
+    expect(computedMs() - begin).toBeLessThan(3000)
   })
 
   it('are hashed differently each time, the empty one too', async () => {
