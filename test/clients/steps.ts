@@ -178,7 +178,7 @@ const OWN: readonly (readonly [RegExp, string])[] = [
   [/"(ClusterID|MemberID|RaftTerm)" : [\da-f]+/g, '$1'],
   // After those: an id in decimal digits may be as short.
   [/\b[0-9a-f]{12,16}\b/g, 'ID'],
-  [/[\d.]+m?s\b/g, 'TIME'],
+  [/[\d.]+[mµ]?s\b/g, 'TIME'],
   // A table is as wide as what stands in it.
   [/─+/g, '─'],
   [/ +/g, ' '],

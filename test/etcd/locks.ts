@@ -67,6 +67,8 @@ class Server {
   readonly told: string[] = []
   readonly observed: string[][] = []
   readonly ends = new Map<number, () => void>()
+  /** Calls that end whatever others do, and have not yet. */
+  readonly due = new Set<number>()
   /** Keys that were won and are not given back, by caller and name. */
   readonly leaders = new Map<string, Json>()
   readonly #base: string
@@ -80,14 +82,17 @@ class Server {
     const n = this.told.push('waits') - 1
     const ending = new AbortController()
     this.ends.set(n, () => ending.abort())
+    if (!/\/(lock|campaign)$/.test(path) || 'grpc-timeout' in headers) this.due.add(n)
     this.#ask(path, body, headers, ending.signal).then(
       (answer) => {
         this.told[n] = answer
         this.ends.delete(n)
+        this.due.delete(n)
       },
       () => {
         this.told[n] = 'left'
         this.ends.delete(n)
+        this.due.delete(n)
       },
     )
     return n
@@ -177,13 +182,17 @@ async function both<T>(of: (server: Server) => T | Promise<T>): Promise<[T, T]> 
   return [await of(servers[0]), await of(servers[1])]
 }
 
-/** Until both say the same, or nothing new comes of waiting. */
+/**
+ * Until both say the same, or nothing new comes of waiting. Two that have not yet answered what is
+ * due say the same as well, and are waited for.
+ */
 async function settle(): Promise<void> {
   const until = Date.now() + PATIENCE_MS
   for (;;) {
     await sleep(QUIET_MS)
+    const isAnswered = servers.every(({ due }) => due.size === 0)
     const [a, b] = await both(async (s) => JSON.stringify([s.told, s.observed, await s.keys()]))
-    if (a === b || Date.now() > until) return
+    if ((isAnswered && a === b) || Date.now() > until) return
   }
 }
 

@@ -99,7 +99,18 @@ export class Servers {
   }
 }
 
-export function freePort(): Promise<number> {
+/** The system may name a port again as long as nobody listens on it. */
+const given = new Set<number>()
+
+/** One that was not given before. */
+export async function freePort(): Promise<number> {
+  let port = await unusedPort()
+  while (given.has(port)) port = await unusedPort()
+  given.add(port)
+  return port
+}
+
+function unusedPort(): Promise<number> {
   return new Promise((resolve, reject) => {
     const server = createServer()
     server.once('error', reject)

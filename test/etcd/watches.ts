@@ -17,6 +17,8 @@ const [etcd = '', quorate = ''] = positionals
 const SHOWN = 5
 /** Nothing more is coming. */
 const QUIET_MS = 500
+/** What has not come after so long is missing, and the comparison at the end says so. */
+const PATIENCE_MS = 6000
 
 let state = Number(values.seed) >>> 0
 /** An integer in [0, n): mulberry32, so that a seed is a run. */
@@ -174,17 +176,39 @@ function write(): [path: string, body: Json] {
   return ['/v3/kv/compaction', { revision: String(compacted), physical: true }]
 }
 
-/** Whether a watch of this stream was created and not ended. */
-function runs(stream: Stream): boolean {
-  return [...stream.told.values()].some(
-    (told) =>
-      told.some((news) => news.includes('"created":true')) &&
-      !told.some((news) => news.includes('"canceled":true')),
+/** Whether this watch was created and not ended. */
+function isRunning(stream: Stream, id: string): boolean {
+  const told = stream.told.get(id) ?? []
+  return (
+    told.some((news) => news.includes('"created":true')) &&
+    !told.some((news) => news.includes('"canceled":true'))
   )
 }
 
-/** Until nobody has been told anything for a while. */
+/** Whether any watch of this stream was. */
+function runs(stream: Stream): boolean {
+  return [...stream.told.keys()].some((id) => isRunning(stream, id))
+}
+
+/** How many requests to create were answered: a refusal says "created" too. */
+function created(stream: Stream): number {
+  return [...stream.told.values()].flat().filter((news) => news.includes('"created":true')).length
+}
+
+/** Whether neither server is behind the other with any watch. */
+function isLevel({ etcd, quorate }: Pair): boolean {
+  return [...etcd.told.keys(), ...quorate.told.keys()].every(
+    (id) => etcd.told.get(id)?.length === quorate.told.get(id)?.length,
+  )
+}
+
+async function until(done: () => boolean): Promise<void> {
+  for (let waited = 0; waited < PATIENCE_MS && !done(); waited += 10) await sleep(10)
+}
+
+/** Until both have told as much, and nobody has been told anything for a while. */
 async function quiet(): Promise<void> {
+  await until(() => pairs.every(isLevel))
   const all = (): number =>
     pairs.reduce((sum, pair) => sum + pair.etcd.count + pair.quorate.count, 0)
   for (let before = -1; before !== all(); ) {
@@ -207,18 +231,25 @@ for (let i = 0; i < Number(values.steps); i++) {
     const [a, b] = await Promise.all([open(etcd, asked), open(quorate, asked)])
     const pair = { etcd: a, quorate: b, way: open.name, asked }
     pairs.push(pair)
-    // Created on both before anything else is written.
-    for (let n = 0; n < 500 && (a.count < asked.length || b.count < asked.length); n++)
-      await sleep(10)
+    // Created on both before anything else is written. To count messages would not do: the past of
+    // one watch may come before the next is created.
+    await until(() => [a, b].every((stream) => created(stream) >= asked.length))
+    await until(() => isLevel(pair))
   }
   const pair = pairs[int(pairs.length)]
   if (pair?.way === 'bySocket' && chance(10)) {
-    const request = { cancel_request: { watch_id: String(int(4)) } }
+    const id = String(int(4))
+    const request = { cancel_request: { watch_id: id } }
     pair.asked.push(request)
     // All that was written before is told before.
     await sleep(50)
-    for (const stream of [pair.etcd, pair.quorate]) stream.send(request)
-    await sleep(50)
+    await until(() => isLevel(pair))
+    const streams = [pair.etcd, pair.quorate]
+    // Nothing is said of a watch that does not run, and nothing is heard after junk.
+    const isAnswered = isRunning(pair.etcd, id) && !pair.asked.some((one) => 'junk' in one)
+    for (const stream of streams) stream.send(request)
+    if (isAnswered) await until(() => streams.every((stream) => !isRunning(stream, id)))
+    else await sleep(50)
   }
   // Behind a watch that runs: else we say why, and etcd nothing.
   const clean =
@@ -238,7 +269,7 @@ for (let i = 0; i < Number(values.steps); i++) {
     throw new Error(`step ${i}: revisions ${a} and ${b}, after ${path} ${JSON.stringify(body)}`)
   revision = Number(a || revision)
 }
-await sleep(QUIET_MS)
+await quiet()
 
 let passed = 0
 let failed = 0
