@@ -56,7 +56,11 @@ function pack(): void {
     const filter = (path: string) =>
       !/^(node_modules|dist|\.git|\.quorate|\.wrangler)$/.test(basename(path))
     cpSync(root, copy, { recursive: true, filter })
-    symlinkSync(modules, join(copy, 'node_modules'))
+    // Our own packages are relative links, which lead into the copy once they are copied.
+    const into = (name: string) => join(copy, 'node_modules', name)
+    cpSync(join(modules, '@quorate'), into('@quorate'), { recursive: true, verbatimSymlinks: true })
+    for (const name of readdirSync(modules))
+      if (name !== '@quorate') symlinkSync(join(modules, name), into(name))
     for (const cwd of [join(copy, 'packages/client'), copy])
       execFileSync('npm', ['pack', '--pack-destination', project], { cwd, stdio: 'ignore' })
   } finally {
