@@ -8,6 +8,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
+import { waitFor } from '../start/cluster.ts'
 
 const { values, positionals } = parseArgs({
   options: { steps: { type: 'string', default: '600' }, seed: { type: 'string', default: '1' } },
@@ -202,9 +203,7 @@ function isLevel({ etcd, quorate }: Pair): boolean {
   )
 }
 
-async function until(done: () => boolean): Promise<void> {
-  for (let waited = 0; waited < PATIENCE_MS && !done(); waited += 10) await sleep(10)
-}
+const until = (done: () => boolean) => waitFor(done, PATIENCE_MS)
 
 /** Until both have told as much, and nobody has been told anything for a while. */
 async function quiet(): Promise<void> {
