@@ -1,6 +1,6 @@
 /** What commands do beside answering, and in every format. etcdctl judges the rest: test:etcd. */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -65,9 +65,11 @@ test('a lock is held while a command runs, whose exit code it has', async () => 
 })
 
 test('a lock is held while its command runs, however often this is asked to end', async () => {
-  const done = join(dir, 'done')
-  const script = 'echo runs; until [ -e "$0" ]; do sleep 0.1; done; exit 3'
-  const child = begin('lock', 'hall', '--', 'sh', '-c', script, done)
+  // It runs while a file is there, so it also ends with the folder where this test has failed.
+  const busy = join(dir, 'busy')
+  writeFileSync(busy, '')
+  const script = 'echo runs; while [ -e "$0" ]; do sleep 0.1; done; exit 3'
+  const child = begin('lock', 'hall', '--', 'sh', '-c', script, busy)
   await written(child, 'runs')
   const ended = end(child)
   for (let i = 0; i < 3; i++) {
@@ -75,7 +77,7 @@ test('a lock is held while its command runs, however often this is asked to end'
     await sleep(100)
   }
   expect(await quorate('get', '--prefix', 'hall/', '--keys-only')).toContain('hall/')
-  writeFileSync(done, '')
+  rmSync(busy)
   expect(await ended).toBe(3)
   expect(await quorate('get', '--prefix', 'hall/')).toBe('')
 })
