@@ -229,7 +229,7 @@ export const Errors = {
   tooLate: makeFor(
     'tooLate',
     Code.DeadlineExceeded,
-    'quorate: it was sent again so late that nobody knows whether it was done',
+    'quorate: the write was dropped because it is too old to check for a duplicate. An earlier attempt may have been applied: read the current state before you write again',
   ),
   unhealthy: makeFor('unhealthy', Code.Unavailable, 'etcdserver: unhealthy cluster'),
   corrupt: makeFor('corrupt', Code.DataLoss, 'etcdserver: corrupt cluster'),

@@ -18,6 +18,7 @@ import {
   SMALL_ANSWER_BYTES,
 } from '../limits.ts'
 import { type Member, sizeOf } from '../member/index.ts'
+import type { Clock } from '../ports.ts'
 import { quorate } from '../proto/generated/member.js'
 import { fromU64 } from '../proto/int64.ts'
 import { leaving } from './leaving.ts'
@@ -45,12 +46,15 @@ function newTicket(working: boolean): Open {
 /** Guards the tickets of one life of the member. */
 export class CallServer {
   readonly #member: Member
+  readonly #clock: Pick<Clock, 'now'>
   readonly #tickets = new Map<bigint, Open>()
   /** Begins at a random number, so a ticket of an earlier life fits none of this life. */
   #next = new DataView(crypto.getRandomValues(new Uint8Array(8)).buffer).getBigUint64(0) >> 1n
 
-  constructor(member: Member) {
+  /** `clock` is the member's, which tests can set apart from the machine's. */
+  constructor(member: Member, clock: Pick<Clock, 'now'> = Date) {
     this.#member = member
+    this.#clock = clock
   }
 
   async list(body: Uint8Array): Promise<Response> {
@@ -65,6 +69,7 @@ export class CallServer {
       leader: this.#member.leaderName,
       boot: fromU64(this.#member.boot),
       membersVersion: this.#member.membersVersion,
+      now: this.#clock.now(),
     }
     return leaving({ answers, ...said }, (bytes) => this.#member.room.remove(bytes))
   }

@@ -141,8 +141,9 @@ export class QuorateMember extends DurableObject<MemberEnv> {
 
   #get(object: string): { readonly member: Member; readonly server: CallServer } {
     if (this.#life === null) {
-      const member = new Member(this.ports(object), this.config(object))
-      this.#life = { member, server: new CallServer(member) }
+      const ports = this.ports(object)
+      const member = new Member(ports, this.config(object))
+      this.#life = { member, server: new CallServer(member, ports.clock) }
     }
     return this.#life
   }

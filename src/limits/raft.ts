@@ -2,9 +2,9 @@
 import { MiB } from './units.ts'
 
 /**
- * Entries: the newest of the log in which a request id is looked for, so that a second try is
- * known.
- * Beyond it: a second try that says its age is answered as unknown; another is carried out.
+ * Entries: the deduplication window, in which a retry is recognized by its request ID.
+ * Beyond it: an older attempt is dropped and its outcome is unknown; an ID that is reused without
+ * its age is applied again.
  */
 export const REQUEST_WINDOW_ENTRIES = 10_000
 

@@ -212,9 +212,9 @@ export class Store {
     return this.#state.window.find(requestId, this.#state.appliedIndex)
   }
 
-  /** Whether `recent` finds every request that was applied after this index. */
-  remembers(since: LogIndex): boolean {
-    return since >= this.#state.appliedIndex - this.#state.window.size
+  /** Whether `recent` finds every request after index `since`, once `applied` has been applied. */
+  remembers(since: LogIndex, applied = this.#state.appliedIndex): boolean {
+    return since >= applied - this.#state.window.size
   }
 
   /**

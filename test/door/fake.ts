@@ -48,13 +48,15 @@ export interface Fake {
   readonly members: Map<string, Behaviour>
   leader: string
   boot: bigint
+  /** The members' clock. 0: they do not report it. */
+  now: () => number
 }
 
 export function fakeMembers(more: Partial<Caller> = {}): Fake {
   const members = new Map<string, Behaviour>()
   const sent: Sent[] = []
   const told: Fake['told'] = []
-  const fake: { leader: string; boot: bigint } = { leader: '', boot: 1n }
+  const fake: Pick<Fake, 'leader' | 'boot' | 'now'> = { leader: '', boot: 1n, now: () => 0 }
   const fetch = async (url: string, { body }: { body: Uint8Array }): Promise<Response> => {
     const object = new URL(url).pathname.slice(1)
     const { calls, counts, limited } = CallList.decode(body)
@@ -72,6 +74,7 @@ export function fakeMembers(more: Partial<Caller> = {}): Fake {
       answers,
       leader: fake.leader,
       boot: fromU64(fake.boot),
+      now: fake.now(),
     }).finish()
     return new Response(list as Uint8Array<ArrayBuffer>)
   }

@@ -18,6 +18,7 @@ export const FAULTS = [
   'one-way partition',
   'client call lost',
   'client answer lost',
+  'write delayed before its member',
   'crash',
   'crash losing turns',
   'throw in mid-turn',

@@ -1,12 +1,12 @@
 /** A write that is sent again after so many others that nobody knows any more what became of it. */
-import { expect, test } from 'vitest'
-import { REQUEST_WINDOW_ENTRIES, TICK_MS } from '../../src/limits.ts'
+import { describe, expect, test, vi } from 'vitest'
+import { LEASE_CLOCK_STEP_MS, REQUEST_WINDOW_ENTRIES } from '../../src/limits.ts'
 import { PastCommits } from '../../src/member/proposal/past-commits.ts'
-import { logIndex } from '../../src/types.ts'
+import { logIndex, memberId } from '../../src/types.ts'
 import { Cluster } from '../harness/cluster.ts'
 import { NodeSql } from '../harness/node-sql.ts'
 import { sampleOf } from '../harness/prometheus.ts'
-import { put } from '../harness/requests.ts'
+import { memberUpdate, put } from '../harness/requests.ts'
 
 const EPOCH = 1_800_000_000_000
 
@@ -19,22 +19,29 @@ function fillWindow(cluster: Cluster, value = ''): void {
   }
 }
 
-test('the age of a request says where its first try can not be, in this life and the next', () => {
+test('the age of a request maps to a commit index, also after a restart or a clock jump', () => {
   const sql = new NodeSql()
   sql.run('CREATE TABLE member(name TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID')
-  const past = new PastCommits(sql, EPOCH)
-  expect(past.before(1, 500)).toBe(0)
-  // 1000 entries a tick, for 100 ticks.
-  for (let tick = 1; tick <= 100; tick++)
-    past.tick(tick, logIndex(1000 * tick), EPOCH + tick * TICK_MS)
-  const ages = [0, 1, 500, 900]
-  expect(ages.map((age) => past.before(100, age))).toEqual([99_000, 98_000, 94_000, 90_000])
-  // Beyond the window nobody has to know.
-  expect(past.before(100, 5000)).toBeLessThan(100_000 - REQUEST_WINDOW_ENTRIES)
-  const next = new PastCommits(sql, EPOCH + 101 * TICK_MS)
-  expect(next.before(0, 500)).toBe(95_000)
-  // A clock that was set back makes nothing younger than it is.
-  expect(new PastCommits(sql, EPOCH).before(0, 500)).toBe(0)
+  let now = EPOCH
+  const clock = { now: () => now }
+  const past = new PastCommits(sql, clock)
+  expect(past.before(500)).toBe(0)
+  // 1000 entries every 100 ms.
+  for (let i = 1; i <= 100; i++) {
+    now += 100
+    past.sample(logIndex(1000 * i))
+  }
+  const ages = [0, 99, 100, 500, 900]
+  expect(ages.map((age) => past.before(age))).toEqual([99_000, 99_000, 98_000, 94_000, 90_000])
+  expect(past.before(5000)).toBeLessThan(100_000 - REQUEST_WINDOW_ENTRIES)
+  now += 100
+  expect(new PastCommits(sql, clock).before(500)).toBe(95_000)
+  // A clock that was set back makes no sample look older than it is.
+  expect(new PastCommits(sql, { now: () => EPOCH }).before(500)).toBe(0)
+  expect(past.before(500)).toBe(95_000)
+  // A jump forward counts as one step.
+  now += 3_600_000
+  expect(past.before(500 + LEASE_CLOCK_STEP_MS)).toBe(95_000)
 })
 
 test('a second try that comes too late is not done again, and its caller hears that nobody knows', () => {
@@ -80,4 +87,64 @@ test('more writes at once than the request window holds are all done, each once'
   cluster.run(7000)
   expect(asked.filter(({ answer }) => !answer || answer.code).length).toBe(0)
   expect(cluster.leader.put('a')).toBe(before + asked.length + 1)
+})
+
+test.each(['stays up', 'restarts', 'receives a snapshot'])(
+  'a first attempt that was delayed on the way to a member that %s is dropped',
+  (history) => {
+    const cluster = new Cluster()
+    const { leader, follower } = cluster
+    const call = { ...put('a', 'old'), requestId: cluster.mintId(), sentAt: follower.node.now() }
+    leader.ask({ ...call, retry: true })
+    leader.put('a', 'new')
+    if (history === 'receives a snapshot') follower.cut()
+    fillWindow(cluster, history === 'receives a snapshot' ? 'v'.repeat(2000) : '')
+    follower.heal()
+    cluster.run(10_000)
+    if (history === 'restarts') cluster.evict()
+    expect(follower.answerTo(call)?.reason).toBe('tooLate')
+    expect(follower.get('a')).toBe('new')
+    // The member still accepts a write that was sent just now.
+    follower.ask({ ...put('a', 'newest'), sentAt: follower.node.now() })
+  },
+)
+
+describe('a delayed change of membership does not undo a newer one', () => {
+  const urlOf = (region: string) => `do://${region}/m1`
+  const setUp = () => {
+    const cluster = new Cluster({ sleepless: true })
+    const { leader, follower } = cluster
+    const id = leader.idOf('m1')
+    const call = { ...memberUpdate(id, urlOf('weur')), requestId: cluster.mintId() }
+    const overtake = () => {
+      leader.ask({ ...call, retry: true })
+      leader.ask(memberUpdate(id, urlOf('apac')))
+      fillWindow(cluster)
+    }
+    const urls = () => leader.liveReplica.roster.get(memberId(id))?.peerURLs
+    return { cluster, leader, follower, call, overtake, urls }
+  }
+
+  test('between the edge and a member', () => {
+    const { follower, call, overtake, urls } = setUp()
+    const sentAt = follower.node.now()
+    overtake()
+    expect(follower.answerTo({ ...call, sentAt })?.reason).toBe('tooLate')
+    expect(urls()).toEqual([urlOf('apac')])
+  })
+
+  test('between a member and the leader', () => {
+    const { cluster, leader, follower, call, overtake, urls } = setUp()
+    const { changes } = leader.liveReplica
+    const deliver = changes.onForwarded.bind(changes)
+    const held = vi.spyOn(changes, 'onForwarded').mockImplementation(() => {})
+    follower.begin(call)
+    cluster.until(() => held.mock.calls.length > 0)
+    overtake()
+    leader.liveReplica.turn(() => {
+      for (const [forwarded] of held.mock.calls) deliver(forwarded)
+    })
+    cluster.run(2000)
+    expect(urls()).toEqual([urlOf('apac')])
+  })
 })

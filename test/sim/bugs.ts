@@ -764,8 +764,15 @@ export const BUGS: readonly Bug[] = [
     'take a second try for as young as its arrival',
     100,
     'member/api/dispatch.ts',
-    'retry && ageMs ? pastCommits',
-    'retry && ageMs === -1 ? pastCommits',
+    '(call.ageMs ?? 0) + this.#transitMs(call)',
+    'this.#transitMs(call)',
+  ),
+  bug(
+    'ignore how long a write was delayed between the edge and its member',
+    100,
+    'member/api/dispatch.ts',
+    '(call.ageMs ?? 0) + this.#transitMs(call)',
+    '(call.ageMs ?? 0)',
   ),
   bug(
     'write where there is no room',

@@ -14,6 +14,7 @@ import type { Prng } from '../harness/prng.ts'
 import type { Trace } from '../harness/trace.ts'
 import type { Renewal } from './check/leases.ts'
 import { decode, encode, methodOf } from './codec.ts'
+import type { DelayedWrites } from './delayed-writes.ts'
 import type { Op } from './history.ts'
 import { COMPACTED, FUTURE, isWrite, LEASE_EXISTS, type ModelOp, NO_LEASE } from './model.ts'
 import type { SessionCalls } from './sessions.ts'
@@ -31,6 +32,7 @@ export interface ClientWorld {
   readonly history: Op[]
   /** Chance that a call, or its answer, is lost between client and member. */
   loss: number
+  readonly delayed?: DelayedWrites
   /** What clients were promised of leases. */
   readonly renewals: Renewal[]
   /** Counts up with everything that clients see. */
@@ -282,13 +284,18 @@ export function send(
     faults.hit('client call lost')
     return
   }
-  loop.after(net.latency() * 0.4, () =>
-    node.call([{ verified: world.root, ...call }], (_, a) => {
+  const isWrite = (call.requestId?.length ?? 0) > 0
+  // Like an edge that knows the member's clock.
+  const sent = { verified: world.root, ...call, ...(isWrite && { sentAt: node.now() }) }
+  const deliver = () =>
+    node.call([sent], (_, a) => {
       if (prng.chance(world.loss)) {
         faults.hit('client answer lost')
         return
       }
       loop.after(net.latency() * 0.4, () => answer(a))
-    }),
+    })
+  loop.after(net.latency() * 0.4, () =>
+    isWrite && world.delayed !== undefined ? world.delayed.pass(deliver) : deliver(),
   )
 }

@@ -23,6 +23,7 @@ import { StepChecker } from './check/steps.ts'
 import { checkWatches } from './check/watches.ts'
 import { replay, witnessOf } from './check/witness.ts'
 import { type ClientWorld, send } from './client.ts'
+import { DelayedWrites } from './delayed-writes.ts'
 import type { Op } from './history.ts'
 import { drawLimits, type Limits } from './limits.ts'
 import { loseSender } from './lost.ts'
@@ -194,6 +195,7 @@ class World {
       history: this.history,
       renewals: [],
       loss: 0,
+      delayed: new DelayedWrites(loop, new Prng(seed, 'delayed writes'), faults),
       order: 0,
       secured: new Prng(seed, 'secured').chance(0.5),
       root: { user: 'root', cluster: 'default' },
@@ -259,6 +261,8 @@ class World {
     this.alarms.start()
     this.named.start()
     this.backups.start()
+    // A run is too short to fill a request window of the real size.
+    if (this.limits.requestWindow < 10_000) this.clientWorld.delayed?.start()
     if (!roughBirth) this.chaos.start()
     if (this.memberChanges === null) this.chaos.allowWipe()
     else this.memberChanges.start()
@@ -275,6 +279,7 @@ class World {
     this.authChanges.stop()
     this.named.stop()
     this.backups.stop()
+    this.clientWorld.delayed?.stop()
     this.memberChanges?.stop()
     this.chaos.heal()
     this.workload.calm()

@@ -7,6 +7,7 @@ import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../l
 import { isReadOnly, type RecentEntry } from '../../mvcc/index.ts'
 import type { Clock, Host, Random, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
+import { toNumber } from '../../proto/int64.ts'
 import { logIndex, type Revision, revision } from '../../types.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
@@ -168,16 +169,12 @@ export class Calls {
       case 'snapshot':
         this.#beginBackup(call, body, reply)
         return
-      case 'members':
-        changeMembers(
-          this.#replica,
-          call,
-          body,
-          this.#deadline(call),
-          this.#header(revision(0)),
-          reply,
-        )
+      case 'members': {
+        const { since } = this.#triesOf(call, this.#replica.store.recent(idOfWrite(call)))
+        const bounds = { since, deadline: this.#deadline(call) }
+        changeMembers(this.#replica, call, body, bounds, this.#header(revision(0)), reply)
         return
+      }
       case 'status':
         this.#statusCalls.handle(call, method, body, reply)
         return
@@ -282,11 +279,21 @@ export class Calls {
    */
   #triesOf(call: Call, recent: RecentEntry | null): Pick<PendingWrite, 'since' | 'isTracked'> {
     if (recent !== null) return { since: logIndex(recent.index - 1), isTracked: false }
-    const { store, pastCommits, ticks } = this.#replica
-    const { retry, ageMs } = call
-    const since = retry && ageMs ? pastCommits.before(ticks, ageMs) : store.appliedIndex
+    const { store, pastCommits } = this.#replica
+    const ageMs = (call.ageMs ?? 0) + this.#transitMs(call)
+    const since = ageMs > 0 ? pastCommits.before(ageMs) : store.appliedIndex
     const isTracked = store.remembers(since)
     return { since: logIndex(Math.max(1, isTracked ? store.appliedIndex : since)), isTracked }
+  }
+
+  /**
+   * Milliseconds since the edge sent this attempt. A first attempt can be delayed until its retry
+   * has been applied and has left the request window. A send time in the future shows that the
+   * clocks disagree and could hide such a delay, so it counts like one in the past.
+   */
+  #transitMs(call: Call): number {
+    const sentAt = toNumber(call.sentAt)
+    return sentAt === 0 ? 0 : Math.abs(this.#clock.now() - sentAt)
   }
 
   /** Apply reads no clock, so a grant carries the time at which it was asked for. */

@@ -13,6 +13,7 @@ import type { Header, MemberInfo as ShownMember } from '../../etcd/convert.ts'
 import { MEMBER_CHANGE_BYTES } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { MemberId, RequestId } from '../../types.ts'
+import type { PendingChange } from '../membership/conf-changes.ts'
 import type { Replica } from '../replica/replica.ts'
 import { idOfRequest } from '../storage/conf-entry.ts'
 import { type Reply, refusal } from '../turn/answer.ts'
@@ -36,12 +37,16 @@ export function changeMembers(
   replica: Replica,
   call: quorate.member.ICall,
   body: Uint8Array,
-  deadline: number,
+  { since, deadline }: Pick<PendingChange, 'since' | 'deadline'>,
   header: Header,
   reply: Reply,
 ): void {
   if (replica.isLearner) throw Errors.learnerNotSupported()
   if (body.length > MEMBER_CHANGE_BYTES) throw Errors.requestTooLarge()
+  if (!replica.store.remembers(since)) {
+    reply({ ...refusal(Errors.tooLate()), unknown: true })
+    return
+  }
   const id = idOfWrite(call)
   const change = changeOf(replica, call.method ?? Method.METHOD_UNSPECIFIED, body, id)
   const answer = (): void => {
@@ -56,7 +61,7 @@ export function changeMembers(
     if (error === null) answer()
     else reply(unknown ? { ...refusal(error), unknown } : refusal(error))
   }
-  replica.changes.add({ id, change, deadline, done }, call.retry ?? false)
+  replica.changes.add({ id, change, since, deadline, done }, call.retry ?? false)
 }
 
 function changeOf(

@@ -14,6 +14,7 @@ import {
 import type { Membership } from '../../cluster/membership.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import { LEARNER_READY, MAX_MEMBER_CHANGES, REPROPOSE_TICKS } from '../../limits.ts'
+import type { Store } from '../../mvcc/index.ts'
 import {
   type ConfChange,
   type ConfState,
@@ -23,12 +24,20 @@ import {
   type Raft,
   Role,
 } from '../../raft/index.ts'
-import { type MemberId, NO_MEMBER, type RequestId } from '../../types.ts'
+import {
+  higher,
+  type LogIndex,
+  logIndex,
+  type MemberId,
+  NO_MEMBER,
+  type RequestId,
+} from '../../types.ts'
 import type { CatchUp } from '../peer/catch-up.ts'
 import type { Forwards } from '../peer/forwards.ts'
 import type { Liveness } from '../peer/liveness.ts'
 import type { Peers } from '../peer/peers.ts'
 import { changeFromEntry, changeToEntry } from '../storage/conf-entry.ts'
+import type { SqlLog } from '../storage/sql-log.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
 import { isOver } from '../turn/caller-deadline.ts'
 
@@ -37,6 +46,8 @@ export interface ChangesHost {
   readonly identity: { readonly id: MemberId }
   readonly raft: Raft
   readonly peers: Peers
+  readonly log: Pick<SqlLog, 'lastIndex'>
+  readonly store: Pick<Store, 'appliedIndex' | 'recent' | 'remembers'>
   /** Knows which members have been heard of lately. */
   readonly liveness: Pick<Liveness, 'hasListened' | 'isAlive' | 'steadyTicks'>
   readonly catchUp: Pick<CatchUp, 'hasState'>
@@ -53,6 +64,8 @@ export interface ChangesHost {
 export interface PendingChange {
   readonly id: RequestId
   readonly change: MemberChange
+  /** No other attempt of the change is at or before this log index. 0: it needs no such check. */
+  readonly since: LogIndex
   /** On the member's clock, milliseconds. */
   readonly deadline: number
   /** `error` null: the change is made. `unknown`: it may still be made. */
@@ -60,6 +73,7 @@ export interface PendingChange {
 }
 
 interface Waiting extends PendingChange {
+  since: LogIndex
   proposedAt: number | null
   /** The change, or another try of it, has left this member. */
   sent: boolean
@@ -105,22 +119,26 @@ export class ConfChanges {
    * Adds a change that the member wants itself, under an id of its own. It is never refused: there
    * is one of each kind at most.
    */
-  addOwn(change: Omit<PendingChange, 'done'>): void {
-    const waiting = { ...change, done: () => {}, proposedAt: null, sent: false }
+  addOwn(change: Omit<PendingChange, 'done' | 'since'>): void {
+    const waiting = { ...change, since: logIndex(0), done: () => {}, proposedAt: null, sent: false }
     this.#waiting.set(change.id, [waiting])
   }
 
   /** Puts the changes that can go into the log, or sends them to the leader. */
   propose(): void {
-    const { leader, role, ticks, identity, term, peers } = this.#host
+    const { leader, role, ticks, identity, term, peers, store } = this.#host
     if (leader === NO_MEMBER) return
     for (const list of this.#waiting.values()) {
       const [first] = list
       if (first === undefined || first.proposedAt !== null) continue
+      // A change may wait long for its turn. Meanwhile this member checks each entry it applies.
+      if (first.since > 0 && store.remembers(first.since) && store.recent(first.id) === null)
+        first.since = higher(first.since, store.appliedIndex)
       const entry = changeToEntry(first.id, first.change)
-      if (role !== Role.Leader)
-        peers.send(this.#forwards.makeChange(identity.id, leader, term, encodeConfChange(entry)))
-      else if (!this.#append(entry)) continue
+      if (role !== Role.Leader) {
+        const data = encodeConfChange(entry)
+        peers.send(this.#forwards.makeChange(identity.id, leader, term, data, first.since))
+      } else if (!this.#append(entry, first.since)) continue
       for (const one of list) {
         one.proposedAt = ticks
         one.sent = true
@@ -133,12 +151,14 @@ export class ConfChanges {
    * member asks again.
    */
   onForwarded(m: Message): void {
-    for (const e of m.entries) this.#append(decodeConfChange(e.data))
+    for (const e of m.entries) this.#append(decodeConfChange(e.data), m.index)
   }
 
-  #append(entry: ConfChange): boolean {
-    const { raft, changesHeld } = this.#host
+  #append(entry: ConfChange, since: LogIndex): boolean {
+    const { raft, changesHeld, store, log } = this.#host
     if (changesHeld > 0 || raft.confChangePending) return false
+    // Another attempt may have left the request window by the time this entry would be applied.
+    if (since > 0 && !store.remembers(since, log.lastIndex())) return false
     const { id, change } = changeFromEntry(entry)
     const verdict = this.#verdict(change)
     if (verdict === 'later') return false

@@ -5,7 +5,14 @@
  */
 import { ELECTION_TICKS } from '../../limits.ts'
 import { EntryType, type Message, MessageType } from '../../raft/index.ts'
-import { type BootId, logIndex, type MemberId, type Term, term } from '../../types.ts'
+import {
+  type BootId,
+  type LogIndex,
+  logIndex,
+  type MemberId,
+  type Term,
+  term,
+} from '../../types.ts'
 import { message } from '../storage/peer-codec.ts'
 
 /** Term, boot and sequence, 8 bytes each. */
@@ -28,9 +35,12 @@ export class Forwards {
     return this.#make(from, to, at, EntryType.Normal, data)
   }
 
-  /** Makes the message for a change of membership, which travels alone. */
-  makeChange(from: MemberId, to: MemberId, at: Term, data: Uint8Array): Message {
-    return this.#make(from, to, at, EntryType.ConfChange, [data])
+  /**
+   * Makes the message for a change of membership, which travels alone. Its `index` carries
+   * `PendingChange.since`.
+   */
+  makeChange(from: MemberId, to: MemberId, at: Term, data: Uint8Array, since: LogIndex): Message {
+    return { ...this.#make(from, to, at, EntryType.ConfChange, [data]), index: since }
   }
 
   #make(

@@ -1,51 +1,50 @@
-import { REQUEST_WINDOW_ENTRIES, TICK_MS } from '../../limits.ts'
-import type { Sql } from '../../ports.ts'
+import { LeaseClock } from '../../lease/index.ts'
+import { REQUEST_WINDOW_ENTRIES } from '../../limits.ts'
+import type { Clock, Sql } from '../../ports.ts'
 import { type LogIndex, logIndex } from '../../types.ts'
-import { loadPastCommits, savePastCommits } from '../storage/member-table.ts'
+import { loadPastCommits, type PastCommit, savePastCommits } from '../storage/member-table.ts'
 
 const MARKS_PER_WINDOW = 20
 
-interface Mark {
-  /** Of this life; negative: before it. */
-  readonly tick: number
-  readonly commit: LogIndex
-}
-
 /**
- * Guards what was committed how long ago, so that the age of a request says where in the log its
- * first try can't be. In a life, time is counted in ticks, since a clock may be set: a member that
- * was busy or asleep takes its marks for younger than they are, which is safe. Between lives
- * there is only the clock.
+ * Samples of the commit index over time. They turn the age of a request into a log index that
+ * precedes all of its attempts.
+ *
+ * While the member runs, time is measured as for leases, so a jump of the wall clock counts as one
+ * step at most. After sleep, samples therefore look younger than they are, which is safe. Across a
+ * restart there is only the wall clock.
  */
 export class PastCommits {
   readonly #sql: Sql
+  readonly #clock: LeaseClock
   /** Ascending. The first is beyond the request window, once there have been so many entries. */
-  #marks: readonly Mark[]
+  #marks: readonly PastCommit[]
 
-  /** `now`: milliseconds since the epoch. */
-  constructor(sql: Sql, now: number) {
+  constructor(sql: Sql, wall: Pick<Clock, 'now'>) {
     this.#sql = sql
-    this.#marks = loadPastCommits(sql).map(({ time, commit }) => ({
-      tick: Math.min(0, Math.floor((time - now) / TICK_MS)),
-      commit,
-    }))
+    this.#clock = new LeaseClock(wall)
+    const now = this.#clock.now()
+    this.#marks = loadPastCommits(sql).map((m) => ({ ...m, time: Math.min(m.time, now) }))
   }
 
-  tick(tick: number, commit: LogIndex, now: number): void {
+  /** Called in every turn. Stores a sample if the commit index has advanced far enough. */
+  sample(commit: LogIndex): void {
+    const time = this.#clock.now()
     const apart = REQUEST_WINDOW_ENTRIES / MARKS_PER_WINDOW
     if (commit - (this.#marks.at(-1)?.commit ?? 0) < apart) return
-    const marks = [...this.#marks, { tick, commit }]
+    const marks = [...this.#marks, { time, commit }]
     const forgotten = marks.findLastIndex((m) => m.commit < commit - REQUEST_WINDOW_ENTRIES)
     this.#marks = marks.slice(Math.max(0, forgotten))
+    const { behind } = this.#clock
     savePastCommits(
       this.#sql,
-      this.#marks.map((m) => ({ time: now - (tick - m.tick) * TICK_MS, commit: m.commit })),
+      this.#marks.map((m) => ({ ...m, time: m.time + behind })),
     )
   }
 
-  /** An entry that was committed `ageMs` milliseconds ago, as this member knew then; 0: none. */
-  before(tick: number, ageMs: number): LogIndex {
-    const then = tick - Math.ceil(ageMs / TICK_MS) - 1
-    return this.#marks.findLast((m) => m.tick <= then)?.commit ?? logIndex(0)
+  /** Returns an index that was already committed `ageMs` milliseconds ago, or 0 if unknown. */
+  before(ageMs: number): LogIndex {
+    const then = this.#clock.now() - ageMs
+    return this.#marks.findLast((m) => m.time < then)?.commit ?? logIndex(0)
   }
 }

@@ -151,7 +151,7 @@ export class Replica {
     invariant(typeof lastTerm === 'number', 'the last entry has a term')
     this.#logAtStart = { index: last, term: lastTerm }
     this.forwards = new Forwards(this.boot)
-    this.pastCommits = new PastCommits(sql, ports.clock.now())
+    this.pastCommits = new PastCommits(sql, ports.clock)
     this.reads = new PendingReads(this.boot, () => ports.clock.now())
     this.#logger = new Logger(ports.host, ports.clock)
     this.applyMeter = new ApplyMeter(this.counters, ports.clock, this.#logger)
@@ -385,7 +385,6 @@ export class Replica {
     if (this.identity.creator && this.#ticks % ELECTION_TICKS === 0) this.#meetFounders()
     const now = this.#ports.clock.now()
     if (this.#ticks % FLUSH_TICKS === 0) this.store.flush()
-    this.pastCommits.tick(this.#ticks, this.commit, now)
     this.#expireWrites(now)
     this.#parts.tick(now, this.#ticks)
     this.raft.tick()

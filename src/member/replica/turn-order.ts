@@ -57,6 +57,7 @@ export function serveAndSchedule(replica: Replica, now: number): void {
   transfers.settle()
   jobs.run()
   const watchesGoOn = watches.settle()
+  replica.pastCommits.sample(replica.commit)
   replica.autoCompact.settle()
   replica.corruption.settle()
   replica.clusterDeletion.settle()

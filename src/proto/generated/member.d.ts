@@ -1139,6 +1139,9 @@ export namespace quorate {
             /** Call ageMs. */
             ageMs: number;
 
+            /** Call sentAt. */
+            sentAt: (number|Long);
+
             /** Call timeoutMs. */
             timeoutMs: number;
 
@@ -1219,6 +1222,9 @@ export namespace quorate {
 
                 /** Call ageMs */
                 ageMs?: (number|null);
+
+                /** Call sentAt */
+                sentAt?: (number|Long|null);
 
                 /** Call timeoutMs */
                 timeoutMs?: (number|null);
@@ -2450,6 +2456,9 @@ export namespace quorate {
             /** AnswerList membersVersion. */
             membersVersion: (number|Long);
 
+            /** AnswerList now. */
+            now: (number|Long);
+
             /**
              * Encodes the specified AnswerList message. Does not implicitly {@link quorate.member.AnswerList.verify|verify} messages.
              * @param message AnswerList message or plain object to encode
@@ -2485,6 +2494,9 @@ export namespace quorate {
 
                 /** AnswerList membersVersion */
                 membersVersion?: (number|Long|null);
+
+                /** AnswerList now */
+                now?: (number|Long|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -2522,6 +2522,7 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [named] Call named
              * @property {boolean|null} [retry] Call retry
              * @property {number|null} [ageMs] Call ageMs
+             * @property {number|Long|null} [sentAt] Call sentAt
              * @property {number|null} [timeoutMs] Call timeoutMs
              * @property {number|Long|null} [minRevision] Call minRevision
              * @property {boolean|null} [requireLeader] Call requireLeader
@@ -2613,6 +2614,14 @@ export const quorate = $root.quorate = (() => {
              * @instance
              */
             Call.prototype.ageMs = 0;
+
+            /**
+             * Call sentAt.
+             * @member {number|Long} sentAt
+             * @memberof quorate.member.Call
+             * @instance
+             */
+            Call.prototype.sentAt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
              * Call timeoutMs.
@@ -2772,6 +2781,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 45, wireType 2 =*/362).string(message.change);
                 if (message.ageMs != null && $Object.hasOwnProperty.call(message, "ageMs") && message.ageMs !== 0)
                     writer.uint32(/* id 46, wireType 0 =*/368).uint32(message.ageMs);
+                if (message.sentAt != null && $Object.hasOwnProperty.call(message, "sentAt") && (typeof message.sentAt === "object" ? message.sentAt.low || message.sentAt.high : message.sentAt !== 0))
+                    writer.uint32(/* id 47, wireType 0 =*/376).uint64(message.sentAt);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2868,6 +2879,15 @@ export const quorate = $root.quorate = (() => {
                                 message.ageMs = value;
                             else
                                 delete message.ageMs;
+                            continue;
+                        }
+                    case 47: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sentAt = value;
+                            else
+                                delete message.sentAt;
                             continue;
                         }
                     case 5: {
@@ -6098,6 +6118,7 @@ export const quorate = $root.quorate = (() => {
              * @property {string|null} [leader] AnswerList leader
              * @property {number|Long|null} [boot] AnswerList boot
              * @property {number|Long|null} [membersVersion] AnswerList membersVersion
+             * @property {number|Long|null} [now] AnswerList now
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -6163,6 +6184,14 @@ export const quorate = $root.quorate = (() => {
             AnswerList.prototype.membersVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * AnswerList now.
+             * @member {number|Long} now
+             * @memberof quorate.member.AnswerList
+             * @instance
+             */
+            AnswerList.prototype.now = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified AnswerList message. Does not implicitly {@link quorate.member.AnswerList.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.AnswerList
@@ -6187,6 +6216,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 3, wireType 1 =*/25).fixed64(message.boot);
                 if (message.membersVersion != null && $Object.hasOwnProperty.call(message, "membersVersion") && (typeof message.membersVersion === "object" ? message.membersVersion.low || message.membersVersion.high : message.membersVersion !== 0))
                     writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.membersVersion);
+                if (message.now != null && $Object.hasOwnProperty.call(message, "now") && (typeof message.now === "object" ? message.now.low || message.now.high : message.now !== 0))
+                    writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.now);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6264,6 +6295,15 @@ export const quorate = $root.quorate = (() => {
                                 message.membersVersion = value;
                             else
                                 delete message.membersVersion;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.now = value;
+                            else
+                                delete message.now;
                             continue;
                         }
                     }

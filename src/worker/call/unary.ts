@@ -112,7 +112,7 @@ export function callOf(
     ...(write ? { requestId: options.requestId ?? mintRequestId() } : {}),
     // An id that is minted here is new, however long its caller has been asking (for a lock, say).
     ...(write ? { firstSentAt: Date.now() - (isNamed ? options.ageMs : 0) } : {}),
-    ...(write && isNamed ? { named: true } : {}),
+    ...(write && isNamed ? { named: true, retry: options.ageMs > 0 } : {}),
     ...(options.token !== null ? { token: options.token } : {}),
     ...(options.verified !== null ? { verified: options.verified } : {}),
     ...(options.closed ? { closed: true } : {}),

@@ -47,14 +47,18 @@ export async function changeList<E>(
   caller: Pick<ClientCall, 'asker' | 'beside'> | null,
   change = '',
 ): Promise<ClusterList> {
-  const named = caller === null ? null : callOptions(context.request.headers).requestId
+  const options = caller === null ? null : callOptions(context.request.headers)
+  const named = options?.requestId ?? null
+  const ageMs = options?.ageMs ?? 0
   return listOf(
     await askDefault(context, ports, {
       method: Method.CLUSTER_CHANGE,
       body: encodeListChange(what),
       requestId: named ?? mintRequestId(),
       // To the member the edge makes this call: the member can't tell by itself who named it.
-      ...(named === null ? {} : { ...caller, named: true }),
+      ...(named === null
+        ? {}
+        : { ...caller, named: true, retry: ageMs > 0, firstSentAt: Date.now() - ageMs }),
       timeoutMs: PROPOSAL_TIMEOUT_MS,
       minRevision: 0,
       change,

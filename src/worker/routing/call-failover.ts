@@ -14,6 +14,9 @@ import { SHORTEST_TRY_MS, send } from './member-call.ts'
 
 const RETRIES: Retries = { triesAtOne: 4, pauseMs: backoffMs }
 
+/** The largest value of `Call.age_ms`. A larger age would wrap around and look recent. */
+const MAX_AGE_MS = 2 ** 32 - 1
+
 const TIMEOUT: Answer = Errors.timeout().fields
 const UNKNOWN: CallResult = { answer: { ...TIMEOUT, unknown: true } }
 
@@ -85,6 +88,9 @@ class CallTries {
   #maybeDone = false
   #refusal: Answer | undefined
   #tooLate: Answer | undefined
+  /** The members that have rejected an attempt as too old. */
+  #tooLateAt: readonly MemberAddress[] = []
+  #attempts = 0
 
   constructor(call: Call, firstSentAt: number) {
     this.#call = call
@@ -94,9 +100,16 @@ class CallTries {
 
   /** The call as the next try sends it. */
   callFor(budget: number): Call {
-    const retry = (this.#call.retry ?? false) || this.#maybeDone
-    const next = { ...this.#call, timeoutMs: Math.ceil(budget), retry }
-    return retry ? { ...next, ageMs: Math.max(0, Date.now() - this.#firstSentAt) } : next
+    const { retry, named } = this.#call
+    // A caller that chose the request ID may retry through another edge while this one fails over.
+    const isRetry = retry || this.#maybeDone || (named && this.#attempts > 0)
+    this.#attempts++
+    const next = { ...this.#call, timeoutMs: Math.ceil(budget), retry: Boolean(isRetry || named) }
+    // The age of a first attempt starts when it leaves the queue. Otherwise a long queue would make
+    // every write in it too old.
+    if (!isRetry) return next
+    const sentAt = Date.now()
+    return { ...next, sentAt, ageMs: Math.min(Math.max(0, sentAt - this.#firstSentAt), MAX_AGE_MS) }
   }
 
   onOutcome(outcome: Outcome, address: MemberAddress): CallResult | 'lost' | 'next' {
@@ -111,10 +124,9 @@ class CallTries {
     return 'lost'
   }
 
-  #onAnswer(answer: Answer, address: MemberAddress): CallResult | 'next' {
+  #onAnswer(answer: Answer, address: MemberAddress): CallResult | 'lost' | 'next' {
     const reason = reasonOf(answer)
-    // The next may know better: this one may have been away when the write was first sent.
-    if (reason === 'tooLate') this.#tooLate = answer
+    if (reason === 'tooLate') return this.#onTooLate(answer, address)
     if (answer.unknown) this.#maybeDone = true
     // A member that refuses a second try before it looks at it does not know about the first.
     else if (this.#isWrite && this.#maybeDone && isTurnedAway(answer)) return UNKNOWN
@@ -127,6 +139,19 @@ class CallTries {
     if (reason === 'stopped') this.#stopped++
     if (!answer.unknown) this.#refusal = answer
     return 'next'
+  }
+
+  /**
+   * Another member may still be able to check the write: this one may have been offline when it was
+   * first sent. This member also gets one more attempt, because the cause may be clock skew, which
+   * the edge has just measured from the response.
+   */
+  #onTooLate(answer: Answer, address: MemberAddress): 'lost' | 'next' {
+    this.#tooLate = answer
+    this.#maybeDone = true
+    if (this.#tooLateAt.includes(address)) return 'next'
+    this.#tooLateAt = [...this.#tooLateAt, address]
+    return 'lost'
   }
 
   /**

@@ -79,7 +79,7 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
       const call: Call = { method, body, minRevision }
       if (requestId) call.requestId = requestId
       if (named) call.named = true
-      if (named || retry) call.retry = true
+      if (retry) call.retry = true
       if (requireLeader) call.requireLeader = true
       if (token) call.token = token
       if (closed) call.closed = true

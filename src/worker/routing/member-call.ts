@@ -28,6 +28,8 @@ export const SHORTEST_TRY_MS = 2000
 const batchers = new Map<string, CallBatcher>()
 /** By cluster: the leader, as last heard. */
 const leaders = new Map<string, string>()
+/** By object: see `Sender.clockOffset`. Until a member has responded, its clock is trusted. */
+const clockOffsets = new Map<string, number>()
 /** By object, and by object and lane. */
 const breaker = new CircuitBreaker()
 
@@ -159,6 +161,14 @@ class RequestSender implements Sender {
 
   get timers() {
     return this.#caller.timers
+  }
+
+  get clockOffset(): number {
+    return clockOffsets.get(this.#address.object) ?? 0
+  }
+
+  set clockOffset(ms: number) {
+    remember(clockOffsets, this.#address.object, ms)
   }
 
   counts(now: number): EdgeCounts | null {

@@ -87,6 +87,8 @@ export interface Sender {
    */
   post(body: Uint8Array<ArrayBuffer>, arrival: Arrival, until: number): Promise<Uint8Array>
   waitUntil(promise: Promise<unknown>): void
+  /** Milliseconds by which the member's clock is ahead of the edge's. Each response updates it. */
+  clockOffset: number
   /** The counts that the edge sends beside the calls, at `now`; null: none. */
   counts?(now: number): EdgeCounts | null
   /** Aborted when the caller is gone. */
@@ -254,11 +256,14 @@ export class CallBatcher {
     for (const waiter of waiters) waiter.state = 'out'
     try {
       const told = sender.counts?.(list.sentAt)
-      const calls = waiters.map((waiter) => waiter.call)
+      const { clockOffset } = sender
+      const calls = waiters.map(({ call }) => withSendTime(call, list.sentAt, clockOffset))
       const body = CallList.encode({ calls, ...told }).finish() as Uint8Array<ArrayBuffer>
-      const { answers, leader, boot, membersVersion } = AnswerList.decode(
+      const { answers, leader, boot, membersVersion, now } = AnswerList.decode(
         await sender.post(body, arrivalOf(calls), list.expires - GRACE_MS),
       )
+      // The response's travel time lowers the estimate. Writes then look older, which is safe.
+      if (toNumber(now) > 0) sender.clockOffset = toNumber(now) - Date.now()
       const life = toU64(boot)
       this.#end(list, (i) => {
         const answer = answers[i]
@@ -319,6 +324,15 @@ export class CallBatcher {
     waiter.outcome = { kind: 'unsent' }
     wake()
   }
+}
+
+/**
+ * Stamps a write with its send time on the member's clock, so that the member can tell how long it
+ * was delayed. A retry keeps the time at which its age was measured.
+ */
+function withSendTime(call: Call, now: number, clockOffset: number): Call {
+  if (!call.requestId?.length) return call
+  return { ...call, sentAt: (toNumber(call.sentAt) || now) + clockOffset }
 }
 
 /**
