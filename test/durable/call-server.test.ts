@@ -100,3 +100,9 @@ test('answers that nobody asks for are let go', async () => {
   new DataView(body.buffer).setBigUint64(0, BigInt(String(first?.ticket)))
   expect((await ask({ method: Method.WAIT, body }))?.unknown).toBe(true)
 })
+
+test("a response reports the member's clock, from which the edge measures skew", async () => {
+  const member = { leaderName: 'm1', boot: 1n, room: new Room() }
+  const { now } = await list(new CallServer(member as never, { now: () => 1_800_000_000_123 }))
+  expect(String(now)).toBe('1800000000123')
+})
