@@ -89,7 +89,9 @@ export function KeyList({ session, selected, onSelect, onNew }: KeyListProps) {
       {session.readable.length === 0 ? (
         <p class="empty">Your user may read no keys.</p>
       ) : (
-        tree !== null && <Tree tree={tree} selected={selected} onSelect={onSelect} />
+        tree !== null && (
+          <Tree tree={tree} prefix={prefix} selected={selected} onSelect={onSelect} />
+        )
       )}
       <p class="foot" role="status">
         {tree?.count == null ? 'Counting…' : manyKeys(tree.count)}
@@ -101,6 +103,8 @@ export function KeyList({ session, selected, onSelect, onNew }: KeyListProps) {
 
 interface TreeProps extends Pick<KeyListProps, 'selected' | 'onSelect'> {
   readonly tree: KeyTree
+  /** The search text; empty if there is none. */
+  readonly prefix: Raw
 }
 
 /** A row that somebody has gone to. */
@@ -134,7 +138,7 @@ function step(key: string, rows: readonly Row[], at: number): number {
   return Math.max(0, Math.min(places[key] ?? at, rows.length - 1))
 }
 
-function Tree({ tree, selected, onSelect }: TreeProps) {
+function Tree({ tree, prefix, selected, onSelect }: TreeProps) {
   const { rows } = tree
   const [place, setPlace] = useState<Place>({ index: -1, row: undefined })
   const active = indexOf(place, rows)
@@ -161,7 +165,13 @@ function Tree({ tree, selected, onSelect }: TreeProps) {
     event.preventDefault()
   }
   if (rows.length === 0 && tree.root.loading === null && tree.count !== null)
-    return <p class="empty">No keys here yet.</p>
+    return (
+      <p class="empty">
+        {prefix === ''
+          ? 'No keys here yet.'
+          : `No keys start with "${show(prefix)}". Search matches only the start of a key.`}
+      </p>
+    )
   return (
     <div
       class="tree"

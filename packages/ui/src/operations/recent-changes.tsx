@@ -1,4 +1,4 @@
-/** Who has changed what. */
+/** The latest administrative changes, and who made them. */
 import { useEffect, useState } from 'preact/hooks'
 import type { MemberLook } from '../cluster/look.ts'
 import { Failure } from '../parts/dialog.tsx'
@@ -33,7 +33,7 @@ export function RecentChanges({ session, members }: RecentChangesProps) {
   }, [session, names])
   return (
     <section>
-      <h2>Who has changed what</h2>
+      <h2>Recent admin changes</h2>
       <p class="hint">
         Users, roles, members, alarms, compactions and clusters: the last 50 that each member has
         made. The log has all, and what was refused.
@@ -45,7 +45,7 @@ export function RecentChanges({ session, members }: RecentChangesProps) {
         <Table
           items={changes.slice(0, most)}
           keyOf={({ trace, change }) => `${trace} ${change}`}
-          empty="Nobody has changed anything yet."
+          empty="No admin changes yet. Writes to keys are not listed here."
           columns={[
             { title: 'When', cell: ({ at }) => at.toLocaleString() },
             { title: 'Who', cell: whoOf },

@@ -373,6 +373,8 @@ describe.skipIf(browser === undefined)('the dashboard', () => {
   test('stays at a key when others come above it', async () => {
     for (const name of ['walk/b', 'walk/c']) await q.put(name, name)
     const page = await open()
+    await page.getByLabel('Keys that begin with').fill('absent/')
+    await page.getByText('No keys start with "absent/"').waitFor()
     await page.getByLabel('Keys that begin with').fill('walk/')
     await page.getByText('2 keys that begin with walk/').waitFor()
     // Keys are counted by one call, and read by another.
@@ -426,6 +428,7 @@ describe.skipIf(browser === undefined)('the dashboard', () => {
     await button(page, 'Compact').click()
     await page.getByRole('dialog').waitFor({ state: 'detached' })
     await expect(q.get('limit', { revision })).rejects.toThrow('has been compacted')
+    await page.getByRole('heading', { name: 'Recent admin changes' }).waitFor()
     await page.getByText(`move leader target ${name}`).waitFor()
 
     const [download] = await Promise.all([
