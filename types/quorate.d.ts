@@ -16,12 +16,12 @@ export interface QuorateEnv {
 
 export interface QuorateOptions {
   /** Where the app's router has `fetch`: `/quorate`. Without it at the root. */
-  readonly path?: string
+  readonly path?: string | undefined
   /** A user of the cluster, as whom the app calls. Where there is a password it needs one. */
-  readonly user?: string
+  readonly user?: string | undefined
   /** One of the clusters: `default`. */
-  readonly cluster?: string
-  /** The app reaches only keys that begin with it. */
+  readonly cluster?: string | undefined
+  /** The app reaches only keys that begin with it. If present, it must not be empty. */
   readonly prefix?: string
 }
 
@@ -34,8 +34,12 @@ export interface Quorate {
 
 export interface EmbeddedBinding {
   call(method: number, request: Uint8Array, options?: object): Promise<unknown>
+  scope(): Promise<string | null>
   fetch(url: string, init?: object): Promise<Response>
 }
 
-/** The cluster of this Worker. Nothing is sent, so it may stand at the top of a module. */
+/**
+ * The cluster of this Worker. Nothing is sent, so it may stand at the top of a module. Throws a
+ * TypeError if `env` has no `MEMBERS` or an option is invalid.
+ */
 export function createQuorate(env: QuorateEnv, options?: QuorateOptions): Quorate

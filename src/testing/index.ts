@@ -8,6 +8,7 @@ import {
   type BindingCallOptions,
   type BindingProps,
   callByBinding,
+  scopeOfBinding,
   sessionByBinding,
 } from '../worker/binding/binding.ts'
 import { type Env, edge, ports } from '../worker/edge.ts'
@@ -27,6 +28,10 @@ const current = new Map<string, string>()
 export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
   call(method: number, request: Uint8Array, options?: BindingCallOptions): Promise<BindingAnswer> {
     return callByBinding(this.#binding, method, request, options)
+  }
+
+  scope(): string | null {
+    return scopeOfBinding(this.#binding)
   }
 
   override fetch({ cf }: Request): Promise<Response> {

@@ -9,8 +9,10 @@ import {
   type BindingCallOptions,
   type BindingProps,
   callByBinding,
+  scopeOfBinding,
   sessionByBinding,
 } from './binding/binding.ts'
+import { problemOfProps } from './binding/props.ts'
 import { type Env, edge, ports } from './edge.ts'
 
 export { QuorateBinding, QuorateMember } from './index.ts'
@@ -18,7 +20,7 @@ export { QuorateBinding, QuorateMember } from './index.ts'
 /** For whom the app itself calls, as in the `props` of a service binding. */
 export interface QuorateOptions extends BindingProps {
   /** Where the app's router has `fetch`: `/quorate`. Without it at the root. */
-  readonly path?: string
+  readonly path?: string | undefined
 }
 
 export interface Quorate {
@@ -30,17 +32,31 @@ export interface Quorate {
 
 export interface EmbeddedBinding {
   call(method: number, request: Uint8Array, options?: BindingCallOptions): Promise<BindingAnswer>
+  scope(): Promise<string | null>
   fetch(url: string, init?: { readonly cf?: object | undefined }): Promise<Response>
 }
 
 const ctx = { waitUntil }
 
-/** The cluster of this Worker. Nothing is sent, so it may stand at the top of a module. */
-export function createQuorate(env: Env, { path = '', ...props }: QuorateOptions = {}): Quorate {
+const isPath = (path: unknown): boolean =>
+  path === undefined || (typeof path === 'string' && /^(\/[^/?#\s]+)*$/.test(path))
+
+/**
+ * The cluster of this Worker. Nothing is sent, so it may stand at the top of a module. Throws a
+ * TypeError if `env` has no `MEMBERS` or an option is invalid.
+ */
+export function createQuorate(env: Env, options: QuorateOptions = {}): Quorate {
+  const problem =
+    typeof env?.MEMBERS?.idFromName === 'function'
+      ? problemOfProps(options, { path: ['like "/quorate", with no trailing slash', isPath] })
+      : 'env.MEMBERS is missing. Bind the Durable Object class QuorateMember as MEMBERS'
+  if (problem !== null) throw new TypeError(`createQuorate: ${problem}`)
+  const { path = '', ...props } = options
   const binding = { ports, env, ctx, props }
   return {
     binding: {
       call: (method, request, options) => callByBinding(binding, method, request, options),
+      scope: () => Promise.resolve(scopeOfBinding(binding)),
       fetch: (_, init) => sessionByBinding(binding, init?.cf),
     },
     fetch: async (request) => {

@@ -8,6 +8,7 @@ import {
   type BindingCallOptions,
   type BindingProps,
   callByBinding,
+  scopeOfBinding,
   sessionByBinding,
 } from './binding/binding.ts'
 import { type Env, edge, ports } from './edge.ts'
@@ -19,6 +20,10 @@ export type { Env } from './edge.ts'
 export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
   call(method: number, request: Uint8Array, options?: BindingCallOptions): Promise<BindingAnswer> {
     return callByBinding(this.#binding, method, request, options)
+  }
+
+  scope(): string | null {
+    return scopeOfBinding(this.#binding)
   }
 
   override fetch({ cf }: Request): Promise<Response> {

@@ -4,7 +4,7 @@
  * binding's `props`, which are written where the binding is declared, and which no request can
  * change (docs/security.md).
  */
-import { DEFAULT_CLUSTER, isName } from '../../cluster/names.ts'
+import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import { checkEncoded } from '../../proto/json/encoded.ts'
 import { authRevision } from '../../types.ts'
@@ -15,21 +15,15 @@ import { RequestHeaders } from '../http/request-headers.ts'
 import { Trace } from '../http/trace.ts'
 import { closedToStrangers, type GateEnv } from '../identity/gate.ts'
 import { logMistake } from '../logging/log.ts'
+import type { MembersEnv } from '../routing/caller.ts'
 import { ENCODED, type SessionEnv } from '../session/carry-out.ts'
 import { WAYS } from '../session/methods.ts'
 import { optionsOf } from '../session/session.ts'
 import { sessionSocket } from '../session/upgrade.ts'
 import { type Bound, boundPorts } from './bound-ports.ts'
+import { type BindingProps, problemOfProps } from './props.ts'
 
-/** Whom a binding speaks for. */
-export interface BindingProps {
-  /** A user of the cluster, whose permissions count. A closed deployment answers nobody else. */
-  readonly user?: string
-  /** One of the deployment's clusters; `default` without it. */
-  readonly cluster?: string
-  /** The binding reaches only keys that begin with it; all without it. */
-  readonly prefix?: string
-}
+export type { BindingProps }
 
 /** What goes with a call beside its request, as in a session (docs/session.md). */
 export interface BindingCallOptions {
@@ -143,6 +137,17 @@ export async function sessionByBinding<E extends SessionEnv & GateEnv>(
   }
 }
 
+/**
+ * Identifies the binding's deployment and props, so that the client shares cached values only
+ * between equal bindings. Null if the props are invalid. No member is called.
+ */
+export function scopeOfBinding({ env, props }: Bindings<MembersEnv>): string | null {
+  if (problemOfProps(props) !== null) return null
+  const { user, cluster = DEFAULT_CLUSTER, prefix } = props
+  // An object ID is a hash of the name and the namespace, which is unique to the deployment.
+  return env.MEMBERS.idFromName(JSON.stringify([user, cluster, prefix])).toString()
+}
+
 function refusalOf({ code, message }: EtcdError, unknown = false): BindingRefusal {
   return { code, text: message, unknown }
 }
@@ -173,12 +178,11 @@ function enter<E extends GateEnv>(
 }
 
 /** What the props say. Throws an EtcdError where nothing is done for them. */
-function boundOf(
-  { user, cluster = DEFAULT_CLUSTER, prefix = '' }: BindingProps,
-  closed: boolean,
-): Bound {
-  if (![user ?? '', cluster, prefix].every((text) => typeof text === 'string') || !isName(cluster))
-    throw refused('its props are no texts, or name no cluster')
+function boundOf(props: BindingProps, closed: boolean): Bound {
+  const problem = problemOfProps(props)
+  if (problem !== null)
+    throw new EtcdError(Code.PermissionDenied, `quorate: invalid binding props: ${problem}`)
+  const { user, cluster = DEFAULT_CLUSTER, prefix = '' } = props
   if (closed && !user) throw refused('this deployment is closed, and its props name no user')
   return {
     target: { cluster, member: null },

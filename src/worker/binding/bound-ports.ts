@@ -4,15 +4,28 @@
  * call says, and a call for other keys goes to no member.
  */
 import { compareBytes, concat } from '../../base/bytes.ts'
-import { Code, EtcdError } from '../../errors.ts'
-import { decodeDeleteRange, decodePut, decodeRange, decodeTxn } from '../../etcd/requests.ts'
-import { decodeWatchRequest } from '../../etcd/watch.ts'
-import type { RequestOp, TxnRequest } from '../../mvcc/types.ts'
-import { readJSON } from '../../proto/json/protojson.ts'
-import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
+import { Code, Errors, EtcdError } from '../../errors.ts'
 import {
+  decodeDeleteRange,
+  decodeLeaseKeepAlive,
+  decodeLeaseRevoke,
+  decodeLeaseTimeToLive,
+  decodePut,
+  decodeRange,
+  decodeTxn,
+} from '../../etcd/requests.ts'
+import { encodeLeaseRevokeRequest } from '../../etcd/requests-write.ts'
+import { decodeWatchRequest } from '../../etcd/watch.ts'
+import type { RequestOp } from '../../mvcc/types.ts'
+import { quorate } from '../../proto/generated/member.js'
+import { readJSON } from '../../proto/json/protojson.ts'
+import { BYTES, decodeMessage, VARINT, WireReader } from '../../proto/wire.ts'
+import { type LeaseId, NO_LEASE } from '../../types.ts'
+import {
+  type Answer,
   type ClientCall,
   type EdgePorts,
+  type MemberClient,
   type MemberSocket,
   Method,
   type Target,
@@ -47,16 +60,9 @@ export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
       const client = ports.client(target, context)
       return {
         async call({ token: _token, verified: _verified, closed: _closed, ...asked }) {
-          reach?.check(asked)
           const who = { ...(verified === null ? {} : { verified }), ...(closed ? { closed } : {}) }
           const call = { ...asked, ...who }
-          if (reach !== null && WITH_KEYS_OF_LEASE.includes(call.method)) {
-            const { requestId: _id, named: _named, retry: _retry, ...question } = call
-            const lease = await client.call({ ...question, ...keysOfLease(call.body) })
-            if (lease.code) return lease
-            for (const key of keysIn(lease.body ?? ONE_KEY)) reach.keys({ key, rangeEnd: ONE_KEY })
-          }
-          return client.call(call)
+          return reach === null ? client.call(call) : callWithin(reach, client, call)
         },
       }
     },
@@ -75,13 +81,36 @@ function ownersOnly(): EtcdError {
   return new EtcdError(Code.PermissionDenied, 'quorate: a binding makes no clusters')
 }
 
-/** They remove the keys of a lease, or tell them. */
-const WITH_KEYS_OF_LEASE: readonly Method[] = [Method.LEASE_REVOKE, Method.LEASE_TIME_TO_LIVE]
+/**
+ * Makes a call if its keys, and the keys of every lease it uses, are within reach. This is the rule
+ * that etcd applies to users: a lease belongs to whoever can access all of its keys.
+ */
+async function callWithin(reach: Reach, client: MemberClient, call: ClientCall): Promise<Answer> {
+  const leases = new Set(reach.check(call))
+  leases.delete(NO_LEASE)
+  const { requestId: _id, named: _named, retry: _retry, ...lookup } = call
+  const checked = (answer: Answer): Answer => {
+    for (const key of keysIn(answer.body ?? ONE_KEY)) reach.keys({ key, rangeEnd: ONE_KEY })
+    return answer
+  }
+  const deadline = Date.now() + call.timeoutMs
+  // One at a time, because each response may be large.
+  for (const id of leases) {
+    const answer = checked(await client.call({ ...lookup, ...keysOfLease(id) }))
+    if (answer.code) return answer
+    if (Date.now() >= deadline) throw Errors.timeout()
+  }
+  const answer = await client.call(call)
+  // The lease may have gained keys since the lookup.
+  return call.method === Method.LEASE_TIME_TO_LIVE ? checked(answer) : answer
+}
 
-/** The question which keys a lease has. `body`: any request that names it in its first field. */
-function keysOfLease(body: Uint8Array): Pick<ClientCall, 'method' | 'body'> {
+/** The call that lists the keys of a lease. */
+function keysOfLease(id: LeaseId): Pick<ClientCall, 'method' | 'body'> {
+  // Both requests have the ID in their first field.
+  const lease = encodeLeaseRevokeRequest({ kind: 'leaseRevoke', id })
   const keys = Uint8Array.of((2 << 3) | VARINT, 1)
-  return { method: Method.LEASE_TIME_TO_LIVE, body: concat([body, keys]) }
+  return { method: Method.LEASE_TIME_TO_LIVE, body: concat([lease, keys]) }
 }
 
 /** The keys in a LeaseTimeToLiveResponse. */
@@ -96,12 +125,9 @@ function keysIn(response: Uint8Array): Uint8Array[] {
   return keys
 }
 
-/** What leases need, and what the edge asks by itself. */
+/** Calls that use neither keys nor an existing lease. */
 const WITHOUT_KEYS: readonly Method[] = [
   Method.LEASE_GRANT,
-  Method.LEASE_KEEP_ALIVE,
-  Method.LEASE_KEEP_ALIVES,
-  ...WITH_KEYS_OF_LEASE,
   Method.AUTH_ADMIT,
   Method.PAGE,
   Method.HOLD,
@@ -120,13 +146,29 @@ class Reach {
     if (this.#end !== null) this.#end[last] = (this.#end[last] ?? 0) + 1
   }
 
-  /** Throws an EtcdError for a call that could read or change anything else. */
-  check({ method, body }: Pick<ClientCall, 'method' | 'body'>): void {
-    if (method === Method.RANGE) this.keys(decodeRange(body))
-    else if (method === Method.PUT) this.#one(decodePut(body).key)
-    else if (method === Method.DELETE_RANGE) this.keys(decodeDeleteRange(body))
-    else if (method === Method.TXN) this.#txn(decodeTxn(body))
-    else if (!WITHOUT_KEYS.includes(method)) throw this.#refusal()
+  /** Returns the leases that a call uses. Throws an EtcdError if it names any other keys. */
+  check({ method, body }: Pick<ClientCall, 'method' | 'body'>): readonly LeaseId[] {
+    switch (method) {
+      case Method.RANGE:
+        return this.#op(decodeRange(body))
+      case Method.PUT:
+        return this.#op(decodePut(body))
+      case Method.DELETE_RANGE:
+        return this.#op(decodeDeleteRange(body))
+      case Method.TXN:
+        return this.#op(decodeTxn(body))
+      case Method.LEASE_REVOKE:
+        return [decodeLeaseRevoke(body).id]
+      case Method.LEASE_TIME_TO_LIVE:
+        return [decodeLeaseTimeToLive(body).id]
+      case Method.LEASE_KEEP_ALIVE:
+        return [decodeLeaseKeepAlive(body)]
+      case Method.LEASE_KEEP_ALIVES:
+        return decodeMessage(quorate.member.Keepalives, body).messages.map(decodeLeaseKeepAlive)
+      default:
+        if (WITHOUT_KEYS.includes(method)) return []
+        throw this.#refusal()
+    }
   }
 
   keys({ key, rangeEnd }: Keys): void {
@@ -138,20 +180,17 @@ class Reach {
     if (!begins || !isBelow) throw this.#refusal()
   }
 
-  #one(key: Uint8Array): void {
-    this.keys({ key, rangeEnd: ONE_KEY })
-  }
-
-  #txn({ compare, success, failure }: TxnRequest): void {
-    for (const one of compare) this.keys(one)
-    for (const op of success) this.#op(op)
-    for (const op of failure) this.#op(op)
-  }
-
-  #op(op: RequestOp): void {
-    if (op.kind === 'put') this.#one(op.key)
-    else if (op.kind === 'txn') this.#txn(op)
-    else if (op.kind !== 'empty') this.keys(op)
+  #op(op: RequestOp): LeaseId[] {
+    if (op.kind === 'txn') {
+      for (const compare of op.compare) this.keys(compare)
+      return [...op.success, ...op.failure].flatMap((one) => this.#op(one))
+    }
+    if (op.kind === 'put') {
+      this.keys({ key: op.key, rangeEnd: ONE_KEY })
+      return [op.lease]
+    }
+    if (op.kind !== 'empty') this.keys(op)
+    return []
   }
 
   #refusal(): EtcdError {

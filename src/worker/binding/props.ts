@@ -1,0 +1,48 @@
+/** The settings of a binding. They limit what it can access, so any mistake is an error. */
+import { isName } from '../../cluster/names.ts'
+
+/** The identity and scope of a binding. */
+export interface BindingProps {
+  /** The cluster user whose permissions apply. Required if the deployment has a password. */
+  readonly user?: string | undefined
+  /** One of the deployment's clusters; `default` without it. */
+  readonly cluster?: string | undefined
+  /** Restricts the binding to keys with this prefix. If present, it must not be empty. */
+  readonly prefix?: string
+}
+
+/** What a field must be, and the test for it. */
+type Rule = readonly [expected: string, test: (value: unknown) => boolean]
+
+const isText = (value: unknown): value is string => typeof value === 'string' && value !== ''
+
+const RULES: Readonly<Record<string, Rule>> = {
+  user: ['a non-empty string', (user) => user === undefined || isText(user)],
+  cluster: [
+    '1 to 63 characters of a-z, 0-9 and -',
+    (name) => name === undefined || (isText(name) && isName(name)),
+  ],
+  // An unset variable must not turn a restricted binding into an unrestricted one.
+  prefix: ['a non-empty string (omit it to allow all keys)', isText],
+}
+
+/** Returns what is wrong with `props`, or null. `more`: rules for additional fields. */
+export function problemOfProps(props: unknown, more?: typeof RULES): string | null {
+  const rules = more === undefined ? RULES : { ...RULES, ...more }
+  const isObject = typeof props === 'object' && props !== null
+  if (!isObject || Object.getPrototypeOf(Object.getPrototypeOf(props) ?? props) !== null)
+    return `expected a plain object, got ${show(props)}`
+  for (const [name, value] of Object.entries(props)) {
+    const rule = Object.hasOwn(rules, name) ? rules[name] : undefined
+    if (rule === undefined)
+      return `unknown field ${show(name)}. Valid fields: ${Object.keys(rules).join(', ')}`
+    const [expected, test] = rule
+    if (!test(value)) return `${name} must be ${expected}, got ${show(value)}`
+  }
+  return null
+}
+
+function show(value: unknown): string {
+  if (typeof value === 'string') return JSON.stringify(value.slice(0, 80))
+  return Object(value) === value ? Object.prototype.toString.call(value) : String(value)
+}
