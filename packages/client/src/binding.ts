@@ -18,9 +18,15 @@ export interface Place {
   readonly continent?: unknown
 }
 
-export function isBinding(to: object): to is Binding {
+export function isBinding(to: unknown): to is Binding {
   // A service binding has every method that one may ask for.
-  return typeof (to as { readonly call?: unknown }).call === 'function'
+  const { call, fetch } = Object(to)
+  return typeof call === 'function' && typeof fetch === 'function'
+}
+
+/** Only the server knows a binding's props. Rejects if it is too old to report them. */
+export function scopeOfBinding(binding: Binding): Promise<string | null> {
+  return (binding as unknown as { scope(): Promise<string | null> }).scope()
 }
 
 /** Guards nothing but the way: what it takes is loaded at the first call. */

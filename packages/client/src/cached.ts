@@ -1,4 +1,5 @@
 import { type Caller, type CallOptions, isWorker } from './caller.ts'
+import { CALL_OPTIONS, check, STRING } from './check.ts'
 import { type Entry, Getting } from './entry.ts'
 import type { Bytes, KeySpace } from './keys.ts'
 import type { Snapshot } from './snapshot.ts'
@@ -11,9 +12,9 @@ export interface CachedOptions {
    */
   readonly maxStale: number
   /**
-   * In Workers, the name under which all isolates of a data centre share what they know, by the
-   * platform's cache. Whoever has the name reads the values: each prefix, cluster and user needs
-   * one of its own.
+   * In Workers, a name under which the isolates of a data center share values through the Cache
+   * API. Only clients with the same cluster, credentials and prefix share. A client with a custom
+   * `fetch` or a token function never does.
    */
   readonly shared?: string | undefined
 }
@@ -27,7 +28,8 @@ export class Cached {
   #snapshot: Snapshot | undefined
   /** Milliseconds since somebody last began to ask. */
   #sinceAsked = (): number => Number.POSITIVE_INFINITY
-  #asking: Promise<Snapshot> | undefined
+  /** The refresh in progress, and the milliseconds since it started. */
+  #asking: { readonly snapshot: Promise<Snapshot>; readonly age: () => number } | undefined
 
   constructor(caller: Caller, space: KeySpace, prefix: Bytes, options: CachedOptions) {
     this.#caller = caller
@@ -45,9 +47,10 @@ export class Cached {
    * ```
    */
   get(key: string, options?: CallOptions): Getting {
-    return new Getting((resolve) =>
-      resolve(this.#current(options).then(({ entries }) => entries.get(key) ?? null)),
-    )
+    return new Getting((resolve) => {
+      check('get', arguments, { key: STRING, options: CALL_OPTIONS })
+      resolve(this.#current(options).then(({ entries }) => entries.get(key) ?? null))
+    })
   }
 
   /**
@@ -59,6 +62,7 @@ export class Cached {
    * ```
    */
   async getAll(options?: CallOptions): Promise<readonly Entry[]> {
+    check('getAll', arguments, { options: CALL_OPTIONS })
     return [...(await this.#current(options)).entries.values()]
   }
 
@@ -70,8 +74,10 @@ export class Cached {
     if (known && age < (this.#sinceAsked() < maxStale / 2 ? maxStale : maxStale / 2)) return known
     this.#sinceAsked = stopwatch()
     // A Worker's request can't wait for what another one has begun.
-    const asking = (!isWorker && this.#asking) || this.#ask(known, timeout)
-    this.#asking = asking
+    // A refresh that started more than `maxStale` ago may return values that are too old.
+    if (isWorker || this.#asking === undefined || this.#asking.age() > maxStale)
+      this.#asking = { snapshot: this.#ask(known, timeout), age: stopwatch() }
+    const asking = this.#asking.snapshot
     // Others may wait for the same: who gives up leaves it to them.
     const cut = cutAfter(timeout ?? Number.POSITIVE_INFINITY, signal)
     try {

@@ -28,6 +28,12 @@ export interface CallOptions {
   readonly timeout?: number | undefined
 }
 
+/**
+ * Returns a string that two clients have in common only if they call the same cluster with the same
+ * credentials; null if that cannot be known.
+ */
+export type Scope = () => Promise<string | null>
+
 interface Context extends CallOptions {
   /** A read is answered from this revision or a later one. */
   readonly minRevision?: bigint | undefined
@@ -54,6 +60,7 @@ export class Caller {
   readonly #transports: readonly Transport[]
   readonly #credentials: Credentials
   readonly timeout: number
+  readonly scope: Scope
   /** How often the client was closed. */
   closings = 0
   /** What ends all that is open. No AbortSignal: a Worker's may belong to one request. */
@@ -65,10 +72,16 @@ export class Caller {
   /** Logins that are under way: one that waits for an endpoint says nothing about the others. */
   readonly #logins = new Map<Transport, Promise<string | null>>()
 
-  constructor(transports: readonly Transport[], credentials: Credentials, timeout: number) {
+  constructor(
+    transports: readonly Transport[],
+    credentials: Credentials,
+    timeout: number,
+    scope: Scope,
+  ) {
     this.#transports = transports
     this.#credentials = credentials
     this.timeout = timeout
+    this.scope = scope
   }
 
   /** Throws a QuorateError, and nothing else. */

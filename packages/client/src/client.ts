@@ -1,7 +1,38 @@
 import { AdaptiveTransport } from './adaptive.ts'
-import { type Binding, BindingTransport, isBinding, type Place } from './binding.ts'
+import { type Binding, BindingTransport, isBinding, type Place, scopeOfBinding } from './binding.ts'
 import { Cached, type CachedOptions } from './cached.ts'
-import { Caller, type CallOptions, type Credentials, isWorker } from './caller.ts'
+import { Caller, type CallOptions, type Credentials, isWorker, type Scope } from './caller.ts'
+import {
+  BOOLEAN,
+  BYTES,
+  CALL,
+  CALL_OPTIONS,
+  check,
+  copyOf,
+  DELETE,
+  DURATION,
+  FUNCTION,
+  GET,
+  GET_ALL,
+  integer,
+  invalid,
+  is,
+  isPlain,
+  KEYS,
+  listOf,
+  matching,
+  message,
+  object,
+  oneOf,
+  optional,
+  PLAIN,
+  PUT,
+  RANGE,
+  REVISION,
+  SIGNAL,
+  STRING,
+  settings,
+} from './check.ts'
 import { Election } from './election.ts'
 import { Getting } from './entry.ts'
 import { QuorateError } from './errors.ts'
@@ -11,14 +42,14 @@ import { DEFAULT_TTL, grant, type Lease } from './lease.ts'
 import { Listing, type ListOptions } from './list.ts'
 import { Mirror, type MirrorOptions } from './mirror.ts'
 import * as op from './operations.ts'
-import { type Held, type HoldOptions, hold } from './queue.ts'
+import { type Held, HOLD_OPTIONS, type HoldOptions, hold } from './queue.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './rpc.ts'
 import type { Draft } from './stm.ts'
 import type { Platform } from './streams.ts'
-import { type ConditionArguments, Transaction } from './transaction.ts'
+import { CONDITION, type ConditionArguments, Transaction } from './transaction.ts'
 import type { Listener, Stream, Transport } from './transport.ts'
 import { Watcher, type WatchOptions } from './watch.ts'
-import type { Input, Rpc } from './wire.ts'
+import type { Fields, Input, Rpc } from './wire.ts'
 
 export interface ConnectOptions extends Credentials, Platform {
   /** Where the cluster answers. */
@@ -33,8 +64,11 @@ export interface ConnectOptions extends Credentials, Platform {
   readonly session?: boolean | undefined
   /** One of the clusters of a deployment of Quorate, by its name. */
   readonly cluster?: string | undefined
-  /** All keys of this client begin with it; the client itself does not see it. */
-  readonly prefix?: Bytes | undefined
+  /**
+   * All keys of this client begin with it; the client itself does not see it. `undefined` is a
+   * TypeError, so that a missing setting cannot expose all keys.
+   */
+  readonly prefix?: Bytes
   /** Milliseconds that a call may take with all its tries: 15,000. */
   readonly timeout?: number | undefined
   /**
@@ -77,6 +111,29 @@ export interface Choice<Result, Options> {
 
 const RPCS = { range: RangeCall, put: Put, delete_range: DeleteRange, txn: Txn } as const
 
+const READ = {
+  ...CALL,
+  consistency: oneOf('linearizable', 'sequential', 'serializable'),
+  minRevision: REVISION,
+}
+const WRITE = { ...CALL, if: CONDITION }
+const GET_OPTIONS = settings({ ...GET, ...READ })
+const GET_ALL_OPTIONS = settings({ ...GET_ALL, ...READ })
+const LIST_OPTIONS = settings({ ...GET, pageSize: integer(1), keysOnly: BOOLEAN, ...READ })
+const PUT_OPTIONS = settings({ ...PUT, ...WRITE })
+const DELETE_OPTIONS = settings({ ...DELETE, ...WRITE })
+const WATCH_OPTIONS = settings({
+  signal: SIGNAL,
+  startRevision: REVISION,
+  only: oneOf('put', 'delete'),
+  previous: BOOLEAN,
+})
+const LISTENER = is(
+  'an object with onMessage and onEnd',
+  (value) => typeof value?.onMessage === 'function' && typeof value.onEnd === 'function',
+)
+const RPC = is('an RPC from @quorate/client/rpc', (rpc) => rpc?.path && rpc.request)
+
 /** A cluster, as far as its prefix lets one see. `connect` makes it. */
 export class Client {
   readonly #caller: Caller
@@ -101,7 +158,10 @@ export class Client {
    * ```
    */
   get(key: Bytes, options: op.GetOptions & ReadOptions = {}): Getting {
-    return new Getting((resolve) => resolve(this.#read(op.get(key, options), options)))
+    return new Getting((resolve) => {
+      check('get', arguments, { key: BYTES, options: GET_OPTIONS })
+      resolve(this.#read(op.get(key, { revision: options.revision }), options))
+    })
   }
 
   /**
@@ -114,9 +174,12 @@ export class Client {
   getAll(keys: Range, options?: op.GetAllOptions & ReadOptions): Promise<op.Entries>
   getAll(): Choice<Promise<op.Entries>, op.GetAllOptions & ReadOptions>
   getAll(keys?: Range, options: op.GetAllOptions & ReadOptions = {}): unknown {
-    return keys === undefined
-      ? choice(this.getAll.bind(this))
-      : this.#read(op.getAll(keys, options), options)
+    if (arguments.length === 0) return choice('getAll', this.getAll.bind(this))
+    return rejecting(() => {
+      check('getAll', arguments, { keys: RANGE, options: GET_ALL_OPTIONS })
+      const { signal, timeout, consistency, minRevision, ...own } = options
+      return this.#read(op.getAll(keys as Range, own), options)
+    })
   }
 
   /**
@@ -129,7 +192,8 @@ export class Client {
    * ```
    */
   list(keys: Range, options: ListOptions = {}): Listing {
-    return new Listing(this.#caller, this.#space, keys, options)
+    check('list', arguments, { keys: RANGE, options: LIST_OPTIONS })
+    return new Listing(this.#caller, this.#space, copyOf(keys), options)
   }
 
   /**
@@ -139,8 +203,9 @@ export class Client {
    * const rooms = await q.count({ prefix: 'rooms/' })
    * ```
    */
-  count(keys: Range, options: op.GetOptions & ReadOptions = {}): Promise<number> {
-    return this.#read(op.count(keys, options), options)
+  async count(keys: Range, options: op.GetOptions & ReadOptions = {}): Promise<number> {
+    check('count', arguments, { keys: RANGE, options: GET_OPTIONS })
+    return this.#read(op.count(keys, { revision: options.revision }), options)
   }
 
   /**
@@ -155,25 +220,38 @@ export class Client {
     value(value: Bytes, options?: op.PutOptions & WriteOptions): Promise<op.PutResult>
   }
   put(key: Bytes, value?: Bytes, options: op.PutOptions & WriteOptions = {}): unknown {
-    return value === undefined
-      ? { value: this.put.bind(this, key) }
-      : this.#write(op.put(key, value, options), options)
+    if (arguments.length === 1) {
+      BYTES(key, 'put: key')
+      return builder('put', {
+        value: (value: Bytes, options?: object) => this.put(key, value, options),
+      })
+    }
+    return rejecting(() => {
+      check('put', arguments, { key: BYTES, value: BYTES, options: PUT_OPTIONS })
+      const { lease, previous } = options
+      return this.#write(op.put(key, value as Bytes, { lease, previous }), options)
+    })
   }
 
   /**
-   * Deletes one key, or several.
+   * Deletes one key, or a range. An object is read as a range, so check that a key from untrusted
+   * input is a string. A range that covers all keys needs the option `all`.
    *
    * ```ts
    * const { deleted } = await q.delete('flags/dark')
    * await q.delete({ prefix: 'tmp/' })
+   * await q.delete({ prefix: '' }, { all: true })
    * ```
    */
   delete(keys: Bytes | Range, options?: op.DeleteOptions & WriteOptions): Promise<op.DeleteResult>
   delete(): Choice<Promise<op.DeleteResult>, op.DeleteOptions & WriteOptions>
   delete(keys?: Bytes | Range, options: op.DeleteOptions & WriteOptions = {}): unknown {
-    return keys === undefined
-      ? choice(this.delete.bind(this))
-      : this.#write(op.delete(keys, options), options)
+    if (arguments.length === 0) return choice('delete', this.delete.bind(this), { all: true })
+    return rejecting(() => {
+      check('delete', arguments, { keys: KEYS, options: DELETE_OPTIONS })
+      const { previous, all } = options
+      return this.#write(op.delete(keys as Bytes | Range, { previous, all }), options)
+    })
   }
 
   /**
@@ -198,6 +276,7 @@ export class Client {
    * ```
    */
   txn(): Transaction {
+    check('txn', arguments, {})
     return new Transaction((operation, options) => this.#run(operation, options), [], [], [])
   }
 
@@ -215,9 +294,9 @@ export class Client {
   watch(keys: Bytes | Range, options?: WatchOptions): Watcher
   watch(): Choice<Watcher, WatchOptions>
   watch(keys?: Bytes | Range, options: WatchOptions = {}): unknown {
-    return keys === undefined
-      ? choice(this.watch.bind(this))
-      : new Watcher(this.#caller, this.#space, keys, options)
+    if (arguments.length === 0) return choice('watch', this.watch.bind(this))
+    check('watch', arguments, { keys: KEYS, options: WATCH_OPTIONS })
+    return new Watcher(this.#caller, this.#space, keys as Bytes | Range, options)
   }
 
   /**
@@ -230,6 +309,10 @@ export class Client {
    * ```
    */
   async mirror(prefix: Bytes, options: MirrorOptions = {}): Promise<Mirror> {
+    check('mirror', arguments, {
+      prefix: BYTES,
+      options: settings({ signal: SIGNAL, onChange: FUNCTION }),
+    })
     const mirror = new Mirror(this.#caller, this.#space, prefix, options)
     await mirror.load()
     void mirror.follow()
@@ -245,7 +328,8 @@ export class Client {
    * await q.put(`servers/${host}`, url, { lease })
    * ```
    */
-  lease(ttl = DEFAULT_TTL, options?: CallOptions): Promise<Lease> {
+  async lease(ttl = DEFAULT_TTL, options?: CallOptions): Promise<Lease> {
+    check('lease', arguments, { ttl: optional(integer(1)), options: CALL_OPTIONS })
     return grant(this.#caller, ttl, options)
   }
 
@@ -259,6 +343,11 @@ export class Client {
    * ```
    */
   cached(prefix: Bytes, options: CachedOptions): Cached {
+    check('cached', arguments, {
+      prefix: BYTES,
+      options: object({ maxStale: DURATION, shared: matching('a non-empty string', /./s) }),
+    })
+    DURATION(options.maxStale, 'cached: options.maxStale')
     return new Cached(this.#caller, this.#space, prefix, options)
   }
 
@@ -270,7 +359,8 @@ export class Client {
    * await q.put('report', await write(lock.lost), { if: lock.guard() })
    * ```
    */
-  lock(name: Bytes, options: HoldOptions = {}): Promise<Held> {
+  async lock(name: Bytes, options: HoldOptions = {}): Promise<Held> {
+    check('lock', arguments, { name: BYTES, options: HOLD_OPTIONS })
     return hold(this.#caller, this.#space.within(name), '', options, true) as Promise<Held>
   }
 
@@ -282,7 +372,8 @@ export class Client {
    * if (lock !== null) await nightly(lock)
    * ```
    */
-  tryLock(name: Bytes, options: HoldOptions = {}): Promise<Held | null> {
+  async tryLock(name: Bytes, options: HoldOptions = {}): Promise<Held | null> {
+    check('tryLock', arguments, { name: BYTES, options: HOLD_OPTIONS })
     return hold(this.#caller, this.#space.within(name), '', options, false)
   }
 
@@ -294,6 +385,7 @@ export class Client {
    * ```
    */
   election(name: Bytes): Election {
+    check('election', arguments, { name: BYTES })
     return new Election(this.#caller, this.#space.within(name))
   }
 
@@ -308,6 +400,7 @@ export class Client {
    * ```
    */
   async stm<T>(work: (tx: Draft) => T | Promise<T>, options: CallOptions = {}): Promise<T> {
+    check('stm', arguments, { work: FUNCTION, options: CALL_OPTIONS })
     const { stm } = await import('./later.ts')
     return stm(this.#caller, this.#space, work, options)
   }
@@ -321,8 +414,13 @@ export class Client {
    */
   async compact(
     revision: bigint,
-    { physical = false, ...options }: CallOptions & { readonly physical?: boolean } = {},
+    options: CallOptions & { readonly physical?: boolean | undefined } = {},
   ): Promise<void> {
+    check('compact', arguments, {
+      revision: REVISION,
+      options: settings({ physical: BOOLEAN, ...CALL }),
+    })
+    const { physical = false } = options
     await this.#caller.call(Compact, { revision, physical }, options)
   }
 
@@ -335,6 +433,7 @@ export class Client {
    * ```
    */
   namespace(prefix: Bytes): Client {
+    check('namespace', arguments, { prefix: BYTES })
     return new Client(this.#caller, this.#space.within(prefix))
   }
 
@@ -346,11 +445,13 @@ export class Client {
    * const { members } = await q.call(MemberList, {})
    * ```
    */
-  call<Request, Response>(
+  async call<Request, Response>(
     rpc: Rpc<Request, Response>,
     request: Input<Request>,
     options?: CallOptions,
   ): Promise<Response> {
+    const fields = message(rpc?.request as Fields)
+    check('call', arguments, { rpc: RPC, request: fields, options: CALL_OPTIONS })
     return this.#caller.call(rpc, request, options)
   }
 
@@ -358,13 +459,20 @@ export class Client {
    * One of etcd's streams as it is, such as a snapshot's. It begins once, and ends with its
    * connection.
    */
-  open<Request, Response>(
+  async open<Request, Response>(
     rpc: Rpc<Request, Response>,
     request: Input<Request>,
     signal: AbortSignal,
     listener: Listener<Response>,
   ): Promise<Stream<Request>> {
-    return this.#caller.open(rpc, request, signal, listener)
+    const fields = message(rpc?.request as Fields)
+    check('open', arguments, { rpc: RPC, request: fields, signal: SIGNAL, listener: LISTENER })
+    const { send, close } = await this.#caller.open(rpc, request, signal, listener)
+    const checked = (next: Input<Request>): void => {
+      fields(next, 'send: request')
+      send?.(next)
+    }
+    return { send: send && checked, close }
   }
 
   /**
@@ -407,18 +515,42 @@ export class Client {
 
   async #write<T>(operation: op.Operation<T>, options: WriteOptions): Promise<T> {
     if (options.if === undefined) return this.#run(operation, options)
-    const { succeeded, results } = await this.if(options.if).then(operation).commit(options)
+    const { succeeded, results } = await this.#run(this.if(options.if).then(operation), options)
     if (succeeded) return results[0]
     throw new QuorateError('FAILED_PRECONDITION', 'the condition of the write is not true')
   }
 }
 
-function choice(choose: (keys: Range, options?: object) => unknown): Choice<unknown, object> {
-  return {
+/** Turns an exception into a rejection, for overloaded methods that cannot be `async`. */
+async function rejecting<T>(run: () => Promise<T>): Promise<T> {
+  return run()
+}
+
+/** The first half of a chained call. Awaiting it is an error, because nothing was sent. */
+function builder<Methods extends object>(method: string, methods: Methods): Methods {
+  const then = () =>
+    invalid(
+      `${method}: missing argument. Pass it, or call .${Object.keys(methods).join('(), .')}()`,
+    )
+  return { ...methods, then }
+}
+
+/** `forAll`: the options that calling `all()` implies. */
+function choice(
+  method: string,
+  choose: (keys: Range, options?: object) => unknown,
+  forAll?: object,
+): Choice<unknown, object> {
+  return builder<Choice<unknown, object>>(method, {
     prefix: (prefix, options) => choose({ prefix }, options),
-    range: (from, to, options) => choose(to === undefined ? { from } : { from, to }, options),
-    all: (options) => choose({}, options),
-  }
+    // `range(from, undefined)` is an error, not an open end.
+    range: (from, ...rest) =>
+      choose((rest.length === 0 ? { from } : { from, to: rest[0] }) as Range, rest[1]),
+    all: (options = {}) => {
+      PLAIN(options, `${method}: options`)
+      return choose({ prefix: '' }, { ...options, ...forAll })
+    },
+  })
 }
 
 /** What `connect` takes beside a binding, which says by itself where and as whom calls are made. */
@@ -426,6 +558,36 @@ export interface BindingOptions extends Pick<ConnectOptions, 'prefix' | 'timeout
   /** `request.cf`: the member nearest to it is asked first. Without it the leader is. */
   readonly near?: Place | undefined
 }
+
+const CLIENT = {
+  prefix: BYTES,
+  timeout: DURATION,
+  heartbeat: is('milliseconds > 0', (value) => typeof value === 'number' && value > 0),
+}
+/** A page may use a path on its own origin. */
+const ENDPOINT = matching('an http(s) URL', /^(https?:\/\/[^/]|\/)/i)
+const CONNECT_OPTIONS = object(
+  {
+    url: ENDPOINT,
+    urls: listOf(ENDPOINT),
+    cluster: matching('a name of a-z, 0-9 and -', /^[a-z0-9-]{1,63}$/),
+    username: STRING,
+    password: STRING,
+    token: is('a string or function', (value) => /string|function/.test(typeof value)),
+    session: BOOLEAN,
+    fetch: FUNCTION,
+    WebSocket: FUNCTION,
+    ...CLIENT,
+  },
+  'prefix',
+)
+const BINDING_OPTIONS = optional(
+  object({ ...CLIENT, near: is('request.cf', (cf) => cf && typeof cf === 'object') }, 'prefix'),
+)
+const TARGET = is(
+  '{ url } or a binding declared in the Wrangler configuration',
+  (value) => isBinding(value) || isPlain(value),
+)
 
 /**
  * A client of the cluster at `url`, or behind a binding. Nothing is sent before the first call, so
@@ -439,17 +601,31 @@ export interface BindingOptions extends Pick<ConnectOptions, 'prefix' | 'timeout
 export function connect(options: ConnectOptions): Client
 export function connect(binding: Binding, options?: BindingOptions): Client
 export function connect(to: ConnectOptions | Binding, more: BindingOptions = {}): Client {
+  TARGET(to, 'connect: the first argument')
+  if (isBinding(to)) check('connect', arguments, { binding: TARGET, options: BINDING_OPTIONS })
+  else check('connect', arguments, { options: CONNECT_OPTIONS })
   const options: ConnectOptions = isBinding(to) ? more : to
   const { prefix = '', timeout = 15_000, heartbeat = 30_000 } = options
   const transports = isBinding(to)
     ? [new BindingTransport(to, heartbeat, more.near)]
     : transportsTo(to, heartbeat)
-  return new Client(new Caller(transports, options, timeout), new KeySpace(toBytes(prefix)))
+  const scope = isBinding(to) ? () => scopeOfBinding(to) : scopeOf(to)
+  return new Client(new Caller(transports, options, timeout, scope), new KeySpace(toBytes(prefix)))
+}
+
+function scopeOf({ url, urls, cluster, username, password, token, fetch }: ConnectOptions): Scope {
+  // A function may call any cluster as any user.
+  const isKnown = fetch === undefined && typeof token !== 'function'
+  const scope = isKnown ? JSON.stringify([url, urls, cluster, username, password, token]) : null
+  return () => Promise.resolve(scope)
 }
 
 function transportsTo(options: ConnectOptions, heartbeat: number): Transport[] {
   const { url, urls = url === undefined ? [] : [url], cluster } = options
-  if (urls.length === 0) throw new TypeError('connect needs a url')
+  if (urls.length === 0 || (url && options.urls)) invalid('connect: pass either url or urls')
+  const { username, password, token } = options
+  if (username === undefined ? password !== undefined : token !== undefined)
+    invalid('connect: pass either username and password, or token')
   const { session = isWorker ? false : undefined } = options
   return urls.map((one) => {
     const http = new HTTPTransport(one, cluster, options, heartbeat)

@@ -1,9 +1,10 @@
 import type { Caller, CallOptions } from './caller.ts'
+import { BYTES, CALL_OPTIONS, check, optional, SIGNAL, settings } from './check.ts'
 import { Entry } from './entry.ts'
 import { toError } from './errors.ts'
 import type { Bytes, KeySpace } from './keys.ts'
 import { revisionOf } from './operations.ts'
-import { EVERYBODY, type Held, type HoldOptions, hold, OLDEST } from './queue.ts'
+import { EVERYBODY, type Held, HOLD_OPTIONS, type HoldOptions, hold, OLDEST } from './queue.ts'
 import { Range } from './rpc.ts'
 import { backoff, pause } from './time.ts'
 import { Watcher } from './watch.ts'
@@ -26,7 +27,11 @@ export class Election {
    * await nightly(lead)
    * ```
    */
-  campaign(value: Bytes = '', options: HoldOptions = {}): Promise<Held> {
+  async campaign(value: Bytes = '', options: HoldOptions = {}): Promise<Held> {
+    check('campaign', arguments, {
+      value: arguments.length === 0 ? optional(BYTES) : BYTES,
+      options: HOLD_OPTIONS,
+    })
     return hold(this.#caller, this.#queue, value, options, true) as Promise<Held>
   }
 
@@ -38,6 +43,7 @@ export class Election {
    * ```
    */
   async leader(options?: CallOptions): Promise<Entry | null> {
+    check('leader', arguments, { options: CALL_OPTIONS })
     return (await this.#look(options)).leader
   }
 
@@ -48,7 +54,12 @@ export class Election {
    * for await (const leader of q.election('scheduler').observe()) console.log(leader?.text())
    * ```
    */
-  async *observe({ signal }: Pick<CallOptions, 'signal'> = {}): AsyncGenerator<Entry | null> {
+  observe(options: Pick<CallOptions, 'signal'> = {}): AsyncGenerator<Entry | null> {
+    check('observe', arguments, { options: settings({ signal: SIGNAL }) })
+    return this.#observe(options.signal)
+  }
+
+  async *#observe(signal: AbortSignal | undefined): AsyncGenerator<Entry | null> {
     const { closings } = this.#caller
     const isOver = () => signal?.aborted || this.#caller.closings > closings
     for (let failures = 0, isFirst = true; !isOver(); ) {

@@ -41,7 +41,8 @@ export class Entry {
   }
 
   /**
-   * The value, read as JSON. Nobody checks that it is a T.
+   * The value, read as JSON. It is not checked against T. Throws a SyntaxError that names the key
+   * if the value is not valid JSON.
    *
    * ```ts
    * const entry = await q.get('limits')
@@ -49,7 +50,11 @@ export class Entry {
    * ```
    */
   json<T = unknown>(): T {
-    return JSON.parse(this.text()) as T
+    try {
+      return JSON.parse(this.text()) as T
+    } catch (cause) {
+      throw new SyntaxError(`the value of key ${JSON.stringify(this.key)} is not JSON`, { cause })
+    }
   }
 }
 

@@ -33,7 +33,8 @@ interface Details {
 }
 
 /**
- * Every error of this package. `message` is etcd's own text where the server has refused.
+ * The error of a failed call; an invalid argument is a TypeError instead. `message` is etcd's own
+ * text if the server rejected the call.
  *
  * ```ts
  * try {

@@ -5,10 +5,10 @@ export type Bytes = string | Uint8Array
 
 /**
  * Several keys: those that begin with `prefix`, or those from `from` up to `to`, which is not one
- * of them; without `to`, all from there on. `{}` is all that the client sees.
+ * of them; without `to`, all from there on. `{ prefix: '' }` is every key the client can see.
  */
 export type Range =
-  | { readonly prefix?: Bytes; readonly from?: never; readonly to?: never }
+  | { readonly prefix: Bytes; readonly from?: never; readonly to?: never }
   | { readonly from: Bytes; readonly to?: Bytes; readonly prefix?: never }
 
 const encoder = new TextEncoder()
@@ -45,6 +45,19 @@ function isRange(keys: Bytes | Range): keys is Range {
   return typeof keys === 'object' && !isBytes(keys)
 }
 
+/**
+ * Whether a range amounts to all keys: it covers at least everything from `!` to `~`. That includes
+ * the usual approximations, such as `{ from: '\0', to: '\xff' }`.
+ */
+export function coversAll(keys: Bytes | Range): boolean {
+  if (!isRange(keys)) return false
+  if (keys.from === undefined) return keys.prefix.length === 0
+  const [first = 0] = toBytes(keys.from)
+  // In etcd, an upper bound of a zero byte means that there is none.
+  const [end = 0] = toBytes(keys.to ?? '\0')
+  return first <= 0x21 && (end === 0 || end >= 0x7e)
+}
+
 /** Guards the prefix that all keys of a client have, and that it never sees. */
 export class KeySpace {
   readonly #prefix: Uint8Array
@@ -70,10 +83,7 @@ export class KeySpace {
   /** One key or several, as a request names them. */
   range(keys: Bytes | Range): { readonly key: Uint8Array; readonly range_end?: Uint8Array } {
     if (!isRange(keys)) return { key: this.key(keys) }
-    // A setting that is missing must not become all keys, which may be to be deleted.
-    if (Object.values<unknown>(keys).includes(undefined))
-      throw new TypeError('a range has an end that is undefined')
-    const { from, to, prefix = '' } = keys
+    const { from, to, prefix } = keys
     const key = this.key(from ?? prefix)
     const range_end =
       to === undefined ? endOf(from === undefined ? key : this.#prefix) : this.key(to)

@@ -1,4 +1,5 @@
 import type { Caller, CallOptions } from './caller.ts'
+import { CALL_OPTIONS, check } from './check.ts'
 import { QuorateError, toError } from './errors.ts'
 import { LeaseGrant, LeaseKeepAlive, LeaseRevoke } from './rpc.ts'
 import { pause, stopwatch } from './time.ts'
@@ -8,7 +9,7 @@ export const DEFAULT_TTL = 30
 
 export async function grant(caller: Caller, ttl: number, options?: CallOptions): Promise<Lease> {
   const age = stopwatch()
-  const { ID, TTL } = await caller.call(LeaseGrant, { TTL: BigInt(Math.ceil(ttl)) }, options)
+  const { ID, TTL } = await caller.call(LeaseGrant, { TTL: BigInt(ttl) }, options)
   return new Lease(caller, ID, Number(TTL), age)
 }
 
@@ -55,6 +56,7 @@ export class Lease {
    * ```
    */
   async revoke(options?: CallOptions): Promise<void> {
+    check('revoke', arguments, { options: CALL_OPTIONS })
     this.#ended.abort()
     try {
       await this.#caller.call(LeaseRevoke, { ID: this.id }, options)

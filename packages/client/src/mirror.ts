@@ -1,4 +1,5 @@
 import type { Caller } from './caller.ts'
+import { check, STRING } from './check.ts'
 import type { Entry } from './entry.ts'
 import { toError } from './errors.ts'
 import type { Bytes, KeySpace } from './keys.ts'
@@ -60,6 +61,7 @@ export class Mirror implements Iterable<Entry> {
    * ```
    */
   get(key: string): Entry | null {
+    check('get', arguments, { key: STRING })
     return this.#entries.get(key) ?? null
   }
 

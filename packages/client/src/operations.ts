@@ -7,6 +7,22 @@
  * await q.if('rooms/12', 'version', '==', 0).then(op.put('rooms/12', 'ann')).commit()
  * ```
  */
+import {
+  BYTES,
+  check,
+  copyOf,
+  DELETE,
+  GET,
+  GET_ALL,
+  INT64,
+  integer,
+  invalid,
+  KEYS,
+  oneOf,
+  PUT,
+  REVISION,
+  settings,
+} from './check.ts'
 import { Entry } from './entry.ts'
 import type {
   Compare,
@@ -18,7 +34,7 @@ import type {
   ResponseHeader,
   SortTarget,
 } from './generated/messages.ts'
-import { type Bytes, type KeySpace, type Range, toBytes } from './keys.ts'
+import { type Bytes, coversAll, type KeySpace, type Range, toBytes } from './keys.ts'
 import type { Input } from './wire.ts'
 
 /** One operation on keys, not carried out yet. */
@@ -46,6 +62,8 @@ export interface PutOptions {
 }
 
 export interface DeleteOptions {
+  /** Allows a range that covers every key the client can see. Without it, that is a TypeError. */
+  readonly all?: boolean | undefined
   /** Answer with what was there before. */
   readonly previous?: boolean | undefined
 }
@@ -114,11 +132,9 @@ export function entriesOf(space: KeySpace, response: RangeResponse): Entries {
  * await q.txn().then(op.put('a', '1'), op.put('b', '2')).commit()
  * ```
  */
-export function put(
-  key: Bytes,
-  value: Bytes,
-  { lease = 0n, previous = false }: PutOptions = {},
-): Operation<PutResult> {
+export function put(key: Bytes, value: Bytes, options: PutOptions = {}): Operation<PutResult> {
+  check('put', arguments, { key: BYTES, value: BYTES, options: settings(PUT) })
+  const { lease = 0n, previous = false } = options
   return {
     kind: 'put',
     request: (space) => ({
@@ -141,7 +157,9 @@ export function put(
  * const [a, b] = (await q.txn().then(op.get('a'), op.get('b')).commit()).results
  * ```
  */
-export function get(key: Bytes, { revision = 0n }: GetOptions = {}): Operation<Entry | null> {
+export function get(key: Bytes, options: GetOptions = {}): Operation<Entry | null> {
+  check('get', arguments, { key: BYTES, options: settings(GET) })
+  const { revision = 0n } = options
   return {
     kind: 'range',
     request: (space) => ({ ...space.range(key), revision }),
@@ -156,10 +174,9 @@ export function get(key: Bytes, { revision = 0n }: GetOptions = {}): Operation<E
  * await q.txn().then(op.getAll({ prefix: 'flags/' }, { limit: 10 })).commit()
  * ```
  */
-export function getAll(
-  keys: Bytes | Range,
-  { revision = 0n, limit = 0, sort, descending = false, keysOnly = false }: GetAllOptions = {},
-): Operation<Entries> {
+export function getAll(keys: Bytes | Range, options: GetAllOptions = {}): Operation<Entries> {
+  check('getAll', arguments, { keys: KEYS, options: settings(GET_ALL) })
+  const { revision = 0n, limit = 0, sort, descending = false, keysOnly = false } = options
   return {
     kind: 'range',
     request: (space): Input<RangeRequest> => ({
@@ -181,7 +198,9 @@ export function getAll(
  * await q.txn().then(op.count({ prefix: 'rooms/' })).commit()
  * ```
  */
-export function count(keys: Bytes | Range, { revision = 0n }: GetOptions = {}): Operation<number> {
+export function count(keys: Bytes | Range, options: GetOptions = {}): Operation<number> {
+  check('count', arguments, { keys: KEYS, options: settings(GET) })
+  const { revision = 0n } = options
   return {
     kind: 'range',
     request: (space) => ({ ...space.range(keys), revision, count_only: true }),
@@ -196,13 +215,16 @@ export function count(keys: Bytes | Range, { revision = 0n }: GetOptions = {}): 
  * await q.txn().then(op.delete('a'), op.delete({ prefix: 'tmp/' })).commit()
  * ```
  */
-function remove(
-  keys: Bytes | Range,
-  { previous = false }: DeleteOptions = {},
-): Operation<DeleteResult> {
+function remove(keys: Bytes | Range, options: DeleteOptions = {}): Operation<DeleteResult> {
+  check('delete', arguments, { keys: KEYS, options: settings(DELETE) })
+  const { previous = false, all = false } = options
+  const range = copyOf(keys)
+  // The option is a separate argument, so that untrusted input in `keys` cannot supply it.
+  if (!all && coversAll(range))
+    invalid('delete: this range covers all keys. To delete them, pass the option { all: true }')
   return {
     kind: 'delete_range',
-    request: (space) => ({ ...space.range(keys), prev_kv: previous }),
+    request: (space) => ({ ...space.range(range), prev_kv: previous }),
     result: (space, response: DeleteRangeResponse) => ({
       revision: revisionOf(response),
       deleted: Number(response.deleted),
@@ -236,6 +258,13 @@ export function compare(
   operator: Operator,
   to: Bytes | bigint | number,
 ): Condition {
+  const number = typeof to === 'number' ? integer(0) : column === 'lease' ? INT64 : REVISION
+  check('compare', arguments, {
+    key: BYTES,
+    column: oneOf(...Object.keys(FIELDS)),
+    operator: oneOf(...Object.keys(RESULTS)),
+    value: column === 'value' ? BYTES : number,
+  })
   const value = typeof to === 'bigint' || typeof to === 'number' ? BigInt(to) : toBytes(to)
   return (space) => ({
     key: space.key(key),

@@ -3,7 +3,9 @@
  * with a lease, and the oldest key has the place. The keys are named as etcd's own clients name
  * them, so that all of them stand in one queue.
  */
+
 import type { Caller, CallOptions } from './caller.ts'
+import { BYTES, CALL, CALL_OPTIONS, check, integer, is, settings } from './check.ts'
 import { QuorateError, toError } from './errors.ts'
 import { type Bytes, KeySpace, toBytes } from './keys.ts'
 import { DEFAULT_TTL, grant, type Lease } from './lease.ts'
@@ -22,6 +24,12 @@ export interface HoldOptions {
   /** A lease to hold it with, instead of one of its own. `release` leaves it as it is. */
   readonly lease?: Lease | undefined
 }
+
+export const HOLD_OPTIONS = settings({
+  ...CALL,
+  ttl: integer(1),
+  lease: is('the result of q.lease()', (lease) => typeof lease?.id === 'bigint' && lease.lost),
+})
 
 /** All keys as the cluster knows them. */
 const WHOLE = new KeySpace(new Uint8Array(0))
@@ -80,6 +88,7 @@ export class Held {
    * ```
    */
   async proclaim(value: Bytes, options?: CallOptions): Promise<void> {
+    check('proclaim', arguments, { value: BYTES, options: CALL_OPTIONS })
     const put = { key: this.#key, value: toBytes(value), lease: this.lease.id }
     const request = { compare: [this.guard()(WHOLE)], success: [{ request_put: put }] }
     const { succeeded } = await this.#caller.call(Txn, request, options)
@@ -99,6 +108,7 @@ export class Held {
    * ```
    */
   async release(options?: CallOptions): Promise<void> {
+    check('release', arguments, { options: CALL_OPTIONS })
     if (this.#isOwnLease) return this.lease.revoke(options)
     const remove = { request_delete_range: { key: this.#key } }
     const request = { compare: [this.guard()(WHOLE)], success: [remove] }

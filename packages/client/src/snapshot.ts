@@ -2,20 +2,31 @@
 import type { CachedOptions } from './cached.ts'
 import type { Caller } from './caller.ts'
 import { Entry } from './entry.ts'
-import { RangeResponse } from './generated/messages.ts'
+import { type Compare, RangeResponse } from './generated/messages.ts'
 import { fromJSON, toJSON } from './json.ts'
-import { type Bytes, KeySpace } from './keys.ts'
+import { type Bytes, KeySpace, type Range } from './keys.ts'
 import { Listing } from './list.ts'
 import { Txn } from './rpc.ts'
-import { stopwatch } from './time.ts'
+import { cutAfter, stopwatch, unless } from './time.ts'
+import type { Input } from './wire.ts'
+
+interface Source {
+  readonly cluster: bigint
+  readonly revision: bigint
+}
+
+/** Bytes of the largest value that revalidation sends for comparison. */
+const MAX_COMPARED_BYTES = 16_384
 
 /** All keys of a prefix, as they were when the cluster was asked. */
 export interface Snapshot {
   /** By the client's keys, in their order. */
   readonly entries: ReadonlyMap<string, Entry>
-  readonly revision: bigint
-  /** The id of the cluster that this revision is of. */
-  readonly cluster: bigint
+  /**
+   * The cluster ID and revision at which this client read the entries. Absent if they came from the
+   * shared cache: revalidation does not compare every value, so it must not renew those.
+   */
+  readonly source?: Source | undefined
   /** Milliseconds since the cluster was asked. */
   readonly age: () => number
 }
@@ -31,48 +42,70 @@ export async function ask(
   { maxStale, shared, timeout }: CachedOptions & { readonly timeout: number },
   known: Snapshot | undefined,
 ): Promise<Snapshot> {
-  const stored = shared === undefined ? undefined : await load(shared)
-  if (stored !== undefined && stored.age() < maxStale / 2) return stored
+  // The shared cache is an optimization: if it fails, the cluster is read instead.
+  const name = [shared, space.key(''), space.key(prefix)]
+  const url = shared && store() && (await urlOf(caller, name, timeout).catch(() => undefined))
+  const stored = url && (await load(url).catch(() => undefined))
+  if (stored && stored.age() < maxStale / 2) return stored
   const range = { prefix }
-  const before = stored ?? known
   const age = stopwatch()
-  const snapshot =
-    before !== undefined && (await isSame(caller, space.range(range), before, timeout))
-      ? { ...before, age }
-      : {
-          ...(await readAll(new Listing(caller, space, range, { timeout }))),
-          cluster: caller.cluster,
-          age,
-        }
-  if (shared !== undefined) await save(shared, snapshot, maxStale)
+  // An expired snapshot is not revalidated: the cluster may have been restored in the meantime.
+  const isCurrent =
+    known !== undefined &&
+    known.age() < maxStale &&
+    (await isSame(caller, space, range, known, timeout))
+  const read = isCurrent
+    ? known
+    : await readAll(caller, new Listing(caller, space, range, { timeout }))
+  const snapshot = { ...read, age }
+  if (url) await save(url, snapshot, maxStale).catch(() => {})
   return snapshot
 }
 
-/** Whether nothing has changed since: no key is newer, and none is gone. */
+/**
+ * Whether the range is unchanged: no key is newer than the snapshot's newest, and none is gone. A
+ * restored etcd keeps its cluster ID and reuses revisions, so the newest key is compared as well.
+ */
 async function isSame(
   caller: Caller,
-  range: ReturnType<KeySpace['range']>,
-  { entries, revision, cluster }: Snapshot,
+  space: KeySpace,
+  keys: Range,
+  { entries, source }: Snapshot,
   timeout: number,
 ): Promise<boolean> {
-  const isOld = { target: 'MOD', result: 'LESS', mod_revision: revision + 1n } as const
-  const request = {
-    compare: [{ ...range, ...isOld }],
-    success: [{ request_range: { ...range, count_only: true } }],
+  if (source === undefined) return false
+  let newest: Entry | undefined
+  for (const entry of entries.values())
+    if (entry.revision > (newest?.revision ?? 0n)) newest = entry
+  const range = space.range(keys)
+  const compare: Input<Compare>[] = [
+    { ...range, target: 'MOD', result: 'LESS', mod_revision: (newest?.revision ?? 0n) + 1n },
+  ]
+  if (newest !== undefined) {
+    const { keyBytes, revision, value } = newest
+    const key = space.key(keyBytes)
+    compare.push({ key, target: 'MOD', mod_revision: revision })
+    if (value.length <= MAX_COMPARED_BYTES) compare.push({ key, target: 'VALUE', value })
   }
+  const request = { compare, success: [{ request_range: { ...range, count_only: true } }] }
   const { header, succeeded, responses } = await caller.call(Txn, request, { timeout })
-  const isAsMany = responses[0]?.response_range?.count === BigInt(entries.size)
-  return succeeded && isAsMany && header?.cluster_id === cluster
+  return (
+    succeeded &&
+    responses[0]?.response_range?.count === BigInt(entries.size) &&
+    header?.cluster_id === source.cluster &&
+    header.revision >= source.revision
+  )
 }
 
-async function readAll(list: Listing): Promise<Pick<Snapshot, 'entries' | 'revision'>> {
+async function readAll(caller: Caller, list: Listing): Promise<Omit<Snapshot, 'age'>> {
   const entries = new Map<string, Entry>()
-  let revision = 0n
+  let source: Source | undefined
   for await (const page of list.pages()) {
     for (const entry of page) entries.set(entry.key, entry)
-    revision = page.revision
+    // From the first page: if another cluster serves a later one, revalidation fails.
+    source ??= { cluster: caller.cluster, revision: page.revision }
   }
-  return { entries, revision }
+  return { entries, source }
 }
 
 /** The platform's cache, which all isolates of a data centre have; undefined: there is none. */
@@ -83,30 +116,43 @@ interface Store {
 const store = (): Store | undefined =>
   (globalThis as { readonly caches?: { readonly default?: Store } }).caches?.default
 
-/** No host: nothing but the cache ever sees it. */
-const urlOf = (name: string): string =>
-  `https://cached.quorate.internal/${encodeURIComponent(name)}`
+/** The cache key: a hash of the caller's scope and `name`. Undefined if the scope is unknown. */
+async function urlOf(caller: Caller, name: unknown, timeout: number): Promise<string | undefined> {
+  const { signal, release } = cutAfter(timeout / 3, undefined)
+  try {
+    const scope = await unless(signal, caller.scope())
+    if (typeof scope !== 'string') return undefined
+    const hash = await crypto.subtle.digest(
+      'SHA-256',
+      new TextEncoder().encode(toJSON([scope, name])),
+    )
+    // The host does not exist: only the cache sees this URL.
+    return `https://cached.quorate.internal/${new Uint8Array(hash).join('-')}`
+  } finally {
+    release()
+  }
+}
 
 /** Its keys are the client's own. */
 const OWN = new KeySpace(new Uint8Array(0))
 
-async function load(name: string): Promise<Snapshot | undefined> {
-  const response = await store()?.match(urlOf(name))
+async function load(url: string): Promise<Snapshot | undefined> {
+  const response = await store()?.match(url)
   if (response === undefined) return undefined
-  const { at, revision, cluster, kvs } = (await response.json()) as Readonly<Record<string, string>>
+  const { at, kvs } = (await response.json()) as Readonly<Record<string, string>>
   const entries = fromJSON(RangeResponse, { kvs }).kvs.map((kv) => new Entry(OWN, kv))
-  const before = Math.max(0, Date.now() - Number(at))
+  const before = Date.now() - Number(at)
+  // An entry dated in the future would never expire.
+  if (!(before >= 0)) return undefined
   const since = stopwatch()
   return {
     entries: new Map(entries.map((entry) => [entry.key, entry])),
-    revision: BigInt(revision ?? 0),
-    cluster: BigInt(cluster ?? 0),
     age: () => before + since(),
   }
 }
 
-async function save(name: string, snapshot: Snapshot, maxStale: number): Promise<void> {
-  const { entries, revision, cluster, age } = snapshot
+async function save(url: string, snapshot: Snapshot, maxStale: number): Promise<void> {
+  const { entries, age } = snapshot
   const kvs = Array.from(entries.values(), (entry) => ({
     key: entry.keyBytes,
     value: entry.value,
@@ -116,6 +162,6 @@ async function save(name: string, snapshot: Snapshot, maxStale: number): Promise
     lease: entry.lease,
   }))
   const headers = { 'cache-control': `max-age=${Math.ceil(maxStale / 1000)}` }
-  const body = toJSON({ at: Date.now() - age(), revision, cluster, kvs })
-  await store()?.put(urlOf(name), new Response(body, { headers }))
+  const body = toJSON({ at: Date.now() - age(), kvs })
+  await store()?.put(url, new Response(body, { headers }))
 }

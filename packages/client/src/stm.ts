@@ -1,5 +1,7 @@
 /** Transactions written as code: what one reads is as it was at one moment, or it runs again. */
+
 import type { Caller, CallOptions } from './caller.ts'
+import { BYTES, check, LEASE, settings } from './check.ts'
 import { Entry } from './entry.ts'
 import { QuorateError } from './errors.ts'
 import type { KeyValue } from './generated/messages.ts'
@@ -52,6 +54,7 @@ export class Draft {
    * ```
    */
   async get(key: Bytes): Promise<Entry | null> {
+    check('get', arguments, { key: BYTES })
     const whole = this.#space.key(key)
     const name = whole.join()
     let state = this.#writes.get(name) ?? this.#reads.get(name)
@@ -69,7 +72,9 @@ export class Draft {
    * await q.stm((tx) => tx.put('stock', '12'))
    * ```
    */
-  put(key: Bytes, value: Bytes, { lease = 0n }: Pick<PutOptions, 'lease'> = {}): void {
+  put(key: Bytes, value: Bytes, options: Pick<PutOptions, 'lease'> = {}): void {
+    check('put', arguments, { key: BYTES, value: BYTES, options: settings({ lease: LEASE }) })
+    const { lease = 0n } = options
     const none = { create_revision: 0n, mod_revision: 0n, version: 0n }
     const kv = { ...none, key: this.#space.key(key), value: toBytes(value), lease: idOf(lease) }
     this.#writes.set(kv.key.join(), { key: kv.key, kv })
@@ -83,6 +88,7 @@ export class Draft {
    * ```
    */
   delete(key: Bytes): void {
+    check('delete', arguments, { key: BYTES })
     const whole = this.#space.key(key)
     this.#writes.set(whole.join(), { key: whole, kv: undefined })
   }

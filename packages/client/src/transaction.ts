@@ -1,6 +1,7 @@
 import type { CallOptions } from './caller.ts'
+import { CALL_OPTIONS, check, is, listOf } from './check.ts'
 import type { RequestOp, ResponseOp, TxnRequest, TxnResponse } from './generated/messages.ts'
-import type { KeySpace } from './keys.ts'
+import { isBytes, KeySpace } from './keys.ts'
 import { type Condition, compare, type Operation, revisionOf } from './operations.ts'
 import type { Input } from './wire.ts'
 
@@ -59,7 +60,7 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
    */
   // biome-ignore lint/suspicious/noThenProperty: etcd3's users know it, and commit() resolves.
   then<All extends Operations>(...operations: All): Transaction<All, Else> {
-    check(operations)
+    OPERATIONS(operations, 'then: operations')
     return new Transaction(this.#run, this.#conditions, operations, this.#else)
   }
 
@@ -75,7 +76,7 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
    * ```
    */
   else<All extends Operations>(...operations: All): Transaction<Then, All> {
-    check(operations)
+    OPERATIONS(operations, 'else: operations')
     return new Transaction(this.#run, this.#conditions, this.#then, operations)
   }
 
@@ -86,7 +87,8 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
    * const { succeeded, results } = await q.txn().then(op.get('a')).commit()
    * ```
    */
-  commit(options?: CallOptions): Promise<TransactionResult<Then, Else>> {
+  async commit(options?: CallOptions): Promise<TransactionResult<Then, Else>> {
+    check('commit', arguments, { options: CALL_OPTIONS })
     return this.#run(this, options)
   }
 
@@ -114,13 +116,22 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
 export type ConditionArguments = [condition: Condition] | Parameters<typeof compare>
 
 function conditionOf(condition: ConditionArguments): Condition {
-  return condition.length === 1 ? condition[0] : compare(...condition)
+  if (condition.length !== 1) return compare(...condition)
+  CONDITION(condition[0], 'condition')
+  return condition[0]
 }
 
-/** `await` calls `then` with two functions, and `q.put(…)` is a promise of what is done already. */
-function check(operations: Operations): void {
-  if (operations.some((one) => one.request === undefined))
-    throw new TypeError(
-      'a transaction takes operations, as op.put() makes them; commit() starts it',
-    )
-}
+/** Rejects other functions too, such as `lock.guard` without its parentheses. */
+export const CONDITION = is(
+  'the result of op.compare() or guard()',
+  (value: unknown) =>
+    typeof value === 'function' && isBytes(value(new KeySpace(new Uint8Array(0)))?.key),
+)
+
+/** Catches `await` without `commit()`, which passes two functions, and `q.put(…)` for `op.put`. */
+const OPERATIONS = listOf(
+  is(
+    'an operation such as op.put() (a transaction runs on commit())',
+    (value) => typeof value?.request === 'function' && typeof value.result === 'function',
+  ),
+)

@@ -59,7 +59,7 @@ test.each(['fetch', 'send'])(
       return { webSocket: Object.assign(new EventTarget(), socket) } as unknown as Response
     }
     const binding = { call: () => {}, fetch }
-    const lock = connect(binding).call(Lock, {}, controller)
+    const lock = connect(binding).call(Lock, {}, { signal: controller.signal })
     await expect(lock).rejects.toMatchObject({ code: 'CANCELLED' })
     await vi.waitFor(() => expect(close).toHaveBeenCalledOnce())
   },
@@ -102,10 +102,10 @@ test('calls need no session where a WebSocket neither opens nor fails', async ()
   } as unknown as typeof WebSocket
   const q = connect({ url: 'http://half.test', session: true, fetch, WebSocket: Silent })
   onTestFinished(() => q.close())
-  const first = q.count({})
+  const first = q.count({ prefix: '' })
   await vi.advanceTimersByTimeAsync(1000)
   expect(await first).toBe(7)
-  expect(await q.count({})).toBe(7)
+  expect(await q.count({ prefix: '' })).toBe(7)
 })
 
 test('the first call waits for a session that is wanted', async () => {
@@ -123,7 +123,7 @@ test('the first call waits for a session that is wanted', async () => {
   } as unknown as typeof WebSocket
   const q = connect({ url: 'http://slow.test', session: true, fetch, WebSocket: Slow })
   const controller = new AbortController()
-  const call = q.count({}, controller)
+  const call = q.count({ prefix: '' }, { signal: controller.signal })
   await vi.advanceTimersByTimeAsync(0)
   await vi.dynamicImportSettled()
   await vi.advanceTimersByTimeAsync(500)
@@ -140,7 +140,7 @@ test('a call takes no longer where the clock is set back meanwhile', async () =>
   const fetch = () => Promise.reject(new TypeError('connect ECONNREFUSED'))
   const q = connect({ url: 'http://away.test', timeout: 3000, session: false, fetch })
   const onEnd = vi.fn()
-  q.count({}).catch(onEnd)
+  q.count({ prefix: '' }).catch(onEnd)
   await vi.advanceTimersByTimeAsync(1000)
   vi.setSystemTime(Date.now() - 3_600_000)
   await vi.advanceTimersByTimeAsync(2000)
@@ -157,7 +157,7 @@ test('who gives up a cached read ends nobody else’s', async () => {
     maxStale: 1000,
   })
   const controller = new AbortController()
-  const gone = flags.getAll(controller)
+  const gone = flags.getAll({ signal: controller.signal })
   const waiting = flags.getAll()
   controller.abort()
   await expect(gone).rejects.toMatchObject({ code: 'CANCELLED' })
@@ -187,8 +187,8 @@ test('a source of tokens that fails once is asked again by the next call', async
     })
   const fetch = async () => Response.json({ count: 7 })
   const q = connect({ url: 'http://etcd.test', timeout: 0, session: false, fetch, token })
-  await expect(q.count({})).rejects.toThrow('no such file')
-  expect(await q.count({})).toBe(7)
+  await expect(q.count({ prefix: '' })).rejects.toThrow('no such file')
+  expect(await q.count({ prefix: '' })).toBe(7)
 })
 
 test('a source of tokens that says nothing once is asked again by the next call', async () => {
@@ -198,10 +198,10 @@ test('a source of tokens that says nothing once is asked again by the next call'
   const fetch = async () => Response.json({ count: 7 })
   const q = connect({ url: 'http://etcd.test', session: false, fetch, token })
   const onEnd = vi.fn()
-  q.count({}).catch(onEnd)
+  q.count({ prefix: '' }).catch(onEnd)
   await vi.advanceTimersByTimeAsync(60_000)
   expect(onEnd).toHaveBeenCalledOnce()
-  expect(await q.count({})).toBe(7)
+  expect(await q.count({ prefix: '' })).toBe(7)
 })
 
 test('who waits to be logged in by a silent endpoint is logged in by the next one', async () => {
@@ -213,7 +213,7 @@ test('who waits to be logged in by a silent endpoint is logged in by the next on
       : Response.json({ token: 'good', count: 7 })
   const urls = ['http://silent.test', 'http://etcd.test']
   const q = connect({ urls, username: 'ann', password: 'secret', session: false, fetch })
-  const count = q.count({})
+  const count = q.count({ prefix: '' })
   await vi.advanceTimersByTimeAsync(6000)
   expect(await count).toBe(7)
 })

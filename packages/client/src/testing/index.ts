@@ -1,6 +1,18 @@
 /** Clusters for an app's tests: one for each test, which can be harmed. */
-import type { Binding } from '../binding.ts'
+
+import { type Binding, isBinding } from '../binding.ts'
 import { isWorker } from '../caller.ts'
+import {
+  check,
+  invalid,
+  is,
+  listOf,
+  matching,
+  optional,
+  PLAIN,
+  STRING,
+  settings,
+} from '../check.ts'
 import { type BindingOptions, type Client, type ConnectOptions, connect } from '../client.ts'
 
 export interface TestOptions {
@@ -20,6 +32,13 @@ interface Answer {
 
 type Run = (command: object) => Promise<Answer>
 
+const LONGEST_MS = 30 * 24 * 3600 * 1000
+const between = (min: number, max: number) => (value: unknown) =>
+  Number.isInteger(value) && Number(value) >= min && Number(value) <= max
+const MEMBERS = is('an integer from 1 to 9', between(1, 9))
+const MS = is(`an integer from 0 to ${LONGEST_MS} (30 days)`, between(0, LONGEST_MS))
+const BINDING = is('a service binding', isBinding)
+
 /**
  * Makes an empty cluster, in milliseconds: the server behind it is started by the first call, and
  * ends with this process. In a Worker's test, its binding reaches the new cluster from then on.
@@ -29,12 +48,11 @@ type Run = (command: object) => Promise<Answer>
  * const q = cluster.connect()
  * ```
  */
-export async function testCluster({
-  members = 3,
-  binding,
-}: TestOptions = {}): Promise<TestCluster> {
-  if (!(Number.isInteger(members) && members >= 1 && members <= 9))
-    throw new RangeError(`a cluster has 1 to 9 members, not ${members}`)
+export async function testCluster(options: TestOptions = {}): Promise<TestCluster> {
+  check('testCluster', arguments, {
+    options: settings({ members: MEMBERS, binding: BINDING }),
+  })
+  const { members = 3, binding } = options
   const make = { do: 'make', members }
   if (binding !== undefined) {
     const run = byBinding(binding)
@@ -62,7 +80,11 @@ export async function testCluster({
  * })
  * ```
  */
-export async function testWorker({ name = 'quorate' }: { readonly name?: string } = {}) {
+export async function testWorker(options: { readonly name?: string | undefined } = {}) {
+  check('testWorker', arguments, {
+    options: settings({ name: matching('a non-empty string', /./) }),
+  })
+  const { name = 'quorate' } = options
   const { script } = await import('./server.ts')
   const { path, compatibilityDate, compatibilityFlags } = await script()
   return {
@@ -113,9 +135,15 @@ export class TestCluster {
    * ```
    */
   connect(options: Omit<ConnectOptions, 'url' | 'urls' | 'cluster'> & BindingOptions = {}): Client {
+    check('connect', arguments, { options: optional(PLAIN) })
+    for (const name of ['url', 'urls', 'cluster'])
+      if (Object(options)[name] !== undefined)
+        invalid(`connect: options.${name} is set by the test cluster. Remove it`)
+    // `near` applies only to bindings.
+    const { near, ...rest } = options
     const client =
       this.#binding === undefined
-        ? connect({ ...options, url: this.url })
+        ? connect({ ...rest, url: this.url })
         : connect(this.#binding, options)
     this.#clients.push(client)
     return client
@@ -141,6 +169,7 @@ export class TestCluster {
    * ```
    */
   async cutOff(...members: readonly string[]): Promise<void> {
+    listOf(STRING)(members, 'cutOff: members')
     await this.#run({ do: 'cutOff', members })
   }
 
@@ -152,6 +181,7 @@ export class TestCluster {
    * ```
    */
   async heal(): Promise<void> {
+    check('heal', arguments, {})
     await this.#run({ do: 'heal' })
   }
 
@@ -165,6 +195,7 @@ export class TestCluster {
    * ```
    */
   async killLeader(): Promise<string> {
+    check('killLeader', arguments, {})
     return (await this.#run({ do: 'killLeader' })).leader ?? ''
   }
 
@@ -178,8 +209,7 @@ export class TestCluster {
    * ```
    */
   async advance(ms: number): Promise<void> {
-    if (!(ms >= 0 && ms <= LONGEST_MS))
-      throw new RangeError(`time passes by 0 to ${LONGEST_MS} milliseconds (30 days), not by ${ms}`)
+    check('advance', arguments, { ms: MS })
     await this.#run({ do: 'advance', ms })
   }
 
@@ -200,8 +230,6 @@ export class TestCluster {
     return this.close()
   }
 }
-
-const LONGEST_MS = 30 * 24 * 3600 * 1000
 
 function byURL(server: string, cluster: string): Run {
   return async (command) => {

@@ -37,6 +37,8 @@ beforeAll(async () => {
     SHOP: binding('open', { prefix: 'shop/' }),
     ELSEWHERE: binding('open', { cluster: 'elsewhere' }),
     MISSPELT: binding('open', { cluster: '../default' }),
+    TYPO: binding('open', { prefx: 'shop/' }),
+    OTHER: binding('other', {}),
     NOBODY: binding('closed', {}),
     ANN: binding('closed', { user: 'ann' }),
     LOST: binding('closed', { user: 'ann', cluster: 'elsewhere' }),
@@ -47,6 +49,7 @@ beforeAll(async () => {
     workers: [
       workerOf('app', fileURLToPath(new URL('bound.worker.ts', import.meta.url)), bindings),
       quorate('open', { QUORATE_MEMBERS: 'm1,m2,m3', QUORATE_REGIONS: 'wnam,weur,apac' }),
+      quorate('other', { QUORATE_MEMBERS: 'm1' }),
       quorate('closed', { QUORATE_MEMBERS: 'm1', QUORATE_ROOT_PASSWORD: password }),
     ],
   } as ConstructorParameters<typeof Miniflare>[0])
@@ -83,6 +86,15 @@ test('the nearest member is asked where a client says where it is', async () => 
 
 test('isolates share what one of them has read', async () => {
   expect(await ask('OPEN/shared/flags')).toEqual({ result: 1 })
+})
+
+test('bindings with different props or deployments share no cached values', async () => {
+  await ask('OPEN/put/plans/a')
+  expect(await ask('OPEN/cached')).toEqual({ result: 'on' })
+  expect(await ask('OTHER/cached')).toEqual({ result: null })
+  expect(await ask('SHOP/cached')).toMatchObject({ code: 'PERMISSION_DENIED' })
+  expect(await ask('TYPO/cached')).toMatchObject({ code: 'PERMISSION_DENIED' })
+  expect(await ask('ELSEWHERE/cached')).toMatchObject({ code: 'NOT_FOUND' })
 })
 
 test('requests that enter a locked section at the same time take turns', async () => {
@@ -127,6 +139,15 @@ test('a binding with a prefix neither ends nor sees a lease of other keys', asyn
   expect(await ask(`SHOP/keysOf/${own}`)).toEqual({ result: ['shop/l'] })
   expect(await ask(`SHOP/revoke/${own}`)).toEqual({ result: 'revoked' })
   expect(await ask('SHOP/get/shop/l')).toEqual({ result: null })
+})
+
+test('a binding with a prefix cannot attach keys to a foreign lease or renew it', async () => {
+  const { result: foreign } = (await ask('OPEN/leased/bank/m')) as { result: string }
+  const { result: own } = (await ask('SHOP/leased/shop/n')) as { result: string }
+  const rejected = expect.stringMatching(/reaches only keys that begin with "shop\/"/)
+  expect(await ask(`SHOP/useLease/${foreign}`)).toEqual({ result: Array(7).fill(rejected) })
+  expect(await ask(`OPEN/keysOf/${foreign}`)).toEqual({ result: ['bank/m'] })
+  expect(await ask(`SHOP/useLease/${own}`)).toEqual({ result: Array(7).fill('done') })
 })
 
 test('a binding without a user gets nothing from a closed deployment', async () => {
@@ -183,7 +204,9 @@ test('what a Worker sends by a binding says neither who it is nor what it may', 
 })
 
 test('a binding that is not declared well says so', async () => {
-  expect(await ask('MISSPELT/get/a')).toEqual(denied(/name no cluster/))
+  expect(await ask('MISSPELT/get/a')).toEqual(denied(/cluster must be/))
+  for (const path of ['get/a', 'watch/a'])
+    expect(await ask(`TYPO/${path}`)).toEqual(denied(/unknown field "prefx"/))
   expect(await ask('ELSEWHERE/get/a')).toMatchObject({ code: 'NOT_FOUND' })
   expect(await ask('WITHOUT/get/a')).toEqual({
     code: 'UNIMPLEMENTED',

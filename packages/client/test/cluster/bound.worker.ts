@@ -1,7 +1,17 @@
 /** An app's Worker with bindings to Quorate, each with props of its own. */
 import { env } from 'cloudflare:workers'
+import { scopeOfBinding } from '../../src/binding.ts'
+import { openSession } from '../../src/binding-calls.ts'
 import { type Binding, type Client, connect, op } from '../../src/index.ts'
-import { LeaseRevoke, LeaseTimeToLive, Lock, MemberList, Range } from '../../src/rpc.ts'
+import {
+  Campaign,
+  LeaseKeepAlive,
+  LeaseRevoke,
+  LeaseTimeToLive,
+  Lock,
+  MemberList,
+  Range,
+} from '../../src/rpc.ts'
 import { Session } from '../../src/session.ts'
 
 const bindings = env as unknown as Readonly<Record<string, Binding>>
@@ -9,13 +19,25 @@ const clients = new Map(Object.entries(bindings).map(([name, one]) => [name, con
 
 type Route = (q: Client, key: string, binding: Binding) => Promise<unknown>
 
+/** Sends several keepalives on one stream, which the edge forwards as a batch. */
+async function renewTogether(binding: Binding, ID: bigint): Promise<void> {
+  const session = await openSession(binding, undefined, 30_000)
+  let left = 3
+  await new Promise<void>((resolve, onEnd) => {
+    const onMessage = () => --left === 0 && resolve()
+    const stream = session.open(LeaseKeepAlive, { ID }, { token: undefined }, { onMessage, onEnd })
+    stream.send?.({ ID })
+    stream.send?.({ ID })
+  }).finally(() => session.close())
+}
+
 const routes: Readonly<Record<string, Route>> = {
   async put(q, key) {
     await q.put(key, 'on')
     return q.get(key).text()
   },
   get: (q, key) => q.get(key).text(),
-  delete: (q, prefix) => q.delete({ prefix }),
+  delete: (q, prefix) => q.delete({ prefix }, { all: true }),
   all: async (q, prefix) => (await q.getAll({ prefix })).map(({ key }) => key),
   from: async (q, from) => (await q.getAll({ from })).map(({ key }) => key),
   async txn(q, key) {
@@ -34,6 +56,24 @@ const routes: Readonly<Record<string, Route>> = {
     await q.call(LeaseRevoke, { ID: BigInt(id) })
     return 'revoked'
   },
+  /** Uses a lease in every way that can attach a key or renew it. Returns each outcome. */
+  async useLease(q, id, binding) {
+    const lease = BigInt(id)
+    const put = op.put('shop/x', '', { lease })
+    const name = (kind: string) => new TextEncoder().encode(`shop/${kind}-${id}`)
+    const outcomes = await Promise.allSettled([
+      q.put('shop/x', '', { lease }),
+      q.txn().else(q.txn().then(put)).commit(),
+      q.stm((tx) => tx.put('shop/x', '', { lease })),
+      q.call(LeaseKeepAlive, { ID: lease }),
+      q.call(Lock, { name: name('lock'), lease }),
+      q.call(Campaign, { name: name('election'), lease }),
+      renewTogether(binding, lease),
+    ])
+    return outcomes.map((one) => (one.status === 'fulfilled' ? 'done' : one.reason.message))
+  },
+  /** Reads `plans/a` through a shared cache that has the same name for every binding. */
+  cached: (q) => q.cached('plans/', { maxStale: 600_000, shared: 'flags' }).get('plans/a').text(),
   async keysOf(q, id) {
     const { keys } = await q.call(LeaseTimeToLive, { ID: BigInt(id), keys: true })
     return keys.map((key) => new TextDecoder().decode(key))
@@ -89,6 +129,7 @@ const routes: Readonly<Record<string, Route>> = {
     let calls = 0
     const counted = {
       fetch: () => Promise.reject(new Error('no session is needed')),
+      scope: () => scopeOfBinding(binding),
       call: (...args: unknown[]) => {
         calls++
         return (binding as unknown as { call(...args: unknown[]): unknown }).call(...args)

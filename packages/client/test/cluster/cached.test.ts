@@ -1,7 +1,7 @@
 /** What `cached` promises: how old it may be, and how little it asks. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { type Client, connect } from '../../src/index.ts'
+import { type Client, type ConnectOptions, connect } from '../../src/index.ts'
 import { kinds, type Server } from './servers.ts'
 import { Wire } from './wire.ts'
 
@@ -85,6 +85,64 @@ describe.each(kinds)('$name', ({ start }) => {
     await writer.delete({ prefix: 'gone/' })
     await sleep(101)
     expect(await flags.getAll()).toEqual([])
+  })
+
+  /** Installs an in-memory Cache API for this test, and returns its entries. */
+  function sharedCache(): Map<string, string> {
+    const entries = new Map<string, string>()
+    const match = async (url: string) =>
+      entries.has(url) ? new Response(entries.get(url)) : undefined
+    const put = async (url: string, body: Response) => void entries.set(url, await body.text())
+    vi.stubGlobal('caches', { default: { match, put } })
+    onTestFinished(() => void vi.unstubAllGlobals().useRealTimers())
+    return entries
+  }
+
+  const maxStale = 600_000
+  const shared = (prefix: string, options: ConnectOptions = {}) =>
+    connect({ url: server.url, session: false, ...options }).cached(prefix, {
+      maxStale,
+      shared: 'name',
+    })
+
+  test('only clients with the same endpoint, credentials and prefix share values', async () => {
+    sharedCache()
+    await writer.put('same/a', 'cached')
+    await shared('same/').getAll()
+    await writer.put('same/a', 'fresh')
+    const read = (prefix: string, options?: ConnectOptions) =>
+      shared(prefix, options).get('same/a').text().catch(String)
+    expect(await read('same/')).toBe('cached')
+    expect(await read('other/')).toBeNull()
+    expect(await read('', { prefix: 'same/' })).toBeNull()
+    for (const options of [
+      { prefix: 'tenant/' },
+      { url: `${server.url}/` },
+      { cluster: 'other' },
+      { username: 'ann', password: 'secret' },
+      { token: 'token' },
+      { token: () => 'token', timeout: 1000 },
+      { fetch },
+    ])
+      expect(await read('same/', options), Object.keys(options).join()).not.toBe('cached')
+  })
+
+  test('a wrong value in the shared cache is gone after maxStale', async () => {
+    const entries = sharedCache()
+    await writer.put('planted/a', 'right')
+    await shared('planted/').getAll()
+    const [[url, stored]] = [...entries] as [[string, string]]
+    const planted = stored.replace(btoa('right'), btoa('wrong'))
+    entries.set(url, planted)
+    const flags = shared('planted/')
+    expect(await flags.get('planted/a').text()).toBe('wrong')
+    vi.setSystemTime(Date.now() + maxStale * 0.6)
+    expect(await flags.get('planted/a').text()).toBe('right')
+    const future = JSON.stringify({ ...JSON.parse(planted), at: Date.now() + maxStale })
+    for (const invalid of [future, 'not JSON']) {
+      entries.set(url, invalid)
+      expect(await shared('planted/').get('planted/a').text()).toBe('right')
+    }
   })
 
   test('while the cluster is away it answers for as long as it may, and then says so', async () => {

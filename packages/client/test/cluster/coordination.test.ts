@@ -239,7 +239,8 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     const seen: (string | undefined)[] = []
     const controller = new AbortController()
     const observed = (async () => {
-      for await (const leader of election.observe(controller)) seen.push(leader?.text())
+      for await (const leader of election.observe({ signal: controller.signal }))
+        seen.push(leader?.text())
     })()
     const ann = await election.campaign('ann')
     const next = election.campaign('bob')

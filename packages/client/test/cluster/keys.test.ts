@@ -71,7 +71,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     await q.put('zzz-outside', 'x')
     const names = Array.from({ length: 25 }, (_, i) => `k${String(i).padStart(2, '0')}`)
     await Promise.all(names.map((name) => s.put(name, name)))
-    const all = await s.getAll({})
+    const all = await s.getAll({ prefix: '' })
     expect(all.map(({ key }) => key)).toEqual(names)
     expect(all.count).toBe(25)
     expect(all.revision).toBe(s.revision)
@@ -99,12 +99,12 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect(pages).toEqual([10, 10, 5])
     expect(listed).toEqual(names)
     let listedAlone = 0
-    for await (const _ of s.list({})) listedAlone++
+    for await (const _ of s.list({ prefix: '' })) listedAlone++
     expect(listedAlone).toBe(26)
   })
 
   test('the whole key space is a range, too', async () => {
-    expect((await q.getAll({}, { limit: 1 })).count).toBeGreaterThan(0)
+    expect((await q.getAll({ prefix: '' }, { limit: 1 })).count).toBeGreaterThan(0)
     expect(await q.count({ prefix: '' })).toBe(await q.count({ from: '' }))
   })
 
@@ -116,7 +116,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     const { previous } = await s.delete({ prefix: 'b/' }, { previous: true })
     expect(previous.map((entry) => entry.text())).toEqual(['b/1', 'b/2'])
     expect((await s.delete().all()).deleted).toBe(1)
-    expect(await s.count({})).toBe(0)
+    expect(await s.count({ prefix: '' })).toBe(0)
   })
 
   test('a put answers what was there before, and an old revision is there until it is compacted', async () => {
@@ -138,7 +138,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     const take = (who: string) =>
       s
         .if('room', 'version', '==', 0)
-        .then(op.put('room', who), op.count({}))
+        .then(op.put('room', who), op.count({ prefix: '' }))
         .else(op.get('room'))
         .commit()
     const first = await take('ann')

@@ -1,10 +1,11 @@
 /** A client that stays, while another cluster takes the place of the one that it has known. */
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { waitFor } from '../../../../test/start/cluster.ts'
 import { type Client, connect } from '../../src/index.ts'
 import { type Server, startQuorate } from './servers.ts'
 
 let server: Server
+let clusters = 0
 beforeAll(async () => {
   server = await startQuorate()
   await connect({ url: server.url }).put('a', '1')
@@ -50,6 +51,33 @@ test('what is cached is not taken for what the other has', async () => {
   expect(await dark()).toBe('old 9')
   replace()
   expect(await waitFor(async () => (await dark()) === 'new', 3000)).toBe(true)
+})
+
+test.each([
+  ['an older version', 0.6, ['a=0', 'b=0', 'b=1'], ['a=0', 'b=0']],
+  ['another value at the same revision', 0.6, ['a=0', 'b=0'], ['a=0', 'b=1']],
+  ['another older value, after maxStale', 1.1, ['a=0', 'b=0'], ['a=1', 'b=0']],
+])('a cache notices a restore that keeps the cluster ID: %s', async (_, age, before, after) => {
+  const names = [before, after].map(() => `restored-${++clusters}`)
+  for (const [i, cluster] of names.entries()) {
+    await fetch(`${server.url}/clusters/${cluster}`, { method: 'POST' })
+    for (const write of [before, after][i] ?? [])
+      await connect({ url: server.url, cluster }).put(write.slice(0, 1), write.slice(2))
+  }
+  const q = connect({
+    url: server.url,
+    session: false,
+    async fetch(url, init) {
+      const response = await fetch(url.replace('/v3/', `/clusters/${names[0]}/v3/`), init)
+      return new Response((await response.text()).replace(/"cluster_id":"\d+"/, '"cluster_id":"1"'))
+    },
+  })
+  const cached = q.cached('', { maxStale: 600_000 })
+  await cached.getAll()
+  names.shift()
+  onTestFinished(() => void vi.useRealTimers())
+  vi.setSystemTime(Date.now() + age * 600_000)
+  expect((await cached.getAll()).map((one) => `${one.key}=${one.text()}`)).toEqual(after)
 })
 
 test('a mirror reads the other', async () => {

@@ -82,10 +82,12 @@ test('a test that runs as a page would, in happy-dom, may command it', async () 
 })
 
 test('who uses it wrongly hears what is right', async () => {
-  await expect(testCluster({ members: 0 })).rejects.toThrow('a cluster has 1 to 9 members, not 0')
+  await expect(testCluster({ members: 0 })).rejects.toThrow(
+    'members must be an integer from 1 to 9, got 0',
+  )
   await using cluster = await testCluster({ members: 1 })
   await expect(cluster.cutOff('m7')).rejects.toThrow('there is no member m7, but m1')
-  await expect(cluster.advance(-1)).rejects.toThrow('not by -1')
+  await expect(cluster.advance(-1)).rejects.toThrow('(30 days), got -1')
 })
 
 test.each([

@@ -59,7 +59,7 @@ describe.each([...kinds.flatMap((kind) => ways.map((way) => ({ ...kind, ...way }
     test('tells what is put and deleted from now on, with what was there before', async () => {
       const q = connect({ url: server.url, ...options }).namespace('told/')
       await q.put('a', 'old')
-      const watcher = q.watch({}, { previous: true })
+      const watcher = q.watch({ prefix: '' }, { previous: true })
       const { changes } = told(watcher)
       const began = await watcher.started
       const { revision } = await q.put('a', '1')
@@ -210,7 +210,7 @@ test('more keys than a function takes arguments may be deleted at once', async (
   const all = `{"result":{"header":{"revision":"2"},"events":[${events}]}}`
   const answer = (async () => new Response(`${created}\n${all}\n`)) as unknown as typeof fetch
   for await (const { changes } of connect({ url: 'http://127.0.0.1:1', fetch: answer })
-    .watch({})
+    .watch({ prefix: '' })
     .batches()) {
     expect(changes.length).toBe(keys)
     break

@@ -1,0 +1,264 @@
+/** Every public function rejects invalid arguments with a TypeError before it sends anything. */
+import { runInNewContext } from 'node:vm'
+import { describe, expect, test, vi } from 'vitest'
+import { connect, op } from '../src/index.ts'
+import { DeleteRange, Put, Range, Snapshot, Txn } from '../src/rpc.ts'
+import { TestCluster, testCluster, testWorker } from '../src/testing/index.ts'
+
+const url = 'http://cluster.test'
+const binding = { call: vi.fn(), fetch: vi.fn() }
+const key = Uint8Array.of(97)
+
+/** Bypasses the compiler, as JavaScript and parsed JSON do. */
+const untyped = (value: unknown) => value as never
+
+/** A client of a server that accepts everything, and the request bodies it has sent. */
+function client(prefix = '') {
+  const sent: unknown[] = []
+  const fetch = async (_: string, { body }: RequestInit) => {
+    sent.push(JSON.parse(String(body)))
+    return Response.json({
+      header: { revision: '2' },
+      ID: '7',
+      TTL: '600',
+      succeeded: true,
+      responses: [{ response_put: {} }, { response_range: { kvs: [{ create_revision: '2' }] } }],
+    })
+  }
+  return { q: connect({ url, prefix, fetch, session: false }), sent }
+}
+
+async function expectInvalid(call: () => unknown, what: unknown = call): Promise<void> {
+  const error = await (async () => call())().catch((thrown: unknown) => thrown)
+  const label = typeof what === 'function' ? String(what) : JSON.stringify(what, bigints)
+  expect(error, label).toBeInstanceOf(TypeError)
+  expect(error, label).toHaveProperty('code', 'INVALID_ARGUMENT')
+}
+
+const bigints = (_: string, value: unknown) => (typeof value === 'bigint' ? `${value}n` : value)
+
+class Prefixed {
+  prefix = 'a'
+}
+
+const NEITHER_KEY_NOR_RANGE = [
+  ...[undefined, null, 5, true, 5n, [], ['a', 'b'], {}, new Date(0), new Map(), new Set(['a'])],
+  ...[Promise.resolve('a'), new URL(url), new Prefixed(), new ArrayBuffer(1), new Uint16Array(1)],
+  ...[() => 'a', Object.create({ prefix: 'a' }), JSON.parse('{"__proto__":{"prefix":"a"}}')],
+  ...[{ key: 'a' }, { prefx: 'a' }, { prefix: undefined }, { prefix: null }, { prefix: ['a'] }],
+  ...[
+    { prefix: 'a', from: 'a' },
+    { prefix: 'a', start: 'a' },
+    { prefix: '', all: true },
+  ],
+  ...[{ to: 'b' }, { from: undefined }, { from: 'a', to: undefined }, { from: 'a', to: '' }],
+].map(untyped)
+
+test('a value that is neither a key nor a range is rejected everywhere', async () => {
+  const { q, sent } = client()
+  for (const bad of NEITHER_KEY_NOR_RANGE)
+    for (const call of [
+      ...[() => q.get(bad), () => q.getAll(bad), () => q.list(bad), () => q.count(bad)],
+      ...[() => q.put(bad, 'v'), () => q.put('k', bad), () => q.put('k').value(bad)],
+      ...[() => q.delete(bad), () => q.delete(bad, { all: true }), () => q.delete().prefix(bad)],
+      ...[() => q.delete().range('a', bad), () => q.watch(bad), () => q.mirror(bad)],
+      ...[() => q.cached(bad, { maxStale: 1 }), () => q.cached('', { maxStale: 1 }).get(bad)],
+      ...[() => q.lock(bad), () => q.tryLock(bad), () => q.election(bad), () => q.namespace(bad)],
+      ...[() => q.election('e').campaign(bad), () => q.if(bad, 'version', '==', 0)],
+      ...[() => op.get(bad), () => op.getAll(bad), () => op.count(bad), () => op.delete(bad)],
+      ...[() => op.put('k', bad), () => op.compare('k', 'value', '==', bad)],
+      ...[() => q.stm((tx) => tx.get(bad)), () => q.stm((tx) => tx.delete(bad))],
+      ...[() => q.stm((tx) => tx.put('k', bad)), () => connect({ url, prefix: bad })],
+      () => connect(binding, { prefix: bad }),
+    ])
+      await expectInvalid(call)
+  expect(sent).toEqual([])
+})
+
+describe.each(['', 'tenant/'])('with the client prefix %j', (prefix) => {
+  const ALL = [
+    ...[{ prefix: '' }, { prefix: new Uint8Array(0) }, { from: '' }, { from: '\0' }],
+    ...[{ from: '\x01' }, { from: '\0', to: '\0' }, { from: '', to: '\uffff' }],
+    { from: ' ', to: '~' },
+  ]
+
+  test('deleting all keys requires the option `all`', async () => {
+    const { q, sent } = client(prefix)
+    for (const range of ALL) {
+      await expectInvalid(() => q.delete(range), range)
+      await expectInvalid(() => q.delete(range, { all: false }), range)
+      await expectInvalid(() => q.namespace('n/').delete(range), range)
+      await expectInvalid(() => op.delete(range), range)
+      await expectInvalid(() => q.stm((tx) => tx.delete(untyped(range))), range)
+    }
+    await expectInvalid(() => q.delete().prefix(''))
+    await expectInvalid(() => q.delete().range(''))
+    expect(sent).toEqual([])
+    for (const range of ALL) await q.delete(range, { all: true })
+    await q.delete().all()
+    for (const range of [{ prefix: 'a' }, { from: 'm' }, { from: '', to: 'm' }])
+      await q.delete(range)
+    expect(sent).toHaveLength(ALL.length + 4)
+  })
+})
+
+test('changing a range after it was validated has no effect', async () => {
+  const { q, sent } = client()
+  const range = { prefix: 'a' }
+  const txn = q.txn().then(op.delete(range))
+  range.prefix = ''
+  await txn.commit().catch(() => {})
+  expect(sent).toMatchObject([{ success: [{ request_delete_range: { key: btoa('a') } }] }])
+})
+
+test('every method rejects unknown options and options that are not an object', async () => {
+  const { q, sent } = client()
+  const lock = await q.lock('l')
+  const mirror = await q.mirror('m')
+  mirror.close()
+  const cached = q.cached('c', { maxStale: 1 })
+  const election = q.election('e')
+  const range = { prefix: 'a' }
+  sent.length = 0
+  const options: unknown[] = [
+    { ttll: 1 },
+    { constructor: 1 },
+    null,
+    'b',
+    5,
+    [],
+    new AbortController().signal,
+  ]
+  for (const bad of [...options, { timeout: '5' }, { signal: {} }].map(untyped))
+    for (const call of [
+      ...[() => q.get('k', bad), () => q.getAll(range, bad), () => q.getAll().all(bad)],
+      ...[() => q.list(range, bad), () => q.count(range, bad), () => q.put('k', 'v', bad)],
+      ...[() => q.delete('k', bad), () => q.delete().all(bad), () => q.txn().commit(bad)],
+      ...[() => q.watch('k', bad), () => q.mirror('k', bad), () => q.cached('k', bad)],
+      ...[() => cached.get('k', bad), () => cached.getAll(bad), () => q.lease(5, bad)],
+      ...[() => q.lock('k', bad), () => q.tryLock('k', bad), () => election.campaign('v', bad)],
+      ...[() => election.leader(bad), () => election.observe(bad), () => lock.release(bad)],
+      ...[() => lock.proclaim('v', bad), () => lock.lease.revoke(bad), () => q.compact(1n, bad)],
+      ...[() => q.stm(() => {}, bad), () => q.stm((tx) => tx.put('k', 'v', bad))],
+      ...[() => op.get('k', bad), () => op.getAll(range, bad), () => op.count(range, bad)],
+      ...[() => op.put('k', 'v', bad), () => op.delete('k', bad), () => q.call(Range, {}, bad)],
+      ...[() => connect(binding, bad), () => testCluster(bad), () => testWorker(bad)],
+    ])
+      await expectInvalid(call)
+  await expectInvalid(() => mirror.get(untyped(key)))
+  await expectInvalid(() => q.put('k', 'v', { if: untyped(lock.guard) }))
+  expect(sent).toEqual([])
+  q.close()
+})
+
+test('numbers must have the right type and range', async () => {
+  const { q, sent } = client()
+  const range = { prefix: 'a' }
+  for (const bad of [Number.NaN, -1, 1.5, Infinity, '5', null, -1n, 2n ** 63n].map(untyped))
+    for (const call of [
+      ...[() => q.get('k', { revision: bad }), () => q.get('k', { minRevision: bad })],
+      ...[() => q.getAll(range, { limit: bad }), () => q.list(range, { pageSize: bad })],
+      ...[() => q.watch('k', { startRevision: bad }), () => q.compact(bad), () => q.lease(bad)],
+      ...[() => q.lock('k', { ttl: bad }), () => op.compare('k', 'mod', '==', bad)],
+      () => testCluster({ members: bad }),
+    ])
+      await expectInvalid(call)
+  for (const bad of [Number.NaN, -1, '5', null, 5n].map(untyped))
+    for (const call of [
+      ...[() => q.get('k', { timeout: bad }), () => q.cached('k', { maxStale: bad })],
+      ...[() => connect({ url, timeout: bad }), () => connect({ url, heartbeat: bad })],
+    ])
+      await expectInvalid(call)
+  expect(sent).toEqual([])
+})
+
+test('conditions, operations and other settings are validated', async () => {
+  const { q, sent } = client()
+  const loose = q as unknown as Record<'txn' | 'if' | 'put', (...all: unknown[]) => unknown>
+  const condition = op.compare('k', 'mod', '==', 1)
+  const signal = new AbortController().signal
+  for (const call of [
+    ...['>=', '<=', '=', 'constructor'].map((one) => () => q.if('k', 'mod', untyped(one), 1)),
+    ...[() => q.if('k', untyped('revision'), '==', 1), () => q.if('k', 'value', '==', 1)],
+    ...[() => q.if(untyped(undefined)), () => loose.if(condition, condition), () => loose.if()],
+    ...[true, null, {}, () => true].map((one) => () => q.put('k', 'v', { if: untyped(one) })),
+    ...[null, 'a', [op.get('a')]].map((one) => () => q.txn().then(untyped(one))),
+    ...[() => q.txn().else(untyped(undefined)), () => loose.txn(op.put('k', 'v'))],
+    ...[5, '5', null, {}].map((one) => () => q.put('k', 'v', { lease: untyped(one) })),
+    ...[() => q.put('k', 'v', untyped({ ttl: 5 })), () => loose.put('k', 'v', {}, {})],
+    ...[() => q.put('k'), () => q.delete(), () => q.getAll(), () => q.watch()],
+    ...[() => op.put('k', 'v', untyped({ if: condition })), () => q.get(untyped({ prefix: 'a' }))],
+    ...[() => q.get('k', { consistency: untyped('strong') }), () => q.stm(untyped(undefined))],
+    ...[() => q.getAll(untyped('flags/')), () => op.getAll('k', { sort: untyped('name') })],
+    ...[() => q.watch('k', { only: untyped('PUT') }), () => q.lock('k', { lease: untyped(7n) })],
+    ...[() => q.cached('k', untyped({})), () => q.cached('k', untyped(undefined))],
+    ...[() => q.delete({ prefix: '' }, { all: untyped('false') }), () => q.lease(0)],
+    ...[() => q.call(untyped('Put'), {}), () => q.call(Put, untyped(undefined))],
+    ...[() => q.call(Put, { key: untyped('k') }), () => q.call(Put, { key, lease: untyped(5) })],
+    () => q.call(DeleteRange, untyped({ key, rangeEnd: key })),
+    () => q.call(Txn, { compare: [{ key, result: untyped('>=') }] }),
+    () => q.call(Txn, { success: [{ request_txn: { success: untyped({}) } }] }),
+    () => q.open(Snapshot, {}, signal, untyped({})),
+  ])
+    await expectInvalid(call)
+  expect(sent).toEqual([])
+})
+
+test('connect explains what is wrong with its target', async () => {
+  expect(() => connect(untyped(undefined))).toThrow(/\{ url \} or a binding .*got undefined/)
+  expect(() => connect(untyped(url))).toThrow(/\{ url \} or a binding/)
+  expect(() => connect(untyped({ url, user: 'a' }))).toThrow(/unknown field "user".*username/)
+  for (const options of [
+    ...[
+      {},
+      () => {},
+      { url: 'localhost:2379' },
+      { url: new URL(url) },
+      { urls: url },
+      { urls: [] },
+    ],
+    ...[
+      { url, urls: [url] },
+      { url, cluster: '../a' },
+      { url, cluster: '' },
+      { url, token: 5 },
+    ],
+    ...[
+      { url, password: 'p' },
+      { url, username: 'u', token: 't' },
+      { url, session: 'false' },
+    ],
+  ])
+    await expectInvalid(() => connect(untyped(options)), options)
+  await expectInvalid(() => connect(binding, untyped({ cluster: 'other' })))
+  await expectInvalid(() => connect(untyped({ url }), { prefix: 'a' }))
+})
+
+test('a test cluster validates its arguments', async () => {
+  const run = vi.fn()
+  const cluster = new TestCluster(run, undefined, url, ['m1'])
+  await expectInvalid(() => cluster.cutOff(untyped(['m1'])))
+  await expectInvalid(() => cluster.advance(untyped('5')))
+  await expectInvalid(() => cluster.connect(untyped({ url })))
+  await expectInvalid(() => cluster.connect(untyped({ prefx: 'a' })))
+  await expectInvalid(() => testCluster({ binding: untyped({}) }))
+  expect(run).not.toHaveBeenCalled()
+})
+
+test('an undefined setting counts as absent, and objects may come from another realm', async () => {
+  const { q, sent } = client()
+  await q.put('k', 'v')
+  await q.put('k', 'v', { lease: undefined, if: undefined, timeout: undefined })
+  await q.put('k', 'v', Object.create(null))
+  await q.put('k', 'v', undefined)
+  expect(sent).toEqual(Array(4).fill(sent[0]))
+  await q.delete(runInNewContext('({ prefix: "a" })'))
+  connect({ url, urls: undefined, cluster: undefined, username: undefined, password: undefined })
+})
+
+test('json() names the key whose value is not JSON', async () => {
+  const fetch = async () => Response.json({ kvs: [{ key: btoa('limits'), value: btoa('{') }] })
+  const reading = connect({ url, fetch, session: false }).get('limits').json()
+  await expect(reading).rejects.toThrow(SyntaxError)
+  await expect(reading).rejects.toThrow('key "limits"')
+})
