@@ -60,7 +60,10 @@ export async function orExit<T>(exitCode: number, call: Promise<T>, before = '')
 }
 
 /** Says why a command has failed, and has the process end with its exit code. */
-export function failed(error: unknown): void {
+export function failed(thrown: unknown): void {
+  // The client has rejected a value that came from the command line.
+  const isInvalid = thrown instanceof TypeError && Object(thrown).code === 'INVALID_ARGUMENT'
+  const error = isInvalid ? new CommandError(thrown.message, EXIT.badArguments) : thrown
   if (!(error instanceof CommandError || error instanceof QuorateError)) throw error
   const advice = error instanceof CommandError ? error.advice : adviceOn(error)
   // A server may answer anything.

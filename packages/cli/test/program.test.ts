@@ -32,6 +32,18 @@ test('every command says what it does, and gives examples that it takes', async 
   }
 })
 
+test('a value that the client rejects is reported as a bad argument', () => {
+  const { status, stderr } = spawnSync(process.execPath, [
+    bin,
+    '--cluster-name',
+    '../a',
+    'get',
+    'k',
+  ])
+  expect(String(stderr)).toMatch(/^Error: connect: options.cluster must be .*\n$/)
+  expect(status).toBe(128)
+})
+
 /** Up to a pipe, or to what is said of it. `quorate etcd` has flags of its own. */
 const COMMAND = /^(?:npx )?(?:quorate|etcdctl) (?!etcd )(.*?)(?= [|<>]| +#| {3,}|$)/
 

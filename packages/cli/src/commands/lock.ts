@@ -23,7 +23,7 @@ finds the lock's key in ETCD_LOCK_KEY and its revision in ETCD_LOCK_REV.`),
     .argument('[command...]', 'what to run; behind -- it may have flags')
     .option('--ttl <seconds>', 'until the next one has it, if this dies', wholeNumber, 10n)
     .action(async (name: string, args: readonly string[], options: { readonly ttl: bigint }) => {
-      const ttl = Number(options.ttl)
+      const ttl = Math.max(1, Number(options.ttl))
       const signal = interruption()
       const client = await connect(command)
       const lock = await client.lock(name, { ttl, signal })

@@ -116,7 +116,7 @@ async function interactive(command: Command, client: Client): Promise<void> {
 async function follow(command: Command, client: Client, order: Order): Promise<void> {
   const { key, end, prefix, rev, prevKv, progressNotify, run } = order
   const range = rangeOf(key, end, prefix ? { prefix } : {})
-  const from = range.range_end === undefined ? range.key : { from: range.key, to: range.range_end }
+  const from = range.range_end?.length ? { from: range.key, to: range.range_end } : range.key
   const watcher = client.watch(from, { startRevision: rev || undefined, previous: prevKv })
   try {
     for await (const changes of watcher.batches()) {
