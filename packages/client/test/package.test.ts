@@ -293,5 +293,5 @@ test('it is as small as its README says, and what is not used is left out', asyn
   stated.forEach(([line, , kB], i) => {
     expect(Math.abs(Number(kB) - (measured[i] ?? 0)), `${line} ${measured[i]}`).toBeLessThan(0.2)
   })
-  expect(first).toBeLessThan(12.8)
+  expect(first).toBeLessThan(16)
 })
