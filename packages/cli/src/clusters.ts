@@ -69,11 +69,19 @@ export async function ownersCallBy(
   })
   if (response.ok && onLine !== undefined) return lastLineOf(response, onLine)
   const text = await response.text()
-  if (response.ok) return isText ? text : JSON.parse(text)
+  if (response.ok) return isText ? text : jsonIn(text, url)
   const message = messageOf(text)
   if (response.status === 404 && message === undefined)
     throw new CommandError(`${url} is no Quorate: it has no clusters of a name`)
   throw new Refusal(message ?? `HTTP ${response.status}`, response.status)
+}
+
+function jsonIn(text: string, url: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    throw new CommandError(`The response from ${url} is not JSON. Check --endpoints.`)
+  }
 }
 
 async function lastLineOf({ body }: Response, onLine: OnLine): Promise<unknown> {

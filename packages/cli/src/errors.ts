@@ -1,6 +1,6 @@
 import { QuorateError } from '@quorate/client'
 import { lastFailure } from './fetch.ts'
-import { printable } from './output/terminal.ts'
+import { warn } from './output/terminal.ts'
 
 /** As etcdctl's. */
 export const EXIT = {
@@ -66,10 +66,7 @@ export function failed(thrown: unknown): void {
   const error = isInvalid ? new CommandError(thrown.message, EXIT.badArguments) : thrown
   if (!(error instanceof CommandError || error instanceof QuorateError)) throw error
   const advice = error instanceof CommandError ? error.advice : adviceOn(error)
-  // A server may answer anything.
-  process.stderr.write(
-    `Error: ${printable(messageOf(error), true)}\n${advice === undefined ? '' : `${advice}\n`}`,
-  )
+  warn(`Error: ${messageOf(error)}\n${advice === undefined ? '' : `${advice}\n`}`)
   process.exitCode = error instanceof CommandError ? error.exitCode : codeFor(error, EXIT.error)
 }
 

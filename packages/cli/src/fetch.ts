@@ -8,6 +8,7 @@ import { createRequire } from 'node:module'
 import { pipeline, Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { QuorateError } from '@quorate/client'
+import { warn } from './output/terminal.ts'
 
 // An import would load all that hangs on these, Node's own fetch too: 45 ms.
 const require = createRequire(import.meta.url)
@@ -72,7 +73,7 @@ function onFailure(message: string): void {
   const age = performance.now()
   if (isTold || !process.stderr.isTTY || age < WONDER_MS || age > BEGINNING_MS) return
   isTold = true
-  process.stderr.write(`${message}: trying again\n`)
+  warn(`${message}: trying again\n`)
 }
 
 /** What Node refuses to begin, it refuses at each try: with a key of another certificate, say. */

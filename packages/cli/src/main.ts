@@ -1,5 +1,7 @@
 /** `quorate`, from its arguments to its exit code. */
-import { failed, fileError } from './errors.ts'
+import { inspect } from 'node:util'
+import { EXIT, failed, fileError } from './errors.ts'
+import { warn } from './output/terminal.ts'
 import { run } from './program.ts'
 
 function unwritten(error: NodeJS.ErrnoException): never {
@@ -9,7 +11,13 @@ function unwritten(error: NodeJS.ErrnoException): never {
 }
 process.stdout.on('error', unwritten)
 
-await run(process.argv.slice(2)).catch(failed)
+await run(process.argv.slice(2))
+  .catch(failed)
+  .catch((error: unknown) => {
+    // An unexpected error, such as one from JSON.parse, may quote the server's response.
+    warn(`${inspect(error)}\n`)
+    process.exitCode = EXIT.error
+  })
 // A watch or a lease that is still open is of no interest any more.
 process.stdout.write('', () => {
   const { errored } = process.stdout

@@ -3,6 +3,7 @@ import { createInterface, type Interface } from 'node:readline/promises'
 import { Writable } from 'node:stream'
 import { CommandError, EXIT } from './errors.ts'
 import { linesOfInput } from './input.ts'
+import { printable } from './output/terminal.ts'
 
 /** A line that nobody sees; without a terminal the next one of stdin. */
 export async function askSecret(question: string): Promise<string> {
@@ -35,7 +36,7 @@ async function nextLine(): Promise<string | undefined> {
 
 /** Whether somebody at a terminal says yes. Without one, nobody does. */
 export async function isAgreed(question: string): Promise<boolean> {
-  return /^y(es)?$/i.test((await ask(`${question} [y/N] `)) ?? '')
+  return /^y(es)?$/i.test((await ask(`${printable(question, true)} [y/N] `)) ?? '')
 }
 
 /** Which of these letters somebody at a terminal says; the last one where nobody says any. */

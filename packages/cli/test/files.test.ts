@@ -2,6 +2,8 @@
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
 import fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDir } from '../../../test/start/cluster.ts'
@@ -121,6 +123,41 @@ test('.env, or a refusal where a value does not fit', async () => {
     thereAndBack(env, [{ key: Buffer.from('a/b'), value: Buffer.from('') }]),
   ).rejects.toThrow('no name')
 })
+
+test('a shell that sources .env runs nothing and reads every value exactly', async () => {
+  const parts = ['$(echo ran)', '`echo ran`', '$HOME', "'", '"', '\\', '\n', '~', ' #', ';', '\0']
+  const values = parts.flatMap((first) => ['a', ...parts].map((second) => first + second))
+  const lines: string[] = []
+  const written: string[] = []
+  for (const value of values) {
+    const item = { key: Buffer.from(`V${written.length}`), value: Buffer.from(value) }
+    const line = await envText(item).catch(() => null)
+    // Only a single quote or a NUL can make a value impossible to quote.
+    if (line === null) expect(/['\0]/.test(value), value).toBe(true)
+    else {
+      expect(plain(env.read(line))).toEqual(plain([item]))
+      lines.push(line)
+      written.push(value)
+    }
+  }
+  const script = `${lines.join('')}printf '%s\\0' ${written.map((_, i) => `"$V${i}"`).join(' ')}`
+  const output = execFileSync('sh', { input: script, encoding: 'utf8' })
+  expect(output.split('\0').slice(0, -1)).toEqual(written)
+})
+
+test('.env rejects variables through which a shell would run code', async () => {
+  const write = (key: string, value: string) =>
+    envText({ key: Buffer.from(key), value: Buffer.from(value) })
+  for (const key of ['PATH', 'PROMPT_COMMAND', 'PS4', 'BASH_ENV', 'LD_PRELOAD', 'RANDOM', 'ENV'])
+    await expect(write(key, 'a[$(id)]'), key).rejects.toThrow('could run code')
+  await expect(write('OPTIND', 'OTHER')).rejects.toThrow('could run code')
+  expect(await write('ENV', 'production')).toBe('ENV=production\n')
+  expect(await write('UID', '1000')).toBe('UID=1000\n')
+})
+
+function envText(item: Item): Promise<string> {
+  return text(Readable.from(env.write(Readable.from([item]))))
+}
 
 test('what a person writes is meant as it stands there', () => {
   const read = (format: Format, text: string) =>

@@ -4,6 +4,7 @@ import { eachEndpoint } from '../endpoints.ts'
 import { EXIT } from '../errors.ts'
 import { example } from '../help.ts'
 import { show } from '../output/show.ts'
+import { warn } from '../output/terminal.ts'
 import { timeOf } from '../output/units.ts'
 
 export function register(program: Command): void {
@@ -21,9 +22,7 @@ export function register(program: Command): void {
         const took = timeOf(performance.now() - began)
         if (error !== undefined) {
           process.exitCode = EXIT.error
-          process.stderr.write(
-            `Failed to defragment etcd member[${name}]. took ${took}. (${error})\n`,
-          )
+          warn(`Failed to defragment etcd member[${name}]. took ${took}. (${error})\n`)
         } else
           show(command, {
             simple: () => `Finished defragmenting etcd member[${name}]. took ${took}\n`,

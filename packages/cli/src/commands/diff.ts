@@ -31,7 +31,7 @@ A key alone is compared with what it was before its last change. quorate history
         throw new CommandError(`${printable(one)} is not there`, 1, HISTORY)
       const value = ({ entry }: Side) => entry && { revision: entry.revision, value: entry.value }
       show(command, {
-        simple: () => drawn(before, after, paintFor(process.stdout)),
+        simple: () => ({ styled: drawn(before, after, paintFor(process.stdout)) }),
         json: () => ({ before: value(before), after: value(after) }),
       })
     })

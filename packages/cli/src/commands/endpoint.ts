@@ -10,6 +10,7 @@ import { quoted } from '../output/fields.ts'
 import { structOf } from '../output/json.ts'
 import { show } from '../output/show.ts'
 import { tableOf } from '../output/table.ts'
+import { warn } from '../output/terminal.ts'
 import { sizeOf, timeOf } from '../output/units.ts'
 import { wholeNumber } from '../ranges.ts'
 
@@ -69,7 +70,7 @@ function health(endpoint: Command): void {
     })
     const ill = found.filter((one) => !one.health)
     if (ill.length === 0) return
-    if (globalsOf(command).writeOut === 'simple') process.stderr.write(ill.map(healthLine).join(''))
+    if (globalsOf(command).writeOut === 'simple') warn(ill.map(healthLine).join(''))
     throw new CommandError('unhealthy cluster')
   })
   example(command, 'quorate endpoint health --cluster')
@@ -119,7 +120,7 @@ async function answersOf<T>(
     if (one.status === 'fulfilled') answers.push([name, one.value])
     else {
       why = (one.reason as Error).message
-      process.stderr.write(`Failed to get the ${what} of endpoint ${name} (${why})\n`)
+      warn(`Failed to get the ${what} of endpoint ${name} (${why})\n`)
     }
   }
   tell(answers)

@@ -23,7 +23,10 @@ export function register(program: Command): void {
       prose(`Write keys and values to a file of JSON, YAML or .env, or to a folder with a file for each.
 
 All are as of one revision, however many there are. Keys with leases are left out: a lock or a
-server's address would stay for ever where it is imported. quorate import reads what this writes.`),
+server's address would stay for ever where it is imported. quorate import reads what this writes.
+
+A .env file is safe to source in a shell. The export fails if a key would control the shell (PATH,
+BASH_ENV), or if a value cannot be quoted for both shells and dotenv parsers.`),
     )
     .option('-o, --output <file>', 'a name that ends with .json, .yaml, .env or /; else to stdout')
     .addOption(formatOption())

@@ -7,6 +7,7 @@ import { clientTo, connect, endpointsOf } from '../connect.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { write } from '../output/show.ts'
+import { warn } from '../output/terminal.ts'
 import { bad, wholeNumber } from '../ranges.ts'
 
 interface MirrorOptions {
@@ -143,7 +144,7 @@ class Copy {
       } catch (thrown) {
         const { retryable, outcome, message } = thrown as QuorateError
         if (!retryable && outcome !== 'unknown') throw thrown
-        process.stderr.write(`The destination does not answer: ${message}\n`)
+        warn(`The destination does not answer: ${message}\n`)
         await sleep(RETRY_MS)
       }
     }

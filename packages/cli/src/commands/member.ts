@@ -158,9 +158,9 @@ function add(member: Command): void {
       )
       const how = [
         '',
-        `ETCD_NAME=${quoted(name)}`,
-        `ETCD_INITIAL_CLUSTER=${quoted(cluster.join())}`,
-        `ETCD_INITIAL_ADVERTISE_PEER_URLS=${quoted(peerUrls)}`,
+        `ETCD_NAME=${shellQuoted(name)}`,
+        `ETCD_INITIAL_CLUSTER=${shellQuoted(cluster.join())}`,
+        `ETCD_INITIAL_ADVERTISE_PEER_URLS=${shellQuoted(peerUrls)}`,
         'ETCD_INITIAL_CLUSTER_STATE="existing"\n',
       ].join('\n')
       const as = response.member?.isLearner ? ' as learner' : ''
@@ -195,4 +195,9 @@ function byId(
     .argument('<id>', '', idOf)
     .action((id: bigint) => action(command, id))
   example(command, `quorate member ${name} 8e9e05c52164694d`)
+}
+
+/** Double quotes as etcdctl prints them. Scripts source these lines, so `$` and backticks are escaped. */
+function shellQuoted(text: string): string {
+  return quoted(text).replace(/[$`]/g, '\\$&')
 }

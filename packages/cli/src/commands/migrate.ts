@@ -11,6 +11,7 @@ import { CommandError, EXIT } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
+import { warn } from '../output/terminal.ts'
 import { sizeOf } from '../output/units.ts'
 import { withTemporaryDir } from '../temporary.ts'
 import { type Founders, foundersOptions } from './clusters.ts'
@@ -159,5 +160,5 @@ function adviceOn({ message, advice }: CommandError, bytes: number): string | un
 }
 
 function say(text: string): void {
-  process.stderr.write(`${text}\n`)
+  warn(`${text}\n`)
 }

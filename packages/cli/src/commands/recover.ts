@@ -4,6 +4,7 @@ import { clusterPath, ownersCall } from '../clusters.ts'
 import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
+import { warn } from '../output/terminal.ts'
 import { isAgreed } from '../prompt.ts'
 
 interface RecoverOptions {
@@ -49,7 +50,7 @@ only the lost ones had is gone. You are asked before.`),
         ({ name, last }) =>
           `  ${name.padEnd(10)}${last === null ? 'does not answer' : `has the log up to ${last.index} of term ${last.term}`}\n`,
       )
-      process.stderr.write(lines.join(''))
+      warn(lines.join(''))
       const [best] = standings.toSorted((a, b) => compareLogs(b.last, a.last))
       const name = wanted ?? (best?.last == null ? undefined : best.name)
       if (name === undefined)

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
 import { durationOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
-import { paintFor } from '../output/terminal.ts'
+import { paintFor, printable } from '../output/terminal.ts'
 import { interruption } from '../signals.ts'
 import { drawn } from '../top/draw.ts'
 import { type Look, lookerAt } from '../top/look.ts'
@@ -74,7 +74,7 @@ async function live(look: () => Promise<Look>, first: Look, interval: number): P
       now = next
       problem = ''
     } catch (error) {
-      problem = `No answer: ${(error as Error).message}`
+      problem = `No answer: ${printable((error as Error).message)}`
     }
   }
 }

@@ -10,7 +10,7 @@ import { headerFields, kvFields, kvOf, linesOf } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
 import { structOf } from '../output/json.ts'
 import { show, write } from '../output/show.ts'
-import { flushed } from '../output/terminal.ts'
+import { flushed, warn } from '../output/terminal.ts'
 import { bad, rangeOf, wholeNumber } from '../ranges.ts'
 import { runCommand } from '../spawn.ts'
 
@@ -87,7 +87,7 @@ function orderOf(words: readonly string[], raw: readonly string[], options: Watc
 async function interactive(command: Command, client: Client): Promise<void> {
   for await (const line of linesOfInput()) {
     const [name, ...words] = wordsOf(line)
-    const refuse = (why: string) => process.stderr.write(`Invalid command ${line} (${why})\n`)
+    const refuse = (why: string) => warn(`Invalid command ${line} (${why})\n`)
     if (name !== 'watch') {
       refuse('only watch is known here')
       continue
@@ -128,7 +128,7 @@ async function follow(command: Command, client: Client, order: Order): Promise<v
     }
   } catch (error) {
     if (error instanceof CommandError) throw error
-    process.stderr.write(`watch was canceled (${(error as QuorateError).message})\n`)
+    warn(`watch was canceled (${(error as QuorateError).message})\n`)
   }
 }
 

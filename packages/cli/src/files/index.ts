@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises'
 import { Option } from 'commander'
 import { CommandError, EXIT, fileError } from '../errors.ts'
 import { readAll } from '../input.ts'
-import { print } from '../output/terminal.ts'
+import { print, printable } from '../output/terminal.ts'
 import { removing } from '../temporary.ts'
 import { type Format, type Item, unreadable } from './item.ts'
 import { placeOf } from './place.ts'
@@ -47,7 +47,8 @@ export async function writeItems(
   const name = formatOf(file, given)
   if (file === undefined) {
     if (name === 'folder') throw new CommandError('A folder needs a name', EXIT.badArguments)
-    for await (const piece of (await textFormat(name)).write(items)) await print(piece)
+    for await (const piece of (await textFormat(name)).write(items))
+      await print(process.stdout.isTTY ? printable(piece, true) : piece)
     return
   }
   try {

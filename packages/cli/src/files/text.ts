@@ -80,22 +80,36 @@ export const env: Format = {
   },
 }
 
-/** The first way to write it that reads as it was. */
+/** Variables that make a shell or the programs it starts run other code, whatever their value. */
+const RUNS_CODE =
+  /^(BASH(_\w+|OPTS|PID)?|SHELL(OPTS)?|PS[0-4]|PROMPT_COMMAND|IFS|HOME|ZDOTDIR|(CD|F|MAIL|MODULE_|GCONV_)?PATH|(f|module_)?path|\w+_functions|(READ)?NULLCMD|HISTFILE|LD_(PRELOAD|AUDIT|LIBRARY_PATH)|DYLD_\w+|NODE_(OPTIONS|PATH))$/
+/** Variables that bash or zsh evaluates as arithmetic, which can run commands: `a[$(id)]`. */
+const ARITHMETIC =
+  /^(S?RANDOM|SECONDS|LINENO|OPTIND|HIST(CMD|SIZE)|SAVEHIST|MAILCHECK|TMOUT|SHLVL|FUNCNEST|COLUMNS|LINES|E?[UG]ID|ERRNO|KEYTIMEOUT|LISTMAX|PERIOD|REPORT(TIME|MEMORY)|TRY_BLOCK_\w+|ZLE_RPROMPT_INDENT)$/
+/** Variables whose value a shell expands again later, as a prompt or a file name. */
+const EXPANDED = /^(ENV|[RS]?PROMPT[2-4]?|prompt|RPS[12]|PROMPT_EOL_MARK)$/
+
+/** Returns a line that a shell and a dotenv parser both read as exactly this value. */
 function lineOf({ key, value }: Item): string {
-  const [name, text] = [key, value].map((bytes) => Buffer.from(bytes).toString()) as [
-    string,
-    string,
-  ]
+  const [name, text] = [Buffer.from(key).toString(), Buffer.from(value).toString()]
   if (!/^[A-Za-z_]\w*$/.test(name))
     throw unreadable(
       `${printable(name)} is no name of a variable: export a longer PREFIX, or to another format`,
     )
-  const bare = /^[\w./:@%+,-]*$/.test(text) ? [''] : []
-  const quote = [...bare, '"', "'", '`'].find((one) => {
-    const back = parseEnv(`${name}=${one}${text}${one}\n`)
-    return Object.keys(back).length === 1 && Buffer.from(back[name] ?? '').equals(value)
-  })
-  if (quote === undefined)
-    throw unreadable(`The value of ${name} can't be written in .env: export to another format`)
-  return `${name}=${quote}${text}${quote}\n`
+  if (
+    RUNS_CODE.test(name) ||
+    (ARITHMETIC.test(name) && !/^\d*$/.test(text)) ||
+    (EXPANDED.test(name) && /[$`/]/.test(text))
+  )
+    throw unreadable(
+      `${name} can't be written in .env: setting it could run code in a shell that sources the file. Rename the key, or export to JSON or YAML.`,
+    )
+  // Shells and dotenv parsers share no escape syntax, so only values that need none are written.
+  const quote = /^[\w./:@%+,-]*$/.test(text) ? '' : text.includes("'") ? '"' : "'"
+  const line = `${name}=${quote}${text}${quote}\n`
+  const isLiteral = !text.includes('\0') && (quote !== '"' || !/["$`\\]/.test(text))
+  if (isLiteral && Buffer.from(parseEnv(line)[name] ?? '').equals(value)) return line
+  throw unreadable(
+    `The value of ${name} can't be written in .env so that shells and dotenv parsers both read it literally. Export to JSON or YAML.`,
+  )
 }

@@ -7,8 +7,13 @@ import { tableOf } from './table.ts'
 import { printable } from './terminal.ts'
 
 /** Text with its line ends, and bytes of keys and values. */
-export type Text = string | Parts
+export type Text = string | Parts | Styled
 export type Parts = readonly (string | Uint8Array)[]
+
+/** Text with our own colors. The caller has already passed untrusted parts through `printable`. */
+interface Styled {
+  readonly styled: string
+}
 
 /** What came of a command, for people and for programs. */
 export interface Answer {
@@ -29,13 +34,13 @@ export function show(command: Command, answer: Answer): void {
 }
 
 /**
- * Bytes are what others have put there. Files and pipes get them as they are; a terminal shows what
- * it would else obey.
+ * Writes to stdout. Keys, values, names and error messages come from the cluster, so control
+ * characters are escaped on a terminal. Files and pipes get the exact bytes.
  */
 export function write(text: Text): void {
-  const isScreen = process.stdout.isTTY
-  const parts = (typeof text === 'string' ? [text] : text).map((part) =>
-    Buffer.from(isScreen && typeof part !== 'string' ? printable(part, true) : part),
+  const isStyled = typeof text === 'object' && 'styled' in text
+  const parts = (isStyled ? [text.styled] : typeof text === 'string' ? [text] : text).map((part) =>
+    Buffer.from(process.stdout.isTTY && !isStyled ? printable(part, true) : part),
   )
   const bytes = Buffer.concat(parts)
   if (bytes.length > 0) process.stdout.write(bytes)

@@ -35,6 +35,11 @@ function escaped(char: string): string {
   return SHORT[char] ?? (code < 0x100 ? `\\x${digits.padStart(2, '0')}` : `\\u{${digits}}`)
 }
 
+/** Writes a message to stderr with control characters escaped: it may quote the server. */
+export function warn(text: string): void {
+  process.stderr.write(printable(text, true))
+}
+
 /** Writes to stdout, and waits where its reader is slow: there may be much more to come. */
 export async function print(text: string): Promise<void> {
   if (!process.stdout.write(text)) await once(process.stdout, 'drain')

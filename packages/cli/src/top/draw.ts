@@ -32,7 +32,7 @@ function headOf({ members, leases, alarms }: Look, columns: number, paint: Paint
     ...(header ? [`revision ${header.revision}`, sizeOf(dbSize)] : []),
     ...(leases === undefined ? [] : [`${leases} leases`]),
   ]
-  const alarm = alarms.length > 0 ? [paint('red', `Alarms: ${alarms.join(', ')}`)] : []
+  const alarm = alarms.length > 0 ? [paint('red', `Alarms: ${printable(alarms.join(', '))}`)] : []
   const style = leader === undefined ? 'red' : 'bold'
   return [paint(style, printable(parts.join(', ')).slice(0, columns)), ...alarm]
 }
