@@ -1,92 +1,185 @@
-/** `quorate deploy`, where a script stands for wrangler and a server for what is deployed. */
+/** `quorate deploy`, `init --service` and `doctor`, with a fake wrangler and an in-process cluster. */
+import '../../../test/harness/digest.ts'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { AWAY, Deployment } from '../../../test/worker/deployment.ts'
+import type { Account, Binding } from './fake-wrangler.ts'
 
-/** Writes down what it is told, and keeps a secret. */
-const WRANGLER = `#!/bin/sh
-cd "$(dirname "$0")"
-echo "$*" >> calls
-case "$1 $2" in
-  deploy*) echo "{\\"type\\":\\"deploy\\",\\"targets\\":[\\"$URL\\"]}" > "$WRANGLER_OUTPUT_FILE_PATH" ;;
-  'secret list') test -f secret && echo '[{"name":"QUORATE_ROOT_PASSWORD"}]' || echo '[]' ;;
-  'secret put') cat > secret ;;
-esac
-`
+// Each test starts many short processes.
+vi.setConfig({ testTimeout: 180_000 })
 
-async function account() {
+const beside = (path: string) => fileURLToPath(new URL(path, import.meta.url))
+const PASSWORD = "it's $correct"
+const MEMBERS = { name: 'MEMBERS', type: 'durable_object_namespace', class_name: 'QuorateMember' }
+const SECRET = { name: 'QUORATE_ROOT_PASSWORD', type: 'secret_text' }
+const variable = (name: string, text: string): Binding => ({ name, type: 'plain_text', text })
+const deployed = (...bindings: Binding[]): Account => ({
+  versions: [{ bindings: [MEMBERS, ...bindings] }],
+  live: [0],
+})
+
+async function setUp(initial: Account = { versions: [], live: [] }) {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
-  writeFileSync(join(dir, 'wrangler'), WRANGLER, { mode: 0o700 })
-  const calls: object[] = []
-  // Where a Worker is new, Cloudflare does not know it at once.
+  const script = `#!/bin/sh\nexec '${process.execPath}' '${beside('fake-wrangler.ts')}' "$@"\n`
+  writeFileSync(join(dir, 'wrangler'), script, { mode: 0o700 })
+  writeFileSync(join(dir, 'account.json'), JSON.stringify(initial))
+  const account = (): Account => JSON.parse(readFileSync(join(dir, 'account.json'), 'utf8'))
+  let deployment: Deployment | undefined
+  let isKnown = initial.live.length > 0
   const server = createServer(async (request, response) => {
-    const { method, url, headers } = request
-    calls.push({ method, url, login: headers.authorization, body: await text(request) })
-    response.writeHead(calls.length === 1 ? 404 : 200).end(calls.length === 1 ? '<html>' : '{}')
+    const [body, wasKnown] = [await text(request), isKnown]
+    isKnown = true
+    // Cloudflare does not know a new Worker's address at once.
+    if (!wasKnown) return void response.writeHead(404).end('<html>')
+    deployment ??= new Deployment({ QUORATE_ROOT_PASSWORD: account().password ?? PASSWORD }, AWAY)
+    const { method = '', url = '', headers } = request
+    const init = { method, headers: headers as Record<string, string>, ...(body && { body }) }
+    const answer = await deployment.fetch(url, init)
+    response.writeHead(answer.status, Object.fromEntries(answer.headers)).end(await answer.text())
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => {
     server.close()
     rmSync(dir, { recursive: true })
   })
-  const URL = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const quorate = async (...args: readonly string[]) => {
-    const bin = fileURLToPath(new globalThis.URL('../bin/quorate.js', import.meta.url))
-    const child = spawn(process.execPath, [bin, ...args], {
+    const PATH = [dir, process.env.PATH].join(delimiter)
+    const child = spawn(process.execPath, [beside('../bin/quorate.js'), ...args], {
       cwd: dir,
-      env: { ...process.env, URL, PATH: [dir, process.env.PATH].join(delimiter) },
-      stdio: ['ignore', 'pipe', 'ignore'],
+      env: { ...process.env, URL: url, ACCOUNT: dir, PATH, QUORATE_COMMAND_TIMEOUT: '1m' },
+      stdio: ['ignore', 'pipe', 'pipe'],
     })
-    const [said] = await Promise.all([text(child.stdout), once(child, 'exit')])
-    return { said, code: child.exitCode }
+    const [out, err] = await Promise.all([
+      text(child.stdout),
+      text(child.stderr),
+      once(child, 'exit'),
+    ])
+    return { out, err, code: child.exitCode }
   }
-  const read = (name: string) =>
-    existsSync(join(dir, name)) ? readFileSync(join(dir, name), 'utf8') : undefined
-  return { URL, calls, quorate, read }
+  const asRoot = (args: string) =>
+    quorate(
+      '--endpoints',
+      url,
+      '--user',
+      `root:${account().password ?? PASSWORD}`,
+      ...args.split(' '),
+    )
+  return { dir, url, account, quorate, asRoot }
 }
 
-test('a Worker is deployed, closed, and has its cluster; the second time it keeps both', async () => {
-  const { URL, calls, quorate, read } = await account()
-  const regions = ['--regions', 'weur,enam,apac']
-  const dry = await quorate('deploy', ...regions, '--dry-run')
-  expect(dry.said.match(/^(wrangler \w+|quorate .* create)/gm)).toHaveLength(3)
-  expect(read('calls')).toBe(undefined)
+test('the first deploy creates the Worker, a password, and the user that init binds as', async () => {
+  const { dir, url, account, quorate, asRoot } = await setUp()
+  writeFileSync(join(dir, 'wrangler.toml'), 'name = "app"\n')
+  expect((await quorate('deploy', '--dry-run')).out).toContain('wrangler deploy --name quorate')
+  expect(account().live).toEqual([])
 
-  const { said, code } = await quorate('deploy', ...regions)
-  expect(code).toBe(0)
-  const secret = read('secret') ?? ''
-  expect(secret).toHaveLength(32)
-  expect(said).toContain(`QUORATE_ENDPOINTS=${URL}\n`)
-  expect(said).toContain(`QUORATE_PASSWORD=${secret}\n`)
-  expect(
-    read('calls'),
-  ).toBe(`deploy --name quorate --var QUORATE_MEMBERS:m1,m2,m3 QUORATE_REGIONS:weur,enam,apac
-secret list --name quorate
-secret put QUORATE_ROOT_PASSWORD --name quorate
-`)
-  expect(calls.at(-1)).toEqual({
-    method: 'POST',
-    url: '/clusters/default',
-    login: `Basic ${btoa(`root:${secret}`)}`,
-    body: '',
+  const { out, err, code } = await quorate('deploy', '--regions', 'weur,enam,apac')
+  expect(code, err).toBe(0)
+  const { password, versions } = account()
+  expect(password).toHaveLength(32)
+  expect(versions[0]?.bindings).toEqual([
+    MEMBERS,
+    variable('QUORATE_MEMBERS', 'm1,m2,m3'),
+    variable('QUORATE_REGIONS', 'weur,enam,apac'),
+    SECRET,
+  ])
+  expect(out).toContain(`QUORATE_ENDPOINTS=${url}\n`)
+  expect(out).toContain(`QUORATE_PASSWORD=${password}\n`)
+  expect(out).toContain('props = { user = "app" }')
+  expect(JSON.parse((await asRoot('role get app -w json')).out).perm).toEqual([
+    { permType: 2, key: 'AA==', range_end: 'AA==' },
+  ])
+  await quorate('init', '--service', '--yes')
+  expect((await asRoot('doctor')).out).toContain('✓ wrangler.toml is as it should be')
+})
+
+test('doctor reports bindings whose calls the deployment would reject', async () => {
+  const { dir, asRoot } = await setUp(deployed(SECRET))
+  await asRoot('clusters create default')
+  await asRoot('user add idle --no-password')
+  const services = [undefined, { user: 'gone' }, { user: 'idle' }].map((props, i) => {
+    return { binding: `Q${i}`, service: 'config', entrypoint: 'QuorateBinding', props }
   })
+  writeFileSync(join(dir, 'wrangler.jsonc'), JSON.stringify({ services }))
+  const { out, code } = await asRoot('doctor')
+  expect(out).toMatch(/✗ .* Q0 has no props.user/)
+  expect(out).toMatch(/✗ .* Q1 .* does not exist/)
+  expect(out).toMatch(/✗ .* Q2 .* has no permissions/)
+  expect(code).toBe(5)
+})
 
-  const again = await quorate('deploy')
-  expect(again.said).toContain('Its password is what it was')
-  expect(read('secret')).toBe(secret)
-  expect(calls).toHaveLength(2)
+test('a later deploy keeps bindings, variables, secrets, limits and workers.dev', async () => {
+  const bindings = [
+    MEMBERS,
+    variable('QUORATE_MEMBERS', 'a,b,c'),
+    variable('QUORATE_REGIONS', 'oc,me,afr'),
+    variable('QUORATE_BACKUP_KEEP', '99'),
+    { name: 'BACKUPS', type: 'r2_bucket', bucket_name: 'backups', jurisdiction: 'eu' },
+    SECRET,
+  ]
+  const version = { bindings, script_runtime: { limits: { cpu_ms: 300_000 } } }
+  const before = { versions: [version], live: [0], workersDev: false, password: PASSWORD }
+  const { account, quorate } = await setUp(before)
+  const { out } = await quorate('--password', 'another password', 'deploy')
+  expect(account()).toEqual({ ...before, versions: [version, version], live: [1] })
+  expect(out).toContain('"user": "app"')
+
+  expect((await quorate('deploy', '--regions', 'weur')).code).toBe(128)
+  await quorate('deploy', '--regions', 'weur,enam,apac')
+  expect(account().versions[2]?.bindings).toEqual(
+    expect.arrayContaining(bindings.with(2, variable('QUORATE_REGIONS', 'weur,enam,apac'))),
+  )
+})
+
+test('a later deploy never widens the permissions of the app user', async () => {
+  const { asRoot } = await setUp(deployed(SECRET))
+  await asRoot('deploy')
+  expect((await asRoot('user list')).out).toBe('root\n')
+  await asRoot('role add app')
+  expect((await asRoot('deploy --app-user')).out).toContain('Created the user app')
+  expect((await asRoot('role get app')).out).toBe('Role app\nKV Read:\nKV Write:\n')
+  await asRoot('user revoke-role app app')
+  expect((await asRoot('deploy --app-user')).out).toContain('already exists')
+  expect((await asRoot('user get app')).out).toBe('User: app\nRoles:\n')
+})
+
+test('an existing Worker gets a password only on request', async () => {
+  const { url, account, quorate } = await setUp(deployed())
+  expect((await quorate('deploy')).out).toContain('has no root password')
+  expect(account().password).toBe(undefined)
+  const { out } = await quorate('--endpoints', url, '--password', PASSWORD, 'deploy')
+  expect(account().password).toBe(PASSWORD)
+  expect(out).toContain(`QUORATE_PASSWORD='it'\\''s $correct'\n`)
+})
+
+const two = (...bindings: Binding[]) => [...deployed(SECRET).versions, { bindings }]
+
+test.each<[string, Account]>([
+  ['Cannot determine', { ...deployed(SECRET), failure: 10000 }],
+  ['No single version', { versions: two(MEMBERS, SECRET), live: [0, 1] }],
+  ['not a Quorate deployment', { versions: two(), live: [1] }],
+  ['add or lose these bindings or secrets: QUORATE_ROOT', { versions: two(MEMBERS), live: [0] }],
+])('deploy stops rather than guess: %s', async (message, before) => {
+  const { account, quorate } = await setUp(before)
+  const { err, code } = await quorate('deploy')
+  expect(err).toContain(message)
+  expect(code).toBe(1)
+  expect(account().live).toEqual(before.live)
 })
 
 test('what could not work is refused before anything is deployed', async () => {
-  const { quorate, read } = await account()
+  const { quorate, account } = await setUp()
   expect((await quorate('deploy', '--regions', 'moon')).code).toBe(128)
   expect((await quorate('--password', 'short', 'deploy')).code).toBe(128)
-  expect(read('calls')).toBe(undefined)
+  expect((await quorate('deploy', '--app-user', 'root')).code).toBe(128)
+  expect(account().versions).toEqual([])
 })

@@ -10,6 +10,7 @@ const SIGNAL = 'compatibility_flags = ["enable_request_signal"]\n'
 const MEMBERS = '[[durable_objects.bindings]]\nname = "MEMBERS"\nclass_name = "QuorateMember"\n'
 const MIGRATION = '[[migrations]]\ntag = "v1"\nnew_sqlite_classes = ["QuorateMember"]\n'
 const SERVICE = '[[services]]\nbinding = "Q"\nservice = "quorate"\n'
+const BOUND = '[[services]]\nbinding = "Q"\nservice = "config"\nentrypoint = "QuorateBinding"\n'
 
 test.each([
   ['', 'well', ''],
@@ -50,20 +51,25 @@ test.each([
   ],
   [SERVICE, 'wrong', 'the public door'],
   [`${SERVICE}entrypoint = "QuorateBinding"\n`, 'well', 'as it should be'],
-])('of %j it says that it is %s: %s', (text, state, what) => {
+  [`${BOUND}props = { user = "app", prefx = "a/" }\n`, 'wrong', 'unknown prop "prefx"'],
+  [`${BOUND}props = { user = 1 }\n`, 'wrong', 'not a string'],
+  [`${BOUND}props = { cluster = "A B" }\n`, 'wrong', 'not a cluster name'],
+  [`${BOUND}props = "app"\n`, 'wrong', 'not an object'],
+  [`${BOUND.replace('[[', '[[env.prod.')}props = { usr = "a" }\n`, 'wrong', 'of env.prod'],
+])('of %j it says that it is %s: %s', async (text, state, what) => {
   const dir = folder()
   if (text !== '') writeFileSync(join(dir, 'wrangler.toml'), text)
-  const found = projectFindings(dir)
+  const found = await projectFindings(dir)
   expect(found).toHaveLength(text === '' ? 0 : 1)
   if (text !== '') expect(found[0]).toMatchObject({ state, what: expect.stringContaining(what) })
 })
 
-test('data that others can read is theirs, too', () => {
+test('data that others can read is theirs, too', async () => {
   const dir = folder()
   mkdirSync(join(dir, '.quorate'), { mode: 0o700 })
-  expect(projectFindings(dir)).toMatchObject([{ state: 'well' }])
+  expect(await projectFindings(dir)).toMatchObject([{ state: 'well' }])
   chmodSync(join(dir, '.quorate'), 0o750)
-  expect(projectFindings(dir)).toMatchObject([{ state: 'wrong' }])
+  expect(await projectFindings(dir)).toMatchObject([{ state: 'wrong' }])
 })
 
 test('it says what a cluster can bear', () => {

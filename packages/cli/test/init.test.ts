@@ -84,10 +84,34 @@ test('a binding is added, and no module is touched', async () => {
   const dir = project({ 'wrangler.toml': plain })
   await init('--service', '--yes')
   expect(listAt(findConfig(dir).data, ['services'])).toEqual([
-    { binding: 'QUORATE', service: 'quorate', entrypoint: 'QuorateBinding' },
+    {
+      binding: 'QUORATE',
+      service: 'quorate',
+      entrypoint: 'QuorateBinding',
+      props: { user: 'app' },
+    },
   ])
   await init('--service')
   await expect(init('--service', 'other', '--yes')).rejects.toThrow('another binding')
+})
+
+test.each([
+  ['wrangler.jsonc', '{ "name": "app" }\n'],
+  ['wrangler.toml', 'services = [{ binding = "A", service = "a" }]\n'],
+])('a binding in %s names the chosen user and cluster', async (name, text) => {
+  const dir = project({ [name]: text })
+  await init('--service', '--app-user', 'shop', '--cluster-name', 'prod', '--yes')
+  expect(listAt(findConfig(dir).data, ['services']).at(-1)?.props).toEqual({
+    user: 'shop',
+    cluster: 'prod',
+  })
+})
+
+test('an existing binding without a user is reported', async () => {
+  const service = 'binding = "QUORATE"\nservice = "quorate"\nentrypoint = "QuorateBinding"\n'
+  project({ 'wrangler.toml': `[[services]]\n${service}` })
+  await init('--service')
+  expect(process.stderr.write).toHaveBeenCalledWith(expect.stringContaining('no props.user'))
 })
 
 test.each([

@@ -1,28 +1,64 @@
-/** From nothing to a deployed cluster that only its owner gets into. wrangler does the most. */
+/** Deploys a cluster that requires authentication, or updates the code of an existing deployment. */
 import { randomBytes } from 'node:crypto'
-import { cpSync, existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
+import { QuorateError } from '@quorate/client'
 import type { Command } from 'commander'
+import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
+import { MIN_ROOT_PASSWORD_CHARS } from '../../../../src/limits.ts'
 import { ownersCallBy, Refusal } from '../clusters.ts'
+import { clientTo, endpointsOf } from '../connect.ts'
+import { createAppUser } from '../deploy/app-user.ts'
+import {
+  createArguments,
+  createWorker,
+  deployedVersion,
+  updateWorker,
+  type Version,
+  type Worker,
+  withWorker,
+} from '../deploy/worker.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
+import { shellWord } from '../output/shell.ts'
 import { show, write } from '../output/show.ts'
+import { warn } from '../output/terminal.ts'
+import { APP_USER, serviceEntry } from '../project/binding.ts'
+import { snippetFor } from '../project/config.ts'
 import { runWrangler } from '../project/wrangler.ts'
 import { bad } from '../ranges.ts'
-import { withTemporaryDir } from '../temporary.ts'
 
 interface DeployOptions {
-  readonly regions: readonly string[]
+  readonly regions?: readonly string[]
   readonly name: string
+  readonly appUser?: string | true
   readonly dryRun?: boolean
 }
 
+/** What the command line asks for. Undefined fields were not given. */
+interface Plan {
+  readonly globals: Globals
+  readonly name: string
+  readonly cluster: string
+  readonly regions: readonly string[] | undefined
+  readonly password: string | undefined
+  /** The address of an existing deployment. */
+  readonly url: string | undefined
+  readonly binding: ReturnType<typeof serviceEntry>
+  /** Whether to create the binding's user in an existing cluster too. */
+  readonly wantsUser: boolean
+}
+
+interface Outcome {
+  readonly url: string | undefined
+  /** The root password, if this run set it. */
+  readonly password?: string | undefined
+  readonly notes: readonly string[]
+}
+
 const SECRET = 'QUORATE_ROOT_PASSWORD'
-const SHORTEST = 8
+const DEFAULT_REGIONS = ['wnam', 'weur', 'apac']
 /** A name of workers.dev that is new takes a while to be known everywhere. */
 const KNOWN_MS = 180_000
 const LOOK_MS = 2000
@@ -32,20 +68,31 @@ export function register(program: Command): void {
   const command = program
     .command('deploy')
     .description(
-      prose(`Deploy a cluster to your Cloudflare account by wrangler: the Worker, its password, the cluster.
-Said again, it deploys the Worker of this version; password and cluster stay what they are. Clusters
-that are made later have the regions said here, unless told otherwise.`),
+      prose(`Deploy Quorate to your Cloudflare account with wrangler. The first run creates the Worker, its root
+password, the cluster, and a user for service bindings.
+
+Later runs replace only the code. They keep variables, secrets, bindings, crons, routes, workers.dev
+and all users. To also create a missing cluster or user, pass --endpoints and --password.`),
     )
-    .option('--regions <regions>', 'where its members are', listOf, ['wnam', 'weur', 'apac'])
-    .option('--name <name>', 'how the Worker is called', 'quorate')
-    .option('--dry-run', 'say each step, and do none')
+    .option('--regions <regions>', `one for each member (default: ${DEFAULT_REGIONS})`, listOf)
+    .option('--name <name>', 'name of the Worker', 'quorate')
+    .option(
+      '--app-user [name]',
+      `create this user for bindings, also in an existing cluster (default: ${APP_USER})`,
+    )
+    .option('--dry-run', 'print the steps without running them')
     .action(async (options: DeployOptions) => {
-      const unknown = options.regions.find((one) => !isRegion(one))
-      if (unknown !== undefined)
-        throw bad(`there is no region ${unknown}, but ${REGIONS.join(', ')}`)
-      if ((globalsOf(command).password ?? SECRET).length < SHORTEST)
-        throw bad(`the password needs ${SHORTEST} characters: with fewer the Worker lets nobody in`)
-      await deploy(command, options)
+      const plan = planOf(command, options)
+      if (options.dryRun) return write(stepsOf(plan))
+      const outcome = await withWorker(plan.name, async (worker) => {
+        const deployed = await deployedVersion(worker)
+        return deployed === null ? create(worker, plan) : update(worker, deployed, plan)
+      })
+      const { name, cluster, binding } = plan
+      show(command, {
+        simple: () => textOf(plan, outcome),
+        json: () => ({ ...outcome, name, cluster, binding }),
+      })
     })
   example(
     command,
@@ -58,120 +105,184 @@ function listOf(text: string): string[] {
   return text.split(',').map((one) => one.trim())
 }
 
-async function deploy(command: Command, { regions, name, dryRun }: DeployOptions): Promise<void> {
+function planOf(command: Command, { name, regions, appUser }: DeployOptions): Plan {
   const globals = globalsOf(command)
-  const { clusterName: cluster = 'default' } = globals
+  const { clusterName: cluster = DEFAULT_CLUSTER } = globals
+  const password = globals.password ?? /^root:(.*)$/s.exec(globals.user ?? '')?.[1]
+  const unknown = regions?.find((one) => !isRegion(one))
+  if (unknown !== undefined)
+    throw bad(`unknown region "${unknown}". Valid regions: ${REGIONS.join(', ')}`)
+  if (!/^\w[\w-]*$/.test(name))
+    throw bad(`invalid Worker name "${name}". Use letters, digits, "_" and "-".`)
+  // wrangler trims the end of a secret.
+  if (password !== undefined && (password.length < MIN_ROOT_PASSWORD_CHARS || /\s$/.test(password)))
+    throw bad(
+      `the password needs at least ${MIN_ROOT_PASSWORD_CHARS} characters and must not end with whitespace`,
+    )
+  const binding = serviceEntry(name, appUser === true ? undefined : appUser, cluster)
+  // An endpoint from the environment may belong to another deployment.
+  const [endpoint = ''] = endpointsOf(globals)
+  const { hostname } = new URL(endpoint)
+  const isOwn =
+    command.parent?.getOptionValueSource('endpoints') === 'cli' ||
+    (hostname.startsWith(`${name}.`) && hostname.endsWith('.workers.dev'))
+  const url = isOwn ? endpoint.replace(/\/$/, '') : undefined
+  const wantsUser = appUser !== undefined
+  return { globals, name, cluster, regions, password, url, binding, wantsUser }
+}
+
+function initialVariables({ regions = DEFAULT_REGIONS }: Plan): Record<string, string> {
   const members = regions.map((_, i) => `m${i + 1}`)
-  const upload = [
-    ...['deploy', '--name', name],
-    ...['--var', `QUORATE_MEMBERS:${members}`, `QUORATE_REGIONS:${regions}`],
-  ]
-  const secret = ['secret', 'put', SECRET, '--name', name]
-  if (dryRun)
-    return write(`wrangler ${upload.join(' ')}
-wrangler ${secret.join(' ')}   # unless it has one: ${globals.password === undefined ? 'a random one' : 'yours'}
-quorate --endpoints https://${name}.<you>.workers.dev --user root clusters create ${cluster} --regions ${regions}
-`)
-  await inWorkerFolder(async (folder) => {
-    const url = await uploaded(folder, upload)
-    const isSecured = (
-      await runWrangler(folder, ['secret', 'list', '--name', name], 'take')
-    ).includes(`"${SECRET}"`)
-    const password = globals.password ?? randomBytes(24).toString('base64url')
-    if (!isSecured) await runWrangler(folder, secret, 'show', { input: password })
-    const isKnown = !isSecured || globals.password !== undefined
-    if (isKnown) {
-      process.stderr.write('Making the cluster. A new address may take a minute to be known.\n')
-      const owner = { ...globals, endpoints: [url], user: 'root', password }
-      // The default cluster has the list of all others.
-      for (const one of new Set(['default', cluster])) await makeCluster(owner, one, regions)
+  return { QUORATE_MEMBERS: members.join(), QUORATE_REGIONS: regions.join() }
+}
+
+function stepsOf(plan: Plan): string {
+  const { name, cluster, password, binding } = plan
+  return `wrangler deployments status --name ${name}
+# If the Worker does not exist:
+wrangler ${createArguments(name, initialVariables(plan)).join(' ')}
+wrangler secret put ${SECRET} --name ${name}   # ${password === undefined ? 'a random password' : 'your password'}
+quorate --endpoints https://${name}.<you>.workers.dev --user root clusters create ${cluster}
+quorate user add ${binding.props.user} --no-password   # with a role that may read and write all keys
+# If it exists:
+wrangler versions upload --name ${name}   # with the bindings of the deployed version
+wrangler versions deploy <version>@100% --name ${name}
+`
+}
+
+async function create(worker: Worker, plan: Plan): Promise<Outcome> {
+  warn(`Creating the Worker ${plan.name}, which does not exist yet.\n`)
+  const url = (await createWorker(worker, initialVariables(plan))) ?? plan.url
+  const password = plan.password ?? randomBytes(24).toString('base64url')
+  try {
+    await setPassword(worker, password)
+    if (url === undefined) throw new CommandError('it has no route or workers.dev address')
+    return {
+      url,
+      password,
+      notes: await setUp({ ...plan, wantsUser: true }, url, password, KNOWN_MS),
     }
-    const shown = isSecured ? undefined : password
-    show(command, {
-      simple: () => textFor(url, name, cluster, shown),
-      json: () => ({ url, name, cluster, password: shown }),
-    })
-  })
+  } catch (error) {
+    throw unfinished(error, { ...plan, wantsUser: true }, url, password)
+  }
 }
 
-/** Runs it where wrangler's configuration and the Worker are. wrangler writes beside them. */
-function inWorkerFolder(use: (folder: string) => Promise<void>): Promise<void> {
-  const built = fileURLToPath(new URL('worker', import.meta.url))
-  if (!existsSync(built)) return use(fileURLToPath(new URL('../../../..', import.meta.url)))
-  return withTemporaryDir((folder) => {
-    cpSync(built, folder, { recursive: true })
-    return use(folder)
-  })
-}
-
-/** Resolves with where it answers: wrangler writes that down for programs. */
-async function uploaded(folder: string, args: readonly string[]): Promise<string> {
-  const text = await withTemporaryDir(async (dir) => {
-    const file = join(dir, 'output')
-    await runWrangler(folder, args, 'show', { env: { WRANGLER_OUTPUT_FILE_PATH: file } })
-    return existsSync(file) ? readFileSync(file, 'utf8').trim() : ''
-  })
-  const entries = text
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => JSON.parse(line) as { type: string; targets?: string[] })
-  const targets = entries.find(({ type }) => type === 'deploy')?.targets ?? []
-  const url = targets.find((target) => /^https?:/.test(target))
-  if (url !== undefined) return url.replace(/\/$/, '')
-  throw new CommandError(
-    'The Worker is deployed, but wrangler names no address of it',
-    EXIT.error,
-    'Give it a route or workers.dev, then say this again.',
+async function update(worker: Worker, deployed: Version, plan: Plan): Promise<Outcome> {
+  const { url, password, wantsUser } = plan
+  const canSetUp = url !== undefined && password !== undefined
+  if (wantsUser && !canSetUp)
+    throw bad('--app-user needs --endpoints and --password, because the Worker already exists')
+  await updateWorker(worker, deployed, changedVariables(deployed, plan))
+  const notes = ['Updated the code and kept the configuration.']
+  // A deployment may be without a password on purpose, so it gets one only on request.
+  const isUnset = !deployed.bindings.some(
+    ({ name, text = 'true' }) => name === SECRET || (name === 'QUORATE_OPEN' && text === 'true'),
   )
+  if (isUnset && password === undefined)
+    notes.push('The Worker has no root password. To set one, run this again with --password.')
+  try {
+    if (isUnset && password !== undefined) await setPassword(worker, password)
+    if (canSetUp) notes.push(...(await setUp(plan, url, password, isUnset ? KNOWN_MS : 0)))
+    else notes.push('Clusters and users were not checked: that needs --endpoints and --password.')
+  } catch (error) {
+    throw unfinished(error, plan, url, password)
+  }
+  return { url, password: isUnset ? password : undefined, notes }
 }
 
-async function makeCluster(
-  globals: Globals,
+/** The variables that `--regions` changes in an existing Worker. A named cluster needs none. */
+function changedVariables(deployed: Version, { cluster, regions }: Plan): Record<string, string> {
+  if (regions === undefined || cluster !== DEFAULT_CLUSTER) return {}
+  // The edge finds the default cluster by these names, so they must not change.
+  const members = deployed.bindings.find(({ name }) => name === 'QUORATE_MEMBERS')?.text
+  const count = members?.split(',').length ?? DEFAULT_REGIONS.length
+  if (count !== regions.length)
+    throw bad(
+      `--regions lists ${regions.length} regions, but the deployment has ${count} initial members. Use quorate member add and quorate member remove to resize a cluster.`,
+    )
+  return { QUORATE_REGIONS: regions.join() }
+}
+
+async function setPassword({ name, folder }: Worker, password: string): Promise<void> {
+  await runWrangler(folder, ['secret', 'put', SECRET, '--name', name], { input: password })
+}
+
+/**
+ * Creates the cluster and the binding's user if they are missing. Returns notes for the output.
+ * `waitMs` is how long a new address or password may take to start working.
+ */
+async function setUp(plan: Plan, url: string, password: string, waitMs: number): Promise<string[]> {
+  const { cluster, regions, wantsUser, binding } = plan
+  const { authJwtToken: _, ...globals } = plan.globals
+  const owner = { ...globals, endpoints: [url], user: 'root', password, commandTimeout: ANSWER_MS }
+  warn('Setting up the cluster. A new address may take a minute to become reachable.\n')
+  // The default cluster has the list of all others. Its regions come from the Worker's variables.
+  await createCluster(owner, DEFAULT_CLUSTER, waitMs)
+  const isNew =
+    cluster !== DEFAULT_CLUSTER && (await createCluster(owner, cluster, waitMs, regions))
+  // The owner may have deleted the user of an existing cluster on purpose.
+  if (!isNew && !wantsUser) return []
+  const { user } = binding.props
+  return (await createAppUser(await clientTo([url], owner), user))
+    ? [`Created the user ${user} for bindings. To see its permissions: quorate role get ${user}`]
+    : [`The user ${user} already exists. Its permissions were not changed.`]
+}
+
+/** Returns false if a named cluster already exists. Retries for `waitMs`. */
+async function createCluster(
+  owner: Globals,
   cluster: string,
-  regions: readonly string[],
-): Promise<void> {
-  const end = performance.now() + KNOWN_MS
+  waitMs: number,
+  regions?: readonly string[],
+): Promise<boolean> {
+  const end = performance.now() + waitMs
   for (;;) {
     try {
-      // The default cluster is made as the Worker is configured, and refuses to be told.
-      const body = cluster === 'default' ? undefined : { regions }
-      const options = { body, timeout: ANSWER_MS }
-      await ownersCallBy(globals, `/clusters/${cluster}`, options)
-      return
+      const options = { body: regions && { regions }, timeout: ANSWER_MS }
+      await ownersCallBy(owner, `/clusters/${cluster}`, options)
+      return true
     } catch (error) {
-      // A page of Cloudflare's that says that nobody is there yet is no JSON.
-      if (!(error instanceof CommandError || error instanceof SyntaxError)) throw error
-      if (/exists/.test(error.message)) return
-      const isFinal = error instanceof Refusal && error.status === 400
-      if (isFinal || performance.now() > end)
-        throw new CommandError(
-          `The Worker is deployed, but its cluster could not be made: ${error.message}`,
-          EXIT.error,
-          `Its password is ${globals.password}. Try again: quorate --endpoints ${globals.endpoints} --user root clusters create ${cluster}`,
-        )
+      if (!(error instanceof CommandError)) throw error
+      const status = error instanceof Refusal ? error.status : 0
+      if (status === 409) return false
+      if (status === 400 || performance.now() > end) throw error
       await sleep(LOOK_MS)
     }
   }
 }
 
-function textFor(url: string, name: string, cluster: string, password?: string): string {
-  const own = cluster === 'default' ? '' : `\n  export QUORATE_CLUSTER_NAME=${cluster}`
-  return `
-Quorate answers at ${url}
+/** The error for a failure after the upload. It includes a generated password, which is otherwise lost. */
+function unfinished(error: unknown, plan: Plan, url = '<url>', password?: string): unknown {
+  if (!(error instanceof CommandError || error instanceof QuorateError)) return error
+  const again = [
+    `quorate --endpoints ${url} --cluster-name ${plan.cluster}`,
+    `--password=${plan.password === undefined ? password : '<password>'} deploy --name ${plan.name}`,
+    ...(plan.wantsUser ? [`--app-user ${plan.binding.props.user}`] : []),
+  ]
+  return new CommandError(
+    `The Worker is deployed, but its setup failed: ${error.message}`,
+    EXIT.error,
+    `To finish it, run: ${again.join(' ')}`,
+  )
+}
 
-${password === undefined ? 'Its password is what it was.' : 'Keep the password: it is not shown again.'} From here:
-
-  export QUORATE_ENDPOINTS=${url}${own}
-  export QUORATE_USER=root QUORATE_PASSWORD=${password ?? '…'}
-  quorate put hello world
-
-From a Worker of the same account, without the password, by these lines of its wrangler.toml. The
-user may be another one that may do less: quorate user add app
-
-  [[services]]
-  binding = "QUORATE"
-  service = "${name}"
-  entrypoint = "QuorateBinding"
-  props = { user = "root"${cluster === 'default' ? '' : `, cluster = "${cluster}"`} }
-`
+function textOf({ name, cluster, binding }: Plan, { url, password, notes }: Outcome): string {
+  const shell = [
+    `export QUORATE_ENDPOINTS=${shellWord(url ?? '')}`,
+    ...(cluster === DEFAULT_CLUSTER ? [] : [`export QUORATE_CLUSTER_NAME=${cluster}`]),
+    `export QUORATE_USER=root QUORATE_PASSWORD=${password === undefined ? '…' : shellWord(password)}`,
+    'quorate put hello world',
+  ]
+  const indented = (text: string) => text.trimEnd().replace(/^/gm, '  ')
+  const { file, text } = snippetFor(process.cwd(), { path: ['services'], entry: binding })
+  const paragraphs = [
+    [`The Worker ${name} is deployed${url === undefined ? '.' : ` at ${url}`}`, ...notes].join(
+      '\n',
+    ),
+    ...(password === undefined ? [] : ['Save the password below. It is not shown again.']),
+    ...(url === undefined ? [] : ['To use it from a shell:', indented(shell.join('\n'))]),
+    `To use it from a Worker in the same account, add this to its ${file}:`,
+    indented(text),
+  ]
+  return `\n${paragraphs.join('\n\n')}\n`
 }

@@ -12,18 +12,16 @@ export function register(program: Command): void {
   const command = program
     .command('doctor')
     .description(
-      prose(`Look for what is wrong, here and with the cluster: configuration, regions, versions, clocks,
+      prose(`Look for what is wrong, here and with the cluster: configuration, bindings, regions, versions, clocks,
 permissions, health, and who gets in. It says what to do, and ends with 5 if something has to be
 done.`),
     )
     .action(async () => {
-      const findings = [
-        ...projectFindings(process.cwd()),
-        ...(await clusterFindings(command, manifest.version)),
-      ]
+      const cluster = await clusterFindings(command, manifest.version)
+      const findings = [...(await projectFindings(process.cwd(), cluster)), ...cluster.findings]
       const paint = paintFor(process.stdout)
       show(command, {
-        simple: () => findings.map((one) => textOf(one, paint)).join(''),
+        simple: () => ({ styled: findings.map((one) => textOf(one, paint)).join('') }),
         json: () => findings,
       })
       if (findings.some(({ state }) => state === 'wrong')) process.exitCode = EXIT.unhealthy

@@ -2,9 +2,11 @@ import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import type { Command } from 'commander'
 import { CommandError } from '../errors.ts'
+import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
-import { paintFor } from '../output/terminal.ts'
+import { paintFor, warn } from '../output/terminal.ts'
+import { APP_USER, serviceEntry } from '../project/binding.ts'
 import {
   type Addition,
   type Config,
@@ -16,10 +18,12 @@ import {
 import { applyAll, differenceOf, type Edit } from '../project/edit.ts'
 import { hasExport, withExport } from '../project/module.ts'
 import { isAgreed } from '../prompt.ts'
+import { bad } from '../ranges.ts'
 
 interface InitOptions {
   readonly config?: string
   readonly service?: string | true
+  readonly appUser?: string
   readonly yes?: boolean
 }
 
@@ -36,12 +40,18 @@ what is missing to wrangler's configuration and to the Worker's main module; you
 are asked.`),
     )
     .option('--service [name]', 'bind a deployed Worker of Quorate instead, called quorate')
+    .option(
+      '--app-user <name>',
+      `the user that the --service binding acts as (default: ${APP_USER})`,
+    )
     .option('-c, --config <file>', "wrangler's configuration, where it is not found here")
     .option('-y, --yes', "don't ask")
-    .action(async ({ service, config: file, yes = false }: InitOptions) => {
+    .action(async ({ service, appUser, config: file, yes = false }: InitOptions) => {
+      if (appUser !== undefined && !service) throw bad('--app-user needs --service')
       const config = findConfig(process.cwd(), file)
+      const { clusterName } = globalsOf(command)
       const edits = service
-        ? bound(config, service === true ? 'quorate' : service)
+        ? bound(config, serviceEntry(service === true ? 'quorate' : service, appUser, clusterName))
         : embedded(config)
       const changed = edits.map((edit) => relative('', edit.file))
       if (edits.length > 0) {
@@ -76,6 +86,10 @@ const NEXT_BOUND = `Next: npm install @quorate/client, and in the Worker
   import { connect } from '@quorate/client'
 
   const q = connect(env.QUORATE)
+
+The binding acts as the cluster user in props.user. To check that user against a deployment:
+
+  quorate --endpoints <url> --user root doctor
 `
 
 /** wrangler gives an environment none of the bindings that stand above it. */
@@ -92,12 +106,16 @@ function editOf(config: Config, additions: readonly Addition[]): Edit[] {
 }
 
 /** A service binding: another Worker has the cluster. */
-function bound(config: Config, service: string): Edit[] {
-  const entry = { binding: 'QUORATE', service, entrypoint: 'QuorateBinding' }
+function bound(config: Config, entry: ReturnType<typeof serviceEntry>): Edit[] {
   const own = listAt(config.data, ['services']).find(({ binding }) => binding === entry.binding)
-  if (own !== undefined && (own.service !== service || own.entrypoint !== entry.entrypoint))
+  if (own !== undefined && (own.service !== entry.service || own.entrypoint !== entry.entrypoint))
     throw taken(config, entry.binding)
-  return own === undefined ? editOf(config, [{ path: ['services'], entry }]) : []
+  if (own === undefined) return editOf(config, [{ path: ['services'], entry }])
+  if (!(own.props as { readonly user?: unknown } | undefined)?.user)
+    warn(
+      `The binding ${entry.binding} has no props.user, which a deployment with a password needs. Add props.user = "${entry.props.user}" to it.\n`,
+    )
+  return []
 }
 
 /** The members are objects of the Worker itself. */

@@ -7,6 +7,7 @@ import { clientTo, connect, endpointsOf, tlsOf } from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { timeOf } from '../output/units.ts'
+import type { Deployment } from './bindings.ts'
 import { doubtful, type Finding, spreadOf, well, wrong } from './finding.ts'
 
 /** An answer's date is in whole seconds, and it was under way. */
@@ -15,7 +16,10 @@ const SKEW_MS = 5000
 const LAG = 1000n
 const KEY = Buffer.from('quorate-doctor')
 
-export async function clusterFindings(command: Command, version: string): Promise<Finding[]> {
+export async function clusterFindings(
+  command: Command,
+  version: string,
+): Promise<Deployment & { readonly findings: Finding[] }> {
   const globals = globalsOf(command)
   const [url = ''] = endpointsOf(globals)
   const fetch = fetchWith(tlsOf(globals))
@@ -27,12 +31,11 @@ export async function clusterFindings(command: Command, version: string): Promis
     const isChosen = command.parent?.getOptionValueSource('endpoints') !== 'default'
     // An app with its cluster inside has none here.
     const found = isChosen ? wrong : doubtful
-    return [
-      found(
-        `${url} can't be reached: ${(error as Error).message}`,
-        'Say where the cluster is by --endpoints, or start one: quorate dev',
-      ),
-    ]
+    const finding = found(
+      `${url} can't be reached: ${(error as Error).message}`,
+      'Say where the cluster is by --endpoints, or start one: quorate dev',
+    )
+    return { globals, needsUser: undefined, findings: [finding] }
   }
   await answer.text()
   const own = answer.headers.get('quorate-version')
@@ -42,13 +45,15 @@ export async function clusterFindings(command: Command, version: string): Promis
     signal: signal(),
   }).catch(() => null)
   await door?.text()
-  return [
+  const findings = [
     versionFinding(url, own, version),
     ...clockFindings(answer.headers.get('date')),
     ...doorFindings(url, door?.status, own !== null, globals),
     ...(await healthFindings(command)),
     ...(await membersFindings(command, globals, own === null ? null : url)),
   ]
+  const isKnown = own !== null && door !== null && door.status < 500
+  return { globals, needsUser: isKnown ? !door.ok : undefined, findings }
 }
 
 function versionFinding(url: string, own: string | null, version: string): Finding {

@@ -3,16 +3,18 @@ import { existsSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { ANYWHERE, isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
 import { type Config, findConfig, lacksRequestSignal, listAt } from '../project/config.ts'
+import { bindingFindings, bindingsIn, type Deployment, userFindings } from './bindings.ts'
 import { doubtful, type Finding, spreadOf, well, wrong } from './finding.ts'
 
 /** From then on an object stays in memory for whatever it waits for (wrangler.toml). */
 const LATE_DATE = '2026-10-01'
 
-export function projectFindings(dir: string): Finding[] {
-  return [...configFindings(dir), ...dataFindings(join(dir, '.quorate'))]
+/** With a `deployment`, the users of service bindings are checked against it. */
+export async function projectFindings(dir: string, deployment?: Deployment): Promise<Finding[]> {
+  return [...(await configFindings(dir, deployment)), ...dataFindings(join(dir, '.quorate'))]
 }
 
-function configFindings(dir: string): Finding[] {
+async function configFindings(dir: string, deployment?: Deployment): Promise<Finding[]> {
   let config: Config
   try {
     config = findConfig(dir)
@@ -26,9 +28,15 @@ function configFindings(dir: string): Finding[] {
   const isMember = listAt(data, ['durable_objects', 'bindings']).some(
     ({ class_name: className }) => className === 'QuorateMember',
   )
-  const found = [...secretFindings(data), ...bindingFindings(data)]
+  const found = secretFindings(data)
+  const bindings = bindingsIn(data)
+  for (const binding of bindings) {
+    const errors = bindingFindings(binding)
+    found.push(...errors)
+    if (errors.length === 0 && deployment) found.push(...(await userFindings(binding, deployment)))
+  }
   if (isMember) found.push(...memberFindings(data))
-  if (!isMember && listAt(data, ['services']).every(({ service }) => service !== 'quorate'))
+  if (!isMember && bindings.length === 0)
     found.push(doubtful('The Worker has no cluster', 'quorate init gives it one, or a binding.'))
   return found.length === 0
     ? [well(`${name} is as it should be`)]
@@ -66,17 +74,6 @@ function openFinding(data: Config['data']): Finding {
         'QUORATE_OPEN lets everybody in who has the URL',
         'Leave it so only behind a login of your own. Else: npx wrangler secret put QUORATE_ROOT_PASSWORD',
       )
-}
-
-function bindingFindings(data: Config['data']): Finding[] {
-  return listAt(data, ['services'])
-    .filter(({ service, entrypoint }) => service === 'quorate' && entrypoint !== 'QuorateBinding')
-    .map(({ binding }) =>
-      wrong(
-        `the binding ${binding} leads to the public door of Quorate`,
-        'Give it entrypoint = "QuorateBinding".',
-      ),
-    )
 }
 
 function memberFindings(data: Config['data']): Finding[] {

@@ -15,7 +15,7 @@ type Table = Readonly<Record<string, unknown>>
 export interface Addition {
   readonly path: readonly string[]
   readonly isTable?: boolean
-  readonly entry: string | Readonly<Record<string, string | readonly string[]>>
+  readonly entry: string | Readonly<Record<string, string | object>>
 }
 
 export interface Config {
@@ -91,6 +91,19 @@ export function textWith({ file, text }: Config, additions: readonly Addition[])
   }, text)
 }
 
+/** A new list entry to paste, in the format of the project in `dir`. Without a project it is JSONC. */
+export function snippetFor(
+  dir: string,
+  addition: Addition,
+): { readonly file: string; readonly text: string } {
+  const file = NAMES.find((name) => existsSync(join(dir, name))) ?? 'wrangler.jsonc'
+  if (file.endsWith('.toml')) return { file, text: blockOf(addition) }
+  return {
+    file,
+    text: `"${addition.path.join('.')}": ${JSON.stringify([addition.entry], null, 2)}`,
+  }
+}
+
 function tryData(file: string, text: string): Table | undefined {
   try {
     return dataOf(file, text)
@@ -160,5 +173,8 @@ function textOf({ entry }: Addition): string {
 }
 
 function pairsOf(entry: object): string[] {
-  return Object.entries(entry).map(([name, value]) => `${name} = ${JSON.stringify(value)}`)
+  return Object.entries(entry).map(([name, value]) => {
+    const isTable = typeof value === 'object' && !Array.isArray(value)
+    return `${name} = ${isTable ? `{ ${pairsOf(value).join(', ')} }` : JSON.stringify(value)}`
+  })
 }

@@ -1,29 +1,75 @@
 /** wrangler, as the project or the machine has it. */
 import { spawn } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { CommandError } from '../errors.ts'
+import { withTemporaryDir } from '../temporary.ts'
 
 interface Run {
-  /** What it reads. Otherwise it may ask whoever sits at the terminal, to log in for instance. */
+  /** Its stdin. Without it wrangler may prompt at the terminal, for instance to log in. */
   readonly input?: string
-  readonly env?: Readonly<Record<string, string>>
+  /** Returns its stdout instead of showing it. wrangler then never prompts. */
+  readonly capture?: boolean
 }
 
-/** Throws where it fails. `take`: resolves with what it says, which is shown to nobody. */
-export async function runWrangler(
+/** An entry of the output file that wrangler writes for other programs. */
+interface Report {
+  readonly type: string
+  readonly targets?: readonly string[]
+  readonly version_id?: string | null
+  readonly code?: unknown
+}
+
+interface Result {
+  readonly stdout: string
+  readonly reports: readonly Report[]
+}
+
+export class WranglerError extends CommandError {
+  /** The error code of the Cloudflare API, if wrangler reported one. */
+  readonly apiCode: unknown
+
+  constructor(command: string, apiCode: unknown) {
+    super(
+      `wrangler ${command} failed. See its output above.`,
+      undefined,
+      'Completed steps are kept. Fix the cause and run this command again.',
+    )
+    this.apiCode = apiCode
+  }
+}
+
+/** Runs wrangler in `folder`. Throws a WranglerError if it fails. */
+export function runWrangler(
   folder: string,
   args: readonly string[],
-  output: 'show' | 'take',
-  { input, env }: Run = {},
-): Promise<string> {
+  run: Run = {},
+): Promise<Result> {
+  return withTemporaryDir(async (dir) => {
+    const file = join(dir, 'output')
+    const { code, stdout } = await spawnWrangler(folder, args, file, run)
+    const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : []
+    const reports = lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Report)
+    if (code === 0) return { stdout, reports }
+    const command = args.slice(0, args[0] === 'deploy' ? 1 : 2).join(' ')
+    throw new WranglerError(command, reports.find(({ type }) => type === 'command-failed')?.code)
+  })
+}
+
+async function spawnWrangler(
+  folder: string,
+  args: readonly string[],
+  outputFile: string,
+  { input, capture = false }: Run,
+): Promise<{ readonly code: number | null; readonly stdout: string }> {
   const own = join(resolve('node_modules'), '.bin')
   const PATH = [process.env.PATH, own].join(delimiter)
   const child = spawn('wrangler', [...args], {
     cwd: folder,
-    env: { ...process.env, ...env, PATH },
+    env: { ...process.env, PATH, WRANGLER_OUTPUT_FILE_PATH: outputFile },
     // What it says is for people, and stdout is for what comes of the command.
-    stdio: [input === undefined ? 'inherit' : 'pipe', output === 'show' ? 2 : 'pipe', 'inherit'],
+    stdio: [input === undefined ? 'inherit' : 'pipe', capture ? 'pipe' : 2, 'inherit'],
     shell: process.platform === 'win32',
   })
   const exited = new Promise<number | null>((done, fail) => {
@@ -41,10 +87,5 @@ export async function runWrangler(
       isMissing ? 'Install it: npm install --save-dev wrangler' : undefined,
     )
   })
-  if (code === 0) return said
-  throw new CommandError(
-    `wrangler ${args[0]} has failed: what it said is above`,
-    undefined,
-    'What is done stays. Say this again when its reason is gone.',
-  )
+  return { code, stdout: await said }
 }

@@ -1,0 +1,35 @@
+/** The cluster user that apps act as through a service binding. */
+import { type Client, QuorateError } from '@quorate/client'
+import { RoleAdd, RoleGrantPermission, UserAdd, UserGrantRole, UserList } from '@quorate/client/rpc'
+
+/** The key and range end that together mean "all keys". */
+const ALL = Uint8Array.of(0)
+
+/**
+ * Creates a user without a password, and a role of the same name that may read and write all keys.
+ * An existing user or role is never changed, because the owner may have restricted it. Returns
+ * whether the user was created.
+ */
+export async function createAppUser(client: Client, name: string): Promise<boolean> {
+  if ((await client.call(UserList, {})).users.includes(name)) return false
+  if (await isCreated(client.call(RoleAdd, { name })))
+    await client.call(RoleGrantPermission, {
+      name,
+      perm: { permType: 'READWRITE', key: ALL, range_end: ALL },
+    })
+  if (!(await isCreated(client.call(UserAdd, { name, options: { no_password: true } }))))
+    return false
+  await client.call(UserGrantRole, { user: name, role: name })
+  return true
+}
+
+/** etcd rejects a name that is taken with FAILED_PRECONDITION. */
+async function isCreated(call: Promise<unknown>): Promise<boolean> {
+  try {
+    await call
+    return true
+  } catch (error) {
+    if (error instanceof QuorateError && error.code === 'FAILED_PRECONDITION') return false
+    throw error
+  }
+}

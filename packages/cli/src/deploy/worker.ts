@@ -1,0 +1,200 @@
+/**
+ * Creates or updates the Worker through wrangler.
+ *
+ * `wrangler deploy` makes the Worker match the configuration file: it drops other bindings and
+ * resets workers.dev, observability and tail consumers. So only a new Worker is deployed that way.
+ * An existing one gets a new version, which leaves triggers and those settings alone, and the
+ * bindings of that version are copied from the version that serves traffic.
+ */
+import { cpSync, existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { CommandError } from '../errors.ts'
+import { findConfig } from '../project/config.ts'
+import { runWrangler, WranglerError } from '../project/wrangler.ts'
+import { withTemporaryDir } from '../temporary.ts'
+
+export interface Worker {
+  readonly name: string
+  /** Contains the code and wrangler.toml. */
+  readonly folder: string
+}
+
+/** A binding as the Cloudflare API returns it. Variables and secrets are bindings too. */
+interface Binding {
+  readonly name: string
+  readonly type: string
+  readonly text?: string
+  readonly json?: unknown
+  readonly class_name?: string
+}
+
+/** The `resources` of a Worker version in the Cloudflare API. */
+export interface Version {
+  readonly bindings: readonly Binding[]
+  readonly script?: { readonly placement_mode?: string; readonly placement?: object }
+  readonly script_runtime?: { readonly limits?: object }
+}
+
+type Variables = Readonly<Record<string, string>>
+
+/** The error codes of the Cloudflare API for a Worker that does not exist. */
+const NOT_FOUND: readonly unknown[] = [10007, 10090]
+const UNCHANGED = 'The deployed Worker was not changed.'
+
+/** Calls `use` with a folder that has the Worker's code. wrangler writes its cache there. */
+export function withWorker<T>(name: string, use: (worker: Worker) => Promise<T>): Promise<T> {
+  const built = fileURLToPath(new URL('worker', import.meta.url))
+  if (!existsSync(built))
+    return use({ name, folder: fileURLToPath(new URL('../../../..', import.meta.url)) })
+  return withTemporaryDir((folder) => {
+    cpSync(built, folder, { recursive: true })
+    return use({ name, folder })
+  })
+}
+
+/** The version that serves traffic, or null if the Worker does not exist. Throws if that is unclear. */
+export async function deployedVersion(worker: Worker): Promise<Version | null> {
+  const { name, folder } = worker
+  const status = ['deployments', 'status', '--name', name]
+  try {
+    // This first call is not captured, so that wrangler can log in and ask for the account.
+    await runWrangler(folder, status)
+  } catch (error) {
+    if (!(error instanceof WranglerError)) throw error
+    if (NOT_FOUND.includes(error.apiCode)) return null
+    throw new CommandError(
+      `Cannot determine whether the Worker ${name} exists. See wrangler's output above.`,
+      undefined,
+      'Nothing was deployed. Check your login (wrangler whoami), update wrangler, and try again.',
+    )
+  }
+  const { versions } = await query<{ versions?: { version_id: string; percentage: number }[] }>(
+    worker,
+    status,
+  )
+  const id = versions?.find(({ percentage }) => percentage === 100)?.version_id
+  if (id === undefined)
+    throw new CommandError(
+      `No single version of the Worker ${name} serves all traffic, so its configuration is ambiguous.`,
+      undefined,
+      `${UNCHANGED} Finish the gradual deployment first: wrangler versions deploy --name ${name}`,
+    )
+  const version = await versionOf(worker, id)
+  if (!version.bindings.some((one) => one.name === 'MEMBERS' && one.class_name === 'QuorateMember'))
+    throw new CommandError(
+      `The Worker ${name} exists and is not a Quorate deployment: it has no MEMBERS binding.`,
+      undefined,
+      `${UNCHANGED} Choose another name with --name.`,
+    )
+  return version
+}
+
+async function versionOf(worker: Worker, id: string): Promise<Version> {
+  const view = ['versions', 'view', id, '--name', worker.name]
+  const { resources } = await query<{ resources?: Version }>(worker, view)
+  if (resources === undefined || !Array.isArray(resources.bindings)) throw unreadable(view)
+  return resources
+}
+
+async function query<T>({ folder }: Worker, args: readonly string[]): Promise<T> {
+  const { stdout } = await runWrangler(folder, [...args, '--json'], { capture: true })
+  try {
+    // A notice, such as the one about a proxy, may precede the JSON.
+    return JSON.parse(stdout.slice(stdout.search(/^\{/m)))
+  } catch {
+    throw unreadable(args)
+  }
+}
+
+function unreadable(args: readonly string[]): CommandError {
+  return new CommandError(
+    `Cannot read the output of wrangler ${args.join(' ')}.`,
+    undefined,
+    `${UNCHANGED} Update wrangler and try again.`,
+  )
+}
+
+export function createArguments(name: string, variables: Variables): string[] {
+  const pairs = Object.entries(variables).map(([key, value]) => `${key}:${value}`)
+  return ['deploy', '--name', name, '--var', ...pairs]
+}
+
+/** Deploys a new Worker. Returns its URL, or undefined if it has none. */
+export async function createWorker(
+  { name, folder }: Worker,
+  variables: Variables,
+): Promise<string | undefined> {
+  const { reports } = await runWrangler(folder, createArguments(name, variables))
+  const targets = reports.find(({ type }) => type === 'deploy')?.targets ?? []
+  return targets.find((target) => /^https?:/.test(target))?.replace(/\/$/, '')
+}
+
+/** Replaces the code of an existing Worker and sets `variables`. Everything else is kept. */
+export async function updateWorker(
+  worker: Worker,
+  deployed: Version,
+  variables: Variables,
+): Promise<void> {
+  const bindings = [
+    ...deployed.bindings.filter(({ name }) => !Object.hasOwn(variables, name)),
+    ...Object.entries(variables).map(([name, text]) => ({ name, type: 'plain_text', text })),
+  ]
+  await withTemporaryDir(async (dir) => {
+    const file = join(dir, 'wrangler.json')
+    writeFileSync(file, JSON.stringify(updateConfig(worker, { ...deployed, bindings })))
+    // With empty stdin, wrangler does not ask about dashboard settings that the file leaves out.
+    const run = (...args: string[]) =>
+      runWrangler(worker.folder, ['versions', ...args, '--config', file], { input: '' })
+    const { reports } = await run('upload')
+    const id = reports.find(({ type }) => type === 'version-upload')?.version_id
+    if (!id) throw unreadable(['versions', 'upload'])
+    checkBindings(bindings, (await versionOf(worker, id)).bindings)
+    await run('deploy', `${id}@100%`, '--yes')
+  })
+}
+
+/** The wrangler configuration for this release's code with the settings of the deployed version. */
+function updateConfig({ name, folder }: Worker, { bindings, script, script_runtime }: Version) {
+  const { data } = findConfig(folder)
+  const placement = script?.placement ?? (script?.placement_mode && { mode: script.placement_mode })
+  const limits = script_runtime?.limits
+  const metadata = limits || placement ? { limits, placement } : undefined
+  // Secrets have no readable value. The API keeps them.
+  const others = bindings.filter(
+    (one) => one.name !== 'MEMBERS' && !isVariable(one) && !one.type.startsWith('secret_'),
+  )
+  return {
+    name,
+    main: join(folder, String(data.main)),
+    account_id: data.account_id,
+    build: data.build && { ...data.build, cwd: folder },
+    compatibility_date: data.compatibility_date,
+    compatibility_flags: data.compatibility_flags,
+    durable_objects: data.durable_objects,
+    migrations: data.migrations,
+    vars: Object.fromEntries(
+      bindings.filter(isVariable).map((one) => [one.name, one.text ?? one.json]),
+    ),
+    // `unsafe` passes these to the API as they are, whatever their type.
+    unsafe: others.length > 0 || metadata ? { bindings: others, metadata } : undefined,
+  }
+}
+
+function isVariable({ type }: Binding): boolean {
+  return type === 'plain_text' || type === 'json'
+}
+
+/** A version inherits secrets from the latest upload, which after a rollback is not the deployed one. */
+function checkBindings(wanted: readonly Binding[], uploaded: readonly Binding[]): void {
+  const [before = [], after = []] = [wanted, uploaded].map((all) => all.map(({ name }) => name))
+  const changed = [...before, ...after].filter(
+    (one) => before.includes(one) !== after.includes(one),
+  )
+  if (changed.length > 0)
+    throw new CommandError(
+      `The new version would add or lose these bindings or secrets: ${changed.join(', ')}`,
+      undefined,
+      `${UNCHANGED} Secrets are inherited from the latest uploaded version. Correct them with wrangler versions secret, then try again.`,
+    )
+}

@@ -1,0 +1,103 @@
+/** Checks an app's service bindings to Quorate, by themselves and against the cluster. */
+import { QuorateError } from '@quorate/client'
+import { AuthStatus, RoleGet, UserGet } from '@quorate/client/rpc'
+import { DEFAULT_CLUSTER, isName } from '../../../../src/cluster/names.ts'
+import { clientTo, endpointsOf } from '../connect.ts'
+import type { Globals } from '../globals.ts'
+import { APP_USER, ENTRYPOINT } from '../project/binding.ts'
+import { type Config, listAt } from '../project/config.ts'
+import { doubtful, type Finding, wrong } from './finding.ts'
+
+const PROPS = ['user', 'cluster', 'prefix']
+
+interface Binding {
+  /** `the binding QUORATE`, with its environment if it has one. */
+  readonly title: string
+  readonly service: unknown
+  readonly entrypoint: unknown
+  readonly props: unknown
+}
+
+/** The deployment that `--endpoints` names. */
+export interface Deployment {
+  readonly globals: Globals
+  /** Whether it rejects unauthenticated calls. Undefined if it is unreachable or not Quorate. */
+  readonly needsUser: boolean | undefined
+}
+
+/** The bindings to Quorate at the top level and in every environment. */
+export function bindingsIn(data: Config['data']): Binding[] {
+  const environments = Object.keys(data.env ?? {}).map((name) => ['env', name])
+  return [[], ...environments].flatMap((path) =>
+    listAt(data, [...path, 'services'])
+      .filter(({ service, entrypoint }) => service === 'quorate' || entrypoint === ENTRYPOINT)
+      .map(({ binding, service, entrypoint, props = {} }) => {
+        const title = `the binding ${binding}${path.length > 0 ? ` of ${path.join('.')}` : ''}`
+        return { title, service, entrypoint, props }
+      }),
+  )
+}
+
+/** Errors that show in the configuration alone. */
+export function bindingFindings({ title, entrypoint, props }: Binding): Finding[] {
+  if (entrypoint !== ENTRYPOINT)
+    return [
+      wrong(
+        `${title} leads to the public door of Quorate`,
+        `Give it entrypoint = "${ENTRYPOINT}".`,
+      ),
+    ]
+  const valid = `Valid props are the strings ${PROPS.join(', ')}.`
+  if (typeof props !== 'object' || props === null || Array.isArray(props))
+    return [wrong(`the props of ${title} are not an object`, valid)]
+  return Object.entries(props).flatMap(([name, value]) => {
+    if (!PROPS.includes(name)) return [wrong(`${title} has the unknown prop "${name}"`, valid)]
+    if (typeof value !== 'string')
+      return [wrong(`props.${name} of ${title} is not a string`, valid)]
+    return name === 'cluster' && !isName(value)
+      ? [wrong(`props.cluster of ${title} is not a cluster name`, 'Use 1 to 63 of a-z, 0-9 and -.')]
+      : []
+  })
+}
+
+/** Whether the deployment accepts the user of a binding that has no other errors. */
+export async function userFindings(binding: Binding, deployment: Deployment): Promise<Finding[]> {
+  const { title, service, props } = binding
+  const { user, cluster = DEFAULT_CLUSTER } = props as { user?: string; cluster?: string }
+  const { globals } = deployment
+  const urls = endpointsOf(globals)
+  const [, worker = service] = /\/\/([^.]+)\.[^.]+\.workers\.dev\b/.exec(urls[0] ?? '') ?? []
+  const needsUser = worker === service ? deployment.needsUser : undefined
+  if (!user) {
+    const advice = `Add props.user = "${APP_USER}", the user that quorate deploy creates.`
+    return needsUser
+      ? [wrong(`${title} has no props.user, so this deployment rejects all its calls`, advice)]
+      : [doubtful(`${title} has no props.user, which a deployment with a password needs`, advice)]
+  }
+  if (needsUser === undefined) return []
+  const client = await clientTo(urls, { ...globals, clusterName: cluster })
+  const create = `quorate --endpoints ${urls[0]} --cluster-name ${cluster} --password <password> deploy --name ${service} --app-user ${user}`
+  try {
+    if (!needsUser && !(await client.call(AuthStatus, {})).enabled) return []
+    const { roles } = await client.call(UserGet, { name: user })
+    if (roles.includes('root'))
+      return [doubtful(`${title} acts as ${user}, who is an administrator`, 'Use a non-root user.')]
+    for (const role of roles) if ((await client.call(RoleGet, { role })).perm.length > 0) return []
+    return [
+      wrong(
+        `${title} acts as the user ${user}, who has no permissions`,
+        'Grant some with quorate user grant-role and quorate role grant-permission.',
+      ),
+    ]
+  } catch (error) {
+    if (!(error instanceof QuorateError)) throw error
+    if (error.code === 'FAILED_PRECONDITION' && /user name not found/.test(error.message))
+      return [wrong(`${title} acts as the user ${user}, who does not exist`, `Run: ${create}`)]
+    return [
+      doubtful(
+        `cannot check the user ${user} of ${title}: ${error.message}`,
+        `Check that the cluster ${cluster} exists, and run this with --user root.`,
+      ),
+    ]
+  }
+}

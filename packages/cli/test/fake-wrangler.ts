@@ -1,0 +1,66 @@
+/**
+ * Stands in for wrangler and a Cloudflare account, whose state is account.json in $ACCOUNT. Like
+ * wrangler, `deploy` keeps only secrets and crons, and `versions` commands leave triggers alone.
+ */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+export interface Binding {
+  readonly name: string
+  readonly type: string
+  readonly [field: string]: unknown
+}
+
+export interface Account {
+  versions: { bindings: Binding[]; script_runtime?: { limits?: object } }[]
+  /** The indexes of the versions that share the traffic. */
+  live: number[]
+  workersDev?: boolean
+  password?: string
+  /** The API error code that every call fails with. */
+  failure?: number
+}
+
+const { ACCOUNT = '', URL, WRANGLER_OUTPUT_FILE_PATH: reports = '' } = process.env
+const file = join(ACCOUNT, 'account.json')
+const account: Account = JSON.parse(readFileSync(file, 'utf8'))
+const args = process.argv.slice(2)
+const command = args[0] === 'deploy' ? 'deploy' : args.slice(0, 2).join(' ')
+const report = (entry: object) => writeFileSync(reports, `${JSON.stringify(entry)}\n`)
+const latest = account.versions.at(-1)?.bindings ?? []
+
+function upload(variables: [string, unknown][], others: Binding[] = [], limits?: object): number {
+  const bindings = [
+    { name: 'MEMBERS', type: 'durable_object_namespace', class_name: 'QuorateMember' },
+    ...variables.map(([name, text]) => ({ name, type: 'plain_text', text })),
+    ...others,
+    ...latest.filter(({ type }) => type === 'secret_text'),
+  ]
+  return account.versions.push({ bindings, ...(limits && { script_runtime: { limits } }) }) - 1
+}
+
+const code = account.failure ?? (account.live.length === 0 && command !== 'deploy' ? 10007 : 0)
+if (code !== 0) {
+  report({ type: 'command-failed', code })
+  process.exit(1)
+}
+if (command === 'deploy') {
+  const pairs = args.slice(args.indexOf('--var') + 1)
+  account.live = [upload(pairs.map((pair) => pair.split(':') as [string, string]))]
+  account.workersDev = true
+  report({ type: 'deploy', targets: [URL] })
+} else if (command === 'secret put') {
+  account.password = readFileSync(0, 'utf8')
+  latest.push({ name: args[2] ?? '', type: 'secret_text' })
+} else if (command === 'deployments status') {
+  const percentage = 100 / account.live.length
+  const versions = account.live.map((id) => ({ version_id: String(id), percentage }))
+  console.log(JSON.stringify({ versions }))
+} else if (command === 'versions view') {
+  console.log(JSON.stringify({ resources: account.versions[Number(args[2])] }))
+} else if (command === 'versions upload') {
+  const { vars, unsafe } = JSON.parse(readFileSync(args.at(-1) ?? '', 'utf8'))
+  const id = upload(Object.entries(vars), unsafe?.bindings, unsafe?.metadata?.limits)
+  report({ type: 'version-upload', version_id: String(id) })
+} else if (command === 'versions deploy') account.live = [Number.parseInt(args[2] ?? '', 10)]
+writeFileSync(file, JSON.stringify(account))
