@@ -24,6 +24,7 @@ import { EDGE } from './homes.ts'
 import { isEveryday } from './lines.ts'
 import { HELP, OptionError, type Options, parseOptions } from './options.ts'
 import { choosePorts, HOST, type Ports, PortTakenError, urlAt } from './ports.ts'
+import { METRICS, serveProcessMetrics } from './process-metrics.ts'
 import { DistancesError, readDistances } from './rtt.ts'
 import { Runtime, type RuntimeOptions } from './runtime.ts'
 import { tlsOptions } from './tls.ts'
@@ -55,6 +56,7 @@ async function start(options: Options): Promise<void> {
   const place = relative('', data.path) || '.'
   const runtimes = prepare(options, data, ports, env, pids).map((one) => new Runtime(one))
   const servers = options.front ? open(options, data, ports, env) : null
+  if (servers !== null) await serveProcessMetrics(() => pids.values())
   let stopping = false
   const stop = async () => {
     if (stopping) return
@@ -198,7 +200,10 @@ function prepare(
           .join(','),
       },
       secrets: Object.keys(env),
-      others: processes.filter((other) => other.name !== name).map((other) => other.name),
+      others: [
+        ...processes.filter((other) => other.name !== name).map((other) => other.name),
+        ...(options.front ? [METRICS] : []),
+      ],
     }),
   )
   // All that could be refused has been.

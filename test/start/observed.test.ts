@@ -151,6 +151,7 @@ test('metrics of each member are of the format, say what was done, and what the 
   const put = { grpc_service: 'etcdserverpb.KV', grpc_method: 'Put', grpc_type: 'unary' }
   expect(await sum('grpc_server_handled_total', { ...put, grpc_code: 'OK' })).toBe(5)
   expect(await sum('etcd_server_is_leader', {})).toBe(1)
+  expect(await sum('process_resident_memory_bytes', {})).toBeGreaterThan(0)
   await waitFor(async () => (await sum('etcd_mvcc_put_total', {})) === 15, 10_000)
   expect(await sum('etcd_mvcc_put_total', {})).toBe(15)
   expect(await sum('quorate_rows_written_total', {})).toBeGreaterThan(15)

@@ -16,7 +16,21 @@ export async function metrics<E>(
   }
   const answer = await ask(ports.client(context.target, context), call, false)
   const error = errorOf(answer)
-  return error === null
-    ? textAnswer(new TextDecoder().decode(answer.body ?? new Uint8Array(0)))
-    : errorAnswer(error)
+  if (error !== null) return errorAnswer(error)
+  const own = new TextDecoder().decode(answer.body ?? new Uint8Array(0))
+  return textAnswer(own + (await processMetrics(context.env as ProcessEnv)))
+}
+
+interface ProcessEnv {
+  /** Serves the `process_*` metrics under `npm start` and `quorate etcd`. Absent on Cloudflare. */
+  readonly PROCESS_METRICS?: { fetch(url: string): Promise<Response> }
+}
+
+async function processMetrics({ PROCESS_METRICS: starter }: ProcessEnv): Promise<string> {
+  try {
+    return (await (await starter?.fetch('http://starter/'))?.text()) ?? ''
+  } catch {
+    // The member's metrics are still worth returning.
+    return ''
+  }
 }
