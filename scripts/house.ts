@@ -129,6 +129,7 @@ const SHARED = [
   'src/proto/etcd.proto',
   'src/backup/hashkv.ts',
   'src/backup/status.ts',
+  'src/cluster/names.ts',
   'src/cluster/regions.ts',
 ]
 

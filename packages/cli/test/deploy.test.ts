@@ -16,7 +16,7 @@ import type { Account, Binding } from './fake-wrangler.ts'
 // Each test starts many short processes.
 vi.setConfig({ testTimeout: 180_000 })
 
-const beside = (path: string) => fileURLToPath(new URL(path, import.meta.url))
+const beside = (path: string) => fileURLToPath(new URL(path, import.meta.url).href)
 const PASSWORD = "it's $correct"
 const MEMBERS = { name: 'MEMBERS', type: 'durable_object_namespace', class_name: 'QuorateMember' }
 const SECRET = { name: 'QUORATE_ROOT_PASSWORD', type: 'secret_text' }

@@ -1,11 +1,10 @@
-/** Deploys a cluster that requires authentication, or updates the code of an existing deployment. */
+/** Deploys a cluster that requires authentication, or updates an existing deployment. */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { QuorateError } from '@quorate/client'
 import type { Command } from 'commander'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
-import { MIN_ROOT_PASSWORD_CHARS } from '../../../../src/limits.ts'
 import { ownersCallBy, Refusal } from '../clusters.ts'
 import { clientTo, endpointsOf } from '../connect.ts'
 import { createAppUser } from '../deploy/app-user.ts'
@@ -58,6 +57,7 @@ interface Outcome {
 }
 
 const SECRET = 'QUORATE_ROOT_PASSWORD'
+const MIN_ROOT_PASSWORD_CHARS = 8
 const DEFAULT_REGIONS = ['wnam', 'weur', 'apac']
 /** A name of workers.dev that is new takes a while to be known everywhere. */
 const KNOWN_MS = 180_000
@@ -251,7 +251,7 @@ async function createCluster(
   }
 }
 
-/** The error for a failure after the upload. It includes a generated password, which is otherwise lost. */
+/** The error for a failure after the upload. It includes the password if we generated it. */
 function unfinished(error: unknown, plan: Plan, url = '<url>', password?: string): unknown {
   if (!(error instanceof CommandError || error instanceof QuorateError)) return error
   const again = [

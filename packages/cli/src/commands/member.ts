@@ -197,7 +197,7 @@ function byId(
   example(command, `quorate member ${name} 8e9e05c52164694d`)
 }
 
-/** Double quotes as etcdctl prints them. Scripts source these lines, so `$` and backticks are escaped. */
+/** Quotes as etcdctl does. Scripts source these lines, so `$` and backticks are escaped too. */
 function shellQuoted(text: string): string {
   return quoted(text).replace(/[$`]/g, '\\$&')
 }

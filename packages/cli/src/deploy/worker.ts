@@ -53,7 +53,7 @@ export function withWorker<T>(name: string, use: (worker: Worker) => Promise<T>)
   })
 }
 
-/** The version that serves traffic, or null if the Worker does not exist. Throws if that is unclear. */
+/** The version that serves traffic, or null if there is no Worker. Throws if that is unclear. */
 export async function deployedVersion(worker: Worker): Promise<Version | null> {
   const { name, folder } = worker
   const status = ['deployments', 'status', '--name', name]
@@ -185,7 +185,7 @@ function isVariable({ type }: Binding): boolean {
   return type === 'plain_text' || type === 'json'
 }
 
-/** A version inherits secrets from the latest upload, which after a rollback is not the deployed one. */
+/** Secrets are inherited from the latest upload, which may not be the deployed version. */
 function checkBindings(wanted: readonly Binding[], uploaded: readonly Binding[]): void {
   const [before = [], after = []] = [wanted, uploaded].map((all) => all.map(({ name }) => name))
   const changed = [...before, ...after].filter(

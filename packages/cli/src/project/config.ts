@@ -91,7 +91,7 @@ export function textWith({ file, text }: Config, additions: readonly Addition[])
   }, text)
 }
 
-/** A new list entry to paste, in the format of the project in `dir`. Without a project it is JSONC. */
+/** A new list entry to paste, in the format of the project in `dir`, or else as JSONC. */
 export function snippetFor(
   dir: string,
   addition: Addition,
