@@ -73,12 +73,13 @@ test("a file may say what etcd's own example says, and nothing that guards is lo
     listen-client-urls: http://localhost:2379
     enable-pprof: true
     proxy: 'off'
+    retired: true
     cipher-suites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, TLS_RSA_WITH_AES_256_CBC_SHA]
     tls-min-version: 'TLS1.2'
     tls-max-version: 'TLS1.3'
     peer-transport-security: { allowed-cn: [m1, m2], allowed-hostname: [m3] }
   `)
-  expect(notes.some((note) => note.endsWith('there is no flag --proxy'))).toBe(true)
+  expect(notes.some((note) => note.endsWith('there is no flag --retired'))).toBe(true)
   expect(example).toMatchObject({
     'peer-cert-allowed-cn': 'm1,m2',
     'peer-cert-allowed-hostname': 'm3',
@@ -91,7 +92,7 @@ test("a file may say what etcd's own example says, and nothing that guards is lo
     'watch-progress-notify-interval': '5000ms',
   })
   for (const key of ['allowed-cn', 'allowed-hostname'])
-    expect(() => read(`client-transport-security: { ${key}: [ann] }`)).toThrow('not to be had')
+    expect(() => read(`client-transport-security: { ${key}: [ann] }`)).toThrow('not supported')
   expect(() => tlsBounds({ ...example, 'cipher-suites': 'TLS_NONE' })).toThrow('not to be had')
   expect(() => flagsOf(['--listen-client-urls', 'http://localhost:1'])).toThrow('is required')
 })
@@ -104,9 +105,8 @@ test('what changes only how an etcd works is noted, what asks for something else
     ['--nonsense', 'flag provided but not defined: -nonsense', 2],
     ['--name', 'flag needs an argument: -name', 2],
     ['--auto-tls=perhaps', 'invalid boolean value "perhaps"', 2],
-    ['--wal-dir=x', 'log and keys lie in one database', 1],
+    ['--discovery-srv=x', 'list the members in --initial-cluster', 1],
     ['grpc-proxy', "etcd's own works in front of a member", 1],
-    ['--unsafe-no-fsync', 'what is acknowledged is on disk', 1],
   ]
   for (const [flag, message, exitCode] of refused)
     expect(() => flagsOf([flag]), flag).toThrow(

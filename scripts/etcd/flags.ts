@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { parse as parseYAML } from 'yaml'
+import { MAX_REQUEST_BYTES } from '../../src/limits.ts'
 
 /** What an etcd would not start with either; or what would not be as it was asked for. */
 export class FlagError extends Error {
@@ -51,11 +52,13 @@ const TAKEN = {
   'tls-min-version': 'TLS1.2',
   'cipher-suites': '',
   'auth-token': 'simple',
+  'auth-token-ttl': '300',
   'quota-backend-bytes': '0',
   'auto-compaction-mode': 'periodic',
   'auto-compaction-retention': '0',
   'corrupt-check-time': '0s',
   'max-txn-ops': '128',
+  'max-request-bytes': '1572864',
   'heartbeat-interval': '100',
   'election-timeout': '1000',
   'watch-progress-notify-interval': '10m',
@@ -85,59 +88,73 @@ grpc-keepalive-interval grpc-keepalive-timeout max-concurrent-streams raft-read-
 raft-write-timeout initial-election-tick-advance compaction-batch-limit compaction-sleep-interval
 bootstrap-defrag-threshold-megabytes warning-apply-duration warning-unary-request-duration
 compact-hash-check-time downgrade-check-time logger v2-deprecation socket-reuse-port
-socket-reuse-address feature-gates metrics bcrypt-cost enable-log-rotation log-rotation-config-json
+socket-reuse-address feature-gates metrics enable-log-rotation log-rotation-config-json
 discovery-fallback discovery-dial-timeout discovery-request-timeout discovery-keepalive-time
 discovery-keepalive-timeout discovery-insecure-transport discovery-insecure-skip-tls-verify
 distributed-tracing-address distributed-tracing-service-name distributed-tracing-instance-id
 distributed-tracing-sampling-rate enable-pprof`.split(/\s+/)
 
-const ALL_CLIENTS = 'who has a certificate of --trusted-ca-file may call, and users have roles'
-const DISCOVERY = 'members are named by --initial-cluster: nobody is asked for them'
-/**
- * Flags that ask for something which is not to be had: `value` is all that they may be, and `why`
- * says what there is.
- */
-const FIXED: Readonly<Record<string, { readonly value: string; readonly why: string }>> = {
-  'wal-dir': { value: '', why: 'log and keys lie in one database, in --data-dir' },
-  'unsafe-no-fsync': { value: 'false', why: 'what is acknowledged is on disk' },
-  'pre-vote': { value: 'true', why: 'elections begin with a pre-vote' },
-  'enable-grpc-gateway': { value: 'true', why: 'the JSON API is on the same port' },
-  'max-request-bytes': {
-    value: '1572864',
-    why: 'a value has to fit into a row of a Durable Object',
-  },
+/** Switches of etcd 3.3 to 3.5, and those that etcd itself ignores. None has an effect here. */
+const OLD_SWITCHES = `initial-corrupt-check compact-hash-check-enabled enable-lease-checkpoint
+enable-lease-checkpoint-persist txn-mode-write-with-shared-buffer stop-grpc-service-on-defrag debug
+cluster-active-size cluster-remove-delay cluster-sync-interval config force max-result-buffer
+max-retry-attempts peer-heartbeat-interval peer-election-timeout retry-interval snapshot v
+vv`.split(/\s+/)
+/** Flags with a value that are old, or that matter only together with a flag that is rejected. */
+const UNUSED = `enable-v2v3 wait-cluster-ready-timeout log-output log-package-levels
+proxy-failure-wait proxy-refresh-interval proxy-dial-timeout proxy-write-timeout proxy-read-timeout
+discovery-srv-name discovery-proxy discovery-cert discovery-key discovery-cacert discovery-user
+discovery-password`.split(/\s+/)
+
+/** Flags with only one supported value. `why` is shown for any other. */
+type Fixed = Readonly<Record<string, { readonly value: string; readonly why: string }>>
+
+const NO_OWN_CALLS = 'a member never connects to its own client port'
+/** Another value is ignored with a warning: the member is at least as safe without it. */
+const IGNORED: Fixed = {
+  'wal-dir': { value: '', why: 'the log and the keys are in one database in --data-dir' },
+  'unsafe-no-fsync': { value: 'false', why: 'acknowledged writes are always on disk' },
+  'pre-vote': { value: 'true', why: 'elections always start with a pre-vote' },
   'max-learners': { value: '1', why: 'a cluster has one learner at a time' },
-  'auth-token-ttl': { value: '300', why: 'a simple token lasts 300 s after its last use' },
+  'enable-v2': { value: 'false', why: 'there is no v2 API' },
   'enable-distributed-tracing': {
     value: 'false',
-    why: 'answers say where their time went, in the header Server-Timing',
+    why: 'responses report their timing in the Server-Timing header instead',
   },
-  cors: { value: '*', why: 'every page may read answers, as by default in etcd' },
-  'host-whitelist': { value: '*', why: 'a name is not refused: let a firewall do it' },
-  'client-cert-file': { value: '', why: 'the members have no calls of their own to clients' },
-  'client-key-file': { value: '', why: 'the members have no calls of their own to clients' },
+  'client-cert-file': { value: '', why: NO_OWN_CALLS },
+  'client-key-file': { value: '', why: NO_OWN_CALLS },
+  'bcrypt-cost': {
+    value: '10',
+    why: 'passwords are hashed with PBKDF2, or with bcrypt at cost 10 (QUORATE_PASSWORD_SCHEME)',
+  },
+}
+
+const ALL_CLIENTS = 'any certificate signed by --trusted-ca-file may connect. Use users and roles'
+const DISCOVERY = 'list the members in --initial-cluster instead'
+/** Another value is rejected: ignoring it would weaken security or start the wrong cluster. */
+const FIXED: Fixed = {
+  'enable-grpc-gateway': { value: 'true', why: 'the JSON API cannot be turned off' },
+  cors: { value: '*', why: 'origins cannot be restricted. Enable auth, or use a proxy' },
+  'host-whitelist': { value: '*', why: 'host names cannot be restricted. Use TLS or a proxy' },
   'client-cert-allowed-cn': { value: '', why: ALL_CLIENTS },
   'client-cert-allowed-hostname': { value: '', why: ALL_CLIENTS },
-  'tls-max-version': { value: 'TLS1.3', why: 'the ports speak TLS 1.3 too' },
+  'tls-max-version': { value: 'TLS1.3', why: 'TLS 1.3 cannot be turned off' },
+  'ca-file': { value: '', why: 'use --trusted-ca-file and --client-cert-auth' },
+  'peer-ca-file': { value: '', why: 'use --peer-trusted-ca-file and --peer-client-cert-auth' },
+  proxy: { value: 'off', why: "run etcd's own gateway or grpc-proxy in front of a member" },
   discovery: { value: '', why: DISCOVERY },
   'discovery-token': { value: '', why: DISCOVERY },
   'discovery-endpoints': { value: '', why: DISCOVERY },
   'discovery-srv': { value: '', why: DISCOVERY },
-  'discovery-srv-name': { value: '', why: DISCOVERY },
-  'discovery-proxy': { value: '', why: DISCOVERY },
-  'discovery-cert': { value: '', why: DISCOVERY },
-  'discovery-key': { value: '', why: DISCOVERY },
-  'discovery-cacert': { value: '', why: DISCOVERY },
-  'discovery-user': { value: '', why: DISCOVERY },
-  'discovery-password': { value: '', why: DISCOVERY },
 }
 
 /** Go's flags: these need no value. */
 const SWITCHES: ReadonlySet<string> = new Set([
   ...Object.entries(TAKEN).flatMap(([name, value]) => (typeof value === 'boolean' ? [name] : [])),
-  ...Object.entries(FIXED).flatMap(([name, { value }]) =>
+  ...Object.entries({ ...FIXED, ...IGNORED }).flatMap(([name, { value }]) =>
     /^(true|false)$/.test(value) ? [name] : [],
   ),
+  ...OLD_SWITCHES,
   ...'enable-pprof memory-mlock socket-reuse-port socket-reuse-address initial-election-tick-advance'.split(
     ' ',
   ),
@@ -160,32 +177,82 @@ export function readFlags(
   const said = fromArguments(argv)
   if (said === 'help' || said === 'version') return said
   const file = said.get('config-file') ?? env.ETCD_CONFIG_FILE ?? ''
-  const texts = file === '' ? new Map([...fromVariables(env, note), ...said]) : fromFile(file, note)
+  const given = new Map([...fromVariables(env, note), ...said])
+  given.delete('config-file')
+  if (file !== '')
+    for (const name of given.keys()) note(`--${name} is ignored because --config-file is set`)
+  const texts = file === '' ? given : fromFile(file, note)
   if (file === '' && texts.has('listen-client-urls') && !texts.has('advertise-client-urls'))
     throw new FlagError(
       '--advertise-client-urls is required when --listen-client-urls is set explicitly',
     )
   const flags: Record<string, string | boolean> = { ...TAKEN }
   for (const [name, text] of texts) {
-    if (name === 'config-file') continue
+    if (text === '' && EMPTY_IS_DEFAULT.includes(name)) continue
     if (Object.hasOwn(TAKEN, name)) flags[name] = SWITCHES.has(name) ? truth(name, text) : text
-    else if (Object.hasOwn(FIXED, name)) refuseOther(name, text)
-    else note(`--${name} changes nothing here`)
+    else checkUnsupported(name, text, note)
   }
+  checkCombinations(flags as unknown as Flags, note)
   return flags as unknown as Flags
 }
 
-function isKnown(name: string): boolean {
-  const isListed = name === 'config-file' || WITHOUT_EFFECT.includes(name)
-  return isListed || [TAKEN, FIXED].some((flags) => Object.hasOwn(flags, name))
+const EMPTY_IS_DEFAULT = ['tls-min-version', 'log-format', 'auto-compaction-retention']
+
+/** Warns about a flag that has no effect, or throws if ignoring it would be unsafe. */
+function checkUnsupported(name: string, text: string, note: (text: string) => void): void {
+  const fixed = FIXED[name] ?? IGNORED[name]
+  if (fixed === undefined) {
+    note(`--${name} changes nothing here`)
+    return
+  }
+  const { value, why } = fixed
+  const given = SWITCHES.has(name) ? String(truth(name, text)) : text
+  if (given === value || given === '') return
+  // A cost above the default asks for stronger hashes than the member makes.
+  if (name in FIXED || (name === 'bcrypt-cost' && Number(given) > Number(value)))
+    throw new FlagError(`--${name} ${JSON.stringify(text)} is not supported: ${why}`)
+  note(`--${name} is ignored: ${why}`)
 }
 
-function refuseOther(name: string, text: string): void {
-  const { value, why } = FIXED[name] ?? { value: '', why: '' }
-  const isSame = SWITCHES.has(name)
-    ? String(truth(name, text)) === value
-    : text === value || text === ''
-  if (!isSame) throw new FlagError(`--${name} ${JSON.stringify(text)} is not to be had: ${why}`)
+const CLIENT_TLS = [
+  'cert-file',
+  'auto-tls',
+  'client-cert-auth',
+  'trusted-ca-file',
+  'client-crl-file',
+] as const
+
+const KEY_PAIRS = [
+  ['cert-file', 'key-file'],
+  ['peer-client-cert-file', 'peer-client-key-file'],
+] as const
+
+/** Reports supported flags that would do less than they say in this combination. */
+function checkCombinations(flags: Flags, note: (text: string) => void): void {
+  for (const [cert, key] of KEY_PAIRS)
+    if ((flags[cert] === '') !== (flags[key] === ''))
+      throw new FlagError(`--${cert} and --${key} must be set together`)
+  const clients = `${flags['listen-client-urls']},${flags['listen-client-http-urls']}`
+  if (!/(^|,)\s*(https|unixs):/i.test(clients))
+    for (const name of CLIENT_TLS.filter((one) => flags[one]))
+      note(`--${name} does not protect clients: no URL in --listen-client-urls is https`)
+  if (flags['client-crl-file'] !== '' && !flags['client-cert-auth'] && !flags['trusted-ca-file'])
+    note('--client-crl-file has no effect without --client-cert-auth or --trusted-ca-file')
+  if (flags['auth-token-ttl'] !== TAKEN['auth-token-ttl'] && flags['auth-token'].startsWith('jwt'))
+    note('--auth-token-ttl applies to simple tokens only: set ttl= in --auth-token instead')
+  if (flags['listen-client-http-urls'] !== '')
+    note(
+      '--listen-client-http-urls does not separate protocols: all client URLs serve gRPC and HTTP',
+    )
+  if (Number(flags['max-request-bytes']) > MAX_REQUEST_BYTES)
+    note(
+      `--max-request-bytes is capped at ${MAX_REQUEST_BYTES}: larger requests fail with "request is too large"`,
+    )
+}
+
+function isKnown(name: string): boolean {
+  const isListed = ['config-file', ...WITHOUT_EFFECT, ...OLD_SWITCHES, ...UNUSED].includes(name)
+  return isListed || [TAKEN, FIXED, IGNORED].some((flags) => Object.hasOwn(flags, name))
 }
 
 function truth(name: string, text: string): boolean {
@@ -196,7 +263,7 @@ function truth(name: string, text: string): boolean {
 
 /** Until etcd 3.6 some flags began so. */
 function nameOf(text: string): string {
-  return text.replace(/^experimental-/, '').replace(/^initial-corrupt-check$/, 'feature-gates')
+  return text.replace(/^experimental-/, '')
 }
 
 /** With one dash or two, and the value behind `=` or a space, as Go has it. */
@@ -238,11 +305,13 @@ function fromVariables(
 const SECTIONS: Readonly<Record<string, string>> = {
   'client-transport-security': '',
   'peer-transport-security': 'peer-',
+  'discovery-config': 'discovery-',
 }
 /** Keys of these sections that are not called as their flags are. */
 const IN_SECTION: Readonly<Record<string, string>> = {
   'peer-allowed-cn': 'peer-cert-allowed-cn',
   'peer-allowed-hostname': 'peer-cert-allowed-hostname',
+  'crl-file': 'client-crl-file',
   'allowed-cn': 'client-cert-allowed-cn',
   'allowed-hostname': 'client-cert-allowed-hostname',
 }
@@ -252,15 +321,19 @@ const NANOSECONDS = /^(watch-progress-notify-interval|corrupt-check-time)$/
 function fromFile(file: string, note: (text: string) => void): Texts {
   let root: unknown
   try {
-    root = parseYAML(readFileSync(file, 'utf8'))
+    root = parseYAML(readFileSync(file, 'utf8'), { merge: true })
   } catch (error) {
     throw new FlagError(`${file}: ${error instanceof Error ? error.message : error}`)
   }
   const texts = new Map<string, string>()
-  const read = (table: unknown, prefix: string): void => {
-    for (const [key, value] of Object.entries((table ?? {}) as object)) {
-      const section = prefix === '' ? SECTIONS[key] : undefined
-      if (section !== undefined) read(value, section)
+  const read = (table: unknown, prefix: string, where: string): void => {
+    if (table !== null && (typeof table !== 'object' || Array.isArray(table)))
+      throw new FlagError(`${file}: ${where} must be a map of keys and values`)
+    for (const [spelled, value] of Object.entries(table ?? {})) {
+      // etcd matches keys without regard to case.
+      const key = spelled.toLowerCase()
+      const section = table === root && Object.hasOwn(SECTIONS, key) ? SECTIONS[key] : undefined
+      if (section !== undefined) read(value, section, key)
       else if (value !== null && value !== '') {
         const written = nameOf(`${prefix}${key}`)
         const name = IN_SECTION[written] ?? written
@@ -269,14 +342,22 @@ function fromFile(file: string, note: (text: string) => void): Texts {
           note(`${file}: there is no flag --${name}`)
           continue
         }
-        const text = Array.isArray(value) ? value.join(',') : String(value)
-        const isBare = NANOSECONDS.test(name) && /^\d+$/.test(text)
-        texts.set(name, isBare ? `${Number(text) / 1e6}ms` : text)
+        texts.set(name, flagText(name, Array.isArray(value) ? value.join(',') : String(value)))
       }
     }
   }
-  read(root, '')
+  read(root, '', 'the top level')
   return texts
+}
+
+/** Converts a value of the file to the syntax of its flag. */
+function flagText(name: string, text: string): string {
+  if (NANOSECONDS.test(name) && /^\d+$/.test(text)) return `${Number(text) / 1e6}ms`
+  if (name === 'self-signed-cert-validity' && text === '0') return TAKEN[name]
+  // etcd reads YAML 1.1, which has more words for booleans.
+  if (SWITCHES.has(name) && /^(y|yes|on|n|no|off)$/i.test(text))
+    return String(/^(y|on)/i.test(text))
+  return text
 }
 
 export const HELP = `quorate etcd [flags]

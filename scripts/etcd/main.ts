@@ -12,6 +12,7 @@ import { bundle, compatibility } from '../start/bundle.ts'
 import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../start/config.ts'
 import { DataDirError, makeDir, writeRunFile } from '../start/data.ts'
 import { GRPC_SECRET } from '../start/front.ts'
+import { METRICS, serveProcessMetrics } from '../start/process-metrics.ts'
 import { Runtime } from '../start/runtime.ts'
 import { tlsOptions } from '../start/tls.ts'
 import { serveClients } from './clients.ts'
@@ -22,12 +23,14 @@ import { serveMetrics } from './metrics.ts'
 import { acceptPeers, callPeers } from './peers.ts'
 import { peerSecurity, tlsBounds } from './security.ts'
 import { type Settings, settingsOf } from './settings.ts'
-import { addressOf, foundersIn, listenURLs, urlsIn } from './urls.ts'
+import { addressOf, foundersIn, listenURLs, peerListenURLs, urlsIn } from './urls.ts'
 import { handOver, tend } from './watch-over.ts'
 
 /** Names of the sockets between this process and workerd. */
 const [CLIENT, INSIDE, STARTER, PEERS] = ['client', 'inside', 'starter', 'peers'] as const
 
+/** The process ID of workerd, once it runs. */
+const workerd: number[] = []
 const notes: string[] = []
 try {
   const flags = readFlags(process.argv.slice(2), process.env, (text) => notes.push(text))
@@ -54,11 +57,12 @@ async function run(flags: Flags): Promise<void> {
     listenURLs(flags[name], name),
   )
   const metrics = listenURLs(flags['listen-metrics-urls'], 'listen-metrics-urls')
-  const peers = listenURLs(flags['listen-peer-urls'], 'listen-peer-urls')
+  const listed = listenURLs(flags['listen-peer-urls'], 'listen-peer-urls')
   const path = resolve(flags['data-dir'] || `${flags.name}.etcd`)
   const snapshot = flags['initial-snapshot'] && resolve(flags['initial-snapshot'])
   const home = await openHome(path, () => birthOf(flags))
   const tls = tlsOf(flags, home, log)
+  const peers = peerListenURLs(listed, flags, home.birth.founders, (text) => log('warn', text))
   const security = peerSecurity(flags, peers, () => tls().files)
   const settings = settingsOf(flags, home.birth, clients, process.env)
   const options = clients.some(({ isSecure }) => isSecure)
@@ -68,6 +72,7 @@ async function run(flags: Flags): Promise<void> {
   stopBySignal(runtime, log)
   // A path to a socket's file may have 107 bytes.
   process.chdir(join(path, 'run'))
+  await serveProcessMetrics(() => workerd)
   rmSync(insideSocket(PEERS), { force: true })
   await callPeers(insideSocket(PEERS), security, log)
   await acceptPeers(peers, insideSocket(INSIDE), security, log)
@@ -181,7 +186,7 @@ function prepare({ path, lock }: Home, { vars, secrets }: Settings, log: Log): R
     sockets,
     vars,
     secrets: Object.keys(secrets),
-    others: [PEERS],
+    others: [PEERS, METRICS],
     pinned: true,
   })
   const worker = fileURLToPath(new URL('own.worker.ts', import.meta.url))
@@ -200,7 +205,9 @@ function prepare({ path, lock }: Home, { vars, secrets }: Settings, log: Log): R
     sockets: sockets.map(({ name }) => name),
     env: secrets,
     log: log.line,
-    onBegin: () => {},
+    onBegin: (pid) => {
+      workerd[0] = pid
+    },
   })
 }
 

@@ -101,6 +101,7 @@ export class QuorateMember extends Member {
     this.#name = env.QUORATE_SELF
     here = this
     bounds.txnOps = parseMachine(env.QUORATE_MACHINE)?.maxTxnOps ?? bounds.txnOps
+    bounds.requestBytes = parseMachine(env.QUORATE_MACHINE)?.maxRequestBytes ?? bounds.requestBytes
   }
 
   get self() {

@@ -2,7 +2,12 @@
 import { createPrivateKey, createPublicKey, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { Machine } from '../../src/cluster/machine.ts'
-import { MIN_ROOT_PASSWORD_CHARS, MIN_SECRET_CHARS } from '../../src/limits.ts'
+import {
+  MAX_REQUEST_BYTES,
+  MIN_ROOT_PASSWORD_CHARS,
+  MIN_SECRET_CHARS,
+  TOKEN_TTL_MS,
+} from '../../src/limits.ts'
 import {
   parseDuration,
   parseRetention,
@@ -41,6 +46,12 @@ export function settingsOf(
     tickMs: tickOf(flags),
     watchProgressMs: duration(flags, 'watch-progress-notify-interval'),
     maxTxnOps: numberOf(flags, 'max-txn-ops'),
+    // As in etcd, a TTL of 0 means the default.
+    tokenTtlMs: numberOf(flags, 'auth-token-ttl') * 1000 || TOKEN_TTL_MS,
+    maxRequestBytes: Math.min(
+      numberOf(flags, 'max-request-bytes') || MAX_REQUEST_BYTES,
+      MAX_REQUEST_BYTES,
+    ),
     steadyMs: flags['strict-reconfig-check'] ? HEALTH_MS : 0,
     sleeps: flags.sleep,
   }
@@ -78,9 +89,14 @@ export function settingsOf(
 
 function numberOf(
   flags: Flags,
-  name: 'heartbeat-interval' | 'election-timeout' | 'max-txn-ops',
+  name:
+    | 'heartbeat-interval'
+    | 'election-timeout'
+    | 'max-txn-ops'
+    | 'max-request-bytes'
+    | 'auth-token-ttl',
 ): number {
-  if (!/^\d{1,6}$/.test(flags[name]))
+  if (!/^\d{1,12}$/.test(flags[name]))
     throw new FlagError(`invalid value "${flags[name]}" for flag -${name}: parse error`, 2)
   return Number(flags[name])
 }
@@ -129,6 +145,10 @@ function secretsOf(
   // By such a one nobody would be let in, and the cluster not be made.
   if (password !== '' && password.length < MIN_ROOT_PASSWORD_CHARS && QUORATE_OPEN !== 'true')
     throw new FlagError(`QUORATE_ROOT_PASSWORD has less than ${MIN_ROOT_PASSWORD_CHARS} characters`)
+  // Bitnami's image enables auth with these. Ignoring them would leave the cluster open.
+  const foreign = ['ETCD_ROOT_PASSWORD', 'ETCD_ROOT_PASSWORD_FILE'].find((name) => env[name])
+  if (foreign !== undefined && password === '')
+    throw new FlagError(`${foreign} is not supported: set QUORATE_ROOT_PASSWORD instead`)
   const [kind, ...options] = flags['auth-token'].split(',')
   if (kind === 'simple') return secrets
   if (kind !== 'jwt') throw new FlagError(`--auth-token: unknown token type ${kind}`)
@@ -139,6 +159,8 @@ function split(option: string): [string, string] {
   const at = option.indexOf('=')
   return [option.slice(0, at), option.slice(at + 1)]
 }
+
+const JWT_OPTIONS = ['sign-method', 'pub-key', 'priv-key', 'ttl']
 
 /** What the Worker signs and verifies with, and the keys that each takes. */
 const JWT_KEYS: Readonly<Record<string, string>> = {
@@ -158,6 +180,11 @@ function jwt(options: ReadonlyMap<string, string>): Record<string, string> {
   if (kind === undefined)
     throw new FlagError(
       `--auth-token: sign-method ${JSON.stringify(method)} is none of ${Object.keys(JWT_KEYS).join(', ')}`,
+    )
+  const unknown = [...options.keys()].find((name) => !JWT_OPTIONS.includes(name))
+  if (unknown !== undefined)
+    throw new FlagError(
+      `--auth-token: unknown option ${JSON.stringify(unknown)}. Valid options: ${JWT_OPTIONS.join(', ')}`,
     )
   const ttl = parseDuration(options.get('ttl') || '5m')
   if (!ttl) throw new FlagError(`--auth-token: ttl ${options.get('ttl')} is no time`)

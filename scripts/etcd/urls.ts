@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
 import { resolve } from 'node:path'
 import { isName } from '../../src/cluster/names.ts'
-import { FlagError } from './flags.ts'
+import { FlagError, type Flags } from './flags.ts'
 
 /** A port, or the whole path of a Unix socket. */
 export type Address = { readonly host: string; readonly port: number } | { readonly path: string }
@@ -92,6 +92,33 @@ export function foundersIn(text: string): readonly Founder[] {
   return [...byName]
     .map(([name, peerURLs]) => ({ key: keyOf(name), name, peerURLs: peerURLs.sort() }))
     .sort((a, b) => (a.key < b.key ? -1 : 1))
+}
+
+/**
+ * The peer URLs to listen on. Many single-member setups list 0.0.0.0 without peer authentication.
+ * Such a member has no peers, so it listens on loopback instead of exposing the port.
+ */
+export function peerListenURLs(
+  urls: readonly ListenURL[],
+  flags: Flags,
+  founders: readonly Founder[],
+  warn: (text: string) => void,
+): readonly ListenURL[] {
+  const verifies = flags['peer-trusted-ca-file'] !== '' || flags['peer-client-cert-auth']
+  const isConfigured =
+    flags['peer-secret-file'] !== '' ||
+    flags['insecure-peers'] ||
+    (verifies && urls.some(({ isSecure }) => isSecure))
+  if (isConfigured || founders.length !== 1) return urls
+  const local = urls.map((url) => {
+    if (!isFar(url)) return url
+    const text = url.text.replace(/\/\/.*:/, '//127.0.0.1:')
+    warn(
+      `listening for peers on ${text} instead of ${url.text}, because peers are not authenticated. To have members on other machines, set --peer-secret-file or peer certificates`,
+    )
+    return { ...url, text, address: addressOf(text) }
+  })
+  return [...new Map(local.map((url) => [JSON.stringify(url.address), url])).values()]
 }
 
 function keyOf(name: string): string {

@@ -92,7 +92,7 @@ export async function lockDir(path: string, who: string): Promise<number> {
   let lock: number
   try {
     mkdirSync(path, { recursive: true, mode: OWN_DIR })
-    refuseForeign(path)
+    refuseForeign(path, who === 'quorate etcd')
     lock = openSync(join(path, LOCK), 'a+', OWN_FILE)
   } catch (error) {
     if (error instanceof DataDirError) throw error
@@ -179,6 +179,7 @@ function makeOwn(path: string): void {
   const walk = (dir: string): void => {
     for (const entry of readdirSync(dir, { withFileTypes: true })) {
       if (entry.name === LOST || (!entry.isDirectory() && !entry.isFile())) continue
+      if (dir === path && entry.name.startsWith('.') && entry.name !== IGNORE) continue
       const at = join(dir, entry.name)
       tighten(at, statSync(at).mode)
       if (entry.isDirectory()) walk(at)
@@ -213,8 +214,9 @@ function found(count: number, regions: readonly string[]): Founder[] {
  * What is full of other people's files is not made ours. Data directories in it are no such files:
  * `.quorate/apart` may be there before `.quorate` is one itself.
  */
-function refuseForeign(path: string): void {
-  const names = readdirSync(path)
+function refuseForeign(path: string, allowsDotfiles: boolean): void {
+  // A service's data directory is often its user's home. `npm start` would overwrite .gitignore.
+  const names = readdirSync(path).filter((name) => !(allowsDotfiles && name.startsWith('.')))
   const isOurs = (name: string): boolean =>
     name === LOCK || name === LOST || name.startsWith(BIRTH) || existsSync(join(path, name, BIRTH))
   if (names.includes(BIRTH) || names.every(isOurs)) return

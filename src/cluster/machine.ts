@@ -14,6 +14,10 @@ export interface Machine {
   readonly watchProgressMs: number
   /** etcd's --max-txn-ops. */
   readonly maxTxnOps: number
+  /** etcd's --max-request-bytes, at most MAX_REQUEST_BYTES. */
+  readonly maxRequestBytes?: number
+  /** etcd's --auth-token-ttl, in milliseconds. */
+  readonly tokenTtlMs?: number
   /**
    * How long others must have been heard of without a gap before members may be added or removed,
    * in milliseconds: etcd's --strict-reconfig-check.

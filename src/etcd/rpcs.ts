@@ -3,8 +3,8 @@
  * checks before a member's store sees them.
  */
 import { Errors } from '../errors.ts'
-import { MAX_BODY_BYTES, MAX_REQUEST_BYTES } from '../limits.ts'
-import { checkRequest, isReadOnly } from '../mvcc/validate.ts'
+import { MAX_BODY_BYTES } from '../limits.ts'
+import { bounds, checkRequest, isReadOnly } from '../mvcc/validate.ts'
 import { quorate } from '../proto/generated/member.js'
 import type { MessageName } from '../proto/json/protojson.ts'
 import { decodeDeleteRange, decodePut, decodeRange, decodeTxn } from './convert.ts'
@@ -30,7 +30,7 @@ export interface UnaryCall {
 const ENVELOPE_BYTES = 18
 
 export function proposable(message: Uint8Array): void {
-  if (message.length + ENVELOPE_BYTES > MAX_REQUEST_BYTES) throw Errors.requestTooLarge()
+  if (message.length + ENVELOPE_BYTES > bounds.requestBytes) throw Errors.requestTooLarge()
 }
 
 /** Throws etcd's refusal of a transaction. */

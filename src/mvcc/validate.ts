@@ -3,14 +3,14 @@
  * server/etcdserver/api/v3rpc/key.go). The edge calls it before it sends anything on.
  */
 import { Errors } from '../errors.ts'
-import { MAX_NESTED_OPS, MAX_TXN_OPS } from '../limits.ts'
+import { MAX_NESTED_OPS, MAX_REQUEST_BYTES, MAX_TXN_OPS } from '../limits.ts'
 import { NO_LEASE } from '../types.ts'
 import { byteString } from './bytes.ts'
 import { DeleteSet } from './deletes.ts'
 import type { PutRequest, RangeRequest, RequestOp, TxnRequest, WriteRequest } from './types.ts'
 
-/** What `quorate etcd --max-txn-ops` sets otherwise, once, at its start. */
-export const bounds = { txnOps: MAX_TXN_OPS }
+/** Limits that `quorate etcd` sets once at startup: --max-txn-ops and --max-request-bytes. */
+export const bounds = { txnOps: MAX_TXN_OPS, requestBytes: MAX_REQUEST_BYTES }
 
 /** Throws the EtcdError that refuses the request. */
 export function checkRequest(request: RangeRequest | WriteRequest): void {

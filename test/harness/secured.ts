@@ -84,8 +84,7 @@ export interface Secured {
 }
 
 /** Three members; root, and ann who has role r: keys from a to c. */
-export function secured(): Secured {
-  const cluster = new Cluster({ seed: 5 })
+export function secured(cluster = new Cluster({ seed: 5 })): Secured {
   const { m1 } = cluster
   for (const name of ['root', 'ann']) m1.ask(addUser(name))
   for (const role of ['root', 'r']) m1.ask(addRole(role))

@@ -110,6 +110,22 @@ describe('a token', () => {
     expect(refusal(() => m1.as(ann).get('a', own))).toBe(INVALID_TOKEN)
   })
 
+  it('has the configured TTL, and is renewed in time at every member', () => {
+    const machine = {
+      ...{ clientURLs: [], peerURLs: {}, tickMs: 100, watchProgressMs: 600_000 },
+      ...{ maxTxnOps: 128, steadyMs: 0, sleeps: false, tokenTtlMs: 8000 },
+    }
+    const config = (name: string) => ({ machine: { ...machine, name } })
+    const { cluster, root, ann } = secured(new Cluster({ seed: 5, config }))
+    for (let second = 0; second < 30; second++) {
+      cluster.m3.as(ann).get('a', own)
+      cluster.run(1000)
+    }
+    expect(refusal(() => cluster.m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
+    cluster.run(8001)
+    expect(refusal(() => cluster.m3.as(ann).get('a', own))).toBe(INVALID_TOKEN)
+  })
+
   it('is good for a read where so many bytes wait to be written that no more are taken', () => {
     const { cluster, ann, root } = secured()
     const { m1, m2, m3 } = cluster

@@ -300,6 +300,24 @@ test('an address that is named with TLS and without speaks both', async () => {
   expect(await text(answer)).toContain(btoa('in clear'))
 })
 
+test('a single member starts with common flags, limits requests, and reports its memory', async () => {
+  const [m1, spare] = await machines(temporaryDir(onTestFinished), 'm1', 'spare')
+  if (!m1 || !spare) throw new Error('two machines were asked for')
+  const member = m1.run(
+    ...['--initial-cluster', `m1=${m1.peerURL}`, '--listen-metrics-urls', spare.url],
+    ...['--listen-peer-urls', m1.peerURL.replace('127.0.0.1', '0.0.0.0')],
+    ...['--max-request-bytes', '2000', '--unsafe-no-fsync'],
+  )
+  await ready(member)
+  expect(member.output()).toContain(`listening for peers on ${m1.peerURL} instead`)
+  await put(m1.url, 'a', 'x'.repeat(1900))
+  await expect(put(m1.url, 'a', 'x'.repeat(2000))).rejects.toThrow('request is too large')
+  for (const url of [m1.url, spare.url])
+    expect(await (await fetch(`${url}/metrics`)).text()).toMatch(
+      /^process_resident_memory_bytes [1-9]\d+$/m,
+    )
+})
+
 test('keys move to a cluster of npm start by a snapshot, and back', async () => {
   const dir = temporaryDir(onTestFinished)
   const [alone, after] = await machines(dir, 'alone', 'after')

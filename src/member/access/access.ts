@@ -37,6 +37,8 @@ export interface AccessOwner {
   readonly cluster: string
   readonly store: Store
   readonly now: () => number
+  /** How long a simple token lasts, in milliseconds. Defaults to TOKEN_TTL_MS. */
+  readonly tokenTtlMs?: number | undefined
   /** This member's place among all members. */
   readonly place: () => number
   /** Called when a token is used that is past half of its lifetime. */
@@ -48,9 +50,15 @@ export class Access {
   readonly #owner: AccessOwner
   /** When a token's use was proposed, by the token's index. */
   readonly #uses = new Map<number, number>()
+  /** How long a simple token lasts, in milliseconds. */
+  readonly tokenTtlMs: number
+  /** Shortens PLACE_MS and USE_RETRY_MS for a short TTL, so that a token is renewed in time. */
+  readonly #scale: number
 
   constructor(owner: AccessOwner) {
     this.#owner = owner
+    this.tokenTtlMs = owner.tokenTtlMs ?? TOKEN_TTL_MS
+    this.#scale = Math.min(1, this.tokenTtlMs / TOKEN_TTL_MS)
   }
 
   /**
@@ -98,8 +106,9 @@ export class Access {
     const now = this.#owner.now()
     const use = auth.token(call.token, now)
     if (use === null) throw Errors.invalidAuthToken()
-    const half = use.expires - TOKEN_TTL_MS / 2
-    if (now > half && now > half + this.#owner.place() * PLACE_MS) this.#onUse(use, now)
+    const half = use.expires - this.tokenTtlMs / 2
+    if (now > half && now > half + this.#owner.place() * PLACE_MS * this.#scale)
+      this.#onUse(use, now)
     return { user: use.user, revision: auth.revision }
   }
 
@@ -122,10 +131,11 @@ export class Access {
   }
 
   #onUse(use: TokenUse, now: number): void {
-    if (now - (this.#uses.get(use.index) ?? Number.NEGATIVE_INFINITY) < USE_RETRY_MS) return
+    if (now - (this.#uses.get(use.index) ?? Number.NEGATIVE_INFINITY) < USE_RETRY_MS * this.#scale)
+      return
     if (this.#uses.size >= MAX_USES) this.#uses.clear()
     this.#uses.set(use.index, now)
-    this.#owner.onTokenUse(use, now, now + TOKEN_TTL_MS)
+    this.#owner.onTokenUse(use, now, now + this.tokenTtlMs)
   }
 
   /**

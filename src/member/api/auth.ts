@@ -14,12 +14,7 @@ import {
   nameOf,
 } from '../../etcd/auth.ts'
 import type { Header } from '../../etcd/convert.ts'
-import {
-  MAX_USER_NAME_BYTES,
-  TOKEN_TTL_MS,
-  TRIES_PER_USER,
-  TRIES_PER_USER_AND_SECOND,
-} from '../../limits.ts'
+import { MAX_USER_NAME_BYTES, TRIES_PER_USER, TRIES_PER_USER_AND_SECOND } from '../../limits.ts'
 import type { Clock, Random } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
@@ -123,7 +118,7 @@ export class AuthCalls {
       revision,
       secret: this.#secret(),
       now,
-      expires: now + TOKEN_TTL_MS,
+      expires: now + this.#replica.access.tokenTtlMs,
     }).finish()
   }
 

@@ -21,7 +21,7 @@ import {
   NO_MEMBER,
   type Term,
 } from '../../types.ts'
-import { Access } from '../access/access.ts'
+import type { Access } from '../access/access.ts'
 import { Applier } from '../apply/applier.ts'
 import { ApplyMeter } from '../apply/apply-meter.ts'
 import { Clusters } from '../apply/cluster-list.ts'
@@ -72,7 +72,7 @@ import { applyConfChange, onMembershipChange } from './membership-change.ts'
 import { type ReplicaOptions, type ReplicaOwner, withDefaults } from './options.ts'
 import { TickTimer } from './tick-timer.ts'
 import { applyAgain } from './turn-order.ts'
-import { openConsensus, openPeers, openPhysical, openWatches } from './wiring.ts'
+import { openAccess, openConsensus, openPeers, openPhysical, openWatches } from './wiring.ts'
 
 /** Guards one member's life between two losses of memory. */
 export class Replica {
@@ -165,13 +165,7 @@ export class Replica {
     this.hashes = new HashRuns(this.store, ports.clock, (fn) => this.turn(fn))
     this.physical = openPhysical(this, ports)
     this.deadlines = new Deadlines(ports.alarm)
-    this.access = new Access({
-      cluster: this.key,
-      store: this.store,
-      now: () => ports.clock.now(),
-      place: () => this.membership.members.findIndex((m) => m.id === this.identity.id),
-      onTokenUse: (use, now, expires) => this.proposals.proposeTokenUse(use.index, now, expires),
-    })
+    this.access = openAccess(this, ports, this.#options.machine?.tokenTtlMs)
     this.watches = openWatches(this, ports, this.#options.watchProgressMs)
     this.peers = openPeers(this, ports)
     this.peers.update(this.membership.members)

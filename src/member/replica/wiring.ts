@@ -1,7 +1,9 @@
 /** Parts of a replica (replica.ts) that say in their own words what they need of it. */
+
 import type { Ports } from '../../ports.ts'
 import { MessageType } from '../../raft/index.ts'
 import { revision } from '../../types.ts'
+import { Access } from '../access/access.ts'
 import { PhysicalCompaction } from '../background/physical-compaction.ts'
 import { Peers } from '../peer/peers.ts'
 import { Watches } from '../watch/streams.ts'
@@ -94,6 +96,17 @@ export function openPeers(replica: Replica, { transport, clock }: Ports): Peers 
         replica.raft.reportUnreachable(id)
         replica.sleeper.onUnreachable(id)
       }),
+  })
+}
+
+export function openAccess(replica: Replica, ports: Ports, tokenTtlMs?: number): Access {
+  return new Access({
+    cluster: replica.key,
+    store: replica.store,
+    now: () => ports.clock.now(),
+    tokenTtlMs,
+    place: () => replica.membership.members.findIndex((m) => m.id === replica.identity.id),
+    onTokenUse: (use, now, expires) => replica.proposals.proposeTokenUse(use.index, now, expires),
   })
 }
 
