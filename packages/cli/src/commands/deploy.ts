@@ -172,7 +172,9 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<Ou
   const canSetUp = url !== undefined && password !== undefined
   if (wantsUser && !canSetUp)
     throw bad('--app-user needs --endpoints and --password, because the Worker already exists')
-  await updateWorker(worker, deployed, changedVariables(deployed, plan))
+  const variables = changedVariables(deployed, plan)
+  warn('Updating the code. Bindings, crons and routes are kept, even if wrangler warns below.\n')
+  await updateWorker(worker, deployed, variables)
   const notes = ['Updated the code and kept the configuration.']
   // A deployment may be without a password on purpose, so it gets one only on request.
   const isUnset = !deployed.bindings.some(
