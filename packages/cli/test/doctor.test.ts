@@ -52,6 +52,7 @@ test.each([
   [SERVICE, 'wrong', 'the public door'],
   [`${SERVICE}entrypoint = "QuorateBinding"\n`, 'well', 'as it should be'],
   [`${BOUND}props = { user = "app", prefx = "a/" }\n`, 'wrong', 'unknown prop "prefx"'],
+  [`${BOUND}props = { user = "app", prefix = "" }\n`, 'wrong', 'is empty'],
   [`${BOUND}props = { user = 1 }\n`, 'wrong', 'not a string'],
   [`${BOUND}props = { cluster = "A B" }\n`, 'wrong', 'not a cluster name'],
   [`${BOUND}props = "app"\n`, 'wrong', 'not an object'],

@@ -54,6 +54,7 @@ export function bindingFindings({ title, entrypoint, props }: Binding): Finding[
     if (!PROPS.includes(name)) return [wrong(`${title} has the unknown prop "${name}"`, valid)]
     if (typeof value !== 'string')
       return [wrong(`props.${name} of ${title} is not a string`, valid)]
+    if (value === '') return [wrong(`props.${name} of ${title} is empty`, 'Set it or remove it.')]
     return name === 'cluster' && !isName(value)
       ? [wrong(`props.cluster of ${title} is not a cluster name`, 'Use 1 to 63 of a-z, 0-9 and -.')]
       : []
