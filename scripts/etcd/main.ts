@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { chmodSync, existsSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { TlsFileError } from '../../packages/grpc/src/index.ts'
+import { TlsFileError, type TlsFiles } from '../../packages/grpc/src/index.ts'
 import { ETCD_VERSION } from '../../src/version.ts'
 import { bundle, compatibility } from '../start/bundle.ts'
 import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../start/config.ts'
@@ -63,7 +63,11 @@ async function run(flags: Flags): Promise<void> {
   const home = await openHome(path, () => birthOf(flags))
   const tls = tlsOf(flags, home, log)
   const peers = peerListenURLs(listed, flags, home.birth.founders, (text) => log('warn', text))
-  const security = peerSecurity(flags, peers, () => tls().files)
+  const security = peerSecurity(flags, peers, () => pairOf(tls().files), {
+    env: process.env,
+    birth: home.birth,
+  })
+  if (security.warning !== undefined) log('warn', security.warning)
   const settings = settingsOf(flags, home.birth, clients, process.env)
   const options = clients.some(({ isSecure }) => isSecure)
     ? { tls: tls(), secret: settings.secrets[GRPC_SECRET] ?? '' }
@@ -165,6 +169,11 @@ function tlsOf(flags: Flags, home: Home, log: Log) {
       onRefused: (why: string) => log('warn', 'rejected connection on client endpoint', { why }),
     }
   }
+}
+
+/** The certificate and key alone: the CA and the CRL of clients do not apply to peers. */
+function pairOf({ cert, key }: TlsFiles): TlsFiles {
+  return { cert, key }
 }
 
 /** By which clients call this member. */

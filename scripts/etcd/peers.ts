@@ -12,7 +12,13 @@ import {
   type IncomingMessage,
   request,
 } from 'node:http'
-import { connect, createServer as createPort, isIP, type Socket } from 'node:net'
+import {
+  connect,
+  createServer as createPort,
+  isIP,
+  type NetConnectOpts,
+  type Socket,
+} from 'node:net'
 import type { Duplex } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { connect as connectTls } from 'node:tls'
@@ -20,7 +26,7 @@ import { listen } from './listen.ts'
 import type { Log } from './log.ts'
 import { peerLookup } from './lookup.ts'
 import type { PeerSecurity } from './security.ts'
-import { addressOf, type ListenURL } from './urls.ts'
+import { addressOf, isFar, isSecureURL, type ListenURL } from './urls.ts'
 import { PEER_URLS_HEADER } from './wire.ts'
 
 /** How long a machine that does not answer is tried before its next URL is. */
@@ -29,6 +35,8 @@ const CONNECT_MS = 5000
 const ANSWER_MS = 60_000
 /** How often the log says that a peer is a stranger: it is tried again all the time. */
 const WARN_MS = 10_000
+/** A request option that the agent passes on to `dial`: the peer's URL is https or unixs. */
+const WANTS_TLS = 'wantsTls'
 
 /** Takes what other members say on to the Worker, at a socket's file. Throws if a port is taken. */
 export async function acceptPeers(
@@ -66,33 +74,18 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
     log('warn', text, fields)
   }
   const agent = new Agent({ keepAlive: true, lookup: peerLookup() })
-  const open = agent.createConnection.bind(agent)
-  const openSecure: typeof open = (options, done) => {
-    const tls = security.call()
-    if (tls === null) return open(options, done)
-    // Node would take it from the Host header, which is the Worker's.
-    const servername = isIP(options.host ?? '') === 0 ? (options.host ?? '') : ''
-    const socket = connectTls({ ...(options as object), ...tls, servername })
-    socket.on('error', (error) => {
-      if (!('syscall' in error) || error.syscall !== 'connect')
-        warn('a peer is not one that we know', {
-          url: calledBy(options),
-          why: error.message.trim(),
-        })
-    })
-    return socket
-  }
+  // The agent gets a socket only after the peer is authenticated, so it cannot write earlier.
   agent.createConnection = (options, done) => {
-    try {
-      return openSecure(options, done)
-    } catch (error) {
-      // A certificate without its key, while both are replaced, or a port that is none: Node throws
-      // at once, and that would end this process.
-      const why = error instanceof Error ? error : new Error(String(error))
-      warn("a peer can't be called", { url: calledBy(options), why: why.message })
-      done?.(why, null as never)
-      return null
-    }
+    dial(options, security).then(
+      (socket) => done?.(null, socket),
+      (error: NodeJS.ErrnoException) => {
+        // Peers that are down are reported by the member.
+        if (error.syscall !== 'connect' && error.syscall !== 'getaddrinfo')
+          warn('cannot connect to peer', { url: calledBy(options), why: error.message.trim() })
+        done?.(error, null as never)
+      },
+    )
+    return undefined
   }
   const server = createServer((from, answer) => {
     const answered = (response: IncomingMessage): void => {
@@ -132,6 +125,35 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
   await once(server.listen(path), 'listening')
 }
 
+/** Connects to a peer and authenticates it. Sends no application data. */
+async function dial(options: ClientRequestArgs, security: PeerSecurity): Promise<Socket> {
+  const tls = security.call()
+  if (tls === null && WANTS_TLS in options)
+    throw new Error('its URL requires TLS, but --listen-peer-urls of this member is not https')
+  // Node would take it from the Host header, which is the Worker's.
+  const servername = isIP(options.host ?? '') === 0 ? (options.host ?? '') : ''
+  const socket =
+    tls === null
+      ? connect(options as NetConnectOpts)
+      : connectTls({ ...(options as object), ...tls, servername })
+  const timer = setTimeout(
+    () => socket.destroy(new Error(`no connection after ${CONNECT_MS / 1000} s`)),
+    CONNECT_MS,
+  )
+  // Covers the time until the agent has added its own listener.
+  socket.on('error', () => {})
+  await once(socket, tls === null ? 'connect' : 'secureConnect').finally(() => clearTimeout(timer))
+  const { remoteAddress: host = '', remotePort: port = 0 } = socket
+  if (security.isLocalOnly && !options.socketPath && isFar({ address: { host, port } })) {
+    socket.destroy()
+    throw new Error(
+      'it is not on loopback and peers are not authenticated: ' +
+        'use --peer-secret-file or peer certificates on all members, or --insecure-peers',
+    )
+  }
+  return socket.setNoDelay()
+}
+
 function calledBy({ socketPath, host, port }: ClientRequestArgs): string {
   return socketPath ?? `${host}:${port}`
 }
@@ -162,18 +184,11 @@ function reach(
   const where = 'path' in address ? { socketPath: address.path } : address
   const { method, url: path } = from
   const { [PEER_URLS_HEADER]: _, ...headers } = from.headers
-  const asked = request({ agent, method, path, headers, ...where })
+  const scheme = isSecureURL(url) && { [WANTS_TLS]: true }
+  const asked = request({ agent, method, path, headers, ...where, ...scheme })
   let isReached = false
-  const reached = (): void => {
-    isReached = true
-    clearTimeout(timer)
-  }
-  const timer = setTimeout(() => asked.destroy(new Error('it does not answer')), CONNECT_MS)
-  asked.once('socket', (socket) =>
-    socket.connecting ? socket.once('connect', reached) : reached(),
-  )
+  asked.once('socket', () => (isReached = true))
   asked.on('error', ({ message }) => {
-    clearTimeout(timer)
     if (isReached || others.length === 0) failed(message.trim())
     else reach(agent, from, body, others, failed, asking)
   })

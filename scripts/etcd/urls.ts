@@ -28,11 +28,16 @@ export function addressOf(url: string): Address {
   return { host: host.replace(/^\[|\]$/g, '').toLowerCase(), port: Number(port) }
 }
 
+/** Whether the scheme is https or unixs. */
+export function isSecureURL(url: string): boolean {
+  return /^\w+s:/i.test(url)
+}
+
 /** `given`: the flag, for who made the mistake. */
 export function listenURLs(text: string, given: string): readonly ListenURL[] {
   return urlsIn(text, given).map((url) => ({
     text: url,
-    isSecure: /^\w+s:/i.test(url),
+    isSecure: isSecureURL(url),
     address: bindingOf(url, given),
   }))
 }
@@ -67,8 +72,11 @@ export function urlsIn(text: string, given: string): readonly string[] {
 }
 
 /** Whether other machines can reach it. */
-export function isFar({ address }: ListenURL): boolean {
-  return 'host' in address && address.host !== '::1' && !address.host.startsWith('127.')
+export function isFar({ address }: Pick<ListenURL, 'address'>): boolean {
+  if (!('host' in address)) return false
+  const { host } = address
+  const isLoopback = isIP(host) === 0 ? host === 'localhost' : /^(::1$|(::ffff:)?127\.)/.test(host)
+  return !isLoopback
 }
 
 /** A member of `--initial-cluster`. */
