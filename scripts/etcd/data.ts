@@ -1,7 +1,8 @@
 /** The data directory of one member, and what it remembers of the start that made it. */
 import { existsSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
-import { lockDir, ONE_MEMBER_FORMAT, readBirthFile, writeBirthFile } from '../start/data.ts'
+import { open, rename } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { ONE_MEMBER_FORMAT, readBirthFile, writeBirthFile } from '../start/data.ts'
 import { FlagError } from './flags.ts'
 import type { Founder } from './urls.ts'
 
@@ -23,9 +24,8 @@ export interface Home {
 /** Below the data directory: where workerd keeps the member. */
 export const MEMBER_DIR = 'member'
 
-/** `born`: what is said of a member that is not there yet. */
-export async function openHome(path: string, born: () => Birth): Promise<Home> {
-  const lock = await lockDir(path, 'quorate etcd')
+/** Reads the locked directory. `born`: what is said of a member that is not there yet. */
+export function openHome(path: string, lock: number, born: () => Birth): Home {
   const known = readBirthFile(path)
   if (known !== undefined && known.format !== ONE_MEMBER_FORMAT)
     throw new FlagError(
@@ -38,4 +38,17 @@ export async function openHome(path: string, born: () => Birth): Promise<Home> {
   const birth = born()
   writeBirthFile(path, { format: ONE_MEMBER_FORMAT, ...birth })
   return { path, lock, birth }
+}
+
+/** Replaces a file atomically, and durably once this resolves. */
+export async function replaceFile(file: string, text: string): Promise<void> {
+  const temporary = `${file}.new`
+  const content = await open(temporary, 'w', 0o600)
+  await content
+    .writeFile(text)
+    .then(() => content.sync())
+    .finally(() => content.close())
+  await rename(temporary, file)
+  const dir = await open(dirname(file))
+  await dir.sync().finally(() => dir.close())
 }

@@ -37,13 +37,16 @@ export function openLog(
     const { level, event, ...fields } = read(text)
     if (fields.member === ADDED) fields.member = flags.name
     if (typeof event === 'string') write('quorate/member', level as Level, event, fields)
-    else write('workerd', EVERYDAY.test(text) ? 'debug' : 'warn', text)
+    else write('workerd', EVERYDAY.test(text) && !DAMAGE.test(text) ? 'debug' : 'warn', text)
   }
   return Object.assign(log, { line })
 }
 
 /** workerd's own words on another member that is gone, with addresses of its code. */
 const EVERYDAY = /^workerd\/.* error: |^stack: \//
+
+/** The member sees some of these only as "internal error". */
+const DAMAGE = /SQLITE_(CORRUPT|NOTADB)/
 
 function read(text: string): Record<string, unknown> {
   try {

@@ -3,14 +3,14 @@
  * This process has the ports; the member's Worker runs in workerd, in a process beside it.
  */
 import { createHash } from 'node:crypto'
-import { chmodSync, existsSync, rmSync } from 'node:fs'
+import { chmodSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { TlsFileError, type TlsFiles } from '../../packages/grpc/src/index.ts'
 import { ETCD_VERSION } from '../../src/version.ts'
 import { bundle, compatibility } from '../start/bundle.ts'
 import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../start/config.ts'
-import { DataDirError, makeDir, writeRunFile } from '../start/data.ts'
+import { DataDirError, lockDir, makeDir, writeRunFile } from '../start/data.ts'
 import { GRPC_SECRET } from '../start/front.ts'
 import { METRICS, serveProcessMetrics } from '../start/process-metrics.ts'
 import { Runtime } from '../start/runtime.ts'
@@ -23,8 +23,9 @@ import { serveMetrics } from './metrics.ts'
 import { acceptPeers, callPeers } from './peers.ts'
 import { peerSecurity, tlsBounds } from './security.ts'
 import { type Settings, settingsOf } from './settings.ts'
+import { StorageGuard } from './storage-guard.ts'
 import { addressOf, foundersIn, listenURLs, peerListenURLs, urlsIn } from './urls.ts'
-import { handOver, tend } from './watch-over.ts'
+import { closeStorage, forceNewCluster, handOver, tend } from './watch-over.ts'
 
 /** Names of the sockets between this process and workerd. */
 const [CLIENT, INSIDE, STARTER, PEERS] = ['client', 'inside', 'starter', 'peers'] as const
@@ -60,7 +61,11 @@ async function run(flags: Flags): Promise<void> {
   const listed = listenURLs(flags['listen-peer-urls'], 'listen-peer-urls')
   const path = resolve(flags['data-dir'] || `${flags.name}.etcd`)
   const snapshot = flags['initial-snapshot'] && resolve(flags['initial-snapshot'])
-  const home = await openHome(path, () => birthOf(flags))
+  const lock = await lockDir(path, 'quorate etcd')
+  const storage = new StorageGuard(path, log, (message) => fatal(log, message))
+  // Before the flags can describe a new member in the place of a lost one.
+  storage.checkBeforeStart()
+  const home = openHome(path, lock, () => birthOf(flags))
   const tls = tlsOf(flags, home, log)
   const peers = peerListenURLs(listed, flags, home.birth.founders, (text) => log('warn', text))
   const security = peerSecurity(flags, peers, () => pairOf(tls().files), {
@@ -72,48 +77,43 @@ async function run(flags: Flags): Promise<void> {
   const options = clients.some(({ isSecure }) => isSecure)
     ? { tls: tls(), secret: settings.secrets[GRPC_SECRET] ?? '' }
     : {}
-  const runtime = prepare(home, settings, log)
-  stopBySignal(runtime, log)
+  const runtime = prepare(home, settings, storage, log)
+  stopBySignal(runtime, storage, log)
   // A path to a socket's file may have 107 bytes.
   process.chdir(join(path, 'run'))
   await serveProcessMetrics(() => workerd)
   rmSync(insideSocket(PEERS), { force: true })
   await callPeers(insideSocket(PEERS), security, log)
+  const charge = {
+    socket: insideSocket(STARTER),
+    // One of them makes the cluster.
+    makes: home.birth.key !== null && home.birth.founders[0]?.key === home.birth.key,
+    snapshot,
+    storage,
+    password: settings.secrets.QUORATE_ROOT_PASSWORD,
+    log,
+  }
+  let started: Promise<boolean> | undefined
+  const start = async (): Promise<void> => {
+    started ??= runtime.start()
+    if (!(await started)) fatal(log, 'workerd did not start; what it said is above')
+  }
+  if (flags['force-new-cluster']) await forceNewCluster(charge, path, start)
   await acceptPeers(peers, insideSocket(INSIDE), security, log)
   await serveClients(clients, portSocket(CLIENT), options, log)
   await serveMetrics(metrics, portSocket(CLIENT), tls, log)
   // Who may call by a socket is the operator's choice, as with etcd.
   for (const { address } of [...clients, ...metrics])
     if ('path' in address) chmodSync(address.path, 0o777 & ~umask)
-  if (!(await runtime.start())) {
-    log('fatal', 'workerd did not start; what it said is above')
-    process.exit(1)
-  }
-  await tend({
-    socket: insideSocket(STARTER),
-    // One of them makes the cluster.
-    makes: home.birth.key !== null && home.birth.founders[0]?.key === home.birth.key,
-    snapshot,
-    forceNew: flags['force-new-cluster'] ? forceNote(path, log) : null,
-    password: settings.secrets.QUORATE_ROOT_PASSWORD,
-    log,
-  })
+  await start()
+  await tend(charge)
   await runtime.stop()
   process.exit(0)
 }
 
-/**
- * The file that notes that the cluster has begun anew; null: it has already. A flag that stays in a
- * unit would else take the data from members that were added since, and have gone on without this
- * one while it was down.
- */
-function forceNote(path: string, log: Log): string | null {
-  const note = join(path, 'began-anew')
-  if (!existsSync(note)) return note
-  log('warn', `--force-new-cluster has done its work, and is ignored: take it away`, {
-    'to-use-it-again': `remove ${note}`,
-  })
-  return null
+function fatal(log: Log, message: string): never {
+  log('fatal', message)
+  process.exit(1)
 }
 
 /** What the flags say of a member that is not there yet. */
@@ -184,7 +184,12 @@ function hostsOf(flags: Flags): readonly string[] {
 }
 
 /** The Worker, and how workerd runs it. */
-function prepare({ path, lock }: Home, { vars, secrets }: Settings, log: Log): Runtime {
+function prepare(
+  { path, lock }: Home,
+  { vars, secrets }: Settings,
+  storage: StorageGuard,
+  log: Log,
+): Runtime {
   const sockets: Socket[] = [
     { name: CLIENT, address: `${UNIX}${portSocket(CLIENT)}` },
     { name: INSIDE, address: `${UNIX}${insideSocket(INSIDE)}`, entrypoint: INSIDE },
@@ -194,7 +199,7 @@ function prepare({ path, lock }: Home, { vars, secrets }: Settings, log: Log): R
     compatibility: compatibility(),
     sockets,
     vars,
-    secrets: Object.keys(secrets),
+    secrets: [...Object.keys(secrets), 'QUORATE_POSITION'],
     others: [PEERS, METRICS],
     pinned: true,
   })
@@ -213,6 +218,11 @@ function prepare({ path, lock }: Home, { vars, secrets }: Settings, log: Log): R
     lock,
     sockets: sockets.map(({ name }) => name),
     env: secrets,
+    beforeStart: (exitCode) => {
+      if (exitCode) storage.onFailure(`workerd exited with code ${exitCode}`)
+      storage.checkBeforeStart()
+      return { QUORATE_POSITION: JSON.stringify(storage.position) }
+    },
     log: log.line,
     onBegin: (pid) => {
       workerd[0] = pid
@@ -221,13 +231,14 @@ function prepare({ path, lock }: Home, { vars, secrets }: Settings, log: Log): R
 }
 
 /** etcd ends by the signal itself, once all is in order. */
-function stopBySignal(runtime: Runtime, log: Log): void {
+function stopBySignal(runtime: Runtime, storage: StorageGuard, log: Log): void {
   let isStopping = false
   const stop = async (signal: NodeJS.Signals): Promise<void> => {
     if (isStopping) return
     isStopping = true
     log('info', 'received signal; shutting down', { signal })
     await handOver(insideSocket(STARTER))
+    await closeStorage(insideSocket(STARTER), storage)
     await runtime.stop()
     process.off(signal, stop)
     if (process.pid === 1) process.exit(0)

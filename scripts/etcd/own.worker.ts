@@ -5,17 +5,27 @@
  */
 import { parseMachine } from '../../src/cluster/machine.ts'
 import { DEFAULT_CLUSTER } from '../../src/cluster/names.ts'
+import { durableSql } from '../../src/durable/ports.ts'
 import { DOOR_ORIGIN, PEER_ORIGIN } from '../../src/durable/transport.ts'
 import { Code } from '../../src/errors.ts'
+import { PROPOSAL_TIMEOUT_MS } from '../../src/limits.ts'
 import { bounds } from '../../src/mvcc/index.ts'
+import type { Ports } from '../../src/ports.ts'
 import { Role } from '../../src/raft/index.ts'
 import { NO_MEMBER } from '../../src/types.ts'
+import { Method } from '../../src/worker/http/contract.ts'
+import { mintRequestId } from '../../src/worker/http/ids.ts'
 import { isLoopback } from '../../src/worker/http/loopback.ts'
+import { closedToStrangers } from '../../src/worker/identity/gate.ts'
+import { hashPassword } from '../../src/worker/identity/password.ts'
 import worker, { type Env, QuorateMember as Member } from '../../src/worker/index.ts'
 import { log } from '../../src/worker/logging/log.ts'
+import type { Caller } from '../../src/worker/routing/caller.ts'
+import { clusterClient } from '../../src/worker/routing/cluster-client.ts'
 import { createCluster } from '../../src/worker/routing/cluster-creation.ts'
 import { homeRecord } from '../../src/worker/routing/cluster-locations.ts'
 import { memberPort } from '../start/member-port.worker.ts'
+import { corruptionOf, lossOf, type Position, positionOf } from './position.ts'
 import { PEER_URLS_HEADER, type Status, TOKEN_HEADER } from './wire.ts'
 
 interface OwnEnv extends Env {
@@ -24,6 +34,8 @@ interface OwnEnv extends Env {
   readonly QUORATE_MACHINE: string
   /** The digest of `--initial-cluster-token`; empty: this member is no founder. */
   readonly QUORATE_CLUSTER_TOKEN: string
+  /** The recorded `Position` when workerd started, as JSON; `null` if there is none. */
+  readonly QUORATE_POSITION: string
   /** The starter, for what is to reach the others. */
   readonly PROCESS_peers: Fetcher
 }
@@ -34,10 +46,46 @@ const STANDSTILL_MS = 500
 /** How often the log repeats what goes wrong all the time. */
 const REMIND_MS = 10_000
 
+const CLOCK_PUT_BACK = 'the clock was put back'
+const SHUTTING_DOWN = 'quorate: the member is shutting down'
+
 /** The one object of this process, since it was first called. */
 let here: QuorateMember | null = null
 /** Where members are, or were: one that was removed is still to hear of it. */
 const known = new Map<string, readonly string[]>()
+
+/** What is known of the database. It outlives the object, which reopens the file on a restart. */
+const storage = {
+  /** The latest durable position; undefined until it is read from the environment. */
+  position: undefined as Position | null | undefined,
+  /** The full check has passed, and no error has cast doubt on it since. */
+  isChecked: false,
+  damage: null as string | null,
+  /** Why the member last restarted itself, until the starter has fetched it. */
+  failure: null as string | null,
+  /** The process is shutting down, and the database must stay closed. */
+  isClosed: false,
+}
+
+/** Throws unless the member may use its database. */
+function checkStorage(ctx: DurableObjectState, env: OwnEnv): void {
+  storage.position ??= JSON.parse(env.QUORATE_POSITION) as Position | null
+  const sql = durableSql(ctx.storage, { read: 0, written: 0 })
+  try {
+    if (!storage.isChecked) storage.damage ??= corruptionOf(sql)
+    storage.isChecked = true
+    if (storage.position !== null) storage.damage ??= lossOf(sql, storage.position)
+  } catch (error) {
+    if (!/SQLITE_(CORRUPT|NOTADB)/.test(String(error))) throw error
+    storage.damage = `the database is corrupt (${error})`
+  }
+  if (storage.damage !== null) throw new Error(storage.damage)
+}
+
+/** An error's text may quote a caller, so it only causes a check when the object restarts. */
+function suspect(reason: string): void {
+  if (/SQLITE_(CORRUPT|NOTADB|IOERR)/.test(reason)) storage.isChecked = false
+}
 
 function urlsOf(object: string, { QUORATE_MACHINE }: OwnEnv): readonly string[] {
   for (const { object, peerURLs } of here?.members ?? []) known.set(object, peerURLs)
@@ -52,7 +100,7 @@ function withPeers(env: OwnEnv): OwnEnv {
     const object = id.name ?? ''
     if (object === QUORATE_SELF || object === here?.self?.object)
       return {
-        fetch: (...call) =>
+        fetch: async (...call) =>
           own(env)
             .fetch(...call)
             .catch(onFailed),
@@ -70,6 +118,7 @@ function withPeers(env: OwnEnv): OwnEnv {
 }
 
 function own({ MEMBERS }: OwnEnv): DurableObjectStub<QuorateMember> {
+  if (storage.isClosed) throw new Error(SHUTTING_DOWN)
   const stub: DurableObjectStub = MEMBERS.get(MEMBERS.idFromName(DEFAULT_CLUSTER))
   return stub as unknown as DurableObjectStub<QuorateMember>
 }
@@ -87,6 +136,7 @@ function remind(text: string, fields: Readonly<Record<string, string>>): void {
  * who called it are told, and would take it for lost.
  */
 function onFailed(error: unknown): never {
+  suspect(String(error))
   if (/SQLITE_/.test(String(error))) remind('the disk fails the member', { reason: String(error) })
   throw error
 }
@@ -97,11 +147,24 @@ export class QuorateMember extends Member {
   #time = { here: 0, since: 0 }
 
   constructor(ctx: DurableObjectState, env: OwnEnv) {
+    // Every event passes here first, alarms too: a member with lost storage never votes or serves.
+    if (storage.isClosed) throw new Error(SHUTTING_DOWN)
+    checkStorage(ctx, env)
     super(ctx, withPeers(env))
     this.#name = env.QUORATE_SELF
     here = this
     bounds.txnOps = parseMachine(env.QUORATE_MACHINE)?.maxTxnOps ?? bounds.txnOps
     bounds.requestBytes = parseMachine(env.QUORATE_MACHINE)?.maxRequestBytes ?? bounds.requestBytes
+  }
+
+  protected override ports(object: string): Ports {
+    const ports = super.ports(object)
+    const abort = (reason: string): void => {
+      suspect(reason)
+      if (reason !== CLOCK_PUT_BACK) storage.failure = reason
+      ports.host.abort(reason)
+    }
+    return { ...ports, host: { ...ports.host, abort } }
   }
 
   get self() {
@@ -120,18 +183,36 @@ export class QuorateMember extends Member {
   async status(now: number): Promise<Status> {
     const here = Date.now()
     if (here !== this.#time.here || now < this.#time.since) this.#time = { here, since: now }
-    else if (now - this.#time.since > STANDSTILL_MS) this.member?.end('the clock was put back')
+    else if (now - this.#time.since > STANDSTILL_MS) this.member?.end(CLOCK_PUT_BACK)
     if (this.member === null) await this.fetch(new Request(`http://starter/${this.#name}`))
     const replica = this.member?.replica ?? null
     if (replica === null) return { state: this.member?.membersVersion ? 'removed' : 'blank' }
-    const { identity, membership, ownMachine, leader } = replica
+    await this.#notePosition()
+    const { identity, membership, ownMachine, leader, store } = replica
     return {
       state: leader !== NO_MEMBER && ownMachine.isKnown ? 'ready' : 'starting',
       member: identity.id.toString(16),
       cluster: identity.cluster.toString(16),
       name: replica.self?.name ?? '',
       members: membership.members.length,
+      needsAuth: closedToStrangers(this.env as OwnEnv) && !store.auth.enabled,
     }
+  }
+
+  /** Publishes the position only after the writes that led to it are on disk. */
+  async #notePosition(): Promise<void> {
+    const replica = this.member?.replica
+    if (!replica) return
+    const position = positionOf(replica, storage.position ?? null)
+    await this.ctx.storage.sync()
+    storage.position = position
+  }
+
+  /** Closes the database, which makes SQLite checkpoint it. Always rejects, as `abort` does. */
+  async closeStorage(): Promise<void> {
+    storage.isClosed = true
+    await this.#notePosition()
+    this.ctx.abort(SHUTTING_DOWN)
   }
 
   /** Has another member lead, as an etcd does that stops: nobody has to wait for an election. */
@@ -176,21 +257,58 @@ export const inside: ExportedHandler<OwnEnv> = {
   },
 }
 
+/** The member's status, with what is known of its storage. Throws if the member fails. */
+async function statusOf(env: OwnEnv): Promise<Status> {
+  try {
+    const status = await own(env).status(Date.now()).catch(onFailed)
+    const { position, failure } = storage
+    storage.failure = null
+    return { ...status, ...(position && { position }), ...(failure !== null && { failure }) }
+  } catch (error) {
+    if (storage.damage === null) throw error
+    return { state: 'damaged', failure: storage.damage }
+  }
+}
+
+/** Creates the user root and enables auth, unless auth is enabled already. */
+async function enableAuth(env: OwnEnv, caller: Caller) {
+  return clusterClient({ cluster: DEFAULT_CLUSTER, member: here?.self?.name ?? null }, caller).call(
+    {
+      method: Method.AUTH_BOOTSTRAP,
+      body: await hashPassword(env.QUORATE_ROOT_PASSWORD ?? '', env),
+      requestId: mintRequestId(),
+      timeoutMs: PROPOSAL_TIMEOUT_MS,
+      minRevision: 0,
+    },
+  )
+}
+
 /** What comes from the starter: it has the cluster made. */
 export const starter: ExportedHandler<OwnEnv> = {
   async fetch(request, env, ctx) {
     const { pathname } = new URL(request.url)
     if (pathname === '/status')
-      return Response.json(await own(env).status(Date.now()).catch(onFailed))
+      return statusOf(env).then(
+        (status) => Response.json(status),
+        (error) => new Response(String(error), { status: storage.isClosed ? 503 : 500 }),
+      )
+    if (pathname === '/close') {
+      await own(env)
+        .closeStorage()
+        .catch(() => {})
+      return Response.json(storage.position ?? null)
+    }
     if (pathname === '/hand-over') {
       await own(env).handOver()
       return new Response()
     }
-    if (pathname === '/make') {
+    if (pathname === '/make' || pathname === '/enable-auth') {
       // By HTTP somebody would first be asked who may do so, and of a majority not all can answer.
       const waitUntil = (promise: Promise<unknown>): void => ctx.waitUntil(promise)
       const caller = { env: withPeers(env), cf: undefined, loopback: true, waitUntil }
-      const { code, message } = await createCluster(homeRecord(env), caller)
+      const { code, message } = await (pathname === '/make'
+        ? createCluster(homeRecord(env), caller)
+        : enableAuth(env, { ...caller, loopback: false }))
       return new Response(message, { status: code ? 503 : 200 })
     }
     if (!pathname.endsWith('/recover')) return worker.fetch(request, withPeers(env), ctx)

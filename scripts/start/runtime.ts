@@ -23,6 +23,11 @@ export interface RuntimeOptions {
   readonly sockets: readonly string[]
   /** Of the environment, what workerd may see. */
   readonly env: Readonly<Record<string, string>>
+  /**
+   * Called before each start of workerd; returns more environment variables. `exitCode` is that of
+   * the previous workerd, or null if there was none or it was killed.
+   */
+  readonly beforeStart?: (exitCode: number | null) => Readonly<Record<string, string>>
   /** A line of workerd's output, or of ours about it. */
   readonly log: (line: string) => void
   /** It lives, or lives again, with this process id. */
@@ -40,6 +45,8 @@ const SETTLED_MS = 1000
 const FREE_DEATHS = 2
 const FIRST_WAIT_MS = 50
 const LONGEST_WAIT_MS = 1000
+/** The exit code that a shell reports for a process that got SIGKILL. */
+const KILLED = 137
 
 /** One life of workerd. */
 interface Life {
@@ -94,7 +101,11 @@ export class Runtime {
   }
 
   #begin(): Life {
-    const life = begin(this.#options)
+    const { env, beforeStart } = this.#options
+    // The guard exits with workerd's code.
+    const code = this.#life?.guard.exitCode ?? null
+    const more = beforeStart?.(code === KILLED ? null : code)
+    const life = begin({ ...this.#options, env: { ...env, ...more } })
     this.#life = life
     return life
   }

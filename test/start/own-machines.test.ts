@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { extension, Id, issue, selfSigned } from '../../packages/grpc/src/certificates.ts'
 import { der, SEQUENCE } from '../../packages/grpc/src/der.ts'
-import { address, root, start, temporaryDir, waitFor } from './cluster.ts'
+import { address, root, type Started, start, temporaryDir, waitFor } from './cluster.ts'
 import { hasDisks, type Machine, machines, ready } from './own.ts'
 
 interface Listed {
@@ -177,6 +177,39 @@ test('a flag that is forgotten takes nothing from members that came after it', a
   await ready(second)
   expect(await membersOf(m3.url)).toHaveLength(2)
   expect(second.output()).toContain('has done its work')
+})
+
+test('--force-new-cluster is used up on a cluster of one and on an empty directory', async () => {
+  const [m1, m2] = await machines(temporaryDir(onTestFinished), 'm1', 'm2')
+  if (!m1 || !m2) throw new Error('two machines were asked for')
+  const flags = ['--initial-cluster', `m1=${m1.peerURL}`, '--strict-reconfig-check=false']
+  const restart = async (previous: Started): Promise<Started> => {
+    previous.child.kill('SIGKILL')
+    await previous.exited
+    const next = m1.run(...flags, '--force-new-cluster')
+    await ready(next)
+    return next
+  }
+  const first = m1.run(...flags)
+  await ready(first)
+  const second = await restart(first)
+  await call(m1.url, '/v3/cluster/member/add', { peerURLs: [m2.peerURL] })
+  await ready(m2.run('--initial-cluster-state', 'existing', '--force-new-cluster'))
+  await restart(second)
+  for (const { url } of [m1, m2]) expect(await membersOf(url)).toHaveLength(2)
+}, 120_000)
+
+test('with a password, root can log in without the third member, and the peer port is closed', async () => {
+  const dir = temporaryDir(onTestFinished)
+  const root = { name: 'root', password: 'a long password' }
+  vi.stubEnv('QUORATE_ROOT_PASSWORD', root.password)
+  vi.stubEnv('XDG_STATE_HOME', dir)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const [m1, m2] = await machines(dir, 'm1', 'm2', 'm3')
+  if (!m1 || !m2) throw new Error('three machines were asked for')
+  await ready(m1.run(), m2.run())
+  expect(await call(m2.url, '/v3/auth/authenticate', root)).toHaveProperty('token')
+  expect(await (await fetch(m1.peerURL)).text()).toContain('this port speaks TLS')
 })
 
 test('nobody says himself from where he calls', async () => {

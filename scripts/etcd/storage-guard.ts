@@ -1,0 +1,169 @@
+/** Detects that a member's storage is lost or damaged, and keeps the record that this takes. */
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  statfsSync,
+  statSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { MEMBER_DIR, replaceFile } from './data.ts'
+import type { Log } from './log.ts'
+import type { Position } from './position.ts'
+
+const RECORD = 'position.json'
+/** Below the data directory: workerd's folder for the member's class. */
+const OBJECTS_DIR = join(MEMBER_DIR, 'quorate-QuorateMember')
+/** The member's database, with or without the suffix of SQLite's other files. */
+const DATABASE = /^[0-9a-f]{64}\.sqlite/
+/** After this many failures in a row the member exits instead of retrying. */
+const MAX_FAILURES = 10
+/** Failures further apart than this are not in a row, in milliseconds. */
+const FAILURE_GAP_MS = 30_000
+/** With fewer free bytes than this, a failure is attributed to the full disk. */
+const FULL_DISK_BYTES = 1024 * 1024
+
+/** The recorded position of one data directory, and the checks of its files. */
+export class StorageGuard {
+  readonly #path: string
+  readonly #log: Log
+  readonly #exit: (message: string) => never
+  #position: Position | null
+  #writing = Promise.resolve()
+  #cannotWrite = false
+  #failures = { count: 0, at: 0 }
+
+  /** `exit` ends the process with a message. The directory must be locked. */
+  constructor(path: string, log: Log, exit: (message: string) => never) {
+    this.#path = path
+    this.#log = log
+    this.#exit = exit
+    this.#position = this.#read()
+  }
+
+  /** Null if there was no member yet, or if only earlier releases have used the directory. */
+  get position(): Position | null {
+    return this.#position
+  }
+
+  /** Whether SQLite's write-ahead log exists. SQLite removes it after the final checkpoint. */
+  get hasWal(): boolean {
+    const database = this.#database()
+    return database !== null && existsSync(`${database}-wal`)
+  }
+
+  get isDiskFull(): boolean {
+    const { bavail, bsize } = statfsSync(this.#path)
+    return bavail * bsize < FULL_DISK_BYTES
+  }
+
+  /** Call before each start of workerd: SQLite would replace a missing or empty database. */
+  checkBeforeStart(): void {
+    this.checkDatabaseExists()
+    const database = this.#database()
+    if (database === null) return
+    if (existsSync(`${database}-wal`)) {
+      if (!sizeOf(database)) this.fail(`${database} is missing or empty`)
+      return
+    }
+    // SQLite creates the -shm file after the log and removes it before the log.
+    if (existsSync(`${database}-shm`)) this.fail(`${database}-wal is missing`)
+    // Without a record, the database may have been killed halfway through its creation.
+    const defect = this.#position === null ? null : headerDefect(database)
+    if (defect !== null) this.fail(`${database} ${defect}`)
+  }
+
+  /** Also safe while workerd runs, which would keep writing to a deleted file. */
+  checkDatabaseExists(): void {
+    if (this.#position === null) return
+    const database = this.#database()
+    if (database === null || !sizeOf(database))
+      this.fail(`${database ?? `the database in ${MEMBER_DIR}/`} is missing or empty`)
+  }
+
+  /**
+   * Records a position that is durable in the database, if it has changed. Never rejects: an old
+   * record only detects less.
+   */
+  record(position: Position): Promise<void> {
+    this.#writing = this.#writing.then(async () => {
+      const text = JSON.stringify(position)
+      if (text === JSON.stringify(this.#position)) return
+      try {
+        await replaceFile(join(this.#path, RECORD), `${text}\n`)
+        this.#position = position
+        this.#cannotWrite = false
+      } catch (error) {
+        if (!this.#cannotWrite) this.#log('warn', `cannot write ${RECORD}`, { why: String(error) })
+        this.#cannotWrite = true
+      }
+    })
+    return this.#writing
+  }
+
+  /** Counts a failure of the member. Exits if it keeps failing, unless the disk is full. */
+  onFailure(why: string): void {
+    if (why.includes('SQLITE_FULL') || this.isDiskFull) return
+    const at = performance.now()
+    const count = at - this.#failures.at < FAILURE_GAP_MS ? this.#failures.count + 1 : 1
+    this.#failures = { count, at }
+    if (count >= MAX_FAILURES) this.fail(`the member failed ${count} times in a row (${why})`)
+  }
+
+  onHealthy(): void {
+    this.#failures = { count: 0, at: 0 }
+  }
+
+  /** Exits with the cause and the recovery steps. */
+  fail(cause: string): never {
+    return this.#exit(
+      `cannot use the storage in ${this.#path}: ${cause}. To recover: ` +
+        'if the other members have a quorum, run "etcdctl member remove" and "etcdctl member add" ' +
+        'for this member, then start it with an empty --data-dir and --initial-cluster-state existing. ' +
+        'Otherwise start an intact member with --force-new-cluster, or restore a snapshot with ' +
+        '--initial-snapshot and an empty --data-dir. See "Lost or damaged storage" in docs/own-machines.md',
+    )
+  }
+
+  /** The path of the database if any of its files exists. */
+  #database(): string | null {
+    const dir = join(this.#path, OBJECTS_DIR)
+    const names = existsSync(dir) ? readdirSync(dir) : []
+    const [name] = names.flatMap((name) => DATABASE.exec(name) ?? [])
+    return name === undefined ? null : join(dir, name)
+  }
+
+  #read(): Position | null {
+    const file = join(this.#path, RECORD)
+    if (!existsSync(file)) return null
+    const text = readFileSync(file, 'utf8')
+    try {
+      const { member, origin, term, vote, commit } = JSON.parse(text)
+      const areTexts = [member, origin, vote].every((value) => typeof value === 'string')
+      if (areTexts && [term, commit].every(Number.isSafeInteger))
+        return { member, origin, term, vote, commit }
+    } catch {}
+    return this.fail(`${file} is damaged`)
+  }
+}
+
+/**
+ * Checks a checkpointed database against its header (sqlite.org/fileformat.html, 1.3). workerd
+ * reports a file that it cannot open only as an internal error.
+ */
+function headerDefect(database: string): string | null {
+  const header = Buffer.alloc(32)
+  const file = openSync(database, 'r')
+  readSync(file, header)
+  closeSync(file)
+  if (header.toString('latin1', 0, 16) !== 'SQLite format 3\0') return 'is not a SQLite database'
+  const [size = 0, expected] = [sizeOf(database), header.readUInt16BE(16) * header.readUInt32BE(28)]
+  return size < expected ? `is truncated: it has ${size} of ${expected} bytes` : null
+}
+
+function sizeOf(file: string): number | undefined {
+  return statSync(file, { throwIfNoEntry: false })?.size
+}
