@@ -3,6 +3,7 @@
  * api/v3rpc/rpctypes/error.go). They are made here, thrown by validation or apply, and turned into
  * HTTP in one place (src/worker/).
  */
+import { MAX_MEMBERS, MAX_REMOVED_MEMBERS } from './limits.ts'
 
 /** gRPC status codes. */
 export const Code = {
@@ -40,10 +41,13 @@ const REASONS = [
   'notEnoughStarted',
   'unhealthy',
   'learnerNotReady',
+  'tooManyMembers',
+  'tooManyRemoved',
   // Of a call.
   'authOldRevision',
   'compacted',
   'doneTooLarge',
+  'loginsPending',
   'noLeader',
   'noSpace',
   'corrupt',
@@ -168,6 +172,16 @@ export const Errors = {
     Code.FailedPrecondition,
     'etcdserver: too many learner members in cluster',
   ),
+  tooManyMembers: makeFor(
+    'tooManyMembers',
+    Code.FailedPrecondition,
+    `quorate: a cluster has at most ${MAX_MEMBERS} members: remove one first`,
+  ),
+  tooManyRemoved: makeFor(
+    'tooManyRemoved',
+    Code.FailedPrecondition,
+    `quorate: no member can be added after ${MAX_REMOVED_MEMBERS} removals: restore a snapshot into a new cluster`,
+  ),
   memberNotFound: makeFor('memberNotFound', Code.NotFound, 'etcdserver: member not found'),
   badLeaderTransferee: make(Code.FailedPrecondition, 'etcdserver: bad leader transferee'),
   timeoutLeaderTransfer: make(
@@ -188,8 +202,17 @@ export const Errors = {
     'etcdserver: cluster has a downgrade job in progress',
   ),
   notLeader: make(Code.FailedPrecondition, 'etcdserver: not leader'),
-  // etcd maps this one to a client-side error, so the wire shows Unknown.
-  tooManyRequests: makeFor('tooManyRequests', Code.Unknown, 'etcdserver: too many requests'),
+  // etcd maps this one to a client-side error, so the wire shows Unknown. Clients do not retry it.
+  etcdTooManyRequests: makeFor('tooManyRequests', Code.Unknown, 'etcdserver: too many requests'),
+  // Temporary overload. etcd's clients retry a read or resume a watch only after Unavailable, and
+  // clientv3 would replace the code if the text were etcd's.
+  tooManyRequests: makeFor(
+    'tooManyRequests',
+    Code.Unavailable,
+    'quorate: too many requests: retry later',
+  ),
+  // An exception can interrupt a write at any point.
+  internal: (): EtcdError => new UnknownOutcome(Code.Internal, 'quorate: internal error'),
   // etcd sends answers as large as gRPC takes: 2 GiB.
   answerTooLarge: (most: number): EtcdError =>
     new EtcdError(
@@ -234,8 +257,8 @@ export const Errors = {
   unhealthy: makeFor('unhealthy', Code.Unavailable, 'etcdserver: unhealthy cluster'),
   corrupt: makeFor('corrupt', Code.DataLoss, 'etcdserver: corrupt cluster'),
   watchStalled: make(
-    Code.ResourceExhausted,
-    'quorate: the watch took nothing of what waits for it for too long',
+    Code.Unavailable,
+    'quorate: watch closed: the client stopped reading events. Resume from the last revision received',
   ),
   /** Beyond what gRPC receives. */
   receivedTooLarge: (bytes: number, most: number): EtcdError =>
@@ -301,6 +324,12 @@ export const Errors = {
   ),
   // Only between member and edge: the edge checks the password again.
   staleCheck: make(Code.Aborted, 'quorate: the user changed while its password was checked'),
+  // Only between member and edge: the edge waits and retries at the same member.
+  loginsPending: makeFor(
+    'loginsPending',
+    Code.ResourceExhausted,
+    'quorate: too many logins of this user are in progress',
+  ),
   requestIdTaken: make(Code.Unavailable, 'quorate: another request waits under this request id'),
   tooManyTries: makeFor(
     'tooManyTries',

@@ -212,7 +212,7 @@ describe('at its edge', () => {
     expect(held.map((one) => one.status)).toEqual(held.map(() => 0))
     const [more, elsewhere] = [open('2001:db8::ffff'), open('2001:db8:1::1')]
     await settled()
-    expect([more.status, elsewhere.status]).toEqual([500, 0])
+    expect([more.status, elsewhere.status]).toEqual([503, 0])
     // A caller who is gone gives its share back at once.
     for (const ending of ends) ending.abort()
     await settled()
@@ -271,7 +271,7 @@ describe('at its edge', () => {
     }
     return { ...result, ...(error === undefined ? {} : { error: error.message }) }
   }
-  const REFUSED = 'etcdserver: too many requests'
+  const REFUSED = 'quorate: too many requests: retry later'
 
   it('MAX_WATCH_KEY_BYTES: exactly so much one stream watches, not a byte more', () => {
     const solo = Solo.created()

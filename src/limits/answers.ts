@@ -28,7 +28,7 @@ export const SMALL_ANSWER_BYTES = 64 * KiB
 
 /**
  * Bytes: answers above SMALL_ANSWER_BYTES that a member makes, or that nobody has taken from it.
- * Beyond it: the next waits, for `ROOM_WAIT_SHARE` of its time, then 500, 2 `etcdserver: too many
+ * Beyond it: the next waits, for `ROOM_WAIT_SHARE` of its time, then 503, 14 `quorate: too many
  * requests`; a write's outcome is unknown.
  * Test: `test/member/room.test.ts: where there is no room`
  */
@@ -43,7 +43,7 @@ export const SMALL_ANSWERS_BYTES = 8 * MiB
 
 /**
  * Share: of its caller's time that an answer waits for room at most.
- * Beyond it: 500, 2 `etcdserver: too many requests`.
+ * Beyond it: 503, 14 `quorate: too many requests`.
  */
 export const ROOM_WAIT_SHARE = 0.8
 
@@ -95,7 +95,7 @@ export const LONG_ANSWER_PIECE_BYTES = 64 * KiB
 /**
  * Bytes: large answers that come, or that clients have not taken, in an isolate.
  * Beyond it: who takes nothing for `LONG_ANSWER_STALL_MS` is broken off; else the next waits, and
- * in the end 500, 2 `etcdserver: too many requests`.
+ * in the end 503, 14 `quorate: too many requests`.
  * Test: `test/worker/long-answer.test.ts`
  */
 export const LONG_ANSWER_BYTES = 64 * MiB
@@ -123,7 +123,7 @@ export const LONG_ANSWER_ROOM_MS = 50
 
 /**
  * Milliseconds: that a large answer waits at its member for room in an isolate.
- * Beyond it: 500, 2 `etcdserver: too many requests`; a write's outcome is unknown.
+ * Beyond it: 503, 14; a write's outcome is unknown.
  * Test: `test/worker/arriving.test.ts`
  */
 export const ARRIVAL_WAIT_MS = 6000

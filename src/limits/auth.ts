@@ -112,6 +112,28 @@ export const TRIES_PER_USER = 60
 export const TRIES_PER_USER_AND_SECOND = 2
 
 /**
+ * Milliseconds: that a check of a password or token counts as in progress. While checks in progress
+ * hold all attempts of a user or network, further callers wait for their results.
+ * Beyond it: the check counts as failed.
+ * Test: `test/tries.test.ts`
+ */
+export const AUTH_CHECK_MS = 10_000
+
+/**
+ * Callers: that wait for such checks, in an isolate.
+ * Beyond it: 503, 14 `quorate: too many requests`.
+ * Test: `test/worker/concurrent-logins.test.ts`
+ */
+export const MAX_AUTH_WAITERS = 2000
+
+/**
+ * Milliseconds: that a caller waits for such checks.
+ * Beyond it: 503, 14 `quorate: too many requests`.
+ * Test: `test/worker/concurrent-logins.test.ts`
+ */
+export const AUTH_WAIT_MS = 30_000
+
+/**
  * Passwords: wrong ones that an isolate remembers. To say one again uses up none of its user's
  * tries.
  * Beyond it: the one that was wrong first is forgotten.

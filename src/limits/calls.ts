@@ -18,7 +18,7 @@ export const WORKING_MS = 500
 /**
  * Revisions: whose hashes callers of HashKV wait for, at one member; those who ask for the same
  * share it.
- * Beyond it: 500, 2 `etcdserver: too many requests`.
+ * Beyond it: 503, 14 `quorate: too many requests`.
  * Test: `test/door/growth.test.ts`
  */
 export const MAX_HASHES = 8
@@ -42,19 +42,19 @@ export const MIN_REVISION_WAIT_MS = 5000
  */
 export const MAX_APPLY_LAG = 5000
 
-/** Calls: that wait at one member. Beyond it: 500, 2 `etcdserver: too many requests`. */
+/** Calls: that wait at one member. Beyond it: 503, 14 `quorate: too many requests`. */
 export const MAX_WAITING_CALLS = 10_000
 
 /**
  * Bytes: bodies that are being read in an isolate; the same of calls that wait at a member.
- * Beyond it: 500, 2 `etcdserver: too many requests`.
+ * Beyond it: 503, 14 `quorate: too many requests`.
  * Test: `test/workerd/load.test.ts`
  */
 export const MAX_WAITING_BYTES = 64 * MiB
 
 /**
  * Bytes: bodies that are being read from one network, in an isolate.
- * Beyond it: 500, 2 `etcdserver: too many requests`.
+ * Beyond it: 503, 14 `quorate: too many requests`.
  * Test: `test/limits.test.ts`
  */
 export const MAX_NETWORK_BYTES = 16 * MiB

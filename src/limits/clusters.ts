@@ -9,6 +9,19 @@ import { KiB } from './units.ts'
 export const MAX_LEARNERS = 1
 
 /**
+ * Members: of one cluster, including learners. Each stores all data and is billed to the owner.
+ * Beyond it: 400, 9 `quorate: a cluster has at most 9 members`.
+ * Test: `test/member/membership.test.ts`
+ */
+export const MAX_MEMBERS = 9
+
+/**
+ * Members: removed from one cluster. Each leaves an object behind, and its ID in the membership.
+ * Beyond it: adding a member: 400, 9 `quorate: no member can be added after 1000 removals`.
+ */
+export const MAX_REMOVED_MEMBERS = 1000
+
+/**
  * Bytes: a request to add or to change a member, most of them peer URLs. What is known of all
  * members is one row, of which the platform takes 2 MB: an entry that makes it larger could never
  * be applied.
@@ -35,7 +48,7 @@ export const MAX_ALARMS = 1000
 
 /**
  * Changes: of members that wait at one member.
- * Beyond it: 500, 2 `etcdserver: too many requests`.
+ * Beyond it: 503, 14 `quorate: too many requests`.
  */
 export const MAX_MEMBER_CHANGES = 100
 
@@ -44,7 +57,7 @@ export const MAX_MEMBER_CHANGES = 100
  * Beyond it: 400, 3 `quorate: a cluster is made of one to 9 members`.
  * Test: `test/worker/clusters.test.ts`
  */
-export const MAX_FOUNDERS = 9
+export const MAX_FOUNDERS = MAX_MEMBERS
 
 /**
  * Clusters: beside the default one; deleted ones count until all their members know.

@@ -49,7 +49,7 @@ export const MAX_TOKEN_CHARS = 8192
 
 /**
  * Bytes: keepalives of one WebSocket that wait for their turn.
- * Beyond it: 2 `etcdserver: too many requests`, closed.
+ * Beyond it: 14 `quorate: too many requests`, closed.
  * Test: `test/worker/edge.test.ts`
  */
 export const KEEPALIVE_SOCKET_BYTES = 256 * KiB

@@ -12,7 +12,7 @@ export const MAX_NETWORK_SESSIONS = 500
 
 /**
  * Calls: that are open in a session at a time.
- * Beyond it: the next is refused: 2 `etcdserver: too many requests`.
+ * Beyond it: the next is refused: 14 `quorate: too many requests`.
  * Test: `test/worker/session.test.ts`
  */
 export const SESSION_CALLS = 4096
@@ -45,7 +45,7 @@ export const SESSION_PIECE_BYTES = 256 * KiB
 
 /**
  * Bytes: requests of a stream that has not begun yet.
- * Beyond it: it ends: 2 `etcdserver: too many requests`.
+ * Beyond it: it ends: 14 `quorate: too many requests`.
  */
 export const SESSION_REQUEST_BYTES = 2 * MiB
 

@@ -13,7 +13,7 @@ export const TWO_STATES_BYTES = 8704 * MiB
 
 /**
  * Backups: that are read from one member at a time.
- * Beyond it: 500, 2 `etcdserver: too many requests`.
+ * Beyond it: 503, 14 `quorate: too many requests`.
  */
 export const MAX_BACKUPS = 8
 
@@ -25,6 +25,21 @@ export const SNAPSHOT_BLOB_BYTES = 32 * KiB
 
 /** Backups: of one cluster that stay in the bucket. Beyond it: the oldest is deleted. */
 export const DEFAULT_BACKUPS_KEPT = 14
+
+/**
+ * Milliseconds: that a backup requested by a cluster's admin stays at least. These backups are
+ * counted apart from the owner's.
+ * Beyond it: until then a backup that would replace it gets 429, 8 `quorate: too many backups`.
+ * Test: `test/worker/many-backups.test.ts`
+ */
+export const ADMIN_BACKUP_MIN_AGE_MS = 7 * 86_400_000
+
+/**
+ * Milliseconds: between two backups requested by a cluster's admin, if each replaces an older one.
+ * Beyond it: sooner, 429, 8 `quorate: too many backups`.
+ * Test: `test/worker/many-backups.test.ts`
+ */
+export const ADMIN_BACKUP_INTERVAL_MS = 12 * 3_600_000
 
 /** Bytes: of a file that is uploaded, in one row; the platform takes 2 MB. */
 export const RESTORE_BLOCK_BYTES = 512 * KiB

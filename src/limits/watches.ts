@@ -5,7 +5,7 @@ import { KiB, MiB } from './units.ts'
 
 /**
  * Streams: of watches at one member.
- * Beyond it: the stream ends: `etcdserver: too many requests`.
+ * Beyond it: the stream ends: 14 `quorate: too many requests`.
  * Test: `test/limits.test.ts`
  */
 export const MAX_WATCH_STREAMS = 10_000
@@ -60,7 +60,7 @@ export const WATCH_CROWDED_MS = 2000
 
 /**
  * Bytes: answers that the client of a WebSocket has asked for and not taken.
- * Beyond it: the stream ends: `etcdserver: too many requests`.
+ * Beyond it: the stream ends: 14 `quorate: too many requests`.
  * Test: `test/member/watch-limits.test.ts`
  */
 export const WATCH_ANSWER_BYTES = 4 * MiB
@@ -75,7 +75,7 @@ export const WATCH_HELD_BYTES = 8 * MiB
 /**
  * Bytes: requests on all WebSockets of a member that are not whole yet; the rest must come within
  * BODY_TIMEOUT_MS.
- * Beyond it: the stream ends: `etcdserver: too many requests`.
+ * Beyond it: the stream ends: 14 `quorate: too many requests`.
  * Test: `test/member/watch-limits.test.ts`
  */
 export const WATCH_PART_BYTES = 8 * MiB
@@ -88,7 +88,7 @@ export const WATCH_DRAIN_MS = 5
 
 /**
  * Milliseconds: that a client takes nothing of what waits for it.
- * Beyond it: the stream ends: 8 `quorate: the watch took nothing …`.
+ * Beyond it: the stream ends: 14 `quorate: watch closed: …`.
  * Test: `test/member/watch.test.ts: cuts off one that takes nothing`
  */
 export const WATCH_STALL_MS = 30_000
@@ -203,7 +203,7 @@ export const MAX_STREAM_TIMEOUT_MS = 2 ** 31 - 1
 /**
  * WebSockets: of one member, those too that it has closed and whose clients have not answered; the
  * platform takes 32,768.
- * Beyond it: the next is refused: `etcdserver: too many requests`.
+ * Beyond it: the next is refused: 14 `quorate: too many requests`.
  */
 export const MAX_CLIENT_SOCKETS = 20_000
 

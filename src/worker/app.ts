@@ -5,7 +5,7 @@
  */
 import { Hono } from 'hono'
 import { DEFAULT_CLUSTER } from '../cluster/names.ts'
-import { Code, EtcdError } from '../errors.ts'
+import { Code, Errors, EtcdError } from '../errors.ts'
 import {
   ETCD_CLUSTER_VERSION,
   ETCD_STORAGE_VERSION,
@@ -240,7 +240,7 @@ function checkRoutes<E extends EdgeEnv>({ get }: Router<E>, ports: EdgePorts<E>)
 function errorResponse(e: unknown, trace: Trace): Response {
   if (e instanceof EtcdError) return errorAnswer(e)
   logMistake(e, trace.id)
-  return errorAnswer(new EtcdError(Code.Internal, 'quorate: internal error'))
+  return errorAnswer(Errors.internal())
 }
 
 /**

@@ -192,6 +192,8 @@ describe('a write', () => {
     ['too many requests', Errors.tooManyRequests().fields],
     ['no space, by its quota', Errors.noSpace().fields],
     ['a token it does not know', Errors.invalidAuthToken().fields],
+    ['a token of an old auth revision', Errors.authOldRevision().fields],
+    ['a missing permission', Errors.permissionDenied().fields],
   ])(
     'that may be done is not said to be refused by a second member that turns it away: %s',
     async (_, refusal) => {

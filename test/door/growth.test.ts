@@ -209,7 +209,7 @@ describe('work that grows with the data is answered, however long it takes', () 
     expect(
       new Set(answers.map(({ body }) => etcd.HashKVResponse.decode(body ?? NOTHING).hash)).size,
     ).toBe(1)
-    const refused = '2 etcdserver: too many requests'
+    const refused = '14 quorate: too many requests: retry later'
     const all = (await Promise.all(others)).map(({ answer }) => said(answer))
     expect(all.toSorted()).toEqual([...Array(MAX_HASHES).fill(OK), refused])
   })

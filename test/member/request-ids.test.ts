@@ -65,7 +65,10 @@ test('tries of a large write wait while there is room; beyond that their outcome
     const refused = tries.filter(({ answer }) => answer !== undefined)
     expect(refused).toHaveLength(100 - 63)
     for (const { answer } of refused)
-      expect(answer).toMatchObject({ message: 'etcdserver: too many requests', unknown: true })
+      expect(answer).toMatchObject({
+        message: 'quorate: too many requests: retry later',
+        unknown: true,
+      })
     for (const member of [m2, m3]) member.heal()
     cluster.run(5000)
     expect(tries.filter(({ answer }) => answer?.body)).toHaveLength(63)

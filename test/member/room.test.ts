@@ -211,7 +211,10 @@ describe('where there is no room', () => {
     const free = crowd()
     const asked = ask(call())
     solo.run(TIMEOUT_MS + 200)
-    expect(asked.answer).toMatchObject({ code: 2, message: 'etcdserver: too many requests' })
+    expect(asked.answer).toMatchObject({
+      code: 14,
+      message: 'quorate: too many requests: retry later',
+    })
     expect(asked.answer?.unknown ?? false).toBe(false)
     free()
     expect(solo.member.room.bytes).toBe(0)
@@ -272,7 +275,7 @@ describe('where there is no room', () => {
       const asked = ask(write)
       solo.run(TIMEOUT_MS + 200)
       expect(asked.answer).toMatchObject({
-        message: 'etcdserver: too many requests',
+        message: 'quorate: too many requests: retry later',
         unknown: true,
       })
       const again = ask({ ...write, retry: true })

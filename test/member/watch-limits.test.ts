@@ -46,7 +46,7 @@ describe('a client that asks', () => {
     const [answer = ''] = socket.taken
     for (let i = 0; i < 1000 && socket.closed === null; i++)
       solo.member.onSocketMessage(socket, PROGRESS.repeat(1000))
-    expect(socket.closed).toMatchObject({ code: 1008 })
+    expect(socket.closed).toMatchObject({ code: 1013 })
     expect(socket.most).toBeGreaterThan(WATCH_ANSWER_BYTES)
     expect(socket.most).toBeLessThan(WATCH_ANSWER_BYTES + 2 * answer.length + 1000)
     expect(solo.member.replica?.watches.size).toBe(0)
@@ -151,7 +151,9 @@ describe('a client that asks', () => {
     expect(sockets.map((socket) => socket.closed !== null)).toEqual(
       sockets.map((_, i) => i >= held),
     )
-    expect(errorsOf(sockets[held] as FakeSocket)).toEqual(['etcdserver: too many requests'])
+    expect(errorsOf(sockets[held] as FakeSocket)).toEqual([
+      'quorate: too many requests: retry later',
+    ])
     solo.run(BODY_TIMEOUT_MS + 100)
     expect(sockets.filter((socket) => socket.closed === null)).toEqual([])
     const after = solo.openWatch()
@@ -171,7 +173,9 @@ describe('a client that asks', () => {
     expect(sockets.map((socket) => socket.closed !== null)).toEqual(
       sockets.map((_, i) => i >= held),
     )
-    expect(errorsOf(sockets[held] as FakeSocket)).toEqual(['etcdserver: too many requests'])
+    expect(errorsOf(sockets[held] as FakeSocket)).toEqual([
+      'quorate: too many requests: retry later',
+    ])
     solo.run(3000)
     expect(sockets.map((socket) => socket.taken.length)).toEqual(sockets.map(() => 1))
   })

@@ -358,8 +358,8 @@ describe('a stream whose client is slow', () => {
     solo.write(put('a', value))
     solo.run(31_000)
     expect(slow.closed).toEqual({
-      code: 1008,
-      reason: expect.stringContaining('quorate: the watch took nothing'),
+      code: 1013,
+      reason: expect.stringContaining('quorate: watch closed'),
     })
     slow.take()
     expect(JSON.parse(slow.taken.at(-1) ?? '').error.code).toBe(8)

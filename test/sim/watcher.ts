@@ -82,7 +82,7 @@ interface WireResult {
 /** Why a member may end a stream, by the words it says it with. */
 const ERRORS: readonly (readonly [words: string, fault: Fault | null])[] = [
   ['etcdserver: no leader', 'watch cut without a leader'],
-  ['took nothing of what waits', 'watch cut as stalled'],
+  ['the client stopped reading events', 'watch cut as stalled'],
   ['being restored from a snapshot', 'watch refused during a restore'],
   ['it belongs to no cluster yet', null],
   ['this member has yet to hear from its leader', null],

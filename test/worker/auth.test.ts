@@ -261,7 +261,7 @@ describe('passwords as hashes', () => {
     expect(
       await w.say('/v3/auth/authenticate', { name: 'root', password: 'rootpw' }),
     ).toMatchObject({
-      message: 'etcdserver: too many requests',
+      message: 'quorate: too many requests: retry later',
     })
   })
 })

@@ -434,8 +434,8 @@ describe('size', () => {
     await new Promise((r) => setTimeout(r, 50))
     const beyond = await stall()
     expect([beyond.status, await beyond.json()]).toMatchObject([
-      500,
-      { code: 2, message: 'etcdserver: too many requests' },
+      503,
+      { code: 14, message: 'quorate: too many requests: retry later' },
     ])
     // Small ones go on.
     expect((await post('/v3/kv/put', { key: KEY }, { 'content-length': '14' })).status).toBe(200)
@@ -665,7 +665,7 @@ describe('keepalive by WebSocket', () => {
     for (let i = 0; i < 64 && said.length === 0; i++)
       await socket.message('{'.padEnd(KEEPALIVE_SOCKET_BYTES / 32))
     expect(said).toMatchObject([
-      { error: { code: 2, message: 'etcdserver: too many requests' } },
+      { error: { code: 14, message: 'quorate: too many requests: retry later' } },
       [1008, expect.anything()],
     ])
   })
@@ -688,7 +688,7 @@ describe('keepalive by WebSocket', () => {
     const { socket, said } = open(() => new Promise<Answer>(() => {}))
     for (let i = 0; i < 100; i++) socket.message(' '.repeat(KEEPALIVE_SOCKET_BYTES / 64))
     expect(said).toMatchObject([
-      { error: { code: 2, message: 'etcdserver: too many requests' } },
+      { error: { code: 14, message: 'quorate: too many requests: retry later' } },
       [1008, expect.anything()],
     ])
   })

@@ -14,7 +14,7 @@ const TOLD_APART: readonly EtcdError[] = [
   Errors.timeoutLeaderFail(),
   Errors.timeoutWaitApplied(),
   Errors.snapshotGone(),
-  Errors.tooManyRequests(),
+  Errors.etcdTooManyRequests(),
   Errors.doneTooLarge(),
   Errors.noSpace(),
   Errors.permissionDenied(),

@@ -93,7 +93,9 @@ test('bodies that come and never end: all of them together hold what MAX_WAITING
       socket.write(`${head(bytes + 1000)}{"key":"${'A'.repeat(bytes)}`)
     await waitFor(() => callers.filter(({ answer }) => answer !== '').length > count / 2, 15_000)
   })
-  const refused = callers.filter(({ answer }) => answer.includes('etcdserver: too many requests'))
+  const refused = callers.filter(({ answer }) =>
+    answer.includes('quorate: too many requests: retry later'),
+  )
   expect(refused.length).toBeGreaterThan(count / 2)
   expect(callers.filter(({ answer }) => answer === '').length).toBeGreaterThan(
     MAX_WAITING_BYTES / bytes / 2,

@@ -160,7 +160,7 @@ export class Workload {
       }
       if (status !== 503 && status !== 504 && status !== 429)
         this.#wrong.push(`status ${status}: ${answer.text.slice(0, 200)}`)
-      if (answer.text.includes('etcdserver: too many requests')) {
+      if (answer.text.includes('quorate: too many requests: retry later')) {
         tally.refused++
         return 'refused'
       }

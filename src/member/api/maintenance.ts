@@ -90,7 +90,7 @@ export class Maintenance {
     if (action === AlarmAction.Get) access.user(call)
     else access.root(call)
     if (action === AlarmAction.Activate && this.#replica.flags.alarms.length >= MAX_ALARMS)
-      throw Errors.tooManyRequests()
+      throw Errors.etcdTooManyRequests()
     if (action === AlarmAction.Activate || action === AlarmAction.Deactivate) {
       this.#owner.write(call, Method.ALARM, body, reply)
       return

@@ -247,7 +247,7 @@ export class WatchStream implements WatchOutlet {
     const bytes = key.length + rangeEnd.length
     const room = Math.min(MAX_WATCH_KEY_BYTES - this.#keyBytes, this.#owner.keyBytesLeft)
     return this.#watches.size >= MAX_WATCHES_PER_STREAM || bytes > room
-      ? Errors.tooManyRequests().message
+      ? Errors.etcdTooManyRequests().message
       : null
   }
 

@@ -305,7 +305,8 @@ export async function perform<E extends PasswordEnv>(
     if ('kind' in begun) return begun
     // A write has been done by then, but its caller does not know that.
     if (rpc.write || !(await roomComes(begun.bytes, begun.network, until))) {
-      return { kind: 'refused', error: Errors.tooManyRequests(), unknown: rpc.write }
+      const error = rpc.write ? Errors.timeout() : Errors.tooManyRequests()
+      return { kind: 'refused', error, unknown: rpc.write }
     }
   }
 }

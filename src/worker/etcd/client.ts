@@ -219,7 +219,7 @@ export class Client<E> {
     this.signal.throwIfAborted()
     // A timer of this request's own, since another request can't end what belongs to this one.
     this.#looks = setInterval(() => {
-      if (place.isOvertaken) this.#end.abort(Errors.tooManyRequests())
+      if (place.isOvertaken) this.#end.abort(Errors.etcdTooManyRequests())
     }, PLACE_LOOK_MS)
     const call = this.#aloneCall(request, this.#deadline === null ? 0 : this.#deadline - Date.now())
     const answer = await this.#askAlone(call)

@@ -133,7 +133,8 @@ class CallTries {
     // A token that this isolate has not seen to be good may be known to another member, which made
     // it just now.
     else if (answer.code === Code.Unauthenticated && isUnknown(this.#call)) this.#refusal = answer
-    else if (answer.code !== Code.Unavailable)
+    // Passing an overloaded member's calls on to the others would multiply the load.
+    else if (answer.code !== Code.Unavailable || reason === 'tooManyRequests')
       return { answer, address, maybeDone: this.#maybeDone }
     else if (reason === 'blank') this.#blank++
     if (reason === 'stopped') this.#stopped++
@@ -170,12 +171,16 @@ function isUnknown({ token, closed, seen }: Call): boolean {
   return (token ?? '') !== '' && closed === true && seen !== true
 }
 
-/** Whether the member refused before it proposed anything: for its load, its quota or the token. */
+/** Whether a member may return this error without proposing the write: load, quota or auth. */
 function isTurnedAway(answer: Answer): boolean {
   const { code } = answer
+  const reason = reasonOf(answer)
   return (
     code === Code.ResourceExhausted ||
     code === Code.Unauthenticated ||
-    reasonOf(answer) === 'tooManyRequests'
+    code === Code.PermissionDenied ||
+    reason === 'tooManyRequests' ||
+    // clientv3 logs in again after this error and resends the write under a new request ID.
+    reason === 'authOldRevision'
   )
 }
