@@ -3,6 +3,7 @@
  * joined from pieces that many watchers share: the header of a revision and its events are written
  * once.
  */
+import { base64 } from '../base/base64.ts'
 import type { Event, KeyValue, WatchSpec } from '../mvcc/types.ts'
 import { writeJSON } from '../proto/json/write.ts'
 import { BYTES, ReverseWriter, VARINT, WireReader } from '../proto/wire.ts'
@@ -44,6 +45,31 @@ export function decodeWatchRequest(message: Uint8Array): WatchRequest {
     } else r.skip(tag & 7)
   }
   return request
+}
+
+/**
+ * Converts a WatchRequest to the JSON that a member reads. It decodes the request first: protobuf
+ * may repeat a field or set several members of a oneof, and JSON may not.
+ */
+export function watchRequestJSON(message: Uint8Array): string {
+  const request = decodeWatchRequest(message)
+  if (request.kind === 'none') return '{}'
+  if (request.kind === 'progress') return '{"progress_request":{}}'
+  if (request.kind === 'cancel') return `{"cancel_request":{"watch_id":"${request.id}"}}`
+  const { spec } = request
+  const filters = [...(spec.noPut ? ['NOPUT'] : []), ...(spec.noDelete ? ['NODELETE'] : [])]
+  return JSON.stringify({
+    create_request: {
+      key: base64(spec.key),
+      ...(spec.rangeEnd.length > 0 && { range_end: base64(spec.rangeEnd) }),
+      ...(spec.startRevision !== 0 && { start_revision: String(spec.startRevision) }),
+      ...(spec.progressNotify && { progress_notify: true }),
+      ...(filters.length > 0 && { filters }),
+      ...(spec.prevKv && { prev_kv: true }),
+      ...(spec.id !== 0n && { watch_id: String(spec.id) }),
+      ...(spec.fragment && { fragment: true }),
+    },
+  })
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }

@@ -409,6 +409,41 @@ describe('keepalives', () => {
     expect(session.sent.at(-1)?.answers).toHaveLength(3)
   })
 
+  it('all get a response when many of them wait for the window', async () => {
+    const session = new Fake((call) =>
+      call.method === Member.LEASE_KEEP_ALIVES ? { code: Code.Unimplemented } : healthy(call),
+    )
+    const ids = Array.from({ length: 50 }, (_, i) => i + 1)
+    session.say({ hello: { version: 1, window: 100 } })
+    say(session, ids)
+    for (const _ of ids) {
+      await soon()
+      session.say({ taken: [{ call: 1, bytes: 100 }] })
+    }
+    expect(renewed(session)).toEqual(ids)
+  })
+
+  it('are all renewed when a client sends 25,000 at once', async () => {
+    const session = new Fake(({ body }) => ({ body }))
+    say(
+      session,
+      Array.from({ length: 25_000 }, (_, i) => i + 1),
+    )
+    await soon()
+    expect(session.answers.filter(({ code }) => !code)).toHaveLength(25_000)
+  })
+
+  it('end their own stream when handling them throws', async () => {
+    const torn = Uint8Array.of(0x0a, 0x7f)
+    const session = new Fake((call) =>
+      call.method === Member.LEASE_KEEP_ALIVES ? { body: torn } : healthy(call),
+    )
+    say(session, [7, 8])
+    await soon()
+    expect(session.refusals()).toEqual(['1: 13 quorate: internal error'])
+    expect(session.closed).toBeNull()
+  })
+
   it('are asked one by one where one is refused, or the member knows no better', async () => {
     for (const code of [Code.PermissionDenied, Code.Unimplemented]) {
       const session = new Fake((call) => {
@@ -422,6 +457,43 @@ describe('keepalives', () => {
       expect(renewed(session)).toEqual([7, 8, code === Code.PermissionDenied ? code : 9])
     }
   })
+})
+
+describe('watches', () => {
+  const open = async (...request: number[]) => {
+    const session = new Fake()
+    const call = { id: 1, method: Method.WATCH_WATCH, request: Uint8Array.from(request) }
+    session.say({ calls: [call] })
+    await soon()
+    return session
+  }
+
+  it.each([
+    ['a repeated key', [0x0a, 6, 0x0a, 1, 0x62, 0x0a, 1, 0x61], {}],
+    ['a cancel before the create', [0x12, 0, 0x0a, 3, 0x0a, 1, 0x61], {}],
+    ['a known field of another wire type', [0x0a, 5, 0x08, 1, 0x0a, 1, 0x61], {}],
+    [
+      'split filters',
+      [0x0a, 7, 0x28, 0, 0x0a, 1, 0x61, 0x28, 1],
+      { filters: ['NOPUT', 'NODELETE'] },
+    ],
+  ])('accept a request with %s', async (_, request, rest) => {
+    const session = await open(...request)
+    expect(session.watch.sent).toEqual([
+      JSON.stringify({ create_request: { key: 'YQ==', ...rest } }),
+    ])
+  })
+
+  it.each(['{"error":', '{"result":{"events":7}}'])(
+    'end alone when the member sends %s',
+    async (line) => {
+      const session = await open(0x0a, 3, 0x0a, 1, 0x61)
+      session.watch.say(line)
+      await soon()
+      expect(session.answers.map(({ code }) => Boolean(code))).toEqual([true])
+      expect([session.watch.closed, session.closed]).toEqual([true, null])
+    },
+  )
 })
 
 describe('limits', () => {
@@ -438,7 +510,9 @@ describe('limits', () => {
     expect(session.refusals()).toEqual([])
     session.say({ calls: calls(SESSION_CALLS + 1, 1) })
     await soon()
-    expect(session.refusals()).toEqual([`${SESSION_CALLS + 1}: 2 etcdserver: too many requests`])
+    expect(session.refusals()).toEqual([
+      `${SESSION_CALLS + 1}: 14 quorate: too many requests: retry later`,
+    ])
     session.say({ cancels: [5], calls: [] })
     session.say({ calls: calls(SESSION_CALLS + 2, 1) })
     await soon()

@@ -1,6 +1,6 @@
 /** Identifies a caller, as far as the edge can. Members are told the result with every call. */
 import { Errors } from '../../errors.ts'
-import { MAX_TOKEN_CHARS } from '../../limits.ts'
+import { MAX_TOKEN_CHARS, MAX_USER_NAME_BYTES } from '../../limits.ts'
 import { authRevision } from '../../types.ts'
 import type { RequestContext } from '../http/contract.ts'
 import { checkBinary } from '../http/gateway.ts'
@@ -16,6 +16,12 @@ export type IdentityEnv = JwtEnv & CertificateEnv
 
 /** Simple tokens, which members make. */
 const TOKEN = /^[A-Za-z]{16}\.[1-9]\d{0,15}$/
+
+/**
+ * Characters of a token that are sent to members, which store it, escaped, in a WebSocket
+ * attachment of limited size. A simple token has at most 33, so a truncated one stays invalid.
+ */
+const FORWARDED_TOKEN_CHARS = 256
 
 /** Strangers may call this path, since they become known by it. */
 const AUTHENTICATE = '/v3/auth/authenticate'
@@ -68,17 +74,18 @@ export async function identityOf(
   if (token.length > MAX_TOKEN_CHARS) throw Errors.invalidAuthToken()
   if (isVouched(token)) {
     const user = await vouchedUser(token, env)
-    if (user === null) throw Errors.invalidAuthToken()
+    if (user === null || user.length > MAX_USER_NAME_BYTES) throw Errors.invalidAuthToken()
     // The certificate has no common name. Where strangers are let in, no user has that one.
     if (user === '' && closed) throw Errors.userEmpty()
     return { token: null, verified: byCertificate(user) }
   }
   const claims = usesJwt(env) ? await verifyJwt(token, env) : null
-  if (claims !== null) return { token: null, verified: { ...claims, by: 'jwt' } }
+  if (claims !== null && claims.user.length + claims.cluster.length <= 2 * MAX_USER_NAME_BYTES)
+    return { token: null, verified: { ...claims, by: 'jwt' } }
   // A text that is not a token goes on as it is: a member refuses it if auth is on. Where the
   // deployment is closed, no member need be asked.
   if (closed && !stranger && !TOKEN.test(token)) throw Errors.invalidAuthToken()
-  return { token, verified: null }
+  return { token: token.slice(0, FORWARDED_TOKEN_CHARS), verified: null }
 }
 
 /**

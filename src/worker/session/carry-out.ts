@@ -53,7 +53,7 @@ export async function carryOut<E extends SessionEnv>(
     const message = json ? requestFromJSON(rpc.request, request) : request
     const client = ports.client(context.target, context)
     const asking = { context, client, options, wanted: () => !call.isOver }
-    await tell(await perform(rpc, message, asking, json ? JSON_FORM : ENCODED), call)
+    await tell(await perform(rpc, message, asking, json ? JSON_FORM : ENCODED), call, rpc.write)
     return
   }
   if (json && way.kind === 'keepalive') {
@@ -89,14 +89,18 @@ export async function carryOut<E extends SessionEnv>(
   }
 }
 
-async function tell(done: Performed, call: OpenCall): Promise<void> {
+async function tell(done: Performed, call: OpenCall, isWrite: boolean): Promise<void> {
   if (done.kind === 'refused') call.refuse(done.error, done.unknown)
   else if (done.kind === 'whole') call.answer(done.message)
-  else await takeAll(done.stream, call)
+  else await takeAll(done.stream, call, isWrite)
 }
 
 /** A long answer, as the caller takes it. */
-async function takeAll(stream: ReadableStream<Uint8Array>, call: OpenCall): Promise<void> {
+async function takeAll(
+  stream: ReadableStream<Uint8Array>,
+  call: OpenCall,
+  isWrite: boolean,
+): Promise<void> {
   const reader = stream.getReader()
   try {
     for (;;) {
@@ -107,8 +111,9 @@ async function takeAll(stream: ReadableStream<Uint8Array>, call: OpenCall): Prom
     }
     call.answer(NOTHING)
   } catch (e) {
-    // It was broken off, and what has left is of no use.
-    call.refuse(e instanceof EtcdError ? e : new EtcdError(Code.Unavailable, `quorate: ${e}`))
+    // The response is incomplete, but a write was applied: the error must not say otherwise.
+    const error = e instanceof EtcdError ? e : new EtcdError(Code.Unavailable, `quorate: ${e}`)
+    call.refuse(error, isWrite)
   } finally {
     await reader.cancel().catch(() => {})
   }

@@ -1,5 +1,5 @@
 /** One open call of a session, as the code that carries it out sees it. */
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError, UnknownOutcome } from '../../errors.ts'
 import { SESSION_PIECE_BYTES, SESSION_REQUEST_BYTES } from '../../limits.ts'
 import type { Answer } from '../../proto/session.ts'
 import type { SharedTimers } from '../http/shared-timers.ts'
@@ -25,22 +25,34 @@ export class OpenCall {
   readonly #outbox: Outbox
   readonly #window: number
   readonly #ended: (code: Code) => void
+  readonly #toError: (e: unknown) => EtcdError
   #timingOf: ((isRefused: boolean) => string) | null = null
   #untaken = 0
   #isOver = false
   #abort: AbortController | null = null
-  #wake: (() => void) | null = null
+  /** Shared by all senders that wait for the window; null: none waits. */
+  #windowOpen: PromiseWithResolvers<void> | null = null
   #requests: StreamRequest[] = []
   #waiting = 0
   #forgetTimer: (() => void) | null = null
   #take: ((request: StreamRequest) => void) | null = null
 
-  /** `window`: bytes that may be on their way; 0: any. `ended` is called once, with the code. */
-  constructor(id: number, outbox: Outbox, window: number, ended: (code: Code) => void) {
+  /**
+   * `window`: bytes that may be on their way; 0: any. `ended` is called once, with the code.
+   * `toError` converts an exception into the error that the caller receives.
+   */
+  constructor(
+    id: number,
+    outbox: Outbox,
+    window: number,
+    ended: (code: Code) => void,
+    toError: (e: unknown) => EtcdError,
+  ) {
     this.id = id
     this.#outbox = outbox
     this.#window = window
     this.#ended = ended
+    this.#toError = toError
   }
 
   /** The last answer was given, or nobody waits for it. */
@@ -81,8 +93,9 @@ export class OpenCall {
   }
 
   /** `unknown`: the write may have been done. */
-  refuse({ code, message }: EtcdError, unknown = false): void {
+  refuse(error: EtcdError, unknown = error instanceof UnknownOutcome): void {
     if (this.#isOver) return
+    const { code, message } = error
     const answer = { call: this.id, code, text: message, ...this.#timing(true) }
     this.#outbox.add(unknown ? { ...answer, unknown } : answer)
     this.#end(code)
@@ -114,17 +127,21 @@ export class OpenCall {
     while (!this.#isOver && (this.#outbox.isFull || this.#isAhead)) {
       if (!this.#isAhead) await this.#outbox.room()
       else {
-        const { promise, resolve } = Promise.withResolvers<void>()
-        this.#wake = resolve
-        await promise
+        this.#windowOpen ??= Promise.withResolvers<void>()
+        await this.#windowOpen.promise
       }
     }
+  }
+
+  #wake(): void {
+    this.#windowOpen?.resolve()
+    this.#windowOpen = null
   }
 
   /** The caller has taken so many bytes more. */
   taken(bytes: number): void {
     this.#untaken = Math.max(0, this.#untaken - bytes)
-    if (!this.#isAhead) this.#wake?.()
+    if (!this.#isAhead) this.#wake()
   }
 
   // ---- requests of a stream ----
@@ -133,7 +150,11 @@ export class OpenCall {
   request(request: StreamRequest): void {
     if (this.#isOver) return
     if (this.#take !== null) {
-      this.#take(request)
+      try {
+        this.#take(request)
+      } catch (e) {
+        this.fail(e)
+      }
       return
     }
     this.#waiting += request.message.length + 1
@@ -141,12 +162,12 @@ export class OpenCall {
     if (this.#waiting > SESSION_REQUEST_BYTES) this.leave(Errors.tooManyRequests())
   }
 
-  /** Hands over the requests that have come, and from now on each as it comes. */
+  /** Passes buffered and future requests to `take`. If it throws, the call ends. */
   onRequest(take: (request: StreamRequest) => void): void {
     this.#take = take
     const requests = this.#requests
     this.#requests = []
-    for (const request of requests) take(request)
+    for (const request of requests) this.request(request)
   }
 
   // ---- the end ----
@@ -156,6 +177,11 @@ export class OpenCall {
     const late = (): void => this.leave(new EtcdError(Code.DeadlineExceeded, DEADLINE_EXCEEDED))
     timers.set(late, ms)
     this.#forgetTimer = () => timers.clear(late)
+  }
+
+  /** Ends this call, and no other, because its handler threw `e`. */
+  fail(e: unknown): void {
+    this.leave(this.#toError(e))
   }
 
   /** Nobody waits for the call any more, or the session is over. */
@@ -168,7 +194,7 @@ export class OpenCall {
   #end(code: Code): void {
     this.#isOver = true
     this.#requests = []
-    this.#wake?.()
+    this.#wake()
     this.#forgetTimer?.()
     this.#ended(code)
   }

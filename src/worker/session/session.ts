@@ -135,7 +135,7 @@ export class Session<E extends SessionEnv> implements ClientMessageReader {
     const bare = token.startsWith('Bearer ') ? token.slice(7) : token
     const known: Promise<Identity> = identityOf(bare, this.#context).then(
       (identity) => this.#known(login, known, identity),
-      (e: unknown) => this.#known(login, known, e instanceof EtcdError ? e : this.#mistake(e)),
+      (e: unknown) => this.#known(login, known, this.#toError(e)),
     )
     this.#logins.set(login, known)
   }
@@ -158,19 +158,18 @@ export class Session<E extends SessionEnv> implements ClientMessageReader {
     }
     const way = WAYS.get(wire.method)
     const { cluster } = this.#context.target
-    const call = new OpenCall(id, this.#outbox, this.#window, (code) => {
+    const ended = (code: Code): void => {
       this.#calls.delete(id)
       countRequest(cluster, way?.path ?? 'other', httpStatus(code))
-    })
+    }
+    const call = new OpenCall(id, this.#outbox, this.#window, ended, (e) => this.#toError(e))
     if (this.#isDraining) call.refuse(ending())
     else if (this.#calls.size >= SESSION_CALLS) call.refuse(Errors.tooManyRequests())
     else if (way === undefined)
       call.refuse(new EtcdError(Code.Unimplemented, `quorate: no method ${wire.method}`))
     else {
       this.#calls.set(id, call)
-      this.#work(way, wire, call).catch((e: unknown) =>
-        call.refuse(e instanceof EtcdError ? e : this.#mistake(e)),
-      )
+      this.#work(way, wire, call).catch((e: unknown) => call.fail(e))
     }
   }
 
@@ -202,9 +201,10 @@ export class Session<E extends SessionEnv> implements ClientMessageReader {
 
   // ---- the end ----
 
-  #mistake(e: unknown): EtcdError {
+  #toError(e: unknown): EtcdError {
+    if (e instanceof EtcdError) return e
     logMistake(e, this.#context.trace.id)
-    return new EtcdError(Code.Internal, 'quorate: internal error')
+    return Errors.internal()
   }
 
   /** The platform lets a request, and a session is one, make so many requests of its own. */

@@ -1,6 +1,8 @@
 /** Streams of a session: watches, keepalives, the leaders of an election, snapshots. */
 import { Code, Errors, EtcdError } from '../../errors.ts'
+import { decodeLeaseKeepAlive } from '../../etcd/convert.ts'
 import { receivable } from '../../etcd/rpcs.ts'
+import { watchRequestJSON } from '../../etcd/watch.ts'
 import {
   SESSION_KEEPALIVES,
   SNAPSHOT_BLOB_BYTES,
@@ -9,8 +11,9 @@ import {
 } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { checkEncoded } from '../../proto/json/encoded.ts'
-import { type MessageName, readJSON, writeJSON } from '../../proto/json/protojson.ts'
+import { type MessageName, readJSON } from '../../proto/json/protojson.ts'
 import { ReverseWriter } from '../../proto/wire.ts'
+import type { LeaseId } from '../../types.ts'
 import { ETCD_STORAGE_VERSION } from '../../version.ts'
 import { ask, callOf, errorOf } from '../call/unary.ts'
 import type { Client } from '../etcd/client.ts'
@@ -29,7 +32,6 @@ import type { OpenCall, StreamRequest } from './open-call.ts'
 
 const { Keepalives } = quorate.member
 const encoder = new TextEncoder()
-const decoder = new TextDecoder()
 const NOTHING = new Uint8Array(0)
 /** How a member's message, and a line of a stream, begin: an answer, or why the stream ends. */
 const RESULT = encoder.encode('{"result":')
@@ -81,7 +83,9 @@ class SessionWatch {
   begin(first: StreamRequest): void {
     const socket = this.#socket
     const cut = (): void => this.#end(Errors.stopped())
-    socket.addEventListener('message', ({ data }) => this.#onMessage(data))
+    socket.addEventListener('message', ({ data }) => {
+      this.#onMessage(data).catch((e: unknown) => this.#call.fail(e))
+    })
     socket.addEventListener('close', cut)
     socket.addEventListener('error', cut)
     socket.accept()
@@ -94,13 +98,8 @@ class SessionWatch {
 
   #request({ message }: StreamRequest): void {
     if (message.length === 0) return
-    try {
-      check('WatchRequest', message)
-      this.#send(decoder.decode(writeJSON('WatchRequest', message)))
-    } catch (e) {
-      if (!(e instanceof EtcdError)) throw e
-      this.#end(e)
-    }
+    check('WatchRequest', message)
+    this.#send(watchRequestJSON(message))
   }
 
   #send(data: string | Uint8Array): void {
@@ -112,13 +111,12 @@ class SessionWatch {
     }
   }
 
-  #onMessage(data: unknown): void {
+  async #onMessage(data: unknown): Promise<void> {
     if (typeof data !== 'string' || this.#call.isOver) return
     if (data.startsWith(ERROR)) {
       const { code, message } = (JSON.parse(data) as { error: { code: Code; message: string } })
         .error
-      // What was said before leaves first.
-      void this.#sent().then(() => this.#end(new EtcdError(code, message)))
+      this.#end(new EtcdError(code, message))
       return
     }
     const line = encoder.encode(data)
@@ -126,7 +124,7 @@ class SessionWatch {
     this.#queued += line.length
     // The member went on although it had heard how much was taken.
     if (this.#queued - line.length > WATCH_EDGE_BYTES) this.#end(Errors.tooManyRequests())
-    else if (!this.#isSending) void this.#sent()
+    else await this.#sent()
   }
 
   /** Sends what has come, as the caller takes it. */
@@ -168,7 +166,8 @@ export function keepAlive(
   client: MemberClient,
   options: CallOptions,
 ): void {
-  const queue: Uint8Array[] = []
+  // IDs rather than requests: a request is a view that keeps its whole WebSocket message in memory.
+  const queue: LeaseId[] = []
   let asked = 0
   let last = false
   let isLeaving = false
@@ -180,36 +179,26 @@ export function keepAlive(
   }
   const renew = async (requests: readonly Uint8Array[]): Promise<void> => {
     asked += requests.length
-    try {
-      const answers =
-        (await renewedTogether(requests, renewal)) ??
-        requests.map((request) => renewal(Method.LEASE_KEEP_ALIVE, request))
-      // What is there at the same time leaves in one message.
-      await Promise.all(answers.map(async (answer) => call.say(await answer)))
-    } catch (e) {
-      if (!(e instanceof EtcdError)) throw e
-      call.refuse(e)
-    }
+    const answers =
+      (await renewedTogether(requests, renewal)) ??
+      requests.map((request) => renewal(Method.LEASE_KEEP_ALIVE, request))
+    // What is there at the same time leaves in one message.
+    await Promise.all(answers.map(async (answer) => call.say(await answer)))
     asked -= requests.length
     next()
   }
   const next = (): void => {
     isLeaving = false
-    const requests = call.isOver ? [] : queue.splice(0, SESSION_KEEPALIVES - asked)
-    if (requests.length > 0) void renew(requests)
+    const requests = call.isOver ? [] : queue.splice(0, SESSION_KEEPALIVES - asked).map(keepAliveOf)
+    if (requests.length > 0) renew(requests).catch((e: unknown) => call.fail(e))
     else if (last && asked === 0 && queue.length === 0) call.finish()
   }
   const take = ({ message, last: isLast }: StreamRequest): void => {
-    try {
-      if (message.length > 0) {
-        check('LeaseKeepAliveRequest', message)
-        queue.push(message)
-      }
-      if (queue.length > MOST_WAITING) throw Errors.tooManyRequests()
-    } catch (e) {
-      if (!(e instanceof EtcdError)) throw e
-      call.refuse(e)
+    if (message.length > 0) {
+      check('LeaseKeepAliveRequest', message)
+      queue.push(decodeLeaseKeepAlive(message))
     }
+    if (queue.length > MOST_WAITING) throw Errors.tooManyRequests()
     last ||= isLast
     // The other requests of the same message come in this very event.
     if (!isLeaving) queueMicrotask(next)
@@ -239,8 +228,15 @@ async function renewedTogether(
 
 const SINGLY: readonly Code[] = [Code.Unimplemented, Code.PermissionDenied]
 
-/** Keepalives of a stream that wait for their turn: twice as many as a member has watches. */
-const MOST_WAITING = 20_000
+/** Keepalives that may wait on one stream: about 3 MB. A client renews all its leases at once. */
+const MOST_WAITING = 100_000
+
+/** Encodes a LeaseKeepAliveRequest. */
+function keepAliveOf(id: LeaseId): Uint8Array {
+  const w = new ReverseWriter(16)
+  w.bigint(1, id)
+  return w.finish()
+}
 
 /**
  * The leaders of an election, until the caller leaves. `told`: the KeyValue that it has heard last;

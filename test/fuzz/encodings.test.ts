@@ -1,0 +1,119 @@
+/** Valid but unusual input fails its own call at most: not the batch, and not the member. */
+import { expect, test } from 'vitest'
+import { concat } from '../../src/base/bytes.ts'
+import { EtcdError } from '../../src/errors.ts'
+import { watchRequestJSON } from '../../src/etcd/watch.ts'
+import { MAX_TOKEN_CHARS } from '../../src/limits.ts'
+import { quorate } from '../../src/proto/generated/member.js'
+import { checkEncoded } from '../../src/proto/json/encoded.ts'
+import { Kind, type MessageName, message } from '../../src/proto/json/schema.ts'
+import { ReverseWriter } from '../../src/proto/wire.ts'
+import { RPCS } from '../../src/worker/call/rpcs.ts'
+import { identityOf } from '../../src/worker/identity/identity.ts'
+import { changeOf } from '../../src/worker/logging/audit.ts'
+import { Cluster } from '../harness/cluster.ts'
+import { Prng } from '../harness/prng.ts'
+import { bytes, numberedId } from '../harness/requests.ts'
+import { FakeSocket } from '../harness/sockets.ts'
+import { fuzz } from './fuzz.ts'
+
+const { AnswerList, CallList } = quorate.member
+const NUMBERS = [
+  0n,
+  1n,
+  2n,
+  3n,
+  7n,
+  -1n,
+  2n ** 31n,
+  2n ** 32n + 1n,
+  2n ** 53n,
+  2n ** 63n - 1n,
+  2n ** 63n,
+]
+const TEXTS = [
+  '',
+  '\0',
+  'a',
+  'b',
+  'root',
+  '\ufeffa',
+  '3.6',
+  'http://m9.weur:2380',
+  '😀'.repeat(300),
+]
+
+/** A message with fields repeated, out of order, unknown, or of another wire type. */
+function unusual(name: MessageName, prng: Prng, depth = 0): Uint8Array {
+  const { fields } = message(name)
+  const parts = Array.from({ length: depth > 4 ? 0 : prng.int(6) }, () => {
+    const w = new ReverseWriter()
+    const field = fields.length > 0 && prng.chance(0.9) ? prng.pick(fields) : null
+    const number = field?.number ?? 100 + prng.int(5000)
+    const isDelimited = field !== null && (field.kind <= Kind.string || field.kind === Kind.message)
+    if (isDelimited === prng.chance(0.1)) w.bigintPresent(number, prng.pick(NUMBERS))
+    else if (field?.messageName) w.bytesPresent(number, unusual(field.messageName, prng, depth + 1))
+    else w.bytesPresent(number, isDelimited ? bytes(prng.pick(TEXTS)) : Uint8Array.of(1))
+    return w.finish()
+  })
+  return concat(parts)
+}
+
+fuzz('every unary call that the edge accepts gets a response', 20, 1000, (_, times, seed) => {
+  const prng = new Prng(BigInt(seed), 'encodings')
+  let id = 0
+  for (const [path, rpc] of Object.entries(RPCS)) {
+    const { m1 } = new Cluster({ size: 1, seed })
+    m1.put('a')
+    for (let i = 0; i < times; i++) {
+      const body = unusual(rpc.request, prng)
+      try {
+        checkEncoded(rpc.request, body)
+        rpc.check(body)
+        changeOf(rpc.method, body)
+      } catch (e) {
+        if (e instanceof EtcdError) continue
+        throw e
+      }
+      const named = rpc.write ? { requestId: numberedId(++id), named: prng.chance(0.5) } : {}
+      const answer = m1.relay({ method: rpc.method, body, ...named })
+      expect(answer, `${path} ${Buffer.from(body).toString('hex')}`).not.toBeNull()
+      AnswerList.decode(AnswerList.encode({ answers: [answer ?? {}] }).finish())
+    }
+  }
+})
+
+fuzz('a member can read every watch request of a session', 300, 20_000, (_, times, seed) => {
+  const prng = new Prng(BigInt(seed), 'encodings')
+  const cluster = new Cluster({ size: 1, seed })
+  cluster.m1.put('a')
+  for (let i = 0; i < times; i++) {
+    const socket = cluster.m1.watch(JSON.parse(watchRequestJSON(unusual('WatchRequest', prng))))
+    cluster.run(1)
+    expect(socket.closed).toBeNull()
+    cluster.m1.node.event('close', (member) => member.onSocketClose(socket))
+  }
+  cluster.m1.put('b')
+})
+
+test('a lone surrogate in one call leaves its batch readable', () => {
+  const calls = [{ verified: { user: 'a\ud800' } }, { token: 'other' }]
+  expect(CallList.decode(CallList.encode({ calls }).finish()).calls).toMatchObject([
+    { verified: { user: 'a\ufffd' } },
+    { token: 'other' },
+  ])
+})
+
+test.each(['"', '\u0001', '€'])(
+  'the longest token of %j fits a WebSocket attachment',
+  async (char) => {
+    const { token } = await identityOf(char.repeat(MAX_TOKEN_CHARS), { env: {}, closed: false })
+    const cluster = new Cluster({ size: 1 })
+    cluster.m1.put('a')
+    const session = new FakeSocket()
+    cluster.m1.life?.member.sessions.open(session, { token })
+    const watch = cluster.m1.watchAs({ token }, { create_request: { key: 'YQ==' } })
+    cluster.m1.put('a')
+    for (const socket of [session, watch]) expect(socket.attachment?.length).toBeLessThan(4000)
+  },
+)
