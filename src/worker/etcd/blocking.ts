@@ -8,7 +8,7 @@ import { EtcdError } from '../../errors.ts'
 import { receivable } from '../../etcd/rpcs.ts'
 import { ANSWER_TAKEN_MS, DEPARTURE_LOOK_MS, DEPARTURE_LOOKS } from '../../limits.ts'
 import { type MessageName, requestFromJSON, writeJSON } from '../../proto/json/protojson.ts'
-import { errorAnswer, rpcAnswer } from '../http/answer.ts'
+import { errorAnswer, rpcAnswer, streamAnswer } from '../http/answer.ts'
 import { readBody } from '../http/body.ts'
 import type { EdgePorts, RequestContext } from '../http/contract.ts'
 import { isLoopback } from '../http/loopback.ts'
@@ -175,7 +175,7 @@ function handedOver<E>(
     },
     { highWaterMark: 0 },
   )
-  return rpcAnswer(stream)
+  return streamAnswer(stream)
 }
 
 /** `/v3/election/observe`: a line for each leader, until the caller leaves. */
@@ -211,5 +211,5 @@ export async function observeStream<E extends IdentityEnv>(
     },
     { highWaterMark: 0 },
   )
-  return rpcAnswer(stream)
+  return streamAnswer(stream)
 }

@@ -15,7 +15,7 @@ import {
 import { Joined } from '../../proto/json/joined.ts'
 import { readJSON, writeJSON } from '../../proto/json/protojson.ts'
 import { ask, callOf, errorOf, refusalTo } from '../call/unary.ts'
-import { rpcAnswer, streamErrorAnswer } from '../http/answer.ts'
+import { rpcAnswer, streamAnswer, streamErrorAnswer } from '../http/answer.ts'
 import { type BodyShare, inTime, openShare, readBody } from '../http/body.ts'
 import { networkOfCaller } from '../http/caller.ts'
 import { type EdgePorts, type MemberClient, Method, type RequestContext } from '../http/contract.ts'
@@ -118,7 +118,7 @@ async function renewals(
     },
     { highWaterMark: 0 },
   )
-  return rpcAnswer(stream)
+  return streamAnswer(stream)
 }
 
 /** What the edge needs of a WebSocket. */

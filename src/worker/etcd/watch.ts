@@ -9,7 +9,7 @@ import { streamError } from '../../base/status.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { WATCH_ACK_BYTES, WATCH_EDGE_BYTES, WATCH_REQUEST_BYTES } from '../../limits.ts'
 import { admission, errorOf } from '../call/unary.ts'
-import { rpcAnswer, streamErrorAnswer } from '../http/answer.ts'
+import { rpcAnswer, streamAnswer, streamErrorAnswer } from '../http/answer.ts'
 import { inTime } from '../http/body.ts'
 import type { EdgePorts, MemberSocket, RequestContext, WatchCall } from '../http/contract.ts'
 import { type CallOptions, socketToken, streamTimeout } from '../http/headers.ts'
@@ -79,7 +79,7 @@ export async function watchStream<E extends IdentityEnv>(
   if (request.signal.aborted) stream.drop()
   else request.signal.addEventListener('abort', () => stream.drop(), { once: true })
   stream.begin(first, timeout)
-  return rpcAnswer(stream.readable)
+  return streamAnswer(stream.readable)
 }
 
 /**
@@ -137,9 +137,7 @@ export class WatchStream {
     this.#send(decoder.decode(json))
     this.#forward().catch((e: unknown) => {
       if (!(e instanceof EtcdError)) logMistake(e, this.#trace)
-      this.#end(
-        e instanceof EtcdError ? e : new EtcdError(Code.Internal, 'quorate: internal error'),
-      )
+      this.#end(e instanceof EtcdError ? e : Errors.internal())
     })
   }
 

@@ -32,6 +32,7 @@ const CORS = {
 const JSON_TYPE = { ...CORS, 'content-type': 'application/json' }
 /** Made once: built anew, the headers are a third of the cost of a small answer. */
 const RPC = new Headers({ ...JSON_TYPE, 'grpc-metadata-content-type': 'application/grpc' })
+const STREAM = new Headers([...RPC, ['content-encoding', 'identity']])
 const TEXT = {
   ...CORS,
   'content-type': 'text/plain; charset=utf-8',
@@ -41,6 +42,14 @@ const TEXT = {
 /** The answer to a call. */
 export function rpcAnswer(body: BodyInit): Response {
   return new Response(body, { headers: RPC })
+}
+
+/**
+ * A response whose chunks must reach the client as they are written. It opts out of compression:
+ * `wrangler dev` gzips JSON without flushing, so the client would receive nothing until the end.
+ */
+export function streamAnswer(body: ReadableStream<Uint8Array>): Response {
+  return new Response(body, { headers: STREAM })
 }
 
 export function jsonAnswer(value: unknown, headers?: Readonly<Record<string, string>>): Response {

@@ -2,7 +2,7 @@
 import { streamError } from '../../base/status.ts'
 import { EtcdError } from '../../errors.ts'
 import { brokenOff } from '../call/broken.ts'
-import { rpcAnswer } from '../http/answer.ts'
+import { streamAnswer } from '../http/answer.ts'
 
 /** What is told: a line of JSON. */
 export type Report = (progress: Readonly<Record<string, string>>) => void
@@ -22,7 +22,7 @@ export function withReports(work: (report: Report) => Promise<Response>): Promis
   const end = async (): Promise<void> => {
     try {
       const last = await work((progress) => {
-        if (!hasBegun) answer.resolve(rpcAnswer(readable))
+        if (!hasBegun) answer.resolve(streamAnswer(readable))
         hasBegun = true
         void say(`${JSON.stringify(progress)}\n`)
       })

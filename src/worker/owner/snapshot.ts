@@ -9,7 +9,7 @@ import { SNAPSHOT_BLOB_BYTES } from '../../limits.ts'
 import { requestFromJSON } from '../../proto/json/protojson.ts'
 import { ETCD_STORAGE_VERSION } from '../../version.ts'
 import { brokenOff, withLength } from '../call/broken.ts'
-import { errorAnswer, fileAnswer, rpcAnswer, streamErrorAnswer } from '../http/answer.ts'
+import { errorAnswer, fileAnswer, streamAnswer, streamErrorAnswer } from '../http/answer.ts'
 import { readBody } from '../http/body.ts'
 import type { EdgePorts, RequestContext } from '../http/contract.ts'
 import { optionsOf } from '../identity/identity.ts'
@@ -31,7 +31,7 @@ export async function snapshotStream<E extends JwtEnv>(
     if (e instanceof EtcdError) return streamErrorAnswer(e)
     throw e
   }
-  return rpcAnswer(streamOf(lines(backup)))
+  return streamAnswer(streamOf(lines(backup)))
 }
 
 async function* lines(backup: Backup): AsyncGenerator<Uint8Array> {
