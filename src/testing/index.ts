@@ -12,6 +12,8 @@ import {
   sessionByBinding,
 } from '../worker/binding/binding.ts'
 import { type Env, edge, ports } from '../worker/edge.ts'
+import { errorAnswer } from '../worker/http/answer.ts'
+import { refusalOf } from '../worker/identity/gate.ts'
 import { type Answer, type Command, Commands } from './commands.ts'
 
 import { reaching } from './faults.ts'
@@ -63,9 +65,16 @@ export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
 
 export default {
   async fetch(request, env, ctx) {
-    const { pathname, searchParams } = new URL(request.url)
+    const { host, pathname, searchParams } = new URL(request.url)
     if (pathname !== '/testing' || request.method === 'OPTIONS')
       return edge.fetch(request, reaching(env), ctx)
+    // Commands act as the owner, so only this machine may send them, whatever the variables allow.
+    const refusal = refusalOf(
+      { method: request.method, headers: request.headers, request },
+      host,
+      {},
+    )
+    if (refusal !== null) return errorAnswer(refusal)
     const command = (await request.json()) as Command
     const cluster = searchParams.get('cluster') ?? ''
     const answer = await new Commands(env, ctx).run(cluster, command)

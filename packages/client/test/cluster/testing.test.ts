@@ -81,6 +81,14 @@ test('a test that runs as a page would, in happy-dom, may command it', async () 
   expect(answer.headers.get('access-control-allow-origin')).toBe('*')
 })
 
+test('a page from another site may not send commands', async () => {
+  await using cluster = await testCluster({ members: 1 })
+  const url = new URL(cluster.url.replace('/clusters/', '/testing?cluster='))
+  const headers = { origin: 'https://evil.example' }
+  const answer = await fetch(url, { method: 'POST', headers, body: '{"do":"leader"}' })
+  expect(answer.status).toBe(403)
+})
+
 test('who uses it wrongly hears what is right', async () => {
   await expect(testCluster({ members: 0 })).rejects.toThrow(
     'members must be an integer from 1 to 9, got 0',
