@@ -41,6 +41,8 @@ const REFUSALS = {
   notEnoughStarted: [6, Errors.notEnoughStarted],
   unhealthy: [7, Errors.unhealthy],
   learnerNotReady: [8, Errors.learnerNotReady],
+  tooManyMembers: [9, Errors.tooManyMembers],
+  tooManyRemoved: [10, Errors.tooManyRemoved],
 } as const
 
 /** Why a change is refused: an error that has a number. */

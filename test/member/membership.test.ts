@@ -1,6 +1,6 @@
 /** Members come and go: added, promoted, updated and removed, while others write and die. */
 import { describe, expect, it } from 'vitest'
-import { MAX_MEMBER_CHANGES, MEMBER_CHANGE_BYTES } from '../../src/limits.ts'
+import { MAX_MEMBER_CHANGES, MAX_MEMBERS, MEMBER_CHANGE_BYTES } from '../../src/limits.ts'
 import { Cluster } from '../harness/cluster.ts'
 import type { ClusterMember } from '../harness/member.ts'
 import { Prng } from '../harness/prng.ts'
@@ -94,6 +94,17 @@ describe('adding', () => {
       outcome(() => accepted(c.everywhere(memberUpdate(c.m1.id, urlOf(letters)))))
     expect(update(MEMBER_CHANGE_BYTES)).toBe('3 etcdserver: request is too large')
     expect(update(1000)).toBe('ok')
+  })
+
+  it('allows at most MAX_MEMBERS members, including learners', () => {
+    const c = new Cluster({ size: MAX_MEMBERS })
+    c.m1.put('a')
+    for (const learner of [false, true])
+      expect(outcome(() => c.add('more', { learner }))).toBe(
+        '9 quorate: a cluster has at most 9 members: remove one first',
+      )
+    c.remove(c.follower.id)
+    expect(outcome(() => c.add('more'))).toBe('ok')
   })
 
   it('refuses a voter while another has not started, or members are missing', () => {

@@ -24,6 +24,13 @@ const UNBOUND: Mutation = {
   replace: 'const call = false\n',
 }
 
+/** Lets denied writes into the log. The check before proposing hides most bugs of the one at apply. */
+const NO_EARLY_DENIAL: Mutation = {
+  file: 'member/api/dispatch.ts',
+  find: 'const denial = this.#denialOf(call, id, who, request)',
+  replace: 'const denial = null',
+}
+
 export const BUGS: readonly Bug[] = [
   bug(
     'commit an old term’s entry by counting',
@@ -446,6 +453,7 @@ export const BUGS: readonly Bug[] = [
     within: 10,
     mutations: [
       UNBOUND,
+      NO_EARLY_DENIAL,
       {
         file: 'member/apply/applier.ts',
         find: 'const may = isStateRequest(request) ? AuthResult.Ok : permitsWrite(this.#store, who, request)',
@@ -467,13 +475,18 @@ export const BUGS: readonly Bug[] = [
       },
     ],
   },
-  bug(
-    'let a second try through without asking for permission',
-    600,
-    'member/apply/applier.ts',
-    'const may = isStateRequest(request) ? AuthResult.Ok : permitsWrite(this.#store, who, request)',
-    'const may = AuthResult.Ok',
-  ),
+  {
+    name: 'let a second try through without asking for permission',
+    within: 600,
+    mutations: [
+      NO_EARLY_DENIAL,
+      {
+        file: 'member/apply/applier.ts',
+        find: 'const may = isStateRequest(request) ? AuthResult.Ok : permitsWrite(this.#store, who, request)',
+        replace: 'const may = AuthResult.Ok',
+      },
+    ],
+  },
   bug(
     'note a refusal under its id that says nothing against the write',
     100,

@@ -37,6 +37,8 @@ export interface NamedOp {
   readonly invoked: number
   /** What its member had surely applied when the call came. */
   floor: number
+  /** The highest index that any member had applied when the call began. */
+  readonly appliedAnywhere: number
   /** What was committed when it was answered; Infinity: it was not. */
   committed: number
   outcome: 'ok' | 'refused' | 'unknown'
@@ -192,6 +194,7 @@ export class NamedCalls {
       member: node.object,
       invoked: ++world.order,
       floor: checker.last(node).applied,
+      appliedAnywhere: Math.max(...world.nodes.map((one) => checker.last(one).applied)),
       committed: Number.POSITIVE_INFINITY,
       outcome: 'unknown',
       why: '',

@@ -1,18 +1,20 @@
 /** Answers each call to a member as etcd does. */
 
+import { AuthResult, NOBODY, type Principal } from '../../auth/index.ts'
 import { invariant } from '../../base/invariant.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
 import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { isReadOnly, type RecentEntry } from '../../mvcc/index.ts'
+import { errorOf, isReadOnly, type RecentEntry } from '../../mvcc/index.ts'
 import type { Clock, Host, Random, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { logIndex, type Revision, revision } from '../../types.ts'
+import { logIndex, type RequestId, type Revision, revision } from '../../types.ts'
+import { permitsWrite } from '../access/permissions.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Answered } from '../replica/turn-order.ts'
-import { decodeWrite, type EntryRequest } from '../storage/log-entry.ts'
+import { decodeWrite, type EntryRequest, isStateRequest } from '../storage/log-entry.ts'
 import { type Answer, type Reply, refusal, refusing } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
 import { Logger } from '../turn/logger.ts'
@@ -246,10 +248,17 @@ export class Calls {
 
   // ---- writes ----
 
-  #write(call: Call, method: PendingWrite['method'], body: Uint8Array, reply: Reply): void {
+  /** `isConfirmed`: a quorum round has shown this member's state to be current for this call. */
+  #write(
+    call: Call,
+    method: PendingWrite['method'],
+    body: Uint8Array,
+    reply: Reply,
+    isConfirmed = false,
+  ): void {
     const replica = this.#replica
     if (replica.isLearner) throw Errors.learnerNotSupported()
-    if (replica.applyLag > MAX_APPLY_LAG) throw Errors.tooManyRequests()
+    if (replica.applyLag > MAX_APPLY_LAG) throw Errors.etcdTooManyRequests()
     // A caller that authenticates is no user yet.
     const who = method === Method.AUTHENTICATE ? null : replica.access.whoIs(call)
     const id = idOfWrite(call)
@@ -257,6 +266,15 @@ export class Calls {
     const recent = replica.store.recent(id)
     // A request that was applied at an earlier try takes no more room.
     if (recent === null && replica.quota.refuses(request, reply)) return
+    const denial = this.#denialOf(call, id, who, request)
+    if (denial !== null) {
+      if (isConfirmed) throw denial
+      // The permission may have been granted by an entry that this member has not applied yet.
+      this.#readCalls.whenReadable({ timeoutMs: call.timeoutMs ?? 0 }, true, reply, () =>
+        this.#write(call, method, body, reply, true),
+      )
+      return
+    }
     replica.writes.add({
       id,
       method,
@@ -270,6 +288,25 @@ export class Calls {
       ...this.#triesOf(call, recent),
       proposedAt: null,
     })
+  }
+
+  /**
+   * The error that apply would return now for a write that its user may not make; null: propose it.
+   * This only spares the log: apply checks every entry again.
+   */
+  #denialOf(
+    call: Call,
+    id: RequestId,
+    who: Principal | null,
+    request: EntryRequest,
+  ): EtcdError | null {
+    const { store, flags, writes } = this.#replica
+    if (isStateRequest(request)) return null
+    // An earlier attempt may still be applied, and only the log can order this one after it. A
+    // caller can mark its own request IDs as retries at will, so that mark does not count.
+    if (writes.get(id) !== undefined || (call.retry && !call.named)) return null
+    const may = permitsWrite(store, who ?? NOBODY, request)
+    return may === AuthResult.Ok ? null : errorOf(flags.refuses(request) ?? may)
   }
 
   /**

@@ -13,7 +13,13 @@ import {
 } from '../../cluster/change.ts'
 import type { Membership } from '../../cluster/membership.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
-import { LEARNER_READY, MAX_MEMBER_CHANGES, REPROPOSE_TICKS } from '../../limits.ts'
+import {
+  LEARNER_READY,
+  MAX_MEMBER_CHANGES,
+  MAX_MEMBERS,
+  MAX_REMOVED_MEMBERS,
+  REPROPOSE_TICKS,
+} from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
 import {
   type ConfChange,
@@ -204,11 +210,13 @@ export class ConfChanges {
   // ---- what a leader checks first (etcd's --strict-reconfig-check) ----
 
   #verdict(change: MemberChange): ChangeError | null | 'later' {
-    const { members } = this.#host.membership
+    const { members, removed } = this.#host.membership
     const voters = members.filter((m) => !m.learner)
     const started = voters.filter((m) => !m.joining).length
     switch (change.kind) {
       case 'add':
+        if (members.length >= MAX_MEMBERS) return Errors.tooManyMembers()
+        if (removed.length >= MAX_REMOVED_MEMBERS) return Errors.tooManyRemoved()
         if (change.member.learner)
           return this.#checkQuorum(
             voters.map((m) => m.id),

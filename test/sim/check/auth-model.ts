@@ -49,6 +49,10 @@ export class AuthModel {
   readonly users = new Map<string, Set<string>>()
   readonly roles = new Map<string, Permission[]>()
 
+  copy(): AuthModel {
+    return Object.assign(new AuthModel(), structuredClone({ ...this }))
+  }
+
   /** Carries out what an entry asks, if it may be; else says why not. */
   apply(who: Asker, { method, body }: AuthChange): string | null {
     const why = this.refuses(who, { kind: 'auth', method, body })

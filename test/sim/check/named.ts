@@ -84,14 +84,14 @@ export function checkNamed(
         `applied twice, at ${first.index} and ${other.index}\n  ${group.ops.map(show).join('\n  ')}`,
       )
     group.made = first === undefined ? null : (answers.get(first) ?? null)
-    for (const op of group.ops) judge(op, group, model)
+    for (const op of group.ops) judge(op, group, model, replayed)
     if (first !== undefined && first.request.kind !== 'auth')
       written.push(unheard(first, first.request, group.ops))
   }
   return written
 }
 
-function judge(op: NamedOp, { entries, made }: Group, model: Model): void {
+function judge(op: NamedOp, { entries, made }: Group, model: Model, replayed: Replayed): void {
   const first = entries.find((e) => e.first)
   const { outcome, heard, why } = op
   // The entry that it was answered by: not one that its member had applied before.
@@ -116,9 +116,18 @@ function judge(op: NamedOp, { entries, made }: Group, model: Model): void {
   } else if (outcome === 'refused' && PERMISSIONS.includes(why)) {
     // What is no business of keys is refused by the member that is asked, before the log.
     if (BEFORE_THE_LOG.includes(op.request.kind)) return
-    if (first?.refused !== why && !mine.some((e) => e.refused === why))
+    if (first?.refused !== why && !mine.some((e) => e.refused === why) && !wasDenied(op, replayed))
       violated(`refused to one who might ask it: ${told(entries)}\n  ${show(op)}`)
   }
+}
+
+/** Whether auth denied the request at some moment during the call. Then it needs no log entry. */
+function wasDenied(op: NamedOp, { authStates }: Replayed): boolean {
+  const from = authStates.findLastIndex(({ index }) => index <= op.appliedAnywhere)
+  return authStates.slice(from).some(({ index, auth }) => {
+    const who = { user: op.user, revision: op.user === '' ? 0 : auth.revision }
+    return index <= op.committed && auth.refuses(who, op.request) === op.why
+  })
 }
 
 /** A write that is in the log, as check/linear.ts knows it: whether it is right, is judged here. */

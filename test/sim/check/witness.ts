@@ -45,6 +45,8 @@ export interface Replayed {
   readonly logged: readonly Logged[]
   /** Who may do what in the end. */
   readonly auth: AuthModel
+  /** Each state of auth after a change, with the index of that change, in order. */
+  readonly authStates: readonly { readonly index: number; readonly auth: AuthModel }[]
 }
 
 /** The log up to an entry. It begins in `firstFormat`. */
@@ -55,6 +57,7 @@ export function replay(
 ): Replayed {
   const logged: Logged[] = []
   const auth = new AuthModel()
+  const authStates = [{ index: 0, auth: auth.copy() }]
   const alarms = new AlarmModel()
   const seen = new Map<string, string>()
   /** The index of the entry that counts, by request id. */
@@ -98,11 +101,13 @@ export function replay(
     if (!own && refused === null)
       refused =
         request.kind === 'auth' && next ? auth.apply(who, request) : auth.refuses(who, request)
+    if (auth.revision !== authStates.at(-1)?.auth.revision)
+      authStates.push({ index, auth: auth.copy() })
     const first = next && (refused !== OLD_REVISION || format < FORMAT_2)
     if (first) counted.set(requestId, index)
     logged.push({ index, requestId, who, request, own, first, refused })
   }
-  return { logged, auth }
+  return { logged, auth, authStates }
 }
 
 function requestOf(wire: quorate.member.LogEntry): ModelOp | AuthChange | null {
