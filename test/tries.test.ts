@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Guesses, NetworkTries, Tries } from '../src/base/tries.ts'
 import {
+  AUTH_CHECK_MS,
   MAX_KNOWN_NETWORKS,
   MAX_TRIED_CHARS,
   MAX_TRIED_NAMES,
@@ -148,5 +149,27 @@ describe('guesses', () => {
     for (const name of ['user0', 'user1']) expect(g.take(name, 'elsewhere', 0)).toBe(true)
     expect(g.take('user0', 'home', 0)).toBe(false)
     expect(g.take('user1', 'home', 0)).toBe(true)
+  })
+})
+
+describe('pending attempts', () => {
+  const full = (): Guesses => {
+    const guesses = new Guesses({ perName: [3, 0], perCaller: [9, 0] })
+    expect(times(4, () => guesses.take('ann', 'net', 0))).toBe(3)
+    return guesses
+  }
+
+  it('keep the limiter busy until they have failed, or have timed out', () => {
+    const guesses = full()
+    expect(guesses.isBusy('ann', 'net', AUTH_CHECK_MS - 1)).toBe(true)
+    expect(guesses.isBusy('ann', 'net', AUTH_CHECK_MS)).toBe(false)
+    for (let i = 0; i < 3; i++) guesses.wrong('ann', 'net')
+    expect([guesses.isBusy('ann', 'net', 0), guesses.take('ann', 'net', 0)]).toEqual([false, false])
+  })
+
+  it('are all refunded, although the first success makes their network known', () => {
+    const guesses = full()
+    for (let i = 0; i < 3; i++) guesses.right('ann', 'net')
+    expect(times(4, () => guesses.take('ann', 'other', 0))).toBe(3)
   })
 })

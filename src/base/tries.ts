@@ -1,6 +1,7 @@
 /** How often a caller may try something: so many tries at once, then so many a second. */
 
 import {
+  AUTH_CHECK_MS,
   MAX_KNOWN_NETWORKS,
   MAX_TRIED_CHARS,
   MAX_TRIED_NAMES,
@@ -11,6 +12,10 @@ import { siteOf } from './network.ts'
 interface Bucket {
   left: number
   at: number
+  /** Attempts that were taken and whose result is not known yet. */
+  pending: number
+  /** When the last of them was taken. */
+  pendingAt: number
 }
 
 /**
@@ -34,20 +39,45 @@ export class Tries {
     return { names: this.#buckets.size, chars: this.#chars }
   }
 
-  /** Takes one try, if there is one. `now` in milliseconds. */
-  take(name: string, now: number): boolean {
+  /**
+   * Takes one attempt, if there is one. `now` in milliseconds. `isPending`: the caller will report
+   * its result with `giveBack` or `fail`.
+   */
+  take(name: string, now: number, isPending = false): boolean {
     const bucket = this.#buckets.get(name) ?? this.#add(name, now)
     bucket.left = this.#leftIn(bucket, now)
     bucket.at = now
     if (bucket.left < 1) return false
     bucket.left--
+    if (isPending) {
+      bucket.pending = pendingIn(bucket, now) + 1
+      bucket.pendingAt = now
+    }
     return true
+  }
+
+  /** Whether no attempt is left, but a pending one may still be given back. */
+  isBusy(name: string, now: number): boolean {
+    const bucket = this.#buckets.get(name)
+    return bucket !== undefined && this.#leftIn(bucket, now) < 1 && pendingIn(bucket, now) > 0
+  }
+
+  hasPending(name: string): boolean {
+    return (this.#buckets.get(name)?.pending ?? 0) > 0
+  }
+
+  /** A pending attempt failed, so it counts. */
+  fail(name: string): void {
+    const bucket = this.#buckets.get(name)
+    if (bucket !== undefined) bucket.pending = Math.max(0, bucket.pending - 1)
   }
 
   /** The try succeeded, so it does not count. */
   giveBack(name: string): void {
     const bucket = this.#buckets.get(name)
-    if (bucket !== undefined) bucket.left = Math.min(this.#burst, bucket.left + 1)
+    if (bucket === undefined) return
+    bucket.left = Math.min(this.#burst, bucket.left + 1)
+    bucket.pending = Math.max(0, bucket.pending - 1)
   }
 
   #leftIn({ left, at }: Bucket, now: number): number {
@@ -61,7 +91,7 @@ export class Tries {
     ) {
       this.#forget(now)
     }
-    const bucket = { left: this.#burst, at: now }
+    const bucket = { left: this.#burst, at: now, pending: 0, pendingAt: now }
     this.#buckets.set(name, bucket)
     this.#chars += name.length
     return bucket
@@ -87,6 +117,11 @@ export class Tries {
   }
 }
 
+/** Results may never be reported, for example if the platform cancels the request. */
+function pendingIn({ pending, pendingAt }: Bucket, now: number): number {
+  return now - pendingAt < AUTH_CHECK_MS ? pending : 0
+}
+
 /**
  * Guards the tries that each network has left (base/network.ts), and each site of IPv6, which can
  * call from tens of thousands of networks.
@@ -100,11 +135,11 @@ export class NetworkTries {
     this.#sites = new Tries(burst * TRIES_PER_SITE_FACTOR, perSecond * TRIES_PER_SITE_FACTOR)
   }
 
-  /** Takes one try, if there is one. `now` in milliseconds. */
-  take(network: string, now: number): boolean {
+  /** See `Tries.take`. */
+  take(network: string, now: number, isPending = false): boolean {
     const site = siteOf(network)
-    if (site !== null && !this.#sites.take(site, now)) return false
-    if (this.#networks.take(network, now)) return true
+    if (site !== null && !this.#sites.take(site, now, isPending)) return false
+    if (this.#networks.take(network, now, isPending)) return true
     if (site !== null) this.#sites.giveBack(site)
     return false
   }
@@ -114,6 +149,19 @@ export class NetworkTries {
     const site = siteOf(network)
     if (site !== null) this.#sites.giveBack(site)
     this.#networks.giveBack(network)
+  }
+
+  /** See `Tries.isBusy`. */
+  isBusy(network: string, now: number): boolean {
+    const site = siteOf(network)
+    return this.#networks.isBusy(network, now) || (site !== null && this.#sites.isBusy(site, now))
+  }
+
+  /** A pending attempt failed, so it counts. */
+  fail(network: string): void {
+    const site = siteOf(network)
+    if (site !== null) this.#sites.fail(site)
+    this.#networks.fail(network)
   }
 }
 
@@ -145,26 +193,56 @@ export class Guesses {
 
   /**
    * Takes one try, if there is one. `name` null: no user has it. `network` null: unknown. `now` in
-   * milliseconds.
+   * milliseconds. The attempt is pending until `right`, `wrong`, `giveBack` or `undo` is called.
    */
   take(name: string | null, network: string | null, now: number): boolean {
-    if (network !== null && this.#callers !== null && !this.#callers.take(network, now))
-      return false
+    if (network !== null && this.#callers?.take(network, now, true) === false) return false
     if (name === null) return true
+    const [tries, key] = this.#triesOf(name, network)
+    if (tries.take(key, now, true)) return true
+    this.wrong(null, network)
+    return false
+  }
+
+  /** Whether `take` would fail now, but may succeed once pending attempts have their results. */
+  isBusy(name: string | null, network: string | null, now: number): boolean {
+    if (network !== null && this.#callers?.isBusy(network, now)) return true
+    if (name === null) return false
+    const [tries, key] = this.#triesOf(name, network)
+    return tries.isBusy(key, now)
+  }
+
+  #triesOf(name: string, network: string | null): readonly [Tries, string] {
     return this.#known.has(name, network)
-      ? this.#ofKnown.take(pair(name, network), now)
-      : this.#names.take(name, now)
+      ? [this.#ofKnown, pair(name, network)]
+      : [this.#names, name]
+  }
+
+  /** Where a pending attempt was taken. Its network may have become known since. */
+  #takenFrom(name: string, network: string | null): readonly [Tries, string] {
+    const key = pair(name, network)
+    return this.#ofKnown.hasPending(key) ? [this.#ofKnown, key] : [this.#names, name]
+  }
+
+  /** The password was wrong, so the attempt counts. */
+  wrong(name: string | null, network: string | null): void {
+    if (network !== null) this.#callers?.fail(network)
+    if (name === null) return
+    const [tries, key] = this.#takenFrom(name, network)
+    tries.fail(key)
   }
 
   /** The try was no guess, so it does not count for the name. */
   giveBack(name: string, network: string | null): void {
-    if (this.#known.has(name, network)) this.#ofKnown.giveBack(pair(name, network))
-    else this.#names.giveBack(name)
+    const [tries, key] = this.#takenFrom(name, network)
+    tries.giveBack(key)
+    this.wrong(null, network)
   }
 
   /** No password was checked, so the try does not count for the network either. */
   undo(name: string, network: string | null): void {
-    this.giveBack(name, network)
+    const [tries, key] = this.#takenFrom(name, network)
+    tries.giveBack(key)
     if (network !== null) this.#callers?.giveBack(network)
   }
 

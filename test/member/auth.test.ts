@@ -210,9 +210,10 @@ describe('a second try', () => {
     expect(leases[0]).toHaveLength(1)
   })
 
-  it('of a refused write is refused again, whatever is permitted by then', () => {
+  it('of a write denied at apply is denied again, whatever is permitted by then', () => {
     const { cluster, root, ann } = secured()
-    const asked = put('c', 'v', { ...ann, requestId: fixedId(3) })
+    // A retry by the edge always goes through the log.
+    const asked = put('c', 'v', { ...ann, requestId: fixedId(3), retry: true })
     expect(refusal(() => cluster.m2.ask(asked))).toBe(DENIED)
     cluster.m1.as(root).ask(permit('c'))
     cluster.run(1000)
@@ -321,6 +322,7 @@ describe('records of users', () => {
     let given = 0
     for (; given < 2 * TRIES_PER_USER; given++) {
       const answer = cluster.m1.answerTo(record)
+      cluster.m1.ask({ ...record, method: Method.AUTH_WRONG })
       if ((answer?.code ?? 0) === 0) continue
       expect(answer).toMatchObject({
         code: Code.ResourceExhausted,

@@ -32,6 +32,7 @@ test('strangers of a closed deployment are answered what tells nothing of it, an
     'AUTH_BOOTSTRAP',
     'AUTH_RECORD',
     'AUTH_RIGHT',
+    'AUTH_WRONG',
     'CHECK',
     'METRICS',
   ])

@@ -55,10 +55,11 @@ export class AuthCalls {
   tell(method: Method, body: Uint8Array, call: Asker): boolean {
     const text = (): string => textOf(body)
     if (method === Method.AUTH_RIGHT) this.#guesses.right(text(), call.network || null)
-    if (method !== Method.AUTH_ADMIT || text() === ROOT) return method === Method.AUTH_RIGHT
+    else if (method === Method.AUTH_WRONG) this.#guesses.wrong(text(), call.network || null)
+    else if (method !== Method.AUTH_ADMIT || text() === ROOT) return false
     // A closed deployment has refused a caller who is no user before this. Elsewhere only an
     // invalid token is refused.
-    this.#replica.access.whoIs(call)
+    else this.#replica.access.whoIs(call)
     return true
   }
 
@@ -92,8 +93,9 @@ export class AuthCalls {
         if (body.length > MAX_USER_NAME_BYTES) throw Errors.authFailed()
         const name = textOf(body)
         // The try counts before the member asks the others.
-        if (!this.#guesses.take(name || null, call.network || null, this.#ports.clock.now()))
-          throw Errors.tooManyTries()
+        const attempt = [name || null, call.network || null, this.#ports.clock.now()] as const
+        if (this.#guesses.isBusy(...attempt)) throw Errors.loginsPending()
+        if (!this.#guesses.take(...attempt)) throw Errors.tooManyTries()
         return () => this.#record(name, call)
       }
       default:

@@ -81,6 +81,7 @@ const RULES: ReadonlyMap<Method, MethodRule> = new Map<Method, MethodRule>([
   [Method.AUTHENTICATE, { access: 'anybody', part: 'auth', strangers: true }],
   [Method.AUTH_RECORD, { access: 'edge', part: 'auth', strangers: true }],
   [Method.AUTH_RIGHT, { access: 'edge', part: 'auth', strangers: true }],
+  [Method.AUTH_WRONG, { access: 'edge', part: 'auth', strangers: true }],
   [Method.AUTH_BOOTSTRAP, { access: 'edge', part: 'auth', strangers: true }],
   [Method.AUTH_ADMIT, { access: 'body', part: 'auth' }],
   [Method.AUTH_STATUS, { access: 'read', part: 'auth' }],

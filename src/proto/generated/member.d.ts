@@ -154,6 +154,9 @@ export namespace quorate {
             /** AUTH_RIGHT value */
             AUTH_RIGHT = 81,
 
+            /** AUTH_WRONG value */
+            AUTH_WRONG = 82,
+
             /** AUTH_TOKEN_USE value */
             AUTH_TOKEN_USE = 79,
 

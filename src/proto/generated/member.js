@@ -78,6 +78,7 @@ export const quorate = $root.quorate = (() => {
          * @property {number} RAISE_FORMAT=95 RAISE_FORMAT value
          * @property {number} AUTH_ADMIT=80 AUTH_ADMIT value
          * @property {number} AUTH_RIGHT=81 AUTH_RIGHT value
+         * @property {number} AUTH_WRONG=82 AUTH_WRONG value
          * @property {number} AUTH_TOKEN_USE=79 AUTH_TOKEN_USE value
          * @property {number} SNAPSHOT=110 SNAPSHOT value
          * @property {number} RESTORE=111 RESTORE value
@@ -142,6 +143,7 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[95] = "RAISE_FORMAT"] = 95;
             values[valuesById[80] = "AUTH_ADMIT"] = 80;
             values[valuesById[81] = "AUTH_RIGHT"] = 81;
+            values[valuesById[82] = "AUTH_WRONG"] = 82;
             values[valuesById[79] = "AUTH_TOKEN_USE"] = 79;
             values[valuesById[110] = "SNAPSHOT"] = 110;
             values[valuesById[111] = "RESTORE"] = 111;

@@ -1,10 +1,13 @@
 /** Checks passwords, against the record that a member gives out. */
 import { base64 } from '../../base/base64.ts'
+import { equalBytes } from '../../base/bytes.ts'
 import { Guesses } from '../../base/tries.ts'
+import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as messages from '../../etcd/auth.ts'
 import { receivable } from '../../etcd/rpcs.ts'
 import {
+  AUTH_WAIT_MS,
   MAX_STALE_CHECKS,
   MAX_USER_NAME_BYTES,
   MIN_ROOT_PASSWORD_CHARS,
@@ -28,9 +31,10 @@ import {
   Method,
   type RequestContext,
 } from '../http/contract.ts'
-import type { CallOptions } from '../http/headers.ts'
+import { AS_OWNER, type CallOptions } from '../http/headers.ts'
 import { mintRequestId } from '../http/ids.ts'
-import { type GateEnv, isForeign } from '../identity/gate.ts'
+import { whenNotBusy } from '../identity/auth-queue.ts'
+import { type GateEnv, hasOwner, isForeign } from '../identity/gate.ts'
 import { optionsOf } from '../identity/identity.ts'
 import { type JwtEnv, signJwt, usesJwt } from '../identity/jwt.ts'
 import { checkPassword, hashPassword, type PasswordEnv, sameBytes } from '../identity/password.ts'
@@ -38,7 +42,7 @@ import { digestOf, rememberWrong, wasWrong } from '../identity/wrong-passwords.t
 import { audit, changeOf } from '../logging/audit.ts'
 import { ask, callOf, errorOf } from './unary.ts'
 
-export type AuthEnv = JwtEnv & PasswordEnv
+export type AuthEnv = JwtEnv & PasswordEnv & GateEnv
 
 /** In this isolate. */
 const guesses = new Guesses({
@@ -49,6 +53,14 @@ const guesses = new Guesses({
 /** The user that the owner's password makes. */
 const OWNER = 'root'
 const NOTHING = new Uint8Array(0)
+/** Bytes: more than any valid name and password. */
+const MAX_WAITING_LOGIN_BYTES = 4096
+
+/**
+ * Stored as root's password hash in a named cluster: root logs in with the owner's password. Any
+ * admin of the cluster can take a snapshot, and could crack a real hash offline.
+ */
+const OWNER_REFERENCE = new TextEncoder().encode('$quorate-owner$')
 
 /** Why nobody may log in: the owner's password is one that anybody may guess; null: it is not. */
 export function guessable({
@@ -67,11 +79,11 @@ export function guessable({
  * together, however they are made.
  */
 function countedName(
-  { target, closed }: Pick<RequestContext<unknown>, 'target' | 'closed'>,
+  { target, env }: Pick<RequestContext<GateEnv>, 'target' | 'env'>,
   name: string,
 ): string | null {
   if (new TextEncoder().encode(name).length > MAX_USER_NAME_BYTES) return null
-  return closed && name === OWNER ? OWNER : `${target.cluster}/${name}`
+  return hasOwner(env) && name === OWNER ? OWNER : `${target.cluster}/${name}`
 }
 
 interface Attempt {
@@ -82,6 +94,8 @@ interface Attempt {
   readonly client: MemberClient
   readonly options: CallOptions
   readonly network: string | null
+  /** How long it may wait for the results of other logins, in milliseconds since the epoch. */
+  readonly waitUntil: number
 }
 
 /** The record to check a password against. Throws a member's refusal. */
@@ -90,49 +104,74 @@ async function recordOf({
   client,
   options,
   network,
-}: Attempt): Promise<quorate.member.AuthRecord> {
+  waitUntil,
+}: Omit<Attempt, 'counted' | 'password'>): Promise<quorate.member.AuthRecord> {
   const body = new TextEncoder().encode(name)
   const call = callOf(Method.AUTH_RECORD, body, false, options)
-  const answer = await ask(
-    client,
-    network === null ? call : { ...call, network },
-    options.ownTimeout,
-  )
+  const answer = await whenNotBusy(async () => {
+    const one = await ask(
+      client,
+      network === null ? call : { ...call, network },
+      options.ownTimeout,
+    )
+    return one.reason === 'loginsPending' ? 'busy' : one
+  }, waitUntil - Date.now())
   const error = errorOf(answer)
   if (error !== null) throw error
   return quorate.member.AuthRecord.decode(answer.body ?? new Uint8Array(0))
 }
 
+/** How an attempt is charged at the edge: the method of `Guesses` that settles it. */
+type Charge = 'right' | 'wrong' | 'giveBack' | 'undo'
+
+/** Runs an attempt that was taken from the rate limiter, and settles it exactly once. */
+async function settledAttempt(a: Attempt, env: AuthEnv): Promise<Answer> {
+  let charge = 'wrong' as Charge
+  try {
+    return await attempt(a, env, (known) => {
+      charge = known
+    })
+  } finally {
+    guesses[charge](a.counted, a.network)
+  }
+}
+
 /**
  * etcd's loop: what was checked must still hold when the token is made. Each refusal of a password
  * costs a hash, so that its time tells nobody which users exist. Where the deployment is closed,
- * its words don't tell either.
+ * its words don't tell either. The attempt counts as a wrong guess unless `charge` is called.
  */
-async function attempt(a: Attempt, env: AuthEnv): Promise<Answer> {
+async function attempt(a: Attempt, env: AuthEnv, charge: (as: Charge) => void): Promise<Answer> {
   for (let round = 0; round < MAX_STALE_CHECKS; round++) {
     const record = await recordOf(a).catch((error: unknown) => {
       // Who tries until a cluster has a leader again guesses at nothing. A time that the caller has
       // set, and that is over, counts: it may be too short for any answer.
-      if (error instanceof EtcdError && error.code === Code.Unavailable)
-        guesses.undo(a.counted, a.network)
+      if (error instanceof EtcdError && error.code === Code.Unavailable) charge('undo')
       throw error
     })
     const { revision, password, decoy, noPassword, response, cluster } = record
-    if (noPassword && !a.options.closed) throw Errors.noPasswordUser()
+    if (noPassword && !a.options.closed) {
+      await report(Method.AUTH_WRONG, a)
+      throw Errors.noPasswordUser()
+    }
     const digest = await digestOf(a.counted, a.password, record)
     // Where the deployment is closed it would show, by its time, what others have tried.
     if (!a.options.closed && wasWrong(digest)) {
-      guesses.giveBack(a.counted, a.network)
+      charge('giveBack')
       // Without the network, which would be remembered as the user's.
-      await tellRight({ ...a, network: null })
+      await report(Method.AUTH_RIGHT, { ...a, network: null })
       throw Errors.authFailed()
     }
-    if (!(await checkPassword(a.password, noPassword ? NOTHING : password, env, decoy))) {
+    const isRight =
+      (await checkPassword(a.password, noPassword ? NOTHING : password, env, decoy)) ||
+      (await isOwnersLogin(a, password, env))
+    if (!isRight) {
       rememberWrong(digest)
+      await report(Method.AUTH_WRONG, a)
       throw Errors.authFailed()
     }
     // Also if no member can make the token.
-    guesses.right(a.counted, a.network)
+    charge('right')
     if (usesJwt(env)) {
       const token = await signJwt(
         { user: a.name, revision: authRevision(toNumber(revision)), cluster },
@@ -152,13 +191,39 @@ async function attempt(a: Attempt, env: AuthEnv): Promise<Answer> {
 }
 
 /**
- * Takes back a try. The member counts one for each record that it gives out; the try of a right
- * password does not count, nor one that is known to be wrong. If the member does not hear of it, it
- * counts.
+ * Whether root's password is a reference to the owner's, and the attempt has that password. The
+ * reference is ignored for other users: their attempts are not counted as guesses at the owner's.
  */
-async function tellRight({ name, client, options, network }: Attempt): Promise<void> {
-  const call = callOf(Method.AUTH_RIGHT, new TextEncoder().encode(name), false, options)
+async function isOwnersLogin(a: Attempt, stored: Uint8Array, env: AuthEnv): Promise<boolean> {
+  const { QUORATE_ROOT_PASSWORD: password = '' } = env
+  if (a.name !== OWNER || password === '' || !equalBytes(stored, OWNER_REFERENCE)) return false
+  return isSameSecret(a.password, password)
+}
+
+/** Compares digests, so that the time reveals nothing, not even the lengths. */
+async function isSameSecret(a: string, b: string): Promise<boolean> {
+  const digest = async (text: string) =>
+    new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text)))
+  return sameBytes(...(await Promise.all([digest(a), digest(b)])))
+}
+
+/**
+ * Reports the result of an attempt to the member, which charged one when it returned the record.
+ * AUTH_RIGHT refunds it. If the report is lost, the attempt counts as wrong.
+ */
+async function report(
+  method: typeof Method.AUTH_RIGHT | typeof Method.AUTH_WRONG,
+  { name, client, options, network }: Omit<Attempt, 'counted' | 'password'>,
+): Promise<void> {
+  const call = callOf(method, new TextEncoder().encode(name), false, options)
   await client.call(network === null ? call : { ...call, network }).catch(() => {})
+}
+
+/** Takes an attempt from this isolate's rate limiter. Throws an EtcdError if none is left. */
+function takeAttempt(name: string | null, network: string | null): 'taken' | 'busy' {
+  if (guesses.isBusy(name, network, Date.now())) return 'busy'
+  if (!guesses.take(name, network, Date.now())) throw Errors.tooManyTries()
+  return 'taken'
 }
 
 /** `/v3/auth/authenticate`. */
@@ -185,23 +250,30 @@ export async function logIn<E extends AuthEnv>(
   const { name, password } = messages.decodeAuthenticate(message)
   const network = networkOfCaller(context.request)
   const user = countedName(context, name)
-  if (!guesses.take(user, network, Date.now())) throw Errors.tooManyTries()
   // What a stranger says of itself or of the cluster's revision means nothing to a member here.
   // Each login makes a token of its own, whatever the caller names it.
   const anonymous = { ...options, token: null, verified: null, requestId: null, minRevision: 0 }
   const client = ports.client(context.target, context)
   const change = changeOf(Method.AUTHENTICATE, message) ?? {}
+  // A waiting login keeps its message in memory, so an oversized one may not wait.
+  const timeoutMs = options.ownTimeout ? options.timeoutMs : AUTH_WAIT_MS
+  const waitMs = message.length > MAX_WAITING_LOGIN_BYTES ? 0 : timeoutMs
+  const waitUntil = Date.now() + waitMs
   const attempted: Attempt | null =
-    user === null ? null : { name, counted: user, password, client, options: anonymous, network }
+    user === null
+      ? null
+      : { name, counted: user, password, client, options: anonymous, network, waitUntil }
+  await whenNotBusy(() => takeAttempt(user, network), waitMs)
   const answer = await audit(context, change, 'password', async () => {
-    if (attempted !== null) return attempt(attempted, context.env)
+    if (attempted !== null) return settledAttempt(attempted, context.env)
+    guesses.wrong(null, network)
     await checkPassword(password, NOTHING, context.env)
     throw Errors.authFailed()
   })
   if (attempted === null) return answer
   // A member that makes the token knows already that the password was right.
   if (usesJwt(context.env)) {
-    const told = tellRight(attempted)
+    const told = report(Method.AUTH_RIGHT, attempted)
     context.ctx?.waitUntil(told)
   }
   return answer
@@ -220,13 +292,10 @@ export async function isOwner(
   const sent = /^Basic ([A-Za-z0-9+/=]{1,4096})$/i.exec(headers.get('authorization') ?? '')?.[1]
   if (sent === undefined || isForeign(context)) return false
   const network = networkOfCaller(request)
-  if (!guesses.take(OWNER, network, Date.now())) throw Errors.tooManyTries()
-  const digest = async (text: string) =>
-    new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text)))
-  const owner = base64(new TextEncoder().encode(`${OWNER}:${password}`))
-  // Compares digests, so that the time does not even tell lengths.
-  const same = sameBytes(...(await Promise.all([digest(sent), digest(owner)])))
+  await whenNotBusy(() => takeAttempt(OWNER, network))
+  const same = await isSameSecret(sent, base64(new TextEncoder().encode(`${OWNER}:${password}`)))
   if (same) guesses.right(OWNER, network)
+  else guesses.wrong(OWNER, network)
   return same
 }
 
@@ -239,9 +308,10 @@ export async function bootstrap<E extends PasswordEnv>(
   ports: EdgePorts<E>,
   password: string,
 ): Promise<Answer> {
+  const isDefault = context.target.cluster === DEFAULT_CLUSTER
   const call = {
     method: Method.AUTH_BOOTSTRAP,
-    body: await hashPassword(password, context.env),
+    body: isDefault ? await hashPassword(password, context.env) : OWNER_REFERENCE,
     requestId: mintRequestId(),
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
@@ -252,6 +322,26 @@ export async function bootstrap<E extends PasswordEnv>(
     if (e instanceof EtcdError) return e.fields
     throw e
   }
+}
+
+/**
+ * Replaces root's password hash with the reference if it is a hash of the owner's password, as in a
+ * cluster restored from a backup of the default cluster. Throws an EtcdError if a call fails.
+ */
+export async function removeOwnersHash<E extends PasswordEnv>(
+  context: RequestContext<E>,
+  ports: EdgePorts<E>,
+  password: string,
+): Promise<void> {
+  const client = ports.client(context.target, context)
+  const root = { name: OWNER, client, options: AS_OWNER, network: null, waitUntil: 0 }
+  const record = await recordOf(root)
+  await report(Method.AUTH_RIGHT, root)
+  if (!(await checkPassword(password, record.password, context.env))) return
+  const body = messages.encodeChangePassword(OWNER, base64(OWNER_REFERENCE))
+  const call = callOf(Method.USER_CHANGE_PASSWORD, body, true, AS_OWNER)
+  const error = errorOf(await ask(client, call, false))
+  if (error !== null) throw error
 }
 
 /** Whether auth is on in the cluster. */

@@ -3,6 +3,7 @@
  */
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { MAX_STREAM_TIMEOUT_MS, MAX_TOKEN_CHARS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
+import { authRevision } from '../../types.ts'
 import type { Verified } from './contract.ts'
 import { metadata } from './gateway.ts'
 import { firstOf, type HeaderLookup } from './request-headers.ts'
@@ -171,4 +172,17 @@ export function callOptions(headers: HeaderLookup): CallOptions {
 export function streamTimeout(headers: HeaderLookup): number | null {
   const ms = timeout(headers)
   return ms === null ? null : Math.min(ms, MAX_STREAM_TIMEOUT_MS)
+}
+
+/** Options for a call that the edge makes as root, on behalf of the deployment's owner. */
+export const AS_OWNER: CallOptions = {
+  timeoutMs: PROPOSAL_TIMEOUT_MS,
+  ownTimeout: false,
+  minRevision: 0,
+  requestId: null,
+  ageMs: 0,
+  token: null,
+  verified: { user: 'root', revision: authRevision(0), cluster: null, by: 'schedule' },
+  closed: false,
+  requireLeader: false,
 }

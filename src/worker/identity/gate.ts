@@ -20,7 +20,7 @@ export interface GateEnv {
   readonly QUORATE_ROOT_PASSWORD?: string
 }
 
-function hasOwner(env: GateEnv): boolean {
+export function hasOwner(env: GateEnv): boolean {
   return (env.QUORATE_ROOT_PASSWORD ?? '') !== ''
 }
 

@@ -8,11 +8,13 @@ import { NetworkTries } from '../../base/tries.ts'
 import { Code, Errors, type Reason } from '../../errors.ts'
 import {
   MAX_SEEN_TOKENS,
+  PROPOSAL_TIMEOUT_MS,
   REFUSALS_PER_CALLER,
   REFUSALS_PER_CALLER_AND_SECOND,
 } from '../../limits.ts'
 import type { Answer } from '../http/contract.ts'
 import { reasonOf } from '../http/reason.ts'
+import { whenNotBusy } from './auth-queue.ts'
 
 /** In this isolate. */
 const tries = new NetworkTries(REFUSALS_PER_CALLER, REFUSALS_PER_CALLER_AND_SECOND)
@@ -89,12 +91,16 @@ export async function askStranger(
   { network = null }: Asker,
   asking: () => Promise<Answer>,
 ): Promise<Answer> {
-  if (!mayTry(network)) return Errors.tooManyTries().fields
+  const key = network ?? NOWHERE
+  const take = () => (tries.isBusy(key, Date.now()) ? 'busy' : tries.take(key, Date.now(), true))
+  const isTaken = await whenNotBusy(take, PROPOSAL_TIMEOUT_MS).catch(() => null)
+  if (isTaken === null) return Errors.tooManyRequests().fields
+  if (!isTaken) return Errors.tooManyTries().fields
   const answer = await asking()
   if (isLetIn(answer)) {
-    tries.giveBack(network ?? NOWHERE)
+    tries.giveBack(key)
     remember(nameOf(cluster, token))
-  }
+  } else tries.fail(key)
   return answer
 }
 

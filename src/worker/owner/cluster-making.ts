@@ -7,7 +7,7 @@ import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { parseRegion } from '../../cluster/regions.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import { clusterId } from '../../types.ts'
-import { authIsOn, bootstrap } from '../call/authenticate.ts'
+import { authIsOn, bootstrap, removeOwnersHash } from '../call/authenticate.ts'
 import { type EdgePorts, Method, type RequestContext } from '../http/contract.ts'
 import type { GateEnv } from '../identity/gate.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
@@ -62,6 +62,8 @@ export function makeCluster<E extends ClustersEnv, T>(
     }
     const created = await plan.create(record)
     await fill(context, ports)
+    if (!home && record.restored && context.closed)
+      await removeOwnersHash(context, ports, context.env.QUORATE_ROOT_PASSWORD ?? '')
     if (!home)
       await changeList(
         context,

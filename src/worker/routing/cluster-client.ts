@@ -201,7 +201,8 @@ class ClusterCall {
       if (refusal !== null) return { answer: refusal }
     }
     // A caller with a password hears that the member is absent only when the password was right.
-    const asked = absent && call.method === Method.AUTH_RECORD ? null : member
+    const isUnproven = call.method === Method.AUTH_RECORD || call.method === Method.AUTH_WRONG
+    const asked = absent && isUnproven ? null : member
     const addresses = await askableMembers(place, asked, caller, alone)
     if (addresses.length === 0) return { answer: Errors.memberNotFound().fields }
     if (verified) call.verified = verifiedAt(place, verified)

@@ -99,7 +99,10 @@ export function hiding(error: EtcdError, closed: boolean): EtcdError {
 /** Whether the edge makes the call to check a password. Tries of passwords are counted there. */
 export function isOfPassword(method: Call['method']): boolean {
   return (
-    method === Method.AUTH_RECORD || method === Method.AUTHENTICATE || method === Method.AUTH_RIGHT
+    method === Method.AUTH_RECORD ||
+    method === Method.AUTHENTICATE ||
+    method === Method.AUTH_RIGHT ||
+    method === Method.AUTH_WRONG
   )
 }
 

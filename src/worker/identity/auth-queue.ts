@@ -1,0 +1,46 @@
+/**
+ * The queue in front of the rate limiters for passwords and tokens. A limiter charges an attempt
+ * before its result is known. Callers that find it exhausted only by such attempts wait here, so
+ * that a burst of valid credentials is not rejected as guessing.
+ */
+import { Errors } from '../../errors.ts'
+import { AUTH_WAIT_MS, MAX_AUTH_WAITERS } from '../../limits.ts'
+import { pause } from '../transport/pause.ts'
+
+/** Waiters poll, because a promise cannot safely be resolved by another request. */
+const POLL_MS = 100
+
+/** The waiters in this isolate, oldest first. */
+const waiters = new Set<{ readonly until: number }>()
+
+/**
+ * Calls `attempt` until it returns something other than `'busy'`.
+ *
+ * @throws EtcdError too many requests, if the queue is full or the wait exceeds `timeoutMs`
+ */
+export async function whenNotBusy<T>(
+  attempt: () => T | 'busy' | Promise<T | 'busy'>,
+  timeoutMs = AUTH_WAIT_MS,
+): Promise<T> {
+  let result = await attempt()
+  if (result !== 'busy') return result
+  const now = Date.now()
+  // A request that the platform cancels never removes its entry.
+  for (const other of waiters) {
+    if (other.until > now) break
+    waiters.delete(other)
+  }
+  if (waiters.size >= MAX_AUTH_WAITERS) throw Errors.tooManyRequests()
+  const waiter = { until: now + Math.min(timeoutMs, AUTH_WAIT_MS) }
+  waiters.add(waiter)
+  try {
+    while (result === 'busy') {
+      if (Date.now() + POLL_MS > waiter.until) throw Errors.tooManyRequests()
+      await pause(POLL_MS)
+      result = await attempt()
+    }
+    return result
+  } finally {
+    waiters.delete(waiter)
+  }
+}
