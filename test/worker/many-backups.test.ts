@@ -2,7 +2,9 @@
  * Backups where there are many clusters, and who is let in by what knows no cluster: the schedule,
  * and certificates.
  */
-import { beforeAll, describe, expect, test } from 'vitest'
+import { pbkdf2Sync } from 'node:crypto'
+import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { ADMIN_BACKUP_INTERVAL_MS, ADMIN_BACKUP_MIN_AGE_MS } from '../../src/limits.ts'
 import { scheduledBackups } from '../../src/worker/owner/backups.ts'
 import '../harness/digest.ts'
 import { AWAY, b64, Deployment, type Json } from './deployment.ts'
@@ -294,5 +296,112 @@ describe('who shows a certificate', () => {
       403,
       { message: 'etcdserver: permission denied' },
     ])
+  })
+})
+
+describe("a tenant's admin", () => {
+  /** A closed deployment with a named cluster, and a token of that cluster's root. */
+  async function tenant(keep = '') {
+    const { BACKUPS, files } = bucket()
+    const env = { BACKUPS, QUORATE_ROOT_PASSWORD: PASSWORD, QUORATE_BACKUP_KEEP: keep }
+    const d = new Deployment(env, AWAY)
+    const name = fresh()
+    for (const one of ['default', name]) await d.ok(`/clusters/${one}`, {}, OWNER)
+    const admin = await login(d, name)
+    const path = `/clusters/${name}`
+    const backUp = async (headers: Record<string, string>) => {
+      await d.ok(`${path}/v3/kv/put`, key('k'), admin)
+      return d.json('POST', `${path}/backup`, {}, headers)
+    }
+    return { d, BACKUPS, files, name, path, admin, backUp }
+  }
+
+  async function hasOwnersHash(d: Deployment, name: string): Promise<boolean> {
+    const response = await d.fetch(`/clusters/${name}/snapshot`, { headers: await login(d, name) })
+    expect(response.status).toBe(200)
+    const file = Buffer.from(await response.arrayBuffer()).toString('latin1')
+    return [...file.matchAll(/\$pbkdf2-sha256\$i=(\d+)\$([\w+/]+)\$([\w+/]{43})/g)].some(
+      ([, rounds, salt = '', hash = '']) =>
+        pbkdf2Sync(PASSWORD, Buffer.from(salt, 'base64'), Number(rounds), 32, 'sha256').equals(
+          Buffer.from(hash, 'base64'),
+        ),
+    )
+  }
+
+  test("finds no hash of the owner's password in a snapshot, even after a restore", async () => {
+    const { d, name } = await tenant()
+    expect(await hasOwnersHash(d, 'default')).toBe(true)
+    expect(await hasOwnersHash(d, name)).toBe(false)
+    for (const source of ['default', name]) {
+      const { key: from } = await d.ok(`/clusters/${source}/backup`, {}, await login(d, source))
+      const copy = fresh()
+      await d.ok(`/clusters/${copy}/restore?from=${from}`, {}, OWNER)
+      expect(await hasOwnersHash(d, copy)).toBe(false)
+    }
+  })
+
+  test("cannot test guesses at the owner's password through another user", async () => {
+    const { d, path, admin } = await tenant()
+    await d.ok(`${path}/v3/auth/user/add`, { name: 'ann', password: 'x' }, admin)
+    const hashedPassword = b64('$quorate-owner$')
+    await d.ok(`${path}/v3/auth/user/changepw`, { name: 'ann', hashedPassword }, admin)
+    for (const body of [
+      { name: 'ann', password: PASSWORD },
+      { name: 'root', password: 'x' },
+    ])
+      expect(await d.refused(`${path}/v3/auth/authenticate`, body)).toMatch('authentication failed')
+  })
+
+  test.each(['2', '0'])('cannot push out or pile up backups if %s are kept', async (keep) => {
+    const { files, admin, backUp } = await tenant(keep)
+    const most = Number(keep) || 14
+    const keys = [(await backUp(OWNER))[1].key]
+    for (let i = 0; i < most; i++) keys.push((await backUp(admin))[1].key)
+    expect(await backUp(admin)).toMatchObject([
+      429,
+      { message: expect.stringMatching(/too many backups/) },
+    ])
+    expect([...files.keys()]).toEqual(keys)
+    expect(await backUp(OWNER)).toMatchObject([200, { made: true, removed: [] }])
+  })
+
+  test('replaces old backups of admins one at a time', async () => {
+    const { files, name, admin, backUp } = await tenant('2')
+    const old = [10, 11].map((day) => `${name}/200001${day}T030000Z-r1-i1-a.admin.db`)
+    for (const one of old) files.set(one, new Uint8Array(32))
+    expect(await backUp(admin)).toMatchObject([200, { removed: [old[0]] }])
+    expect((await backUp(admin))[0]).toBe(429)
+  })
+
+  test.each([
+    [ADMIN_BACKUP_MIN_AGE_MS, ADMIN_BACKUP_INTERVAL_MS, 200],
+    [ADMIN_BACKUP_MIN_AGE_MS - 3_600_000, ADMIN_BACKUP_INTERVAL_MS, 429],
+    [ADMIN_BACKUP_MIN_AGE_MS, ADMIN_BACKUP_INTERVAL_MS - 3_600_000, 429],
+  ])('with backups that are %i and %i ms old gets %i', async (oldest, newest, status) => {
+    const { files, name, admin, backUp } = await tenant('2')
+    for (const age of [oldest, newest]) {
+      const time = new Date(Date.now() - age).toISOString().replace(/[-:]|\.\d+/g, '')
+      files.set(`${name}/${time}-r1-i1-a.admin.db`, new Uint8Array(32))
+    }
+    expect((await backUp(admin))[0]).toBe(status)
+  })
+
+  test('is authenticated before the bucket is accessed', async () => {
+    const { d, BACKUPS, path, admin } = await tenant()
+    const ann = { name: 'ann', password: 'x' }
+    await d.ok(`${path}/v3/auth/user/add`, ann, admin)
+    const { token } = await d.ok(`${path}/v3/auth/authenticate`, ann)
+    const spies = (['list', 'head', 'get'] as const).map((method) => vi.spyOn(BACKUPS, method))
+    for (const authorization of ['abcdefghijklmnop.1', String(token)])
+      for (const cluster of [path, '/clusters/none'])
+        for (const [method, rest] of [
+          ['POST', 'backup'],
+          ['GET', 'backups'],
+          ['POST', 'restore?from=a/b'],
+        ] as const) {
+          const [status] = await d.json(method, `${cluster}/${rest}`, undefined, { authorization })
+          expect([401, 403]).toContain(status)
+        }
+    for (const spy of spies) expect(spy).not.toHaveBeenCalled()
   })
 })

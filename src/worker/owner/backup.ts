@@ -120,6 +120,11 @@ async function look(client: MemberClient, options: CallOptions, since: LogIndex)
   }
 }
 
+/** Throws the member's error unless the caller may take a snapshot. Does not wake the cluster. */
+export async function checkMayBackUp(client: MemberClient, options: CallOptions): Promise<void> {
+  await call(client, options, { look: true, since: Number.MAX_SAFE_INTEGER })
+}
+
 /**
  * Whether a cluster has done nothing since the entry `index`: the logs of most voters end there.
  * False where that can't be found out. Wakes nobody.

@@ -4,18 +4,25 @@
  */
 
 import { DEFAULT_CLUSTER, listed } from '../../cluster/names.ts'
-import { EtcdError } from '../../errors.ts'
-import { DEFAULT_BACKUPS_KEPT } from '../../limits.ts'
-import { authRevision, logIndex } from '../../types.ts'
+import { Code, EtcdError } from '../../errors.ts'
+import {
+  ADMIN_BACKUP_INTERVAL_MS,
+  ADMIN_BACKUP_MIN_AGE_MS,
+  DEFAULT_BACKUPS_KEPT,
+} from '../../limits.ts'
+import { logIndex } from '../../types.ts'
+import { isOwner } from '../call/authenticate.ts'
 import { errorAnswer, jsonAnswer } from '../http/answer.ts'
 import type { EdgePorts, MemberClient, RequestContext, Target } from '../http/contract.ts'
-import type { CallOptions } from '../http/headers.ts'
+import { AS_OWNER, type CallOptions } from '../http/headers.ts'
+import type { GateEnv } from '../identity/gate.ts'
 import { optionsOf } from '../identity/identity.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { log } from '../logging/log.ts'
 import {
   type Begun,
   beginBackup,
+  checkMayBackUp,
   FILE_PIECE_BYTES,
   isUnchanged,
   layOut,
@@ -43,7 +50,10 @@ export interface Made {
 const DAY_MS = 86_400_000
 
 /** The state in a name: time, revision, log index, cluster. */
-const NAME = /\/(\d{8}T\d{6}Z)-r(\d+)-i(\d+)-([0-9a-f]+)\.db$/
+const NAME = /\/(\d{8}T\d{6}Z)-r(\d+)-i(\d+)-([0-9a-f]+)(?:\.admin)?\.db$/
+
+/** Ends the name of a backup that a cluster's admin requested, rather than the owner. */
+const BY_ADMIN = '.admin.db'
 
 /** By time; those of one second by log index. What is no backup comes before all. */
 function byAge(a: string, b: string): number {
@@ -52,9 +62,35 @@ function byAge(a: string, b: string): number {
   return at === other ? Number(index) - Number(than) : at < other ? -1 : 1
 }
 
-function nameOf({ revision, index, cluster }: Begun, now: Date): string {
+function nameOf({ revision, index, cluster }: Begun, now: Date, byAdmin: boolean): string {
   const time = `${now.toISOString().replace(/[-:]/g, '').slice(0, 15)}Z`
-  return `${time}-r${revision}-i${index}-${cluster.toString(16)}.db`
+  return `${time}-r${revision}-i${index}-${cluster.toString(16)}${byAdmin ? BY_ADMIN : '.db'}`
+}
+
+/** When a backup was made, in milliseconds since the epoch. */
+function timeOf(key: string): number {
+  const time = NAME.exec(key)?.[1] ?? ''
+  return Date.parse(time.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:'))
+}
+
+/**
+ * Throws if an admin's backup would replace older ones too quickly. Otherwise an admin could delete
+ * the data and then push every good backup out. `keys`: the admin's backups, oldest first.
+ */
+function checkTurnover(keys: readonly string[], keep: number, now: Date): void {
+  // If all backups are kept, the same rate bounds the owner's bill.
+  const most = keep || DEFAULT_BACKUPS_KEPT
+  const [oldest, newest] = [keys.at(-most), keys.at(-1)]
+  if (oldest === undefined || newest === undefined) return
+  const from = Math.max(
+    timeOf(oldest) + ADMIN_BACKUP_MIN_AGE_MS,
+    timeOf(newest) + ADMIN_BACKUP_INTERVAL_MS,
+  )
+  if (now.getTime() >= from) return
+  throw new EtcdError(
+    Code.ResourceExhausted,
+    `quorate: too many backups: this cluster's admins have made ${most}. Retry after ${new Date(from).toISOString()}, take a snapshot, or use the owner's password`,
+  )
 }
 
 /**
@@ -64,7 +100,7 @@ function nameOf({ revision, index, cluster }: Begun, now: Date): string {
 function latestOf(keys: readonly string[], cluster: bigint): string | undefined {
   const indexOf = (key: string): number => Number(NAME.exec(key)?.[3])
   return keys
-    .filter((key) => key.endsWith(`-${cluster.toString(16)}.db`))
+    .filter((key) => NAME.exec(key)?.[4] === cluster.toString(16))
     .sort((a, b) => indexOf(a) - indexOf(b))
     .at(-1)
 }
@@ -73,7 +109,8 @@ function latestOf(keys: readonly string[], cluster: bigint): string | undefined 
  * The backup has all that any caller was told of before, so a member that is behind can't make it;
  * but a cluster that has done nothing since the last one is not woken. Throws a refusal by the
  * member or the bucket. Then the bucket is as before, unless it refused the removal of an old
- * backup: by then the new one is there.
+ * backup: by then the new one is there. Backups by the owner and by admins (`byAdmin`) are counted
+ * apart, and neither kind replaces the other.
  */
 async function backUp(
   bucket: Bucket,
@@ -83,9 +120,17 @@ async function backUp(
     options,
     keep,
     now,
-  }: { readonly options: CallOptions; readonly keep: number; readonly now: Date },
+    byAdmin,
+  }: {
+    readonly options: CallOptions
+    readonly keep: number
+    readonly now: Date
+    readonly byAdmin: boolean
+  },
 ): Promise<Made> {
-  const own = (await bucket.list(`${cluster}/`)).filter((key) => NAME.test(key)).sort(byAge)
+  const own = (await bucket.list(`${cluster}/`))
+    .filter((key) => NAME.test(key) && key.endsWith(BY_ADMIN) === byAdmin)
+    .sort(byAge)
   const newest = own.at(-1)
   const isCut = newest !== undefined && !hasSum((await bucket.size(newest)) ?? 0)
   if (newest !== undefined && !isCut) {
@@ -94,10 +139,11 @@ async function backUp(
     if (await isUnchanged(clientOf, options, state))
       return { key: newest, made: false, revision: at, removed: [] }
   }
+  if (byAdmin) checkTurnover(isCut ? own.slice(0, -1) : own, keep, now)
   const begun = await beginBackup(clientOf(null), { ...options, minRevision: 0 }, true)
   const revision = String(begun.revision)
   const backup = await layOut(begun)
-  const key = `${cluster}/${nameOf(begun, now)}`
+  const key = `${cluster}/${nameOf(begun, now, byAdmin)}`
   await bucket.put(key, () => backup.pieces(FILE_PIECE_BYTES), backup.databaseBytes + SHA_BYTES)
   const parts = own.filter((other) => isCut && other === newest)
   const all = [...own.filter((other) => other !== key && !parts.includes(other)), key].sort(byAge)
@@ -114,20 +160,28 @@ function keptOf({ QUORATE_BACKUP_KEEP: keep = '' }: BackupsEnv): number {
   return /^\d+$/.test(keep) ? Number(keep) : 0
 }
 
-/** `POST /clusters/<name>/backup`: makes a backup now, for a caller that may take a snapshot. */
-export async function backupNow<E extends BackupsEnv & JwtEnv>(
+/** `POST /clusters/<name>/backup`: makes a backup now, for the owner or a cluster's admin. */
+export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
   context: RequestContext<E>,
   ports: EdgePorts<E>,
 ): Promise<Response> {
   try {
-    const options = await optionsOf(context)
+    const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
+    const byOwner = password !== '' && (await isOwner(context, password))
+    const options = byOwner ? AS_OWNER : await optionsOf(context)
     const { cluster } = context.target
     const clientOf = (member: string | null) => ports.client({ cluster, member }, context)
+    // Every access to the bucket is billed, so the caller is checked first.
+    await checkMayBackUp(clientOf(null), options)
+    // Without a root password, the owner is the default cluster's root, or anyone if auth is off.
+    const hasIdentity = options.token !== null || options.verified !== null
+    const byAdmin = !byOwner && (context.closed || (hasIdentity && cluster !== DEFAULT_CLUSTER))
     const keep = keptOf(context.env)
     const made = await backUp(bucketOf(context.env), clientOf, cluster, {
       options,
       keep,
       now: new Date(),
+      byAdmin,
     })
     return jsonAnswer({ cluster, ...made })
   } catch (e) {
@@ -142,19 +196,6 @@ export async function listBackups<E extends BackupsEnv>(
 ): Promise<Response> {
   const keys = (await bucketOf(context.env).list(`${context.target.cluster}/`)).sort(byAge)
   return jsonAnswer({ cluster: context.target.cluster, backups: keys })
-}
-
-/** As root, because the deployment's owner has set the schedule. */
-const OWNER: CallOptions = {
-  timeoutMs: 7000,
-  ownTimeout: false,
-  minRevision: 0,
-  requestId: null,
-  ageMs: 0,
-  token: null,
-  verified: { user: 'root', revision: authRevision(0), cluster: null, by: 'schedule' },
-  closed: false,
-  requireLeader: false,
 }
 
 /**
@@ -180,7 +221,8 @@ export async function scheduledBackups(
   for (const cluster of inTurn(listed(env.QUORATE_BACKUP_CLUSTERS ?? DEFAULT_CLUSTER), now)) {
     try {
       const made = await backUp(bucket, (member) => clientOf({ cluster, member }), cluster, {
-        options: OWNER,
+        options: AS_OWNER,
+        byAdmin: false,
         keep: keptOf(env),
         now,
       })

@@ -25,7 +25,7 @@ type Root =
   /** Any caller that gets this far; the member checks the rest. */
   | 'anybody'
 
-/** All such calls. `POST /backup` is not one: it takes a token of root, as any snapshot does. */
+/** All such calls. `POST /backup` is not one: like a snapshot, it takes a token of root. */
 const OWNERS = {
   'GET /clusters': 'home',
   'GET /clusters/<name>': 'either',
