@@ -271,7 +271,7 @@ describe('at its edge', () => {
     }
     return { ...result, ...(error === undefined ? {} : { error: error.message }) }
   }
-  const REFUSED = 'quorate: too many requests: retry later'
+  const REFUSED = 'etcdserver: too many requests'
 
   it('MAX_WATCH_KEY_BYTES: exactly so much one stream watches, not a byte more', () => {
     const solo = Solo.created()
@@ -299,8 +299,10 @@ describe('at its edge', () => {
     const solo = Solo.created()
     for (let n = 0; n < limits.MAX_WATCH_STREAMS; n++) solo.openWatch()
     const socket = solo.openWatch()
-    expect(JSON.parse(socket.taken[0] ?? '{}')).toMatchObject({ error: { message: REFUSED } })
-    expect(socket.closed?.code).toBe(1008)
+    expect(JSON.parse(socket.taken[0] ?? '{}')).toMatchObject({
+      error: { code: 14, message: 'quorate: too many requests: retry later' },
+    })
+    expect(socket.closed?.code).toBe(1013)
   })
 })
 

@@ -362,7 +362,7 @@ describe('a stream whose client is slow', () => {
       reason: expect.stringContaining('quorate: watch closed'),
     })
     slow.take()
-    expect(JSON.parse(slow.taken.at(-1) ?? '').error.code).toBe(8)
+    expect(JSON.parse(slow.taken.at(-1) ?? '').error.code).toBe(14)
     expect(quick.closed).toBeNull()
     expect(solo.member.replica?.watches.busyReason()).toBe(null)
   })

@@ -5,7 +5,6 @@
  */
 import { Errors } from '../../errors.ts'
 import { AUTH_WAIT_MS, MAX_AUTH_WAITERS } from '../../limits.ts'
-import { pause } from '../transport/pause.ts'
 
 /** Waiters poll, because a promise cannot safely be resolved by another request. */
 const POLL_MS = 100
@@ -36,7 +35,7 @@ export async function whenNotBusy<T>(
   try {
     while (result === 'busy') {
       if (Date.now() + POLL_MS > waiter.until) throw Errors.tooManyRequests()
-      await pause(POLL_MS)
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS))
       result = await attempt()
     }
     return result
