@@ -402,15 +402,15 @@ describe('the same again under one id is done once', () => {
     expect((await revisionOf('named')) - where.revision).toBe(1)
   })
 
-  test('what was refused stays refused under its id, and no other', async () => {
+  test('a denied write is checked again under its id, and then applied once', async () => {
     const where = await place('named', count++)
     const id = aFresh()
     expect((await step('low put', 'named', where, id)).status).toBe(403)
     await step('root user grant', 'named', where)
-    expect((await step('low put', 'named', where, id)).status).toBe(403)
+    for (let i = 0; i < 2; i++) expect((await step('low put', 'named', where, id)).status).toBe(200)
     expect((await step('low put 2', 'named', where, id)).status).toBe(200)
     await step('root user revoke', 'named', where)
-    expect((await revisionOf('named')) - where.revision).toBe(1)
+    expect((await revisionOf('named')) - where.revision).toBe(2)
   })
 })
 
