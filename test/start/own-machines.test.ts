@@ -179,6 +179,20 @@ test('a flag that is forgotten takes nothing from members that came after it', a
   expect(second.output()).toContain('has done its work')
 })
 
+test('--force-new-cluster works on a member that was added later', async () => {
+  const [m1, m2] = await machines(temporaryDir(onTestFinished), 'm1', 'm2')
+  if (!m1 || !m2) throw new Error('expected two machines')
+  const first = m1.run('--initial-cluster', `m1=${m1.peerURL}`)
+  await ready(first)
+  await call(m1.url, '/v3/cluster/member/add', { peerURLs: [m2.peerURL] })
+  const second = m2.run('--initial-cluster-state', 'existing')
+  await ready(second)
+  for (const { child } of [first, second]) child.kill('SIGKILL')
+  await Promise.all([first.exited, second.exited])
+  await ready(m2.run('--force-new-cluster'))
+  expect(await membersOf(m2.url)).toHaveLength(1)
+}, 120_000)
+
 test('--force-new-cluster is used up on a cluster of one and on an empty directory', async () => {
   const [m1, m2] = await machines(temporaryDir(onTestFinished), 'm1', 'm2')
   if (!m1 || !m2) throw new Error('two machines were asked for')

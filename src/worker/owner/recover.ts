@@ -45,7 +45,10 @@ export async function recover<E extends GateEnv & AuthEnv>(
   const call = callOf(Method.RECOVER, body, false, who)
   const by = proof === 'open' ? proofOf(who) : proof
   const answer = await audit(context, change, by, async (told) => {
-    const client = ports.client(context.target, context)
+    // The owner may look up a member that this isolate does not know yet, such as an added one.
+    // Other callers must first be admitted by the cluster, where the owner is not a user.
+    const caller = proof === 'root password' ? { ...context, closed: false } : context
+    const client = ports.client(context.target, caller)
     const refusal = force ? null : await majorityLives(name, context, ports)
     if (refusal === null) return ask(client, { ...call, ...told }, false)
     if (proof === 'root password') return refusal.fields
