@@ -132,8 +132,8 @@ test('a shell that sources .env runs nothing and reads every value exactly', asy
   for (const value of values) {
     const item = { key: Buffer.from(`V${written.length}`), value: Buffer.from(value) }
     const line = await envText(item).catch(() => null)
-    // Only a single quote or a NUL can make a value impossible to quote.
-    if (line === null) expect(/['\0]/.test(value), value).toBe(true)
+    // Only a single quote, a NUL or a final backslash can make a value impossible to quote.
+    if (line === null) expect(/['\0]|\\$/.test(value), value).toBe(true)
     else {
       expect(plain(env.read(line))).toEqual(plain([item]))
       lines.push(line)
@@ -143,6 +143,12 @@ test('a shell that sources .env runs nothing and reads every value exactly', asy
   const script = `${lines.join('')}printf '%s\\0' ${written.map((_, i) => `"$V${i}"`).join(' ')}`
   const output = execFileSync('sh', { input: script, encoding: 'utf8' })
   expect(output.split('\0').slice(0, -1)).toEqual(written)
+})
+
+test('.env rejects a final backslash, which lets the next value define variables in dotenv', async () => {
+  const write = (value: string) => envText({ key: Buffer.from('A'), value: Buffer.from(value) })
+  await expect(write('x\\')).rejects.toThrow("can't be written")
+  expect(await write('x\\y')).toBe("A='x\\y'\n")
 })
 
 test('.env rejects variables through which a shell would run code', async () => {

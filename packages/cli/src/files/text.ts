@@ -107,7 +107,8 @@ function lineOf({ key, value }: Item): string {
   // Shells and dotenv parsers share no escape syntax, so only values that need none are written.
   const quote = /^[\w./:@%+,-]*$/.test(text) ? '' : text.includes("'") ? '"' : "'"
   const line = `${name}=${quote}${text}${quote}\n`
-  const isLiteral = !text.includes('\0') && (quote !== '"' || !/["$`\\]/.test(text))
+  // After a final backslash, the dotenv package misses the closing quote and misreads later lines.
+  const isLiteral = !/\0|\\$/.test(text) && (quote !== '"' || !/["$`\\]/.test(text))
   if (isLiteral && Buffer.from(parseEnv(line)[name] ?? '').equals(value)) return line
   throw unreadable(
     `The value of ${name} can't be written in .env so that shells and dotenv parsers both read it literally. Export to JSON or YAML.`,
