@@ -496,8 +496,8 @@ export class Client {
   async #read<T>(operation: op.Operation<T>, options: ReadOptions): Promise<T> {
     const { consistency, signal, timeout = this.#caller.timeout } = options
     const { minRevision = consistency === 'sequential' ? this.revision : undefined } = options
-    if (minRevision === undefined && consistency !== 'serializable')
-      return this.#run(operation, options)
+    const mayBeStale = minRevision !== undefined || consistency === 'serializable'
+    if (consistency === 'linearizable' || !mayBeStale) return this.#run(operation, options)
     const request = { ...operation.request(this.#space), serializable: true }
     const context = { signal, timeout: minRevision ? timeout / 2 : timeout }
     let response = await this.#caller

@@ -1,5 +1,5 @@
 import type { CallOptions } from './caller.ts'
-import { CALL_OPTIONS, check, is, listOf } from './check.ts'
+import { CALL_OPTIONS, check, invalid, is, listOf } from './check.ts'
 import type { RequestOp, ResponseOp, TxnRequest, TxnResponse } from './generated/messages.ts'
 import { isBytes, KeySpace } from './keys.ts'
 import { type Condition, compare, type Operation, revisionOf } from './operations.ts'
@@ -61,6 +61,7 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   // biome-ignore lint/suspicious/noThenProperty: etcd3's users know it, and commit() resolves.
   then<All extends Operations>(...operations: All): Transaction<All, Else> {
     OPERATIONS(operations, 'then: operations')
+    assertUnset('then', this.#then)
     return new Transaction(this.#run, this.#conditions, operations, this.#else)
   }
 
@@ -77,6 +78,7 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
    */
   else<All extends Operations>(...operations: All): Transaction<Then, All> {
     OPERATIONS(operations, 'else: operations')
+    assertUnset('else', this.#else)
     return new Transaction(this.#run, this.#conditions, this.#then, operations)
   }
 
@@ -110,6 +112,11 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
     )
     return { succeeded, revision: revisionOf(response), results } as TransactionResult<Then, Else>
   }
+}
+
+/** A second call would silently drop the operations of the first. */
+function assertUnset(method: string, operations: Operations): void {
+  if (operations.length > 0) invalid(`${method}: called twice. Pass all operations in one call`)
 }
 
 /** A condition, or what one is made of. */

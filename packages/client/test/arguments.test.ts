@@ -204,6 +204,21 @@ test('conditions, operations and other settings are validated', async () => {
   expect(sent).toEqual([])
 })
 
+test('a second then() or else() does not replace the first', async () => {
+  const { q } = client()
+  const [a, b] = [op.put('a', '1'), op.put('b', '2')]
+  await expectInvalid(() => void q.txn().then(a).then(b))
+  await expectInvalid(() => void q.txn().else(a).then(a).else(b))
+})
+
+test('minRevision does not weaken a read that is explicitly linearizable', async () => {
+  const { q, sent } = client()
+  await q.get('k', { consistency: 'linearizable', minRevision: 1n })
+  await q.get('k', { minRevision: 1n })
+  const request = { key: btoa('k'), revision: '0' }
+  expect(sent).toEqual([request, { ...request, serializable: true }])
+})
+
 test('connect explains what is wrong with its target', async () => {
   expect(() => connect(untyped(undefined))).toThrow(/\{ url \} or a binding .*got undefined/)
   expect(() => connect(untyped(url))).toThrow(/\{ url \} or a binding/)
