@@ -184,7 +184,7 @@ export class QuorateMember extends Member {
     const here = Date.now()
     if (here !== this.#time.here || now < this.#time.since) this.#time = { here, since: now }
     else if (now - this.#time.since > STANDSTILL_MS) this.member?.end(CLOCK_PUT_BACK)
-    if (this.member === null) await this.fetch(new Request(`http://starter/${this.#name}`))
+    await this.#open()
     const replica = this.member?.replica ?? null
     if (replica === null) return { state: this.member?.membersVersion ? 'removed' : 'blank' }
     await this.#notePosition()
@@ -199,6 +199,11 @@ export class QuorateMember extends Member {
     }
   }
 
+  /** Starts the member if no request has done so yet. */
+  async #open(): Promise<void> {
+    if (this.member === null) await this.fetch(new Request(`http://starter/${this.#name}`))
+  }
+
   /** Publishes the position only after the writes that led to it are on disk. */
   async #notePosition(): Promise<void> {
     const replica = this.member?.replica
@@ -210,6 +215,7 @@ export class QuorateMember extends Member {
 
   /** Closes the database, which makes SQLite checkpoint it. Always rejects, as `abort` does. */
   async closeStorage(): Promise<void> {
+    await this.#open()
     storage.isClosed = true
     await this.#notePosition()
     this.ctx.abort(SHUTTING_DOWN)
@@ -293,9 +299,10 @@ export const starter: ExportedHandler<OwnEnv> = {
         (error) => new Response(String(error), { status: storage.isClosed ? 503 : 500 }),
       )
     if (pathname === '/close') {
-      await own(env)
-        .closeStorage()
-        .catch(() => {})
+      if (!storage.isClosed)
+        await own(env)
+          .closeStorage()
+          .catch(() => {})
       return Response.json(storage.position ?? null)
     }
     if (pathname === '/hand-over') {

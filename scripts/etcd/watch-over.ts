@@ -115,10 +115,14 @@ export async function handOver(socket: string): Promise<void> {
 export async function closeStorage(socket: string, storage: StorageGuard): Promise<void> {
   let isLate = false
   const close = async (): Promise<void> => {
-    const position = JSON.parse((await ask(socket, 'POST', '/close')).body) as Position | null
-    if (position !== null) await storage.record(position)
-    // On a full disk the checkpoint fails and the log stays.
-    while (storage.hasWal && !storage.isDiskFull && !isLate) await sleep(SOON_MS)
+    // A service manager may signal workerd too. The request is repeated until it has restarted.
+    for (; !isLate; await sleep(SOON_MS)) {
+      const response = await ask(socket, 'POST', '/close').catch(() => null)
+      const position: Position | null = response?.status === 200 ? JSON.parse(response.body) : null
+      if (position !== null) await storage.record(position)
+      // On a full disk the checkpoint fails and the log stays.
+      if (!storage.hasWal || storage.isDiskFull) return
+    }
   }
   await Promise.race([close().catch(() => {}), sleep(CLOSE_MS, undefined, { ref: false })])
   isLate = true

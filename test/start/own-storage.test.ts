@@ -63,6 +63,16 @@ test('a clean shutdown checkpoints, and an older or corrupt database does not st
   }
 }, 180_000)
 
+test('a shutdown checkpoints even if the signal ends workerd too, as under systemd', async () => {
+  const m1 = await alone()
+  const member = m1.run()
+  await ready(member)
+  await put(m1, 'a')
+  kill(find(m1.dir, 'workerd'), 'SIGKILL')
+  await stop(member, 'SIGTERM')
+  expect(fs.existsSync(`${databaseOf(m1)}-wal`)).toBe(false)
+}, 120_000)
+
 test('a kill is no damage, but a loss while workerd is restarted or running is', async () => {
   const m1 = await alone()
   const first = m1.run()
