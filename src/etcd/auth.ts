@@ -4,7 +4,7 @@ import { bytesOfBase64 } from '../base/base64.ts'
 import { concat } from '../base/bytes.ts'
 import { quorate } from '../proto/generated/member.js'
 import { toNumber } from '../proto/int64.ts'
-import { decodeMessage, ReverseWriter } from '../proto/wire.ts'
+import { BYTES, decodeMessage, ReverseWriter, WireReader } from '../proto/wire.ts'
 import { type AuthRevision, authRevision, logIndex } from '../types.ts'
 import { Fields } from './fields.ts'
 import { encodeHeader, type Header, writeHeader } from './responses.ts'
@@ -227,4 +227,15 @@ export function addToken(begin: Uint8Array, token: string): Uint8Array {
   const w = new ReverseWriter(1024)
   w.string(2, token)
   return concat([begin, w.finish()])
+}
+
+/** Returns the token in an AuthenticateResponse. */
+export function tokenIn(response: Uint8Array): string {
+  const r = new WireReader(response)
+  while (!r.done) {
+    const tag = r.tag()
+    if (tag === ((2 << 3) | BYTES)) return r.string()
+    r.skip(tag & 7)
+  }
+  return ''
 }

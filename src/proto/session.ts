@@ -80,7 +80,7 @@ export interface Call {
 /** Takes the parts of a client's message, in the order in which they lie there. */
 export interface ClientMessageReader {
   hello(version: number, window: number): void
-  login(login: number, token: string): void
+  login(login: number, token: string, client: string): void
   call(call: Call): void
   request(call: number, request: Uint8Array, last: boolean): void
   taken(call: number, bytes: number): void
@@ -195,15 +195,17 @@ function readNumbers(r: WireReader, most: number): number[] {
 function readLogin(r: WireReader, parts: ClientMessageReader): void {
   let login = 0
   let token = ''
+  let client = ''
   const end = within(r)
   while (r.pos < end) {
     const tag = r.tag()
     if (tag === ((1 << 3) | VARINT)) login = r.uint32()
     else if (tag === ((2 << 3) | BYTES)) token = r.string()
+    else if (tag === ((3 << 3) | BYTES)) client = r.string()
     else r.skip(tag & 7)
   }
   close(r, end)
-  parts.login(login, token)
+  parts.login(login, token, client)
 }
 
 function readRequest(r: WireReader, parts: ClientMessageReader): void {

@@ -36,6 +36,7 @@ import { pageAnswer } from './http/pages.ts'
 import { RequestHeaders } from './http/request-headers.ts'
 import { cleanPath, resolve, splitURL } from './http/target.ts'
 import { Trace } from './http/trace.ts'
+import { applyAddress, CLIENT_HEADER } from './identity/client-address.ts'
 import { closedToStrangers, type GateEnv, isDoubtful, refusalOf } from './identity/gate.ts'
 import type { IdentityEnv } from './identity/identity.ts'
 import { detourOf } from './identity/rebound.ts'
@@ -313,6 +314,8 @@ export function createApp<E extends EdgeEnv>(ports: EdgePorts<E>): App<E> {
       const counted: Counted = { cluster: DEFAULT_CLUSTER, path: 'other', trace }
       let response: Response
       try {
+        const assertion = headers.get(CLIENT_HEADER)
+        if (assertion !== null) await applyAddress(request, assertion, env)
         response = await enter(request, env, ctx, headers, counted)
       } catch (e) {
         response = errorResponse(e, trace)

@@ -281,9 +281,9 @@ describe("a gRPC server's word for a certificate", () => {
   const said = (secret = SECRET): string => new Vouching(secret).token('ann')
 
   it('names the user, also one that can be spelt in no header', async () => {
-    expect(await vouchedUser(said(), env)).toBe('ann')
+    expect(await vouchedUser(said(), env)).toMatchObject({ subject: 'ann' })
     const odd = 'ü\n"\0'
-    expect(await vouchedUser(new Vouching(SECRET).token(odd), env)).toBe(odd)
+    expect(await vouchedUser(new Vouching(SECRET).token(odd), env)).toMatchObject({ subject: odd })
   })
 
   it('counts for nothing from who does not know the secret', async () => {
@@ -317,7 +317,7 @@ describe("a gRPC server's word for a certificate", () => {
     expect(vouching.token('ann')).toBe(first)
     vi.setSystemTime(301_000)
     expect(vouching.token('ann')).not.toBe(first)
-    expect(await vouchedUser(first, env)).toBe('ann')
+    expect(await vouchedUser(first, env)).toEqual({ subject: 'ann', expires: 600_000 })
     vi.setSystemTime(601_000)
     expect(await vouchedUser(first, env)).toBeNull()
   })

@@ -11,6 +11,7 @@ import { PLACE_LOOK_MS, PROPOSAL_TIMEOUT_MS, WATCH_AGAIN_MS } from '../../limits
 import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from '../../mvcc/types.ts'
 import { type LeaseId, NO_LEASE } from '../../types.ts'
 import { ask, callOf, errorOf } from '../call/unary.ts'
+import { copyRequest } from '../http/caller.ts'
 import {
   type Answer,
   type ClientCall,
@@ -302,11 +303,9 @@ export class Client<E> {
    * dropped when the caller is gone.
    */
   #askAlone(call: ClientCall): Promise<Answer> {
-    const { headers, url, cf } = this.#context.request
-    const own = new Request(url, { headers, cf } as RequestInit)
     const client = this.#ports.client(this.#context.target, {
       ...this.#context,
-      request: own as RequestContext<E>['request'],
+      request: copyRequest(this.#context.request) as RequestContext<E>['request'],
     })
     return ask(client, call, false)
   }

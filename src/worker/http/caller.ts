@@ -13,12 +13,30 @@ const MAX_ZONE = 253
  */
 const TOO_LONG = 'too long'
 
+/** Addresses that a Node port has reported (worker/identity/client-address.ts). */
+const reported = new WeakMap<Request, string | null>()
+
+/** Overrides the address that the request's headers give. */
+export function setAddress(request: Request, address: string | null): void {
+  reported.set(request, address)
+}
+
+/** Returns a GET request with the URL, headers, location and client address of `request`. */
+export function copyRequest(request: Request, init: RequestInit = {}): Request {
+  const { url, headers, cf } = request
+  const copy = new Request(url, { headers, cf, ...init } as RequestInit)
+  setAddress(copy, addressOf(request))
+  return copy
+}
+
 /**
  * The caller's address, from Cloudflare. For a Worker of another zone, a space and that zone's name
  * follow; else one zone could use up the share of all of them. Null on a laptop, where a caller
- * could claim any address.
+ * could claim any address. An address that a Node port has reported takes precedence.
  */
 export function addressOf(request: Request): string | null {
+  const known = reported.get(request)
+  if (known !== undefined) return known
   const address = bounded(request.headers.get('cf-connecting-ip'), MAX_ADDRESS)
   if (address === null || isLoopback(splitURL(request.url).authority)) return null
   const zone = OF_WORKERS.test(address) ? bounded(request.headers.get('cf-worker'), MAX_ZONE) : null

@@ -141,7 +141,7 @@ export function isVouched(token: string): boolean {
 }
 
 /** The user that it names; null: whoever made it does not know the secret, or it has ended. */
-export async function vouchedUser(token: string, env: CertificateEnv): Promise<string | null> {
+export async function vouchedUser(token: string, env: CertificateEnv): Promise<Assertion | null> {
   const secret = env.QUORATE_GRPC_SECRET ?? ''
   if (secret === '') return null
   if (secret.length < MIN_SECRET_CHARS)
@@ -149,13 +149,30 @@ export async function vouchedUser(token: string, env: CertificateEnv): Promise<s
       Code.Internal,
       `quorate: QUORATE_GRPC_SECRET is shorter than ${MIN_SECRET_CHARS} characters`,
     )
+  return verifyAssertion(token.slice(VOUCHED.length), AUDIENCE, secret)
+}
+
+/** What a gRPC server has signed. */
+export interface Assertion {
+  readonly subject: string
+  /** Milliseconds since the epoch. */
+  readonly expires: number
+}
+
+/** Returns null if the assertion is forged, expired or meant for another audience. */
+export async function verifyAssertion(
+  jwt: string,
+  audience: string,
+  secret: string,
+): Promise<Assertion | null> {
   try {
-    const { payload } = await jwtVerify(token.slice(VOUCHED.length), encoder.encode(secret), {
+    const { payload } = await jwtVerify(jwt, encoder.encode(secret), {
       algorithms: ['HS256'],
-      audience: AUDIENCE,
+      audience,
       requiredClaims: ['exp'],
     })
-    return payload.sub ?? null
+    const { sub, exp = 0 } = payload
+    return sub === undefined ? null : { subject: sub, expires: exp * 1000 }
   } catch {
     return null
   }

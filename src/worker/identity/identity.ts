@@ -73,11 +73,13 @@ export async function identityOf(
 ): Promise<Pick<CallOptions, 'token' | 'verified'>> {
   if (token.length > MAX_TOKEN_CHARS) throw Errors.invalidAuthToken()
   if (isVouched(token)) {
-    const user = await vouchedUser(token, env)
-    if (user === null || user.length > MAX_USER_NAME_BYTES) throw Errors.invalidAuthToken()
+    const assertion = await vouchedUser(token, env)
+    if (assertion === null) throw Errors.invalidAuthToken()
+    const { subject: user, expires } = assertion
+    if (user.length > MAX_USER_NAME_BYTES) throw Errors.invalidAuthToken()
     // The certificate has no common name. Where strangers are let in, no user has that one.
     if (user === '' && closed) throw Errors.userEmpty()
-    return { token: null, verified: byCertificate(user) }
+    return { token: null, verified: { ...byCertificate(user), expires } }
   }
   const claims = usesJwt(env) ? await verifyJwt(token, env) : null
   if (claims !== null && claims.user.length + claims.cluster.length <= 2 * MAX_USER_NAME_BYTES)
@@ -86,6 +88,20 @@ export async function identityOf(
   // deployment is closed, no member need be asked.
   if (closed && !stranger && !TOKEN.test(token)) throw Errors.invalidAuthToken()
   return { token: token.slice(0, FORWARDED_TOKEN_CHARS), verified: null }
+}
+
+/**
+ * Returns the identity for a call that starts now in a session. The assertion for a certificate
+ * must be valid at the start of each call, but its expiry does not end a running watch or lock:
+ * the client still holds the certificate. Throws an EtcdError if the assertion has expired.
+ */
+export function identityAtStart(
+  identity: Pick<CallOptions, 'token' | 'verified'>,
+): Pick<CallOptions, 'token' | 'verified'> {
+  const { verified } = identity
+  if (verified?.by !== 'certificate' || verified.expires === undefined) return identity
+  if (Date.now() >= verified.expires) throw Errors.invalidAuthToken()
+  return { token: null, verified: byCertificate(verified.user) }
 }
 
 /**

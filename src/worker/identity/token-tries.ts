@@ -6,6 +6,7 @@
 
 import { NetworkTries } from '../../base/tries.ts'
 import { Code, Errors, type Reason } from '../../errors.ts'
+import { tokenIn } from '../../etcd/auth.ts'
 import {
   MAX_SEEN_TOKENS,
   PROPOSAL_TIMEOUT_MS,
@@ -101,6 +102,15 @@ export async function askStranger(
     tries.giveBack(key)
     remember(nameOf(cluster, token))
   } else tries.fail(key)
+  return answer
+}
+
+/**
+ * Remembers the token that a login has just produced, so that invalid tokens from the same network
+ * cannot lock it out before its first use. Returns the response unchanged.
+ */
+export function rememberIssued(cluster: string, answer: Answer): Answer {
+  if (!answer.code && answer.body) remember(nameOf(cluster, tokenIn(answer.body)))
   return answer
 }
 

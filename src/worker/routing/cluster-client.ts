@@ -12,7 +12,7 @@ import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { ClientCall, MemberClient, Target, Verified } from '../http/contract.ts'
 import { reasonOf } from '../http/reason.ts'
-import { askKnown, askStranger, mayTry, wasGood } from '../identity/token-tries.ts'
+import { askKnown, askStranger, mayTry, rememberIssued, wasGood } from '../identity/token-tries.ts'
 import type { Answer, Call } from '../transport/call-batcher.ts'
 import { laneOf, servedAlone } from '../transport/lanes.ts'
 import { type CallResult, tryEach } from './call-failover.ts'
@@ -98,6 +98,8 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
           forAll: forAll ?? false,
           way,
         }).carry()
+      if (closed && method === Method.AUTHENTICATE)
+        return rememberIssued(target.cluster, await asking())
       if (!closed || !token) return asking()
       if (!wasGood(target.cluster, token)) return askStranger(target.cluster, token, caller, asking)
       call.seen = true

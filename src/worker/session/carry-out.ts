@@ -9,15 +9,17 @@ import { errorOf, type Form, JSON_FORM, type Performed, perform } from '../call/
 import { settle, untilAnswered, type Waited } from '../etcd/blocking.ts'
 import { Client } from '../etcd/client.ts'
 import { renew } from '../etcd/keepalive.ts'
+import { copyRequest } from '../http/caller.ts'
 import type { EdgePorts, RequestContext } from '../http/contract.ts'
 import type { CallOptions } from '../http/headers.ts'
 import { RequestHeaders } from '../http/request-headers.ts'
+import type { GateEnv } from '../identity/gate.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import type { Way } from './methods.ts'
 import type { OpenCall } from './open-call.ts'
 import { keepAlive, observeLeaders, snapshot, watch } from './streams.ts'
 
-export type SessionEnv = AuthEnv & IdentityEnv
+export type SessionEnv = AuthEnv & IdentityEnv & GateEnv
 
 export interface Carrying<E> {
   readonly context: RequestContext<E>
@@ -139,11 +141,10 @@ function contextOf<E>(
   { signal }: OpenCall,
   timeoutMs: number | null,
 ): RequestContext<E> {
-  const { url, headers: sent, cf } = context.request
-  const headers = new Headers(sent)
+  const headers = new Headers(context.request.headers)
   for (const name of ['upgrade', 'grpc-timeout']) headers.delete(name)
   if (timeoutMs !== null) headers.set('grpc-timeout', `${timeoutMs}m`)
-  const request = new Request(url, { headers, cf, signal } as RequestInit)
+  const request = copyRequest(context.request, { headers, signal })
   return {
     ...context,
     request: request as RequestContext<E>['request'],

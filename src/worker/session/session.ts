@@ -25,11 +25,13 @@ import {
   VERSION,
 } from '../../proto/session.ts'
 import { REQUEST_ID_BYTES } from '../../types.ts'
+import { copyRequest } from '../http/caller.ts'
 import type { EdgePorts, RequestContext } from '../http/contract.ts'
 import type { CallOptions } from '../http/headers.ts'
 import { SharedTimers } from '../http/shared-timers.ts'
 import { Trace } from '../http/trace.ts'
-import { identityOf } from '../identity/identity.ts'
+import { applyAddress } from '../identity/client-address.ts'
+import { identityAtStart, identityOf } from '../identity/identity.ts'
 import { logMistake } from '../logging/log.ts'
 import { countRequest } from '../transport/edge-counts.ts'
 import { carryOut, type SessionEnv } from './carry-out.ts'
@@ -45,6 +47,12 @@ const TOO_BIG = 1009
 /** Whom calls are made for; an EtcdError: why they are refused. */
 type Identity = Pick<CallOptions, 'token' | 'verified'> | EtcdError
 
+interface Login<E> {
+  readonly identity: Identity
+  /** The session's request, with the address of the client that the login belongs to. */
+  readonly request: RequestContext<E>['request']
+}
+
 /** Guards one session: who it speaks for, and its open calls. */
 export class Session<E extends SessionEnv> implements ClientMessageReader {
   readonly #socket: SessionSocket
@@ -52,7 +60,7 @@ export class Session<E extends SessionEnv> implements ClientMessageReader {
   readonly #ports: EdgePorts<E>
   readonly #outbox: Outbox
   readonly #timers = new SharedTimers()
-  readonly #logins = new Map<number, Identity | Promise<Identity>>()
+  readonly #logins = new Map<number, Login<E> | Promise<Login<E>>>()
   readonly #calls = new Map<number, OpenCall>()
   #window = 0
   #lists = 0
@@ -76,7 +84,7 @@ export class Session<E extends SessionEnv> implements ClientMessageReader {
     this.#ports = ports
     this.#ended = ended
     this.#outbox = new Outbox(socket, network, (e) => this.close(GOING_AWAY, e.message))
-    this.#logins.set(0, own)
+    this.#logins.set(0, { identity: own, request: context.request })
     this.#context = {
       ...context,
       session: {
@@ -123,27 +131,40 @@ export class Session<E extends SessionEnv> implements ClientMessageReader {
     this.#window = window
   }
 
-  login(login: number, token: string): void {
+  login(login: number, token: string, client: string): void {
     if (this.#logins.size >= SESSION_LOGINS && !this.#logins.has(login)) {
       this.close(PROTOCOL_ERROR, `a session has ${SESSION_LOGINS} logins at most`)
       return
     }
-    if (token === '') {
-      this.#logins.set(login, this.#context.closed ? Errors.userEmpty() : NOBODY)
+    if (token === '' && client === '') {
+      this.#logins.set(login, { identity: this.#nobody(), request: this.#context.request })
       return
     }
-    const bare = token.startsWith('Bearer ') ? token.slice(7) : token
-    const known: Promise<Identity> = identityOf(bare, this.#context).then(
-      (identity) => this.#known(login, known, identity),
-      (e: unknown) => this.#known(login, known, this.#toError(e)),
-    )
-    this.#logins.set(login, known)
+    const pending: Promise<Login<E>> = this.#verify(token, client).then((verified) => {
+      // Later calls need not wait, unless another token has replaced this one.
+      if (this.#logins.get(login) === pending) this.#logins.set(login, verified)
+      return verified
+    })
+    this.#logins.set(login, pending)
   }
 
-  /** From now on calls need not wait for it, unless another token came meanwhile. */
-  #known(login: number, promise: Promise<Identity>, identity: Identity): Identity {
-    if (this.#logins.get(login) === promise) this.#logins.set(login, identity)
-    return identity
+  #nobody(): Identity {
+    return this.#context.closed ? Errors.userEmpty() : NOBODY
+  }
+
+  async #verify(token: string, client: string): Promise<Login<E>> {
+    let { request } = this.#context
+    try {
+      if (client !== '') {
+        request = copyRequest(request) as typeof request
+        await applyAddress(request, client, this.#context.env)
+      }
+      const bare = token.startsWith('Bearer ') ? token.slice(7) : token
+      const identity = token === '' ? this.#nobody() : await identityOf(bare, this.#context)
+      return { identity, request }
+    } catch (e) {
+      return { identity: this.#toError(e), request }
+    }
   }
 
   call(wire: Call): void {
@@ -179,11 +200,12 @@ export class Session<E extends SessionEnv> implements ClientMessageReader {
       if (this.#context.closed) trace.serveStrangers()
       call.tellTiming((isRefused) => trace.timingFor(isRefused))
     }
-    const identity = this.#logins.get(wire.login) ?? Errors.invalidAuthToken()
-    const known = identity instanceof Promise ? await identity : identity
-    if (known instanceof EtcdError) throw known
-    const options = optionsOf(wire, known, this.#context.closed)
-    const context = { ...this.#context, trace }
+    const login = this.#logins.get(wire.login)
+    if (login === undefined) throw Errors.invalidAuthToken()
+    const { identity, request } = login instanceof Promise ? await login : login
+    if (identity instanceof EtcdError) throw identity
+    const options = optionsOf(wire, identityAtStart(identity), this.#context.closed)
+    const context = { ...this.#context, request, trace }
     await carryOut(way, wire, call, { context, ports: this.#ports, options })
   }
 

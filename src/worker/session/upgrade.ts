@@ -1,12 +1,13 @@
 /** `/v3/session`: the WebSocket of a session. It is opened as one for keepalives is. */
 import { OpenSockets } from '../../base/open-sockets.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError } from '../../errors.ts'
 import { MAX_NETWORK_SESSIONS, MAX_SESSIONS } from '../../limits.ts'
 import { holderOf } from '../etcd/keepalive.ts'
 import { errorAnswer } from '../http/answer.ts'
 import { networkOfCaller } from '../http/caller.ts'
 import type { EdgePorts, RequestContext } from '../http/contract.ts'
 import { socketToken } from '../http/headers.ts'
+import { isFromPort } from '../identity/client-address.ts'
 import { optionsOf } from '../identity/identity.ts'
 import type { SessionEnv } from './carry-out.ts'
 import { Session } from './session.ts'
@@ -21,19 +22,21 @@ export async function sessionSocket<E extends SessionEnv>(
   ports: EdgePorts<E>,
 ): Promise<Response> {
   const { protocol } = socketToken(context.headers, true)
-  const options = await optionsOf(context, true)
-  const holder = await holderOf(context, ports.client(context.target, context), options)
+  // The port needs no token: each of its calls names a login, and is authenticated by that.
+  const options = (await isFromPort(context)) ? null : await optionsOf(context, true)
+  const holder =
+    options && (await holderOf(context, ports.client(context.target, context), options))
   const refusal = open.refusal(holder)
   if (refusal !== null) return errorAnswer(refusal)
   const { 0: theirs, 1: server } = new WebSocketPair()
   open.add(holder)
-  const { token, verified } = options
+  const own = options ? { token: options.token, verified: options.verified } : Errors.userEmpty()
   const session = new Session(
     server,
     context,
     ports,
-    { token, verified },
-    networkOfCaller(context.request),
+    own,
+    options && networkOfCaller(context.request),
     () => open.remove(holder),
   )
   server.binaryType = 'arraybuffer'

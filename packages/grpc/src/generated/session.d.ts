@@ -333,6 +333,9 @@ export namespace quorate {
             /** Login token. */
             token: string;
 
+            /** Login client. */
+            client: string;
+
             /**
              * Encodes the specified Login message. Does not implicitly {@link quorate.session.Login.verify|verify} messages.
              * @param message Login message or plain object to encode
@@ -362,6 +365,9 @@ export namespace quorate {
 
                 /** Login token */
                 token?: (string|null);
+
+                /** Login client */
+                client?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

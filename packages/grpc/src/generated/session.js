@@ -540,6 +540,7 @@ export const quorate = $root.quorate = (() => {
              * @typedef {Object} quorate.session.Login.$Properties
              * @property {number|null} [login] Login login
              * @property {string|null} [token] Login token
+             * @property {string|null} [client] Login client
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -588,6 +589,14 @@ export const quorate = $root.quorate = (() => {
             Login.prototype.token = "";
 
             /**
+             * Login client.
+             * @member {string} client
+             * @memberof quorate.session.Login
+             * @instance
+             */
+            Login.prototype.client = "";
+
+            /**
              * Encodes the specified Login message. Does not implicitly {@link quorate.session.Login.verify|verify} messages.
              * @function encode
              * @memberof quorate.session.Login
@@ -607,6 +616,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.login);
                 if (message.token != null && $Object.hasOwnProperty.call(message, "token") && message.token !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.token);
+                if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.client);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -667,6 +678,15 @@ export const quorate = $root.quorate = (() => {
                                 message.token = value;
                             else
                                 delete message.token;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.client = value;
+                            else
+                                delete message.client;
                             continue;
                         }
                     }
