@@ -51,6 +51,10 @@ const TAKEN = {
   'peer-auto-tls': false,
   'tls-min-version': 'TLS1.2',
   'cipher-suites': '',
+  'grpc-keepalive-min-time': '5s',
+  'grpc-keepalive-interval': '2h',
+  'grpc-keepalive-timeout': '20s',
+  'max-concurrent-streams': '4294967295',
   'auth-token': 'simple',
   'auth-token-ttl': '300',
   'quota-backend-bytes': '0',
@@ -83,8 +87,7 @@ export type Flags = {
  * ways, so they are taken, and the log says that they change nothing.
  */
 const WITHOUT_EFFECT = `snapshot-count max-snapshots max-wals snapshot-catchup-entries memory-mlock
-backend-bbolt-freelist-type backend-batch-interval backend-batch-limit grpc-keepalive-min-time
-grpc-keepalive-interval grpc-keepalive-timeout max-concurrent-streams raft-read-timeout
+backend-bbolt-freelist-type backend-batch-interval backend-batch-limit raft-read-timeout
 raft-write-timeout initial-election-tick-advance compaction-batch-limit compaction-sleep-interval
 bootstrap-defrag-threshold-megabytes warning-apply-duration warning-unary-request-duration
 compact-hash-check-time downgrade-check-time logger v2-deprecation socket-reuse-port
@@ -316,7 +319,7 @@ const IN_SECTION: Readonly<Record<string, string>> = {
   'allowed-hostname': 'client-cert-allowed-hostname',
 }
 /** Keys of the file that are nanoseconds, where their flags are durations. */
-const NANOSECONDS = /^(watch-progress-notify-interval|corrupt-check-time)$/
+const NANOSECONDS = /^(watch-progress-notify-interval|corrupt-check-time|grpc-keepalive-.*)$/
 
 function fromFile(file: string, note: (text: string) => void): Texts {
   let root: unknown

@@ -6,16 +6,16 @@ import { createHash } from 'node:crypto'
 import { chmodSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { TlsFileError, type TlsFiles } from '../../packages/grpc/src/index.ts'
+import { type Port, TlsFileError, type TlsFiles } from '../../packages/grpc/src/index.ts'
 import { ETCD_VERSION } from '../../src/version.ts'
 import { bundle, compatibility } from '../start/bundle.ts'
 import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../start/config.ts'
 import { DataDirError, lockDir, makeDir, writeRunFile } from '../start/data.ts'
-import { GRPC_SECRET } from '../start/front.ts'
+import { GRPC_SECRET, shutDown } from '../start/front.ts'
 import { METRICS, serveProcessMetrics } from '../start/process-metrics.ts'
 import { Runtime } from '../start/runtime.ts'
 import { tlsOptions } from '../start/tls.ts'
-import { serveClients } from './clients.ts'
+import { connectionOptions, serveClients } from './clients.ts'
 import { type Birth, type Home, MEMBER_DIR, openHome } from './data.ts'
 import { FlagError, type Flags, HELP, readFlags } from './flags.ts'
 import { type Log, openLog } from './log.ts'
@@ -32,6 +32,8 @@ const [CLIENT, INSIDE, STARTER, PEERS] = ['client', 'inside', 'starter', 'peers'
 
 /** The process ID of workerd, once it runs. */
 const workerd: number[] = []
+/** The client ports that are open. */
+const ports: Pick<Port, 'shutdown'>[] = []
 const notes: string[] = []
 try {
   const flags = readFlags(process.argv.slice(2), process.env, (text) => notes.push(text))
@@ -74,9 +76,11 @@ async function run(flags: Flags): Promise<void> {
   })
   if (security.warning !== undefined) log('warn', security.warning)
   const settings = settingsOf(flags, home.birth, clients, process.env)
-  const options = clients.some(({ isSecure }) => isSecure)
-    ? { tls: tls(), secret: settings.secrets[GRPC_SECRET] ?? '' }
-    : {}
+  const options = {
+    ...connectionOptions(flags),
+    secret: settings.secrets[GRPC_SECRET] ?? '',
+    ...(clients.some(({ isSecure }) => isSecure) && { tls: tls() }),
+  }
   const runtime = prepare(home, settings, storage, log)
   stopBySignal(runtime, storage, log)
   // A path to a socket's file may have 107 bytes.
@@ -100,13 +104,14 @@ async function run(flags: Flags): Promise<void> {
   }
   if (flags['force-new-cluster']) await forceNewCluster(charge, path, start)
   await acceptPeers(peers, insideSocket(INSIDE), security, log)
-  await serveClients(clients, portSocket(CLIENT), options, log)
+  await serveClients(clients, portSocket(CLIENT), options, ports, log)
   await serveMetrics(metrics, portSocket(CLIENT), tls, log)
   // Who may call by a socket is the operator's choice, as with etcd.
   for (const { address } of [...clients, ...metrics])
     if ('path' in address) chmodSync(address.path, 0o777 & ~umask)
   await start()
   await tend(charge)
+  await shutDown(ports)
   await runtime.stop()
   process.exit(0)
 }
@@ -238,6 +243,7 @@ function stopBySignal(runtime: Runtime, storage: StorageGuard, log: Log): void {
     isStopping = true
     log('info', 'received signal; shutting down', { signal })
     await handOver(insideSocket(STARTER))
+    await shutDown(ports)
     await closeStorage(insideSocket(STARTER), storage)
     await runtime.stop()
     process.off(signal, stop)

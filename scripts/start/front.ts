@@ -3,18 +3,17 @@
  * serves it (packages/grpc).
  */
 import { once } from 'node:events'
-import type { Server } from 'node:net'
 import { join } from 'node:path'
-import { openPort, type PortOptions } from '../../packages/grpc/src/index.ts'
+import { openPort, type Port, type PortOptions } from '../../packages/grpc/src/index.ts'
 import { portSocket } from './config.ts'
 import type { DataDir } from './data.ts'
 import { HOST, type Ports } from './ports.ts'
 
-/** The variable by which members take a gRPC server's word for who has shown which certificate. */
+/** The variable by which members trust the port's reports of client certificates and addresses. */
 export const GRPC_SECRET = 'QUORATE_GRPC_SECRET'
 
-/** By port. None listens yet. */
-export type Servers = ReadonlyMap<number, Server>
+/** By port number. None listens yet. */
+export type Servers = ReadonlyMap<number, Port>
 
 /** Throws where the files of TLS can't be used. */
 export function openPorts(ports: Ports, { path }: DataDir, options: PortOptions): Servers {
@@ -25,7 +24,7 @@ export function openPorts(ports: Ports, { path }: DataDir, options: PortOptions)
     all.map(({ name, port }) => {
       // Behind the port there is no TLS.
       const url = new URL(`http://${HOST}:${port}`)
-      return [port, openPort({ url, socketPath: portSocket(name) }, options).server]
+      return [port, openPort({ url, socketPath: portSocket(name) }, options)]
     }),
   )
 }
@@ -34,7 +33,7 @@ export function openPorts(ports: Ports, { path }: DataDir, options: PortOptions)
 export async function listen(servers: Servers): Promise<boolean> {
   try {
     await Promise.all(
-      [...servers].map(([port, server]) =>
+      [...servers].map(([port, { server }]) =>
         once(server.listen({ port, host: HOST, exclusive: true }), 'listening'),
       ),
     )
@@ -42,4 +41,9 @@ export async function listen(servers: Servers): Promise<boolean> {
   } catch {
     return false
   }
+}
+
+/** Shuts the ports down gracefully. workerd must keep running until this resolves. */
+export async function shutDown(ports: Iterable<Pick<Port, 'shutdown'>>): Promise<void> {
+  await Promise.all([...ports].map((port) => port.shutdown()))
 }

@@ -18,7 +18,7 @@ import {
   writeRunFile,
 } from './data.ts'
 import { offerFaults } from './faults.ts'
-import { GRPC_SECRET, listen, openPorts, type Servers } from './front.ts'
+import { GRPC_SECRET, listen, openPorts, type Servers, shutDown } from './front.ts'
 import { greeting } from './greeting.ts'
 import { EDGE } from './homes.ts'
 import { isEveryday } from './lines.ts'
@@ -61,6 +61,7 @@ async function start(options: Options): Promise<void> {
   const stop = async () => {
     if (stopping) return
     stopping = true
+    await shutDown(servers?.values() ?? [])
     await Promise.all(runtimes.map((runtime) => runtime.stop()))
     removeMembers(data.path)
     process.exit(0)
@@ -115,7 +116,7 @@ function open(
   ports: Ports,
   { [GRPC_SECRET]: secret = '' }: Readonly<Record<string, string>>,
 ): Servers {
-  if (tls === undefined) return openPorts(ports, data, {})
+  if (tls === undefined) return openPorts(ports, data, { secret })
   try {
     return openPorts(ports, data, { tls: tlsOptions(data, tls), secret })
   } catch (error) {

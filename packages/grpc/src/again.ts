@@ -2,7 +2,9 @@
  * What is needed to go on with a client's stream in another session, so that the client hears
  * nothing of the change: which requests are to be made again.
  */
-import { Reader, Writer } from 'protobufjs/minimal.js'
+import { Writer } from 'protobufjs/minimal.js'
+import { type CreateRequest, decodeWatchRequest, encodeWatchRequest } from './watch-request.ts'
+import { Fields } from './wire.ts'
 
 /** The requests for the next session. */
 export interface Next {
@@ -12,8 +14,8 @@ export interface Next {
 }
 
 export interface Again {
-  /** The client has sent a request. */
-  readonly onRequest: (message: Uint8Array) => void
+  /** Takes a client's request, and returns what to send. Throws if it is malformed. */
+  readonly onRequest: (message: Uint8Array) => Uint8Array
   /** An answer has come: what the client is to be told; null: it has had that before. */
   readonly onAnswer: (message: Uint8Array) => Uint8Array | null
   /** The session is gone; null: the client has to begin anew. */
@@ -24,33 +26,6 @@ export interface Again {
   readonly isReady?: boolean
 }
 
-/** Fields of a message by number: a number, the bytes, or the last of several. */
-type Fields = ReadonlyMap<number, bigint | Uint8Array>
-
-const NONE: Fields = new Map()
-
-function read(message: Uint8Array): Fields {
-  const fields = new Map<number, bigint | Uint8Array>()
-  const reader = Reader.create(message)
-  while (reader.pos < reader.len) {
-    const tag = reader.uint32()
-    if ((tag & 7) === 0) fields.set(tag >>> 3, BigInt(String(reader.int64())))
-    else if ((tag & 7) === 2) fields.set(tag >>> 3, reader.bytes())
-    else reader.skipType(tag & 7)
-  }
-  return fields
-}
-
-function numberIn(fields: Fields, field: number): bigint {
-  const value = fields.get(field)
-  return typeof value === 'bigint' ? value : 0n
-}
-
-function messageIn(fields: Fields, field: number): Fields | null {
-  const value = fields.get(field)
-  return value instanceof Uint8Array ? read(value) : null
-}
-
 /** LeaseKeepAliveRequest.ID, LeaseKeepAliveResponse.ID. */
 const REQUEST_LEASE = 1
 const RESPONSE_LEASE = 2
@@ -59,12 +34,19 @@ const RESPONSE_LEASE = 2
 export class KeepAlivesAgain implements Again {
   readonly #open = new Map<bigint, Uint8Array>()
 
-  onRequest(message: Uint8Array): void {
-    this.#open.set(numberIn(read(message), REQUEST_LEASE), message)
+  onRequest(message: Uint8Array): Uint8Array {
+    const lease = new Fields(message).number(REQUEST_LEASE)
+    // Never empty, also for lease 0: the cluster ignores an empty request.
+    const request = Writer.create()
+      .uint32(REQUEST_LEASE << 3)
+      .int64(String(lease))
+      .finish()
+    this.#open.set(lease, request)
+    return request
   }
 
   onAnswer(message: Uint8Array): Uint8Array {
-    this.#open.delete(numberIn(read(message), RESPONSE_LEASE))
+    this.#open.delete(new Fields(message).number(RESPONSE_LEASE))
     return message
   }
 
@@ -81,13 +63,14 @@ export class ObserveAgain implements Again {
   #request: Uint8Array = new Uint8Array(0)
   #told: Uint8Array | null = null
 
-  onRequest(message: Uint8Array): void {
+  onRequest(message: Uint8Array): Uint8Array {
     this.#request = message
+    return message
   }
 
   onAnswer(message: Uint8Array): Uint8Array {
-    const kv = read(message).get(LEADER_KV)
-    if (kv instanceof Uint8Array) this.#told = kv
+    const kv = new Fields(message).bytes(LEADER_KV)
+    if (kv !== undefined) this.#told = kv
     return message
   }
 
@@ -96,11 +79,7 @@ export class ObserveAgain implements Again {
   }
 }
 
-/** Fields of WatchRequest, WatchCreateRequest, WatchResponse, Event and KeyValue. */
-const CREATE = 1
-const CANCEL = 2
-const START_REVISION = 3
-const CREATE_ID = 7
+/** Fields of WatchResponse, Event and KeyValue. */
 const HEADER = 1
 const HEADER_REVISION = 3
 const WATCH_ID = 2
@@ -112,19 +91,17 @@ const EVENT_KV = 2
 const MOD_REVISION = 3
 /** Stands for all watches of the stream. */
 const ALL = -1n
-/** WatchRequest { progress_request: {} } */
-const PROGRESS = Uint8Array.of(0x1a, 0)
 
 interface Watch {
   readonly id: bigint
-  readonly create: Uint8Array
+  readonly create: CreateRequest
   /** The revision from which on its client has heard nothing. */
   next: bigint
 }
 
 /** A WatchRequest that has not been answered; `known`: its client has had the answer before. */
 interface Creating {
-  readonly create: Uint8Array
+  readonly create: CreateRequest
   readonly known: Watch | null
 }
 
@@ -139,24 +116,16 @@ export class WatchesAgain implements Again {
   #isAsking = false
   isReady = false
 
-  onRequest(message: Uint8Array): void {
-    const fields = read(message)
-    const create = fields.get(CREATE)
-    if (create instanceof Uint8Array) this.#creating.push({ create, known: null })
-    const cancel = messageIn(fields, CANCEL)
-    if (cancel === null) return
-    const id = numberIn(cancel, 1)
+  onRequest(message: Uint8Array): Uint8Array {
+    const request = decodeWatchRequest(message)
+    if (request.kind === 'create') this.#creating.push({ create: request, known: null })
     // Of one that is gone already nothing more is said, and its id may be another's one day.
-    if (this.#isOpen(id)) this.#canceling.add(id)
+    if (request.kind === 'cancel' && this.#isOpen(request.id)) this.#canceling.add(request.id)
+    return encodeWatchRequest(request)
   }
 
   #isOpen(id: bigint): boolean {
-    return (
-      this.#watches.has(id) ||
-      this.#creating.some(
-        ({ create, known }) => id === (known?.id ?? numberIn(read(create), CREATE_ID)),
-      )
-    )
+    return this.#watches.has(id) || this.#creating.some(({ create }) => create.id === id)
   }
 
   /**
@@ -165,16 +134,16 @@ export class WatchesAgain implements Again {
    */
   onDrain(): Uint8Array {
     this.#isAsking = true
-    return PROGRESS
+    return encodeWatchRequest({ kind: 'progress' })
   }
 
   onAnswer(message: Uint8Array): Uint8Array | null {
-    const answer = read(message)
-    const id = numberIn(answer, WATCH_ID)
-    const revision = numberIn(messageIn(answer, HEADER) ?? NONE, HEADER_REVISION)
-    const isCanceled = numberIn(answer, CANCELED) !== 0n
-    this.#isAmid = numberIn(answer, FRAGMENT) !== 0n
-    if (numberIn(answer, CREATED) !== 0n) {
+    const answer = new Fields(message)
+    const id = answer.number(WATCH_ID)
+    const revision = answer.message(HEADER).number(HEADER_REVISION)
+    const isCanceled = answer.number(CANCELED) !== 0n
+    this.#isAmid = answer.number(FRAGMENT) !== 0n
+    if (answer.number(CREATED) !== 0n) {
       const creating = this.#creating.shift()
       const known = creating?.known ?? null
       if (isCanceled) return known === null ? message : canceled(message, known.id)
@@ -182,7 +151,7 @@ export class WatchesAgain implements Again {
         this.#watches.set(id, known ?? begun(id, creating.create, revision))
       return known === null ? message : null
     }
-    const event = messageIn(answer, EVENTS)
+    const event = answer.bytes(EVENTS)
     if (id === ALL && this.#isAsking) {
       this.#heard(ALL, revision)
       this.#isAsking = false
@@ -192,8 +161,8 @@ export class WatchesAgain implements Again {
     if (isCanceled) {
       this.#watches.delete(id)
       this.#canceling.delete(id)
-    } else if (event === null) this.#heard(id, revision)
-    else this.#heard(id, numberIn(messageIn(event, EVENT_KV) ?? NONE, MOD_REVISION))
+    } else if (event === undefined) this.#heard(id, revision)
+    else this.#heard(id, new Fields(event).message(EVENT_KV).number(MOD_REVISION))
     return message
   }
 
@@ -217,48 +186,31 @@ export class WatchesAgain implements Again {
       ...watches.map((known) => ({ create: rest(known), known })),
       ...this.#creating.filter(({ known }) => known === null),
     ]
-    const creates = this.#creating.map(({ create }) =>
-      Writer.create().uint32(0x0a).bytes(create).finish(),
-    )
-    const cancels = [...this.#canceling].map((id) =>
-      Writer.create().uint32(0x12).fork().uint32(0x08).int64(String(id)).ldelim().finish(),
-    )
+    const creates = this.#creating.map(({ create }) => encodeWatchRequest(create))
+    const cancels = [...this.#canceling].map((id) => encodeWatchRequest({ kind: 'cancel', id }))
     return { requests: [...creates, ...cancels] }
   }
 }
 
 /** A watch that was created at this revision. */
-function begun(id: bigint, create: Uint8Array, revision: bigint): Watch {
-  const start = numberIn(read(create), START_REVISION)
-  return { id, create, next: start > 0n ? start : revision + 1n }
+function begun(id: bigint, create: CreateRequest, revision: bigint): Watch {
+  const { startRevision } = create
+  return { id, create, next: startRevision > 0n ? startRevision : revision + 1n }
 }
 
 /** The same watch from where its client has heard all. */
-function rest({ id, create, next }: Watch): Uint8Array {
-  return withNumbers(create, [START_REVISION, next], [CREATE_ID, id])
+function rest({ id, create, next }: Watch): CreateRequest {
+  return { ...create, id, startRevision: next }
 }
 
 /** A watch can't be created again: for its client it was canceled. */
 function canceled(message: Uint8Array, id: bigint): Uint8Array {
-  return withNumbers(message, [WATCH_ID, id], [CREATED, 0n])
-}
-
-/** The message with other values in these fields. */
-function withNumbers(
-  message: Uint8Array,
-  ...fields: readonly (readonly [field: number, value: bigint])[]
-): Uint8Array {
-  const parts: Uint8Array[] = []
-  const reader = Reader.create(message)
-  while (reader.pos < reader.len) {
-    const begin = reader.pos
-    const tag = reader.uint32()
-    reader.skipType(tag & 7)
-    // As JSON, in which the cluster reads a watch's requests, a message may have each field once.
-    if (!fields.some(([field]) => field === tag >>> 3))
-      parts.push(message.subarray(begin, reader.pos))
-  }
-  const writer = Writer.create()
-  for (const [field, value] of fields) writer.uint32(field << 3).int64(String(value))
-  return Buffer.concat([...parts, writer.finish()])
+  // The last value of a field counts.
+  const writer = Writer.create().raw(message)
+  return writer
+    .uint32(WATCH_ID << 3)
+    .int64(String(id))
+    .uint32(CREATED << 3)
+    .bool(false)
+    .finish()
 }

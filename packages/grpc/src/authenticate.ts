@@ -1,7 +1,10 @@
-/** `Auth/Authenticate` by the JSON API. */
-import { Reader, Writer } from 'protobufjs/minimal.js'
+/** `Auth/Authenticate` by the JSON API: a caller without a token may not be able to open a session. */
+import { Writer } from 'protobufjs/minimal.js'
+import type { Client } from './client.ts'
 import { refusalOf } from './refusal.ts'
-import { post, type Upstream } from './upstream.ts'
+import { LOGINS } from './slots.ts'
+import type { Link } from './upstream.ts'
+import { Fields } from './wire.ts'
 
 const PATH = '/v3/auth/authenticate'
 
@@ -12,17 +15,25 @@ interface Answer {
 
 /** ResponseHeader's fields by number. */
 const HEADER = ['cluster_id', 'member_id', 'revision', 'raft_term'] as const
+/** Fields of AuthenticateRequest. */
+const [NAME, PASSWORD] = [1, 2]
 
 /**
- * The answer, encoded. Throws as `refusalOf` says, or what keeps the cluster from being reached.
+ * Returns the encoded response. Rejects with a StatusError, or with the error that kept the cluster
+ * from being reached.
  */
 export async function authenticate(
-  upstream: Upstream,
+  link: Link,
+  client: Client,
   request: Uint8Array,
   signal: AbortSignal,
 ): Promise<Uint8Array> {
-  const [name, password] = strings(request)
-  const { status, body } = await post(upstream, PATH, { name, password }, signal)
+  const fields = new Fields(request)
+  const login = { name: fields.string(NAME), password: fields.string(PASSWORD) }
+  const release = await LOGINS.acquire(client, signal)
+  // Not aborted when the client cancels: the cluster hashes the password anyway, so the slot must
+  // stay taken.
+  const { status, body } = await link.post(PATH, login, client).finally(release)
   if (status !== 200) throw refusalOf(status, body)
   const { header = {}, token = '' } = JSON.parse(body) as Answer
   const writer = Writer.create().uint32(0x0a).fork()
@@ -30,17 +41,4 @@ export async function authenticate(
     writer.uint32((i + 1) << 3).uint64(header[field] ?? 0)
   })
   return writer.ldelim().uint32(0x12).string(token).finish()
-}
-
-/** The fields 1 and 2 of a message that has no others: AuthenticateRequest's name and password. */
-function strings(message: Uint8Array): readonly [string, string] {
-  const found: [string, string] = ['', '']
-  const reader = Reader.create(message)
-  while (reader.pos < reader.len) {
-    const tag = reader.uint32()
-    if (tag === 0x0a) found[0] = reader.string()
-    else if (tag === 0x12) found[1] = reader.string()
-    else reader.skipType(tag & 7)
-  }
-  return found
 }

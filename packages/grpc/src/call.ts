@@ -1,40 +1,66 @@
 /** One gRPC call of a client, on its HTTP/2 stream. */
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2'
+import type { Client } from './client.ts'
+import { guard, statusOfFailure } from './guard.ts'
 import { framed, MessageReader } from './messages.ts'
-import type { Pings } from './pings.ts'
-import { Code, encodeText, LATE, OK, type Status } from './status.ts'
+import { MAX_TIMER_MS, type Pings } from './pings.ts'
+import type { Peer } from './server.ts'
+import { Code, encodeText, LATE, OK, type Status, StatusError } from './status.ts'
 
 const HEADERS = { ':status': 200, 'content-type': 'application/grpc' }
-const UNREADABLE = 'grpc: failed to unmarshal the received message'
 const UNITS_MS = { H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 0.001, n: 0.000_001 } as const
-/** What a timer of Node takes: 24 days. */
-const MAX_TIMER_MS = 2 ** 31 - 1
+/** The longest `grpc-message`, in characters. An error may quote a large request. */
+const MAX_TEXT_CHARS = 4096
+const NO_UNARY_REQUEST: Status = { code: Code.Unknown, text: 'EOF' }
+const NO_REQUEST: Status = {
+  code: Code.Internal,
+  text: 'cardinality violation: received no request message from non-client-streaming RPC',
+}
+const MANY_REQUESTS: Status = {
+  code: Code.Internal,
+  text: 'cardinality violation: received multiple request messages for non-client-streaming RPC',
+}
 
-/** What a call tells whoever serves it. */
+/**
+ * How the requests of a method are read, as in grpc-go. A unary call starts with its first message
+ * and ignores the rest. A server stream starts when the client has sent exactly one and half-closed.
+ */
+export type Kind = 'unary' | 'server-stream' | 'duplex'
+
+/** Serves a call. If a callback throws, the call ends with an error. */
 export interface Server {
+  readonly kind: Kind
+  /** The call may never end by itself, so a shutdown does not wait for it. */
+  readonly isOpenEnded?: boolean
   readonly onMessage: (message: Buffer) => void
-  /** The client sends no more messages. */
-  readonly onHalfClose: () => void
-  /** The client is gone, or its time is over: nobody waits for an answer. */
-  readonly onCancel: () => void
+  /** The client of a duplex stream sends no more messages. */
+  readonly onHalfClose?: () => void
+  /** The call is over, for whatever reason. Called once. */
+  readonly onClose?: () => void
 }
 
 /** The client's connection. */
-export interface Connection {
+export interface Connection extends Peer {
   readonly pings: Pings
-  /** The user that its certificate names; null: none counts. */
-  readonly user: string | null
+  /** Its calls that are open-ended. */
+  readonly openEnded: Set<GrpcCall>
 }
 
 /** Guards what was sent on the stream: headers, then messages, then the status, once. */
 export class GrpcCall {
   readonly headers: IncomingHttpHeaders
+  readonly client: Client
   readonly user: string | null
   /** Milliseconds that the client waits, from its first byte on; null: as long as it takes. */
   readonly timeoutMs: number | null
   readonly #stream: ServerHttp2Stream
   readonly #reader: MessageReader
   readonly #pings: Pings
+  readonly #openEnded: Set<GrpcCall>
+  #over: AbortController | null = null
+  #received = 0
+  /** The request of a server stream, until the client half-closes. */
+  #request: Buffer | null = null
   #timer: NodeJS.Timeout | null = null
   #isOver = false
   /** How many promises have to settle before it reads on. */
@@ -46,10 +72,12 @@ export class GrpcCall {
     stream: ServerHttp2Stream,
     headers: IncomingHttpHeaders,
     most: number,
-    { pings, user }: Connection,
+    { pings, client, user, openEnded }: Connection,
   ) {
     this.#stream = stream
     this.#pings = pings
+    this.#openEnded = openEnded
+    this.client = client
     this.user = user
     pings.calls++
     this.headers = headers
@@ -57,31 +85,49 @@ export class GrpcCall {
     this.timeoutMs = timeoutOf(headers['grpc-timeout'])
   }
 
-  /** Begins to read. `server` hears nothing more once the call was ended. */
+  /** Begins to read. */
   serve(server: Server): void {
+    this.#server = server
     const { timeoutMs } = this
     // An answer might come before a timer ends.
     if (timeoutMs === 0) {
       this.end(LATE)
       return
     }
-    this.#server = server
+    if (server.isOpenEnded) this.#openEnded.add(this)
     const stream = this.#stream
-    stream.on('data', (chunk: Buffer) => this.#onData(chunk))
-    stream.on('end', () => this.#onHalfClose())
-    stream.on('close', () => this.#cancel())
-    if (timeoutMs === null) return
-    this.#timer = setTimeout(
-      () => {
-        this.end(LATE)
-        server.onCancel()
-      },
-      Math.min(timeoutMs, MAX_TIMER_MS),
+    stream.on(
+      'data',
+      guard((chunk: Buffer) => this.#onData(chunk), this.fail),
     )
+    stream.on(
+      'end',
+      guard(() => this.#onHalfClose(), this.fail),
+    )
+    stream.on('close', () => this.#finish())
+    if (timeoutMs !== null) this.#timer = setTimeout(this.fail, timeoutMs, LATE)
   }
 
   get isOver(): boolean {
     return this.#isOver
+  }
+
+  /** Aborted when the call is over. */
+  get signal(): AbortSignal {
+    this.#over ??= new AbortController()
+    if (this.#isOver) this.#over.abort()
+    return this.#over.signal
+  }
+
+  /** Like `end`, but never throws: if the status cannot be sent, the stream is reset. */
+  readonly fail = (status: Status): void => {
+    try {
+      const isEnded = this.#isOver && this.#stream.writableEnded
+      this.#finish()
+      if (!isEnded) this.#sendStatus(status)
+    } catch (error) {
+      this.#stream.destroy(new StatusError(statusOfFailure(error)))
+    }
   }
 
   /** Reads nothing more until then: the client may send no more than HTTP/2's window. */
@@ -105,12 +151,25 @@ export class GrpcCall {
   end(status = OK): void {
     if (this.#isOver) return
     this.#finish()
+    this.#sendStatus(status)
+  }
+
+  #sendStatus(status: Status): void {
     const stream = this.#stream
     if (isGone(stream)) return
     if (stream.headersSent) this.#close(trailersOf(status))
-    else stream.respond({ ...HEADERS, ...trailersOf(status) }, { endStream: true })
+    else {
+      stream.respond({ ...HEADERS, ...trailersOf(status) }, { endStream: true })
+      this.#release()
+    }
     // What the client still sends is of no use.
     stream.resume()
+  }
+
+  /** Closes the stream after its status has been sent, if the client keeps its half open. */
+  #release(): void {
+    const stream = this.#stream
+    if (!stream.readableEnded) setImmediate(() => stream.close(constants.NGHTTP2_NO_ERROR))
   }
 
   /** The answer and the end of a call that has one answer: cheaper than one after the other. */
@@ -125,9 +184,15 @@ export class GrpcCall {
 
   #close(trailers: Record<string, string>, last?: Uint8Array): void {
     const stream = this.#stream
-    stream.once('wantTrailers', () => {
-      if (!isGone(stream)) stream.sendTrailers(trailers)
-    })
+    const sendTrailers = (): void => {
+      if (isGone(stream)) return
+      stream.sendTrailers(trailers)
+      this.#release()
+    }
+    stream.once(
+      'wantTrailers',
+      guard(sendTrailers, (status) => stream.destroy(new StatusError(status))),
+    )
     if (last === undefined) stream.end()
     else stream.end(last, this.#sending())
   }
@@ -156,41 +221,42 @@ export class GrpcCall {
   }
 
   #onData(chunk: Buffer): void {
-    if (this.#isOver) return
+    if (!this.#isReading()) return
     const { messages, refusal } = this.#reader.read(chunk)
-    try {
-      for (const message of messages) this.#server?.onMessage(message)
-    } catch (error) {
-      // Whoever serves it has to look into some messages, and these may be any bytes.
-      this.#refuse({ code: Code.Internal, text: `${UNREADABLE}: ${String(error)}` })
+    for (const message of messages) {
+      if (!this.#isReading()) return
+      this.#received++
+      if (this.#server?.kind !== 'server-stream') this.#server?.onMessage(message)
+      else if (this.#received === 1) this.#request = message
+      else this.end(MANY_REQUESTS)
     }
-    if (refusal !== null) this.#refuse(refusal)
+    if (refusal !== null && this.#isReading()) this.end(refusal)
+  }
+
+  #isReading(): boolean {
+    return !this.#isOver && (this.#server?.kind !== 'unary' || this.#received === 0)
   }
 
   #onHalfClose(): void {
-    if (this.#isOver) return
-    if (this.#reader.isAmid) this.#refuse({ code: Code.Internal, text: 'unexpected EOF' })
-    else this.#server?.onHalfClose()
-  }
-
-  /** The call is ended by this side, and whoever serves it gives up. */
-  #refuse(status: Status): void {
-    if (this.#isOver) return
-    this.end(status)
-    this.#server?.onCancel()
-  }
-
-  #cancel(): void {
-    if (this.#isOver) return
-    this.#finish()
-    this.#server?.onCancel()
+    // Node also ends the readable side of a stream that the client has reset.
+    if (!this.#isReading() || isGone(this.#stream)) return
+    const server = this.#server
+    if (this.#reader.isAmid) this.end({ code: Code.Internal, text: 'unexpected EOF' })
+    else if (server?.kind === 'duplex') server.onHalfClose?.()
+    else if (this.#request !== null) server?.onMessage(this.#request)
+    else this.end(server?.kind === 'unary' ? NO_UNARY_REQUEST : NO_REQUEST)
   }
 
   #finish(): void {
+    if (this.#isOver) return
     this.#isOver = true
     this.#pings.calls--
     this.#pings.onSent()
+    this.#openEnded.delete(this)
     if (this.#timer !== null) clearTimeout(this.#timer)
+    this.#over?.abort()
+    const onClose = this.#server?.onClose
+    if (onClose !== undefined) guard(onClose, () => {})()
   }
 }
 
@@ -209,11 +275,12 @@ export function refuse(stream: ServerHttp2Stream, status: Status, httpStatus = 2
 function trailersOf({ code, text }: Status): Record<string, string> {
   return text === ''
     ? { 'grpc-status': String(code) }
-    : { 'grpc-status': String(code), 'grpc-message': encodeText(text) }
+    : { 'grpc-status': String(code), 'grpc-message': encodeText(text.slice(0, MAX_TEXT_CHARS)) }
 }
 
 /** Null where there is none. One that can't be read was refused before (server.ts). */
 function timeoutOf(header: string | string[] | undefined): number | null {
   const [, digits, unit] = /^(\d{1,8})([HMSmun])$/.exec(String(header ?? '')) ?? []
-  return digits === undefined ? null : Number(digits) * UNITS_MS[unit as keyof typeof UNITS_MS]
+  if (digits === undefined) return null
+  return Math.min(Number(digits) * UNITS_MS[unit as keyof typeof UNITS_MS], MAX_TIMER_MS)
 }

@@ -1,11 +1,11 @@
 /** The cluster behind this server: as many sessions with it as its callers need. */
-import { Reader } from 'protobufjs/minimal.js'
-import { authenticate } from './authenticate.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { quorate } from './generated/session.js'
-import { RefusedError } from './refusal.ts'
-import { Session } from './session.ts'
-import { Code } from './status.ts'
-import type { Upstream } from './upstream.ts'
+import { type Caller, Session } from './session.ts'
+import { LOGINS, SNAPSHOTS } from './slots.ts'
+import { Code, STOPPED, StatusError } from './status.ts'
+import type { Link } from './upstream.ts'
+import { Fields } from './wire.ts'
 
 /** Milliseconds between tries to reach the cluster; they double, with some chance in them. */
 const FIRST_PAUSE_MS = 20
@@ -17,97 +17,125 @@ const LOOK_MS = 5
 
 /** How long a session is tried, to ask something of our own. */
 const ASK_MS = 5000
-
-/** Sessions that are opened at once where each caller tries his own token: all may be good. */
-const MAX_OPENING = 16
+/** AuthStatusResponse.enabled */
+const ENABLED = 2
 
 /** What a caller wants of a session. */
 interface Wish {
+  /** When to stop retrying, in milliseconds since the epoch. */
+  readonly giveUpAt: number
+  /** Aborted when the caller has disconnected or cancelled. */
+  readonly signal: AbortSignal
   /** It is a new one, for this call. */
   readonly alone?: boolean
-  /** Whether he is gone, and wants none any more. */
-  readonly isOver?: () => boolean
 }
 
 /** Guards the sessions that are open. */
 export class Cluster {
-  readonly #upstream: Upstream
-  readonly #sessions = new Set<Session>()
-  readonly #opening = new Set<Promise<Session>>()
-  #nextEnd: Promise<unknown> | null = null
+  readonly link: Link
+  readonly #shared = new Set<Session>()
+  readonly #alone = new Set<Session>()
+  #opening: Promise<void> | null = null
+  #room: Promise<void> | null = null
   /**
    * The token that opens the next session, for all who wait: nobody's at first, then that of the
    * last one. Whose it is does not matter, as each call has a login of its own. If callers opened
    * it by their own tokens in turn, each would wait for the refusals of all bad ones before his.
-   * Null: it was refused, and each caller tries his own.
+   * Null: it was refused, and each caller tries his own. A port that knows the cluster's secret
+   * needs no token.
    */
   #opener: string | null = ''
   #isClosed = false
   #hasSessions = false
 
-  constructor(upstream: Upstream) {
-    this.#upstream = upstream
+  constructor(link: Link) {
+    this.link = link
   }
 
-  /** A session that takes one more call of whoever has this token; null: none is open. */
-  session(token: string): Session | null {
-    for (const session of this.#sessions) if (session.hasRoom(token)) return session
+  /** A session that takes one more call; null: none is open. */
+  session(): Session | null {
+    for (const session of this.#shared) if (session.hasRoom) return session
     return null
   }
 
   /**
-   * The same, where one may have to be opened first. Tries until `giveUpAt` (milliseconds since
-   * 1970). Throws a RefusedError, or what keeps the cluster from being reached.
+   * Calls `begin` with a session that has room, opening one if necessary. It takes a callback
+   * because another caller could use up the room before a promise resolves. Rejects with a
+   * StatusError, or with the error that kept the cluster from being reached.
    */
-  async openSession(
-    token: string,
-    giveUpAt: number,
-    { alone = false, isOver = () => false }: Wish = {},
-  ): Promise<Session> {
+  async withSession(caller: Caller, wish: Wish, begin: (session: Session) => void): Promise<void> {
+    const { giveUpAt, signal, alone = false } = wish
     for (let pause = FIRST_PAUSE_MS; ; pause = Math.min(2 * pause, MAX_PAUSE_MS)) {
-      const known = alone ? null : this.session(token)
-      if (known !== null) return known
-      if (isOver()) throw new Error('nobody waits for it')
-      if (!alone && this.#opening.size >= (this.#opener === null ? MAX_OPENING : 1)) {
-        await this.#oneHasEnded()
-        if (Date.now() > giveUpAt && this.session(token) === null)
-          throw new Error('no session was opened in time')
-        continue
-      }
-      const opener = alone ? token : (this.#opener ?? token)
-      const opening = this.#open(opener).finally(() => this.#opening.delete(opening))
-      if (!alone) this.#opening.add(opening)
+      let failure: unknown = new Error('no session was opened in time')
+      let own: Session | null = null
       try {
-        return await opening
+        if (alone) own = await this.#openAlone(caller, signal)
+        else if (this.session() === null) await this.#openShared(caller, signal)
       } catch (error) {
-        const isRefused = error instanceof RefusedError
-        if (isRefused && opener === this.#opener) this.#opener = null
-        if (isRefused && opener !== token) continue
-        const late = Date.now() + pause > giveUpAt
-        if (late || this.#isClosed || isRefused) throw error
-        await new Promise((resolve) => setTimeout(resolve, pause * (0.5 + Math.random())))
+        if (error instanceof StatusError) throw error
+        failure = error
       }
+      try {
+        signal.throwIfAborted()
+        const session = alone ? own : this.session()
+        if (session !== null) return begin(session)
+      } finally {
+        own?.retire()
+      }
+      if (Date.now() + pause > giveUpAt) throw failure
+      await sleep(pause * (0.5 + Math.random()), undefined, { signal })
     }
   }
 
-  async #open(token: string): Promise<Session> {
-    const session: Session = await Session.open(this.#upstream, token, () => {
-      this.#sessions.delete(session)
-    })
-    this.#sessions.add(session)
-    this.#hasSessions = true
-    this.#opener = token
-    return session
+  async #openShared(caller: Caller, signal: AbortSignal): Promise<void> {
+    if (this.#opener !== null) await this.#openForAll(this.#opener)
+    if (this.#opener !== null) return
+    const release = await LOGINS.acquire(caller.client, signal)
+    try {
+      // Another caller may have opened one while this one waited.
+      if (this.#opener === null && !signal.aborted) await this.#share(caller.token())
+    } finally {
+      release()
+    }
   }
 
-  /** Resolves when one of the sessions that are being opened is open, or is not to be. */
-  #oneHasEnded(): Promise<unknown> {
-    this.#nextEnd ??= Promise.race(this.#opening)
-      .catch(() => {})
-      .finally(() => {
-        this.#nextEnd = null
+  #openForAll(token: string): Promise<void> {
+    this.#opening ??= this.#share(token)
+      .catch((error: unknown) => {
+        if (!(error instanceof StatusError) || this.#isClosed) throw error
+        this.#opener = null
       })
-    return this.#nextEnd
+      .finally(() => {
+        this.#opening = null
+      })
+    return this.#opening
+  }
+
+  async #share(token: string): Promise<void> {
+    await this.#open(token, this.#shared)
+    this.#hasSessions = true
+    this.#opener = token
+  }
+
+  async #openAlone(caller: Caller, signal: AbortSignal): Promise<Session> {
+    const release = await SNAPSHOTS.acquire(caller.client, signal)
+    try {
+      return await this.#open(caller.token(), this.#alone, release)
+    } catch (error) {
+      release()
+      throw error
+    }
+  }
+
+  async #open(token: string, sessions: Set<Session>, onClose = (): void => {}): Promise<Session> {
+    if (this.#isClosed) throw new StatusError(STOPPED)
+    const session = await Session.open(this.link, token, (closed) => {
+      sessions.delete(closed)
+      onClose()
+    })
+    sessions.add(session)
+    if (this.#isClosed) session.close()
+    return session
   }
 
   /** It has taken a session before. */
@@ -118,49 +146,45 @@ export class Cluster {
   /** More is on its way to the cluster than it takes. */
   get isFull(): boolean {
     let waiting = 0
-    for (const session of this.#sessions) waiting += session.waitingBytes
+    for (const session of this.#shared) waiting += session.waitingBytes
     return waiting > MAX_WAITING_BYTES
   }
 
   /** Resolves when it is full no more. */
-  async room(): Promise<void> {
-    while (this.isFull) await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
+  room(): Promise<void> {
+    this.#room ??= this.#untilRoom().finally(() => {
+      this.#room = null
+    })
+    return this.#room
   }
 
-  /** Logs a user in. A caller without a token may have no session, so this goes by HTTP. */
-  authenticate(request: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
-    return authenticate(this.#upstream, request, signal)
+  async #untilRoom(): Promise<void> {
+    while (this.isFull) await sleep(LOOK_MS)
   }
 
   /** Whether users need names. Where strangers are not let in, they do. */
-  async isAuthOn(): Promise<boolean> {
-    const session = await this.openSession('', Date.now() + ASK_MS).catch(() => null)
-    if (session === null) return true
+  isAuthOn(client: Caller['client']): Promise<boolean> {
+    const caller = { client, token: () => '' }
+    const wish = { giveUpAt: Date.now() + ASK_MS, signal: new AbortController().signal }
     return new Promise((resolve) => {
       let isOn = false
-      session.call({ method: quorate.session.Method.AUTH_AUTH_STATUS }, '', {
-        onMessage: (answer) => {
-          isOn = isEnabled(answer)
-        },
-        onEnd: ({ code }) => resolve(isOn || code !== Code.OK),
-        onCut: () => resolve(true),
-      })
+      const assumeOn = (): void => resolve(true)
+      this.withSession(caller, wish, (session) => {
+        session.call({ method: quorate.session.Method.AUTH_AUTH_STATUS }, caller, {
+          onMessage: (answer) => {
+            isOn = new Fields(answer).number(ENABLED) !== 0n
+          },
+          onEnd: ({ code }) => resolve(isOn || code !== Code.OK),
+          onCut: assumeOn,
+          onFailure: assumeOn,
+        })
+      }).catch(assumeOn)
     })
   }
 
   close(): void {
     this.#isClosed = true
-    for (const session of this.#sessions) session.close()
+    for (const session of [...this.#shared, ...this.#alone]) session.close()
+    this.link.close()
   }
-}
-
-/** AuthStatusResponse { enabled = 2 } */
-function isEnabled(answer: Uint8Array): boolean {
-  const reader = Reader.create(answer)
-  while (reader.pos < reader.len) {
-    const tag = reader.uint32()
-    if (tag === 0x10) return reader.bool()
-    reader.skipType(tag & 7)
-  }
-  return false
 }

@@ -1,15 +1,18 @@
 /** A client's gRPC call, carried to the cluster and back: bytes of both sides pass as they are. */
 import { randomBytes } from 'node:crypto'
 import type { Again, Next } from './again.ts'
+import { authenticate } from './authenticate.ts'
 import type { GrpcCall } from './call.ts'
 import type { Cluster } from './cluster.ts'
+import { guard } from './guard.ts'
+import type { LeaderMonitors } from './leader-monitor.ts'
 import type { Way } from './methods.ts'
 import { RangeChunks, refusalOfStream } from './range-stream.ts'
-import { RefusedError } from './refusal.ts'
 import { RequestAge } from './request-age.ts'
 import type { Handler } from './server.ts'
-import type { Listener, Request, Session } from './session.ts'
-import { Code, OK, type Status } from './status.ts'
+import type { Caller, Listener, Request, Session } from './session.ts'
+import { CALLS } from './slots.ts'
+import { Code, OK, STOPPED, type Status, StatusError } from './status.ts'
 import { unreachable } from './upstream.ts'
 
 /** For how long a call without a timeout of its own is tried: as long as etcd tries a write. */
@@ -17,66 +20,68 @@ const TRY_MS = 7000
 const NOTHING = new Uint8Array(0)
 const ID_BYTES = 16
 
-/** What a client hears whose stream was cut; it opens another one. */
-const STOPPED: Status = { code: Code.Unavailable, text: 'etcdserver: server stopped' }
 /** `invalid auth token`, and `revision of auth store is old`. */
 const OF_TOKENS: ReadonlySet<number> = new Set([Code.Unauthenticated, Code.InvalidArgument])
-const NO_REQUEST: Status = {
-  code: Code.Internal,
-  text: 'cardinality violation: received no request message from non-client-streaming RPC',
+
+/** A cluster, and the monitors of its leader. */
+export interface Backend {
+  readonly cluster: Cluster
+  readonly monitors: LeaderMonitors
 }
 
 /** What is known of those who call. */
 export interface Callers {
   /** The sessions that carry a call: whom they are opened for is up to its headers. */
-  readonly clusterOf: (call: GrpcCall) => Cluster
+  readonly backendOf: (call: GrpcCall) => Backend
   /** Whose it is, as the cluster is to be told when the call begins; empty: nobody's. */
   readonly tokenOf: (call: GrpcCall) => string
 }
 
-export function forward({ clusterOf, tokenOf }: Callers, way: Way): Handler {
+export function forward({ backendOf, tokenOf }: Callers, way: Way): Handler {
+  const kind = way.isDuplex ? 'duplex' : way.answers === 'one' ? 'unary' : 'server-stream'
   return (call) => {
-    const cluster = clusterOf(call)
-    const forwarding = new Forwarding(call, cluster, tokenOf, way)
+    const backend = backendOf(call)
+    const caller = { client: call.client, token: () => tokenOf(call) }
+    const forwarding = new Forwarding(call, backend, caller, way)
+    const release = CALLS.take(call.client)
     call.serve({
+      kind,
+      // A snapshot ends by itself.
+      isOpenEnded: way.waits === true && !way.alone,
       onMessage: (message) => {
         forwarding.request(message)
-        waitForRoom(call, cluster)
+        waitForRoom(call, backend.cluster)
       },
       onHalfClose: () => forwarding.halfClose(),
-      onCancel: () => forwarding.cancel(),
+      onClose: () => {
+        release()
+        forwarding.close()
+      },
     })
-    waitForRoom(call, cluster)
+    forwarding.monitorLeader()
+    waitForRoom(call, backend.cluster)
   }
 }
 
 /** Reads nothing more of a client while the cluster takes less than comes. */
 function waitForRoom(call: GrpcCall, cluster: Cluster): void {
-  if (cluster.isFull) call.pauseUntil(cluster.room())
+  if (!call.isOver && cluster.isFull) call.pauseUntil(cluster.room())
 }
 
 /** `Auth/Authenticate`. */
-export function logIn({ clusterOf }: Callers): Handler {
+export function logIn({ backendOf }: Callers): Handler {
   return (call) => {
-    const gone = new AbortController()
-    call.serve({
-      onMessage: (message) => {
-        const answered = clusterOf(call)
-          .authenticate(message, gone.signal)
-          .then(
-            (answer) => call.answer(answer),
-            (error: unknown) => call.end(statusOf(error)),
-          )
-        call.pauseUntil(answered)
-      },
-      onHalfClose: () => {},
-      onCancel: () => gone.abort(),
-    })
+    const onMessage = (message: Buffer): void => {
+      authenticate(backendOf(call).cluster.link, call.client, message, call.signal)
+        .then(guard((answer) => call.answer(answer), call.fail))
+        .catch((error: unknown) => call.fail(statusOf(error)))
+    }
+    call.serve({ kind: 'unary', onMessage, onClose: CALLS.take(call.client) })
   }
 }
 
 function statusOf(error: unknown): Status {
-  return error instanceof RefusedError ? error.status : unreachable(error)
+  return error instanceof StatusError ? error.status : unreachable(error)
 }
 
 /** Bytes that nobody has had: to draw them for each request costs as much as for many. */
@@ -94,7 +99,9 @@ class Forwarding implements Listener {
   readonly #call: GrpcCall
   readonly #cluster: Cluster
   readonly #way: Way
-  readonly #tokenOf: Callers['tokenOf']
+  readonly #caller: Caller
+  readonly #monitors: LeaderMonitors
+  #unsubscribe: (() => void) | null = null
   #request: Request | null = null
   readonly #age = new RequestAge()
   #giveUpAt = 0
@@ -110,18 +117,19 @@ class Forwarding implements Listener {
   /** It goes on in another session than the one it began in. */
   #isResumed = false
 
-  constructor(call: GrpcCall, cluster: Cluster, tokenOf: Callers['tokenOf'], way: Way) {
+  constructor(call: GrpcCall, { cluster, monitors }: Backend, caller: Caller, way: Way) {
     this.#call = call
     this.#cluster = cluster
     this.#way = way
-    this.#tokenOf = tokenOf
+    this.#caller = caller
+    this.#monitors = monitors
     this.#again = way.again?.() ?? null
   }
 
   // ---- from the client ----
 
-  request(message: Uint8Array): void {
-    this.#again?.onRequest(message)
+  request(received: Uint8Array): void {
+    const message = this.#again?.onRequest(received) ?? received
     if (this.#request !== null) {
       this.#more(message, false)
       return
@@ -145,20 +153,32 @@ class Forwarding implements Listener {
       ...(timeoutMs !== null && !waits && { timeoutMs: Math.ceil(timeoutMs) }),
       ...(headers.hasleader === 'true' && { requireLeader: true }),
     }
+    if (this.#way.endless) {
+      // The member itself ends a watch stream that requires a leader.
+      this.#unsubscribe?.()
+      this.#unsubscribe = null
+    }
     this.#begin(this.#request)
   }
 
   halfClose(): void {
     this.#isHalfClosed = true
-    if (this.#request !== null) {
-      if (this.#way.answers === 'stream') this.#more(NOTHING, true)
-    } else if (this.#way.answers !== 'stream') this.#call.end(NO_REQUEST)
+    if (this.#request !== null) this.#more(NOTHING, true)
     // A stream of keepalives ends with its requests, one of watches when the client leaves.
     else if (!this.#way.endless) this.#call.end()
   }
 
-  cancel(): void {
+  close(): void {
+    this.#unsubscribe?.()
     this.#session?.cancel(this.#id)
+  }
+
+  /** Ends a stream with the metadata `hasleader` when the leader is lost, even if it is idle. */
+  monitorLeader(): void {
+    const call = this.#call
+    if (call.isOver || call.headers.hasleader !== 'true' || this.#again === null) return
+    const subscriber = { caller: this.#caller, onNoLeader: call.fail }
+    this.#unsubscribe ??= this.#monitors.subscribe(subscriber)
   }
 
   #more(message: Uint8Array, last: boolean): void {
@@ -169,21 +189,19 @@ class Forwarding implements Listener {
   // ---- to the cluster ----
 
   #begin(request: Request): void {
-    const token = this.#tokenOf(this.#call)
+    const call = this.#call
+    if (call.isOver) return
     const { alone = false } = this.#way
-    const session = alone ? null : this.#cluster.session(token)
+    const session = alone ? null : this.#cluster.session()
     if (session !== null) {
-      this.#start(session, request, token)
+      this.#start(session, request)
       return
     }
-    const wish = { alone, isOver: () => this.#call.isOver }
-    const begun = this.#cluster.openSession(token, this.#giveUpAt, wish).then(
-      (opened) => {
-        if (!this.#call.isOver) this.#start(opened, request, token)
-        if (alone) opened.retire()
-      },
-      (error: unknown) => this.#end(statusOf(error)),
-    )
+    const wish = { alone, giveUpAt: this.#giveUpAt, signal: call.signal }
+    const start = guard((opened: Session) => this.#start(opened, request), call.fail)
+    const begun = this.#cluster
+      .withSession(this.#caller, wish, start)
+      .catch(guard((error) => this.#end(statusOf(error)), call.fail))
     // Until then all that comes has to be kept.
     this.#call.pauseUntil(begun)
   }
@@ -196,10 +214,10 @@ class Forwarding implements Listener {
     this.#call.end(this.#isResumed && OF_TOKENS.has(status.code) ? STOPPED : status)
   }
 
-  #start(session: Session, request: Request, token: string): void {
+  #start(session: Session, request: Request): void {
     this.#session = session
     const ageMs = this.#age.onSend()
-    this.#id = session.call(ageMs > 0 ? { ...request, ageMs } : request, token, this)
+    this.#id = session.call(ageMs > 0 ? { ...request, ageMs } : request, this.#caller, this)
     for (const { message, last } of this.#waiting.splice(0))
       session.request(this.#id, message, last)
   }
@@ -228,6 +246,10 @@ class Forwarding implements Listener {
       session?.cancel(id)
       this.onCut()
     }
+  }
+
+  onFailure(status: Status): void {
+    this.#call.fail(status)
   }
 
   onDrain(): void {
@@ -269,8 +291,11 @@ class Forwarding implements Listener {
       if (this.#isHalfClosed) this.#waiting.push({ message: NOTHING, last: true })
       this.#begin({ ...this.#request, request: first, ...(next.told && { told: next.told }) })
     } else if (this.#isHalfClosed) this.#call.end(this.#way.endless ? STOPPED : OK)
-    // The client's next request begins it.
-    else this.#request = null
+    else {
+      // The client's next request begins it.
+      this.#request = null
+      this.monitorLeader()
+    }
   }
 
   #joined(): Uint8Array {

@@ -1,18 +1,19 @@
 /**
  * Calls of the JSON API that sessions carry to the cluster, as gRPC's are. A request of its own for
  * each costs the cluster several times as much. Everything else that comes on such a connection is
- * passed on as it is, and so is all that follows it.
+ * relayed (relay.ts), and so is all that follows it.
  */
 import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
+import { type Client, clientOf } from './client.ts'
 import type { Cluster } from './cluster.ts'
 import { quorate } from './generated/session.js'
+import { guard } from './guard.ts'
 import { type PlainRequest, readPlain } from './plain-request.ts'
-import { LEFT_MS, leave, passOn, type Serve } from './port.ts'
+import { LEFT_MS, leave } from './port.ts'
 import { RequestAge } from './request-age.ts'
-import type { Listener, Session } from './session.ts'
-import { Code, httpStatus, OK, type Status } from './status.ts'
-import type { Upstream } from './upstream.ts'
+import type { Caller, Listener, Session } from './session.ts'
+import { Code, httpStatus, OK, type Status, streamError } from './status.ts'
 
 /** For how long a call is tried, as the cluster itself tries it. */
 const TRY_MS = 7000
@@ -35,20 +36,43 @@ const OF_CALLS = 'grpc-metadata-content-type: application/grpc\r\n'
 const DONE = /^quorate: it was done/
 
 export interface Ways {
-  readonly upstream: Upstream
+  /** Serves a connection from its first request that is not a plain call. */
+  readonly relay: (socket: Socket, read: Buffer) => void
   /** The sessions for callers of this machine, and for those of others. */
   readonly here: Cluster
   readonly elsewhere: Cluster
 }
 
-export function serveJson(ways: Ways): Serve {
-  return (socket) => new Connection(socket, ways).begin()
+/** The HTTP/1.1 connections that have sent only plain calls so far. */
+export class JsonServer {
+  readonly ways: Ways
+  readonly connections = new Set<Connection>()
+  isDraining = false
+
+  constructor(ways: Ways) {
+    this.ways = ways
+  }
+
+  accept(socket: Socket): void {
+    new Connection(socket, this).begin()
+  }
+
+  /** From now on, each connection is closed after its current request. */
+  drain(): void {
+    this.isDraining = true
+  }
+
+  closeIdle(): void {
+    for (const connection of this.connections) connection.closeIfIdle()
+  }
 }
 
 /** Guards what has been read of one connection, and the call that is carried out for it. */
 class Connection implements Listener {
   readonly #socket: Socket
-  readonly #ways: Ways
+  readonly #server: JsonServer
+  readonly #client: Client
+  readonly #closed = new AbortController()
   /** Read, and not carried out. */
   #chunks: Buffer[] = []
   #bytes = 0
@@ -66,30 +90,49 @@ class Connection implements Listener {
   /** Its head has left, and it comes in pieces. */
   #isChunked = false
   #isPassedOn = false
-  readonly #onData = (chunk: Buffer): void => {
+  readonly #onData = this.#guard((chunk: Buffer): void => {
     this.#chunks.push(chunk)
     this.#bytes += chunk.length
     if (this.#request === null && !this.#socket.writableNeedDrain) this.#next()
     else if (this.#bytes > MAX_WAITING_BYTES) this.#socket.pause()
-  }
-  readonly #onHalfClose = (): void => {
+  })
+  readonly #onHalfClose = this.#guard((): void => {
     if (this.#request !== null) this.#wait(LEFT_MS, () => this.#socket.destroy())
     // He is still taking an answer, and `#goOn` comes back here when he has it.
     else if (this.#socket.writableNeedDrain) return
     else if (this.#bytes > 0) this.#passOn()
     else this.#socket.end()
-  }
+  })
   readonly #onClose = (): void => {
+    this.#server.connections.delete(this)
+    if (this.#request !== null && this.#session === null) this.#closed.abort()
     this.#stopWaiting()
     if (this.#request !== null) this.#session?.cancel(this.#id)
   }
 
-  constructor(socket: Socket, ways: Ways) {
+  constructor(socket: Socket, server: JsonServer) {
     this.#socket = socket
-    this.#ways = ways
+    this.#server = server
+    this.#client = clientOf(socket)
+  }
+
+  /** Wraps a callback so that an exception closes this connection only. */
+  #guard<Args extends unknown[]>(callback: (...args: Args) => void): (...args: Args) => void {
+    return guard(callback, () => this.onFailure())
+  }
+
+  closeIfIdle(): void {
+    if (this.#request === null && this.#bytes === 0) this.#leave()
+  }
+
+  #leave(): void {
+    this.#server.connections.delete(this)
+    this.#stopWaiting()
+    leave(this.#socket.off('data', this.#onData).off('end', this.#onHalfClose))
   }
 
   begin(): void {
+    this.#server.connections.add(this)
     this.#socket.on('data', this.#onData).on('end', this.#onHalfClose).on('close', this.#onClose)
   }
 
@@ -119,7 +162,7 @@ class Connection implements Listener {
 
   #wait(ms: number, late: () => void): void {
     this.#stopWaiting()
-    this.#timer = setTimeout(late, ms)
+    this.#timer = setTimeout(this.#guard(late), ms)
   }
 
   #stopWaiting(): void {
@@ -127,14 +170,15 @@ class Connection implements Listener {
     this.#timer = null
   }
 
-  /** Leaves the connection, with what has been read, to the cluster itself. */
+  /** Leaves the connection, with what has been read, to the relay. */
   #passOn(): void {
     this.#isPassedOn = true
     this.#stopWaiting()
     const socket = this.#socket
     socket.pause()
     socket.off('data', this.#onData).off('end', this.#onHalfClose).off('close', this.#onClose)
-    passOn(this.#ways.upstream, socket, this.#read())
+    this.#server.connections.delete(this)
+    this.#server.ways.relay(socket, this.#read())
   }
 
   // ---- to the cluster ----
@@ -151,29 +195,32 @@ class Connection implements Listener {
   }
 
   #call(request: PlainRequest): void {
-    const { here, elsewhere } = this.#ways
+    const { here, elsewhere } = this.#server.ways
     const cluster = request.isHere ? here : elsewhere
-    const session = cluster.isFull ? null : cluster.session(request.token)
+    const session = cluster.isFull ? null : cluster.session()
     if (session !== null) {
       this.#start(session, request)
       return
     }
     // What takes none may answer all the same, and nobody should wait for that.
-    const until = cluster.hasSessions ? this.#giveUpAt : Date.now()
-    const isOver = (): boolean => this.#socket.destroyed
-    const opened = cluster.room().then(() => cluster.openSession(request.token, until, { isOver }))
-    opened.then(
-      (session) => {
-        if (!this.#socket.destroyed) this.#start(session, request)
-      },
-      // The cluster says itself why.
-      () => {
-        if (isOver()) return
-        this.#request = null
-        this.#chunks.unshift(this.#withAge(request))
-        this.#passOn()
-      },
-    )
+    const giveUpAt = cluster.hasSessions ? this.#giveUpAt : Date.now()
+    const wish = { giveUpAt, signal: this.#closed.signal }
+    const start = this.#guard((opened: Session) => this.#start(opened, request))
+    // The cluster says itself why.
+    const passOn = this.#guard(() => {
+      if (this.#socket.destroyed) return
+      this.#request = null
+      this.#chunks.unshift(this.#withAge(request))
+      this.#passOn()
+    })
+    cluster
+      .room()
+      .then(() => cluster.withSession(this.#callerOf(request), wish, start))
+      .catch(passOn)
+  }
+
+  #callerOf({ token }: PlainRequest): Caller {
+    return { client: this.#client, token: () => token }
   }
 
   /** The request as it came. One with a name that has been sent before says how long ago. */
@@ -186,7 +233,7 @@ class Connection implements Listener {
   }
 
   #start(session: Session, request: PlainRequest): void {
-    const { method, body, token, requestId, minRevision } = request
+    const { method, body, requestId, minRevision } = request
     const ageMs = this.#age.onSend()
     this.#session = session
     this.#id = session.call(
@@ -197,12 +244,16 @@ class Connection implements Listener {
         ...(requestId !== null && { requestId, ageMs }),
         ...(minRevision > 0 && { minRevision }),
       },
-      token,
+      this.#callerOf(request),
       this,
     )
   }
 
   // ---- from the cluster ----
+
+  onFailure(): void {
+    this.#socket.destroy()
+  }
 
   onTiming(timing: string): void {
     this.#timing = timing
@@ -228,7 +279,7 @@ class Connection implements Listener {
       const isRefused = status.code !== Code.OK
       const isStream = this.#request?.method === Method.LEASE_LEASE_KEEP_ALIVE
       const body = isRefused
-        ? Buffer.from(isStream ? streamRefusal(status) : refusal(status))
+        ? Buffer.from(isStream ? streamError(status) : refusal(status))
         : this.#message
       const head = this.#headOf(status, isUnknown)
       socket.write(withHead(`${head}Content-Length: ${body.length}\r\n\r\n`, body))
@@ -254,12 +305,11 @@ class Connection implements Listener {
   }
 
   #headOf({ code, text }: Status, isUnknown = false): string {
-    const { isLast } = this.#request as PlainRequest
     const timing = this.#timing
     const lines = [
       code === Code.OK ? OF_CALLS : '',
       timing === '' ? '' : `server-timing: ${timing}\r\n`,
-      isLast ? 'Connection: close\r\n' : '',
+      this.#isLast ? 'Connection: close\r\n' : '',
     ]
     if (code !== Code.OK) {
       const id = /^trace;desc=(\w+)/.exec(timing)?.[1]
@@ -273,8 +323,12 @@ class Connection implements Listener {
     return `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}\r\n${HEADERS}${lines.join('')}`
   }
 
+  get #isLast(): boolean {
+    return this.#request?.isLast === true || this.#server.isDraining
+  }
+
   #answered(): void {
-    const isLast = this.#request?.isLast
+    const isLast = this.#isLast
     this.#request = null
     this.#session = null
     this.#isChunked = false
@@ -282,13 +336,16 @@ class Connection implements Listener {
     this.#timing = ''
     const socket = this.#socket
     if (isLast) {
-      socket.off('data', this.#onData).off('end', this.#onHalfClose)
-      leave(socket)
+      this.#leave()
       return
     }
     this.#stopWaiting()
     // Who does not take his answers gets no more of them.
-    if (socket.writableNeedDrain) socket.once('drain', () => this.#goOn())
+    if (socket.writableNeedDrain)
+      socket.once(
+        'drain',
+        this.#guard(() => this.#goOn()),
+      )
     else this.#goOn()
   }
 
@@ -303,13 +360,6 @@ class Connection implements Listener {
 /** As etcd's gateway writes it. */
 function refusal({ code, text }: Status): string {
   return JSON.stringify({ error: text, code, message: text })
-}
-
-/** The same for a method that is a stream. */
-function streamRefusal({ code, text }: Status): string {
-  const status = httpStatus(code)
-  const [grpc_code, http_code, http_status] = [code, status, STATUS_CODES[status] ?? '']
-  return `${JSON.stringify({ error: { grpc_code, http_code, message: text, http_status, code } })}\n`
 }
 
 function withHead(head: string, body: Uint8Array): Buffer {

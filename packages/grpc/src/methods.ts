@@ -9,6 +9,8 @@ export interface Way {
   readonly method: quorate.session.Method
   /** One answer; a stream of them; or one answer of the session's, given in chunks. */
   readonly answers: 'one' | 'stream' | 'chunks'
+  /** The client may send any number of requests. */
+  readonly isDuplex?: true
   /** It may wait for other callers, as long as its caller does. */
   readonly waits?: true
   /** A stream that goes on when the client sends no more requests. */
@@ -40,13 +42,19 @@ export const METHODS: Readonly<Record<string, Readonly<Record<string, Way>>>> = 
     Compact: one(Method.KV_COMPACT),
   },
   'etcdserverpb.Watch': {
-    Watch: { ...stream(Method.WATCH_WATCH), endless: true, again: () => new WatchesAgain() },
+    Watch: {
+      ...stream(Method.WATCH_WATCH),
+      isDuplex: true,
+      endless: true,
+      again: () => new WatchesAgain(),
+    },
   },
   'etcdserverpb.Lease': {
     LeaseGrant: one(Method.LEASE_LEASE_GRANT),
     LeaseRevoke: one(Method.LEASE_LEASE_REVOKE),
     LeaseKeepAlive: {
       ...stream(Method.LEASE_LEASE_KEEP_ALIVE),
+      isDuplex: true,
       again: () => new KeepAlivesAgain(),
     },
     LeaseTimeToLive: one(Method.LEASE_LEASE_TIME_TO_LIVE),

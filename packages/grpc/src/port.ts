@@ -3,7 +3,7 @@
  * HTTP/1.1: the JSON API, WebSockets, metrics.
  */
 import { createServer, type Server, type Socket } from 'node:net'
-import { reach, type Upstream } from './upstream.ts'
+import { guard, statusOfFailure } from './guard.ts'
 
 /** How a client begins that speaks HTTP/2 without being asked (RFC 9113, 3.4). No method is PRI. */
 const PREFACE = Buffer.from('PRI ')
@@ -16,7 +16,6 @@ const LINGER_MS = 1000
  * still, with one half of its connection closed: etcd does not wait for such clients at all.
  */
 export const LEFT_MS = 100
-const NOTHING: Uint8Array = new Uint8Array(0)
 const NO_TLS = `HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n\
 quorate: this port speaks TLS: call it by https\n`
 
@@ -25,12 +24,12 @@ export type Serve = (socket: Socket) => void
 
 /** Each connection is served by what its first bytes are; null: they are too few to tell. */
 function createPort(serverOf: (begin: Buffer) => Serve | null): Server {
-  return createServer({ allowHalfOpen: true, keepAlive: true, noDelay: true }, (socket) => {
+  const server = createServer({ allowHalfOpen: true, keepAlive: true, noDelay: true }, (socket) => {
     let begin: Buffer = Buffer.alloc(0)
     const onError = (): void => void socket.destroy()
     // Who leaves before that has called nobody: a probe that asks whether the port is open.
     const onEnd = (): void => void socket.end()
-    const look = (): void => {
+    const look = guard((): void => {
       const read = socket.read() as Buffer | null
       if (read === null) return
       // To put back too little would have it read again at once, and nothing else would be done.
@@ -40,9 +39,11 @@ function createPort(serverOf: (begin: Buffer) => Serve | null): Server {
       socket.off('readable', look).off('end', onEnd)
       socket.unshift(begin)
       serve(socket)
-    }
+    }, onError)
     socket.on('error', onError).on('end', onEnd).on('readable', look)
   })
+  // A failure to accept one connection, for lack of descriptors say, is an error of the server.
+  return server.once('listening', () => server.on('error', statusOfFailure))
 }
 
 /** A port without TLS. */
@@ -67,26 +68,43 @@ export function createMixedPort(secure: Server, open: Server): Server {
   })
 }
 
+/** The client connections of a server. */
+export class OpenConnections {
+  readonly #sockets = new Set<Socket>()
+  readonly #waiting = new Set<() => void>()
+
+  constructor(server: Server) {
+    server.on('connection', (socket: Socket) => {
+      this.#sockets.add(socket)
+      socket.once('close', () => {
+        this.#sockets.delete(socket)
+        if (this.#sockets.size === 0) for (const wake of this.#waiting) wake()
+      })
+    })
+  }
+
+  /** Resolves when all are closed, or after `timeoutMs`. */
+  closed(timeoutMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        clearTimeout(timer)
+        this.#waiting.delete(wake)
+        resolve()
+      }
+      const timer = setTimeout(wake, timeoutMs)
+      this.#waiting.add(wake)
+      if (this.#sockets.size === 0) wake()
+    })
+  }
+
+  destroy(which = (_: Socket): boolean => true): void {
+    for (const socket of this.#sockets) if (which(socket)) socket.destroy()
+  }
+}
+
 function refuseClear(socket: Socket): void {
   socket.write(NO_TLS)
   leave(socket)
-}
-
-/**
- * Passes a connection on to the cluster byte by byte, its end and break included. `read`: what was
- * read of it already.
- */
-export function passOn(upstream: Upstream, client: Socket, read = NOTHING): void {
-  reach(upstream).then(
-    (server) => {
-      if (client.destroyed) server.destroy()
-      else {
-        server.write(read)
-        join(client, server)
-      }
-    },
-    () => client.destroy(),
-  )
 }
 
 /**
@@ -120,8 +138,11 @@ export function join(client: Socket, server: Socket): void {
   server.on('close', () => leave(client))
 }
 
-/** A Unix socket has no reset: to its other side its end both ways at once is one. */
-function reset(socket: Socket): void {
-  if (socket.remoteAddress === undefined) socket.destroy()
-  else socket.resetAndDestroy()
+/** Aborts a connection. Only plain TCP has a reset; the others close both directions at once. */
+export function reset(socket: Socket): void {
+  if (socket.destroyed) return
+  const hasReset = socket.remoteAddress !== undefined && !('encrypted' in socket)
+  // A reset fails while the socket's own shutdown is pending.
+  if (hasReset && !socket.writableEnded) socket.resetAndDestroy()
+  else socket.destroy()
 }

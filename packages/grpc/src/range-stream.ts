@@ -4,6 +4,7 @@
  */
 import { Reader } from 'protobufjs/minimal.js'
 import { Code, type Status } from './status.ts'
+import { Fields } from './wire.ts'
 
 /** Tag of RangeResponse.kvs; of RangeStreamResponse.range_response. */
 const KVS = (2 << 3) | 2
@@ -23,23 +24,13 @@ const MAX_TARGET = 4
 
 /**
  * Why a RangeRequest is not for a stream, in etcd's words; null: it is, or `KV/Range` refuses it
- * too, and that comes first.
+ * too, and that comes first. Throws a StatusError if the request is malformed.
  */
 export function refusalOfStream(request: Uint8Array): Status | null {
-  const fields = new Map<number, number>()
-  try {
-    const reader = Reader.create(request)
-    while (reader.pos < reader.len) {
-      const tag = reader.uint32()
-      if ((tag & 7) === 0) fields.set(tag >>> 3, Number(reader.int64()))
-      else if (tag >>> 3 === KEY) fields.set(KEY, reader.bytes().length)
-      else reader.skipType(tag & 7)
-    }
-  } catch {
+  const fields = new Fields(request)
+  const of = (field: number): number => Number(fields.number(field))
+  if (!fields.bytes(KEY)?.length || of(SORT_ORDER) > MAX_ORDER || of(SORT_TARGET) > MAX_TARGET)
     return null
-  }
-  const of = (field: number): number => fields.get(field) ?? 0
-  if (of(KEY) === 0 || of(SORT_ORDER) > MAX_ORDER || of(SORT_TARGET) > MAX_TARGET) return null
   // By key, ascending, is how they come.
   const isByKey = of(SORT_TARGET) === 0 && of(SORT_ORDER) === ASCEND
   if (of(SORT_ORDER) !== 0 && !isByKey) return unsupported('custom sort orders')

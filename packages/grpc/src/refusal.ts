@@ -1,25 +1,15 @@
-import { Code, type Status } from './status.ts'
-
-/** The cluster refuses a caller by HTTP. */
-export class RefusedError extends Error {
-  readonly status: Status
-
-  constructor(status: Status) {
-    super(status.text)
-    this.status = status
-  }
-}
+import { Code, StatusError } from './status.ts'
 
 /**
- * What an answer by HTTP says: a RefusedError, or another Error where the cluster can't be asked
- * for the moment.
+ * Turns an HTTP error response into a StatusError, or into a plain Error if the cluster is
+ * temporarily unavailable or the body is not one of its errors.
  */
 export function refusalOf(httpStatus: number, body: string): Error {
   try {
-    const { code, message } = JSON.parse(body) as { code: number; message: string }
-    if (Number.isInteger(code) && code !== Code.Unavailable)
-      return new RefusedError({ code, text: message })
-    return new Error(message)
+    const { code, message } = JSON.parse(body) as { code: number; message: unknown }
+    const isError = Number.isInteger(code) && code > Code.OK && code <= Code.Unauthenticated
+    if (isError && code !== Code.Unavailable) return new StatusError({ code, text: `${message}` })
+    return new Error(`${message}`)
   } catch {
     return new Error(`the cluster answers with HTTP status ${httpStatus}`)
   }

@@ -1,219 +1,200 @@
 /**
- * Requests by HTTP that are passed on one by one, since their connections can't be: they come by
- * HTTP/2, or the cluster goes by another name or path than this port, or it matters who asks.
+ * Relays the HTTP requests that no session carries. They are passed on one by one, so that each
+ * names its client's address, counts toward the limits, and can finish during a shutdown.
  */
-import {
-  Agent,
-  type ClientRequest,
-  createServer,
-  request as httpRequest,
-  type IncomingMessage,
-  type OutgoingHttpHeaders,
-  type Server,
-  type ServerResponse,
-} from 'node:http'
+import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http'
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2'
-import { Socket } from 'node:net'
-import { pipeline, type Readable, type Writable } from 'node:stream'
+import type { Socket } from 'node:net'
 import { isGone } from './call.ts'
-import { join } from './port.ts'
-import { isHere, reach, type Upstream, unreachable } from './upstream.ts'
+import { type Client, clientOf } from './client.ts'
+import { Exchange, type Header, pairsOf, type RefusalOf, type Request } from './exchange.ts'
+import { guard } from './guard.ts'
+import { join, LEFT_MS, leave } from './port.ts'
+import type { Peer } from './server.ts'
+import type { Link } from './upstream.ts'
 
-/** Headers that speak of a connection, and not of what is asked. */
-const OF_CONNECTION: ReadonlySet<string> = new Set([
-  'connection',
-  'expect',
-  'http2-settings',
-  'keep-alive',
-  'proxy-connection',
-  'te',
-  'trailer',
-  'transfer-encoding',
-  'upgrade',
-])
-const PLAIN_TEXT = { 'content-type': 'text/plain; charset=utf-8' }
-/** So long a connection to the cluster is kept that nobody needs: workerd ends it after 15 s. */
-const IDLE_MS = 10_000
+/** workerd's own limit. */
+const MAX_HEADER_BYTES = 128 * 1024
+/** Node parses pipelined requests without backpressure. Beyond this the connection is closed. */
+const MAX_PIPELINED = 1024
+const NO_PROXY = 'HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n'
 
-/** Why a request for this path is not passed on, as plain text; null: it is. */
-export type RefusalOf = (path: string, socket: Socket) => Promise<string | null>
-
-/** One request, and where its answer goes. */
-interface Exchange {
-  readonly method: string
-  readonly path: string
-  readonly headers: IncomingHttpHeaders
-  readonly socket: Socket
-  readonly body: Readable
-  /** It comes in pieces, whose end alone says how long it is. */
-  readonly isChunked: boolean
-  /** Closed when the client is gone, or has all of it. */
-  readonly answer: Writable
-  /** Its head. */
-  readonly respond: (status: number, headers: OutgoingHttpHeaders) => void
+/** An HTTP/1.1 connection. */
+interface Connection {
+  readonly client: Client
+  /** The user that its certificate names, or null. */
+  readonly user: string | null
+  /** Requests that have no complete response yet. */
+  pending: number
 }
 
-/** Guards the connections to the cluster. */
+/** The HTTP/1.1 connections of clients, and the requests in flight. */
 export class Relay {
-  readonly #upstream: Upstream
+  readonly #link: Link
+  readonly #userOf: (socket: Socket) => string | null
   readonly #refusalOf: RefusalOf
-  readonly #agent: Agent
   readonly #server: Server
+  readonly #connections = new Map<Socket, Connection>()
+  readonly #exchanges = new Set<Exchange>()
+  #isDraining = false
 
-  constructor(upstream: Upstream, refusalOf: RefusalOf) {
-    this.#upstream = upstream
+  constructor(link: Link, userOf: (socket: Socket) => string | null, refusalOf: RefusalOf) {
+    this.#link = link
+    this.#userOf = userOf
     this.#refusalOf = refusalOf
-    this.#agent = new Agent({ keepAlive: true, timeout: IDLE_MS })
-    this.#agent.createConnection = (_, done) => {
-      reach(upstream).then(
-        (socket) => done?.(null, socket),
-        (error: Error) => done?.(error, new Socket()),
-      )
-      return null
-    }
     // A request takes as long as it takes: a stream of keepalives is one.
     const patient = { requestTimeout: 0, keepAliveTimeout: 0 }
-    this.#server = createServer(patient, (request, response) => this.#onRequest(request, response))
+    const options = { ...patient, maxHeaderSize: MAX_HEADER_BYTES, requireHostHeader: false }
+    this.#server = Object.assign(createServer(options), { httpAllowHalfOpen: true })
+    this.#server.on('request', (request, response) => {
+      closeOnFailure(request.socket, () => this.#onRequest(request, response))()
+    })
     this.#server.on('upgrade', (request, socket: Socket, head) => {
-      void this.#onUpgrade(request, socket, head)
+      closeOnFailure(socket, () => this.#onUpgrade(request, socket, head))()
+    })
+    this.#server.on('connect', (_, socket: Socket) => {
+      socket.write(NO_PROXY)
+      leave(socket)
+    })
+    // Only a half-closed connection has a timeout.
+    this.#server.on('timeout', (socket: Socket) => {
+      if (socket.writableLength === 0) socket.destroy()
     })
   }
 
-  /** A connection that speaks HTTP/1.1 from its next byte on. */
-  accept(socket: Socket): void {
-    this.#server.emit('connection', socket)
+  /** Serves a connection that speaks HTTP/1.1. `read`: the bytes already read from it. */
+  accept(socket: Socket, read?: Buffer): void {
+    if (socket.destroyed) return
+    const connection = { client: clientOf(socket), user: this.#userOf(socket), pending: 0 }
+    this.#connections.set(socket, connection)
+    socket.once('close', () => this.#connections.delete(socket))
+    this.#parse(socket, read)
+    if (socket.readableEnded) socket.setTimeout(LEFT_MS)
+    else socket.once('end', () => socket.setTimeout(LEFT_MS))
   }
 
-  close(): void {
-    this.#server.closeAllConnections()
-    this.#agent.destroy()
+  #parse(socket: Socket, read?: Buffer): void {
+    this.#server.emit('connection', socket)
+    // The socket may have ended, and `unshift` would then throw.
+    if (read?.length) socket.emit('data', read)
+    socket.resume()
+  }
+
+  /** From now on, each connection is closed after its current request. */
+  drain(): void {
+    this.#isDraining = true
+  }
+
+  /** Closes idle connections, and ends the requests that would never end by themselves. */
+  endStreams(): void {
+    for (const [socket, { pending }] of this.#connections) if (pending === 0) leave(socket)
+    for (const exchange of this.#exchanges) exchange.endIfStream()
   }
 
   /** A request by HTTP/2. */
-  onStream(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
+  onStream(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, peer: Peer): void {
     const { ':method': method, ':path': path, ':authority': host } = headers
     // By HTTP/1.1 Node says so itself.
     if (headers.expect === '100-continue') stream.additionalHeaders({ ':status': 100 })
-    void this.#pass({
+    const all = Object.entries(host === undefined ? headers : { ...headers, host })
+    this.#pass({
       method: String(method),
       path: String(path),
-      headers: host === undefined ? headers : { ...headers, host: String(host) },
-      socket: stream.session?.socket as Socket,
+      headers: all.flatMap(([name, values = []]) => [values].flat().map((v): Header => [name, v])),
+      peer,
       body: stream,
       isChunked: !stream.endAfterHeaders && headers['content-length'] === undefined,
-      answer: stream,
+      response: stream,
       respond: (status, headers) => {
-        if (!isGone(stream)) stream.respond({ ':status': status, ...headers })
+        const byName = new Map<string, string[]>()
+        for (const [name, value] of headers)
+          byName.set(name.toLowerCase(), [...(byName.get(name.toLowerCase()) ?? []), value])
+        if (!isGone(stream)) stream.respond({ ':status': status, ...Object.fromEntries(byName) })
       },
     })
   }
 
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
-    const { method = '', url: path = '', headers, socket } = request
+    const { socket } = request
+    const connection = this.#connections.get(socket)
+    if (connection === undefined || socket.writableEnded) return
+    if (++connection.pending > MAX_PIPELINED) {
+      socket.destroy()
+      return
+    }
+    response.once('close', () => {
+      if (--connection.pending === 0 && (this.#isDraining || socket.readableEnded)) leave(socket)
+    })
+    const pass = closeOnFailure(socket, () => this.#pass(this.#read(request, response, connection)))
+    // A pipelined request starts when the one before it is complete.
+    if (response.socket === null) response.once('socket', pass)
+    else pass()
+  }
+
+  #onUpgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
+    const connection = this.#connections.get(socket)
+    if (connection === undefined || connection.pending > 0 || socket.writableEnded) {
+      socket.destroy()
+      return
+    }
+    const { method, url, httpVersion, headers } = request
+    if (method !== 'GET' || headers.upgrade?.toLowerCase() !== 'websocket') {
+      // Some clients offer to switch to HTTP/2. Parse the request again without the offer.
+      const lines = pairsOf(request.rawHeaders)
+        .filter(([name]) => name.toLowerCase() !== 'upgrade')
+        .map(([name, value]) => `${name}: ${value}\r\n`)
+      const text = `${method} ${url} HTTP/${httpVersion}\r\n${lines.join('')}\r\n`
+      const bytes = Buffer.concat([Buffer.from(text, 'latin1'), head])
+      socket.pause()
+      process.nextTick(closeOnFailure(socket, () => this.#parse(socket, bytes)))
+      return
+    }
+    connection.pending++
+    const response = new ServerResponse(request)
+    response.shouldKeepAlive = false
+    response.assignSocket(socket)
+    // If the cluster rejects the upgrade, the client's later bytes must not reach it unparsed.
+    response.once('finish', () => leave(socket))
+    socket.on('drain', () => response.emit('drain'))
+    const onUpgrade: Request['onUpgrade'] = ({ rawHeaders }, server, first) => {
+      const lines = pairsOf(rawHeaders).map(([name, value]) => `${name}: ${value}\r\n`)
+      socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`, 'latin1')
+      socket.write(first)
+      server.write(head)
+      join(socket, server)
+    }
+    this.#pass({ ...this.#read(request, response, connection), onUpgrade })
+  }
+
+  #read(request: IncomingMessage, response: ServerResponse, peer: Peer): Request {
+    const { method = '', url: path = '', headers, httpVersion } = request
     response.sendDate = false
-    void this.#pass({
+    return {
       method,
       path,
-      headers,
-      socket,
+      headers: pairsOf(request.rawHeaders),
+      peer,
       body: request,
       isChunked: headers['transfer-encoding'] !== undefined,
-      answer: response,
-      respond: (status, headers) => response.writeHead(status, headers).flushHeaders(),
-    })
-  }
-
-  async #pass(exchange: Exchange): Promise<void> {
-    const { method, path, socket, body, isChunked, answer, respond } = exchange
-    // By HTTP/2 its body may be longer than it says, and it has no path.
-    const isTunnel = method === 'CONNECT'
-    const refusal = isTunnel ? 'quorate: no proxy is here' : await this.#refusalOf(path, socket)
-    if (answer.destroyed) return
-    const refuse = (text: string): void => {
-      respond(400, PLAIN_TEXT)
-      answer.end(`${text}\n`)
-      body.resume()
-    }
-    if (refusal !== null) {
-      refuse(refusal)
-      return
-    }
-    const { headers, ...where } = this.#addressed(path, exchange.headers)
-    // Node says by itself that the body of a POST is chunked, and not that of a GET. The cluster
-    // would take it for the next request on this connection, and each caller after that would get
-    // the answer to another one's.
-    if (isChunked) headers['transfer-encoding'] = 'chunked'
-    let asked: ClientRequest
-    try {
-      asked = httpRequest({ agent: this.#agent, method, headers, ...where })
-    } catch {
-      // HTTP/2 can say what HTTP/1.1 can't.
-      refuse('quorate: the request is not well formed')
-      return
-    }
-    let hasAnswer = false
-    asked.once('response', (from) => {
-      hasAnswer = true
-      if (answer.destroyed) return
-      respond(from.statusCode ?? 0, ofMessage(from.headersDistinct))
-      pipeline(from, answer, () => {})
-    })
-    asked.on('error', (error) => {
-      if (hasAnswer || answer.destroyed) return
-      const { code, text } = unreachable(error)
-      respond(503, { 'content-type': 'application/json' })
-      answer.end(JSON.stringify({ code, message: text }))
-      body.resume()
-    })
-    answer.once('close', () => asked.destroy())
-    body.pipe(asked)
-  }
-
-  /** A WebSocket: behind its request all bytes pass as they are. */
-  async #onUpgrade(request: IncomingMessage, client: Socket, head: Buffer): Promise<void> {
-    const { method, url = '', headers: said } = request
-    client.on('error', () => client.destroy())
-    const refusal = await this.#refusalOf(url, client)
-    if (refusal !== null) {
-      client.end(`HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n${refusal}\n`)
-      return
-    }
-    const { path, headers } = this.#addressed(url, said)
-    // Some clients would like to go on by HTTP/2, and are as well served without.
-    const isSocket = said.upgrade?.toLowerCase() === 'websocket'
-    const lines = Object.entries({
-      ...headers,
-      ...(isSocket ? { connection: 'Upgrade', upgrade: 'websocket' } : { connection: 'close' }),
-      ...(said['transfer-encoding'] && { 'transfer-encoding': said['transfer-encoding'] }),
-    }).map(([name, value]) => `${name}: ${value}\r\n`)
-    try {
-      const server = await reach(this.#upstream)
-      server.write(`${method} ${path} HTTP/1.1\r\n${lines.join('')}\r\n`)
-      server.write(head)
-      join(client, server)
-    } catch {
-      client.destroy()
-    }
-  }
-
-  /** What the cluster is asked for, by the name that it goes by. */
-  #addressed(path: string, headers: IncomingHttpHeaders) {
-    const { host, pathname } = this.#upstream.url
-    return {
-      path: `${pathname.replace(/\/+$/, '')}${path}`,
-      headers: {
-        ...ofMessage(headers),
-        // On this machine the name that a caller uses says whether a page may be behind it, and the
-        // cluster looks at that.
-        ...(!isHere(this.#upstream) && { host }),
+      response,
+      respond: (status, headers) => {
+        if (this.#isDraining) response.shouldKeepAlive = false
+        // It is the default, and a response by session does not have it either.
+        if (response.shouldKeepAlive && httpVersion === '1.1') response.removeHeader('connection')
+        response.writeHead(status, headers.flat())
+        if (!headers.some(([name]) => /^content-length$/i.test(name))) response.flushHeaders()
       },
     }
   }
+
+  #pass(request: Request): void {
+    const exchange = new Exchange(this.#link, request)
+    this.#exchanges.add(exchange)
+    request.response.once('close', () => this.#exchanges.delete(exchange))
+    exchange.start(this.#refusalOf)
+  }
 }
 
-function ofMessage(headers: OutgoingHttpHeaders): OutgoingHttpHeaders {
-  const all = Object.entries(headers)
-  return Object.fromEntries(
-    all.filter(([name]) => !name.startsWith(':') && !OF_CONNECTION.has(name)),
-  )
+function closeOnFailure(socket: Socket, work: () => void): () => void {
+  return guard(work, () => socket.destroy())
 }

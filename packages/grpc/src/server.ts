@@ -14,8 +14,10 @@ import {
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { type Connection, GrpcCall, refuse } from './call.ts'
-import { Pings } from './pings.ts'
-import { Code, type Status } from './status.ts'
+import { type Client, clientOf } from './client.ts'
+import { guard } from './guard.ts'
+import { type Keepalive, Pings, pingClient } from './pings.ts'
+import { Code, STOPPED, type Status, StatusError } from './status.ts'
 
 /** Bytes of a client's message: etcd's --max-request-bytes and 512 KiB. */
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024
@@ -30,39 +32,61 @@ export type Handler = (call: GrpcCall) => void
 /** By service, then by method: `etcdserverpb.KV`, `Range`. */
 export type Services = Readonly<Record<string, Readonly<Record<string, Handler>>>>
 
-/** Serves a request that is none of gRPC. */
-export type Other = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void
+/** The other end of a connection. */
+export interface Peer {
+  readonly client: Client
+  /** The user that its certificate names; null: none counts. */
+  readonly user: string | null
+}
+
+/** Rules for HTTP/2 connections. */
+export interface ConnectionOptions {
+  readonly keepalive?: Keepalive
+  /** etcd's `--max-concurrent-streams`: calls per connection. 0 or absent: no limit. */
+  readonly maxConcurrentStreams?: number
+}
+
+interface Options extends ConnectionOptions {
+  /** Whom a connection's certificate names; null: nobody. */
+  readonly userOf?: (socket: Socket) => string | null
+  /** Serves a request that is not gRPC. Without it, such a request is rejected. */
+  readonly other?: (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, peer: Peer) => void
+}
 
 /** Guards the HTTP/2 connections that are open. */
 export class GrpcServer {
   readonly #http: Http2Server
   readonly #services: Services
-  readonly #userOf: (socket: Socket) => string | null
-  readonly #other: Other | null
+  readonly #options: Options
   readonly #connections = new Map<Http2Session, Connection>()
+  #isDraining = false
 
-  /**
-   * `userOf`: whom a connection's certificate names; null: nobody. `other`: null refuses what is
-   * not gRPC.
-   */
-  constructor(
-    services: Services,
-    userOf: (socket: Socket) => string | null = () => null,
-    other: Other | null = null,
-  ) {
+  constructor(services: Services, options: Options = {}) {
     this.#services = services
-    this.#userOf = userOf
-    this.#other = other
+    this.#options = options
+    const maxConcurrentStreams = options.maxConcurrentStreams || 2 ** 32 - 1
     this.#http = createServer({
-      settings: { initialWindowSize: STREAM_WINDOW_BYTES, maxConcurrentStreams: 2 ** 32 - 1 },
+      settings: { initialWindowSize: STREAM_WINDOW_BYTES, maxConcurrentStreams },
       // Megabytes, above which a connection gets no more streams: ten thousand need some.
       maxSessionMemory: 1000,
       // A client may give up many watches or locks at once.
       streamResetBurst: 20_000,
       streamResetRate: 1000,
     })
-    this.#http.on('session', (session) => this.#onSession(session))
-    this.#http.on('stream', (stream, headers) => this.#onStream(stream, headers))
+    this.#http.on('session', (session) => {
+      guard(
+        () => this.#onSession(session),
+        () => session.destroy(),
+      )()
+    })
+    this.#http.on('stream', (stream, headers) => {
+      // Its close event follows, and ends the call.
+      stream.on('error', () => {})
+      guard(
+        () => this.#onStream(stream, headers),
+        (status) => stream.destroy(new StatusError(status)),
+      )()
+    })
     // The stream or the connection is closed by then, and that is heard of.
     this.#http.on('sessionError', () => {})
   }
@@ -74,14 +98,30 @@ export class GrpcServer {
     this.#http.emit('connection', socket)
   }
 
+  /** Sends GOAWAY. Each connection closes when its calls have ended. */
+  drain(): void {
+    this.#isDraining = true
+    for (const session of this.#connections.keys()) session.close()
+  }
+
+  /** Ends the calls that would never end by themselves, with a retryable error. */
+  endStreams(): void {
+    for (const { openEnded } of this.#connections.values())
+      for (const call of openEnded) call.fail(STOPPED)
+  }
+
   /** Takes no new calls, and cuts those that are open. */
   close(): void {
     for (const session of this.#connections.keys()) session.destroy()
   }
 
   #onSession(session: ServerHttp2Session): void {
-    const pings = new Pings()
-    this.#connections.set(session, { pings, user: this.#userOf(session.socket as Socket) })
+    const { keepalive = {}, userOf } = this.#options
+    const socket = session.socket as Socket
+    const pings = new Pings(keepalive)
+    const peer = { client: clientOf(socket), user: userOf?.(socket) ?? null }
+    this.#connections.set(session, { ...peer, pings, openEnded: new Set() })
+    session.once('close', () => this.#connections.delete(session))
     session.setLocalWindowSize(CONNECTION_WINDOW_BYTES)
     session.on('ping', () => {
       if (pings.isTooMany(Date.now()) && !session.destroyed) {
@@ -89,14 +129,16 @@ export class GrpcServer {
         session.destroy()
       }
     })
-    session.once('close', () => this.#connections.delete(session))
+    pingClient(session, keepalive)
+    if (this.#isDraining) session.close()
   }
 
   #onStream(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
-    // Its close event follows, and ends the call.
-    stream.on('error', () => {})
-    if (this.#other !== null && !headers['content-type']?.includes('application/grpc')) {
-      this.#other(stream, headers)
+    const from = stream.session && this.#connections.get(stream.session)
+    if (from === undefined) return
+    const { other } = this.#options
+    if (other !== undefined && !headers['content-type']?.includes('application/grpc')) {
+      other(stream, headers, from)
       return
     }
     const wrong = malformed(headers)
@@ -109,8 +151,8 @@ export class GrpcServer {
       refuse(stream, unknown)
       return
     }
-    const from = stream.session && this.#connections.get(stream.session)
-    if (from) handler(new GrpcCall(stream, headers, MAX_MESSAGE_BYTES, from))
+    const call = new GrpcCall(stream, headers, MAX_MESSAGE_BYTES, from)
+    guard(handler, call.fail)(call)
   }
 
   #find(path: string): readonly [Handler, null] | readonly [null, Status] {

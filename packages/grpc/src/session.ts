@@ -4,18 +4,26 @@
  */
 /// <reference path="./ws.d.ts" />
 import { WebSocket } from 'ws'
+import type { Client } from './client.ts'
 import { quorate } from './generated/session.js'
+import { statusOfFailure } from './guard.ts'
 import { refusalOf } from './refusal.ts'
 import { Code, type Status } from './status.ts'
-import { connectionOf, type Upstream, urlOf } from './upstream.ts'
+import { connectionOf, type Link, textOf, urlOf } from './upstream.ts'
+import { CLIENT_HEADER, PORT_ITSELF } from './vouch.ts'
 
 const { ClientMessage, ServerMessage } = quorate.session
 
 /** Bytes of a call's answers that may be on their way. */
 const WINDOW_BYTES = 256 * 1024
-/** Bytes of requests after which a message leaves. The server takes 8 MiB, a request has 2. */
-const MESSAGE_BYTES = 4 * 1024 * 1024
-/** The server takes 4096 calls and 1024 logins. Some of those that are over here are not there. */
+/**
+ * A message is sent once it has this many bytes. The server closes the session above 8 MiB; one
+ * call adds up to 2 MiB of request, and up to 2 MiB of `told`.
+ */
+const MESSAGE_BYTES = 3 * 1024 * 1024
+/** Upper bound for the encoding of one call, login, request or cancel, without its payload. */
+const PART_BYTES = 96
+/** The server takes 4096 calls and 1024 logins. */
 const MAX_CALLS = 4000
 const MAX_LOGINS = 1000
 const OPEN_MS = 10_000
@@ -23,6 +31,13 @@ const OPEN_MS = 10_000
 const SILENCE_MS = 15_000
 
 export type Request = Omit<quorate.session.Call.$Properties, 'id' | 'login'>
+
+/** The client that a call is made for. */
+export interface Caller {
+  readonly client: Client
+  /** Returns the token for a call that starts now. Empty if there is none. */
+  readonly token: () => string
+}
 
 /** Who waits for the answers to a call. */
 export interface Listener {
@@ -36,11 +51,14 @@ export interface Listener {
   readonly onDrain?: () => void
   /** The session is over. `isUndone`: nothing was done; else nobody knows. */
   readonly onCut: (isUndone: boolean) => void
+  /** Another of these callbacks has thrown, and the call was cancelled. Must not throw. */
+  readonly onFailure: (status: Status) => void
 }
 
 /** Guards the calls that are open in one session, and what has not left yet. */
 export class Session {
   readonly #socket: WebSocket
+  readonly #link: Link
   readonly #calls = new Map<number, Listener>()
   readonly #logins = new Map<string, number>()
   #last = 0
@@ -51,7 +69,8 @@ export class Session {
   #message = emptyMessage()
   #bytes = 0
 
-  private constructor(socket: WebSocket, ended: () => void) {
+  private constructor(socket: WebSocket, link: Link, ended: (session: Session) => void) {
+    this.#link = link
     this.#socket = socket
     this.#watchdog = setInterval(() => this.#look(), SILENCE_MS)
     this.#watchdog.unref()
@@ -62,10 +81,10 @@ export class Session {
     socket.on('close', () => {
       this.#isEnding = true
       clearInterval(this.#watchdog)
-      ended()
-      const calls = [...this.#calls.values()]
+      ended(this)
+      const calls = [...this.#calls]
       this.#calls.clear()
-      for (const call of calls) call.onCut(false)
+      for (const [id, call] of calls) this.#notify(id, call, () => call.onCut(false))
     })
     this.#message.hello = { version: 1, window: WINDOW_BYTES }
     this.#flush()
@@ -73,44 +92,38 @@ export class Session {
 
   /**
    * Opens a session for a caller with this token. `ended` is called once, when it is over.
-   * Throws a RefusedError, or what keeps the cluster from being reached.
+   * Throws a StatusError, or what keeps the cluster from being reached.
    */
-  static open(upstream: Upstream, token: string, ended: () => void): Promise<Session> {
+  static open(link: Link, token: string, ended: (session: Session) => void): Promise<Session> {
+    const { upstream } = link
+    const assertion = link.assertion(PORT_ITSELF)
     const socket = new WebSocket(urlOf(upstream, '/v3/session'), {
       ...connectionOf(upstream),
-      headers: { ...upstream.headers, ...(token !== '' && { authorization: token }) },
+      headers: {
+        ...upstream.headers,
+        ...(token !== '' && { authorization: token }),
+        ...(assertion !== '' && { [CLIENT_HEADER]: assertion }),
+      },
       handshakeTimeout: OPEN_MS,
       perMessageDeflate: false,
       // It hides what a script sends from proxies that may mistake it for HTTP. This is no script.
       generateMask: (mask) => mask.fill(0),
     })
     return new Promise((resolve, reject) => {
-      socket.once('error', reject)
-      socket.once('unexpected-response', (_, answer) => {
-        let body = ''
-        answer.setEncoding('utf8')
-        answer.on('data', (text: string) => {
-          body += text
-        })
-        answer.once('close', () => reject(refusalOf(answer.statusCode ?? 0, body)))
+      // Once the socket is open, its close event follows every error.
+      socket.on('error', reject)
+      socket.once('unexpected-response', (_, response) => {
+        textOf(response)
+          .then((body) => reject(refusalOf(response.statusCode ?? 0, body)), reject)
+          .finally(() => socket.terminate())
       })
-      socket.once('open', () => {
-        socket.off('error', reject)
-        // Its close event follows.
-        socket.on('error', () => {})
-        resolve(new Session(socket, ended))
-      })
+      socket.once('open', () => resolve(new Session(socket, link, ended)))
     })
   }
 
-  /** Whether it takes one more call of whoever has this token. */
-  hasRoom(token: string): boolean {
-    return (
-      !this.#isEnding &&
-      !this.#isRetired &&
-      this.#calls.size < MAX_CALLS &&
-      (this.#logins.has(token) || this.#logins.size < MAX_LOGINS)
-    )
+  /** Whether it takes one more call. */
+  get hasRoom(): boolean {
+    return !this.#isEnding && !this.#isRetired && this.#calls.size < MAX_CALLS
   }
 
   /** Bytes that the cluster has not taken. */
@@ -119,11 +132,14 @@ export class Session {
   }
 
   /** Begins a call; its id. */
-  call(request: Request, token: string, listener: Listener): number {
+  call(request: Request, caller: Caller, listener: Listener): number {
+    // The server reads a message's calls before its cancels, so it still counts cancelled calls.
+    if (this.#calls.size + this.#message.cancels.length >= MAX_CALLS) this.#flush()
+    const login = this.#login(caller)
     const id = ++this.#last
     this.#calls.set(id, listener)
-    this.#message.calls.push({ ...request, id, login: this.#login(token) })
-    this.#sendSoon(request.request?.length ?? 0)
+    this.#message.calls.push({ ...request, id, login })
+    this.#sendSoon((request.request?.length ?? 0) + (request.told?.length ?? 0))
     return id
   }
 
@@ -156,21 +172,32 @@ export class Session {
 
   /** Cuts all calls. */
   close(): void {
+    this.#isEnding = true
     this.#socket.terminate()
   }
 
-  #login(token: string): number {
-    const known = this.#logins.get(token)
+  #login(caller: Caller): number {
+    const token = caller.token()
+    const { address } = caller.client
+    const key = `${address} ${token}`
+    const known = this.#logins.get(key)
     if (known !== undefined) return known
+    if (this.#logins.size >= MAX_LOGINS) {
+      // Login numbers are reused. Calls that the server has read keep the login they began with.
+      this.#flush()
+      this.#logins.clear()
+    }
     const login = this.#logins.size + 1
-    this.#logins.set(token, login)
-    this.#message.logins.push({ login, token })
+    const client = this.#link.assertion(address)
+    this.#logins.set(key, login)
+    this.#message.logins.push({ login, token, client })
+    this.#sendSoon(Buffer.byteLength(token) + client.length)
     return login
   }
 
   #sendSoon(bytes: number): void {
     if (this.#bytes === 0) setImmediate(() => this.#flush())
-    this.#bytes += bytes + 1
+    this.#bytes += bytes + PART_BYTES
     if (this.#bytes >= MESSAGE_BYTES) this.#flush()
   }
 
@@ -179,38 +206,64 @@ export class Session {
     this.#bytes = 0
     const message = this.#message
     this.#message = emptyMessage()
-    if (this.#socket.readyState === WebSocket.OPEN)
+    if (this.#socket.readyState !== WebSocket.OPEN) return
+    // A call that is cancelled before it is sent costs the cluster nothing.
+    if (message.cancels.length > 0)
+      message.calls = message.calls.filter(({ id }) => this.#calls.has(id ?? 0))
+    try {
       this.#socket.send(ClientMessage.encode(message).finish())
+    } catch (error) {
+      this.#break(error)
+    }
+  }
+
+  /** Closes a session that can no longer be trusted. Its calls are retried in another one. */
+  #break(error: unknown): void {
+    statusOfFailure(error)
+    this.close()
   }
 
   #onMessage(data: Buffer): void {
-    const { answers, drain } = ServerMessage.decode(data)
-    if (drain) {
-      this.#isEnding = true
-      for (const call of this.#calls.values()) call.onDrain?.()
+    try {
+      const { answers, drain } = ServerMessage.decode(data)
+      if (drain) {
+        this.#isEnding = true
+        for (const [id, call] of this.#calls) this.#notify(id, call, () => call.onDrain?.())
+      }
+      for (const answer of answers) {
+        const id = answer.call ?? 0
+        const call = this.#calls.get(id)
+        if (call !== undefined) this.#notify(id, call, () => this.#onAnswer(id, call, answer))
+      }
+    } catch (error) {
+      this.#break(error)
     }
-    for (const answer of answers) this.#onAnswer(answer)
   }
 
-  #onAnswer(answer: quorate.session.Answer.$Shape): void {
-    const { call: id, message, partial, more, code, text, unknown, timing } = answer
-    const call = this.#calls.get(id ?? 0)
-    if (call === undefined) return
+  /** Runs a callback of one call. If it throws, only that call ends. */
+  #notify(id: number, call: Listener, callback: () => void): void {
+    try {
+      callback()
+    } catch (error) {
+      this.cancel(id)
+      call.onFailure(statusOfFailure(error))
+    }
+  }
+
+  #onAnswer(id: number, call: Listener, answer: quorate.session.Answer.$Shape): void {
+    const { message, partial, more, code, text, unknown, timing } = answer
     if (timing) call.onTiming?.(timing)
     if (more || (message && message.length > 0)) call.onMessage(message ?? NOTHING, !partial)
-    if (more || partial) return
-    this.#calls.delete(id ?? 0)
+    if (more || partial || !this.#calls.delete(id)) return
     // It came when the session took no more calls.
-    if (code === Code.Unavailable && this.#isEnding) call.onCut(!unknown)
-    else call.onEnd({ code: code ?? 0, text: text ?? '' }, unknown ?? false)
+    const isCut = code === Code.Unavailable && this.#isEnding
     this.#closeIfSpent()
+    if (isCut) call.onCut(!unknown)
+    else call.onEnd({ code: code ?? 0, text: text ?? '' }, unknown ?? false)
   }
 
-  /** It takes no new calls or logins, and nobody calls: such sessions would pile up. */
   #closeIfSpent(): void {
-    if (this.#calls.size > 0 || (this.#logins.size < MAX_LOGINS && !this.#isRetired)) return
-    this.#isEnding = true
-    this.close()
+    if (this.#isRetired && this.#calls.size === 0) this.close()
   }
 
   #look(): void {

@@ -1,6 +1,9 @@
+import { STATUS_CODES } from 'node:http'
+
 /** gRPC's status codes that this server gives itself; the others come from the cluster. */
 export const Code = {
   OK: 0,
+  Unknown: 2,
   InvalidArgument: 3,
   DeadlineExceeded: 4,
   NotFound: 5,
@@ -28,6 +31,26 @@ export interface Status {
 
 export const OK: Status = { code: Code.OK, text: '' }
 export const LATE: Status = { code: Code.DeadlineExceeded, text: 'context deadline exceeded' }
+
+/** What a client hears whose stream was cut; it opens another one. */
+export const STOPPED: Status = { code: Code.Unavailable, text: 'etcdserver: server stopped' }
+
+/** An expected failure of a call, with the status that its client receives. */
+export class StatusError extends Error {
+  readonly status: Status
+
+  constructor(status: Status) {
+    super(status.text)
+    this.status = status
+  }
+}
+
+/** The line that ends a JSON stream with an error, as etcd's gateway writes it. */
+export function streamError({ code, text }: Status): string {
+  const status = httpStatus(code)
+  const [grpc_code, http_code, http_status] = [code, status, STATUS_CODES[status] ?? '']
+  return `${JSON.stringify({ error: { grpc_code, http_code, message: text, http_status, code } })}\n`
+}
 
 /** An HTTP/2 header takes printable ASCII: all else of a text is percent-encoded, as UTF-8. */
 export function encodeText(text: string): string {

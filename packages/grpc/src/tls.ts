@@ -3,6 +3,7 @@ import { constants, createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
+import { guard } from './guard.ts'
 import { revokedSerials, serialOf } from './revoked.ts'
 
 /** Paths of files. A file that changes counts from the next connection on. */
@@ -66,12 +67,15 @@ export class SecurePort {
     })
     this.#server.on('secureConnection', (socket) => {
       socket.on('error', () => socket.destroy())
-      const refusal = requestCert ? this.#refusal(socket) : null
-      if (refusal === null) serve(socket)
-      else {
-        this.#onRefused(refusal)
-        socket.destroy()
+      const admit = (): void => {
+        const refusal = requestCert ? this.#refusal(socket) : null
+        if (refusal === null) serve(socket)
+        else {
+          this.#onRefused(refusal)
+          socket.destroy()
+        }
       }
+      guard(admit, () => socket.destroy())()
     })
     this.#server.on('tlsClientError', (error: Error & { reason?: string }, socket) => {
       this.#onRefused(String(socket.authorizationError ?? error.reason ?? error.message))
@@ -138,7 +142,7 @@ export class SecurePort {
  * Empty: it has none.
  */
 export function commonName(socket: TLSSocket): string {
-  const { CN = '' } = socket.getPeerCertificate().subject as { CN?: string | string[] }
+  const { CN = '' } = (socket.getPeerCertificate()?.subject ?? {}) as { CN?: string | string[] }
   return [CN].flat().at(-1) ?? ''
 }
 
@@ -146,8 +150,12 @@ export function commonName(socket: TLSSocket): string {
 function stateOf(files: TlsFiles): string {
   return Object.values(files)
     .map((file) => {
-      const { ino, mtimeMs, size } = statSync(file, { throwIfNoEntry: false }) ?? {}
-      return `${ino} ${mtimeMs} ${size}`
+      try {
+        const { ino, mtimeMs, size } = statSync(file)
+        return `${ino} ${mtimeMs} ${size}`
+      } catch {
+        return 'unreadable'
+      }
     })
     .join()
 }

@@ -1,9 +1,10 @@
 /** How the cluster behind this server is reached. */
-import { request as httpRequest } from 'node:http'
-import { request as httpsRequest } from 'node:https'
+import { Agent, type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
 import { connect, isIP, type NetConnectOpts, Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
+import type { Client } from './client.ts'
 import { Code, type Status } from './status.ts'
+import { CLIENT_HEADER, type Vouching } from './vouch.ts'
 
 export interface Upstream {
   /** Of the cluster, as `http://127.0.0.1:2379` or `https://worker/clusters/prod`. */
@@ -19,6 +20,13 @@ export interface Upstream {
 /** How long a connection is tried, and how often. */
 const REACH_MS = 5000
 const RETRY_MS = 20
+/** So long a connection to the cluster is kept that nobody needs: workerd ends it after 15 s. */
+const IDLE_MS = 10_000
+/** Idle connections that are kept for reuse. */
+const MAX_IDLE = 32
+/** Timeout of `post`, in milliseconds. */
+const POST_MS = 60_000
+const MAX_TEXT_CHARS = 64 * 1024
 
 /** The URL of a path of the cluster. */
 export function urlOf({ url }: Upstream, path: string): URL {
@@ -50,7 +58,7 @@ export function connectionOf({ socketPath, ca }: Upstream) {
  * A connection for HTTP/1.1. A cluster that is just starting again is waited for: nothing has been
  * sent, so nothing is lost. Throws what keeps it from being reached.
  */
-export async function reach(upstream: Upstream): Promise<Socket> {
+async function reach(upstream: Upstream): Promise<Socket> {
   const giveUpAt = Date.now() + REACH_MS
   for (;;) {
     try {
@@ -76,7 +84,7 @@ function opened({ url, socketPath, ca }: Upstream): Promise<Socket> {
         ...(isIP(host) === 0 && { servername: host }),
         ...(ca !== undefined && { ca }),
       })
-    : new PlainSocket({ allowHalfOpen: true }).connect({
+    : new PlainSocket().connect({
         ...(socketPath === undefined ? { host, port } : { path: socketPath }),
         noDelay: true,
       } as NetConnectOpts)
@@ -103,31 +111,78 @@ class PlainSocket extends Socket {
   }
 }
 
-/** POSTs JSON. Throws what keeps the cluster from being reached. */
-export function post(
-  upstream: Upstream,
-  path: string,
-  body: unknown,
-  signal: AbortSignal,
-): Promise<{ readonly status: number; readonly body: string }> {
-  const url = urlOf(upstream, path)
-  const { headers = {} } = upstream
-  const request = url.protocol === 'https:' ? httpsRequest : httpRequest
-  return new Promise((resolve, reject) => {
-    const asked = request(
-      url,
-      { method: 'POST', signal, headers, ...connectionOf(upstream) },
-      (answer) => {
-        let text = ''
-        answer.setEncoding('utf8')
-        answer.on('data', (piece: string) => {
-          text += piece
-        })
-        answer.once('end', () => resolve({ status: answer.statusCode ?? 0, body: text }))
-        answer.once('error', reject)
-      },
-    )
-    asked.once('error', reject)
-    asked.end(JSON.stringify(body))
-  })
+/** The way to the cluster: its address, the port's credentials, and pooled HTTP connections. */
+export class Link {
+  readonly upstream: Upstream
+  readonly #vouching: Vouching | null
+  readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_MS, maxFreeSockets: MAX_IDLE })
+
+  /** `vouching` is null if the port does not know the cluster's secret. */
+  constructor(upstream: Upstream, vouching: Vouching | null = null) {
+    this.upstream = upstream
+    this.#vouching = vouching
+    this.#agent.createConnection = (_, done) => {
+      reach(upstream).then(
+        (socket) => done?.(null, socket),
+        (error: Error) => done?.(error, new Socket()),
+      )
+      return null
+    }
+  }
+
+  /** The signed form of a client's address. Empty without the cluster's secret. */
+  assertion(address: string): string {
+    return this.#vouching?.address(address) ?? ''
+  }
+
+  /** Starts a request on behalf of a client. Throws if HTTP/1.1 cannot express it. */
+  request(
+    method: string,
+    path: string,
+    headers: readonly (readonly [name: string, value: string])[],
+    { address }: Client,
+  ): ClientRequest {
+    const assertion = this.assertion(address)
+    return httpRequest({
+      agent: this.#agent,
+      method,
+      path: `${this.upstream.url.pathname.replace(/\/+$/, '')}${path}`,
+      headers: [...headers.flat(), ...(assertion === '' ? [] : [CLIENT_HEADER, assertion])],
+    })
+  }
+
+  /** POSTs JSON on behalf of a client. Rejects if the cluster cannot be reached. */
+  post(path: string, body: unknown, client: Client): Promise<{ status: number; body: string }> {
+    const { url, headers } = this.upstream
+    const bytes = Buffer.from(JSON.stringify(body))
+    const all = { ...headers, host: url.host, 'content-length': String(bytes.length) }
+    return new Promise((resolve, reject) => {
+      const request = this.request('POST', path, Object.entries(all), client)
+      const timer = setTimeout(() => request.destroy(new Error('no response in time')), POST_MS)
+      request.on('error', reject).once('response', (response) => {
+        textOf(response).then((body) => resolve({ status: response.statusCode ?? 0, body }), reject)
+      })
+      request.once('close', () => {
+        clearTimeout(timer)
+        // Node emits no error if the cluster switches protocols unasked.
+        setImmediate(reject, 'it closed the connection')
+      })
+      request.end(bytes)
+    })
+  }
+
+  close(): void {
+    this.#agent.destroy()
+  }
+}
+
+/** Reads a short response body. Rejects if it is cut off or too long. */
+export async function textOf(response: IncomingMessage): Promise<string> {
+  let text = ''
+  for await (const piece of response.setEncoding('utf8')) {
+    text += piece
+    if (text.length > MAX_TEXT_CHARS)
+      throw new Error(`its response is longer than ${MAX_TEXT_CHARS} characters`)
+  }
+  return text
 }

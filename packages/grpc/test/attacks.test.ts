@@ -11,8 +11,11 @@ import { Worker } from 'node:worker_threads'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { quorate } from '../src/generated/session.js'
-import { createOpenPort, passOn } from '../src/port.ts'
+import { openPort } from '../src/index.ts'
+import { createOpenPort } from '../src/port.ts'
+import { Relay } from '../src/relay.ts'
 import { GrpcServer, type Handler } from '../src/server.ts'
+import { Link } from '../src/upstream.ts'
 import { Client, frame } from './client.ts'
 import { portBefore } from './fake.ts'
 
@@ -23,9 +26,9 @@ const echo: Handler = (call) => {
     answered = answered.then(() => sleep(Math.random() * 5)).then(answer)
   }
   call.serve({
+    kind: 'duplex',
     onMessage: (message) => later(() => call.send(message)),
     onHalfClose: () => later(() => call.end()),
-    onCancel: () => {},
   })
 }
 
@@ -37,9 +40,10 @@ async function served(): Promise<number> {
   await new Promise<void>((resolve) => behind.listen(0, '127.0.0.1', resolve))
   const grpc = new GrpcServer({ Test: { Echo: echo } })
   const url = new URL(`http://127.0.0.1:${(behind.address() as AddressInfo).port}`)
+  const relay = new Relay(new Link({ url }), () => null, async () => null)
   const port = createOpenPort(
     (socket) => grpc.accept(socket),
-    (socket) => passOn({ url }, socket),
+    (socket) => relay.accept(socket),
   )
   await new Promise<void>((resolve) => port.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => {
@@ -66,13 +70,10 @@ test('a refusal arrives though its request is still coming', async () => {
   const behind = new Worker(REFUSING, { eval: true, workerData: path })
   await once(behind, 'message')
   const url = new URL('http://127.0.0.1')
-  const port = createOpenPort(
-    () => {},
-    (socket) => passOn({ url, socketPath: path }, socket),
-  )
+  const { server: port, close } = openPort({ url, socketPath: path })
   await new Promise<void>((resolve) => port.listen(0, '127.0.0.1', resolve))
   onTestFinished(async () => {
-    port.close()
+    close()
     await behind.terminate()
   })
   for (let i = 0; i < 10; i++) {
@@ -82,7 +83,7 @@ test('a refusal arrives though its request is still coming', async () => {
     socket.on('data', (bytes) => {
       answer += bytes
     })
-    socket.write('GET / HTTP/1.1\r\nX: a')
+    socket.write('POST / HTTP/1.1\r\nConnection: close\r\nContent-Length: 9999\r\n\r\na')
     await sleep(10)
     socket.write('a'.repeat(1000))
     // This process gets no turn until more of the request and all of the answer are there.
@@ -169,14 +170,12 @@ test('a call that logs in is read no further until that is answered', async () =
   expect(asked).toBe(1)
 })
 
-test('the health of the port is watched by one request, as many as its client may send', async () => {
+test('a health watch takes one request, however many its client sends', async () => {
   const { port } = await portBefore(createCluster())
   const client = new Client(`http://127.0.0.1:${port}`)
   onTestFinished(() => client.close())
   const watch = client.begin('/grpc.health.v1.Health/Watch')
   for (let i = 0; i < 100; i++) watch.send(Buffer.alloc(0))
-  await watch.has(1)
-  // It has read all of them by then.
-  await client.call('/grpc.health.v1.Health/Check', Buffer.alloc(0))
-  expect(watch.messages.length).toBe(1)
+  expect(await watch.ended).toMatchObject({ code: 13 })
+  expect(watch.messages).toEqual([])
 })

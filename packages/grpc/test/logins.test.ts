@@ -7,10 +7,12 @@ import { WebSocketServer } from 'ws'
 import { Cluster } from '../src/cluster.ts'
 import { quorate } from '../src/generated/session.js'
 import { openPort } from '../src/index.ts'
-import type { Session } from '../src/session.ts'
+import type { Caller, Session } from '../src/session.ts'
+import { Link } from '../src/upstream.ts'
 import { Client, frame } from './client.ts'
 
 const { ClientMessage, ServerMessage } = quorate.session
+const CLIENT = { address: '192.0.2.1', network: '192.0.2.1' }
 const PATIENT = { timeout: 10_000 }
 
 /** Answers every call of every session at once. */
@@ -30,14 +32,22 @@ async function answering(): Promise<{ readonly server: Server; readonly open: Se
   return { server, open }
 }
 
-const ended = (session: Session, token: string) =>
-  new Promise((resolve) => {
-    session.call({ method: 1 }, token, {
-      onMessage: () => {},
-      onEnd: ({ code }) => resolve(code),
-      onCut: () => resolve('cut'),
-    })
+const callerOf = (token: string): Caller => ({ client: CLIENT, token: () => token })
+
+/** Makes a call, and resolves with its session and its code. */
+function call(cluster: Cluster, token: string, alone = false) {
+  const wish = { alone, giveUpAt: Date.now() + 30_000, signal: new AbortController().signal }
+  return new Promise<{ session: Session; code: number }>((resolve, reject) => {
+    const begin = (session: Session) =>
+      session.call({ method: 1 }, callerOf(token), {
+        onMessage: () => {},
+        onEnd: ({ code }) => resolve({ session, code }),
+        onCut: reject,
+        onFailure: reject,
+      })
+    cluster.withSession(callerOf(token), wish, begin).catch(reject)
   })
+}
 
 const NO = JSON.stringify({ code: 16, message: 'etcdserver: invalid auth token' })
 
@@ -62,7 +72,7 @@ async function guarded(...good: readonly string[]) {
 /** Many callers at once, each with a token of his own that is no good. */
 function strangers(cluster: Cluster): Promise<unknown> {
   const begun = Array.from({ length: 200 }, (_, i) =>
-    cluster.openSession(`bad ${i}`, Date.now() + 5000),
+    call(cluster, `bad ${i}`),
   )
   return Promise.allSettled(begun)
 }
@@ -72,7 +82,7 @@ function urlOf(server: NetServer): URL {
 }
 
 function clusterOf(server: Server): Cluster {
-  const cluster = new Cluster({ url: urlOf(server) })
+  const cluster = new Cluster(new Link({ url: urlOf(server) }))
   onTestFinished(() => {
     cluster.close()
     server.close()
@@ -83,51 +93,50 @@ function clusterOf(server: Server): Cluster {
 test('a call that wants a session to itself has one, for as long as it takes', async () => {
   const { server, open } = await answering()
   const cluster = clusterOf(server)
-  const shared = await cluster.openSession('', Date.now() + 5000)
-  const own = await cluster.openSession('', Date.now() + 5000, { alone: true })
-  expect(own).not.toBe(shared)
-  const call = ended(own, '')
-  own.retire()
-  expect([own.hasRoom(''), await call]).toEqual([false, 0])
+  const shared = await call(cluster, '')
+  const own = await call(cluster, '', true)
+  expect(own.session).not.toBe(shared.session)
+  expect([own.session.hasRoom, own.code]).toEqual([false, 0])
   await expect.poll(() => open.size, PATIENT).toBe(1)
-  expect(cluster.session('')).toBe(shared)
+  expect(cluster.session()).toBe(shared.session)
 })
 
-test('sessions that take no more logins are closed when nobody calls', async () => {
+test('any number of tokens share one session', async () => {
   const { server, open } = await answering()
   const cluster = clusterOf(server)
+  const sessions = new Set<Session>()
   for (let i = 0; i < 3500; i += 100) {
-    const codes = Array.from({ length: 100 }, async (_, j) => {
-      const token = `token ${i + j}`
-      return ended(await cluster.openSession(token, Date.now() + 5000), token)
-    })
-    expect(new Set(await Promise.all(codes))).toEqual(new Set([0]))
+    const calls = Array.from({ length: 100 }, (_, j) => call(cluster, `token ${i + j}`))
+    for (const { session, code } of await Promise.all(calls)) {
+      expect(code).toBe(0)
+      sessions.add(session)
+    }
   }
-  await expect.poll(() => open.size, PATIENT).toBe(1)
+  expect([sessions.size, open.size]).toEqual([1, 1])
 })
 
 test('bad tokens keep nobody waiting where a session needs none', async () => {
   const { cluster, tried } = await guarded('')
   const bad = strangers(cluster)
-  await cluster.openSession('good', Date.now() + 5000)
+  await call(cluster, 'good')
   await bad
   expect(tried).toEqual([''])
 })
 
 test('nor where it needs one, once a good one has come', async () => {
   const { cluster, open, tried } = await guarded('good')
-  const first = await cluster.openSession('good', Date.now() + 5000)
-  first.retire()
+  const first = await call(cluster, 'good')
+  first.session.retire()
   await expect.poll(() => open.size, PATIENT).toBe(0)
   const bad = strangers(cluster)
-  await cluster.openSession('good', Date.now() + 5000)
+  await call(cluster, 'good')
   await bad
   expect(tried).toEqual(['', 'good', 'good'])
 })
 
 test('before that a few are tried at a time', async () => {
   const { cluster, open } = await guarded('good')
-  const many = Array.from({ length: 200 }, () => cluster.openSession('good', Date.now() + 5000))
+  const many = Array.from({ length: 200 }, () => call(cluster, 'good'))
   await Promise.all(many)
   expect(open.size).toBeLessThan(20)
 })
@@ -147,7 +156,7 @@ test.each([
   const path = '/etcdserverpb.KV/Range'
   const calls = Array.from({ length: 200 }, (_, i) => client.begin(path, { token: `bad ${i}` }))
   for (const { stream } of calls) stream.write(frame(Buffer.alloc(0)))
-  // Sixteen more are tried every 5 ms: a fast machine has tried a hundred between two usual looks.
+  // Eight more are tried every 5 ms: a fast machine has tried a hundred between two usual looks.
   await expect.poll(() => tried.length, { ...PATIENT, interval: 1 }).toBeGreaterThan(10)
   for (const { stream } of calls) stream.close(code)
   expect(await client.call(path, Buffer.alloc(0), { token: 'good' })).toMatchObject({ code: 0 })

@@ -1,0 +1,233 @@
+/** One HTTP request that the port relays to the cluster, and its response. */
+import type { ClientRequest, IncomingMessage } from 'node:http'
+import type { Socket } from 'node:net'
+import type { Readable, Writable } from 'node:stream'
+import { guard, statusOfFailure } from './guard.ts'
+import { reset } from './port.ts'
+import type { Peer } from './server.ts'
+import { REQUESTS, STREAMS } from './slots.ts'
+import { STOPPED, type Status, streamError } from './status.ts'
+import { isHere, type Link, unreachable } from './upstream.ts'
+import { CLIENT_HEADER } from './vouch.ts'
+
+/** Headers that speak of a connection, and not of what is asked. */
+const OF_CONNECTION: ReadonlySet<string> = new Set([
+  'connection',
+  'expect',
+  'http2-settings',
+  'keep-alive',
+  'proxy-connection',
+  'te',
+  'trailer',
+  'transfer-encoding',
+  'upgrade',
+])
+/** Paths whose response is a stream, or waits for other clients. */
+const OPEN_ENDED = /\/v3\/(watch|lease\/keepalive|lock\/lock|election\/(campaign|observe))(\?|$)/
+/**
+ * workerd closes a connection if it has responded without reading a large body. A connection that
+ * carried more than this is not reused, so that the close cannot hit another client's request.
+ */
+const MAX_REUSED_BYTES = 32 * 1024
+const NEWLINE = 10
+
+export type Header = readonly [name: string, value: string]
+
+/** Why a request for this path is not passed on, as plain text; null: it is. */
+export type RefusalOf = (path: string, peer: Peer) => Promise<string | null>
+
+/** A client's request, by HTTP/1.1 or HTTP/2. */
+export interface Request {
+  readonly method: string
+  readonly path: string
+  readonly headers: readonly Header[]
+  readonly peer: Peer
+  readonly body: Readable
+  /** It comes in pieces, whose end alone says how long it is. */
+  readonly isChunked: boolean
+  /** Closed when the client is gone, or has all of it. */
+  readonly response: Writable
+  /** Sends the status and headers. */
+  readonly respond: (status: number, headers: readonly Header[]) => void
+  /** Set if the client asks for a WebSocket. Called when the cluster has accepted it. */
+  readonly onUpgrade?: (response: IncomingMessage, server: Socket, head: Buffer) => void
+}
+
+/** Holds a slot and a connection to the cluster until the client's response is closed. */
+export class Exchange {
+  readonly #link: Link
+  readonly #request: Request
+  readonly #isStream: boolean
+  readonly #gone = new AbortController()
+  #upstream: ClientRequest | null = null
+  #from: IncomingMessage | null = null
+  #hasResponded = false
+  #isBetweenLines = true
+  readonly #abort = (): void => void this.#request.response.destroy(new Error('relay aborted'))
+
+  constructor(link: Link, request: Request) {
+    this.#link = link
+    this.#request = request
+    this.#isStream = request.onUpgrade !== undefined || OPEN_ENDED.test(request.path)
+  }
+
+  start(refusalOf: RefusalOf): void {
+    this.#request.response.once(
+      'close',
+      guard(() => this.#disconnect(), this.#abort),
+    )
+    this.#send(refusalOf)
+      .catch((error: unknown) => {
+        if (!this.#gone.signal.aborted) this.#fail(statusOfFailure(error))
+      })
+      .catch(this.#abort)
+  }
+
+  /** Ends a request that would not end by itself, with a retryable error if possible. */
+  endIfStream(): void {
+    if (this.#isStream) guard(() => this.#stop(), this.#abort)()
+  }
+
+  #stop(): void {
+    const { response } = this.#request
+    if (response.writableEnded) return
+    const from = this.#from
+    if (!this.#hasResponded) this.#fail(STOPPED)
+    else if (from?.headers['content-length'] !== undefined) return
+    else if (from === null || from.headers['content-encoding'] || !this.#isBetweenLines)
+      this.#abort()
+    else {
+      from.unpipe(response)
+      response.end(streamError(STOPPED))
+    }
+    this.#disconnect()
+  }
+
+  async #send(refusalOf: RefusalOf): Promise<void> {
+    const { method, path, peer, body, response, onUpgrade } = this.#request
+    const { signal } = this.#gone
+    // By HTTP/2 its body may be longer than it says, and it has no path.
+    const refusal = method === 'CONNECT' ? 'quorate: no proxy is here' : await refusalOf(path, peer)
+    if (refusal !== null) return this.#reject(refusal)
+    const release = await (this.#isStream ? STREAMS : REQUESTS).acquire(peer.client, signal)
+    if (signal.aborted) return release()
+    response.once('close', release)
+    const upstream = this.#open()
+    // HTTP/2 can say what HTTP/1.1 can't.
+    if (upstream === null) return this.#reject('quorate: the request is not well formed')
+    this.#upstream = upstream
+    upstream.on(
+      'error',
+      guard((error) => this.#fail(unreachable(error)), this.#abort),
+    )
+    upstream.once(
+      'response',
+      guard((from) => this.#onResponse(from), this.#abort),
+    )
+    // Node emits no error if the cluster switches protocols unasked.
+    const onClose = (): void => this.#fail(unreachable('it closed the connection'))
+    upstream.once('close', guard(onClose, this.#abort))
+    if (onUpgrade === undefined) {
+      body.pipe(upstream)
+      return
+    }
+    const upgrade = (from: IncomingMessage, server: Socket, head: Buffer): void => {
+      this.#hasResponded = true
+      this.#upstream = null
+      server.on('error', () => {}).setTimeout(0)
+      response.once('close', () => reset(server))
+      onUpgrade(from, server, head)
+    }
+    upstream.once('upgrade', guard(upgrade, this.#abort)).end()
+  }
+
+  /** Returns null if Node rejects the method, the path or a header. */
+  #open(): ClientRequest | null {
+    const { method, path, peer, isChunked, onUpgrade } = this.#request
+    const { upstream } = this.#link
+    const isLocal = isHere(upstream)
+    const length = this.#request.headers.find(([name]) => /^content-length$/i.test(name))?.[1]
+    // On this machine the name that a caller uses says whether a page may be behind it, and the
+    // cluster looks at that.
+    const own: Record<string, string> = isLocal ? {} : { host: upstream.url.host }
+    if (onUpgrade) Object.assign(own, { connection: 'Upgrade', upgrade: 'websocket' })
+    // Node says by itself that the body of a POST is chunked, and not that of a GET. The cluster
+    // would take it for the next request on this connection, and each caller after that would get
+    // the answer to another one's.
+    else if (isChunked) own['transfer-encoding'] = 'chunked'
+    else if (length !== undefined || method === 'POST') own['content-length'] = length ?? '0'
+    const kept = endToEnd(this.#request.headers).filter(([name]) => {
+      const key = name.toLowerCase()
+      return key !== CLIENT_HEADER && key !== 'content-length' && !Object.hasOwn(own, key)
+    })
+    try {
+      const request = this.#link.request(
+        method,
+        path,
+        [...kept, ...Object.entries(own)],
+        peer.client,
+      )
+      if (onUpgrade || (isLocal && (isChunked || Number(length) > MAX_REUSED_BYTES)))
+        request.shouldKeepAlive = false
+      return request
+    } catch {
+      return null
+    }
+  }
+
+  #onResponse(from: IncomingMessage): void {
+    const { response, respond } = this.#request
+    if (this.#hasResponded || this.#gone.signal.aborted) return
+    this.#hasResponded = true
+    this.#from = from
+    respond(from.statusCode ?? 0, endToEnd(pairsOf(from.rawHeaders)))
+    from.once('close', () => {
+      if (!from.readableEnded && !response.writableEnded) this.#abort()
+    })
+    from.pipe(response)
+    if (this.#isStream)
+      from.on('data', (chunk: Buffer) => {
+        this.#isBetweenLines = chunk.at(-1) === NEWLINE
+      })
+  }
+
+  #disconnect(): void {
+    // Aborting creates an Error, which is too slow for every request.
+    if (!this.#from?.readableEnded) this.#gone.abort()
+    const upstream = this.#upstream
+    if (upstream !== null && !upstream.destroyed) {
+      if (upstream.socket) reset(upstream.socket)
+      upstream.destroy()
+    }
+    this.#request.body.unpipe().resume()
+  }
+
+  #reject(text: string): void {
+    this.#reply(400, [['content-type', 'text/plain; charset=utf-8']], `${text}\n`)
+  }
+
+  #fail({ code, text }: Status): void {
+    const headers: Header[] = [['content-type', 'application/json']]
+    // The cluster may have received the request.
+    if (this.#upstream?.socket) headers.push(['quorate-outcome', 'unknown'])
+    this.#reply(503, headers, JSON.stringify({ code, message: text }))
+  }
+
+  #reply(status: number, headers: readonly Header[], text: string): void {
+    const { response, respond, body } = this.#request
+    if (this.#hasResponded || response.destroyed) return
+    this.#hasResponded = true
+    respond(status, headers)
+    response.end(text)
+    body.unpipe().resume()
+  }
+}
+
+/** Turns Node's flat list of names and values into pairs. */
+export function pairsOf(raw: readonly string[]): Header[] {
+  return raw.flatMap((name, i): Header[] => (i % 2 === 0 ? [[name, raw[i + 1] ?? '']] : []))
+}
+
+function endToEnd(headers: readonly Header[]): Header[] {
+  return headers.filter(([name]) => !name.startsWith(':') && !OF_CONNECTION.has(name.toLowerCase()))
+}

@@ -1,0 +1,184 @@
+/**
+ * Bounds on what clients can make the port open to the cluster. They apply to the process, not to
+ * one port, because file descriptors do. docs/grpc.md lists them.
+ */
+import type { Client } from './client.ts'
+import { Code, StatusError } from './status.ts'
+
+interface Bounds {
+  /** What is counted, for the error message. */
+  readonly name: string
+  readonly perConnection: number
+  readonly perAddress: number
+  readonly total: number
+  /** How long `acquire` waits for a slot, in milliseconds. */
+  readonly waitMs: number
+}
+
+/** Frees a slot. Calling it again has no effect. */
+export type Release = () => void
+
+interface Queue {
+  used: number
+  /** In order of arrival. */
+  readonly waiting: Set<() => void>
+}
+
+/**
+ * A semaphore with three levels: connection, address and total. A caller queues at a level only
+ * after it has passed the one before, so one connection or address cannot fill a shared queue.
+ */
+export class Slots {
+  readonly #bounds: Bounds
+  /** Keyed by a Client, a network, or null for the total. */
+  readonly #queues = new Map<unknown, Queue>()
+
+  constructor(bounds: Bounds) {
+    this.#bounds = bounds
+  }
+
+  /** Takes a slot without waiting. Throws a retryable StatusError if there is none. */
+  take(client: Client): Release {
+    const levels = this.#levels(client)
+    const full = levels.find(({ key, most }) => (this.#queues.get(key)?.used ?? 0) >= most)
+    if (full !== undefined) throw this.#exhausted(full)
+    for (const { key } of levels) this.#queue(key).used++
+    return this.#releaseOf(levels)
+  }
+
+  /** Waits for a slot. Rejects with a retryable StatusError after `waitMs`, or when aborted. */
+  async acquire(client: Client, signal: AbortSignal): Promise<Release> {
+    const held: Level[] = []
+    const release = this.#releaseOf(held)
+    try {
+      for (const level of this.#levels(client)) {
+        signal.throwIfAborted()
+        const queue = this.#queue(level.key)
+        if (queue.used < level.most) queue.used++
+        else if (!(await this.#turn(queue, signal))) throw this.#exhausted(level)
+        held.push(level)
+      }
+      return release
+    } catch (error) {
+      release()
+      throw error
+    }
+  }
+
+  /** Resolves with true when a slot has been handed over, with false if the wait ends first. */
+  #turn({ waiting }: Queue, signal: AbortSignal): Promise<boolean> {
+    return new Promise((resolve) => {
+      const settle = (isGranted: boolean): void => {
+        waiting.delete(grant)
+        clearTimeout(timer)
+        signal.removeEventListener('abort', giveUp)
+        resolve(isGranted)
+      }
+      const grant = (): void => settle(true)
+      const giveUp = (): void => settle(false)
+      const timer = setTimeout(giveUp, this.#bounds.waitMs)
+      signal.addEventListener('abort', giveUp)
+      waiting.add(grant)
+    })
+  }
+
+  #releaseOf(held: Level[]): Release {
+    return () => {
+      for (const { key } of held.splice(0)) {
+        const queue = this.#queue(key)
+        const [grant] = queue.waiting
+        if (grant !== undefined) grant()
+        else if (--queue.used === 0) this.#queues.delete(key)
+      }
+    }
+  }
+
+  #queue(key: unknown): Queue {
+    let queue = this.#queues.get(key)
+    if (queue === undefined) {
+      queue = { used: 0, waiting: new Set() }
+      this.#queues.set(key, queue)
+    }
+    return queue
+  }
+
+  #levels(client: Client): Level[] {
+    const { perConnection, perAddress, total } = this.#bounds
+    return [
+      { key: client, most: perConnection, scope: 'per connection' },
+      { key: client.network, most: perAddress, scope: 'per client address' },
+      { key: null, most: total, scope: 'in total' },
+    ]
+  }
+
+  #exhausted({ most, scope }: Level): StatusError {
+    const text = `quorate: too many ${this.#bounds.name} (limit: ${most} ${scope}); retry later`
+    return new StatusError({ code: Code.Unavailable, text })
+  }
+}
+
+interface Level {
+  readonly key: unknown
+  readonly most: number
+  readonly scope: string
+}
+
+/** The process's limit on open files. workerd inherits it. */
+function maxOpenFiles(): number {
+  // Otherwise the report does a reverse DNS lookup for every open socket.
+  const { report } = process as { report: NodeJS.ProcessReport & { excludeNetwork?: boolean } }
+  const { excludeNetwork = false } = report
+  report.excludeNetwork = true
+  const { userLimits } = report.getReport() as { userLimits?: { open_files?: { soft: unknown } } }
+  report.excludeNetwork = excludeNetwork
+  const limit = userLimits?.open_files?.soft
+  return typeof limit === 'number' ? limit : Number.POSITIVE_INFINITY
+}
+
+const FILES = maxOpenFiles()
+const WAIT_MS = 30_000
+
+/** Bounds that give one address half of the total. */
+function shared(total: number) {
+  return { total: Math.floor(total), perAddress: Math.floor(total / 2) }
+}
+
+/** Open gRPC calls. A session carries 4,000, so this bounds the number of shared sessions. */
+export const CALLS = new Slots({
+  name: 'open calls',
+  perConnection: 50_000,
+  ...shared(200_000),
+  waitMs: 0,
+})
+
+/** gRPC logins, and sessions that are being opened with a caller's own token. */
+export const LOGINS = new Slots({
+  name: 'concurrent logins',
+  perConnection: 8,
+  ...shared(64),
+  waitMs: WAIT_MS,
+})
+
+/** Sessions that carry a single call. */
+export const SNAPSHOTS = new Slots({
+  name: 'concurrent snapshots',
+  perConnection: 4,
+  ...shared(32),
+  waitMs: WAIT_MS,
+})
+
+/** Relayed HTTP requests that end by themselves. Each uses up to two descriptors of the port. */
+export const REQUESTS = new Slots({
+  name: 'concurrent HTTP requests',
+  perConnection: 32,
+  ...shared(Math.min(FILES / 8, 4096)),
+  waitMs: WAIT_MS,
+})
+
+/** Relayed WebSockets, HTTP streams and lock waits, which last as long as the client wants. */
+export const STREAMS = new Slots({
+  name: 'open WebSockets and HTTP streams',
+  perConnection: 250,
+  ...shared(Math.min(FILES / 3, 40_000)),
+  waitMs: 1000,
+})
