@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { quorate } from '../../packages/grpc/src/generated/session.js'
+import { Vouching } from '../../packages/grpc/src/vouch.ts'
 import { Code } from '../../src/errors.ts'
 import * as convert from '../../src/etcd/convert.ts'
 import {
@@ -18,6 +19,7 @@ import {
 import { quorate as internal } from '../../src/proto/generated/member.js'
 import { requestFromJSON } from '../../src/proto/json/protojson.ts'
 import { encodeAnswers, Method, readClientMessage } from '../../src/proto/session.ts'
+import { addressOf } from '../../src/worker/http/caller.ts'
 import type { Answer, ClientCall, RequestContext } from '../../src/worker/http/contract.ts'
 import { RequestHeaders } from '../../src/worker/http/request-headers.ts'
 import { Trace } from '../../src/worker/http/trace.ts'
@@ -34,6 +36,8 @@ type ClientMessage = quorate.session.ClientMessage.$Properties
 /** A session, and what its client was sent. */
 class Fake {
   readonly asked: ClientCall[] = []
+  /** The client address of each call. */
+  readonly addresses: (string | null)[] = []
   readonly watch = new FakeSocket()
   /** What the client has not taken of what it was sent. */
   bufferedAmount = 0
@@ -61,7 +65,8 @@ class Fake {
     }
     const never = () => Promise.reject(new Error('not here'))
     const ports = {
-      client: (_: unknown, { session }: RequestContext<Env>) => {
+      client: (_: unknown, { session, request }: RequestContext<Env>) => {
+        this.addresses.push(addressOf(request))
         this.lend = session
         return {
           call: async (call: ClientCall) => {
@@ -692,5 +697,45 @@ describe('the end', () => {
     session.hangUp()
     expect(session.watch.closed).toBe(true)
     expect(vi.getTimerCount()).toBe(0)
+  })
+})
+
+describe('assertions of a Node port', () => {
+  const SECRET = 's'.repeat(32)
+  const env = { QUORATE_GRPC_SECRET: SECRET }
+  const call = (id: number, login: number) => ({
+    id,
+    login,
+    method: Method.KV_RANGE,
+    request: range('a'),
+  })
+  /** Signatures are verified outside the fake clock. */
+  async function answered(fake: Fake, count: number): Promise<void> {
+    while (fake.answers.length < count) await vi.advanceTimersByTimeAsync(0)
+  }
+
+  it('give each call the address of its login, unless they are forged', async () => {
+    const fake = new Fake(healthy, { env })
+    for (const [i, secret] of [SECRET, 't'.repeat(32)].entries()) {
+      const client = new Vouching(secret).address('192.0.2.1')
+      fake.say({ logins: [{ login: 1, client }], calls: [call(i + 1, 1)] })
+      await answered(fake, i + 1)
+    }
+    expect(fake.addresses).toEqual(['192.0.2.1', null])
+  })
+
+  it('start no call for a certificate after their expiry, and end none that is running', async () => {
+    const fake = new Fake(healthy, { env })
+    fake.say({
+      logins: [{ login: 1, token: new Vouching(SECRET).token('ann') }],
+      calls: [call(1, 1)],
+    })
+    await answered(fake, 1)
+    expect(fake.asked[0]?.verified).toMatchObject({ user: 'ann' })
+    expect(fake.asked[0]?.verified?.expires).toBeUndefined()
+    await vi.advanceTimersByTimeAsync(601_000)
+    fake.say({ calls: [call(2, 1)] })
+    await answered(fake, 2)
+    expect(fake.refusals()[1]).toBe('2: 16 etcdserver: invalid auth token')
   })
 })

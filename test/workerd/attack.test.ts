@@ -211,8 +211,8 @@ const METHODS: readonly Try[] = [
   [upgraded('/clusters/default'), '200'],
   [request('GET /v3/watch', ['Connection: Upgrade', 'Upgrade: h2c']), '501'],
   [request('GET /v3/watch', ['Connection: Upgrade', 'Upgrade: peer']), '501'],
-  // workerd's own refusal: a Worker has no say in it.
-  ['CONNECT door.quorate.internal:80 HTTP/1.1\r\nHost: door.quorate.internal:80\r\n\r\n', '500'],
+  // The port rejects it; it never reaches workerd.
+  ['CONNECT door.quorate.internal:80 HTTP/1.1\r\nHost: door.quorate.internal:80\r\n\r\n', '400'],
 ]
 
 const SMUGGLED = `GET /v3/smuggled HTTP/1.1\r\n${HOST}\r\n\r\n`

@@ -1,7 +1,7 @@
 /** One HTTP request that the port relays to the cluster, and its response. */
 import type { ClientRequest, IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
-import type { Readable, Writable } from 'node:stream'
+import { type Readable, Transform, type Writable } from 'node:stream'
 import { guard, statusOfFailure } from './guard.ts'
 import { reset } from './port.ts'
 import type { Peer } from './server.ts'
@@ -24,6 +24,8 @@ const OF_CONNECTION: ReadonlySet<string> = new Set([
 ])
 /** Paths whose response is a stream, or waits for other clients. */
 const OPEN_ENDED = /\/v3\/(watch|lease\/keepalive|lock\/lock|election\/(campaign|observe))(\?|$)/
+/** Paths whose response is a line of JSON per message. */
+const BY_LINE = /\/v3\/(watch|lease\/keepalive|election\/observe|maintenance\/snapshot)(\?|$)/
 /**
  * workerd closes a connection if it has responded without reading a large body. A connection that
  * carried more than this is not reused, so that the close cannot hit another client's request.
@@ -62,7 +64,7 @@ export class Exchange {
   #upstream: ClientRequest | null = null
   #from: IncomingMessage | null = null
   #hasResponded = false
-  #isBetweenLines = true
+  #lines: Readable | null = null
   readonly #abort = (): void => void this.#request.response.destroy(new Error('relay aborted'))
 
   constructor(link: Link, request: Request) {
@@ -91,15 +93,14 @@ export class Exchange {
   #stop(): void {
     const { response } = this.#request
     if (response.writableEnded) return
-    const from = this.#from
     if (!this.#hasResponded) this.#fail(STOPPED)
-    else if (from?.headers['content-length'] !== undefined) return
-    else if (from === null || from.headers['content-encoding'] || !this.#isBetweenLines)
-      this.#abort()
-    else {
-      from.unpipe(response)
+    else if (this.#lines !== null) {
+      this.#lines.unpipe(response)
       response.end(streamError(STOPPED))
     }
+    // A WebSocket. Any other response that has begun is left to finish.
+    else if (this.#from === null) this.#abort()
+    else return
     this.#disconnect()
   }
 
@@ -176,7 +177,7 @@ export class Exchange {
   }
 
   #onResponse(from: IncomingMessage): void {
-    const { response, respond } = this.#request
+    const { path, response, respond } = this.#request
     if (this.#hasResponded || this.#gone.signal.aborted) return
     this.#hasResponded = true
     this.#from = from
@@ -184,11 +185,11 @@ export class Exchange {
     from.once('close', () => {
       if (!from.readableEnded && !response.writableEnded) this.#abort()
     })
-    from.pipe(response)
-    if (this.#isStream)
-      from.on('data', (chunk: Buffer) => {
-        this.#isBetweenLines = chunk.at(-1) === NEWLINE
-      })
+    const { 'content-length': length, 'content-encoding': encoding } = from.headers
+    if (BY_LINE.test(path) && length === undefined && encoding === undefined)
+      this.#lines = from.pipe(wholeLines())
+    const source = this.#lines ?? from
+    source.pipe(response)
   }
 
   #disconnect(): void {
@@ -221,6 +222,26 @@ export class Exchange {
     response.end(text)
     body.unpipe().resume()
   }
+}
+
+/** Emits each line as one chunk: some etcd clients parse each HTTP chunk as one message. */
+function wholeLines(): Transform {
+  let pieces: Buffer[] = []
+  return new Transform({
+    readableObjectMode: true,
+    readableHighWaterMark: 1,
+    transform(chunk: Buffer, _, done) {
+      let start = 0
+      for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
+        this.push(Buffer.concat([...pieces, chunk.subarray(start, end + 1)]))
+        pieces = []
+        start = end + 1
+      }
+      if (start < chunk.length) pieces.push(chunk.subarray(start))
+      done()
+    },
+    flush: (done) => done(null, pieces.length > 0 ? Buffer.concat(pieces) : undefined),
+  })
 }
 
 /** Turns Node's flat list of names and values into pairs. */

@@ -2,7 +2,13 @@
  * Relays the HTTP requests that no session carries. They are passed on one by one, so that each
  * names its client's address, counts toward the limits, and can finish during a shutdown.
  */
-import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http'
+import {
+  createServer,
+  type IncomingMessage,
+  type Server,
+  ServerResponse,
+  STATUS_CODES,
+} from 'node:http'
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import { isGone } from './call.ts'
@@ -17,7 +23,7 @@ import type { Link } from './upstream.ts'
 const MAX_HEADER_BYTES = 128 * 1024
 /** Node parses pipelined requests without backpressure. Beyond this the connection is closed. */
 const MAX_PIPELINED = 1024
-const NO_PROXY = 'HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n'
+const REQUEST_LINE = /^[A-Za-z]+ \S+ HTTP\/1\.[01]\r\n/
 
 /** An HTTP/1.1 connection. */
 interface Connection {
@@ -26,6 +32,8 @@ interface Connection {
   readonly user: string | null
   /** Requests that have no complete response yet. */
   pending: number
+  /** The response that is being written, or was written last. */
+  response?: ServerResponse
 }
 
 /** The HTTP/1.1 connections of clients, and the requests in flight. */
@@ -52,10 +60,8 @@ export class Relay {
     this.#server.on('upgrade', (request, socket: Socket, head) => {
       closeOnFailure(socket, () => this.#onUpgrade(request, socket, head))()
     })
-    this.#server.on('connect', (_, socket: Socket) => {
-      socket.write(NO_PROXY)
-      leave(socket)
-    })
+    this.#server.on('connect', (_, socket: Socket) => this.#reject(socket, 400))
+    this.#server.on('clientError', (error, socket: Socket) => this.#reject(socket, statusOf(error)))
     // Only a half-closed connection has a timeout.
     this.#server.on('timeout', (socket: Socket) => {
       if (socket.writableLength === 0) socket.destroy()
@@ -114,6 +120,20 @@ export class Relay {
     })
   }
 
+  /** Responds to bytes that are not a request to relay, and closes the connection. */
+  #reject(socket: Socket, status: number): void {
+    if (socket.writableEnded) return
+    const { pending = 0, response } = this.#connections.get(socket) ?? {}
+    // The client must not take this for the response to an earlier request.
+    const isBusy = pending > 0 && (response?.headersSent || response?.req.complete)
+    if (isBusy || !socket.writable) socket.destroy()
+    else {
+      const headers = 'Content-Length: 0\r\nConnection: close'
+      socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${headers}\r\n\r\n`)
+      leave(socket)
+    }
+  }
+
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
     const { socket } = request
     const connection = this.#connections.get(socket)
@@ -125,7 +145,10 @@ export class Relay {
     response.once('close', () => {
       if (--connection.pending === 0 && (this.#isDraining || socket.readableEnded)) leave(socket)
     })
-    const pass = closeOnFailure(socket, () => this.#pass(this.#read(request, response, connection)))
+    const pass = closeOnFailure(socket, () => {
+      connection.response = response
+      this.#pass(this.#read(request, response, connection))
+    })
     // A pipelined request starts when the one before it is complete.
     if (response.socket === null) response.once('socket', pass)
     else pass()
@@ -193,6 +216,12 @@ export class Relay {
     request.response.once('close', () => this.#exchanges.delete(exchange))
     exchange.start(this.#refusalOf)
   }
+}
+
+/** The status for an error of Node's HTTP parser. An unknown method gets 501, as from etcd. */
+function statusOf({ code, rawPacket }: Error & { code?: string; rawPacket?: Buffer }): number {
+  if (code === 'HPE_HEADER_OVERFLOW') return 431
+  return code === 'HPE_INVALID_METHOD' && REQUEST_LINE.test(String(rawPacket)) ? 501 : 400
 }
 
 function closeOnFailure(socket: Socket, work: () => void): () => void {

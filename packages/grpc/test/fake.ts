@@ -1,10 +1,10 @@
 import { once } from 'node:events'
 import type { Server } from 'node:http'
-import type { AddressInfo, Server as NetServer } from 'node:net'
+import type { AddressInfo } from 'node:net'
 import { onTestFinished } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { quorate } from '../src/generated/session.js'
-import { openPort } from '../src/index.ts'
+import { openPort, type Port, type PortOptions } from '../src/index.ts'
 
 const { ClientMessage, ServerMessage, Method } = quorate.session
 
@@ -39,15 +39,16 @@ export function serveAsCluster(server: Server): void {
 /** The port before such a cluster, until the test ends. */
 export async function portBefore(
   cluster: Server,
-): Promise<{ readonly server: NetServer; readonly port: number }> {
+  options: PortOptions = {},
+): Promise<Port & { readonly port: number }> {
   await once(cluster.listen(0, '127.0.0.1'), 'listening')
   const url = new URL(`http://127.0.0.1:${(cluster.address() as AddressInfo).port}`)
-  const { server, close } = openPort({ url })
+  const { server, shutdown, close } = openPort({ url }, options)
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => {
     close()
     cluster.closeAllConnections()
     cluster.close()
   })
-  return { server, port: (server.address() as AddressInfo).port }
+  return { server, shutdown, close, port: (server.address() as AddressInfo).port }
 }

@@ -125,6 +125,20 @@ describe.each(kinds)('$name', (kind) => {
     expect(await client.call(path, new Uint8Array(0), headers)).toMatchObject({ code, text: words })
   })
 
+  test.each([
+    [`${KV}/Range`, 0, 2, 'EOF'],
+    [`${KV}/Range`, 2, 0, ''],
+    ['/etcdserverpb.Auth/Authenticate', 0, 2, 'EOF'],
+    [`${KV}/RangeStream`, 0, 13, 'cardinality violation: received no request message'],
+    [`${KV}/RangeStream`, 2, 13, 'cardinality violation: received multiple request messages'],
+    ['/grpc.health.v1.Health/Watch', 2, 13, 'cardinality violation: received multiple request'],
+  ])('%s with %i messages ends with code %i', async (path, count, code, words) => {
+    const call = client.begin(path)
+    call.stream.end(Buffer.concat(Array(count).fill(frame(rangeOf({ key: text('x') })))))
+    expect(await call.ended).toMatchObject({ code, text: expect.stringContaining(words) })
+    expect(call.messages).toHaveLength(code === 0 ? 1 : 0)
+  })
+
   test('two MiB are taken and no byte more', async () => {
     const put = putOf('large', new Uint8Array(2 * 1024 * 1024))
     expect(await client.call(`${KV}/Put`, put)).toMatchObject({

@@ -1,0 +1,61 @@
+/** Every route through the port reports the client's address, and a client cannot replace it. */
+import { expect, test } from 'vitest'
+import { scripted } from './scripted.ts'
+
+const OPTIONS = { secret: 'x'.repeat(32) }
+const HEADER = 'quorate-client-token'
+const FORGED = `Host: localhost\r\nQuorate-Client-Token: forged\r\n`
+const UPGRADE = 'Connection: Upgrade\r\nUpgrade: websocket\r\n'
+const EMPTY = Buffer.alloc(0)
+
+const subjectOf = (assertion: unknown): unknown =>
+  JSON.parse(Buffer.from(String(assertion).split('.')[1] ?? '', 'base64url').toString()).sub
+
+test('calls in a session, by gRPC and JSON, and logins', async () => {
+  const { client, raw, calls, requests, upgrades, until } = await scripted(OPTIONS)
+  void client().call('/etcdserverpb.KV/Range', EMPTY, { [HEADER]: 'forged' })
+  raw('POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}')
+  await until(() => calls[1])
+  expect(calls.map(({ identity }) => subjectOf(identity?.client))).toEqual([
+    '127.0.0.1',
+    '127.0.0.1',
+  ])
+  expect(upgrades.map(({ headers }) => subjectOf(headers[HEADER]))).toEqual(['port'])
+  void client().call('/etcdserverpb.Auth/Authenticate', EMPTY, { [HEADER]: 'forged' })
+  const { request, response } = await until(() => requests[0])
+  expect(subjectOf(request.headers[HEADER])).toBe('127.0.0.1')
+  response.end('{}')
+})
+
+test.each([
+  ['a plain request', ''],
+  ['an offer of HTTP/2', 'Connection: Upgrade\r\nUpgrade: h2c\r\n'],
+])('%s and the request behind it', async (_, headers) => {
+  const { raw, requests, until } = await scripted(OPTIONS)
+  raw(`GET /a HTTP/1.1\r\n${FORGED}${headers}\r\nGET /b HTTP/1.1\r\n${FORGED}\r\n`)
+  for (const i of [0, 1]) {
+    const { request, response } = await until(() => requests[i])
+    expect(request.headersDistinct[HEADER]?.map(subjectOf)).toEqual(['127.0.0.1'])
+    response.end()
+  }
+})
+
+test('a WebSocket; nothing behind a rejected upgrade reaches the cluster', async () => {
+  const { raw, cluster } = await scripted(OPTIONS)
+  const seen = new Promise<readonly [unknown, string]>((resolve) => {
+    cluster.removeAllListeners('upgrade').on('upgrade', ({ headers }, socket, head) => {
+      let rest = String(head)
+      socket.on('data', (bytes) => {
+        rest += bytes
+      })
+      socket.on('error', () => {}).on('end', () => socket.end())
+      socket.once('close', () => resolve([subjectOf(headers[HEADER]), rest]))
+      socket.write('HTTP/1.1 401 No\r\nContent-Length: 2\r\n\r\nno')
+    })
+  })
+  const { received } = raw(
+    `GET /v3/watch HTTP/1.1\r\n${FORGED}${UPGRADE}\r\nGET /b HTTP/1.1\r\n\r\n`,
+  )
+  expect(await received).toMatch(/^HTTP\/1.1 401[\s\S]*no$/)
+  expect(await seen).toEqual(['127.0.0.1', ''])
+})

@@ -1,0 +1,91 @@
+/** Valid but unusually encoded protobuf, sent to every gRPC method, harms no other client. */
+import { expect, onTestFinished, test } from 'vitest'
+import type { MessageName } from '../../../../src/proto/json/schema.ts'
+import { WAYS } from '../../../../src/worker/session/methods.ts'
+import { etcd } from '../../../../test/proto/generated/etcd.js'
+import { address, start, temporaryDir } from '../../../../test/start/cluster.ts'
+import { HEALTH } from '../../src/health.ts'
+import { METHODS } from '../../src/methods.ts'
+import { Client, frame } from '../client.ts'
+import { Encodings } from '../encodings.ts'
+
+const SEED = Number(process.env.QUORATE_FUZZ_SEED ?? 32)
+const CALLS_PER_METHOD = 24
+const PASSWORD = 'a long password'
+const AUTH = '/etcdserverpb.Auth'
+const key = Buffer.from('bystander')
+
+/** Path, request type, and whether the client may send several requests. */
+function allMethods(): (readonly [string, MessageName, boolean])[] {
+  const forwarded = Object.entries(METHODS).flatMap(([service, methods]) =>
+    Object.entries(methods).map(([name, { method, isDuplex = false }]) => {
+      const way = WAYS.get(method)
+      if (way === undefined) throw new Error(`the edge does not serve ${name}`)
+      const request = 'rpc' in way ? way.rpc.request : way.request
+      return [`/${service}/${name}`, request, isDuplex] as const
+    }),
+  )
+  // A HealthCheckRequest has one string, as this message has.
+  const health = Object.keys(HEALTH).map(
+    (name) => [`/grpc.health.v1.Health/${name}`, 'AuthUserGetRequest', false] as const,
+  )
+  return [...forwarded, ...health, [`${AUTH}/Authenticate`, 'AuthenticateRequest', false]]
+}
+
+/** Returns the headers of root, and of a user who may read and write under `fuzz/`. */
+async function users(url: string) {
+  const post = async (path: string, body: object, authorization: string) => {
+    const init = { method: 'POST', headers: { authorization }, body: JSON.stringify(body) }
+    const response = await fetch(`${url}${path}`, init)
+    expect([path, response.status]).toEqual([path, 200])
+    return (await response.json()) as { token: string }
+  }
+  const logIn = (name: string) => post('/v3/auth/authenticate', { name, password: PASSWORD }, '')
+  await post('/clusters/default', {}, `Basic ${btoa(`root:${PASSWORD}`)}`)
+  const { token } = await logIn('root')
+  const perm = { permType: 'READWRITE', key: btoa('fuzz/'), range_end: btoa('fuzz0') }
+  await post('/v3/auth/user/add', { name: 'ann', password: PASSWORD }, token)
+  await post('/v3/auth/role/add', { name: 'ann' }, token)
+  await post('/v3/auth/role/grant', { name: 'ann', perm }, token)
+  await post('/v3/auth/user/grant', { user: 'ann', role: 'ann' }, token)
+  return { root: { token }, ann: { token: (await logIn('ann')).token } }
+}
+
+test('the process, and the calls and watch of a bystander, survive', async () => {
+  const args = ['--port', '0', '--data-dir', temporaryDir(onTestFinished), '--members', '1']
+  const started = start(args, { direct: true, env: { QUORATE_ROOT_PASSWORD: PASSWORD } })
+  const url = await address(started)
+  const { root, ann } = await users(url)
+  const [bystander, attacker] = [new Client(url), new Client(url)]
+  onTestFinished(() => {
+    bystander.close()
+    attacker.close()
+  })
+  const watch = bystander.begin('/etcdserverpb.Watch/Watch', root)
+  watch.send(etcd.WatchRequest.encode({ createRequest: { key } }).finish())
+  await watch.has(1)
+
+  const encodings = new Encodings(SEED)
+  for (const [i, [path, name, isDuplex]] of allMethods().entries()) {
+    const calls = Array.from({ length: CALLS_PER_METHOD }, async (_, n) => {
+      // Locks and observers may wait forever.
+      const call = attacker.begin(path, { ...ann, 'grpc-timeout': '1S' })
+      const requests = Array.from({ length: isDuplex ? 8 : 1 }, () =>
+        frame(encodings.message(name, n % 2 === 0)),
+      )
+      call.stream.end(Buffer.concat(requests))
+      return { ...(await call.ended), n }
+    })
+    const broken = (await Promise.all(calls)).filter(
+      ({ code, text }) => code < 0 || text.includes('internal error'),
+    )
+    expect([path, broken]).toEqual([path, []])
+    const put = etcd.PutRequest.encode({ key }).finish()
+    expect(await bystander.call('/etcdserverpb.KV/Put', put, root), path).toMatchObject({ code: 0 })
+    await Promise.race([watch.has(i + 2), watch.ended])
+    const { events } = etcd.WatchResponse.decode(watch.messages[i + 1] ?? Buffer.alloc(0))
+    expect([path, events.map(({ kv }) => Number(kv?.version))]).toEqual([path, [i + 1]])
+  }
+  expect(started.child.exitCode).toBeNull()
+  expect(started.output()).not.toMatch(/internal error|is gone/)
+}, 180_000)

@@ -1,0 +1,89 @@
+/** Generates protobuf messages of etcd's API in valid but unusual encodings. */
+import { Kind, type MessageName, message } from '../../../src/proto/json/schema.ts'
+
+const [VARINT, FIXED64, BYTES, START_GROUP, END_GROUP, FIXED32] = [0, 1, 2, 3, 4, 5]
+
+export class Encodings {
+  #state: number
+
+  constructor(seed: number) {
+    this.#state = seed
+  }
+
+  /** A pseudo-random integer from 0 to `limit - 1`. */
+  below(limit: number): number {
+    this.#state = (Math.imul(this.#state, 1_664_525) + 1_013_904_223) >>> 0
+    return Math.floor((this.#state / 2 ** 32) * limit)
+  }
+
+  /**
+   * A message with its fields in any order and any number of times. `isTame`: without groups, wrong
+   * wire types and deep nesting, which a server may reject before it looks at the content.
+   */
+  message(name: MessageName, isTame: boolean, depth = 0): Buffer {
+    const parts: Buffer[] = []
+    for (const { number, kind, repeated, messageName } of message(name).fields)
+      for (let n = depth > 2 ? 0 : this.below(3); n > 0; n--) {
+        const part = !isTame && this.below(8) === 0 ? this.#any(number, false) : null
+        const value = () => this.#known(number, kind, repeated)
+        const nested = (inner: MessageName) =>
+          this.#bytes(number, this.message(inner, isTame, depth + 1))
+        parts.push(part ?? (messageName === null ? value() : nested(messageName)))
+      }
+    for (let n = this.below(3); n > 0; n--) parts.push(this.#any(100 + this.below(2 ** 20), isTame))
+    if (!isTame && name === 'TxnRequest' && this.below(4) === 0) parts.push(this.#deepTxn())
+    const shuffled = parts.map((part) => [this.below(1000), part] as const)
+    return Buffer.concat(shuffled.sort(([a], [b]) => a - b).map(([, part]) => part))
+  }
+
+  #known(field: number, kind: Kind, repeated: boolean): Buffer {
+    if (kind === Kind.bytes || kind === Kind.string)
+      return this.#bytes(field, Buffer.from(`fuzz/${this.below(3)}`))
+    const value = this.#varint(this.#number(kind))
+    return repeated && this.below(2) === 0
+      ? this.#bytes(field, Buffer.concat([value, value]))
+      : Buffer.concat([this.#tag(field, VARINT), value])
+  }
+
+  #number(kind: Kind): bigint {
+    const isOdd = kind !== Kind.enum && this.below(4) === 0
+    return isOdd ? ([-1n, 2n ** 32n, 2n ** 62n + 1n][this.below(3)] ?? 0n) : BigInt(this.below(2))
+  }
+
+  /** A field of any wire type. */
+  #any(field: number, isTame: boolean): Buffer {
+    const type = [VARINT, FIXED64, BYTES, FIXED32, START_GROUP][this.below(isTame ? 4 : 5)] ?? 0
+    if (type === BYTES) return this.#bytes(field, Buffer.alloc(0))
+    const tag = this.#tag(field, type)
+    if (type === VARINT) return Buffer.concat([tag, this.#varint(this.#number(Kind.int64))])
+    if (type !== START_GROUP)
+      return Buffer.concat([tag, Buffer.alloc(type === FIXED64 ? 8 : 4, 0xff)])
+    const depth = this.below(8) === 0 ? 3000 : 1
+    const ends = Array(depth).fill(this.#tag(field, END_GROUP))
+    return Buffer.concat([...Array(depth).fill(tag), this.#any(1, true), ...ends])
+  }
+
+  /** TxnRequest.success, nested 200 times. */
+  #deepTxn(): Buffer {
+    let txn: Buffer = Buffer.alloc(0)
+    for (let i = 0; i < 200; i++) txn = this.#bytes(2, this.#bytes(4, txn))
+    return txn
+  }
+
+  #bytes(field: number, content: Buffer): Buffer {
+    return Buffer.concat([this.#tag(field, BYTES), this.#varint(BigInt(content.length)), content])
+  }
+
+  #tag(field: number, type: number): Buffer {
+    return this.#varint(BigInt(field * 8 + type))
+  }
+
+  /** One in three is padded, to at most ten bytes. */
+  #varint(value: bigint): Buffer {
+    const least = this.below(3) === 0 ? 2 + this.below(9) : 1
+    const groups: number[] = []
+    for (let rest = BigInt.asUintN(64, value); rest > 0n || groups.length < least; rest >>= 7n)
+      groups.push(Number(rest & 0x7fn))
+    return Buffer.from(groups.map((group, i) => (i < groups.length - 1 ? group | 0x80 : group)))
+  }
+}

@@ -1,0 +1,70 @@
+/** A graceful shutdown: calls in flight finish, and streams end with a retryable error. */
+import { once } from 'node:events'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { scripted } from './scripted.ts'
+
+const EMPTY = Buffer.alloc(0)
+const post = (path: string) =>
+  `POST ${path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}`
+
+/** Stops the clock, so that no deadline of the shutdown passes on a slow machine. */
+function stopClock(): void {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+}
+
+test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', async () => {
+  const { client, calls, until, shutdown, url } = await scripted()
+  const own = client()
+  const put = own.call('/etcdserverpb.KV/Put', EMPTY)
+  const held = await until(() => calls[0])
+  const idle = own.begin('/etcdserverpb.Lease/LeaseKeepAlive')
+  const watch = own.begin('/etcdserverpb.Watch/Watch')
+  watch.send(Buffer.of(0x0a, 0))
+  const lock = own.call('/v3lockpb.Lock/Lock', EMPTY)
+  await until(() => calls[2])
+  stopClock()
+  const closed = shutdown()
+  expect((await once(own.session, 'goaway'))[0]).toBe(0)
+  await vi.advanceTimersByTimeAsync(1000)
+  for (const ended of [idle.ended, watch.ended, lock])
+    expect(await ended).toMatchObject({ code: 14, text: 'etcdserver: server stopped' })
+  held.respond()
+  expect(await put).toMatchObject({ code: 0 })
+  await closed
+  vi.useRealTimers()
+  await expect(fetch(url)).rejects.toThrow()
+})
+
+test('JSON: calls finish, a watch ends with Unavailable, and idle connections close', async () => {
+  const { raw, calls, requests, until, shutdown } = await scripted()
+  const silent = raw('')
+  const plain = raw(post('/v3/kv/put'))
+  const relayed = raw(post('/v3/auth/user/add'))
+  const [call, request] = [await until(() => calls[0]), await until(() => requests[0])]
+  const watch = raw(post('/v3/watch'))
+  const stream = await until(() => requests[1])
+  stream.response.write('{"result":{}}\n')
+  await once(watch.socket, 'data')
+  stopClock()
+  const closed = shutdown()
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(await watch.received).toMatch(/"grpc_code":14.*\n\r\n0\r\n\r\n$/)
+  expect(await silent.received).toBe('')
+  call.respond({ message: Buffer.from('done') })
+  request.response.end('done')
+  for (const { received } of [plain, relayed])
+    expect(await received).toMatch(/^HTTP\/1.1 200[\s\S]*Connection: close[\s\S]*done$/)
+  await closed
+})
+
+test('a call that never finishes does not hold up the shutdown', async () => {
+  const { client, calls, until, shutdown } = await scripted()
+  const put = client().call('/etcdserverpb.KV/Put', EMPTY)
+  await until(() => calls[0])
+  stopClock()
+  const closed = shutdown()
+  await vi.advanceTimersByTimeAsync(5000)
+  await closed
+  expect((await put).code).not.toBe(0)
+})

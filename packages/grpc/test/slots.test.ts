@@ -1,0 +1,99 @@
+/** What clients can make the port open to the cluster is bounded. */
+import { expect, test } from 'vitest'
+import { Slots } from '../src/slots.ts'
+import { frame } from './client.ts'
+import { scripted } from './scripted.ts'
+
+const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate'
+const EMPTY = Buffer.alloc(0)
+const BOUNDS = { name: 'things', perConnection: 1, perAddress: 2, total: 3, waitMs: 3_600_000 }
+const LAST = 'GET /a HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'
+const { signal } = new AbortController()
+const from = (address: string) => ({ address, network: address })
+
+test('each level has its own limit, and the error is retryable', () => {
+  const slots = new Slots(BOUNDS)
+  const client = from('a')
+  const release = slots.take(client)
+  expect(() => slots.take(client)).toThrow('too many things (limit: 1 per connection)')
+  slots.take(from('a'))
+  expect(() => slots.take(from('a'))).toThrow('2 per client address')
+  slots.take(from('b'))
+  release()
+  release()
+  slots.take(from('c'))
+  expect(() => slots.take(from('d'))).toThrow(
+    expect.objectContaining({ status: { code: 14, text: expect.stringContaining('3 in total') } }),
+  )
+})
+
+test('a connection with a long queue does not delay another one', async () => {
+  const slots = new Slots({ ...BOUNDS, perAddress: 1 })
+  const greedy = from('a')
+  const release = await slots.acquire(greedy, signal)
+  const gone = new AbortController()
+  const queued = Array.from({ length: 5 }, () => slots.acquire(greedy, gone.signal))
+  const other = slots.acquire(from('a'), signal)
+  release()
+  const releaseOther = await other
+  gone.abort()
+  expect((await Promise.allSettled(queued)).map(({ status }) => status)).not.toContain('fulfilled')
+  releaseOther()
+  slots.take(greedy)
+})
+
+test('a wait ends at its limit', async () => {
+  const slots = new Slots({ ...BOUNDS, waitMs: 1 })
+  const client = from('a')
+  slots.take(client)
+  await expect(slots.acquire(client, signal)).rejects.toThrow('per connection')
+})
+
+test('a login with many messages logs in once', async () => {
+  const { client, requests, until } = await scripted()
+  const login = client().begin(AUTHENTICATE)
+  login.stream.write(Buffer.concat(Array(50).fill(frame(EMPTY))))
+  const { response } = await until(() => requests[0])
+  response.end('{"token":"t"}')
+  expect(await login.ended).toMatchObject({ code: 0 })
+  expect(requests).toHaveLength(1)
+})
+
+test('many logins of one connection take turns, and another connection passes them', async () => {
+  const { client, requests, until } = await scripted()
+  const greedy = client()
+  const logins = Array.from({ length: 50 }, () => greedy.call(AUTHENTICATE, EMPTY))
+  // Its response shows that the port has read all of the logins.
+  await greedy.call('/grpc.health.v1.Health/Check', EMPTY)
+  await until(() => requests[7])
+  const other = client().call(AUTHENTICATE, EMPTY)
+  const ninth = await until(() => requests[8])
+  ninth.response.end('{}')
+  expect(await other).toMatchObject({ code: 0 })
+  expect(requests).toHaveLength(9)
+  for (let i = 0; i <= logins.length; i++) (await until(() => requests[i])).response.end()
+  expect(await Promise.all(logins)).toHaveLength(50)
+})
+
+test('snapshots of one connection take turns', async () => {
+  const { client, calls, upgrades, until } = await scripted()
+  const own = client()
+  const path = '/etcdserverpb.Maintenance/Snapshot'
+  const snapshots = Array.from({ length: 10 }, () => own.call(path, EMPTY))
+  await own.call('/grpc.health.v1.Health/Check', EMPTY)
+  await until(() => calls[3])
+  expect(upgrades).toHaveLength(4)
+  for (const i of snapshots.keys()) (await until(() => calls[i])).respond()
+  expect((await Promise.all(snapshots)).map(({ code }) => code)).toEqual(Array(10).fill(0))
+})
+
+test('pipelined requests reach the cluster one after the other', async () => {
+  const { raw, requests, until } = await scripted()
+  const { received } = raw('GET /a HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(9) + LAST)
+  for (let i = 0; i < 10; i++) {
+    const { response } = await until(() => requests[i])
+    expect(requests).toHaveLength(i + 1)
+    response.end(`<${i}>`)
+  }
+  expect((await received).match(/<\d>/g)?.join('')).toBe('<0><1><2><3><4><5><6><7><8><9>')
+})
