@@ -1,4 +1,4 @@
-/** `Auth/Authenticate` by the JSON API: a caller without a token may not be able to open a session. */
+/** `Auth/Authenticate` by the JSON API: without a token, a session may not open. */
 import { Writer } from 'protobufjs/minimal.js'
 import type { Client } from './client.ts'
 import { refusalOf } from './refusal.ts'

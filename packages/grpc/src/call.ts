@@ -23,7 +23,7 @@ const MANY_REQUESTS: Status = {
 
 /**
  * How the requests of a method are read, as in grpc-go. A unary call starts with its first message
- * and ignores the rest. A server stream starts when the client has sent exactly one and half-closed.
+ * and ignores the rest. A server stream starts when the client half-closes after exactly one.
  */
 export type Kind = 'unary' | 'server-stream' | 'duplex'
 

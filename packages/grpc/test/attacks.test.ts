@@ -40,7 +40,11 @@ async function served(): Promise<number> {
   await new Promise<void>((resolve) => behind.listen(0, '127.0.0.1', resolve))
   const grpc = new GrpcServer({ Test: { Echo: echo } })
   const url = new URL(`http://127.0.0.1:${(behind.address() as AddressInfo).port}`)
-  const relay = new Relay(new Link({ url }), () => null, async () => null)
+  const relay = new Relay(
+    new Link({ url }),
+    () => null,
+    async () => null,
+  )
   const port = createOpenPort(
     (socket) => grpc.accept(socket),
     (socket) => relay.accept(socket),

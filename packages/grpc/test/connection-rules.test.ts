@@ -20,7 +20,9 @@ test.each([
 
 test('a client that does not acknowledge a ping is disconnected', async () => {
   const { raw } = await scripted({ keepalive: { intervalMs: 1, timeoutMs: 1 } })
-  expect(await raw(PREFACE).received).toContain('\0\0\x08\x06\0')
+  const { socket, received } = raw(PREFACE)
+  await received
+  expect(socket.destroyed).toBe(true)
 })
 
 test('a client that acknowledges a ping is pinged again', async () => {

@@ -1,7 +1,19 @@
 /** Generates protobuf messages of etcd's API in valid but unusual encodings. */
-import { Kind, type MessageName, message } from '../../../src/proto/json/schema.ts'
+import { type Field, Kind, type MessageName, message } from '../../../src/proto/json/schema.ts'
 
 const [VARINT, FIXED64, BYTES, START_GROUP, END_GROUP, FIXED32] = [0, 1, 2, 3, 4, 5]
+
+/**
+ * `once`: each field at most once. `repeated`: any number of times. `wild`: also groups, wrong wire
+ * types and deep nesting. The milder levels get past a server that rejects the others early.
+ */
+const LEVELS = ['once', 'repeated', 'wild'] as const
+type Level = (typeof LEVELS)[number]
+
+/** Cycles through the levels. */
+export function levelOf(n: number): Level {
+  return LEVELS[n % LEVELS.length] ?? 'once'
+}
 
 export class Encodings {
   #state: number
@@ -16,27 +28,32 @@ export class Encodings {
     return Math.floor((this.#state / 2 ** 32) * limit)
   }
 
-  /**
-   * A message with its fields in any order and any number of times. `isTame`: without groups, wrong
-   * wire types and deep nesting, which a server may reject before it looks at the content.
-   */
-  message(name: MessageName, isTame: boolean, depth = 0): Buffer {
+  /** A message with padded varints, unknown fields, and its fields in any order. */
+  message(name: MessageName, level: Level, depth = 0): Buffer {
+    const isTame = level !== 'wild'
     const parts: Buffer[] = []
-    for (const { number, kind, repeated, messageName } of message(name).fields)
-      for (let n = depth > 2 ? 0 : this.below(3); n > 0; n--) {
-        const part = !isTame && this.below(8) === 0 ? this.#any(number, false) : null
-        const value = () => this.#known(number, kind, repeated)
-        const nested = (inner: MessageName) =>
-          this.#bytes(number, this.message(inner, isTame, depth + 1))
-        parts.push(part ?? (messageName === null ? value() : nested(messageName)))
+    const oneofs = new Set<string>()
+    for (const field of depth > 2 ? [] : message(name).fields) {
+      const { oneof } = field
+      if (level === 'once' && oneof !== null && oneofs.has(oneof)) continue
+      for (let n = this.below(level === 'once' ? 2 : 3); n > 0; n--) {
+        if (oneof !== null) oneofs.add(oneof)
+        parts.push(this.#field(field, level, depth))
       }
+    }
     for (let n = this.below(3); n > 0; n--) parts.push(this.#any(100 + this.below(2 ** 20), isTame))
     if (!isTame && name === 'TxnRequest' && this.below(4) === 0) parts.push(this.#deepTxn())
     const shuffled = parts.map((part) => [this.below(1000), part] as const)
     return Buffer.concat(shuffled.sort(([a], [b]) => a - b).map(([, part]) => part))
   }
 
-  #known(field: number, kind: Kind, repeated: boolean): Buffer {
+  #field(
+    { number: field, kind, repeated, messageName }: Field,
+    level: Level,
+    depth: number,
+  ): Buffer {
+    if (level === 'wild' && this.below(8) === 0) return this.#any(field, false)
+    if (messageName !== null) return this.#bytes(field, this.message(messageName, level, depth + 1))
     if (kind === Kind.bytes || kind === Kind.string)
       return this.#bytes(field, Buffer.from(`fuzz/${this.below(3)}`))
     const value = this.#varint(this.#number(kind))

@@ -71,9 +71,7 @@ async function guarded(...good: readonly string[]) {
 
 /** Many callers at once, each with a token of his own that is no good. */
 function strangers(cluster: Cluster): Promise<unknown> {
-  const begun = Array.from({ length: 200 }, (_, i) =>
-    call(cluster, `bad ${i}`),
-  )
+  const begun = Array.from({ length: 200 }, (_, i) => call(cluster, `bad ${i}`))
   return Promise.allSettled(begun)
 }
 

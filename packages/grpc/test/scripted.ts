@@ -80,5 +80,5 @@ export async function scripted(options: PortOptions = {}) {
     return { socket, received: new Promise((resolve) => socket.once('close', () => resolve(text))) }
   }
 
-  return { ...port, url, cluster, calls, messages, requests, upgrades, until, client, raw }
+  return { ...port, cluster, calls, messages, requests, upgrades, until, client, raw }
 }

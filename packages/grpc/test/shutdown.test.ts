@@ -14,7 +14,7 @@ function stopClock(): void {
 }
 
 test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', async () => {
-  const { client, calls, until, shutdown, url } = await scripted()
+  const { client, calls, until, shutdown, server } = await scripted()
   const own = client()
   const put = own.call('/etcdserverpb.KV/Put', EMPTY)
   const held = await until(() => calls[0])
@@ -32,8 +32,7 @@ test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', a
   held.respond()
   expect(await put).toMatchObject({ code: 0 })
   await closed
-  vi.useRealTimers()
-  await expect(fetch(url)).rejects.toThrow()
+  expect(server.listening).toBe(false)
 })
 
 test('JSON: calls finish, a watch ends with Unavailable, and idle connections close', async () => {

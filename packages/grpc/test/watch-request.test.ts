@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { writeJSON } from '../../../src/proto/json/protojson.ts'
 import { decodeWatchRequest, encodeWatchRequest } from '../src/watch-request.ts'
-import { Encodings } from './encodings.ts'
+import { Encodings, levelOf } from './encodings.ts'
 
 /** What the edge makes of the request that the port forwards. */
 function forwarded(request: Uint8Array) {
@@ -35,7 +35,7 @@ test.each(['0a', '0a0208', '0a0108', '0a010f', '7b', '7c', '7b74', '00', '0a0138
 test('the port and the edge agree on the ID and revision in every encoding', () => {
   const encodings = new Encodings(1)
   for (let i = 0; i < 300; i++) {
-    const bytes = encodings.message('WatchRequest', i % 2 === 0)
+    const bytes = encodings.message('WatchRequest', levelOf(i))
     const request = decodeWatchRequest(bytes)
     const json = forwarded(bytes)
     expect(Object.keys(json)).toEqual(request.kind === 'empty' ? [] : [`${request.kind}_request`])

@@ -1,35 +1,44 @@
 /** Valid but unusually encoded protobuf, sent to every gRPC method, harms no other client. */
 import { expect, onTestFinished, test } from 'vitest'
-import type { MessageName } from '../../../../src/proto/json/schema.ts'
-import { WAYS } from '../../../../src/worker/session/methods.ts'
+import { type MessageName, messageNames } from '../../../../src/proto/json/schema.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
 import { address, start, temporaryDir } from '../../../../test/start/cluster.ts'
 import { HEALTH } from '../../src/health.ts'
 import { METHODS } from '../../src/methods.ts'
 import { Client, frame } from '../client.ts'
-import { Encodings } from '../encodings.ts'
+import { Encodings, levelOf } from '../encodings.ts'
 
 const SEED = Number(process.env.QUORATE_FUZZ_SEED ?? 32)
 const CALLS_PER_METHOD = 24
+/** The port decodes the requests of these streams itself, so they get more calls. */
+const CALLS_PER_DUPLEX = 240
 const PASSWORD = 'a long password'
 const AUTH = '/etcdserverpb.Auth'
 const key = Buffer.from('bystander')
 
-/** Path, request type, and whether the client may send several requests. */
-function allMethods(): (readonly [string, MessageName, boolean])[] {
+/** Methods whose request is not named after them. A health request has one string, as UserGet. */
+const REQUESTS: Readonly<Record<string, string>> = {
+  '/etcdserverpb.KV/RangeStream': 'Range',
+  '/etcdserverpb.KV/Compact': 'Compaction',
+  '/v3electionpb.Election/Observe': 'Leader',
+  ...Object.fromEntries(
+    Object.keys(HEALTH).map((name) => [`/grpc.health.v1.Health/${name}`, 'UserGet']),
+  ),
+}
+const DUPLEX = ['/etcdserverpb.Watch/Watch', '/etcdserverpb.Lease/LeaseKeepAlive']
+
+/** The path and request type of every method. */
+function allMethods(): (readonly [string, MessageName])[] {
   const forwarded = Object.entries(METHODS).flatMap(([service, methods]) =>
-    Object.entries(methods).map(([name, { method, isDuplex = false }]) => {
-      const way = WAYS.get(method)
-      if (way === undefined) throw new Error(`the edge does not serve ${name}`)
-      const request = 'rpc' in way ? way.rpc.request : way.request
-      return [`/${service}/${name}`, request, isDuplex] as const
-    }),
+    Object.keys(methods).map((name) => `/${service}/${name}`),
   )
-  // A HealthCheckRequest has one string, as this message has.
-  const health = Object.keys(HEALTH).map(
-    (name) => [`/grpc.health.v1.Health/${name}`, 'AuthUserGetRequest', false] as const,
-  )
-  return [...forwarded, ...health, [`${AUTH}/Authenticate`, 'AuthenticateRequest', false]]
+  const paths = new Set([...forwarded, ...Object.keys(REQUESTS), `${AUTH}/Authenticate`])
+  return [...paths].map((path) => {
+    const stem = REQUESTS[path] ?? path.split('/')[2]
+    const name = messageNames().find((n) => n === `${stem}Request` || n === `Auth${stem}Request`)
+    if (name === undefined) throw new Error(`the request type of ${path} is unknown`)
+    return [path, name]
+  })
 }
 
 /** Returns the headers of root, and of a user who may read and write under `fuzz/`. */
@@ -66,16 +75,20 @@ test('the process, and the calls and watch of a bystander, survive', async () =>
   await watch.has(1)
 
   const encodings = new Encodings(SEED)
-  for (const [i, [path, name, isDuplex]] of allMethods().entries()) {
-    const calls = Array.from({ length: CALLS_PER_METHOD }, async (_, n) => {
-      // Locks and observers may wait forever.
-      const call = attacker.begin(path, { ...ann, 'grpc-timeout': '1S' })
-      const requests = Array.from({ length: isDuplex ? 8 : 1 }, () =>
-        frame(encodings.message(name, n % 2 === 0)),
-      )
-      call.stream.end(Buffer.concat(requests))
-      return { ...(await call.ended), n }
-    })
+  for (const [i, [path, name]] of allMethods().entries()) {
+    const isDuplex = DUPLEX.includes(path)
+    const calls = Array.from(
+      { length: isDuplex ? CALLS_PER_DUPLEX : CALLS_PER_METHOD },
+      async (_, n) => {
+        // Locks and observers may wait forever.
+        const call = attacker.begin(path, { ...ann, 'grpc-timeout': '1S' })
+        const requests = Array.from({ length: isDuplex && n % 4 === 0 ? 8 : 1 }, () =>
+          frame(encodings.message(name, levelOf(n))),
+        )
+        call.stream.end(Buffer.concat(requests))
+        return { ...(await call.ended), n }
+      },
+    )
     const broken = (await Promise.all(calls)).filter(
       ({ code, text }) => code < 0 || text.includes('internal error'),
     )
