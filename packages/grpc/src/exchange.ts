@@ -185,8 +185,8 @@ export class Exchange {
     from.once('close', () => {
       if (!from.readableEnded && !response.writableEnded) this.#abort()
     })
-    const { 'content-length': length, 'content-encoding': encoding } = from.headers
-    if (BY_LINE.test(path) && length === undefined && encoding === undefined)
+    const { 'content-length': length, 'content-encoding': encoding = 'identity' } = from.headers
+    if (BY_LINE.test(path) && length === undefined && encoding === 'identity')
       this.#lines = from.pipe(wholeLines())
     const source = this.#lines ?? from
     source.pipe(response)
