@@ -129,6 +129,8 @@ export class Exchange {
     const onClose = (): void => this.#fail(unreachable('it closed the connection'))
     upstream.once('close', guard(onClose, this.#abort))
     if (onUpgrade === undefined) {
+      // The cluster may respond before the first byte of the body.
+      upstream.flushHeaders()
       body.pipe(upstream)
       return
     }
@@ -168,8 +170,8 @@ export class Exchange {
         [...kept, ...Object.entries(own)],
         peer.client,
       )
-      if (onUpgrade || (isLocal && (isChunked || Number(length) > MAX_REUSED_BYTES)))
-        request.shouldKeepAlive = false
+      const mayStayUnread = isChunked || Number(length) > (method === 'POST' ? MAX_REUSED_BYTES : 0)
+      if (onUpgrade || (isLocal && mayStayUnread)) request.shouldKeepAlive = false
       return request
     } catch {
       return null

@@ -81,9 +81,9 @@ export class Relay {
 
   #parse(socket: Socket, read?: Buffer): void {
     this.#server.emit('connection', socket)
+    socket.resume()
     // The socket may have ended, and `unshift` would then throw.
     if (read?.length) socket.emit('data', read)
-    socket.resume()
   }
 
   /** From now on, each connection is closed after its current request. */
@@ -160,6 +160,8 @@ export class Relay {
       socket.destroy()
       return
     }
+    // Bytes that arrive from now on must wait for their next reader.
+    socket.pause()
     const { method, url, httpVersion, headers } = request
     if (method !== 'GET' || headers.upgrade?.toLowerCase() !== 'websocket') {
       // Some clients offer to switch to HTTP/2. Parse the request again without the offer.
@@ -168,7 +170,6 @@ export class Relay {
         .map(([name, value]) => `${name}: ${value}\r\n`)
       const text = `${method} ${url} HTTP/${httpVersion}\r\n${lines.join('')}\r\n`
       const bytes = Buffer.concat([Buffer.from(text, 'latin1'), head])
-      socket.pause()
       process.nextTick(closeOnFailure(socket, () => this.#parse(socket, bytes)))
       return
     }

@@ -70,3 +70,22 @@ test('what follows a plain call is passed on once, though its client sends no mo
   await sleep(500)
   expect(asked.slice(before).filter((path) => path === '/v3/kv/put').length).toBeLessThan(2)
 })
+
+test('bytes that a client sends before its upgrade is accepted are not lost', async () => {
+  const cluster = createServer()
+  const { server, port } = await portBefore(cluster)
+  const accepted = once(server, 'connection')
+  const socket = connect(port, '127.0.0.1').on('error', () => {})
+  onTestFinished(() => void socket.destroy())
+  const head =
+    'GET /v3/watch HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n'
+  socket.write(head)
+  const [, upstream] = await once(cluster, 'upgrade')
+  upstream.on('error', () => {})
+  const [inPort] = await accepted
+  socket.write('early')
+  await expect.poll(() => inPort.bytesRead, PATIENT).toBe(head.length + 'early'.length)
+  upstream.write('HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n')
+  socket.write('late')
+  expect(String((await once(upstream, 'data'))[0])).toMatch(/^early/)
+})
