@@ -102,7 +102,7 @@ test('so do those for a deployment with a password, and by TLS', async () => {
       .replaceAll('<token>', token)
     return execFileSync('bash', ['-c', SHELL + here], { cwd: dir, env, encoding: 'utf8' })
   }
-  const [deployed = ''] = blocksOf('deploy.md').filter((code) => code.includes('<worker>'))
+  const [deployed = ''] = blocksOf('deploy.md').filter((code) => code.includes('curl -u root'))
   const [make = '', logIn = '', put = ''] = deployed.match(/^curl .*$/gm) ?? []
   expect(run(make)).toContain('"state":"ready"')
   token = JSON.parse(run(logIn)).token
