@@ -85,7 +85,7 @@ export class GrpcCall {
     this.timeoutMs = timeoutOf(headers['grpc-timeout'])
   }
 
-  /** Begins to read. */
+  /** Starts reading requests. */
   serve(server: Server): void {
     this.#server = server
     const { timeoutMs } = this

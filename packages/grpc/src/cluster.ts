@@ -41,8 +41,8 @@ export class Cluster {
    * The token that opens the next session, for all who wait: nobody's at first, then that of the
    * last one. Whose it is does not matter, as each call has a login of its own. If callers opened
    * it by their own tokens in turn, each would wait for the refusals of all bad ones before his.
-   * Null: it was refused, and each caller tries his own. A port that knows the cluster's secret
-   * needs no token.
+   * Null if it was rejected: each caller then tries its own token. A port that knows the cluster's
+   * secret needs no token.
    */
   #opener: string | null = ''
   #isClosed = false
@@ -52,7 +52,7 @@ export class Cluster {
     this.link = link
   }
 
-  /** A session that takes one more call; null: none is open. */
+  /** Returns an open session with capacity for another call, or null. */
   session(): Session | null {
     for (const session of this.#shared) if (session.hasRoom) return session
     return null

@@ -10,7 +10,7 @@ import { STOPPED, type Status, streamError } from './status.ts'
 import { isHere, type Link, unreachable } from './upstream.ts'
 import { CLIENT_HEADER } from './vouch.ts'
 
-/** Headers that speak of a connection, and not of what is asked. */
+/** Hop-by-hop headers, which are not forwarded. */
 const OF_CONNECTION: ReadonlySet<string> = new Set([
   'connection',
   'expect',
@@ -35,7 +35,7 @@ const NEWLINE = 10
 
 export type Header = readonly [name: string, value: string]
 
-/** Why a request for this path is not passed on, as plain text; null: it is. */
+/** Returns the plain-text reason to reject a request for this path, or null to relay it. */
 export type RefusalOf = (path: string, peer: Peer) => Promise<string | null>
 
 /** A client's request, by HTTP/1.1 or HTTP/2. */
@@ -45,9 +45,9 @@ export interface Request {
   readonly headers: readonly Header[]
   readonly peer: Peer
   readonly body: Readable
-  /** It comes in pieces, whose end alone says how long it is. */
+  /** The length of the body is not known in advance. */
   readonly isChunked: boolean
-  /** Closed when the client is gone, or has all of it. */
+  /** Closes when the response is complete or the client disconnects. */
   readonly response: Writable
   /** Sends the status and headers. */
   readonly respond: (status: number, headers: readonly Header[]) => void
@@ -107,14 +107,14 @@ export class Exchange {
   async #send(refusalOf: RefusalOf): Promise<void> {
     const { method, path, peer, body, response, onUpgrade } = this.#request
     const { signal } = this.#gone
-    // By HTTP/2 its body may be longer than it says, and it has no path.
+    // An HTTP/2 CONNECT has no path, and its body may exceed its declared length.
     const refusal = method === 'CONNECT' ? 'quorate: no proxy is here' : await refusalOf(path, peer)
     if (refusal !== null) return this.#reject(refusal)
     const release = await (this.#isStream ? STREAMS : REQUESTS).acquire(peer.client, signal)
     if (signal.aborted) return release()
     response.once('close', release)
     const upstream = this.#open()
-    // HTTP/2 can say what HTTP/1.1 can't.
+    // Some HTTP/2 requests cannot be expressed in HTTP/1.1.
     if (upstream === null) return this.#reject('quorate: the request is not well formed')
     this.#upstream = upstream
     upstream.on(
@@ -150,13 +150,12 @@ export class Exchange {
     const { upstream } = this.#link
     const isLocal = isHere(upstream)
     const length = this.#request.headers.find(([name]) => /^content-length$/i.test(name))?.[1]
-    // On this machine the name that a caller uses says whether a page may be behind it, and the
-    // cluster looks at that.
+    // A local cluster needs the client's Host header to detect DNS rebinding.
     const own: Record<string, string> = isLocal ? {} : { host: upstream.url.host }
     if (onUpgrade) Object.assign(own, { connection: 'Upgrade', upgrade: 'websocket' })
-    // Node says by itself that the body of a POST is chunked, and not that of a GET. The cluster
-    // would take it for the next request on this connection, and each caller after that would get
-    // the answer to another one's.
+    // Node marks the body of a POST as chunked, but not that of a GET. The cluster would parse such
+    // a body as the next request on this connection, and every later caller would get another
+    // caller's response.
     else if (isChunked) own['transfer-encoding'] = 'chunked'
     else if (length !== undefined || method === 'POST') own['content-length'] = length ?? '0'
     const kept = endToEnd(this.#request.headers).filter(([name]) => {

@@ -292,7 +292,7 @@ class Forwarding implements Listener {
       this.#begin({ ...this.#request, request: first, ...(next.told && { told: next.told }) })
     } else if (this.#isHalfClosed) this.#call.end(this.#way.endless ? STOPPED : OK)
     else {
-      // The client's next request begins it.
+      // The client's next request starts the call.
       this.#request = null
       this.monitorLeader()
     }

@@ -206,7 +206,7 @@ class Connection implements Listener {
     const giveUpAt = cluster.hasSessions ? this.#giveUpAt : Date.now()
     const wish = { giveUpAt, signal: this.#closed.signal }
     const start = this.#guard((opened: Session) => this.#start(opened, request))
-    // The cluster says itself why.
+    // Without a session, relay the request, so that the client gets the cluster's own error.
     const passOn = this.#guard(() => {
       if (this.#socket.destroyed) return
       this.#request = null

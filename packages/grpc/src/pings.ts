@@ -15,7 +15,7 @@ export interface Keepalive {
 const ETCD_DEFAULTS = { minTimeMs: 5000, intervalMs: 2 * 3_600_000, timeoutMs: 20_000 }
 const GRPC_MIN_TIME_MS = 300_000
 const MIN_INTERVAL_MS = 1000
-/** What a timer of Node takes: 24 days. */
+/** The longest delay that a Node timer supports: about 24 days. */
 export const MAX_TIMER_MS = 2 ** 31 - 1
 /** The shortest allowed time between a client's pings while it has no call open. */
 const MIN_IDLE_MS = 2 * 3_600_000

@@ -42,7 +42,7 @@ function createPort(serverOf: (begin: Buffer) => Serve | null): Server {
     }, onError)
     socket.on('error', onError).on('end', onEnd).on('readable', look)
   })
-  // A failure to accept one connection, for lack of descriptors say, is an error of the server.
+  // A failed accept, such as EMFILE, is an error event of the server and must not end the process.
   return server.once('listening', () => server.on('error', statusOfFailure))
 }
 

@@ -35,7 +35,7 @@ export type Services = Readonly<Record<string, Readonly<Record<string, Handler>>
 /** The other end of a connection. */
 export interface Peer {
   readonly client: Client
-  /** The user that its certificate names; null: none counts. */
+  /** The user from the client certificate, or null. */
   readonly user: string | null
 }
 
@@ -47,7 +47,7 @@ export interface ConnectionOptions {
 }
 
 interface Options extends ConnectionOptions {
-  /** Whom a connection's certificate names; null: nobody. */
+  /** Returns the user from a connection's client certificate, or null. */
   readonly userOf?: (socket: Socket) => string | null
   /** Serves a request that is not gRPC. Without it, such a request is rejected. */
   readonly other?: (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, peer: Peer) => void

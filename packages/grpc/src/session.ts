@@ -23,7 +23,7 @@ const WINDOW_BYTES = 256 * 1024
 const MESSAGE_BYTES = 3 * 1024 * 1024
 /** Upper bound for the encoding of one call, login, request or cancel, without its payload. */
 const PART_BYTES = 96
-/** The server takes 4096 calls and 1024 logins. */
+/** Below the server's limits of 4096 calls and 1024 logins per session. */
 const MAX_CALLS = 4000
 const MAX_LOGINS = 1000
 const OPEN_MS = 10_000
@@ -92,7 +92,7 @@ export class Session {
 
   /**
    * Opens a session for a caller with this token. `ended` is called once, when it is over.
-   * Throws a StatusError, or what keeps the cluster from being reached.
+   * Throws a StatusError, or the connection error if the cluster is unreachable.
    */
   static open(link: Link, token: string, ended: (session: Session) => void): Promise<Session> {
     const { upstream } = link
@@ -121,7 +121,7 @@ export class Session {
     })
   }
 
-  /** Whether it takes one more call. */
+  /** Whether the session can accept another call. */
   get hasRoom(): boolean {
     return !this.#isEnding && !this.#isRetired && this.#calls.size < MAX_CALLS
   }

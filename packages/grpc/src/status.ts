@@ -32,7 +32,7 @@ export interface Status {
 export const OK: Status = { code: Code.OK, text: '' }
 export const LATE: Status = { code: Code.DeadlineExceeded, text: 'context deadline exceeded' }
 
-/** What a client hears whose stream was cut; it opens another one. */
+/** The status of an interrupted stream. Clients open a new stream after it. */
 export const STOPPED: Status = { code: Code.Unavailable, text: 'etcdserver: server stopped' }
 
 /** An expected failure of a call, with the status that its client receives. */

@@ -20,7 +20,7 @@ export interface Upstream {
 /** How long a connection is tried, and how often. */
 const REACH_MS = 5000
 const RETRY_MS = 20
-/** So long a connection to the cluster is kept that nobody needs: workerd ends it after 15 s. */
+/** How long an idle connection to the cluster is kept. workerd closes it after 15 s. */
 const IDLE_MS = 10_000
 /** Idle connections that are kept for reuse. */
 const MAX_IDLE = 32
@@ -111,7 +111,7 @@ class PlainSocket extends Socket {
   }
 }
 
-/** The way to the cluster: its address, the port's credentials, and pooled HTTP connections. */
+/** The cluster's address, the port's credentials, and pooled HTTP connections. */
 export class Link {
   readonly upstream: Upstream
   readonly #vouching: Vouching | null
