@@ -112,7 +112,10 @@ export const SIGNAL = is(
 export const CALL = { signal: SIGNAL, timeout: DURATION }
 export const CALL_OPTIONS = settings(CALL)
 
-export const LEASE: Rule = (value, path) => INT64((value as Unknown)?.id ?? value, path)
+export const LEASE = is('the result of q.lease(seconds), or its bigint ID', (value) => {
+  const id: unknown = value?.id ?? value
+  return typeof id === 'bigint' && BigInt.asIntN(64, id) === id
+})
 
 /** The options of the operations in operations.ts, whose own exports are public as `op`. */
 export const GET = { revision: REVISION }

@@ -65,7 +65,7 @@ export interface ConnectOptions extends Credentials, Platform {
   /** One of the clusters of a deployment of Quorate, by its name. */
   readonly cluster?: string | undefined
   /**
-   * All keys of this client begin with it; the client itself does not see it. `undefined` is a
+   * Added to every key that is sent, and removed from every key that is returned. `undefined` is a
    * TypeError, so that a missing setting cannot expose all keys.
    */
   readonly prefix?: Bytes
@@ -345,9 +345,9 @@ export class Client {
   cached(prefix: Bytes, options: CachedOptions): Cached {
     check('cached', arguments, {
       prefix: BYTES,
-      options: object({ maxStale: DURATION, shared: matching('a non-empty string', /./s) }),
+      options: settings({ maxStale: DURATION, shared: matching('a non-empty string', /./s) }),
     })
-    DURATION(options.maxStale, 'cached: options.maxStale')
+    DURATION(options?.maxStale, 'cached: options.maxStale')
     return new Cached(this.#caller, this.#space, prefix, options)
   }
 

@@ -219,6 +219,12 @@ test('minRevision does not weaken a read that is explicitly linearizable', async
   expect(sent).toEqual([request, { ...request, serializable: true }])
 })
 
+test('the error says what to pass for a lease and for cached', async () => {
+  const q = connect({ url: 'http://127.0.0.1:1' })
+  await expect(q.put('a', 'b', untyped({ lease: 10 }))).rejects.toThrow('q.lease(seconds)')
+  expect(() => q.cached('a/', untyped(undefined))).toThrow('maxStale')
+})
+
 test('connect explains what is wrong with its target', async () => {
   expect(() => connect(untyped(undefined))).toThrow(/\{ url \} or a binding .*got undefined/)
   expect(() => connect(untyped(url))).toThrow(/\{ url \} or a binding/)
