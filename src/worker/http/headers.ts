@@ -176,13 +176,6 @@ export function streamTimeout(headers: HeaderLookup): number | null {
 
 /** Options for a call that the edge makes as root, on behalf of the deployment's owner. */
 export const AS_OWNER: CallOptions = {
-  timeoutMs: PROPOSAL_TIMEOUT_MS,
-  ownTimeout: false,
-  minRevision: 0,
-  requestId: null,
-  ageMs: 0,
-  token: null,
+  ...PLAIN,
   verified: { user: 'root', revision: authRevision(0), cluster: null, by: 'schedule' },
-  closed: false,
-  requireLeader: false,
 }
