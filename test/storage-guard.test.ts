@@ -1,4 +1,4 @@
-/** How `quorate etcd` compares a member's storage with the record that it keeps beside it. */
+/** How `quorate etcd` compares a member's storage with its recorded position. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'

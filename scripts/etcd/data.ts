@@ -24,7 +24,7 @@ export interface Home {
 /** Below the data directory: where workerd keeps the member. */
 export const MEMBER_DIR = 'member'
 
-/** Reads the locked directory. `born`: what is said of a member that is not there yet. */
+/** Reads the locked directory. If it has no member yet, `born` describes the new one. */
 export function openHome(path: string, lock: number, born: () => Birth): Home {
   const known = readBirthFile(path)
   if (known !== undefined && known.format !== ONE_MEMBER_FORMAT)

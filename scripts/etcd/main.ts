@@ -65,7 +65,7 @@ async function run(flags: Flags): Promise<void> {
   const snapshot = flags['initial-snapshot'] && resolve(flags['initial-snapshot'])
   const lock = await lockDir(path, 'quorate etcd')
   const storage = new StorageGuard(path, log, (message) => fatal(log, message))
-  // Before the flags can describe a new member in the place of a lost one.
+  // Check first: `openHome` could otherwise create a new member in place of a lost one.
   storage.checkBeforeStart()
   const home = openHome(path, lock, () => birthOf(flags))
   const tls = tlsOf(flags, home, log)
@@ -106,7 +106,7 @@ async function run(flags: Flags): Promise<void> {
   await acceptPeers(peers, insideSocket(INSIDE), security, log)
   await serveClients(clients, portSocket(CLIENT), options, ports, log)
   await serveMetrics(metrics, portSocket(CLIENT), tls, log)
-  // Who may call by a socket is the operator's choice, as with etcd.
+  // As in etcd, the operator's umask decides who may connect to a Unix socket.
   for (const { address } of [...clients, ...metrics])
     if ('path' in address) chmodSync(address.path, 0o777 & ~umask)
   await start()

@@ -56,7 +56,7 @@ export function lossOf(sql: Sql, recorded: Position): string | null {
     return `the database belongs to member ${member}, not to member ${recorded.member}`
   // A removed member erases its log.
   if (removed !== null) return null
-  const older = 'the database is older than this member was'
+  const older = 'the database is older than position.json'
   const { term, vote } = loadHardState(sql)
   if (term < recorded.term) return `${older}: it is at term ${term}, not ${recorded.term}`
   if (term === recorded.term && recorded.vote !== '' && recorded.vote !== vote.toString(16))

@@ -40,7 +40,7 @@ export interface PeerSecurity {
   readonly warning?: string
 }
 
-/** What decides about peer authentication besides the flags. */
+/** Settings other than flags that affect peer authentication. */
 export interface PeerContext {
   readonly env: Readonly<Record<string, string | undefined>>
   readonly birth: Birth
@@ -124,7 +124,7 @@ export function peerSecurity(
 
 /** Whether the flags admit only certificates that the operator has chosen. */
 function verifiesPeers(flags: Flags): boolean {
-  // Anybody can have a certificate of a public authority, which count where no other is named.
+  // Without a CA file the public CAs are trusted, and anyone can get a certificate from them.
   const { names, hosts } = allowedOf(flags)
   const isNamed = names.length + hosts.length > 0
   return flags['peer-trusted-ca-file'] !== '' || (flags['peer-client-cert-auth'] && isNamed)
@@ -148,7 +148,7 @@ function byLocalSecret(flags: Flags, { env, birth }: PeerContext): PeerSecurity 
   ].find((url) => isFar({ address: addressOf(url) }))
   if (!isAlone && remote !== undefined) fail(`${remote} is not a loopback address`)
   try {
-    // With the password in it, clusters of the same user stay apart.
+    // Including the password keeps different clusters of the same user apart.
     return withHttpError(bySecret(`${localSecret(env)} ${env.QUORATE_ROOT_PASSWORD}`))
   } catch (error) {
     const why = `the local peer secret is unavailable (${error instanceof Error ? error.message : error})`
@@ -344,8 +344,8 @@ function allowedOf(flags: Flags): Allowed {
 /** Why an authority's word for a peer is not enough; null: it is. */
 function nameRefusal(certificate: PeerCertificate, { names, hosts }: Allowed): string | null {
   if (names.length + hosts.length === 0) return null
-  // Of several common names the last one counts, as in etcd.
+  // If there are several common names, the last one is used, as in etcd.
   const own = [certificate.subject?.CN ?? ''].flat().at(-1) ?? ''
   const isHost = hosts.some((host) => hostError(host, certificate) === undefined)
-  return names.includes(own) || isHost ? null : `its certificate names ${own}, who is not allowed`
+  return names.includes(own) || isHost ? null : `its certificate name ${own} is not allowed`
 }

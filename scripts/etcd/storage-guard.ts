@@ -1,4 +1,4 @@
-/** Detects that a member's storage is lost or damaged, and keeps the record that this takes. */
+/** Detects that a member's storage is lost or damaged, by comparing it with position.json. */
 import {
   closeSync,
   existsSync,

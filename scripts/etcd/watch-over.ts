@@ -51,7 +51,7 @@ export async function tend(charge: Charge): Promise<void> {
       return
     }
     if (status?.state === 'blank' && mayMake) {
-      // Not awaited: it waits for absent members, while this one already takes writes to record.
+      // Not awaited: it waits for absent members, and this one's position must be recorded meanwhile.
       isMaking = true
       void make(charge).then(() => (isMaking = false))
     }
@@ -165,7 +165,7 @@ export async function forceNewCluster(
   const { socket, log } = charge
   const note = join(path, 'began-anew')
   if (existsSync(note))
-    return log('warn', `--force-new-cluster has done its work, and is ignored: take it away`, {
+    return log('warn', `--force-new-cluster was already applied and is ignored: remove it`, {
       'to-use-it-again': `remove ${note}`,
     })
   await start()

@@ -218,7 +218,7 @@ export class Guesses {
       : [this.#names, name]
   }
 
-  /** Where a pending attempt was taken. Its network may have become known since. */
+  /** The limiter that charged a pending attempt. The network may have become known since. */
   #takenFrom(name: string, network: string | null): readonly [Tries, string] {
     const key = pair(name, network)
     return this.#ofKnown.hasPending(key) ? [this.#ofKnown, key] : [this.#names, name]

@@ -112,22 +112,22 @@ export const TRIES_PER_USER = 60
 export const TRIES_PER_USER_AND_SECOND = 2
 
 /**
- * Milliseconds: that a check of a password or token counts as in progress. While checks in progress
- * hold all attempts of a user or network, further callers wait for their results.
+ * Milliseconds: how long a password or token check counts as running. If running checks use up the
+ * rate limit of a user or network, further callers wait for their results.
  * Beyond it: the check counts as failed.
  * Test: `test/tries.test.ts`
  */
 export const AUTH_CHECK_MS = 10_000
 
 /**
- * Callers: that wait for such checks, in an isolate.
+ * Callers: the queue for running password or token checks, per isolate.
  * Beyond it: 503, 14 `quorate: too many requests`.
  * Test: `test/worker/concurrent-logins.test.ts`
  */
 export const MAX_AUTH_WAITERS = 2000
 
 /**
- * Milliseconds: that a caller waits for such checks.
+ * Milliseconds: how long a caller waits for running password or token checks.
  * Beyond it: 503, 14 `quorate: too many requests`.
  * Test: `test/worker/concurrent-logins.test.ts`
  */

@@ -27,16 +27,17 @@ export const SNAPSHOT_BLOB_BYTES = 32 * KiB
 export const DEFAULT_BACKUPS_KEPT = 14
 
 /**
- * Milliseconds: that a backup requested by a cluster's admin stays at least. These backups are
- * counted apart from the owner's.
- * Beyond it: until then a backup that would replace it gets 429, 8 `quorate: too many backups`.
+ * Milliseconds: the minimum time that a backup requested by a cluster's admin is kept. These
+ * backups are counted separately from the owner's.
+ * Beyond it: a backup that would replace it sooner gets 429, 8 `quorate: too many backups`.
  * Test: `test/worker/many-backups.test.ts`
  */
 export const ADMIN_BACKUP_MIN_AGE_MS = 7 * 86_400_000
 
 /**
- * Milliseconds: between two backups requested by a cluster's admin, if each replaces an older one.
- * Beyond it: sooner, 429, 8 `quorate: too many backups`.
+ * Milliseconds: the minimum time between two backups requested by a cluster's admin, if each
+ * replaces an older one.
+ * Beyond it: an earlier request gets 429, 8 `quorate: too many backups`.
  * Test: `test/worker/many-backups.test.ts`
  */
 export const ADMIN_BACKUP_INTERVAL_MS = 12 * 3_600_000

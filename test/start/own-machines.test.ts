@@ -176,7 +176,7 @@ test('a flag that is forgotten takes nothing from members that came after it', a
   const second = m2.run('--force-new-cluster')
   await ready(second)
   expect(await membersOf(m3.url)).toHaveLength(2)
-  expect(second.output()).toContain('has done its work')
+  expect(second.output()).toContain('was already applied')
 })
 
 test('--force-new-cluster works on a member that was added later', async () => {

@@ -73,7 +73,7 @@ test('a shutdown checkpoints even if the signal ends workerd too, as under syste
   expect(fs.existsSync(`${databaseOf(m1)}-wal`)).toBe(false)
 }, 120_000)
 
-test('a kill is no damage, but a loss while workerd is restarted or running is', async () => {
+test('a kill does not count as damage; losing files while workerd restarts or runs does', async () => {
   const m1 = await alone()
   const first = m1.run()
   await ready(first)

@@ -49,7 +49,7 @@ test.each([
     'doubtful',
     'are in weur',
   ],
-  [SERVICE, 'wrong', 'the public door'],
+  [SERVICE, 'wrong', 'the public HTTP entry point'],
   [`${SERVICE}entrypoint = "QuorateBinding"\n`, 'well', 'as it should be'],
   [`${BOUND}props = { user = "app", prefx = "a/" }\n`, 'wrong', 'unknown prop "prefx"'],
   [`${BOUND}props = { user = "app", prefix = "" }\n`, 'wrong', 'is empty'],

@@ -291,8 +291,8 @@ export class Calls {
   }
 
   /**
-   * The error that apply would return now for a write that its user may not make; null: propose it.
-   * This only spares the log: apply checks every entry again.
+   * Returns the error that apply would return now if the user may not make this write, or null.
+   * This check only saves a log entry: apply checks every entry again.
    */
   #denialOf(
     call: Call,

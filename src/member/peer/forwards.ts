@@ -36,7 +36,7 @@ export class Forwards {
   }
 
   /**
-   * Makes the message for a change of membership, which travels alone. Its `index` carries
+   * Builds the message for a membership change, which is never batched. Its `index` carries
    * `PendingChange.since`.
    */
   makeChange(from: MemberId, to: MemberId, at: Term, data: Uint8Array, since: LogIndex): Message {

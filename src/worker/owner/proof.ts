@@ -25,7 +25,7 @@ type Root =
   /** Any caller that gets this far; the member checks the rest. */
   | 'anybody'
 
-/** All such calls. `POST /backup` is not one: like a snapshot, it takes a token of root. */
+/** All owner-only calls. `POST /backup` is not one: like a snapshot, it accepts root's token. */
 const OWNERS = {
   'GET /clusters': 'home',
   'GET /clusters/<name>': 'either',

@@ -38,7 +38,7 @@ export class OpenCall {
   #take: ((request: StreamRequest) => void) | null = null
 
   /**
-   * `window`: bytes that may be on their way; 0: any. `ended` is called once, with the code.
+   * `window`: the most unacknowledged bytes, or 0 for no limit. `ended` gets the final code, once.
    * `toError` converts an exception into the error that the caller receives.
    */
   constructor(

@@ -182,7 +182,7 @@ export function keepAlive(
     const answers =
       (await renewedTogether(requests, renewal)) ??
       requests.map((request) => renewal(Method.LEASE_KEEP_ALIVE, request))
-    // What is there at the same time leaves in one message.
+    // Responses that are ready at the same time are sent in one message.
     await Promise.all(answers.map(async (answer) => call.say(await answer)))
     asked -= requests.length
     next()

@@ -38,12 +38,12 @@ export function bindingsIn(data: Config['data']): Binding[] {
   )
 }
 
-/** Errors that show in the configuration alone. */
+/** Errors that can be found without calling the cluster. */
 export function bindingFindings({ title, entrypoint, props }: Binding): Finding[] {
   if (entrypoint !== ENTRYPOINT)
     return [
       wrong(
-        `${title} leads to the public door of Quorate`,
+        `${title} uses the public HTTP entry point of Quorate`,
         `Give it entrypoint = "${ENTRYPOINT}".`,
       ),
     ]
