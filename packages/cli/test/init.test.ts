@@ -144,3 +144,12 @@ test('an export stands below the imports, or on top', () => {
     `from 'c' // d\n\n${line}\nconst`,
   )
 })
+
+test('--app-user fails if the existing binding acts as another user', async () => {
+  project({ 'wrangler.toml': 'name = "shop"\n' })
+  await init('--service', '--yes')
+  await expect(init('--service', '--app-user', 'shop', '--yes')).rejects.toThrow(
+    'does not act as the user shop',
+  )
+  await init('--service', '--app-user', 'app', '--yes')
+})

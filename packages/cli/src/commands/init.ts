@@ -50,8 +50,9 @@ are asked.`),
       if (appUser !== undefined && !service) throw bad('--app-user needs --service')
       const config = findConfig(process.cwd(), file)
       const { clusterName } = globalsOf(command)
-      const edits = service
-        ? bound(config, serviceEntry(service === true ? 'quorate' : service, appUser, clusterName))
+      const name = service === true ? 'quorate' : service
+      const edits = name
+        ? bound(config, serviceEntry(name, appUser, clusterName), appUser)
         : embedded(config)
       const changed = edits.map((edit) => relative('', edit.file))
       if (edits.length > 0) {
@@ -105,13 +106,20 @@ function editOf(config: Config, additions: readonly Addition[]): Edit[] {
   return additions.length === 0 ? [] : [{ file, before, after: textWith(config, additions) }]
 }
 
-/** A service binding: another Worker has the cluster. */
-function bound(config: Config, entry: ReturnType<typeof serviceEntry>): Edit[] {
+/** A service binding: another Worker has the cluster. `appUser` is the value of `--app-user`. */
+function bound(config: Config, entry: ReturnType<typeof serviceEntry>, appUser?: string): Edit[] {
   const own = listAt(config.data, ['services']).find(({ binding }) => binding === entry.binding)
   if (own !== undefined && (own.service !== entry.service || own.entrypoint !== entry.entrypoint))
     throw taken(config, entry.binding)
   if (own === undefined) return editOf(config, [{ path: ['services'], entry }])
-  if (!(own.props as { readonly user?: unknown } | undefined)?.user)
+  const { user } = (own.props ?? {}) as { readonly user?: unknown }
+  if (appUser !== undefined && user !== appUser)
+    throw new CommandError(
+      `The binding ${entry.binding} already exists, and does not act as the user ${appUser}.`,
+      undefined,
+      `Set props.user = "${appUser}" in ${relative('', config.file)}.`,
+    )
+  if (!user)
     warn(
       `The binding ${entry.binding} has no props.user, which a deployment with a password needs. Add props.user = "${entry.props.user}" to it.\n`,
     )
