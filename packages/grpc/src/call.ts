@@ -1,16 +1,21 @@
 /** One gRPC call of a client, on its HTTP/2 stream. */
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Client } from './client.ts'
 import { guard, statusOfFailure } from './guard.ts'
 import { framed, MessageReader } from './messages.ts'
 import { MAX_TIMER_MS, type Pings } from './pings.ts'
 import type { Peer } from './server.ts'
+import { DECOMPRESSIONS } from './slots.ts'
 import { Code, encodeText, LATE, OK, type Status, StatusError } from './status.ts'
 
 const HEADERS = { ':status': 200, 'content-type': 'application/grpc' }
 const UNITS_MS = { H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 0.001, n: 0.000_001 } as const
 /** The longest `grpc-message`, in characters. An error may quote a large request. */
 const MAX_TEXT_CHARS = 4096
+/** After a costly message, its slot stays taken for this multiple of the time that it took. */
+const REST_FACTOR = 3
+const NOTHING = Buffer.alloc(0)
 const NO_UNARY_REQUEST: Status = { code: Code.Unknown, text: 'EOF' }
 const NO_REQUEST: Status = {
   code: Code.Internal,
@@ -65,6 +70,10 @@ export class GrpcCall {
   #isOver = false
   /** How many promises have to settle before it reads on. */
   #pauses = 0
+  /** What the server last paused the call for. */
+  #awaited: Promise<unknown> | null = null
+  /** Resolves when the costly compressed messages that have arrived are read. */
+  #backlog: Promise<void> | null = null
   #server: Server | null = null
 
   /** `most`: bytes of a client's message. */
@@ -100,10 +109,8 @@ export class GrpcCall {
       'data',
       guard((chunk: Buffer) => this.#onData(chunk), this.fail),
     )
-    stream.on(
-      'end',
-      guard(() => this.#onHalfClose(), this.fail),
-    )
+    const onHalfClose = guard(() => this.#onHalfClose(), this.fail)
+    stream.on('end', () => (this.#backlog ? this.#backlog.then(onHalfClose) : onHalfClose()))
     stream.on('close', () => this.#finish())
     if (timeoutMs !== null) this.#timer = setTimeout(this.fail, timeoutMs, LATE)
   }
@@ -132,6 +139,11 @@ export class GrpcCall {
 
   /** Reads nothing more until then: the client may send no more than HTTP/2's window. */
   pauseUntil(settled: Promise<unknown>): void {
+    this.#awaited = settled
+    this.#pause(settled)
+  }
+
+  #pause(settled: Promise<unknown>): void {
     this.#pauses++
     this.#stream.pause()
     const resume = (): void => {
@@ -221,16 +233,45 @@ export class GrpcCall {
   }
 
   #onData(chunk: Buffer): void {
-    if (!this.#isReading()) return
-    const { messages, refusal } = this.#reader.read(chunk)
+    if (!this.#read(chunk, false)) return
+    this.#backlog = this.#readInTurns().catch((error) => this.fail(statusOfFailure(error)))
+    this.#pause(this.#backlog)
+  }
+
+  /** A few compressed bytes can take long to decode, so other clients get a turn in between. */
+  async #readInTurns(): Promise<void> {
+    try {
+      for (let isDeferred = true; isDeferred; ) {
+        await this.#awaited
+        const release = await DECOMPRESSIONS.acquire(this.client, this.signal)
+        await nextTurn()
+        const start = performance.now()
+        try {
+          isDeferred = this.#read(NOTHING, true)
+        } finally {
+          const restMs = REST_FACTOR * (performance.now() - start)
+          if (restMs < 1) release()
+          else setTimeout(release, restMs).unref()
+        }
+      }
+    } catch (error) {
+      if (!this.signal.aborted || error !== this.signal.reason) throw error
+    }
+  }
+
+  /** Returns whether a costly message is left unread. */
+  #read(chunk: Buffer, hasTurn: boolean): boolean {
+    if (!this.#isReading()) return false
+    const { messages, refusal, isDeferred = false } = this.#reader.read(chunk, hasTurn)
     for (const message of messages) {
-      if (!this.#isReading()) return
+      if (!this.#isReading()) return false
       this.#received++
       if (this.#server?.kind !== 'server-stream') this.#server?.onMessage(message)
       else if (this.#received === 1) this.#request = message
       else this.end(MANY_REQUESTS)
     }
     if (refusal !== null && this.#isReading()) this.end(refusal)
+    return isDeferred && this.#isReading()
   }
 
   #isReading(): boolean {

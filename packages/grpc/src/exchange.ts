@@ -5,7 +5,7 @@ import { type Readable, Transform, type Writable } from 'node:stream'
 import { guard, statusOfFailure } from './guard.ts'
 import { reset } from './port.ts'
 import type { Peer } from './server.ts'
-import { REQUESTS, STREAMS } from './slots.ts'
+import { REQUESTS, STREAMS, UPLOADS } from './slots.ts'
 import { STOPPED, type Status, streamError } from './status.ts'
 import { isHere, type Link, unreachable } from './upstream.ts'
 import { CLIENT_HEADER } from './vouch.ts'
@@ -23,7 +23,8 @@ const OF_CONNECTION: ReadonlySet<string> = new Set([
   'upgrade',
 ])
 /** Paths whose response is a stream, or waits for other clients. */
-const OPEN_ENDED = /\/v3\/(watch|lease\/keepalive|lock\/lock|election\/(campaign|observe))(\?|$)/
+const OPEN_ENDED =
+  /^[^?]*\/v3\/(watch|lease\/keepalive|lock\/lock|election\/(campaign|observe))(\?|$)/
 /** Paths whose response is a line of JSON per message. */
 const BY_LINE = /\/v3\/(watch|lease\/keepalive|election\/observe|maintenance\/snapshot)(\?|$)/
 /**
@@ -31,6 +32,11 @@ const BY_LINE = /\/v3\/(watch|lease\/keepalive|election\/observe|maintenance\/sn
  * carried more than this is not reused, so that the close cannot hit another client's request.
  */
 const MAX_REUSED_BYTES = 32 * 1024
+/**
+ * A body that is larger or slower than this makes its request an upload. Uploads have slots of
+ * their own, because a client can hold one for as long as it withholds the rest.
+ */
+const [MAX_SMALL_BYTES, SMALL_MS] = [32 * 1024, 500]
 const NEWLINE = 10
 
 export type Header = readonly [name: string, value: string]
@@ -60,6 +66,8 @@ export class Exchange {
   readonly #link: Link
   readonly #request: Request
   readonly #isStream: boolean
+  /** The Content-Length header. */
+  readonly #length: string | undefined
   readonly #gone = new AbortController()
   #upstream: ClientRequest | null = null
   #from: IncomingMessage | null = null
@@ -71,6 +79,7 @@ export class Exchange {
     this.#link = link
     this.#request = request
     this.#isStream = request.onUpgrade !== undefined || OPEN_ENDED.test(request.path)
+    this.#length = request.headers.find(([name]) => /^content-length$/i.test(name))?.[1]
   }
 
   start(refusalOf: RefusalOf): void {
@@ -105,12 +114,15 @@ export class Exchange {
   }
 
   async #send(refusalOf: RefusalOf): Promise<void> {
-    const { method, path, peer, body, response, onUpgrade } = this.#request
+    const { method, path, peer, body, isChunked, response, onUpgrade } = this.#request
     const { signal } = this.#gone
     // An HTTP/2 CONNECT has no path, and its body may exceed its declared length.
     const refusal = method === 'CONNECT' ? 'quorate: no proxy is here' : await refusalOf(path, peer)
     if (refusal !== null) return this.#reject(refusal)
-    const release = await (this.#isStream ? STREAMS : REQUESTS).acquire(peer.client, signal)
+    const hasBody = isChunked || Number(this.#length) > 0
+    const start = hasBody && !this.#isStream ? await readSmall(body) : []
+    const slots = this.#isStream ? STREAMS : hasBody && !body.readableEnded ? UPLOADS : REQUESTS
+    const release = await slots.acquire(peer.client, signal)
     if (signal.aborted) return release()
     response.once('close', release)
     const upstream = this.#open()
@@ -131,6 +143,7 @@ export class Exchange {
     if (onUpgrade === undefined) {
       // The cluster may respond before the first byte of the body.
       upstream.flushHeaders()
+      for (const chunk of start) upstream.write(chunk)
       body.pipe(upstream)
       return
     }
@@ -149,7 +162,7 @@ export class Exchange {
     const { method, path, peer, isChunked, onUpgrade } = this.#request
     const { upstream } = this.#link
     const isLocal = isHere(upstream)
-    const length = this.#request.headers.find(([name]) => /^content-length$/i.test(name))?.[1]
+    const length = this.#length
     // A local cluster needs the client's Host header to detect DNS rebinding.
     const own: Record<string, string> = isLocal ? {} : { host: upstream.url.host }
     if (onUpgrade) Object.assign(own, { connection: 'Upgrade', upgrade: 'websocket' })
@@ -223,6 +236,26 @@ export class Exchange {
     response.end(text)
     body.unpipe().resume()
   }
+}
+
+/** Reads a body until it ends, exceeds MAX_SMALL_BYTES or has taken SMALL_MS. */
+function readSmall(body: Readable): Promise<Buffer[]> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  return new Promise((resolve) => {
+    const stop = (): void => {
+      clearTimeout(timer)
+      body.pause().off('data', onData).off('end', stop)
+      resolve(chunks)
+    }
+    const onData = (chunk: Buffer): void => {
+      chunks.push(chunk)
+      bytes += chunk.length
+      if (bytes > MAX_SMALL_BYTES) stop()
+    }
+    const timer = setTimeout(stop, SMALL_MS)
+    body.on('data', onData).on('end', stop)
+  })
 }
 
 /** Emits each line as one chunk: some etcd clients parse each HTTP chunk as one message. */

@@ -9,6 +9,19 @@ const HEAD_BYTES = 5
 /** A longer message is not copied to lie behind its head. */
 const COPIED_BYTES = 64 * 1024
 const NOTHING = Buffer.alloc(0)
+/** A message is costly if it decompresses to more than this many bytes and times its own size. */
+const [CHEAP_BYTES, CHEAP_RATIO] = [1024, 8]
+const DECOMPRESSORS = new Map([
+  ['gzip', gunzipSync],
+  ['deflate', inflateSync],
+])
+
+interface Read {
+  readonly messages: readonly Buffer[]
+  readonly refusal: Status | null
+  /** Reading stopped before a costly message. Call `read` again to continue. */
+  readonly isDeferred?: boolean
+}
 
 /** The head and the message, in one piece or in two, as they are best written. */
 export function framed(message: Uint8Array): readonly [Uint8Array, Uint8Array?] {
@@ -36,18 +49,29 @@ export class MessageReader {
     this.#most = most
   }
 
-  /** The messages that are whole by now, or why the call must end, in the words of grpc-go. */
-  read(chunk: Buffer): { readonly messages: readonly Buffer[]; readonly refusal: Status | null } {
+  /**
+   * The messages that are whole by now, or why the call must end, in the words of grpc-go.
+   * `hasTurn`: the first of them may be a costly one.
+   */
+  read(chunk: Buffer, hasTurn = true): Read {
     const bytes = this.#length === 0 ? chunk : this.#append(chunk)
     const messages: Buffer[] = []
     let at = 0
+    let isDeferred = false
     while (bytes.length - at >= HEAD_BYTES) {
       const length = bytes.readUInt32BE(at + 1)
       if (length > this.#most)
         return { messages, refusal: tooLarge('received message', length, this.#most) }
       const begin = at + HEAD_BYTES
       if (bytes.length < begin + length) break
-      const message = this.#decompressed(bytes[at] ?? 0, bytes.subarray(begin, begin + length))
+      const cheap = Math.min(this.#most, Math.max(CHEAP_BYTES, CHEAP_RATIO * length))
+      const most = hasTurn && at === 0 ? this.#most : cheap
+      const body = bytes.subarray(begin, begin + length)
+      const message = this.#decompressed(bytes[at] ?? 0, body, most)
+      if (message === null) {
+        isDeferred = true
+        break
+      }
       if (!Buffer.isBuffer(message)) return { messages, refusal: message }
       messages.push(message)
       at = begin + length
@@ -58,7 +82,7 @@ export class MessageReader {
       this.#length = 0
     }
     if (at < bytes.length && (at > 0 || this.#length === 0)) this.#append(bytes.subarray(at))
-    return { messages, refusal: null }
+    return { messages, refusal: null, isDeferred }
   }
 
   /** Bytes have come of a message that is not whole. */
@@ -79,17 +103,19 @@ export class MessageReader {
     return this.#kept.subarray(0, length)
   }
 
-  #decompressed(flag: number, message: Buffer): Buffer | Status {
+  /** Returns null if the result has more than `most` bytes, but may be within the call's limit. */
+  #decompressed(flag: number, message: Buffer, most: number): Buffer | Status | null {
     if (flag === 0) return message
     const encoding = this.#encoding
     if (flag !== 1) return internal(`received unexpected payload format ${flag}`)
     if (encoding === '' || encoding === 'identity')
       return internal('compressed flag set with identity or empty encoding')
-    const decompress = { gzip: gunzipSync, deflate: inflateSync }[encoding]
+    const decompress = DECOMPRESSORS.get(encoding)
     if (decompress === undefined) return notInstalled(encoding)
     try {
-      return decompress(message, { maxOutputLength: this.#most })
+      return decompress(message, { maxOutputLength: most })
     } catch (error) {
+      if (error instanceof RangeError && most < this.#most) return null
       return error instanceof RangeError
         ? tooLarge('message after decompression', this.#most + 1, this.#most)
         : internal(`failed to decompress the received message: ${String(error)}`)

@@ -54,6 +54,9 @@ export class Relay {
     const patient = { requestTimeout: 0, keepAliveTimeout: 0 }
     const options = { ...patient, maxHeaderSize: MAX_HEADER_BYTES, requireHostHeader: false }
     this.#server = Object.assign(createServer(options), { httpAllowHalfOpen: true })
+    // Older versions of Node drop headers beyond this count but still frame the body by them, so
+    // the cluster would read the body as another request. MAX_HEADER_BYTES bounds the count.
+    this.#server.maxHeadersCount = 0
     this.#server.on('request', (request, response) => {
       closeOnFailure(request.socket, () => this.#onRequest(request, response))()
     })

@@ -167,11 +167,27 @@ export const SNAPSHOTS = new Slots({
   waitMs: WAIT_MS,
 })
 
+/** Turns of the event loop for messages that decompress to many times their size. */
+export const DECOMPRESSIONS = new Slots({
+  name: 'highly compressed messages',
+  perConnection: 1,
+  ...shared(2),
+  waitMs: WAIT_MS,
+})
+
 /** Relayed HTTP requests that end by themselves. Each uses up to two descriptors of the port. */
 export const REQUESTS = new Slots({
   name: 'concurrent HTTP requests',
   perConnection: 32,
-  ...shared(Math.min(FILES / 8, 4096)),
+  ...shared(Math.min(FILES / 12, 4096)),
+  waitMs: WAIT_MS,
+})
+
+/** Relayed HTTP requests whose body is large or slow. */
+export const UPLOADS = new Slots({
+  name: 'concurrent HTTP uploads',
+  perConnection: 32,
+  ...shared(Math.min(FILES / 24, 4096)),
   waitMs: WAIT_MS,
 })
 

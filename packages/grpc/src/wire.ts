@@ -37,10 +37,10 @@ class Cursor {
   /** An unsigned varint. Exact up to 2^53, which is enough for tags and lengths. */
   number(): number {
     let value = 0
-    for (let i = 0; i < MAX_VARINT_BYTES; i++) {
+    for (let i = 0, scale = 1; i < MAX_VARINT_BYTES; i++, scale *= 128) {
       const byte = this.#bytes[this.#at++]
       if (byte === undefined || (i === MAX_VARINT_BYTES - 1 && byte > 1)) break
-      value += (byte & 0x7f) * 128 ** i
+      value += (byte & 0x7f) * scale
       if (byte < 0x80) return value
     }
     throw malformed()

@@ -1,6 +1,7 @@
 /** What clients can make the port open to the cluster is bounded. */
-import { expect, test } from 'vitest'
-import { Slots } from '../src/slots.ts'
+import { text } from 'node:stream/consumers'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { REQUESTS, Slots } from '../src/slots.ts'
 import { frame } from './client.ts'
 import { scripted } from './scripted.ts'
 
@@ -96,4 +97,27 @@ test('pipelined requests reach the cluster one after the other', async () => {
     response.end(`<${i}>`)
   }
   expect((await received).match(/<\d>/g)?.join('')).toBe('<0><1><2><3><4><5><6><7><8><9>')
+})
+
+test.each([
+  ['Content-Length: 4\r\n\r\nab', 'cd'],
+  ['Transfer-Encoding: chunked\r\n\r\n2\r\nab\r\n', '2\r\ncd\r\n0\r\n\r\n'],
+])('a request with a slow body takes no slot of complete requests: %j', async (start, rest) => {
+  const { raw, requests, until } = await scripted()
+  const acquire = vi.spyOn(REQUESTS, 'acquire')
+  onTestFinished(() => acquire.mockRestore())
+  const { socket } = raw(`POST /slow HTTP/1.1\r\nHost: a\r\n${start}`)
+  const { request } = await until(() => requests[0])
+  expect(acquire).not.toHaveBeenCalled()
+  socket.write(rest)
+  expect(await text(request)).toBe('abcd')
+})
+
+test('a Content-Length after more than a thousand headers still frames the body', async () => {
+  const { cluster, raw, requests, until } = await scripted()
+  cluster.maxHeadersCount = 0
+  const headers = `Host: a\r\n${'a: b\r\n'.repeat(1100)}Content-Length: ${LAST.length}`
+  const { received } = raw(`POST /outer HTTP/1.1\r\n${headers}\r\n\r\n${LAST}`)
+  const body = until(() => requests[0]).then(({ request }) => text(request))
+  expect(await Promise.race([body, received])).toBe(LAST)
 })
