@@ -8,8 +8,10 @@ import type { Log } from './log.ts'
 import type { ListenURL } from './urls.ts'
 
 const PATHS = /^\/(metrics|health|(livez|readyz)(\/[\w-]+)?)(\?.*)?$/
-/** Bounds the connections to workerd, however many requests clients pipeline. */
+/** Bounds the connections to workerd. */
 const agent = new Agent({ maxSockets: 32 })
+/** Node parses pipelined requests without backpressure. Beyond this the connection is closed. */
+const MAX_PIPELINED = 1024
 
 /**
  * `socketPath`: where the member's Worker answers. `tls`: of the clients' ports, for https URLs; who
@@ -36,10 +38,24 @@ export async function serveMetrics(
       .end()
   }
   for (const { text, address, isSecure } of urls) {
-    const plain = createServer(listener)
+    const plain = createServer(inTurn(listener))
     const server = isSecure ? secured(tls(), (socket) => plain.emit('connection', socket)) : plain
     await listen(server, address)
     log('info', 'serving metrics', { address: text })
+  }
+}
+
+/** Serves one request per connection at a time, so that one client cannot fill the agent's queue. */
+function inTurn(listener: RequestListener): RequestListener {
+  const pending = new WeakMap<Socket, number>()
+  return (request, response) => {
+    const { socket } = request
+    const count = (change: number) => pending.set(socket, (pending.get(socket) ?? 0) + change)
+    if (pending.get(socket) === MAX_PIPELINED) return void socket.destroy()
+    count(1)
+    response.once('close', () => count(-1))
+    if (response.socket === null) response.once('socket', () => listener(request, response))
+    else listener(request, response)
   }
 }
 
