@@ -116,6 +116,14 @@ describe('guesses', () => {
     expect(times(99, () => g.take(`user${n++}`, null, 0))).toBe(99)
   })
 
+  it('from one network do not keep the user locked out of another', () => {
+    const g = guesses()
+    for (let now = 0; now <= 5000; now += 1000)
+      for (let i = 0; i < (now === 0 ? 3 : 1); i++)
+        if (g.take('root', 'attacker', now)) g.wrong('root', 'attacker')
+    expect(g.take('root', 'new', 5000)).toBe(true)
+  })
+
   it('that were right cost nothing', () => {
     const g = guesses()
     for (let i = 0; i < 99; i++) {

@@ -184,11 +184,17 @@ export class Guesses {
   readonly #callers: NetworkTries | null
   readonly #known = new KnownNetworks()
   readonly #ofKnown: Tries
+  /**
+   * What each unknown network may take of a name's attempts. It refills at half the name's rate, so
+   * that one network cannot keep the user locked out of all others.
+   */
+  readonly #shares: Tries | null
 
   constructor({ perName, perCaller }: GuessLimits) {
     this.#names = new Tries(...perName)
     this.#ofKnown = new Tries(...perName)
     this.#callers = perCaller === null ? null : new NetworkTries(...perCaller)
+    this.#shares = perCaller === null ? null : new Tries(perName[0], perName[1] / 2)
   }
 
   /**
@@ -199,7 +205,11 @@ export class Guesses {
     if (network !== null && this.#callers?.take(network, now, true) === false) return false
     if (name === null) return true
     const [tries, key] = this.#triesOf(name, network)
-    if (tries.take(key, now, true)) return true
+    const shares = this.#sharesOf(name, network)
+    if (shares?.take(pair(name, network), now, true) !== false) {
+      if (tries.take(key, now, true)) return true
+      shares?.giveBack(pair(name, network))
+    }
     this.wrong(null, network)
     return false
   }
@@ -209,7 +219,12 @@ export class Guesses {
     if (network !== null && this.#callers?.isBusy(network, now)) return true
     if (name === null) return false
     const [tries, key] = this.#triesOf(name, network)
+    if (this.#sharesOf(name, network)?.isBusy(pair(name, network), now)) return true
     return tries.isBusy(key, now)
+  }
+
+  #sharesOf(name: string, network: string | null): Tries | null {
+    return network === null || this.#known.has(name, network) ? null : this.#shares
   }
 
   #triesOf(name: string, network: string | null): readonly [Tries, string] {
@@ -230,19 +245,24 @@ export class Guesses {
     if (name === null) return
     const [tries, key] = this.#takenFrom(name, network)
     tries.fail(key)
+    this.#shares?.fail(pair(name, network))
   }
 
   /** The try was no guess, so it does not count for the name. */
   giveBack(name: string, network: string | null): void {
+    this.#refund(name, network)
+    this.wrong(null, network)
+  }
+
+  #refund(name: string, network: string | null): void {
     const [tries, key] = this.#takenFrom(name, network)
     tries.giveBack(key)
-    this.wrong(null, network)
+    if (tries === this.#names) this.#shares?.giveBack(pair(name, network))
   }
 
   /** No password was checked, so the try does not count for the network either. */
   undo(name: string, network: string | null): void {
-    const [tries, key] = this.#takenFrom(name, network)
-    tries.giveBack(key)
+    this.#refund(name, network)
     if (network !== null) this.#callers?.giveBack(network)
   }
 
