@@ -30,10 +30,12 @@ export const Hello: Message<Hello> = {
 export interface Login {
   readonly login: number
   readonly token: string
+  readonly client: string
 }
 export const Login: Message<Login> = {
   login: [1, 'uint32'],
   token: [2, 'string'],
+  client: [3, 'string'],
 }
 
 export interface Call {
