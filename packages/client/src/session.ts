@@ -246,7 +246,7 @@ const ENDED = new QuorateError('UNAVAILABLE', 'the stream has ended')
 
 function nothing() {
   return {
-    logins: [] as wire.Login[],
+    logins: [] as Input<wire.Login>[],
     calls: [] as Input<wire.Call>[],
     requests: [] as wire.Request[],
     cancels: [] as number[],
