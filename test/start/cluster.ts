@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { portSocket } from '../../scripts/start/config.ts'
 
 export const root = fileURLToPath(new URL('../..', import.meta.url).href)
 
@@ -24,6 +25,14 @@ export function temporaryDir(onFinished: (cleanUp: () => Promise<void>) => void)
     rmSync(dir, { recursive: true, force: true })
   })
   return dir
+}
+
+/**
+ * The Unix socket of workerd behind the port of `npm start --data-dir dir`. There a test can choose
+ * its address with `cf-connecting-ip`, as Cloudflare would. The port reports the real address.
+ */
+export function workerdSocket(dir: string): string {
+  return join(dir, 'run', portSocket('cluster'))
 }
 
 /** Runs `npm start -- args` or, with `direct`, the same command without npm. */

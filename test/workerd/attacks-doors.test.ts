@@ -4,19 +4,20 @@
  */
 import { type IncomingHttpHeaders, request } from 'node:http'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { address, type Started, start, temporaryDir } from '../start/cluster.ts'
+import { address, type Started, start, temporaryDir, workerdSocket } from '../start/cluster.ts'
 
 const PASSWORD = 'the right one'
 const cleanUps: (() => Promise<void>)[] = []
 let started: Started
-let port = 0
+let socketPath = ''
 let calls = 0
 
 beforeAll(async () => {
   const dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
   const env = { QUORATE_ROOT_PASSWORD: PASSWORD }
   started = start(['--port', '0', '--data-dir', dir, '--verbose'], { direct: true, env })
-  port = Number(new URL(await address(started)).port)
+  await address(started)
+  socketPath = workerdSocket(dir)
   const owner = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
   expect((await send('/clusters/default', '', owner)).status).toBe(200)
 }, 60_000)
@@ -40,7 +41,7 @@ function send(path: string, body = '', more: object = {}, method = 'POST'): Prom
       'content-length': Buffer.byteLength(body),
       ...more,
     }
-    const asking = request({ port, host: '127.0.0.1', path, method, headers }, (answer) => {
+    const asking = request({ socketPath, path, method, headers }, (answer) => {
       let text = ''
       answer.setEncoding('utf8')
       answer.on('data', (piece: string) => (text += piece))

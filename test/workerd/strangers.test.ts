@@ -4,11 +4,11 @@
  */
 import { request } from 'node:http'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { address, start, temporaryDir } from '../start/cluster.ts'
+import { address, start, temporaryDir, workerdSocket } from '../start/cluster.ts'
 
 const PASSWORD = 'the right one'
 const cleanUps: (() => Promise<void>)[] = []
-let port = 0
+let socketPath = ''
 let token = ''
 let calls = 0
 
@@ -18,7 +18,8 @@ beforeAll(async () => {
     direct: true,
     env: { QUORATE_ROOT_PASSWORD: PASSWORD },
   })
-  port = Number(new URL(await address(started)).port)
+  await address(started)
+  socketPath = workerdSocket(dir)
   const owner = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
   expect((await send('POST', '/clusters/default', owner, '')).status).toBe(200)
   const { text } = await send(
@@ -48,7 +49,7 @@ function send(
       'content-length': body.length,
       ...more,
     }
-    const asking = request({ port, host: '127.0.0.1', path, method, headers }, (answer) => {
+    const asking = request({ socketPath, path, method, headers }, (answer) => {
       let text = ''
       answer.setEncoding('utf8')
       answer.on('data', (piece: string) => {
