@@ -35,13 +35,17 @@ function processMetrics(pids: readonly number[]): string {
   const values = (field: keyof Usage) => all.map((usage) => usage[field] ?? Number.NaN)
   const sum = (field: keyof Usage) => values(field).reduce((total, value) => total + value)
   const metrics = [
-    ['cpu_seconds_total', 'User and system CPU time in seconds.', sum('cpuSeconds')],
-    ['resident_memory_bytes', 'Resident memory in bytes.', sum('residentBytes')],
-    ['virtual_memory_bytes', 'Virtual memory in bytes.', sum('virtualBytes')],
+    ['cpu_seconds_total', 'Total user and system CPU time spent in seconds.', sum('cpuSeconds')],
+    ['resident_memory_bytes', 'Resident memory size in bytes.', sum('residentBytes')],
+    ['virtual_memory_bytes', 'Virtual memory size in bytes.', sum('virtualBytes')],
     // The limit is per process, so alerts need the process that is closest to it.
-    ['open_fds', 'Most file descriptors open in one process.', Math.max(...values('openFiles'))],
-    ['max_fds', 'Limit of file descriptors per process.', Math.min(...values('maxFiles'))],
-    ['start_time_seconds', 'Start time in Unix seconds.', performance.timeOrigin / 1000],
+    ['open_fds', 'Number of open file descriptors.', Math.max(...values('openFiles'))],
+    ['max_fds', 'Maximum number of open file descriptors.', Math.min(...values('maxFiles'))],
+    [
+      'start_time_seconds',
+      'Start time of the process since unix epoch in seconds.',
+      performance.timeOrigin / 1000,
+    ],
   ] as const
   return metrics
     .filter(([, , value]) => Number.isFinite(value))
