@@ -1,7 +1,7 @@
 /**
  * A random secret in the user's home directory. Members that run as the same user on one machine
  * authenticate each other with it if there is a root password and no peer authentication is
- * configured. The password alone cannot be the key: a TLS handshake lets whoever answers a call
+ * configured. The password alone cannot be the key: a TLS handshake would let a hostile server
  * test guesses of the key offline.
  */
 import { randomBytes } from 'node:crypto'

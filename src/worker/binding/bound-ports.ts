@@ -83,7 +83,7 @@ function ownersOnly(): EtcdError {
 
 /**
  * Makes a call if its keys, and the keys of every lease it uses, are within reach. This is the rule
- * that etcd applies to users: a lease belongs to whoever can access all of its keys.
+ * that etcd applies to users: a caller may use a lease only if it can access all of its keys.
  */
 async function callWithin(reach: Reach, client: MemberClient, call: ClientCall): Promise<Answer> {
   const leases = new Set(reach.check(call))

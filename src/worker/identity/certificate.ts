@@ -140,7 +140,7 @@ export function isVouched(token: string): boolean {
   return token.startsWith(VOUCHED)
 }
 
-/** The user that it names; null: whoever made it does not know the secret, or it has ended. */
+/** Returns the user that a token asserts, and its expiry. Null if it is forged or expired. */
 export async function vouchedUser(token: string, env: CertificateEnv): Promise<Assertion | null> {
   const secret = env.QUORATE_GRPC_SECRET ?? ''
   if (secret === '') return null
