@@ -1,6 +1,6 @@
 /**
  * The tables of docs/limits.md, from the comments of src/limits/. `node scripts/limits.ts` writes
- * them; test/limits.test.ts refuses a page that says something else.
+ * them; test/limits/limits.test.ts refuses a page that says something else.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import * as values from '../src/limits.ts'

@@ -38,7 +38,7 @@ let passed = 0
 let failed = 0
 try {
   await judge('recorded', (etcd, quorate) => [
-    'test/worker/etcd.diff.ts',
+    'test/worker/http/etcd.diff.ts',
     [],
     { ETCD: etcd, QUORATE: quorate },
   ])

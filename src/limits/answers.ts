@@ -16,7 +16,7 @@ export const SHORT_PAGE_BYTES = 16 * KiB
  * 200 bytes for each key; gRPC's limit is 2 GiB.
  * Beyond it: 429, 8 `etcdserver: the answer is larger than …`; to a write `quorate: it was done, …`
  * and `quorate-outcome: done`.
- * Test: `test/member/room.test.ts: too large for any`
+ * Test: `test/member/turn/answer-room.test.ts: too large for any`
  */
 export const MAX_ANSWER_BYTES = 32 * MiB
 
@@ -30,14 +30,14 @@ export const SMALL_ANSWER_BYTES = 64 * KiB
  * Bytes: answers above SMALL_ANSWER_BYTES that a member makes, or that nobody has taken from it.
  * Beyond it: the next waits, for `ROOM_WAIT_SHARE` of its time, then 503, 14 `quorate: too many
  * requests`; a write's outcome is unknown.
- * Test: `test/member/room.test.ts: where there is no room`
+ * Test: `test/member/turn/answer-room.test.ts: where there is no room`
  */
 export const ANSWERS_BYTES = 32 * MiB
 
 /**
  * Bytes: answers up to SMALL_ANSWER_BYTES that a member makes, or that nobody has taken from it.
  * Beyond it: as of ANSWERS_BYTES.
- * Test: `test/member/room.test.ts: very many small answers`
+ * Test: `test/member/turn/answer-room.test.ts: very many small answers`
  */
 export const SMALL_ANSWERS_BYTES = 8 * MiB
 
@@ -71,7 +71,7 @@ export const NEXT_PAGE_TIMEOUT_MS = 30_000
 /**
  * Pages: of answers that an isolate has made at once.
  * Beyond it: the next waits for its turn, caller by caller.
- * Test: `test/worker/page-turns.test.ts`
+ * Test: `test/worker/transport/page-turns.test.ts`
  */
 export const PAGES_AT_ONCE = 4
 /** Milliseconds: that a page keeps others waiting. Beyond it: the next is made beside it. */
@@ -79,7 +79,7 @@ export const PAGE_TURN_MS = 1000
 /**
  * Milliseconds: until the client has taken an answer in pages, or a snapshot's MiB.
  * Beyond it: broken off.
- * Test: `test/worker/long-answer.test.ts`
+ * Test: `test/worker/call/long-answer.test.ts`
  */
 export const LONG_ANSWER_MS = 900_000
 
@@ -96,14 +96,14 @@ export const LONG_ANSWER_PIECE_BYTES = 64 * KiB
  * Bytes: large answers that come, or that clients have not taken, in an isolate.
  * Beyond it: who takes nothing for `LONG_ANSWER_STALL_MS` is broken off; else the next waits, and
  * in the end 503, 14 `quorate: too many requests`.
- * Test: `test/worker/long-answer.test.ts`
+ * Test: `test/worker/call/long-answer.test.ts`
  */
 export const LONG_ANSWER_BYTES = 64 * MiB
 
 /**
  * Bytes: those of one network.
  * Beyond it: as of LONG_ANSWER_BYTES.
- * Test: `test/worker/long-answer.test.ts`
+ * Test: `test/worker/call/long-answer.test.ts`
  */
 export const LONG_ANSWER_NETWORK_BYTES = 32 * MiB
 
@@ -111,7 +111,7 @@ export const LONG_ANSWER_NETWORK_BYTES = 32 * MiB
  * Answers: large ones that come, or that clients have not taken whole, in an isolate. One network
  * has half of them.
  * Beyond it: as of LONG_ANSWER_BYTES.
- * Test: `test/worker/long-answer.test.ts`
+ * Test: `test/worker/call/long-answer.test.ts`
  */
 export const LONG_ANSWERS = 256
 
@@ -124,13 +124,13 @@ export const LONG_ANSWER_ROOM_MS = 50
 /**
  * Milliseconds: that a large answer waits at its member for room in an isolate.
  * Beyond it: 503, 14; a write's outcome is unknown.
- * Test: `test/worker/arriving.test.ts`
+ * Test: `test/worker/transport/arriving-answers.test.ts`
  */
 export const ARRIVAL_WAIT_MS = 6000
 
 /**
  * Milliseconds: that the client of a large answer takes nothing, where others need the room.
  * Beyond it: broken off.
- * Test: `test/worker/long-answer.test.ts`
+ * Test: `test/worker/call/long-answer.test.ts`
  */
 export const LONG_ANSWER_STALL_MS = 5000

@@ -5,7 +5,7 @@ import { MiB } from './units.ts'
  * Milliseconds: until the work of a call begins whose caller names no time (etcd: 5 s + 2 election
  * timeouts).
  * Beyond it: 503, 14 `etcdserver: request timed out`.
- * Test: `test/worker/edge.test.ts`
+ * Test: `test/worker/http/edge.test.ts`
  */
 export const PROPOSAL_TIMEOUT_MS = 7000
 
@@ -19,7 +19,7 @@ export const WORKING_MS = 500
  * Revisions: whose hashes callers of HashKV wait for, at one member; those who ask for the same
  * share it.
  * Beyond it: 503, 14 `quorate: too many requests`.
- * Test: `test/door/growth.test.ts`
+ * Test: `test/worker/call/long-running.test.ts`
  */
 export const MAX_HASHES = 8
 
@@ -32,7 +32,7 @@ export const MAX_CALL_TIMEOUT_MS = 60_000
 /**
  * Milliseconds: that a read waits at each member for its `Quorate-Min-Revision`.
  * Beyond it: 503, 14 `… waiting for the applied index took too long`.
- * Test: `test/limits.test.ts`
+ * Test: `test/limits/limits.test.ts`
  */
 export const MIN_REVISION_WAIT_MS = 5000
 
@@ -48,14 +48,14 @@ export const MAX_WAITING_CALLS = 10_000
 /**
  * Bytes: bodies that are being read in an isolate; the same of calls that wait at a member.
  * Beyond it: 503, 14 `quorate: too many requests`.
- * Test: `test/workerd/load.test.ts`
+ * Test: `test/integration/workerd/load.test.ts`
  */
 export const MAX_WAITING_BYTES = 64 * MiB
 
 /**
  * Bytes: bodies that are being read from one network, in an isolate.
  * Beyond it: 503, 14 `quorate: too many requests`.
- * Test: `test/limits.test.ts`
+ * Test: `test/limits/limits.test.ts`
  */
 export const MAX_NETWORK_BYTES = 16 * MiB
 

@@ -4,14 +4,14 @@ import { KiB } from './units.ts'
 /**
  * Members: learners of one cluster (etcd's --max-learners).
  * Beyond it: 400, 9 `etcdserver: too many learner members in cluster`.
- * Test: `test/member/membership.test.ts: too many learner`
+ * Test: `test/member/membership/membership.test.ts: too many learner`
  */
 export const MAX_LEARNERS = 1
 
 /**
  * Members: of one cluster, including learners. Each stores all data and is billed to the owner.
  * Beyond it: 400, 9 `quorate: a cluster has at most 9 members`.
- * Test: `test/member/membership.test.ts`
+ * Test: `test/member/membership/membership.test.ts`
  */
 export const MAX_MEMBERS = 9
 
@@ -26,7 +26,7 @@ export const MAX_REMOVED_MEMBERS = 1000
  * members is one row, of which the platform takes 2 MB: an entry that makes it larger could never
  * be applied.
  * Beyond it: 400, 3 `etcdserver: request is too large`.
- * Test: `test/member/membership.test.ts: 'refuses more peer URLs`
+ * Test: `test/member/membership/membership.test.ts: 'refuses more peer URLs`
  */
 export const MEMBER_CHANGE_BYTES = 16 * KiB
 
@@ -42,7 +42,7 @@ export const LEARNER_READY = 0.9
  * Alarms: of a cluster, which are one row, and of a file that a cluster is restored from. There are
  * two of a member; but as in etcd one may be raised for a member that never was.
  * Beyond it: 500, 2 `etcdserver: too many requests`; a file: 400.
- * Test: `test/member/maintenance.test.ts: 'no more alarms`
+ * Test: `test/member/api/maintenance.test.ts: 'no more alarms`
  */
 export const MAX_ALARMS = 1000
 
@@ -55,7 +55,7 @@ export const MAX_MEMBER_CHANGES = 100
 /**
  * Members: that a cluster is made with.
  * Beyond it: 400, 3 `quorate: a cluster is made of one to 9 members`.
- * Test: `test/worker/clusters.test.ts`
+ * Test: `test/worker/owner/clusters.test.ts`
  */
 export const MAX_FOUNDERS = MAX_MEMBERS
 

@@ -13,21 +13,21 @@ export const MAX_NETWORK_SESSIONS = 500
 /**
  * Calls: that are open in a session at a time.
  * Beyond it: the next is refused: 14 `quorate: too many requests`.
- * Test: `test/worker/session.test.ts`
+ * Test: `test/worker/session/session.test.ts`
  */
 export const SESSION_CALLS = 4096
 
 /**
  * Bytes: one message of a session's client.
  * Beyond it: the session is closed: 1009.
- * Test: `test/worker/session.test.ts`
+ * Test: `test/worker/session/session.test.ts`
  */
 export const SESSION_MESSAGE_BYTES = 8 * MiB
 
 /**
  * Tokens: that a session has named for its calls.
  * Beyond it: the session is closed: 1002.
- * Test: `test/worker/session.test.ts`
+ * Test: `test/worker/session/session.test.ts`
  */
 export const SESSION_LOGINS = 1024
 

@@ -30,7 +30,7 @@ export const DEFAULT_BACKUPS_KEPT = 14
  * Milliseconds: the minimum time that a backup requested by a cluster's admin is kept. These
  * backups are counted separately from the owner's.
  * Beyond it: a backup that would replace it sooner gets 429, 8 `quorate: too many backups`.
- * Test: `test/worker/many-backups.test.ts`
+ * Test: `test/worker/owner/many-backups.test.ts`
  */
 export const ADMIN_BACKUP_MIN_AGE_MS = 7 * 86_400_000
 
@@ -38,7 +38,7 @@ export const ADMIN_BACKUP_MIN_AGE_MS = 7 * 86_400_000
  * Milliseconds: the minimum time between two backups requested by a cluster's admin, if each
  * replaces an older one.
  * Beyond it: an earlier request gets 429, 8 `quorate: too many backups`.
- * Test: `test/worker/many-backups.test.ts`
+ * Test: `test/worker/owner/many-backups.test.ts`
  */
 export const ADMIN_BACKUP_INTERVAL_MS = 12 * 3_600_000
 

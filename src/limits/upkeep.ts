@@ -44,7 +44,7 @@ export const HASH_TRIES = 3
  * Bytes: the database of one member, unless `QUORATE_QUOTA_BACKEND_BYTES` says so (etcd's
  * --quota-backend-bytes); an object holds 10 GB.
  * Beyond it: 429, 8 `etcdserver: mvcc: database space exceeded`, and an alarm.
- * Test: `test/member/maintenance.test.ts: quota`
+ * Test: `test/member/api/maintenance.test.ts: quota`
  */
 export const DEFAULT_QUOTA_BYTES = 8 * 1024 * MiB
 

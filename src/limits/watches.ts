@@ -6,28 +6,28 @@ import { KiB, MiB } from './units.ts'
 /**
  * Streams: of watches at one member.
  * Beyond it: the stream ends: 14 `quorate: too many requests`.
- * Test: `test/limits.test.ts`
+ * Test: `test/limits/limits.test.ts`
  */
 export const MAX_WATCH_STREAMS = 10_000
 
 /**
  * Watches: of one stream.
  * Beyond it: that watch is cancelled: `etcdserver: too many requests`.
- * Test: `test/member/watch-limits.test.ts`
+ * Test: `test/member/watch/limits.test.ts`
  */
 export const MAX_WATCHES_PER_STREAM = 10_000
 
 /**
  * Bytes: keys and range ends that one stream watches.
  * Beyond it: that watch is cancelled: `etcdserver: too many requests`.
- * Test: `test/limits.test.ts`
+ * Test: `test/limits/limits.test.ts`
  */
 export const MAX_WATCH_KEY_BYTES = 8 * MiB
 
 /**
  * Bytes: keys and range ends that all streams of a member watch.
  * Beyond it: as of MAX_WATCH_KEY_BYTES.
- * Test: `test/limits.test.ts`
+ * Test: `test/limits/limits.test.ts`
  */
 export const MAX_MEMBER_WATCH_KEY_BYTES = 32 * MiB
 
@@ -41,14 +41,14 @@ export const WATCH_BUFFER_BYTES = 1 * MiB
  * Bytes: told to all streams in one turn, and gathered at a time for the responses of all watchers
  * but one.
  * Beyond it: the others are told in the next turns.
- * Test: `test/member/watch-limits.test.ts`
+ * Test: `test/member/watch/limits.test.ts`
  */
 export const WATCH_TURN_BYTES = 16 * MiB
 
 /**
  * Bytes: not taken by all clients of a member together.
  * Beyond it: nobody is told more; who takes nothing for WATCH_CROWDED_MS is cut off.
- * Test: `test/member/watch-limits.test.ts`
+ * Test: `test/member/watch/limits.test.ts`
  */
 export const MAX_MEMBER_WATCH_BYTES = 64 * MiB
 
@@ -61,14 +61,14 @@ export const WATCH_CROWDED_MS = 2000
 /**
  * Bytes: answers that the client of a WebSocket has asked for and not taken.
  * Beyond it: the stream ends: 14 `quorate: too many requests`.
- * Test: `test/member/watch-limits.test.ts`
+ * Test: `test/member/watch/limits.test.ts`
  */
 export const WATCH_ANSWER_BYTES = 4 * MiB
 
 /**
  * Bytes: messages of clients whose token a member does not know yet.
  * Beyond it: as of WATCH_ANSWER_BYTES.
- * Test: `test/member/watch-limits.test.ts`
+ * Test: `test/member/watch/limits.test.ts`
  */
 export const WATCH_HELD_BYTES = 8 * MiB
 
@@ -76,7 +76,7 @@ export const WATCH_HELD_BYTES = 8 * MiB
  * Bytes: requests on all WebSockets of a member that are not whole yet; the rest must come within
  * BODY_TIMEOUT_MS.
  * Beyond it: the stream ends: 14 `quorate: too many requests`.
- * Test: `test/member/watch-limits.test.ts`
+ * Test: `test/member/watch/limits.test.ts`
  */
 export const WATCH_PART_BYTES = 8 * MiB
 
@@ -89,7 +89,7 @@ export const WATCH_DRAIN_MS = 5
 /**
  * Milliseconds: that a client takes nothing of what waits for it.
  * Beyond it: the stream ends: 14 `quorate: watch closed: …`.
- * Test: `test/member/watch.test.ts: cuts off one that takes nothing`
+ * Test: `test/member/watch/watch.test.ts: cuts off one that takes nothing`
  */
 export const WATCH_STALL_MS = 30_000
 
@@ -168,7 +168,8 @@ export const GIVE_UP_MS = 3 * PROPOSAL_TIMEOUT_MS
 
 /**
  * Calls: with one lease that wait for one lock, in an isolate. Beyond it: the oldest, whose caller
- * is thought gone, hears 500, 2 `etcdserver: too many requests`. Test: `test/worker/lock.test.ts`
+ * is thought gone, hears 500, 2 `etcdserver: too many requests`. Test:
+ * `test/worker/etcd/lock.test.ts`
  */
 export const CALLS_AT_PLACE = 100
 

@@ -1,4 +1,3 @@
-import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   Auth,
@@ -18,12 +17,13 @@ import {
   logIndex,
   type RequestId,
 } from '../../src/types.ts'
+import { bytes } from '../harness/encoding.ts'
+import fc from '../harness/fast-check.ts'
 import { NodeSql } from '../harness/node-sql.ts'
 import { finish, NOW, outcomeOf, Replica, requestIdOf } from '../mvcc/replica.ts'
 import { grant, put } from '../mvcc/requests.ts'
 
 const RUNS = Number(process.env.PROPERTY_RUNS ?? 60)
-const bytes = (text: string) => new TextEncoder().encode(text)
 const TTL = 300_000
 
 const add = (name: string): AuthOp => ({

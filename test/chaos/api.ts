@@ -1,6 +1,7 @@
 /** etcd's API by JSON, in the terms of history.ts: the same for Quorate and for etcd. */
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
+import { b64 } from '../harness/encoding.ts'
 import type { Answer, Change, Event, Kv, Request, State, Step } from './history.ts'
 
 export type Json = Readonly<Record<string, unknown>>
@@ -11,7 +12,6 @@ export class Refused extends Error {}
 /** Answers after which the same call can't be done any more: etcd's codes of gRPC. */
 const REFUSALS: ReadonlySet<unknown> = new Set([3, 5, 6, 9, 11])
 
-export const b64 = (text: string): string => Buffer.from(text).toString('base64')
 const fromB64 = (text: unknown): string => Buffer.from(String(text ?? ''), 'base64').toString()
 
 const agent = new Agent({ keepAlive: true })

@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePorts } from '../start/own.ts'
+import { freePorts } from '../integration/self-hosted/machine.ts'
 import { stateOf } from './api.ts'
 import { Wire } from './wire.ts'
 

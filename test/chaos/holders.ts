@@ -1,7 +1,8 @@
 /** Clients that hold leases and locks, and remember for how long they were promised them. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { b64 } from '../harness/encoding.ts'
 import { Prng } from '../harness/prng.ts'
-import { b64, type Json, post } from './api.ts'
+import { type Json, post } from './api.ts'
 import type { Load } from './load.ts'
 
 const LOCKS = 2

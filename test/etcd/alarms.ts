@@ -4,10 +4,11 @@
  * without a token and to one with a wrong one: each case on a new etcd and a new Quorate. All
  * methods that write are asked, and some that read. The last line is "N passed, N failed".
  */
+
+import { b64 } from '../harness/encoding.ts'
 import { ask, canon, type Json } from './compare.ts'
 
 const [etcd = '', quorate = ''] = process.argv.slice(2)
-const b64 = (text: string): string => Buffer.from(text).toString('base64')
 const key = b64('a')
 const put = { key, value: b64('v') }
 const range = { key }

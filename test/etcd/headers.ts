@@ -1,13 +1,13 @@
 /**
  * node test/etcd/headers.ts ETCD_URL [QUORATE_URL] [--record]: what a new etcd, and a new Quorate,
- * make of the headers in test/worker/recorded-headers.ts, with auth on. The last line is "N passed,
+ * make of the headers in test/worker/http/recorded-headers.ts, with auth on. The last line is "N passed,
  * N failed". `--record` prints the rows as etcd answers them. workerd drops an empty Authorization
  * (docs/differences.md), so what Quorate makes of one is not asked here but by
- * test/worker/headers.test.ts.
+ * test/worker/http/headers.test.ts.
  */
 import { request } from 'node:http'
 import { parseArgs } from 'node:util'
-import { HEADERS, type Recorded } from '../worker/recorded-headers.ts'
+import { HEADERS, type Recorded } from '../worker/http/recorded-headers.ts'
 
 const { values, positionals } = parseArgs({
   options: { record: { type: 'boolean' } },

@@ -7,6 +7,7 @@
 import { request } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
+import { b64 } from '../harness/encoding.ts'
 
 const { values, positionals } = parseArgs({
   options: { steps: { type: 'string', default: '150' }, seed: { type: 'string', default: '1' } },
@@ -29,13 +30,12 @@ function int(n: number): number {
   return ((t ^ (t >>> 14)) >>> 0) % n
 }
 const chance = (percent: number): boolean => int(100) < percent
-const b64 = (text: string): string => Buffer.from(text).toString('base64')
 
 type Json = Record<string, unknown>
 
 /**
  * The answer's text. Who leaves resets its connection: etcd hears of a polite goodbye as well,
- * workerd by itself does not before it writes (docs/differences.md; test/workerd/lock.test.ts has
+ * workerd by itself does not before it writes (docs/differences.md; test/integration/workerd/lock.test.ts has
  * those that leave politely).
  */
 function post(

@@ -8,7 +8,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { waitFor } from '../start/cluster.ts'
+import { b64 } from '../harness/encoding.ts'
+import { waitFor } from '../harness/processes.ts'
 
 const { values, positionals } = parseArgs({
   options: { steps: { type: 'string', default: '600' }, seed: { type: 'string', default: '1' } },
@@ -30,7 +31,6 @@ function int(n: number): number {
   return ((t ^ (t >>> 14)) >>> 0) % n
 }
 const chance = (percent: number): boolean => int(100) < percent
-const b64 = (text: string): string => Buffer.from(text).toString('base64')
 const key = (): string => b64('abcd'.charAt(int(4)) + (chance(50) ? 'xy'.charAt(int(2)) : ''))
 
 type Json = Record<string, unknown>

@@ -1,20 +1,14 @@
-/** Tests by chance. */
+/** Fuzz tests. */
 import { test } from 'vitest'
+import { rounds, SEED } from '../harness/seed.ts'
 import { Mutator } from './mutate.ts'
 
-const LONG = process.env.QUORATE_TEST_LONG !== undefined
-/**
- * `npm test` says the same every time; a long run looks where none has looked. `QUORATE_FUZZ_SEED`
- * replays one.
- */
-const SEED = Number(process.env.QUORATE_FUZZ_SEED ?? (LONG ? Date.now() % 1_000_000 : 1))
-
-/** A test by chance, its seed in its name: `few` rounds, `many` with `npm run test:long`. */
+/** A fuzz test with its seed in its name: `few` rounds, or `many` in `npm run test:long`. */
 export function fuzz(
   name: string,
   few: number,
   many: number,
   body: (mutator: Mutator, times: number, seed: number) => Promise<void> | void,
 ): void {
-  test(`${name}, seed ${SEED}`, () => body(new Mutator(SEED), LONG ? many : few, SEED), 3_600_000)
+  test(`${name}, seed ${SEED}`, () => body(new Mutator(SEED), rounds(few, many), SEED))
 }

@@ -1,5 +1,5 @@
 /** Workers as Miniflare takes them: an app's, and Quorate's beside it. */
-import { bundle, compatibility } from '../../scripts/start/bundle.ts'
+import { bundle, compatibility } from './cached-bundle.ts'
 
 /** `entry`: its main module. `env`, `exports`: as in Miniflare's configuration. */
 export function workerOf(name: string, entry: string, env: object, exports: object = {}) {

@@ -1,8 +1,9 @@
 /** Many keys that one range deletes are read and written a page at a time. */
-import fc from 'fast-check'
+
 import { expect, it, vi } from 'vitest'
 import { DELETED_TOGETHER } from '../../src/mvcc/limits.ts'
 import type { LeaseId } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { Replica } from './replica.ts'
 import { del, grant, put, txn } from './requests.ts'
 

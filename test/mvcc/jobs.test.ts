@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest'
 import { openStore, type WriteRequest } from '../../src/mvcc/index.ts'
 import { logIndex, NO_LEASE } from '../../src/types.ts'
+import { bytes } from '../harness/encoding.ts'
 import { NodeSql } from '../harness/node-sql.ts'
 import { versionsOn } from '../harness/versions.ts'
-
-const bytes = (s: string): Uint8Array => new TextEncoder().encode(s)
 
 function put(key: string): WriteRequest {
   return {

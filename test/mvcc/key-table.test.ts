@@ -1,6 +1,5 @@
 /** The rows of keys, many of which are written by one statement and read by one. */
 import { isDeepStrictEqual } from 'node:util'
-import fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { compareBytes } from '../../src/base/bytes.ts'
 import { readWholePage } from '../../src/mvcc/key-pages.ts'
@@ -15,6 +14,7 @@ import {
 import { SpareSql } from '../../src/mvcc/spare.ts'
 import { openTables } from '../../src/mvcc/tables.ts'
 import { type LeaseId, NO_LEASE, revision } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { NodeSql } from '../harness/node-sql.ts'
 
 // More than one number can say of a row's value.

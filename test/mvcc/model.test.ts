@@ -1,6 +1,6 @@
-import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import type { LeaseId, Revision } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { versionsOn } from '../harness/versions.ts'
 import { hashOf } from './hash.ts'
 import { Model, plain } from './model.ts'

@@ -1,4 +1,3 @@
-import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import {
   decodeCursor,
@@ -9,6 +8,7 @@ import {
   type WriteRequest,
 } from '../../src/mvcc/index.ts'
 import type { Revision } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { finish, NOW, outcomeOf, Replica } from './replica.ts'
 import { anyWrite, bytes, compaction, del, put, range, txn } from './requests.ts'
 

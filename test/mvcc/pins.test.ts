@@ -2,7 +2,7 @@
  * Every kind of answer that takes more than one step, while all it reads is overwritten, deleted
  * and compacted.
  */
-import fc from 'fast-check'
+
 import { describe, expect, it } from 'vitest'
 import type { BackupPosition } from '../../src/mvcc/backup.ts'
 import {
@@ -17,6 +17,7 @@ import {
 import { recordsOf } from '../../src/mvcc/record.ts'
 import { quorate } from '../../src/proto/generated/storage.js'
 import type { LogIndex, Revision } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { NOW, outcomeOf, Replica } from './replica.ts'
 import { compaction, del, grant, put, range, revoke, txn } from './requests.ts'
 

@@ -1,7 +1,7 @@
-import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { Result, type WriteRequest } from '../../src/mvcc/index.ts'
 import { type LogIndex, logIndex } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { type Entry, finish, NOW, Replica, requestIdOf } from './replica.ts'
 import { anyWrite, compaction, put } from './requests.ts'
 

@@ -1,5 +1,5 @@
 /** Requests for tests: short to write, and at random. */
-import fc from 'fast-check'
+
 import { checkRequest } from '../../src/mvcc/index.ts'
 import type {
   Compare,
@@ -11,6 +11,7 @@ import type {
   WriteRequest,
 } from '../../src/mvcc/types.ts'
 import type { LeaseId } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 
 export function bytes(text: string): Uint8Array {
   return new Uint8Array(Buffer.from(text, 'latin1'))

@@ -2,9 +2,10 @@
  * Rows of the history that end after a few versions, in the midst of revisions, and that compaction
  * puts together and empties again and again; also after the state was sent to another member.
  */
-import fc from 'fast-check'
+
 import { expect, it, vi } from 'vitest'
 import type { WriteRequest } from '../../src/mvcc/index.ts'
+import fc from '../harness/fast-check.ts'
 import { type Entry, finish, NOW, Replica, requestIdOf } from './replica.ts'
 import { compaction, del, put, range, txn } from './requests.ts'
 

@@ -1,4 +1,3 @@
-import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { BackupPosition } from '../../src/mvcc/backup.ts'
 import {
@@ -12,6 +11,7 @@ import {
 import { recordsOf, versionOfRecord } from '../../src/mvcc/record.ts'
 import { quorate } from '../../src/proto/generated/storage.js'
 import type { LeaseId, LogIndex } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { type Entry, finish, NOW, outcomeOf, Replica, requestIdOf } from './replica.ts'
 import { anyWrite, compaction, del, grant, LEASES, put, range, revoke, txn } from './requests.ts'
 

@@ -1,4 +1,3 @@
-import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MAX_NESTED_OPS } from '../../src/limits.ts'
 import { DeleteSet } from '../../src/mvcc/deletes.ts'
@@ -9,6 +8,7 @@ import {
   type WriteRequest,
 } from '../../src/mvcc/index.ts'
 import type { LeaseId } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { bytes, del, put, range, txn } from './requests.ts'
 
 const compare = (key: string) => ({

@@ -1,6 +1,6 @@
-import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { WatchIndex, type WatchSpan } from '../../src/mvcc/watch-index.ts'
+import fc from '../harness/fast-check.ts'
 
 interface Item {
   readonly span: WatchSpan

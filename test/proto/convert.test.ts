@@ -1,4 +1,3 @@
-import fc from 'fast-check'
 import Long from 'long'
 import { describe, expect, it } from 'vitest'
 import * as convert from '../../src/etcd/convert.ts'
@@ -11,6 +10,7 @@ import type {
   TxnRequest,
 } from '../../src/mvcc/types.ts'
 import { clusterId, leaseId, logIndex, memberId, revision, term } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { etcd } from './generated/etcd.js'
 
 const bytes = fc.uint8Array({ maxLength: 200 })

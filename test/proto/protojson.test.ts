@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
 import protobuf from 'protobufjs'
 import { describe, expect, it } from 'vitest'
 import { concat } from '../../src/base/bytes.ts'
@@ -14,6 +13,7 @@ import {
 } from '../../src/proto/json/schema.ts'
 import { scan } from '../../src/proto/json/syntax.ts'
 import { computedMs } from '../harness/cpu.ts'
+import fc from '../harness/fast-check.ts'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()

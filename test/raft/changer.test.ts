@@ -1,4 +1,3 @@
-import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   type ChangeBase,
@@ -25,6 +24,7 @@ import {
 import type { ConfState } from '../../src/raft/index.ts'
 import { NO_CONF, Tracker } from '../../src/raft/tracker.ts'
 import { logIndex, memberId } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { histories } from './changer.cases.ts'
 import { changesOf, showConf, showProgress } from './encode.ts'
 import { id } from './group.ts'

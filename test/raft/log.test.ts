@@ -1,5 +1,5 @@
 /** The log and its tail in memory, progress and windows, by value. */
-import fc from 'fast-check'
+
 import { describe, expect, test } from 'vitest'
 import { MemoryStorage, type ProgressState, type SnapshotMeta } from '../../src/raft/index.ts'
 import { Inflights } from '../../src/raft/inflights.ts'
@@ -8,6 +8,7 @@ import { Progress } from '../../src/raft/progress.ts'
 import { Tail } from '../../src/raft/tail.ts'
 import { NO_CONF } from '../../src/raft/tracker.ts'
 import { logIndex, term } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { entriesOf, readEntry, showEntry } from './encode.ts'
 
 const MAX = Number.MAX_SAFE_INTEGER

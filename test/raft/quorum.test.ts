@@ -1,4 +1,3 @@
-import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   jointCommitted,
@@ -7,6 +6,7 @@ import {
   majorityVote,
 } from '../../src/raft/quorum.ts'
 import type { MemberId } from '../../src/types.ts'
+import fc from '../harness/fast-check.ts'
 import { id } from './group.ts'
 import { jointCommit, jointVotes, majorityCommit, majorityVotes } from './quorum.cases.ts'
 

@@ -16,11 +16,10 @@ import {
 } from '../../src/raft/index.ts'
 
 import { logIndex } from '../../src/types.ts'
+import { bytes } from '../harness/encoding.ts'
 import { changesOf, readMessage, showConf, showEntry } from './encode.ts'
 import { config, Group, id, showReady, storageOf } from './group.ts'
 import { LoneNode } from './lone-node.ts'
-
-const bytes = (s: string) => new TextEncoder().encode(s)
 
 describe('a configuration is refused', () => {
   test.each([

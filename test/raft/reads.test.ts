@@ -1,11 +1,10 @@
 /** Linearizable reads without a log entry (thesis §6.4). */
 import { describe, expect, test } from 'vitest'
 import { type Message, MessageType, ReadOnlyOption } from '../../src/raft/index.ts'
+import { bytes } from '../harness/encoding.ts'
 import { readMessage } from './encode.ts'
 import { Group, id } from './group.ts'
 import { LoneNode } from './lone-node.ts'
-
-const bytes = (s: string) => new TextEncoder().encode(s)
 
 function read(group: Group, n: number, context: string): void {
   group.raft(n).readIndex(bytes(context))

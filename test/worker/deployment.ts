@@ -15,13 +15,13 @@ import { createCluster, founderClient } from '../../src/worker/routing/cluster-c
 import { forgetLocation } from '../../src/worker/routing/cluster-locations.ts'
 import { membersWatch } from '../../src/worker/routing/watch-client.ts'
 import type { IAnswer } from '../harness/door.ts'
+import { b64 } from '../harness/encoding.ts'
 import { Many } from '../harness/many.ts'
 import type { Env as EdgeEnv } from './fake.ts'
 
 const { AnswerList, CallList } = quorate.member
 
 export type Json = Record<string, unknown>
-export const b64 = (text: string): string => Buffer.from(text).toString('base64')
 export const AWAY = 'https://quorate.example.workers.dev'
 export const HERE = 'http://localhost:2379'
 

@@ -7,7 +7,6 @@ import type { IAnswer, ICall } from '../harness/door.ts'
 import { type Env, edge } from './fake.ts'
 
 export type Json = Record<string, unknown>
-export const b64 = (text: string): string => Buffer.from(text).toString('base64')
 /** A host that is not this machine. */
 export const AWAY = 'https://quorate.example.workers.dev'
 let n = 0

@@ -1,8 +1,9 @@
 /** The client's two codecs, each against another one of the same messages. */
-import fc from 'fast-check'
+
 import { expect, test } from 'vitest'
 import type { MessageName } from '../../../src/proto/json/protojson.ts'
 import { readJSON, writeJSON } from '../../../src/proto/json/protojson.ts'
+import fc from '../../../test/harness/fast-check.ts'
 import { etcd } from '../../../test/proto/generated/etcd.js'
 import * as messages from '../src/generated/messages.ts'
 import { fromJSON, toJSON } from '../src/json.ts'

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import fc from '../../../test/harness/fast-check.ts'
 import { framed, MessageReader } from '../src/messages.ts'
 import { Pings } from '../src/pings.ts'
 import { encodeText } from '../src/status.ts'

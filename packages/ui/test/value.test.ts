@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
+import { bytes } from '../../../test/harness/encoding.ts'
 import { show, showStart, toRaw } from '../src/keys/raw.ts'
 import { format, formatsOf, parse } from '../src/keys/value.ts'
 
-const bytes = (text: string) => new TextEncoder().encode(text)
 const text = (value: Uint8Array) => new TextDecoder().decode(value)
 
 test('a value that is read and saved as it is stays as it is', () => {

@@ -4,14 +4,14 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
 import type { Compare, RequestOp, WriteRequest } from '../../../src/mvcc/types.ts'
+import { b64 } from '../../harness/encoding.ts'
+import fc from '../../harness/fast-check.ts'
 import { anyWrite, compaction, del, grant, LEASES, put, txn } from '../requests.ts'
 
 const [binary] = process.argv.slice(2)
 if (binary === undefined) throw new Error('record.ts ETCD_BINARY')
 const CLIENT = 'http://127.0.0.1:32479'
-const b64 = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64')
 
 async function call(path: string, body: unknown): Promise<Record<string, unknown>> {
   const response = await fetch(`${CLIENT}/v3/${path}`, {

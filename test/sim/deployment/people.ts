@@ -1,4 +1,6 @@
 /** Who calls several clusters: people who read and write, owners, and the schedule of backups. */
+
+import { b64 } from '../../harness/encoding.ts'
 import type { FaultCounts } from '../../harness/faults.ts'
 import { violated } from '../../harness/faults.ts'
 import type { Prng } from '../../harness/prng.ts'
@@ -8,7 +10,6 @@ import type { Clockwork } from './clockwork.ts'
 import type { Heard, Isolate } from './isolate.ts'
 import type { Ledger } from './ledger.ts'
 
-const b64 = (text: string): string => Buffer.from(text).toString('base64')
 const ofB64 = (text: string): string => Buffer.from(text, 'base64').toString()
 /** How often owners ask until they know: some give up at once. */
 const TRIES = [1, 6] as const

@@ -1,0 +1,213 @@
+/** What commands do beside answering, and in every format. etcdctl judges the rest: test:etcd. */
+import { type ChildProcess, spawn } from 'node:child_process'
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { buffer, text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { connect, op } from '@quorate/client'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { address, root, start, temporaryDir } from '../../../../test/harness/processes.ts'
+import { run } from '../../src/program.ts'
+
+const cleanUps: (() => Promise<void>)[] = []
+let dir = ''
+let url = ''
+
+beforeAll(async () => {
+  dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
+  url = await address(start(['--port', '0', '--members', '1', '--data-dir', join(dir, 'data')]))
+})
+afterAll(async () => {
+  for (const cleanUp of cleanUps) await cleanUp()
+})
+
+function begin(...args: readonly string[]): ChildProcess {
+  const program = join(root, 'packages/cli/bin/quorate.js')
+  return spawn(process.execPath, [program, '--endpoints', url, ...args])
+}
+
+/** Resolves when it has written this. */
+function written(child: ChildProcess, what: string): Promise<void> {
+  let output = ''
+  return new Promise((resolve) => {
+    child.stdout?.on('data', (piece: Buffer) => {
+      output += piece
+      if (output.includes(what)) resolve()
+    })
+  })
+}
+
+function end(child: ChildProcess): Promise<number | null> {
+  return new Promise((resolve) => child.once('close', resolve))
+}
+
+/** In this process, which is faster. */
+async function quorate(...args: readonly string[]): Promise<string> {
+  const pieces: Uint8Array[] = []
+  const spy = vi.spyOn(process.stdout, 'write').mockImplementation((piece) => {
+    pieces.push(Buffer.from(piece as Uint8Array))
+    return true
+  })
+  try {
+    await run(['--endpoints', url, ...args])
+    return Buffer.concat(pieces).toString()
+  } finally {
+    spy.mockRestore()
+  }
+}
+
+test('a lock is held while a command runs, whose exit code it has', async () => {
+  const child = begin('lock', 'door', '--', 'sh', '-c', 'echo "$ETCD_LOCK_KEY"; exit 7')
+  const [output = '', code] = await Promise.all([child.stdout && text(child.stdout), end(child)])
+  expect(output).toMatch(/^door\/[0-9a-f]+\n$/)
+  expect(code).toBe(7)
+  expect(await quorate('get', '--prefix', 'door/')).toBe('')
+})
+
+test('a lock is held while its command runs, however often this is asked to end', async () => {
+  // It runs while a file is there, so it also ends with the folder where this test has failed.
+  const busy = join(dir, 'busy')
+  writeFileSync(busy, '')
+  const script = 'echo runs; while [ -e "$0" ]; do sleep 0.1; done; exit 3'
+  const child = begin('lock', 'hall', '--', 'sh', '-c', script, busy)
+  await written(child, 'runs')
+  const ended = end(child)
+  for (let i = 0; i < 3; i++) {
+    child.kill('SIGTERM')
+    await sleep(100)
+  }
+  expect(await quorate('get', '--prefix', 'hall/', '--keys-only')).toContain('hall/')
+  rmSync(busy)
+  expect(await ended).toBe(3)
+  expect(await quorate('get', '--prefix', 'hall/')).toBe('')
+})
+
+test('a command whose lock is lost is told to end', async () => {
+  // Long enough that a busy machine does not lose it before it is revoked.
+  const child = begin('lock', 'yard', '--ttl', '5', '--', 'sh', '-c', 'echo runs; exec sleep 60')
+  await written(child, 'runs')
+  const error = child.stderr && text(child.stderr)
+  const key = await quorate('get', '--prefix', 'yard/', '--keys-only')
+  const [, lease = ''] = /yard\/(\w+)/.exec(key) ?? []
+  await Promise.all([end(child), quorate('lease', 'revoke', lease)])
+  expect(child.exitCode).toBe(1)
+  expect(await error).toContain('the lock was lost')
+})
+
+test('who waits for a lock has it when its holder is interrupted', async () => {
+  const first = begin('lock', 'gate')
+  await written(first, 'gate/')
+  const second = begin('lock', 'gate', 'echo', 'mine')
+  const said = written(second, 'mine')
+  const [firstEnd, secondEnd] = [end(first), end(second)]
+  first.kill('SIGINT')
+  expect(await firstEnd).toBe(0)
+  await said
+  expect(await secondEnd).toBe(0)
+})
+
+test('what a command writes of changes comes behind them, however long they are', async () => {
+  const value = 'x'.repeat(100_000)
+  const q = connect({ url })
+  for (let i = 0; i < 5; i++) await q.put('long', value)
+  const watch = begin('watch', 'long', '--rev', '1', '--', 'sh', '-c', 'echo told; kill $PPID')
+  await sleep(1500)
+  const lines = watch.stdout && (await text(watch.stdout)).split('\n')
+  expect(lines?.filter((line) => line.includes('told'))).toEqual(['told'])
+})
+
+test('a key that ends with a lease is written to the byte', async () => {
+  const q = connect({ url })
+  const lease = await q.lease(60)
+  for (const key of [Buffer.from([0xff, 0x41]), 'b']) await q.put(key, '', { lease })
+  const child = begin('lease', 'timetolive', lease.id.toString(16), '--keys')
+  const output = child.stdout && (await buffer(child.stdout)).toString('latin1')
+  expect(output).toMatch(/ attached keys\(\[(b \xffA|\xffA b)\]\)\n$/)
+  await lease.revoke()
+})
+
+test('a mirror has what was there, and what comes', async () => {
+  await quorate('put', 'm/1', 'one')
+  // Which cluster it is, is said of the source alone.
+  const command = ['--cluster-name', 'default', 'make-mirror', `${url}/clusters/default`]
+  const mirror = begin(...command, '--prefix', 'm/', '--dest-prefix', 'copy/')
+  const copied = async (expected: string) => {
+    await vi.waitFor(async () => expect(await quorate('get', '--prefix', 'copy/')).toBe(expected), {
+      timeout: 20_000,
+    })
+  }
+  await copied('copy/1\none\n')
+  await quorate('put', 'm/2', 'two')
+  await quorate('del', 'm/1')
+  await copied('copy/2\ntwo\n')
+  const over = end(mirror)
+  mirror.kill('SIGINT')
+  await over
+})
+
+test('a mirror has values that are too large together for one transaction', async () => {
+  const q = connect({ url })
+  const value = 'x'.repeat(100_000)
+  await Promise.all(Array.from({ length: 20 }, (_, i) => q.put(`large/${i}`, value)))
+  const mirror = begin('make-mirror', url, '--prefix', 'large/', '--dest-prefix', 'copies/')
+  const over = end(mirror)
+  await vi.waitFor(async () => expect(await q.count({ prefix: 'copies/' })).toBe(20), {
+    timeout: 20_000,
+  })
+  mirror.kill('SIGINT')
+  await over
+})
+
+test.each([
+  'get --prefix m/',
+  'put f x',
+  'del none',
+  'lease list',
+  'member list',
+  'endpoint status',
+  'endpoint health',
+  'endpoint hashkv',
+  'alarm list',
+  'user list',
+  'role list',
+  'auth status',
+  'version',
+])('%s answers in every format', async (command) => {
+  for (const format of ['json', 'jsonl', 'fields', 'table']) {
+    const answer = await quorate(...command.split(' '), '-w', format)
+    // What has no rows, has no table and no lines.
+    if (format === 'json') expect(typeof JSON.parse(answer)).toBe('object')
+    if (format === 'fields') expect(answer).toMatch(/^("\w+" :.*\n|\n)+$/)
+    if (format === 'jsonl')
+      for (const line of answer.split('\n').slice(0, -1)) expect(line).toMatch(/^\{.*\}$/)
+    if (format === 'table' && answer !== '') expect(answer).toMatch(/^┌.*┘\n$/s)
+  }
+})
+
+test('a stream has all pages of one revision', async () => {
+  const q = connect({ url })
+  const keys = Array.from({ length: 1100 }, (_, i) => `many/${String(i).padStart(4, '0')}`)
+  for (let i = 0; i < keys.length; i += 100) {
+    const puts = keys.slice(i, i + 100).map((key) => op.put(key, 'x'))
+    await q
+      .txn()
+      .then(...puts)
+      .commit()
+  }
+  const values = await quorate('get', '--prefix', 'many/', '--stream')
+  expect(values).toBe(keys.map((key) => `${key}\nx\n`).join(''))
+  const [json, whole] = [
+    await quorate('get', '--prefix', 'many/', '--stream', '-w', 'json'),
+    await quorate('get', '--prefix', 'many/', '-w', 'json'),
+  ]
+  expect(json).toBe(whole)
+})
+
+test('a snapshot says what is in it, and a changed one that it is none', async () => {
+  const file = join(dir, 'snapshot.db')
+  await quorate('snapshot', 'save', file)
+  const { revision, totalKey } = JSON.parse(await quorate('snapshot', 'status', file, '-w', 'json'))
+  const { header, count } = JSON.parse(await quorate('get', '--prefix', '', '-w', 'json'))
+  expect([revision, totalKey]).toEqual([header.revision, count])
+  await expect(quorate('snapshot', 'status', join(root, 'package.json'))).rejects.toThrow('bbolt')
+})

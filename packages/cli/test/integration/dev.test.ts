@@ -1,0 +1,61 @@
+/** `quorate dev` as it is installed: built, in a project that has none of our sources. */
+import { execFileSync, spawn } from 'node:child_process'
+import { cpSync, mkdirSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { address, post, root, temporaryDir, waitFor } from '../../../../test/harness/processes.ts'
+
+test('an app goes on when a member is killed from the terminal, and when two are given up', async () => {
+  const project = temporaryDir(onTestFinished)
+  const cli = installIn(project)
+  const args = [join(cli, 'bin/quorate.js'), 'dev', '--port', '0']
+  const child = spawn('node', args, { cwd: project, stdio: ['pipe', 'pipe', 'inherit'] })
+  let output = ''
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text))
+  const exited = new Promise<number | null>((resolve) => child.once('close', resolve))
+  const url = await address({ child, output: () => output, exited })
+  const put = async () => (await post(`${url}/v3/kv/put`, { key: 'Zm9v' }))?.status === 200
+  /** What it has said before is forgotten: it would pass for the answer. */
+  const type = (lines: string): void => {
+    output = ''
+    child.stdin.write(lines)
+  }
+
+  expect(await waitFor(put, 20_000)).toBe(true)
+  type('k m2\n')
+  expect(await waitFor(() => /m2 .* killed\n.*(m1|m3) leads/s.test(output), 20_000)).toBe(true)
+  expect(await waitFor(put, 20_000)).toBe(true)
+  // What is dead stays so.
+  type('k m2\np m2\nc m3\n')
+  expect(await waitFor(() => /1 of 3 members is no majority/.test(output), 20_000)).toBe(true)
+  // It says so while the word of the cut is still on its way to the members.
+  expect(await waitFor(async () => !(await put()), 5000)).toBe(true)
+  expect(await put()).toBe(false)
+  type('r\n')
+  expect(await waitFor(put, 20_000)).toBe(true)
+  // The other two are a majority, while the one that is to be left may still be starting.
+  const read = () => post(`${url}/clusters/default/members/m2/v3/kv/range`, { key: 'Zm9v' })
+  expect(await waitFor(async () => (await read())?.status === 200, 20_000)).toBe(true)
+
+  // What is lost for good is given up.
+  type('k m1 m3\n')
+  expect(await waitFor(() => /m3 .* killed\n.*no majority/s.test(output), 20_000)).toBe(true)
+  const recover = ['--endpoints', url, 'recover', '--yes']
+  const said = execFileSync('node', [join(cli, 'bin/quorate.js'), ...recover], { stdio: 'pipe' })
+  expect(String(said)).toContain('m2 is the only member now')
+  expect(await waitFor(put, 20_000)).toBe(true)
+  child.kill('SIGTERM')
+  expect(await exited).toBe(0)
+})
+
+function installIn(project: string): string {
+  execFileSync('npm', ['run', '-s', 'build', '-w', '@quorate/cli'], { cwd: root })
+  const modules = join(project, 'node_modules')
+  const cli = join(modules, '@quorate/cli')
+  mkdirSync(cli, { recursive: true })
+  for (const name of ['bin', 'dist', 'package.json'])
+    cpSync(join(root, 'packages/cli', name), join(cli, name), { recursive: true })
+  for (const name of ['commander', 'workerd'])
+    symlinkSync(join(root, 'node_modules', name), join(modules, name))
+  return cli
+}

@@ -1,0 +1,91 @@
+/** What the owner of a closed deployment does by the command line. */
+import { spawn } from 'node:child_process'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { address, root, start, temporaryDir } from '../../../../test/harness/processes.ts'
+
+const PASSWORD = 'correct horse'
+const cleanUps: (() => Promise<void>)[] = []
+let dir = ''
+let url = ''
+
+beforeAll(async () => {
+  dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
+  const env = { QUORATE_ROOT_PASSWORD: PASSWORD }
+  url = await address(start(['--port', '0', '--data-dir', join(dir, 'data')], { env }))
+})
+afterAll(async () => {
+  for (const cleanUp of cleanUps) await cleanUp()
+})
+
+/** What it says, to whomever. */
+async function quorate(...args: readonly string[]): Promise<string> {
+  const all = ['--endpoints', url, '--user', `root:${PASSWORD}`, ...args]
+  const child = spawn(process.execPath, [join(root, 'packages/cli/bin/quorate.js'), ...all], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
+  return (await Promise.all([text(child.stdout), text(child.stderr)])).join('')
+}
+
+test('clusters are made, backed up, restored and deleted', async () => {
+  expect(await quorate('clusters', 'create', 'default')).toContain('default, ready, m1 in wnam')
+  expect(await quorate('clusters', 'create', 'prod', '--regions', 'weur')).toBe(
+    'prod, ready, m1 in weur\n',
+  )
+  await quorate('--cluster-name', 'prod', 'put', 'a', '1')
+  const made = await quorate('--cluster-name', 'prod', 'backup')
+  const key = /prod\/\S+\.db/.exec(made)?.[0] ?? ''
+  expect(made).toContain(`Backup ${key} is made`)
+  expect(await quorate('--cluster-name', 'prod', 'backup', '--list')).toBe(`${key}\n`)
+
+  expect(await quorate('--cluster-name', 'again', 'restore', key)).toContain('begins at revision')
+  const file = join(dir, 'backup.db')
+  await quorate('--cluster-name', 'again', 'snapshot', 'save', file)
+  expect(await quorate('--cluster-name', 'more', 'restore', file)).toContain('begins at revision')
+  expect(await quorate('--cluster-name', 'more', 'get', 'a')).toBe('a\n1\n')
+
+  expect(await quorate('clusters', 'delete', 'prod')).toContain('Nothing is deleted')
+  expect(await quorate('clusters', 'delete', 'prod', '--yes')).toBe('Cluster prod is deleted\n')
+  expect(await quorate('clusters', 'list')).not.toContain('prod')
+})
+
+test('what another cluster has is moved, and compared', async () => {
+  const old = ['--cluster-name', 'old']
+  await quorate('clusters', 'create', 'old', '--regions', 'weur')
+  for (const value of ['1', '2', '3']) await quorate(...old, 'put', 'a', value)
+  await quorate(...old, 'put', 'b', '1')
+  await quorate(...old, 'del', 'b')
+  await quorate(...old, 'compaction', '5')
+  await quorate(...old, 'put', 'a', '4')
+  const file = join(dir, 'old.db')
+  await quorate(...old, 'snapshot', 'save', file)
+  const hashes = [`${url}/clusters/old`, file].map(async (from, i) => {
+    const args = ['migrate', '--from', from, '--from-user', `root:${PASSWORD}`]
+    const answer = await quorate('--cluster-name', `new${i}`, ...args)
+    return /HashKV is (\d+) in both/.exec(answer)?.[1] ?? answer
+  })
+  const [live = '', saved] = await Promise.all(hashes)
+  expect(live).toMatch(/^\d+$/)
+  expect(saved).toBe(live)
+  expect(await quorate('--cluster-name', 'new1', 'get', 'a')).toBe('a\n4\n')
+})
+
+test('the doctor finds it healthy, and closed', async () => {
+  const answer = await quorate('doctor')
+  expect(answer).toContain('Strangers are refused')
+  expect(answer).toContain('A majority answers')
+  expect(answer).toContain('3 members: any 1 may be lost')
+  expect(answer).not.toContain('✗')
+})
+
+test('a cluster with a majority does not begin anew', async () => {
+  const answer = await quorate('recover', '--yes')
+  expect(answer).toMatch(/m3 +has the log up to \d/)
+  expect(answer).toContain('3 of 3 voters live')
+})
+
+test('who is not the owner hears who is', async () => {
+  const answer = await quorate('--user', 'ann:wrong', 'clusters', 'list')
+  expect(answer).toMatch(/Error: .*\nSay who asks: --user root/)
+})

@@ -1,0 +1,76 @@
+/** What people do with keys, from the command line to a cluster and back. */
+import { spawn } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { address, root, start, temporaryDir, waitFor } from '../../../../test/harness/processes.ts'
+
+const cleanUps: (() => Promise<void>)[] = []
+let dir = ''
+let url = ''
+
+beforeAll(async () => {
+  dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
+  const args = ['--port', '0', '--members', '1', '--data-dir', join(dir, 'data')]
+  url = await address(start(args))
+})
+afterAll(async () => {
+  for (const cleanUp of cleanUps) await cleanUp()
+})
+
+/** What it says, to whomever. */
+async function quorate(args: readonly string[], env = {}, input = ''): Promise<string> {
+  const program = join(root, 'packages/cli/bin/quorate.js')
+  const child = spawn(process.execPath, [program, '--endpoints', url, ...args], {
+    env: { ...process.env, TMPDIR: dir, ...env },
+  })
+  child.stdin.end(input)
+  return (await Promise.all([text(child.stdout), text(child.stderr)])).join('')
+}
+
+test('keys are imported, edited, compared with what they were, and exported', async () => {
+  const limits = '{"limits":{"max":5,"min":1},"gone":"x","sub/a":"1"}'
+  expect(await quorate(['import', '-', 'app/', '--dry-run'], {}, limits)).toContain('+ app/gone  x')
+  expect(await quorate(['ls'])).toBe('all keys (0)\n')
+  expect(await quorate(['import', '-', 'app/'], {}, limits)).toContain('Put 3 new and 0 changed')
+  expect(await quorate(['ls', 'app/'])).toBe('app/ (3)\n├─ gone\n├─ limits\n└─ sub/ (1)\n   └─ a\n')
+
+  expect(await quorate(['edit', 'app/limits'], { EDITOR: 'sed -i.old s/5/6/' })).toContain('Put at')
+  expect(await quorate(['show', 'app/limits', '-w', 'json'])).toContain('{"max":6,"min":1}')
+  expect(await quorate(['diff', 'app/limits'])).toContain('-  "max": 5,\n+  "max": 6,\n')
+  const file = join(dir, 'keys.json')
+  writeFileSync(file, '{"limits":"off"}')
+  expect(await quorate(['import', file, 'app/', '--delete'])).toContain('1 changed keys, deleted 2')
+  const history = await quorate(['history', 'app/gone'])
+  expect(history).toMatch(/^\d+ +deleted\n\d+ +x\n$/)
+  expect(await quorate(['export', 'app/', '--format', 'yaml'])).toBe('limits: "off"\n')
+})
+
+test('who edits a key that another has changed loses nothing', async () => {
+  const other = join(dir, 'other.sh')
+  const put = `"${process.execPath}" packages/cli/bin/quorate.js --endpoints ${url} put flag theirs`
+  writeFileSync(other, `cd "${root}" && ${put} >&2; echo mine > "$1"`)
+  const answer = await quorate(['edit', 'flag'], { EDITOR: `sh ${other}` })
+  expect(answer).toContain('+theirs\n')
+  const [, draft = ''] = /What you wrote is in (.*)\n/.exec(answer) ?? []
+  expect(readFileSync(draft, 'utf8')).toBe('mine\n')
+  expect(await quorate(['get', 'flag'])).toBe('flag\ntheirs\n')
+})
+
+test('changes are told as they come, and none of them moves the cursor', async () => {
+  const program = join(root, 'packages/cli/bin/quorate.js')
+  const child = spawn(process.execPath, [program, '--endpoints', url, 'tail', 'told/'])
+  let told = ''
+  child.stdout.on('data', (more: Buffer) => (told += more))
+  const isTold = async () => {
+    await quorate(['put', 'told/a', '\x1b[2J'])
+    return told !== ''
+  }
+  try {
+    expect(await waitFor(isTold, 30_000)).toBe(true)
+    expect(told).toMatch(/^\d\d:\d\d:\d\d {2}\d+ {2}told\/a {2}\\x1b\[2J\n/)
+  } finally {
+    child.kill()
+  }
+})

@@ -1,0 +1,243 @@
+/** The client by a binding, in a real workerd: as whom it calls, and what it can't reach. */
+import { execFileSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { Miniflare } from 'miniflare'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { compatibility } from '../../../../scripts/start/bundle.ts'
+import { withMembers, workerOf } from '../../../../test/harness/miniflare.ts'
+import { root, temporaryDir } from '../../../../test/harness/processes.ts'
+import { connect } from '../../src/index.ts'
+import {
+  Authenticate,
+  RoleAdd,
+  RoleGrantPermission,
+  UserAdd,
+  UserGrantRole,
+} from '../../src/rpc.ts'
+import { wranglerDev } from './wrangler.ts'
+
+const password = 'a good password'
+
+function quorate(name: string, env: Readonly<Record<string, string>>) {
+  return withMembers(name, './src/worker/index.ts', env)
+}
+
+function binding(to: string, props: object) {
+  return { type: 'worker', worker: to, exportName: 'QuorateBinding', props }
+}
+
+let miniflare: Miniflare
+let app: string
+
+beforeAll(async () => {
+  const bindings = {
+    OPEN: binding('open', {}),
+    SHOP: binding('open', { prefix: 'shop/' }),
+    ELSEWHERE: binding('open', { cluster: 'elsewhere' }),
+    MISSPELT: binding('open', { cluster: '../default' }),
+    TYPO: binding('open', { prefx: 'shop/' }),
+    OTHER: binding('other', {}),
+    NOBODY: binding('closed', {}),
+    ANN: binding('closed', { user: 'ann' }),
+    LOST: binding('closed', { user: 'ann', cluster: 'elsewhere' }),
+    WITHOUT: { type: 'worker', worker: 'open' },
+  }
+  miniflare = new Miniflare({
+    telemetry: { enabled: false },
+    workers: [
+      workerOf('app', fileURLToPath(new URL('bound.worker.ts', import.meta.url)), bindings),
+      quorate('open', { QUORATE_MEMBERS: 'm1,m2,m3', QUORATE_REGIONS: 'wnam,weur,apac' }),
+      quorate('other', { QUORATE_MEMBERS: 'm1' }),
+      quorate('closed', { QUORATE_MEMBERS: 'm1', QUORATE_ROOT_PASSWORD: password }),
+    ],
+  } as ConstructorParameters<typeof Miniflare>[0])
+  app = (await miniflare.ready).origin
+})
+afterAll(() => miniflare.dispose())
+
+async function ask(path: string): Promise<unknown> {
+  const response = await fetch(`${app}/${path}`)
+  return response.json()
+}
+
+/** What the app hears. */
+const denied = (message: RegExp) => ({
+  code: 'PERMISSION_DENIED',
+  message: expect.stringMatching(message),
+})
+
+test('a binding needs nothing but itself', async () => {
+  expect(await ask('OPEN/put/a')).toEqual({ result: 'on' })
+  expect(await ask('OPEN/txn/once')).toEqual({ result: true })
+  expect(await ask('OPEN/txn/once')).toEqual({ result: false })
+  expect(await ask('OPEN/watch/b')).toEqual({ result: '1' })
+  expect(await ask('OPEN/members')).toEqual({ result: 3 })
+  expect(await ask('OPEN/etcdLock/held')).toEqual({ result: true })
+  expect(await ask('OPEN/large/bytes')).toEqual({ result: { bytes: 3_600_000, count: 4 } })
+  const many = await Promise.all(Array.from({ length: 30 }, (_, i) => ask(`OPEN/put/many-${i}`)))
+  expect(many).toEqual(many.map(() => ({ result: 'on' })))
+})
+
+test('the nearest member is asked where a client says where it is', async () => {
+  expect(await ask('OPEN/near/NA,EU,AS')).toEqual({ result: ['m1', 'm2', 'm3'] })
+})
+
+test('isolates share what one of them has read', async () => {
+  expect(await ask('OPEN/shared/flags')).toEqual({ result: 1 })
+})
+
+test('bindings with different props or deployments share no cached values', async () => {
+  await ask('OPEN/put/plans/a')
+  expect(await ask('OPEN/cached')).toEqual({ result: 'on' })
+  expect(await ask('OTHER/cached')).toEqual({ result: null })
+  expect(await ask('SHOP/cached')).toMatchObject({ code: 'PERMISSION_DENIED' })
+  expect(await ask('TYPO/cached')).toMatchObject({ code: 'PERMISSION_DENIED' })
+  expect(await ask('ELSEWHERE/cached')).toMatchObject({ code: 'NOT_FOUND' })
+})
+
+test('requests that enter a locked section at the same time take turns', async () => {
+  const results = await Promise.all(Array.from({ length: 5 }, () => ask('OPEN/lock/l')))
+  expect(results.map((one) => (one as { result: number }).result).sort()).toEqual([0, 1, 2, 3, 4])
+})
+
+test('a binding with a prefix reaches no other keys', async () => {
+  await ask('OPEN/put/bank/a')
+  await ask('OPEN/put/shoq')
+  expect(await ask('SHOP/put/shop/a')).toEqual({ result: 'on' })
+  expect(await ask('SHOP/all/shop/')).toEqual({ result: ['shop/a'] })
+  expect(await ask('SHOP/watch/shop/b')).toEqual({ result: '1' })
+  expect(await ask('SHOP/lock/shop/l')).toEqual({ result: 0 })
+  expect(await ask('SHOP/etcdLock/shop/m')).toEqual({ result: true })
+  const refused = denied(/reaches only keys that begin with "shop\/"/)
+  for (const path of [
+    ...['get/bank/a', 'get/shop', 'put/bank/b', 'delete/', 'delete/sh', 'all/', 'all/bank/'],
+    ...['from/shop/a', 'from/', 'txn/bank/c', 'nested/bank/c', 'compare/bank/a'],
+    ...['watch/bank/a', 'listen/bank/a', 'listen/', 'lock/bank/l', 'etcdLock/bank/l', 'members'],
+  ])
+    expect([path, await ask(`SHOP/${path}`)]).toEqual([path, refused])
+  expect(await ask('OPEN/all/bank/')).toEqual({ result: ['bank/a'] })
+})
+
+test('an answer brings nothing of what others are answered at the same time', async () => {
+  const secret = 'a-secret-of-the-bank'
+  await ask(`OPEN/put/${secret}`)
+  const others = Promise.all(Array.from({ length: 20 }, () => ask(`OPEN/get/${secret}`)))
+  const { result } = (await ask('SHOP/memory/shop/none')) as { result: string }
+  await others
+  expect(result).not.toContain(secret)
+})
+
+test('a binding with a prefix neither ends nor sees a lease of other keys', async () => {
+  const { result: others } = (await ask('OPEN/leased/bank/l')) as { result: string }
+  const { result: own } = (await ask('SHOP/leased/shop/l')) as { result: string }
+  const refused = denied(/reaches only keys that begin with "shop\/"/)
+  expect(await ask(`SHOP/revoke/${others}`)).toEqual(refused)
+  expect(await ask(`SHOP/keysOf/${others}`)).toEqual(refused)
+  expect(await ask('OPEN/get/bank/l')).toEqual({ result: 'on' })
+  expect(await ask(`SHOP/keysOf/${own}`)).toEqual({ result: ['shop/l'] })
+  expect(await ask(`SHOP/revoke/${own}`)).toEqual({ result: 'revoked' })
+  expect(await ask('SHOP/get/shop/l')).toEqual({ result: null })
+})
+
+test('a binding with a prefix cannot attach keys to a foreign lease or renew it', async () => {
+  const { result: foreign } = (await ask('OPEN/leased/bank/m')) as { result: string }
+  const { result: own } = (await ask('SHOP/leased/shop/n')) as { result: string }
+  const rejected = expect.stringMatching(/reaches only keys that begin with "shop\/"/)
+  expect(await ask(`SHOP/useLease/${foreign}`)).toEqual({ result: Array(7).fill(rejected) })
+  expect(await ask(`OPEN/keysOf/${foreign}`)).toEqual({ result: ['bank/m'] })
+  expect(await ask(`SHOP/useLease/${own}`)).toEqual({ result: Array(7).fill('done') })
+})
+
+test('a binding without a user gets nothing from a closed deployment', async () => {
+  const refused = denied(/this deployment is closed, and its props name no user/)
+  for (const path of ['get/a', 'put/a', 'watch/a', 'etcdLock/a', 'members'])
+    expect([path, await ask(`NOBODY/${path}`)]).toEqual([path, refused])
+})
+
+test('a binding with a user may do what that user may', async () => {
+  const closed = await miniflare.getWorker('closed')
+  const fetch = (url: string, init?: RequestInit) =>
+    closed.fetch(url, init as never) as unknown as Promise<Response>
+  const url = 'https://quorate.example.com'
+  const authorization = `Basic ${btoa(`root:${password}`)}`
+  const made = await fetch(`${url}/clusters/default`, {
+    method: 'POST',
+    headers: { authorization },
+  })
+  expect(made.status).toBe(200)
+  expect(await ask('ANN/get/a')).toMatchObject({ code: 'PERMISSION_DENIED' })
+
+  const owner = connect({ url, username: 'root', password, fetch, session: false })
+  await owner.call(UserAdd, { name: 'ann', password })
+  await owner.call(RoleAdd, { name: 'writer' })
+  const [key, range_end] = ['a', 'b'].map((text) => new TextEncoder().encode(text))
+  const perm = { permType: 'READWRITE', key, range_end } as const
+  await owner.call(RoleGrantPermission, { name: 'writer', perm })
+  await owner.call(UserGrantRole, { user: 'ann', role: 'writer' })
+  expect(await ask('ANN/put/a')).toEqual({ result: 'on' })
+  expect(await ask('ANN/watch/a')).toEqual({ result: '1' })
+  expect(await ask('ANN/put/b')).toEqual(denied(/permission denied/))
+  expect(await ask('ANN/listen/b')).toEqual(denied(/permission denied/))
+
+  // Its props name a cluster that is not there: strangers may not know, whoever wrote them has to.
+  expect(await ask('LOST/get/a')).toMatchObject({ code: 'NOT_FOUND' })
+  expect(await ask('LOST/watch/a')).toMatchObject({ code: 'NOT_FOUND' })
+
+  // Not even by root's own token: the binding speaks for ann.
+  const { token } = await owner.call(Authenticate, { name: 'root', password })
+  expect(await ask(`ANN/login/${token}`)).toEqual({ result: 'etcdserver: permission denied' })
+})
+
+test('what a Worker sends by a binding says neither who it is nor what it may', async () => {
+  expect(await ask('NOBODY/forged')).toEqual({
+    result: Array.from({ length: 8 }, () => ({
+      code: 7,
+      text: expect.stringMatching(/its props name no user/),
+      unknown: false,
+    })),
+  })
+  const refusal = (code: number) => ({ code, text: expect.any(String), unknown: false })
+  const { result } = (await ask('SHOP/forged')) as { result: unknown[] }
+  expect(result).toEqual([7, 3, 3, 3, 13, 12, 12, 7].map(refusal))
+})
+
+test('a binding that is not declared well says so', async () => {
+  expect(await ask('MISSPELT/get/a')).toEqual(denied(/cluster must be/))
+  for (const path of ['get/a', 'watch/a'])
+    expect(await ask(`TYPO/${path}`)).toEqual(denied(/unknown field "prefx"/))
+  expect(await ask('ELSEWHERE/get/a')).toMatchObject({ code: 'NOT_FOUND' })
+  expect(await ask('WITHOUT/get/a')).toEqual({
+    code: 'UNIMPLEMENTED',
+    message: 'the binding needs the entrypoint QuorateBinding',
+  })
+})
+
+test('two configurations of wrangler dev are enough', async () => {
+  const dir = temporaryDir((cleanUp) => onTestFinished(cleanUp))
+  const config = join(dir, 'wrangler.toml')
+  const text = `name = "app"
+main = ${JSON.stringify(fileURLToPath(new URL('bound.worker.ts', import.meta.url)))}
+compatibility_date = "${compatibility().date}"
+
+[[services]]
+binding = "QUORATE"
+service = "quorate"
+entrypoint = "QuorateBinding"
+props = { prefix = "app/" }
+`
+  writeFileSync(config, text)
+  execFileSync('npm', ['run', '-s', 'build', '-w', '@quorate/cli'], { cwd: root })
+  const url = await wranglerDev(config, join(root, 'packages/cli/dist/worker/wrangler.toml'))
+  const answers = await Promise.all(
+    ['put/app/a', 'watch/app/b', 'put/a'].map(async (path) =>
+      (await fetch(`${url}/QUORATE/${path}`)).json(),
+    ),
+  )
+  expect(answers).toEqual([
+    { result: 'on' },
+    { result: '1' },
+    denied(/reaches only keys that begin with "app\/"/),
+  ])
+}, 120_000)

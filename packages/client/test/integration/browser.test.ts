@@ -1,0 +1,48 @@
+/** The client in a real browser: calls, watches and locks, from a page of another origin. */
+import { execFileSync } from 'node:child_process'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { fileURLToPath } from 'node:url'
+import { build } from 'esbuild'
+import { chromium } from 'playwright-core'
+import { beforeAll, expect, onTestFinished, test } from 'vitest'
+import { browser } from '../../../../test/harness/browser.ts'
+import { root } from '../../../../test/harness/processes.ts'
+import { testCluster } from '../../src/testing/index.ts'
+
+beforeAll(() => {
+  execFileSync('npm', ['run', '-s', 'build'], { cwd: root })
+})
+
+const PAGE = `import { connect } from ${JSON.stringify(fileURLToPath(new URL('../../src/index.ts', import.meta.url)))}
+const q = connect({ url: new URLSearchParams(location.search).get('cluster') })
+const watcher = q.watch('greeting')
+await watcher.started
+await using lock = await q.lock('page')
+await q.put('greeting', 'Hello from a page', { if: lock.guard() })
+for await (const { entry } of watcher) {
+  document.body.textContent = entry.text()
+  break
+}
+`
+
+test('a page reads, writes, watches and locks', async ({ skip }) => {
+  if (browser === undefined) return skip()
+  const { outputFiles } = await build({
+    stdin: { contents: PAGE, resolveDir: root },
+    ...{ bundle: true, format: 'esm', target: 'es2022', write: false },
+  })
+  const server = createServer((_, response) => {
+    response.setHeader('content-type', 'text/html')
+    response.end(`<!doctype html><body><script type="module">${outputFiles[0]?.text}</script>`)
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await using cluster = await testCluster()
+  const chrome = await chromium.launch({ executablePath: browser })
+  onTestFinished(() => chrome.close())
+  const page = await chrome.newPage()
+  const { port } = server.address() as AddressInfo
+  await page.goto(`http://127.0.0.1:${port}/?cluster=${encodeURIComponent(cluster.url)}`)
+  await page.getByText('Hello from a page').waitFor()
+  expect(await cluster.connect().get('greeting').text()).toBe('Hello from a page')
+})

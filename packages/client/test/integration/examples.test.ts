@@ -1,0 +1,175 @@
+/** The examples do what their READMEs say, in workerd, as their own configurations start them. */
+import { execFileSync, spawn } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import net from 'node:net'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Miniflare } from 'miniflare'
+import { chromium } from 'playwright-core'
+import { parse } from 'smol-toml'
+import { beforeAll, expect, onTestFinished, test } from 'vitest'
+import { createTestHarness } from 'wrangler'
+import { browser } from '../../../../test/harness/browser.ts'
+import { withMembers } from '../../../../test/harness/miniflare.ts'
+import { root, waitFor } from '../../../../test/harness/processes.ts'
+import { connect } from '../../src/index.ts'
+
+beforeAll(() => {
+  process.env.WRANGLER_SEND_METRICS = 'false'
+  process.env.CLOUDFLARE_CF_FETCH_ENABLED = 'false'
+  execFileSync('npm', ['run', '-s', 'build'], { cwd: root })
+  execFileSync('npm', ['run', '-s', 'build', '-w', '@quorate/client'], { cwd: root })
+})
+
+/** Starts what `npm run example -- …` starts, until the test is over. */
+async function start(...configs: readonly string[]) {
+  const server = createTestHarness({ root, workers: configs.map((configPath) => ({ configPath })) })
+  onTestFinished(() => server.close())
+  const { url } = await server.listen()
+  /** As `curl` does it. */
+  const curl = async (path: string, method = 'GET', body?: string) => {
+    const response = await fetch(new URL(path, url), { method, ...(body && { body }) })
+    return response.text()
+  }
+  return { server, url: url.href.replace(/\/$/, ''), curl }
+}
+
+test.each(['embedded', 'discovery'])(
+  '%s: a lock does not go to a caller who has gone while it waited',
+  async (example) => {
+    const folder = join(root, 'examples', example)
+    const { compatibility_flags: flags = [] } = parse(
+      readFileSync(join(folder, 'wrangler.toml'), 'utf8'),
+    )
+    const { config } = withMembers('app', join(folder, 'index.ts'), {})
+    const workers = [{ config: { ...config, compatibilityFlags: flags } }]
+    // Not by wrangler's own server, which does not pass on that a caller has gone.
+    const miniflare = new Miniflare({ telemetry: { enabled: false }, workers } as never)
+    onTestFinished(() => miniflare.dispose())
+    const { hostname, port, host, origin } = await miniflare.ready
+    const call = async (path: string, message: object) => {
+      const init = { method: 'POST', body: JSON.stringify(message) }
+      return (await fetch(`${origin}/quorate/v3/${path}`, init)).json() as Promise<{
+        readonly key: string
+        readonly count?: string
+      }>
+    }
+    const waiting = async () =>
+      (await call('kv/range', { key: btoa('l/'), range_end: btoa('l0') })).count
+    await connect({ url: `${origin}/quorate` }).put('a', '1')
+    const name = { name: btoa('l') }
+    const { key } = await call('lock/lock', name)
+    const body = JSON.stringify(name)
+    const leaver = net.connect(Number(port), hostname)
+    leaver.write(
+      `POST /quorate/v3/lock/lock HTTP/1.1\r\nHost: ${host}\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
+    )
+    expect(await waitFor(async () => (await waiting()) === '2', 5000)).toBe(true)
+    leaver.resetAndDestroy()
+    expect(await waitFor(async () => (await waiting()) === '1', 5000)).toBe(true)
+    await call('lock/unlock', { key })
+    expect(await waiting()).toBeUndefined()
+  },
+)
+
+test('embedded: counts every visit once, and serves the API below its path', async () => {
+  const { url, curl } = await start('examples/embedded/wrangler.toml')
+  const visit = () => curl('/home')
+  expect(await visit()).toBe('Visit 1 of /home\n')
+  const visits = await Promise.all(Array.from({ length: 5 }, visit))
+  expect(visits.sort()).toEqual([2, 3, 4, 5, 6].map((n) => `Visit ${n} of /home\n`))
+
+  const body = JSON.stringify({ key: btoa('visits/home') })
+  const call = { method: 'POST', body }
+  const answer = await fetch(`${url}/quorate/v3/kv/range`, call)
+  expect(await answer.json()).toMatchObject({ kvs: [{ value: btoa('6') }] })
+  // A redirect stays below the path.
+  expect(await (await fetch(`${url}/quorate/v3//kv/range`, call)).json()).toMatchObject({
+    kvs: [{ value: btoa('6') }],
+  })
+  const q = connect({ url: `${url}/quorate`, session: true })
+  onTestFinished(() => q.close())
+  const watcher = q.watch('visits/home')
+  await watcher.started
+  await visit()
+  for await (const { entry } of watcher) {
+    expect(entry?.text()).toBe('7')
+    break
+  }
+  // As deployed, where nobody has said who gets in.
+  const stranger = await fetch(`${url}/quorate/v3/kv/range`, {
+    ...call,
+    headers: { origin: 'https://example.com' },
+  })
+  expect(stranger.status).toBe(403)
+})
+
+test('flags: answers what a flag is, two seconds after a change at the latest', async () => {
+  const { curl } = await start('examples/flags/wrangler.toml', 'wrangler.toml')
+  expect(await curl('/dark')).toBe('off\n')
+  await curl('/dark', 'PUT', 'on')
+  await sleep(2001)
+  expect(await curl('/dark')).toBe('on\n')
+})
+
+test('cron: one run writes at a time, and one that has lost the lock is refused', async () => {
+  const { server, curl } = await start('examples/cron/wrangler.toml', 'wrangler.toml')
+  await server.getWorker().scheduled({ cron: '0 3 * * *' })
+  expect(await curl('/')).toMatch(/^the report: by run \d+\n$/)
+  // Either may come first: that one takes its time, and the other one answers at once.
+  const runs = [curl('/run?seconds=6'), curl('/run?seconds=6')]
+  expect(await Promise.race(runs)).toMatch(/at it/)
+  await curl('/expire')
+  expect(await curl('/run')).toMatch(/^written by run/)
+  const report = await curl('/')
+  expect(await Promise.all(runs)).toContainEqual(expect.stringMatching(/is refused/))
+  expect(await curl('/')).toBe(report)
+})
+
+test('election: another object leads when the leader is gone', async () => {
+  const { curl } = await start('examples/election/wrangler.toml', 'wrangler.toml')
+  const leads = (name: string) =>
+    waitFor(async () => (await curl('/')).startsWith(`${name} leads, `), 20_000)
+  await curl('/ann', 'POST')
+  expect(await leads('ann')).toBe(true)
+  await curl('/ben', 'POST')
+  await curl('/ann', 'DELETE')
+  expect(await leads('ben')).toBe(true)
+})
+
+test('discovery: the gateway finds servers while they live', async () => {
+  const { url, curl } = await start('examples/discovery/wrangler.toml')
+  expect(await curl('/hello')).toBe('no hello is there\n')
+  const servers = [1, 2].map(() => {
+    const file = join(root, 'examples/discovery/server.js')
+    const server = spawn(process.execPath, [file, 'hello', `${url}/quorate`], { stdio: 'ignore' })
+    onTestFinished(() => void server.kill('SIGKILL'))
+    return server
+  })
+  const [first, second] = servers.map(({ pid }) => `hello from process ${pid}\n`)
+  const all = async () =>
+    new Set(await Promise.all(Array.from({ length: 20 }, () => curl('/hello'))))
+  const isTold = (...texts: unknown[]) => waitFor(async () => same(await all(), texts), 20_000)
+  expect(await isTold(first, second)).toBe(true)
+  servers[0]?.kill('SIGKILL')
+  expect(await isTold(second)).toBe(true)
+})
+
+function same(found: ReadonlySet<unknown>, wanted: readonly unknown[]): boolean {
+  return found.size === wanted.length && wanted.every((one) => found.has(one))
+}
+
+test('live: a page shows what is configured, and every change', async ({ skip }) => {
+  if (browser === undefined) return skip()
+  const { url, curl } = await start('examples/live/wrangler.toml', 'wrangler.toml')
+  await curl('/greeting', 'PUT', 'Hello')
+  const chrome = await chromium.launch({ executablePath: browser })
+  onTestFinished(() => chrome.close())
+  const page = await chrome.newPage()
+  await page.goto(url)
+  await page.getByText('Hello', { exact: true }).waitFor()
+  await curl('/greeting', 'PUT', 'Good evening')
+  await curl('/background', 'PUT', 'rgb(1, 2, 3)')
+  await page.getByText('Good evening', { exact: true }).waitFor()
+  await page.waitForFunction("getComputedStyle(document.body).backgroundColor === 'rgb(1, 2, 3)'")
+})

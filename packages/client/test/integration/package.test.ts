@@ -1,0 +1,297 @@
+/** What `npm pack` gives, of the server too, is what a stranger can install, and as small as said. */
+import { execFileSync } from 'node:child_process'
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { gzipSync } from 'node:zlib'
+import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core'
+import { build } from 'esbuild'
+import { publint } from 'publint'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { examples, generate, PAGE, withoutExample } from '../../scripts/api.ts'
+
+const home = fileURLToPath(new URL('../..', import.meta.url))
+const root = fileURLToPath(new URL('../../../..', import.meta.url))
+const modules = fileURLToPath(new URL('../../../../node_modules', import.meta.url))
+const tsc = join(modules, '.bin/tsc')
+const { version } = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8')) as {
+  readonly version: string
+}
+const TARBALLS = [`quorate-client-${version}.tgz`, `quorate-${version}.tgz`]
+let project: string
+
+function run(command: string, ...args: string[]): string {
+  try {
+    return execFileSync(command, args, { cwd: project, encoding: 'utf8' })
+  } catch (error) {
+    throw new Error((error as { stdout: string; stderr: string }).stdout)
+  }
+}
+
+/** Installs what this repository has, too. */
+function link(name: string): void {
+  symlinkSync(join(modules, name), join(project, 'node_modules', name))
+}
+
+/**
+ * Packs a copy of the repository. Packing makes each `dist/` anew, while tests in the other track
+ * of `npm test` make and run those of the repository itself.
+ */
+function pack(): void {
+  const copy = mkdtempSync(join(tmpdir(), 'quorate-packed-'))
+  try {
+    const filter = (path: string) =>
+      !/^(node_modules|dist|\.git|\.quorate|\.wrangler)$/.test(basename(path))
+    cpSync(root, copy, { recursive: true, filter })
+    // Our own packages are relative links, which lead into the copy once they are copied.
+    const into = (name: string) => join(copy, 'node_modules', name)
+    cpSync(join(modules, '@quorate'), into('@quorate'), { recursive: true, verbatimSymlinks: true })
+    for (const name of readdirSync(modules))
+      if (name !== '@quorate') symlinkSync(join(modules, name), into(name))
+    for (const cwd of [join(copy, 'packages/client'), copy])
+      execFileSync('npm', ['pack', '--pack-destination', project], { cwd, stdio: 'ignore' })
+  } finally {
+    rmSync(copy, { recursive: true, force: true })
+  }
+}
+
+beforeAll(() => {
+  project = mkdtempSync(join(tmpdir(), 'quorate-client-'))
+  pack()
+  writeFileSync(join(project, 'package.json'), '{"type":"module","private":true}')
+  run('npm', 'install', '--offline', ...TARBALLS.map((name) => `./${name}`))
+  mkdirSync(join(project, 'node_modules/@types'))
+  for (const name of ['@types/node', 'undici-types', '@cloudflare']) link(name)
+}, 60_000)
+afterAll(() => rmSync(project, { recursive: true, force: true }))
+
+const APP = `import { connect, op, QuorateError, type Client } from '@quorate/client'
+import { MemberList } from '@quorate/client/rpc'
+
+const q: Client = connect({ url: 'http://127.0.0.1:1', timeout: 50 })
+export async function main(): Promise<string> {
+  const seat = await q.if('a', 'version', '==', 0).then(op.put('a', '1')).else(op.get('a')).commit()
+  if (!seat.succeeded) return seat.results[0]?.text() ?? ''
+  const revision: bigint = seat.results[0].revision
+  const { members } = await q.call(MemberList, {})
+  for await (const { entry } of q.watch({ prefix: 'a' }, { startRevision: revision })) return entry?.text() ?? ''
+  return members[0]?.name ?? ''
+}
+main().catch((error: unknown) => {
+  if (error instanceof QuorateError) console.log(error.code)
+})
+`
+
+test.each([
+  ['@quorate/client', ['dist', 'package.json', 'README.md', 'LICENSE']],
+  ['quorate', ['dist', 'types', 'src', 'packages', 'package.json', 'README.md', 'LICENSE']],
+])('%s has what it needs, and nothing else', (name, files) => {
+  const installed = join(project, 'node_modules', name)
+  expect(readdirSync(installed).sort()).toEqual(files.sort())
+  expect(existsSync(join(installed, 'node_modules'))).toBe(false)
+})
+
+test('quorate brings the command line', () => {
+  expect(run('npx', '--no', 'quorate', 'version')).toContain('quorate')
+  expect(run('npx', '--no', 'quorate', 'help', 'init')).toContain('Usage: quorate init')
+})
+
+test.each(TARBALLS)('%s is right for every way to import it', async (name) => {
+  const tarball = readFileSync(join(project, name))
+  const buffer = tarball.buffer.slice(tarball.byteOffset, tarball.byteOffset + tarball.length)
+  const { messages } = await publint({ pack: { tarball: buffer }, strict: true })
+  expect(messages).toEqual([])
+  const types = await checkPackage(createPackageFromTarballData(tarball), {
+    excludeEntrypoints: ['./etcd.proto'],
+  })
+  const { problems = [] } = types as { readonly problems?: readonly { readonly kind: string }[] }
+  // There are modules only: old ways to resolve them find nothing, and `require` needs a new Node.
+  const old = (problem: object) =>
+    'resolutionKind' in problem && problem.resolutionKind === 'node10'
+  expect(problems.filter((one) => one.kind !== 'CJSResolvesToESM' && !old(one))).toEqual([])
+})
+
+test.each([
+  ['bundler', { module: 'esnext', moduleResolution: 'bundler', lib: ['es2022', 'dom'], types: [] }],
+  ['nodenext', { module: 'nodenext', lib: ['es2022'], types: ['node'] }],
+  [
+    'Workers',
+    {
+      module: 'esnext',
+      moduleResolution: 'bundler',
+      lib: ['es2022'],
+      types: ['@cloudflare/workers-types'],
+    },
+  ],
+])('its types are right in an empty project: %s', (_, options) => {
+  writeFileSync(join(project, 'app.ts'), APP)
+  const strict = { strict: true, exactOptionalPropertyTypes: true, noUncheckedIndexedAccess: true }
+  const compilerOptions = { target: 'es2022', ...strict, outDir: 'out', ...options }
+  writeFileSync(
+    join(project, 'tsconfig.json'),
+    JSON.stringify({ compilerOptions, files: ['app.ts'] }),
+  )
+  run(tsc, '-p', '.')
+  expect(run('node', 'out/app.js')).toBe('UNAVAILABLE\n')
+})
+
+/** What the manual's examples take for granted. */
+const AROUND = `
+type Client = import('@quorate/client').Client
+declare const q: Client
+declare const { connect, op, QuorateError }: typeof import('@quorate/client')
+declare const { testCluster, testWorker }: typeof import('@quorate/client/testing')
+declare const cluster: import('@quorate/client/testing').TestCluster
+declare namespace Cloudflare {
+  interface Env {
+    readonly MEMBERS: DurableObjectNamespace<import('quorate').QuorateMember>
+    readonly PASSWORD: string
+    readonly QUORATE: import('@quorate/client').Binding
+  }
+}
+declare const env: Cloudflare.Env
+declare const flags: Map<string, string>
+interface Limits { readonly cpu: number }
+declare const old: import('@quorate/client').Entry
+declare const [host, url, next, password]: [string, string, string, string]
+declare function visit(entry: import('@quorate/client').Entry): Promise<void>
+declare function write(signal: AbortSignal): Promise<string>
+declare function nightly(lock: import('@quorate/client').Held): Promise<void>
+declare const hosts: string[]
+declare function render(): void
+declare function show(key: string): void
+declare function onTestFinished(end: () => Promise<void>): void
+declare function cloudflareTest(options: object): void
+declare module 'vitest' {
+  function test(name: string, run: () => Promise<void>): void
+  function expect(what: unknown): { readonly rejects: { toThrow(): Promise<void> } }
+}
+`
+
+test('the page of the API is fresh, and each function has an example there', () => {
+  const dist = join(project, 'node_modules/@quorate/client/dist')
+  expect(readFileSync(PAGE, 'utf8') === generate(dist), 'npm run api').toBe(true)
+  expect(withoutExample(dist)).toEqual([])
+})
+
+test('all code in the documentation is right', () => {
+  // Those of the API are looked at as they stand in its sources; @quorate/grpc is not installed.
+  const pages = globSync(['README.md', 'docs/*.md'], { cwd: root }).filter(
+    (page) => !/(?:api|grpc)\.md$/.test(page),
+  )
+  const manual = pages.map((page) => readFileSync(join(root, page), 'utf8')).join('\n')
+  const ofManual = [...manual.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code]) => code ?? '')
+  expect(ofManual.length).toBeGreaterThan(10)
+  const ofAPI = examples(join(project, 'node_modules/@quorate/client/dist'))
+  ;[...ofManual, ...ofAPI].forEach((code, i) => {
+    writeFileSync(join(project, `example-${i}.ts`), `${code}\nexport {}\n`)
+  })
+  writeFileSync(join(project, 'around.d.ts'), AROUND)
+  const compilerOptions = {
+    ...{ target: 'es2022', module: 'esnext', moduleResolution: 'bundler', strict: true },
+    ...{ noEmit: true, lib: ['es2022'], types: ['@cloudflare/workers-types'] },
+  }
+  const include = ['example-*.ts', 'around.d.ts']
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, include }))
+  run(tsc, '-p', '.')
+})
+
+test('the examples compile where nothing but strict types is asked for', () => {
+  const files = globSync('examples/*/index.ts', { cwd: root }).map((file) => {
+    const name = `${basename(dirname(file))}.ts`
+    copyFileSync(join(root, file), join(project, name))
+    return name
+  })
+  expect(files.length).toBeGreaterThan(5)
+  const compilerOptions = {
+    ...{ target: 'es2022', module: 'esnext', moduleResolution: 'bundler', strict: true },
+    ...{ noEmit: true, lib: ['es2022'], types: ['@cloudflare/workers-types'] },
+  }
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }))
+  run(tsc, '-p', '.')
+})
+
+test('tests have a cluster as soon as workerd is there, and say so before', () => {
+  const script = `import { testCluster } from '@quorate/client/testing'
+const cluster = await testCluster().catch(({ message }) => console.log(message))
+if (cluster) console.log((await cluster.connect().put('a', '1')).revision > 1n)`
+  writeFileSync(join(project, 'test.js'), script)
+  expect(run('node', 'test.js')).toContain('not installed: npm install --save-dev workerd')
+  link('workerd')
+  expect(run('node', 'test.js')).toBe('true\n')
+})
+
+test('a Worker with a cluster inside is built of what is installed', async () => {
+  const entry = join(project, 'embedded.ts')
+  copyFileSync(join(root, 'examples/embedded/index.ts'), entry)
+  const external = ['cloudflare:*', 'node:*']
+  const { outputFiles, warnings } = await build({
+    ...{ entryPoints: [entry], bundle: true, format: 'esm', write: false, external },
+  })
+  expect(warnings).toEqual([])
+  expect(outputFiles[0]?.text).toContain('extends DurableObject')
+})
+
+/** Minified and gzipped, in kB: what a page loads at once, what it may load later, and by file. */
+async function sizes(source: string) {
+  const { outputFiles, metafile } = await build({
+    stdin: { contents: source, resolveDir: project },
+    ...{ bundle: true, minify: true, format: 'esm', target: 'es2022', write: false },
+    ...{ splitting: true, outdir: 'out', metafile: true },
+  })
+  const atOnce = new Set<string>()
+  const load = (name: string): void => {
+    atOnce.add(name)
+    for (const { kind, path } of metafile.outputs[name]?.imports ?? [])
+      if (kind === 'import-statement' && !atOnce.has(path)) load(path)
+  }
+  load('out/stdin.js')
+  const weight = { first: 0, later: 0, files: new Map<string, number>() }
+  for (const [name, { bytes, inputs }] of Object.entries(metafile.outputs)) {
+    const contents = outputFiles.find(({ path }) => path.endsWith(name))?.contents ?? ''
+    const kB = gzipSync(contents, { level: 9 }).length / 1000
+    weight[atOnce.has(name) ? 'first' : 'later'] += kB
+    for (const [file, { bytesInOutput }] of Object.entries(inputs))
+      weight.files.set(basename(file, '.js'), (kB * bytesInOutput) / bytes)
+  }
+  return weight
+}
+
+test('it is as small as its README says, and what is not used is left out', async () => {
+  const { first, later, files } = await sizes("export { connect } from '@quorate/client'")
+  const error = await sizes("export { QuorateError } from '@quorate/client'")
+  const of = (...names: string[]) => names.reduce((sum, name) => sum + (files.get(name) ?? 0), 0)
+  const readme = readFileSync(join(home, 'README.md'), 'utf8')
+  const stated = [...readme.matchAll(/^\| (.*?) +\| +([\d.]+) \|$/gm)]
+  expect(stated.map(([, part]) => part)).toEqual([
+    'all of `connect`',
+    'of that: watches, mirrors, cached reads',
+    'of that: leases, locks, elections',
+    '`QuorateError` alone',
+    'later: bindings, sessions, transactions as code',
+  ])
+  const measured = [
+    first,
+    of('watch', 'streams', 'mirror', 'cached'),
+    of('lease', 'queue', 'election'),
+    error.first,
+    later,
+  ]
+  stated.forEach(([line, , kB], i) => {
+    expect(Math.abs(Number(kB) - (measured[i] ?? 0)), `${line} ${measured[i]}`).toBeLessThan(0.2)
+  })
+  expect(first).toBeLessThan(16)
+})

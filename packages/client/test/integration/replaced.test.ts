@@ -1,0 +1,128 @@
+/** A client that stays, while another cluster takes the place of the one that it has known. */
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { waitFor } from '../../../../test/harness/processes.ts'
+import { type Client, connect } from '../../src/index.ts'
+import { type Server, startQuorate } from './servers.ts'
+
+let server: Server
+let clusters = 0
+beforeAll(async () => {
+  server = await startQuorate()
+  await connect({ url: server.url }).put('a', '1')
+  for (const name of ['before', 'after'])
+    expect((await fetch(`${server.url}/clusters/${name}`, { method: 'POST' })).status).toBe(200)
+  const q = connect({ url: server.url, cluster: 'before', session: false })
+  for (let i = 0; i < 10; i++) await q.put('flags/dark', `old ${i}`)
+  await connect({ url: server.url, cluster: 'after', session: false }).put('flags/dark', 'new')
+})
+afterAll(() => server.stop())
+
+/** A client, and what has its address lead to the other cluster, which has fewer revisions. */
+function client(): { readonly q: Client; readonly replace: () => void } {
+  let isReplaced = false
+  const sockets = new Set<WebSocket>()
+  const now = (url: string) => (isReplaced ? url.replace('/before/', '/after/') : url)
+  class Socket extends WebSocket {
+    constructor(url: string, protocols: string[]) {
+      super(now(url), protocols)
+      sockets.add(this)
+    }
+  }
+  const q = connect({
+    url: server.url,
+    cluster: 'before',
+    session: false,
+    timeout: 6000,
+    fetch: (url, init) => fetch(now(url), init),
+    WebSocket: Socket,
+  })
+  onTestFinished(() => q.close())
+  const replace = (): void => {
+    isReplaced = true
+    for (const socket of sockets) socket.close()
+  }
+  return { q, replace }
+}
+
+test('what is cached is not taken for what the other has', async () => {
+  const { q, replace } = client()
+  const flags = q.cached('flags/', { maxStale: 100 })
+  const dark = () => flags.get('flags/dark').text()
+  expect(await dark()).toBe('old 9')
+  replace()
+  expect(await waitFor(async () => (await dark()) === 'new', 3000)).toBe(true)
+})
+
+test.each([
+  ['an older version', 0.6, ['a=0', 'b=0', 'b=1'], ['a=0', 'b=0']],
+  ['another value at the same revision', 0.6, ['a=0', 'b=0'], ['a=0', 'b=1']],
+  ['another older value, after maxStale', 1.1, ['a=0', 'b=0'], ['a=1', 'b=0']],
+])('a cache notices a restore that keeps the cluster ID: %s', async (_, age, before, after) => {
+  const names = [before, after].map(() => `restored-${++clusters}`)
+  for (const [i, cluster] of names.entries()) {
+    await fetch(`${server.url}/clusters/${cluster}`, { method: 'POST' })
+    for (const write of [before, after][i] ?? [])
+      await connect({ url: server.url, cluster }).put(write.slice(0, 1), write.slice(2))
+  }
+  const q = connect({
+    url: server.url,
+    session: false,
+    async fetch(url, init) {
+      const response = await fetch(url.replace('/v3/', `/clusters/${names[0]}/v3/`), init)
+      return new Response((await response.text()).replace(/"cluster_id":"\d+"/, '"cluster_id":"1"'))
+    },
+  })
+  const cached = q.cached('', { maxStale: 600_000 })
+  await cached.getAll()
+  names.shift()
+  onTestFinished(() => void vi.useRealTimers())
+  vi.setSystemTime(Date.now() + age * 600_000)
+  expect((await cached.getAll()).map((one) => `${one.key}=${one.text()}`)).toEqual(after)
+})
+
+test('a mirror reads the other', async () => {
+  const { q, replace } = client()
+  const flags = await q.mirror('flags/')
+  expect(flags.get('flags/dark')?.text()).toBe('old 9')
+  replace()
+  expect(await waitFor(async () => flags.get('flags/dark')?.text() === 'new', 10_000)).toBe(true)
+})
+
+test('a watch that would go on says so, and a new one hears what changes', async () => {
+  const { q, replace } = client()
+  const watcher = q.watch('flags/light')
+  await watcher.started
+  replace()
+  await expect(watcher[Symbol.asyncIterator]().next()).rejects.toMatchObject({
+    code: 'OUT_OF_RANGE',
+  })
+  const another = q.watch('flags/light')
+  await another.started
+  await q.put('flags/light', 'on')
+  for await (const { entry } of another) {
+    expect(entry?.text()).toBe('on')
+    break
+  }
+})
+
+test('a new watch is not deaf until the other has come as far as the first', async () => {
+  const { q, replace } = client()
+  await q.get('flags/dark')
+  replace()
+  const watcher = q.watch('flags/loud')
+  await watcher.started
+  await q.put('flags/loud', 'on')
+  for await (const { entry } of watcher) {
+    expect(entry?.text()).toBe('on')
+    break
+  }
+})
+
+test('a sequential read does not wait for a revision of the first for ever', async () => {
+  const { q, replace } = client()
+  await q.get('flags/dark')
+  replace()
+  const read = () => q.get('flags/dark', { consistency: 'sequential' }).text()
+  expect(await read()).toBe('new')
+  expect(await read()).toBe('new')
+})

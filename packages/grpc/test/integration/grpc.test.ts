@@ -1,0 +1,281 @@
+/** gRPC at `npm start`'s port. A real etcd, where there is one, must answer the same. */
+import { once } from 'node:events'
+import { gzipSync } from 'node:zlib'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { etcd } from '../../../../test/proto/generated/etcd.js'
+import { kinds, type Server } from '../../../client/test/integration/servers.ts'
+import { type Call, Client, frame } from '../client.ts'
+
+const KV = '/etcdserverpb.KV'
+const text = (value: string) => new TextEncoder().encode(value)
+const putOf = (key: string, value: string | Uint8Array) =>
+  etcd.PutRequest.encode({
+    key: text(key),
+    value: typeof value === 'string' ? text(value) : value,
+  }).finish()
+const rangeOf = (request: etcd.RangeRequest.$Properties) =>
+  etcd.RangeRequest.encode(request).finish()
+const watchOf = (key: string) =>
+  etcd.WatchRequest.encode({ createRequest: { key: text(key) } }).finish()
+
+/** Of the key that is watched, as a watcher has heard of them. */
+function versions({ messages }: Call): number[] {
+  const events = messages.flatMap((message) => etcd.WatchResponse.decode(message).events ?? [])
+  return events.map(({ kv }) => Number(kv?.version))
+}
+
+function bytesOf(kvs: readonly etcd.KeyValue.$Properties[]): Buffer {
+  return Buffer.concat(kvs.map((kv) => etcd.KeyValue.encode(kv).finish()))
+}
+
+async function heard(call: Call, events: number): Promise<void> {
+  while (versions(call).length < events) await call.has(call.messages.length + 1)
+}
+
+describe.each(kinds)('$name', (kind) => {
+  let server: Server
+  let client: Client
+  beforeAll(async () => {
+    server = await kind.start()
+    client = new Client(server.url)
+  }, 60_000)
+  afterAll(async () => {
+    client.close()
+    await server.stop()
+  })
+
+  test('a put by gRPC is there by gRPC and by JSON, on the same port', async () => {
+    expect(await client.call(`${KV}/Put`, putOf('both', 'ways'))).toMatchObject({ code: 0 })
+    const { messages } = await client.call(`${KV}/Range`, rangeOf({ key: text('both') }))
+    const [answer] = messages.map((message) => etcd.RangeResponse.decode(message))
+    expect(answer?.kvs?.map(({ value }) => Buffer.from(value ?? []).toString())).toEqual(['ways'])
+    const json = await fetch(`${server.url}/v3/kv/range`, {
+      method: 'POST',
+      body: JSON.stringify({ key: btoa('both') }),
+    })
+    expect(await json.json()).toMatchObject({ kvs: [{ value: btoa('ways') }] })
+  })
+
+  test.each([
+    ['kv/put', { key: 'YQ==', value: 'YQ==' }],
+    ['kv/put', { key: 'YQ==', value: 'YQ==', lease: 77 }],
+    ['kv/put', { key: '', value: 'YQ==' }],
+    ['kv/put', { key: 'YQ==', unknown: 1 }],
+    ['kv/range', { key: 'YQ==' }],
+    ['kv/range', { key: 'YQ==', revision: 1_000_000 }],
+    ['kv/range', 'no object'],
+    ['kv/txn', { compare: [{ key: 'YQ==', target: 'VERSION', version: 0 }], failure: [{}] }],
+    ['kv/txn', { success: Array(200).fill({ request_range: { key: 'YQ==' } }) }],
+    ['kv/deleterange', { key: 'Yg==' }],
+    ['lease/grant', { TTL: '9000000001' }],
+    ['lease/timetolive', { ID: 5 }],
+    ['lease/revoke', { ID: 5 }],
+    ['lease/keepalive', { ID: '5' }],
+    ['lease/keepalive', {}],
+  ])(
+    '%s, case %#: whichever way it takes through the port, it is answered alike',
+    async (path, body) => {
+      const ask = async (headers: Record<string, string>) => {
+        const answer = await fetch(`${server.url}/v3/${path}`, {
+          method: 'POST',
+          headers,
+          body: JSON.stringify(body),
+        })
+        const { header, ...rest } = (await answer.json()) as Record<string, unknown>
+        return { status: answer.status, names: [...answer.headers.keys()], has: !!header, rest }
+      }
+      // A header that only the cluster itself reads (plain-request.ts).
+      expect(await ask({})).toEqual(await ask({ 'x-other': '1' }))
+    },
+  )
+
+  test.each([
+    ['a service that there is not', '/no.Such/Thing', {}, 12, 'unknown service no.Such'],
+    [
+      'a method that there is not',
+      `${KV}/Steal`,
+      {},
+      12,
+      'unknown method Steal for service etcdserverpb.KV',
+    ],
+    ['a path that names no method', '/KV', {}, 12, 'malformed method name: "/KV"'],
+    [
+      'an inherited name',
+      `${KV}/toString`,
+      {},
+      12,
+      'unknown method toString for service etcdserverpb.KV',
+    ],
+    [
+      'another content',
+      `${KV}/Range`,
+      { 'content-type': 'text/plain' },
+      3,
+      'invalid gRPC request content-type "text/plain"',
+    ],
+    ['a key that is missing', `${KV}/Range`, {}, 3, 'etcdserver: key is not provided'],
+    [
+      'a time that is over',
+      `${KV}/Range`,
+      { 'grpc-timeout': '0n' },
+      4,
+      'context deadline exceeded',
+    ],
+  ])('%s is refused', async (_, path, headers, code, words) => {
+    expect(await client.call(path, new Uint8Array(0), headers)).toMatchObject({ code, text: words })
+  })
+
+  test.each([
+    [`${KV}/Range`, 0, 2, 'EOF'],
+    [`${KV}/Range`, 2, 0, ''],
+    ['/etcdserverpb.Auth/Authenticate', 0, 2, 'EOF'],
+    [`${KV}/RangeStream`, 0, 13, 'cardinality violation: received no request message'],
+    [`${KV}/RangeStream`, 2, 13, 'cardinality violation: received multiple request messages'],
+    ['/grpc.health.v1.Health/Watch', 2, 13, 'cardinality violation: received multiple request'],
+  ])('%s with %i messages ends with code %i', async (path, count, code, words) => {
+    const call = client.begin(path)
+    call.stream.end(Buffer.concat(Array(count).fill(frame(rangeOf({ key: text('x') })))))
+    expect(await call.ended).toMatchObject({ code, text: expect.stringContaining(words) })
+    expect(call.messages).toHaveLength(code === 0 ? 1 : 0)
+  })
+
+  test('two MiB are taken and no byte more', async () => {
+    const put = putOf('large', new Uint8Array(2 * 1024 * 1024))
+    expect(await client.call(`${KV}/Put`, put)).toMatchObject({
+      code: 8,
+      text: `grpc: received message larger than max (${put.length} vs. 2097152)`,
+    })
+    // By etcd's own limit for a request.
+    expect(await client.call(`${KV}/Put`, put.subarray(0, 0))).toMatchObject({ code: 3 })
+  })
+
+  test('a request may come compressed', async () => {
+    const call = client.begin(`${KV}/Put`, { 'grpc-encoding': 'gzip' })
+    call.stream.end(frame(gzipSync(putOf('packed', 'x')), 1))
+    expect(await call.ended).toMatchObject({ code: 0 })
+  })
+
+  test('a range comes in chunks that make the same answer', async () => {
+    const keys = Array.from({ length: 60 }, (_, i) => `chunk/${String(i).padStart(3, '0')}`)
+    await Promise.all(
+      keys.map((key) => client.call(`${KV}/Put`, putOf(key, new Uint8Array(20_000)))),
+    )
+    const request = { key: text('chunk/'), rangeEnd: text('chunk0') }
+    const whole = await client.call(`${KV}/Range`, rangeOf(request))
+    const chunks = await client.call(`${KV}/RangeStream`, rangeOf(request))
+    expect(chunks).toMatchObject({ code: 0 })
+    expect(chunks.messages.length).toBeGreaterThan(1)
+    const parts = chunks.messages.map(
+      (message) => etcd.RangeStreamResponse.decode(message).rangeResponse,
+    )
+    const [answer] = whole.messages.map((message) => etcd.RangeResponse.decode(message))
+    const keysOf = parts.flatMap((part) => part?.kvs ?? [])
+    expect(bytesOf(keysOf).equals(bytesOf(answer?.kvs ?? []))).toBe(true)
+    const ends = parts.map((part) => [part?.header != null, Number(part?.count)])
+    expect(ends).toEqual(parts.map((_, i) => (i < parts.length - 1 ? [false, 0] : [true, 60])))
+    expect(parts.at(-1)?.header?.revision).toEqual(answer?.header?.revision)
+    // Clients read one message for one key, and take each to have keys.
+    expect(parts.every((part) => part?.kvs?.length)).toBe(true)
+    const one = await client.call(`${KV}/RangeStream`, rangeOf({ key: text(keys[0] ?? '') }))
+    expect(
+      one.messages
+        .map((message) => etcd.RangeStreamResponse.decode(message).rangeResponse)
+        .map((part) => [part?.kvs?.length, Number(part?.count)]),
+    ).toEqual([[1, 1]])
+    expect(
+      await client.call(`${KV}/RangeStream`, rangeOf({ ...request, sortOrder: 2 })),
+    ).toMatchObject({ code: 12, text: 'RangeStream does not support custom sort orders' })
+    expect(
+      await client.call(`${KV}/RangeStream`, rangeOf({ ...request, maxModRevision: 9 })),
+    ).toMatchObject({ code: 12, text: 'RangeStream does not support revision filters' })
+  })
+
+  test('a watcher that reads nothing costs no other anything', async () => {
+    const [slow, quick] = [new Client(server.url), new Client(server.url)]
+    const begin = async (own: Client): Promise<Call> => {
+      const call = own.begin('/etcdserverpb.Watch/Watch')
+      call.send(watchOf('busy'))
+      await call.has(1)
+      return call
+    }
+    const [sleeper, reader] = await Promise.all([begin(slow), begin(quick)])
+    sleeper.stream.pause()
+    const value = new Uint8Array(500_000)
+    for (let i = 0; i < 12; i++) await client.call(`${KV}/Put`, putOf('busy', value))
+    const all = Array.from({ length: 12 }, (_, i) => i + 1)
+    await heard(reader, 12)
+    expect(versions(sleeper).length).toBeLessThan(12)
+    sleeper.stream.resume()
+    await heard(sleeper, 12)
+    expect([versions(reader), versions(sleeper)]).toEqual([all, all])
+    slow.close()
+    quick.close()
+  })
+
+  test('a stream of keepalives ends with its last request, one of watches goes on', async () => {
+    const grant = await client.call(
+      '/etcdserverpb.Lease/LeaseGrant',
+      etcd.LeaseGrantRequest.encode({ ID: 77, TTL: 60 }).finish(),
+    )
+    expect(grant).toMatchObject({ code: 0 })
+    const request = etcd.LeaseKeepAliveRequest.encode({ ID: 77 }).finish()
+    const alive = await client.call('/etcdserverpb.Lease/LeaseKeepAlive', request)
+    expect(alive).toMatchObject({ code: 0 })
+    expect(alive.messages.map((m) => Number(etcd.LeaseKeepAliveResponse.decode(m).TTL))).toEqual([
+      60,
+    ])
+    const watch = client.begin('/etcdserverpb.Watch/Watch')
+    watch.stream.end(frame(watchOf('later')))
+    await watch.has(1)
+    await client.call(`${KV}/Put`, putOf('later', 'x'))
+    await watch.has(2)
+    watch.stream.close()
+  })
+
+  test('a lock that its caller gives up is nobody’s', async () => {
+    const lock = (name: string) => etcd.LockRequest.encode({ name: text(name) }).finish()
+    const path = '/v3lockpb.Lock/Lock'
+    const held = await client.call(path, lock('door'))
+    const [first] = held.messages.map((message) => etcd.LockResponse.decode(message))
+    const second = client.begin(path, { 'grpc-timeout': '300m' })
+    second.stream.end(frame(lock('door')))
+    await second.ended
+    const unlock = etcd.UnlockRequest.encode({ key: first?.key ?? text('') }).finish()
+    expect(await client.call('/v3lockpb.Lock/Unlock', unlock)).toMatchObject({ code: 0 })
+    expect(await client.call(path, lock('door'), { 'grpc-timeout': '5S' })).toMatchObject({
+      code: 0,
+    })
+  })
+
+  test.skipIf(kind.name === 'etcd')('a proxy may not let others in', async () => {
+    const ask = (from: string) =>
+      client.call(`${KV}/Range`, rangeOf({ key: text('x') }), { 'x-forwarded-for': from })
+    expect(await ask('127.0.0.1')).toMatchObject({ code: 0 })
+    const refused = await ask('127.0.0.1, 203.0.113.9')
+    expect(refused).toMatchObject({ code: 7 })
+    expect(refused.text).toContain('a call from elsewhere may not be passed on')
+  })
+
+  test('health is answered as etcd does', async () => {
+    const check = '/grpc.health.v1.Health/Check'
+    const { messages } = await client.call(check, new Uint8Array(0))
+    expect(messages).toEqual([Buffer.of(8, 1)])
+    expect(await client.call(check, Buffer.of(10, 1, 120))).toMatchObject({
+      code: 5,
+      text: 'unknown service',
+    })
+    const list = await client.call('/grpc.health.v1.Health/List', new Uint8Array(0))
+    expect(list.messages).toEqual([Buffer.of(10, 6, 10, 0, 18, 2, 8, 1)])
+  })
+
+  test('who pings without end is sent away', async () => {
+    const own = new Client(server.url)
+    const goodbye = new Promise((resolve) => {
+      own.session.once('goaway', (code, _, data) => resolve([code, String(data)]))
+    })
+    // Node drops a ping while it connects. The first one is free, and two more are borne.
+    await once(own.session, 'connect')
+    for (let i = 0; i < 4; i++) await new Promise((resolve) => own.session.ping(resolve))
+    expect(await goodbye).toEqual([11, 'too_many_pings'])
+  })
+})

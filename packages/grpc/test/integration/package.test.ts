@@ -1,0 +1,26 @@
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { expect, onTestFinished, test } from 'vitest'
+
+const home = fileURLToPath(new URL('../..', import.meta.url))
+const modules = fileURLToPath(new URL('../../../../node_modules', import.meta.url))
+
+test('what npm pack gives opens a port', () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'quorate-grpc-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  const pack = ['pack', '--silent', '--pack-destination', cwd]
+  const tarball = execFileSync('npm', pack, { cwd: home, encoding: 'utf8' }).trim()
+  execFileSync('tar', ['-xzf', tarball.split('\n').at(-1) ?? ''], { cwd })
+  mkdirSync(join(cwd, 'node_modules/@quorate'), { recursive: true })
+  renameSync(join(cwd, 'package'), join(cwd, 'node_modules/@quorate/grpc'))
+  for (const name of ['protobufjs', 'ws', 'long', '@protobufjs'])
+    symlinkSync(join(modules, name), join(cwd, 'node_modules', name))
+  const script = `import { openPort } from '@quorate/grpc'
+    const { server, close } = openPort({ url: new URL('http://127.0.0.1:1') })
+    server.listen(0, '127.0.0.1', () => { console.log('open'); close() })`
+  const args = ['--input-type=module', '-e', script]
+  expect(execFileSync('node', args, { cwd, encoding: 'utf8' })).toBe('open\n')
+})

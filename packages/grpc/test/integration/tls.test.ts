@@ -1,0 +1,50 @@
+/** `npm start` with TLS: who may what is said by certificates, and by nothing that looks like one. */
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { address, kill, start, temporaryDir } from '../../../../test/harness/processes.ts'
+import { etcd } from '../../../../test/proto/generated/etcd.js'
+import { extension, Id, issue } from '../../src/certificates.ts'
+import { der, SEQUENCE } from '../../src/der.ts'
+import { Vouching } from '../../src/vouch.ts'
+import { Client } from '../client.ts'
+
+test('a certificate is the user, its own is kept, and no other token says the same', async () => {
+  const dir = temporaryDir(onTestFinished)
+  const isAuthority = extension(Id.basicConstraints, der(SEQUENCE, Buffer.of(1, 1, 0xff)))
+  const authority = issue([[Id.commonName, 'tests']], 1, [isAuthority])
+  const ca = join(temporaryDir(onTestFinished), 'ca.pem')
+  writeFileSync(ca, authority.cert)
+  const args = ['--port', '0', '--data-dir', dir, '--members', '1', '--auto-tls']
+  const started = start([...args, '--trusted-ca-file', ca, '--client-cert-auth'], { direct: true })
+  const url = await address(started)
+  const files = ['cert.pem', 'key.pem'].map((name) => join(dir, 'tls', name))
+  expect(files.map((file) => statSync(file).mode & 0o777)).toEqual([0o600, 0o600])
+
+  const trusted = readFileSync(files[0] ?? '', 'utf8')
+  const clientOf = (name: string): Client => {
+    const own = issue([[Id.commonName, name]], 1, [], authority.issuer)
+    const client = new Client(url, { ca: trusted, cert: own.cert, key: own.key })
+    onTestFinished(() => client.close())
+    return client
+  }
+  const [root, ann] = [clientOf('root'), clientOf('ann')]
+  const auth = (method: string, request: Uint8Array) =>
+    root.call(`/etcdserverpb.Auth/${method}`, request)
+  await auth('UserAdd', etcd.AuthUserAddRequest.encode({ name: 'root', password: 'pw' }).finish())
+  const grant = { user: 'root', role: 'root' }
+  await auth('UserGrantRole', etcd.AuthUserGrantRoleRequest.encode(grant).finish())
+  expect(await auth('AuthEnable', new Uint8Array(0))).toMatchObject({ code: 0 })
+  const list = (by: Client, headers = {}) =>
+    by.call('/etcdserverpb.Auth/UserList', new Uint8Array(0), headers)
+  expect(await list(root)).toMatchObject({ code: 0 })
+  expect(await list(ann)).toMatchObject({ code: 9, text: 'etcdserver: user name not found' })
+  const forged = new Vouching('guessed'.repeat(8)).token('root')
+  for (const name of ['token', 'authorization'])
+    expect(await list(ann, { [name]: forged })).toMatchObject({ code: 16 })
+
+  kill(started.child.pid, 'SIGTERM')
+  await started.exited
+  await address(start(args, { direct: true }))
+  expect(readFileSync(files[0] ?? '', 'utf8')).toBe(trusted)
+})

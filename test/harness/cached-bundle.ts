@@ -1,0 +1,22 @@
+/** scripts/start/bundle.ts, but each distinct Worker is bundled only once per test run. */
+import { createHash } from 'node:crypto'
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import * as uncached from '../../scripts/start/bundle.ts'
+
+export const { compatibility } = uncached
+
+export const bundle: typeof uncached.bundle = (entry, members, separate = false) => {
+  // Set by global-setup.ts, and removed when the run ends.
+  const dir = process.env.QUORATE_TEST_BUNDLES
+  if (dir === undefined) return uncached.bundle(entry, members, separate)
+  const key = JSON.stringify([resolve(entry), members, separate])
+  const file = join(dir, `${createHash('sha256').update(key).digest('hex')}.js`)
+  if (!existsSync(file)) {
+    // Another test file may read or write the same bundle at this moment.
+    const partial = `${file}.${process.pid}`
+    writeFileSync(partial, uncached.bundle(entry, members, separate))
+    renameSync(partial, file)
+  }
+  return readFileSync(file, 'utf8')
+}

@@ -1,0 +1,19 @@
+/** The seed and the size of randomized tests. Only `npm run test:long` changes either. */
+
+/** Whether this is `npm run test:long`. */
+export const LONG = process.env.QUORATE_TEST_LONG !== undefined
+
+/** The seed of every randomized test. Set `QUORATE_TEST_SEED` to replay a long run. */
+export const SEED = Number(process.env.QUORATE_TEST_SEED ?? 1)
+if (!Number.isSafeInteger(SEED) || SEED < 0)
+  throw new Error(`QUORATE_TEST_SEED is not a whole number: ${process.env.QUORATE_TEST_SEED}`)
+
+/** How often a randomized test repeats: `short` times, or `long` times in a long run. */
+export function rounds(short: number, long: number): number {
+  return LONG ? long : short
+}
+
+/** The seeds of a test that runs once per seed: `rounds(short, long)` of them, from `SEED` on. */
+export function seeds(short: number, long: number): number[] {
+  return Array.from({ length: rounds(short, long) }, (_, i) => SEED + i)
+}

@@ -1,0 +1,26 @@
+/** Clusters in the one workerd deployment that all test files of a run share. */
+import { randomUUID } from 'node:crypto'
+import { inject } from 'vitest'
+
+export interface SharedCluster {
+  /** The deployment, which other test files use at the same time. */
+  readonly origin: string
+  readonly name: string
+  /** `${origin}/clusters/${name}`: the base URL of this cluster's API. */
+  readonly url: string
+}
+
+/**
+ * Creates an empty cluster of three members. Start a server of your own instead (processes.ts) to
+ * kill or pause processes, set flags or variables, measure memory, or reach a deployment-wide limit.
+ */
+export async function sharedCluster(): Promise<SharedCluster> {
+  const origin = inject('deployment')
+  const name = `test-${randomUUID().slice(0, 8)}`
+  const url = `${origin}/clusters/${name}`
+  const body = JSON.stringify({ regions: ['weur', 'eeur', 'apac'] })
+  const response = await fetch(url, { method: 'POST', body })
+  const text = await response.text()
+  if (!response.ok) throw new Error(`cannot create cluster ${name}: ${response.status} ${text}`)
+  return { origin, name, url }
+}

@@ -1,0 +1,113 @@
+/** docs/openapi.json says what a cluster answers: to its own examples, and to whatever fits it. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Validator } from '@seriousme/openapi-schema-validator'
+import { Ajv2020 } from 'ajv/dist/2020.js'
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { CALLS, documentOf } from '../../../scripts/openapi/document.ts'
+import { EXAMPLES } from '../../../scripts/openapi/examples.ts'
+import { pageOf } from '../../../scripts/openapi/page.ts'
+import { record } from '../../../scripts/openapi/record.ts'
+import { type Field, Kind, type MessageName, message } from '../../../src/proto/json/schema.ts'
+import fc from '../../harness/fast-check.ts'
+import { address, root, start, temporaryDir } from '../../harness/processes.ts'
+
+interface Documented {
+  readonly components: { readonly schemas: Readonly<Record<string, object>> }
+}
+const text = readFileSync(join(root, 'docs/openapi.json'), 'utf8')
+const document = JSON.parse(text) as Documented
+
+/** What does not fit the schema of this name, which has no field but those it lists; '': all fits. */
+let misfits: (name: string, value: unknown) => string
+
+beforeAll(() => {
+  const ajv = new Ajv2020({ strict: false, formats: { int64: true, uint64: true } })
+  const schemas = Object.entries(document.components.schemas).map(([name, schema]) => [
+    name,
+    { additionalProperties: false, ...schema },
+  ])
+  ajv.addSchema({ $id: 'doc', components: { schemas: Object.fromEntries(schemas) } })
+  misfits = (name, value) => {
+    const validate = ajv.compile({ $ref: `doc#/components/schemas/${name}` })
+    return validate(value) ? '' : ajv.errorsText(validate.errors)
+  }
+})
+
+/** Any JSON for a message, mostly as the document has it. */
+function anyMessage(name: MessageName, depth = 0): fc.Arbitrary<object> {
+  const fields = message(name).fields.filter((field) => depth < 2 || field.messageName === null)
+  const values = Object.fromEntries(
+    fields.map((field) => {
+      const one = anyValue(field, depth)
+      return [field.name, field.repeated ? fc.array(one, { maxLength: 3 }) : one]
+    }),
+  )
+  return fc.record(values, { requiredKeys: [] })
+}
+
+function anyValue({ kind, enumNames, messageName }: Field, depth: number): fc.Arbitrary<unknown> {
+  switch (kind) {
+    case Kind.message:
+      return anyMessage(messageName as MessageName, depth + 1)
+    case Kind.bytes:
+      return fc.constantFrom('', 'AA==', 'YQ==', 'Yg==', 'no base64')
+    case Kind.string:
+      return fc.constantFrom('', 'a', 'root', '3.6.0')
+    case Kind.bool:
+      return fc.boolean()
+    case Kind.enum:
+      return fc.constantFrom(...enumNames, 'NOTHING')
+    default:
+      return fc.constantFrom('0', '1', '2', '-1', '9223372036854775807', 'x', 1)
+  }
+}
+
+/** What answers no one, or never ends, or takes away what the others need. */
+const LEFT_OUT = [
+  ...[...CALLS].filter(([, { streams }]) => streams).map(([path]) => path),
+  ...['/v3/lock/lock', '/v3/election/campaign', '/v3/auth/enable'],
+  ...['add', 'remove', 'promote', 'update'].map((verb) => `/v3/cluster/member/${verb}`),
+]
+
+async function cluster(): Promise<string> {
+  const dir = temporaryDir(onTestFinished)
+  return address(start(['--port', '0', '--data-dir', dir, '--no-front']))
+}
+
+describe('docs/openapi.json', () => {
+  it('is OpenAPI 3.1, and current', async () => {
+    expect(await new Validator().validate(JSON.parse(text))).toMatchObject({ valid: true })
+    const bare = JSON.parse(text, (key, value) => (key === 'example' ? undefined : value))
+    expect(bare, 'npm run openapi makes it anew').toEqual(documentOf({}))
+    const page = readFileSync(join(root, 'docs/http.md'), 'utf8')
+    expect(page, 'npm run openapi makes it anew').toBe(pageOf(page, JSON.parse(text)))
+  })
+
+  it('is served, and fits what is answered to its examples, and to anything else', async () => {
+    const url = await cluster()
+    expect(await (await fetch(`${url}/openapi.json`)).json()).toEqual(document)
+    const recorded = await record(url)
+    for (const [path, { response }] of Object.entries(recorded)) {
+      const { response: name = '', streams } = CALLS.get(path) ?? {}
+      const answer = streams ? (response as { result: unknown }).result : response
+      expect([path, misfits(name, answer)]).toEqual([path, ''])
+    }
+    expect(Object.keys(recorded)).toEqual(Object.keys(EXAMPLES))
+
+    const calls = [...CALLS].filter(([path]) => !LEFT_OUT.includes(path))
+    const seen = new Set<number>()
+    for (const [path, { request, response: name }] of calls) {
+      await fc.assert(
+        fc.asyncProperty(anyMessage(request), async (body) => {
+          const response = await fetch(url + path, { method: 'POST', body: JSON.stringify(body) })
+          seen.add(response.status)
+          const said = misfits(response.ok ? name : 'Error', await response.json())
+          expect([path, response.status, said]).toEqual([path, response.status, ''])
+        }),
+        { numRuns: 10, seed: 7 },
+      )
+    }
+    expect([...seen]).toEqual(expect.arrayContaining([200, 400]))
+  })
+})

@@ -1,0 +1,26 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { address, start, temporaryDir } from '../../harness/processes.ts'
+
+test('a turn that throws leaves none of its rows, whichever of its statements it was', async () => {
+  const dir = temporaryDir(onTestFinished)
+  const args = [
+    '--port',
+    '0',
+    '--data-dir',
+    dir,
+    '--entry',
+    'test/integration/workerd/atomic.worker.ts',
+  ]
+  const url = await address(start(args, { direct: true }))
+  const ask = async (path: string): Promise<unknown> => (await fetch(`${url}${path}`)).json()
+  const { statements } = (await ask('/turn')) as { readonly statements: number }
+  expect(statements).toBe(12)
+  for (let i = 0; i < statements; i++) {
+    const before = await ask('/rows')
+    expect((await fetch(`${url}/turn?throw=${i}`)).status, `thrown at ${i}`).toBe(500)
+    expect(await ask('/rows'), `thrown at ${i}`).toEqual(before)
+    const { rows } = (await ask('/turn')) as { readonly rows: unknown }
+    expect(rows, `done after ${i}`).not.toEqual(before)
+    expect(await ask('/rows')).toEqual(rows)
+  }
+})

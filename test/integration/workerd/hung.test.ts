@@ -1,0 +1,38 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { MAX_CALLS_IN_FLIGHT, STREAM_OPEN_MS } from '../../../src/limits.ts'
+import { TIMED_OUT } from '../../../src/ports.ts'
+import { address, start, temporaryDir } from '../../harness/processes.ts'
+
+interface Ended {
+  readonly what: string
+  readonly ms: number
+}
+
+interface Course {
+  readonly requests: readonly Ended[]
+  readonly afterRequests: Ended
+  readonly streams: readonly Ended[]
+  readonly afterStreams: Ended
+}
+
+test('members that hang hold a call only until its time is over: then others are called', async () => {
+  const dir = temporaryDir(onTestFinished)
+  const args = [
+    '--port',
+    '0',
+    '--data-dir',
+    dir,
+    '--entry',
+    'test/integration/workerd/hung.worker.ts',
+  ]
+  const url = await address(start(args, { direct: true }))
+  const course = (await (await fetch(url)).json()) as Course
+  const given = new Array(MAX_CALLS_IN_FLIGHT).fill(TIMED_OUT)
+  expect(course.requests.map(({ what }) => what)).toEqual(given)
+  expect(course.streams.map(({ what }) => what)).toEqual(given)
+  expect(course.afterRequests.what).toBe('answered')
+  expect(course.afterStreams.what).toBe('answered')
+  // Nobody was called before there was a slot.
+  expect(course.afterRequests.ms).toBeGreaterThanOrEqual(500)
+  expect(course.afterStreams.ms).toBeGreaterThanOrEqual(500 + STREAM_OPEN_MS)
+})

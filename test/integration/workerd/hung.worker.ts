@@ -1,0 +1,61 @@
+/**
+ * An object whose calls to hung ones are counted: `GET /` answers how that went. Names that begin
+ * with "hung" take every call and answer none.
+ */
+import { DurableObject } from 'cloudflare:workers'
+import { Slots } from '../../../src/durable/slots.ts'
+import { durableTransport } from '../../../src/durable/transport.ts'
+import { MAX_CALLS_IN_FLIGHT } from '../../../src/limits.ts'
+import type { TransportResult } from '../../../src/ports.ts'
+
+interface Env {
+  readonly MEMBERS: DurableObjectNamespace<QuorateMember>
+}
+
+const NOTHING = new Uint8Array(0)
+const REQUEST_MS = 500
+const at = (object: string) => ({ object, region: '' })
+
+export class QuorateMember extends DurableObject<Env> {
+  override fetch(request: Request): Promise<Response> {
+    const { pathname } = new URL(request.url)
+    if (pathname.startsWith('/hung')) return new Promise(() => {})
+    return pathname === '/' ? this.#callAll() : Promise.resolve(new Response('here'))
+  }
+
+  /** Milliseconds until each came to an end, and what that was. */
+  async #callAll(): Promise<Response> {
+    const transport = durableTransport(this.env.MEMBERS, new Slots())
+    const began = Date.now()
+    const since = (what: string) => ({ what, ms: Date.now() - began })
+    const request = (object: string, timeoutMs: number) =>
+      new Promise((resolve) =>
+        transport.request(at(object), NOTHING, timeoutMs, (result: TransportResult) =>
+          resolve(since(result.ok ? 'answered' : result.reason)),
+        ),
+      )
+    const stream = (object: string) =>
+      new Promise((resolve) =>
+        transport.stream(at(object), {
+          open: () => resolve(since('open')),
+          message: () => {},
+          close: (_, reason) => resolve(since(reason)),
+        }),
+      )
+    const hung = Array.from({ length: MAX_CALLS_IN_FLIGHT }, (_, i) => `hung${i}`)
+    const requests = Promise.all(hung.map((object) => request(object, REQUEST_MS)))
+    const afterRequests = await request('alive', 5000)
+    const streams = Promise.all(hung.map(stream))
+    const afterStreams = await request('alive', 5000)
+    return Response.json({
+      requests: await requests,
+      afterRequests,
+      streams: await streams,
+      afterStreams,
+    })
+  }
+}
+
+export default {
+  fetch: (_, { MEMBERS }) => MEMBERS.get(MEMBERS.idFromName('caller')).fetch('http://test/'),
+} satisfies ExportedHandler<Env>

@@ -1,0 +1,392 @@
+/** Sessions with a real cluster in workerd: docs/session.md, paragraph by paragraph. */
+import { randomBytes } from 'node:crypto'
+import { setTimeout as pause } from 'node:timers/promises'
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { Method } from '../../../src/proto/session.ts'
+import { bytes } from '../../harness/encoding.ts'
+import { address, post, start, temporaryDir, waitFor } from '../../harness/processes.ts'
+import { type Said, SessionClient, type SessionOptions } from '../../harness/session-client.ts'
+import { etcd } from '../../proto/generated/etcd.js'
+import { fallsAsleep } from './asleep.ts'
+
+const cleanUps: (() => Promise<void>)[] = []
+let url = ''
+let port = 0
+
+beforeAll(async () => {
+  const dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
+  const args = [
+    '--port',
+    '0',
+    '--data-dir',
+    dir,
+    '--entry',
+    'test/integration/workerd/counted.worker.ts',
+  ]
+  url = await address(start(args, { direct: true }))
+  port = Number(new URL(url).port)
+  // The first call makes the cluster.
+  const first = new SessionClient(port)
+  await ok(first.call(Method.KV_PUT, put('first')))
+  first.cut()
+  return async () => {
+    for (const cleanUp of cleanUps) await cleanUp()
+  }
+})
+
+function session(options: SessionOptions = {}): SessionClient {
+  const made = new SessionClient(port, options)
+  onTestFinished(() => made.cut())
+  return made
+}
+
+const text = (value: Uint8Array | null | undefined) => new TextDecoder().decode(value ?? undefined)
+const number = (value: unknown) => Number(String(value ?? 0))
+const put = (key: string, value: string | Uint8Array = 'v', lease = 0) =>
+  etcd.PutRequest.encode({
+    key: bytes(key),
+    value: typeof value === 'string' ? bytes(value) : value,
+    lease,
+  }).finish()
+const range = (key: string, end = '') =>
+  etcd.RangeRequest.encode({ key: bytes(key), rangeEnd: bytes(end) }).finish()
+const watchFrom = (key: string, more: etcd.WatchCreateRequest.$Properties = {}) =>
+  etcd.WatchRequest.encode({ createRequest: { key: bytes(key), ...more } }).finish()
+const grant = (ttl = 600) => etcd.LeaseGrantRequest.encode({ TTL: ttl }).finish()
+const lock = (name: string, lease: unknown) =>
+  etcd.LockRequest.encode({ name: bytes(name), lease: lease as number }).finish()
+
+async function ok(call: Promise<Said>): Promise<Uint8Array> {
+  const { code, text: why, messages } = await call
+  expect({ code, why }).toEqual({ code: 0, why: '' })
+  return new Uint8Array(Buffer.concat(messages))
+}
+
+async function read(client: SessionClient, key: string, end = '') {
+  return etcd.RangeResponse.decode(await ok(client.call(Method.KV_RANGE, range(key, end))))
+}
+
+describe('calls', () => {
+  test('that leave together come back together', async () => {
+    const client = session()
+    await client.opened
+    await ok(client.call(Method.KV_PUT, put('together')))
+    const before = client.messages
+    const calls = Array.from({ length: 64 }, () => client.call(Method.KV_RANGE, range('together')))
+    for (const call of calls) await ok(call)
+    expect(client.messages - before).toBeLessThanOrEqual(2)
+  })
+
+  test('a range of megabytes comes in pieces that are one answer', async () => {
+    const client = session()
+    const value = randomBytes(700_000)
+    for (let i = 0; i < 8; i++) await ok(client.call(Method.KV_PUT, put(`large/${i}`, value)))
+    const { kvs, count } = await read(client, 'large/', 'large0')
+    expect([kvs.length, number(count)]).toEqual([8, 8])
+    for (const kv of kvs) expect(Buffer.compare(kv.value ?? Buffer.of(), value)).toBe(0)
+  })
+
+  test('with a deadline are given up at it, and a cancelled one at once', async () => {
+    const client = session()
+    const future = { minRevision: 1_000_000 }
+    const late = client.call(Method.KV_RANGE, range('a'), { ...future, timeoutMs: 100 })
+    const given = client.call(Method.KV_RANGE, range('a'), future)
+    await pause(50)
+    client.send({ cancels: [given.id] })
+    expect(await given).toMatchObject({ code: 1 })
+    expect(await late).toMatchObject({ code: 4, text: 'context deadline exceeded' })
+  })
+
+  test('at one member are answered by that very member', async () => {
+    const ids = new Set<string>()
+    for (const member of ['m1', 'm2', 'm3']) {
+      const client = session({ path: `/members/${member}/v3/session` })
+      for (let i = 0; i < 2; i++) {
+        const answer = await ok(client.call(Method.MAINTENANCE_STATUS))
+        ids.add(String(etcd.StatusResponse.decode(answer).header?.memberId))
+      }
+    }
+    expect(ids.size).toBe(3)
+  })
+})
+
+describe('a session that is cut', () => {
+  test('doubles no write: what has no answer is sent again under its id, however often', async () => {
+    const writes = Array.from({ length: 300 }, (_, i) => ({
+      key: `cut/${i % 30}`,
+      requestId: randomBytes(16) as Uint8Array,
+      answered: false,
+    }))
+    let cuts = 0
+    for (let ms = 2; writes.some((write) => !write.answered); ms = Math.min(ms * 1.5, 2000)) {
+      const client = new SessionClient(port)
+      await client.opened
+      // The first hears no answer, even if they all come before its timer does.
+      if (cuts === 0) client.pause()
+      const calls = writes
+        .filter((write) => !write.answered)
+        .map(async (write) => {
+          const { requestId } = write
+          const said = await client.call(Method.KV_PUT, put(write.key), { requestId })
+          if (said.code === 0) write.answered = true
+          else expect([-1, 14]).toContain(said.code)
+        })
+      const all = Promise.all(calls)
+      await Promise.race([all, pause(ms)])
+      client.cut()
+      cuts++
+      await all
+    }
+    expect(cuts).toBeGreaterThan(1)
+    const { kvs } = await read(session(), 'cut/', 'cut0')
+    expect(kvs.map(({ version }) => number(version))).toEqual(kvs.map(() => 10))
+    expect(kvs).toHaveLength(30)
+  })
+
+  test('the same id with another content is another request', async () => {
+    const requestId = randomBytes(16)
+    const client = session()
+    for (const value of ['1', '2', '1', '2'])
+      await ok(client.call(Method.KV_PUT, put('named', value), { requestId }))
+    expect(number((await read(client, 'named')).kvs[0]?.version)).toBe(2)
+  })
+})
+
+interface Heard {
+  readonly responses: etcd.WatchResponse.$Properties[]
+  readonly call: ReturnType<SessionClient['call']>
+  readonly events: () => string[]
+}
+
+function watching(client: SessionClient, request: Uint8Array): Heard {
+  const responses: etcd.WatchResponse.$Properties[] = []
+  const call = client.call(Method.WATCH_WATCH, request, {}, (message) =>
+    responses.push(etcd.WatchResponse.decode(message)),
+  )
+  const events = () =>
+    responses.flatMap(({ watchId, events }) =>
+      (events ?? []).map(({ kv }) => `${number(watchId)} ${text(kv?.key)}=${text(kv?.value)}`),
+    )
+  return { responses, call, events }
+}
+
+describe('streams', () => {
+  test('watches: several in one stream, cancelled one by one; a stream that is cancelled leaves no socket', async () => {
+    const client = session()
+    const heard = watching(client, watchFrom('w/1'))
+    const request = watchFrom('w/', { rangeEnd: bytes('w0'), prevKv: true })
+    client.send({ requests: [{ call: heard.call.id, request }] })
+    await waitFor(() => heard.responses.length === 2, 5000)
+    await ok(client.call(Method.KV_PUT, put('w/1', 'a')))
+    await ok(client.call(Method.KV_PUT, put('w/2', 'b')))
+    await waitFor(() => heard.events().length === 3, 5000)
+    expect(heard.events().sort()).toEqual(['0 w/1=a', '1 w/1=a', '1 w/2=b'])
+    const cancel = etcd.WatchRequest.encode({ cancelRequest: { watchId: 1 } }).finish()
+    client.send({ requests: [{ call: heard.call.id, request: cancel }] })
+    await waitFor(() => heard.responses.some(({ canceled }) => canceled), 5000)
+    await ok(client.call(Method.KV_PUT, put('w/1', 'c')))
+    await waitFor(() => heard.events().length === 4, 5000)
+    expect(heard.events()[3]).toBe('0 w/1=c')
+    client.send({ cancels: [heard.call.id] })
+    expect(await heard.call).toMatchObject({ code: 1 })
+    expect(await waitFor(async () => (await sockets()) === 0, 5000)).toBe(true)
+  })
+
+  test('a watch whose reader takes nothing stops at its window; the others hear all', async () => {
+    const window = 300_000
+    const client = session({ window })
+    let slowBytes = 0
+    const slow = client.call(Method.WATCH_WATCH, watchFrom('flow'), {}, (message) => {
+      slowBytes += message.length
+    })
+    const quick = watching(client, watchFrom('flow'))
+    const take = (id: number, n: number) => client.send({ taken: [{ call: id, bytes: n }] })
+    await waitFor(() => quick.responses.length === 1 && slowBytes > 0, 5000)
+    const value = 'x'.repeat(100_000)
+    for (let i = 0; i < 20; i++) {
+      await ok(client.call(Method.KV_PUT, put('flow', value)))
+      take(quick.call.id, 100_100)
+    }
+    await waitFor(() => quick.events().length === 20, 5000)
+    expect(quick.events()).toHaveLength(20)
+    expect(slowBytes).toBeGreaterThan(window - 100_100)
+    expect(slowBytes).toBeLessThan(window + 256 * 1024)
+    for (let taken = 0; taken < 2_000_000; taken += 100_000) take(slow.id, 100_100)
+    await waitFor(() => slowBytes > 2_000_000, 5000)
+    expect(slowBytes).toBeGreaterThan(2_000_000)
+  })
+
+  test('keepalives: a thousand leases on one stream, each answered, and then the end', async () => {
+    const client = session()
+    const leases = await Promise.all(
+      Array.from({ length: 1000 }, async () =>
+        etcd.LeaseGrantResponse.decode(await ok(client.call(Method.LEASE_LEASE_GRANT, grant()))),
+      ),
+    )
+    const requests = leases.map(({ ID }) => etcd.LeaseKeepAliveRequest.encode({ ID }).finish())
+    const call = client.call(Method.LEASE_LEASE_KEEP_ALIVE, requests[0])
+    client.send({
+      requests: requests
+        .slice(1)
+        .map((request, i) => ({ call: call.id, request, last: i === requests.length - 2 })),
+    })
+    const { code, messages } = await call
+    const answers = messages.map((message) => etcd.LeaseKeepAliveResponse.decode(message))
+    expect(code).toBe(0)
+    expect(new Set(answers.map(({ ID }) => String(ID)))).toEqual(
+      new Set(leases.map(({ ID }) => String(ID))),
+    )
+    expect(answers.every(({ TTL }) => number(TTL) === 600)).toBe(true)
+  })
+
+  test('a snapshot is the file that HTTP gives, but for what was written between', async () => {
+    const messages = (await session().call(Method.MAINTENANCE_SNAPSHOT)).messages.map((message) =>
+      etcd.SnapshotResponse.decode(message),
+    )
+    const file = Buffer.concat(messages.map(({ blob }) => blob))
+    const same = Buffer.from(await (await fetch(`${url}/snapshot`)).arrayBuffer())
+    expect(file.length).toBe(same.length)
+    expect(file.subarray(-32).toString('hex')).toBe(same.subarray(-32).toString('hex'))
+    expect(number(messages.at(-1)?.remainingBytes)).toBe(0)
+  })
+})
+
+describe('a lock', () => {
+  test('goes to the next when it is given back; who was cancelled, or cut off, gets nothing', async () => {
+    const client = session()
+    const leases = await Promise.all(
+      Array.from({ length: 4 }, async () =>
+        etcd.LeaseGrantResponse.decode(await ok(client.call(Method.LEASE_LEASE_GRANT, grant()))),
+      ),
+    )
+    const ask = (by: SessionClient, i: number) =>
+      by.call(Method.LOCK_LOCK, lock('l', leases[i]?.ID))
+    const held = etcd.LockResponse.decode(await ok(ask(client, 0)))
+    const queue = async () => (await read(client, 'l/', 'l0')).kvs.length
+    const other = session()
+    const cut = ask(other, 1)
+    await waitFor(async () => (await queue()) === 2, 5000)
+    const cancelled = ask(client, 2)
+    await waitFor(async () => (await queue()) === 3, 5000)
+    const next = ask(client, 3)
+    await waitFor(async () => (await queue()) === 4, 5000)
+    client.send({ cancels: [cancelled.id] })
+    other.cut()
+    expect(await cancelled).toMatchObject({ code: 1 })
+    expect(await cut).toMatchObject({ code: -1 })
+    expect(await waitFor(async () => (await queue()) === 2, 5000)).toBe(true)
+    const unlock = etcd.UnlockRequest.encode({ key: held.key }).finish()
+    await ok(client.call(Method.LOCK_UNLOCK, unlock))
+    expect(text(etcd.LockResponse.decode(await ok(next)).key)).toMatch(/^l\//)
+    expect(await queue()).toBe(1)
+  })
+})
+
+async function sockets(): Promise<number> {
+  return (await (await fetch(`${url}/sockets`)).json()) as number
+}
+
+describe('who asks', () => {
+  test('a page from elsewhere gets no session', async () => {
+    const { status, body } = await session({ headers: { Origin: 'http://evil.test' } }).opened
+    expect([status, JSON.parse(body).code]).toEqual([403, 7])
+  })
+
+  test('where strangers are not let in, there is a session for a token alone, and only its rights', async () => {
+    const dir = temporaryDir(onTestFinished)
+    const env = { QUORATE_ROOT_PASSWORD: 'long enough' }
+    const closed = await address(start(['--port', '0', '--data-dir', dir], { direct: true, env }))
+    const at = Number(new URL(closed).port)
+    const basic = `Basic ${btoa('root:long enough')}`
+    await fetch(`${closed}/clusters/default`, {
+      method: 'POST',
+      headers: { authorization: basic },
+    })
+    const open = async (headers: Record<string, string>, path = '/v3/session') => {
+      const client = new SessionClient(at, { headers, path })
+      onTestFinished(() => client.cut())
+      return { client, ...(await client.opened) }
+    }
+    expect((await open({})).status).toBe(400)
+    expect((await open({ Authorization: 'abcdefghijklmnop.3' })).status).toBe(401)
+    const login = { name: 'root', password: 'long enough' }
+    const answer = await post(`${closed}/v3/auth/authenticate`, login, 10_000)
+    const { token } = (answer?.body ?? {}) as { token: string }
+    const { status, client } = await open({ Authorization: token })
+    expect(status).toBe(101)
+    const ofMember = '/members/m2/session'
+    expect((await open({}, ofMember)).status).toBe(400)
+    expect((await open({ Authorization: 'abcdefghijklmnop.3' }, ofMember)).status).toBe(401)
+    const { client: direct } = await open({ Authorization: token }, ofMember)
+    await ok(direct.call(Method.KV_PUT, put('a')))
+    await ok(client.call(Method.KV_PUT, put('a')))
+    client.send({ logins: [{ login: 1, token: '' }] })
+    expect(await client.call(Method.KV_PUT, put('a'), { login: 1 })).toMatchObject({
+      code: 3,
+      text: 'etcdserver: user name is empty',
+    })
+    const again = etcd.AuthenticateRequest.encode(login).finish()
+    const made = await ok(client.call(Method.AUTH_AUTHENTICATE, again))
+    client.send({ logins: [{ login: 1, token: etcd.AuthenticateResponse.decode(made).token }] })
+    await ok(client.call(Method.KV_PUT, put('a'), { login: 1 }))
+  })
+})
+
+describe('a session at one member', () => {
+  const at = (member: string) => session({ path: `/members/${member}/session` })
+
+  test('carries keys and leases, by whatever member', async () => {
+    for (const member of ['m1', 'm2', 'm3']) {
+      const client = at(member)
+      expect((await client.opened).status).toBe(101)
+      const value = randomBytes(900_000)
+      for (let i = 0; i < 3; i++) await ok(client.call(Method.KV_PUT, put(`${member}/${i}`, value)))
+      const { kvs } = await read(client, `${member}/`, `${member}0`)
+      expect(kvs.map((kv) => Buffer.compare(kv.value ?? Buffer.of(), value))).toEqual([0, 0, 0])
+      const { ID } = etcd.LeaseGrantResponse.decode(
+        await ok(client.call(Method.LEASE_LEASE_GRANT, grant())),
+      )
+      const request = etcd.LeaseKeepAliveRequest.encode({ ID }).finish()
+      const renewing = client.call(Method.LEASE_LEASE_KEEP_ALIVE, request)
+      client.send({ requests: [{ call: renewing.id, last: true }] })
+      const [renewed] = (await renewing).messages
+      expect(number(etcd.LeaseKeepAliveResponse.decode(renewed ?? Buffer.of()).TTL)).toBe(600)
+      expect(client.welcomes).toMatchObject([{ version: 1 }])
+      expect(await client.call(Method.LOCK_LOCK, lock('l', ID))).toMatchObject({ code: 12 })
+    }
+  })
+
+  test('is opened at a member alone, and not by a page from elsewhere', async () => {
+    expect((await session({ path: '/session' }).opened).status).toBe(400)
+    expect((await session({ path: '/members/m9/session' }).opened).status).toBe(404)
+    const headers = { Origin: 'http://evil.test' }
+    expect((await session({ path: '/members/m1/session', headers }).opened).status).toBe(403)
+  })
+})
+
+/** workerd takes the memory of an object that has had nothing to do for ten seconds. */
+const IDLE_MS = 13_000
+
+test('a session that is open, with a watch and nothing to do, lets every member leave memory; then it goes on', async () => {
+  const boots = async () =>
+    Promise.all(
+      ['m1', 'm2', 'm3'].map(async (member) => {
+        const text = await (await fetch(`${url}/members/${member}/metrics`)).text()
+        return /boot="([0-9a-f]+)"/.exec(text)?.[1]
+      }),
+    )
+  const client = session()
+  const member = session({ path: '/members/m2/session' })
+  await ok(member.call(Method.KV_PUT, put('quiet too')))
+  const heard = watching(client, watchFrom('quiet'))
+  await waitFor(() => heard.responses.length === 1, 5000)
+  const before = await boots()
+  expect(await fallsAsleep(url), 'asleep').toBe(true)
+  await pause(IDLE_MS)
+  const after = await boots()
+  expect(after.filter((boot, i) => boot === before[i])).toEqual([])
+  await ok(client.call(Method.KV_PUT, put('quiet', 'a')))
+  await waitFor(() => heard.events().length === 1, 5000)
+  expect(heard.events()).toEqual(['0 quiet=a'])
+  await ok(member.call(Method.KV_PUT, put('quiet too')))
+})

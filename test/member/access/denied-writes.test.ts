@@ -1,0 +1,48 @@
+/** A write that its user may not make is rejected without a log entry. */
+import { expect, test } from 'vitest'
+import type { Cluster } from '../../harness/cluster.ts'
+import { accepted, outcome } from '../../harness/refused.ts'
+import { type About, del, fixedId, put, revoke, txn, writes } from '../../harness/requests.ts'
+import { addRole, disable, permit, secured } from '../../harness/secured.ts'
+
+const DENIED = '7 etcdserver: permission denied'
+const lastIndexes = (cluster: Cluster) => cluster.members.map((m) => m.inspection?.lastIndex)
+
+test('no kind of denied write reaches the log, at any member', () => {
+  const { cluster, root, ann } = secured()
+  cluster.m1.as(root).grant(7, 600)
+  cluster.m1.as(root).put('x', 'v', { lease: 7 })
+  cluster.run(500)
+  const before = lastIndexes(cluster)
+  const named: About = { ...ann, requestId: fixedId(1), named: true, retry: true, ageMs: 5 }
+  for (const member of cluster.members) {
+    for (const about of [ann, named]) {
+      const calls = [
+        put('x', 'v', about),
+        put('a', 'v', { ...about, lease: 7 }),
+        del('x', about),
+        txn([writes('a'), writes('x')], about),
+        revoke(7, about),
+        addRole('mine', about),
+        disable(about),
+      ]
+      for (const call of calls) expect(outcome(() => member.ask(call))).toBe(DENIED)
+    }
+    expect(outcome(() => member.put('a'))).toBe('3 etcdserver: user name is empty')
+  }
+  expect(lastIndexes(cluster)).toEqual(before)
+})
+
+test('a follower that has missed the grant of a permission accepts the write', () => {
+  const { cluster, root, ann } = secured()
+  const { leader, follower } = cluster
+  follower.cut()
+  leader.ask(permit('x', '', root))
+  const pending = follower.begin(put('x', 'v', ann))
+  cluster.run(300)
+  expect(pending.answer).toBeUndefined()
+  follower.heal()
+  cluster.until(() => pending.answer !== undefined)
+  accepted(pending.answer ?? null)
+  expect(leader.as(ann).get('x')).toBe('v')
+})

@@ -1,0 +1,150 @@
+/** A write that is sent again after so many others that nobody knows any more what became of it. */
+import { describe, expect, test, vi } from 'vitest'
+import { LEASE_CLOCK_STEP_MS, REQUEST_WINDOW_ENTRIES } from '../../../src/limits.ts'
+import { PastCommits } from '../../../src/member/proposal/past-commits.ts'
+import { logIndex, memberId } from '../../../src/types.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import { NodeSql } from '../../harness/node-sql.ts'
+import { sampleOf } from '../../harness/prometheus.ts'
+import { memberUpdate, put } from '../../harness/requests.ts'
+
+const EPOCH = 1_800_000_000_000
+
+/** More writes than the request window holds. With long values, the log does not keep them all. */
+function fillWindow(cluster: Cluster, value = ''): void {
+  const { leader } = cluster
+  for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 100; i += 500) {
+    const asked = Array.from({ length: 500 }, () => leader.begin(put('b', value)))
+    cluster.until(() => asked.every((one) => one.answer !== undefined))
+  }
+}
+
+test('the age of a request maps to a commit index, also after a restart or a clock jump', () => {
+  const sql = new NodeSql()
+  sql.run('CREATE TABLE member(name TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID')
+  let now = EPOCH
+  const clock = { now: () => now }
+  const past = new PastCommits(sql, clock)
+  expect(past.before(500)).toBe(0)
+  // 1000 entries every 100 ms.
+  for (let i = 1; i <= 100; i++) {
+    now += 100
+    past.sample(logIndex(1000 * i))
+  }
+  const ages = [0, 99, 100, 500, 900]
+  expect(ages.map((age) => past.before(age))).toEqual([99_000, 99_000, 98_000, 94_000, 90_000])
+  expect(past.before(5000)).toBeLessThan(100_000 - REQUEST_WINDOW_ENTRIES)
+  now += 100
+  expect(new PastCommits(sql, clock).before(500)).toBe(95_000)
+  // A clock that was set back makes no sample look older than it is.
+  expect(new PastCommits(sql, { now: () => EPOCH }).before(500)).toBe(0)
+  expect(past.before(500)).toBe(95_000)
+  // A jump forward counts as one step.
+  now += 3_600_000
+  expect(past.before(500 + LEASE_CLOCK_STEP_MS)).toBe(95_000)
+})
+
+test('a second try that comes too late is not done again, and its caller hears that nobody knows', () => {
+  const cluster = new Cluster()
+  const { m1, m2 } = cluster
+  const named = { ...put('a', 'old'), requestId: cluster.mintId() }
+  m1.ask(named)
+  m1.put('a', 'new')
+  cluster.run(1000)
+  const again = { ...named, retry: true, ageMs: 1000 }
+  expect(m2.ask(again).code).toBeFalsy()
+  fillWindow(cluster)
+  const late = m2.answerTo({ ...again, ageMs: cluster.now + 1000 })
+  expect([late?.code, late?.unknown]).toEqual([4, true])
+  expect(m1.get('a')).toBe('new')
+})
+
+test('a first try that was held up at a member that was cut off does not undo a newer write', () => {
+  const cluster = new Cluster({ sleepless: true })
+  const { leader, follower } = cluster
+  leader.put('a', 'first')
+  follower.cut()
+  const call = { ...put('a', 'old'), requestId: cluster.mintId(), timeoutMs: 60_000 }
+  const first = follower.begin(call)
+  cluster.run(20_000)
+  leader.ask({ ...call, retry: true, ageMs: 20_000 })
+  leader.put('a', 'new')
+  fillWindow(cluster, 'v'.repeat(2000))
+  follower.heal()
+  cluster.run(10_000)
+  expect(leader.get('a')).toBe('new')
+  // Its member got a snapshot, and can't tell.
+  expect([first.answer?.code, first.answer?.unknown]).toEqual([14, true])
+  expect(sampleOf(follower.metrics(), 'etcd_server_proposals_failed_total')).toBe(1)
+})
+
+test('more writes at once than the request window holds are all done, each once', () => {
+  const cluster = new Cluster({ sleepless: true })
+  const before = cluster.leader.put('a')
+  const asked = cluster.members.flatMap((member) =>
+    Array.from({ length: REQUEST_WINDOW_ENTRIES * 0.45 }, () => member.begin(put('b'))),
+  )
+  cluster.run(7000)
+  expect(asked.filter(({ answer }) => !answer || answer.code).length).toBe(0)
+  expect(cluster.leader.put('a')).toBe(before + asked.length + 1)
+})
+
+test.each(['stays up', 'restarts', 'receives a snapshot'])(
+  'a first attempt that was delayed on the way to a member that %s is dropped',
+  (history) => {
+    const cluster = new Cluster()
+    const { leader, follower } = cluster
+    const call = { ...put('a', 'old'), requestId: cluster.mintId(), sentAt: follower.node.now() }
+    leader.ask({ ...call, retry: true })
+    leader.put('a', 'new')
+    if (history === 'receives a snapshot') follower.cut()
+    fillWindow(cluster, history === 'receives a snapshot' ? 'v'.repeat(2000) : '')
+    follower.heal()
+    cluster.run(10_000)
+    if (history === 'restarts') cluster.evict()
+    expect(follower.answerTo(call)?.reason).toBe('tooLate')
+    expect(follower.get('a')).toBe('new')
+    // The member still accepts a write that was sent just now.
+    follower.ask({ ...put('a', 'newest'), sentAt: follower.node.now() })
+  },
+)
+
+describe('a delayed change of membership does not undo a newer one', () => {
+  const urlOf = (region: string) => `do://${region}/m1`
+  const setUp = () => {
+    const cluster = new Cluster({ sleepless: true })
+    const { leader, follower } = cluster
+    const id = leader.idOf('m1')
+    const call = { ...memberUpdate(id, urlOf('weur')), requestId: cluster.mintId() }
+    const overtake = () => {
+      leader.ask({ ...call, retry: true })
+      leader.ask(memberUpdate(id, urlOf('apac')))
+      fillWindow(cluster)
+    }
+    const urls = () => leader.liveReplica.roster.get(memberId(id))?.peerURLs
+    return { cluster, leader, follower, call, overtake, urls }
+  }
+
+  test('between the edge and a member', () => {
+    const { follower, call, overtake, urls } = setUp()
+    const sentAt = follower.node.now()
+    overtake()
+    expect(follower.answerTo({ ...call, sentAt })?.reason).toBe('tooLate')
+    expect(urls()).toEqual([urlOf('apac')])
+  })
+
+  test('between a member and the leader', () => {
+    const { cluster, leader, follower, call, overtake, urls } = setUp()
+    const { changes } = leader.liveReplica
+    const deliver = changes.onForwarded.bind(changes)
+    const held = vi.spyOn(changes, 'onForwarded').mockImplementation(() => {})
+    follower.begin(call)
+    cluster.until(() => held.mock.calls.length > 0)
+    overtake()
+    leader.liveReplica.turn(() => {
+      for (const [forwarded] of held.mock.calls) deliver(forwarded)
+    })
+    cluster.run(2000)
+    expect(urls()).toEqual([urlOf('apac')])
+  })
+})

@@ -1,0 +1,107 @@
+/**
+ * One turn of a member does a little, whatever it is asked for. A turn that takes too long ends its
+ * life, and each life after, since the entry is in the log.
+ */
+import { expect, onTestFinished, test } from 'vitest'
+import { AuthResult } from '../../../src/auth/index.ts'
+import { encodeDeleteRangeRequest, encodeTxnRequest } from '../../../src/etcd/requests-write.ts'
+import { PROPOSAL_TIMEOUT_MS } from '../../../src/limits.ts'
+import { permitsWrite } from '../../../src/member/access/permissions.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
+import { authRevision, type LeaseId } from '../../../src/types.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import { call, manyPuts, writes } from '../../harness/requests.ts'
+import { Solo } from '../../harness/solo.ts'
+import { Replica } from '../../mvcc/replica.ts'
+import { bytes, del, grant, put, txn } from '../../mvcc/requests.ts'
+import { etcd } from '../../proto/generated/etcd.js'
+
+const { Method } = quorate.member
+const many = <T>(n: number, make: (i: number) => T): T[] =>
+  Array.from({ length: n }, (_, i) => make(i))
+
+/** How many transactions the store is in while `run` runs. */
+function turnsOf(solo: Solo, run: () => void): number {
+  const { sql } = solo
+  const { transaction } = sql
+  let turns = 0
+  sql.transaction = (fn) => {
+    turns++
+    return transaction.call(sql, fn) as ReturnType<typeof fn>
+  }
+  run()
+  return turns
+}
+
+test('deletes of keys that are gone already are done a few at a time', () => {
+  const solo = Solo.created()
+  const deletion = encodeDeleteRangeRequest(del('k', 'l'))
+  for (let n = 0; n < 10; n++) {
+    const puts = encodeTxnRequest(
+      txn(
+        [],
+        many(100, (i) => put(`k${n}/${i}`, '')),
+      ),
+    )
+    solo.call(Method.TXN, puts)
+  }
+  solo.run(100)
+  solo.call(Method.DELETE_RANGE, deletion)
+  solo.run(100)
+  const answers: unknown[] = []
+  const body = encodeTxnRequest(
+    txn(
+      [],
+      many(128, () => del('k', 'l')),
+    ),
+  )
+  const turns = turnsOf(solo, () => {
+    for (let i = 0; i < 5; i++) solo.call(Method.TXN, body, (answer) => answers.push(answer))
+    solo.run(5000)
+  })
+  expect(answers).toHaveLength(5)
+  expect(turns).toBeGreaterThan(100)
+})
+
+test('a lease is checked once for all the puts of a transaction', () => {
+  const lease = 7n as LeaseId
+  const replica = new Replica()
+  const { sql, store } = replica
+  replica.apply(grant(lease))
+  const permission = { type: 2, key: bytes('k'), rangeEnd: bytes('l') }
+  for (const op of [
+    { kind: 'userAdd', name: 'ann', password: bytes('hash'), noPassword: false },
+    { kind: 'roleAdd', role: 'r' },
+    { kind: 'userGrantRole', name: 'ann', role: 'r' },
+    { kind: 'roleGrantPermission', role: 'r', permission },
+    { kind: 'bootstrap', password: bytes('hash') },
+  ] as const)
+    replica.apply({ kind: 'auth', op })
+  const { query } = sql
+  let looks = 0
+  sql.query = (text, ...values) => {
+    if (text.includes('lease_key')) looks++
+    return query.call(sql, text, ...values)
+  }
+  const who = { user: 'ann', revision: authRevision(store.auth.revision) }
+  const puts = many(100, (i) => put(`k${i}`, '', { lease }))
+  expect(permitsWrite(store, who, txn([], puts))).toBe(AuthResult.Ok)
+  expect(looks).toBe(1)
+})
+
+test('a transaction that compares for long is answered when it is done, not timed out', () => {
+  const cluster = new Cluster({ size: 1, sleepless: true })
+  onTestFinished(() => cluster.dispose())
+  const { m1 } = cluster
+  for (let k = 0; k < 400; k++) m1.ask(manyPuts(100, (i) => `k${k}-${i}`))
+  m1.node.service = 200
+  const allExist = { key: bytes('k'), rangeEnd: bytes('l'), result: 1, version: 0 }
+  const from = cluster.now
+  const asked = m1.begin(
+    call(Method.TXN, etcd.TxnRequest, { compare: [allExist], success: [writes('x')] }),
+  )
+  cluster.until(() => asked.answer !== undefined)
+  expect(cluster.now - from).toBeGreaterThan(PROPOSAL_TIMEOUT_MS)
+  expect(asked.answer?.message ?? '').toBe('')
+  expect(m1.has('x')).toBe(true)
+})

@@ -1,0 +1,58 @@
+/**
+ * What entries did to keys is in memory alone for a while (docs/design.md, "Storage"). A member that
+ * begins anew has it from its log.
+ */
+import { expect, test } from 'vitest'
+import { Cluster } from '../../harness/cluster.ts'
+import { outcome } from '../../harness/refused.ts'
+
+test('the log is kept until what its entries did is written, however little it should hold', () => {
+  const c = Cluster.sleepless(3, { log: { tailRows: 16 } })
+  const { m1, m2, m3 } = c
+  const keys = Array.from({ length: 200 }, (_, i) => `k${i}`)
+  for (const key of keys) {
+    m1.put(key)
+    if (key.endsWith('7')) m2.crash()
+  }
+  c.run(300)
+  for (const m of [m1, m2, m3]) m.crash()
+  c.run(3000)
+  for (const m of [m1, m2, m3]) for (const key of keys) expect(m.has(key), key).toBe(true)
+})
+
+test('who has shown a write shows it after a restart too, or says that it can not yet', () => {
+  const c = Cluster.sleepless(3)
+  const follower = c.follower
+  for (let i = 0; i < 20; i++) {
+    const key = `k${i}`
+    c.leader.put(key)
+    c.until(() => follower.has(key))
+    follower.cut()
+    follower.crash()
+    let shown = true
+    const told = outcome(() => (shown = follower.has(key)))
+    expect(shown, `${key}: ${told}`).toBe(true)
+    follower.heal()
+    c.until(() => outcome(() => follower.has(key)) === 'ok')
+    expect(follower.has(key)).toBe(true)
+  }
+})
+
+test('a read that asks for a revision, too, shows no less than an earlier life has shown', () => {
+  const c = Cluster.sleepless(3)
+  const { follower } = c
+  const old = c.leader.put('old')
+  for (let i = 0; i < 20; i++) {
+    const key = `k${i}`
+    c.leader.put(key)
+    c.until(() => follower.has(key))
+    follower.cut()
+    follower.crash()
+    let shown: string | null = ''
+    const read = () => follower.get(key, { serializable: true, minRevision: old, timeoutMs: 500 })
+    const told = outcome(() => (shown = read()))
+    expect(shown, `${key}: ${told}`).not.toBe(null)
+    follower.heal()
+    c.until(() => outcome(() => expect(read()).not.toBe(null)) === 'ok')
+  }
+})

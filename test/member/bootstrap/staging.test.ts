@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest'
+import { RESTORE_BLOCKS_REMOVED } from '../../../src/limits.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
+import { Cluster } from '../../harness/cluster.ts'
+import { outcome } from '../../harness/refused.ts'
+
+const { Method, RestoreProgress, RestoreStep } = quorate.member
+const GIVEN_UP = /^10 quorate: another restore has begun here, or this one was given up/
+
+test('a restore that was given up for another does not begin again, however late its call comes', () => {
+  const { m1 } = new Cluster({ created: false })
+  const step = (id: number, what: quorate.member.IRestoreStep): boolean => {
+    const body = RestoreStep.encode({ ...what, id: new Uint8Array(16).fill(id) }).finish()
+    const answer = m1.ask({ method: Method.RESTORE, body })
+    return RestoreProgress.decode(answer.body ?? new Uint8Array(0)).more
+  }
+  const begin = (id: number): boolean => step(id, { begin: true })
+  expect(begin(1)).toBe(false)
+  for (let write = 0; write <= RESTORE_BLOCKS_REMOVED; write++)
+    step(1, { write, data: new Uint8Array(8) })
+  // It removes the blocks of the first in two slices, and that one's late call comes in between.
+  expect(begin(2)).toBe(true)
+  expect(outcome(() => begin(1))).toMatch(GIVEN_UP)
+  expect(begin(2)).toBe(false)
+  m1.evict()
+  expect(outcome(() => begin(1))).toMatch(GIVEN_UP)
+  expect(outcome(() => step(1, { read: 0 }))).toMatch(GIVEN_UP)
+  step(2, { write: 0, data: new Uint8Array(8) })
+  expect(begin(2)).toBe(false)
+  expect(begin(3)).toBe(false)
+  for (const former of [1, 2]) expect(outcome(() => begin(former))).toMatch(GIVEN_UP)
+})

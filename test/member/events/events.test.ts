@@ -1,0 +1,118 @@
+import { afterEach, describe, expect, test } from 'vitest'
+import { MAX_CHANGE_EVENTS } from '../../../src/limits.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
+import { toNumber } from '../../../src/proto/int64.ts'
+import { Cluster, type Config } from '../../harness/cluster.ts'
+import type { ClusterMember } from '../../harness/member.ts'
+import { refusal } from '../../harness/refused.ts'
+import { type About, compact, Method } from '../../harness/requests.ts'
+import { addUser, secured } from '../../harness/secured.ts'
+
+const { Events, LeaderEvent } = quorate.member
+const open: Cluster[] = []
+afterEach(() => {
+  for (const cluster of open.splice(0)) cluster.dispose()
+})
+
+function make(config: Config = {}): Cluster {
+  const cluster = Cluster.sleepless(3, config)
+  open.push(cluster)
+  return cluster
+}
+
+const events = (member: ClusterMember, who: About = {}) =>
+  Events.decode(member.ask({ method: Method.EVENTS, ...who }).body ?? new Uint8Array(0))
+
+/** Why it has led or stopped to, the newest last. */
+const leaders = (member: ClusterMember) =>
+  events(member).leaders.map(({ why, member: other, term }) =>
+    [LeaderEvent.Why[why ?? 0], other, toNumber(term)].join(' ').replace('  ', ' '),
+  )
+
+const changes = (member: ClusterMember) => events(member).changes.map(({ change }) => change)
+
+describe('why the leader changed', () => {
+  test('a cluster that was just made has not changed its leader', () => {
+    const { members } = make()
+    for (const member of members) expect(leaders(member)).toEqual([])
+  })
+
+  test('the next one remembers who handed over, or was not heard any more', () => {
+    const cluster = make()
+    const { leader: first, follower: second } = cluster
+    first.moveLeader(second.id)
+    expect(leaders(second)).toEqual([`HANDOVER ${first.name} ${second.term}`])
+    second.kill(60_000)
+    cluster.until(() => cluster.leading !== null && cluster.leader.name !== second.name)
+    const third = cluster.leader
+    const told = `SILENCE ${second.name} ${third.term}`
+    expect(leaders(third).at(-1)).toBe(told)
+    third.evict()
+    expect(leaders(third).at(-1)).toBe(told)
+  })
+
+  test('one that is cut off remembers that it reached no majority', () => {
+    const cluster = make()
+    const { leader } = cluster
+    const { term } = leader
+    leader.cut()
+    cluster.until(() => !leader.leads)
+    expect(leaders(leader)).toEqual([`NO_MAJORITY ${term}`])
+  })
+
+  test('a sleep changes no leader, and a put writes no row more', () => {
+    const cluster = make({ sleepAfterTicks: 10 })
+    cluster.m1.put('a')
+    cluster.until(() => cluster.asleep)
+    cluster.evict()
+    cluster.m2.put('a')
+    for (const member of cluster.members) expect(events(member).version).toBe(0)
+  })
+})
+
+describe('what people have changed', () => {
+  const change = (name: string) => ({ audited: true, change: `{"change":"${name}"}` })
+
+  test('is remembered by the member that was asked, with user and time; refusals are not', () => {
+    const { cluster, root, ann } = secured()
+    open.push(cluster)
+    const { m1, now: before } = cluster
+    m1.ask({ ...addUser('bob', root), ...change('user_add') })
+    const refused = () => m1.ask({ ...addUser('eve', ann), ...change('stranger') })
+    expect(refusal(refused)).toBe('etcdserver: permission denied')
+    const all = events(m1, root).changes
+    expect(all).toMatchObject([{ user: 'root', change: '{"change":"user_add"}' }])
+    expect(toNumber(all[0]?.time)).toBeGreaterThanOrEqual(before)
+  })
+
+  test('is remembered also where the cluster began anew by it', () => {
+    const { m1, m2, m3 } = make()
+    for (const gone of [m2, m3]) gone.kill()
+    m1.ask({ method: Method.RECOVER, timeoutMs: 7000, ...change('recover') })
+    expect(changes(m1)).toEqual(['{"change":"recover"}'])
+  })
+
+  test('is told to root alone', () => {
+    const { cluster, ann } = secured()
+    open.push(cluster)
+    const denied = 'etcdserver: permission denied'
+    expect(refusal(() => events(cluster.m1, ann))).toBe(denied)
+    expect(refusal(() => events(cluster.m1))).toMatch(/user name is empty/)
+  })
+
+  test(`is the last ${MAX_CHANGE_EVENTS}, of compactions the last one`, () => {
+    const { m1 } = make()
+    const names = Array.from({ length: MAX_CHANGE_EVENTS }, (_, i) => `user${i}`)
+    m1.ask({ ...addUser('first'), ...change('first') })
+    for (const name of names.slice(1)) m1.ask({ ...addUser(name), ...change(name) })
+    expect(changes(m1)).toHaveLength(MAX_CHANGE_EVENTS)
+    for (let i = 0; i < 3; i++) {
+      const revision = m1.put('a')
+      m1.ask({ ...compact(revision), ...change(`compact ${i}`) })
+    }
+    const kept = changes(m1)
+    expect(kept).toHaveLength(MAX_CHANGE_EVENTS)
+    expect(kept[0]).toContain('user1')
+    expect(kept.filter((one) => one?.includes('compact'))).toEqual(['{"change":"compact 2"}'])
+  })
+})

@@ -1,0 +1,423 @@
+/** Members come and go: added, promoted, updated and removed, while others write and die. */
+import { describe, expect, it } from 'vitest'
+import { MAX_MEMBER_CHANGES, MAX_MEMBERS, MEMBER_CHANGE_BYTES } from '../../../src/limits.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import type { ClusterMember } from '../../harness/member.ts'
+import { Prng } from '../../harness/prng.ts'
+import { accepted, outcome } from '../../harness/refused.ts'
+import { memberAdd, memberUpdate } from '../../harness/requests.ts'
+import { course } from './course.ts'
+
+const SEEDS = Number(process.env.MEMBERSHIP_SEEDS ?? 100)
+const FROM = Number(process.env.MEMBERSHIP_FROM ?? 1)
+
+const machine = {
+  name: 'one',
+  clientURLs: [],
+  peerURLs: {},
+  tickMs: 100,
+  watchProgressMs: 600_000,
+  maxTxnOps: 128,
+  steadyMs: 0,
+  sleeps: true,
+}
+
+describe('adding', () => {
+  it('brings a voter to life with the state, which then votes', () => {
+    const c = new Cluster()
+    c.m1.put('a')
+    const id = c.add('m4', { at: [c.m2] })
+    expect(c.m1.list().find((m) => m.id === id)).toEqual({ id, name: '', learner: false })
+    c.run(3000)
+    expect(c.m3.list().find((m) => m.id === id)).toEqual({ id, name: 'm4', learner: false })
+    expect(c.m4.has('a')).toBe(true)
+    // One of four is gone, and another has lost its memory: without the newcomer's vote nothing
+    // could be written.
+    c.leader.evict()
+    c.m3.kill()
+    c.run(5000)
+    c.m4.put('b')
+    expect(c.m4.inspection?.vote).not.toBe(0n)
+  })
+
+  it('brings a member to life though more reads wait at the leader than it takes', () => {
+    const c = new Cluster()
+    c.m1.put('a')
+    c.m1.crowd()
+    const { lives } = c.m1.node
+    const id = c.add('m4', { at: [c.m1] })
+    c.run(3000)
+    expect(c.m1.node.lives).toBe(lives)
+    expect(c.m2.list().find((m) => m.id === id)?.name).toBe('m4')
+  })
+
+  it('takes what a machine says of itself though a hundred changes wait there', () => {
+    const c = new Cluster({ config: (name) => (name === 'm1' ? { machine } : {}) })
+    const { lives } = c.m1.node
+    c.m2.cut()
+    c.m3.cut()
+    for (let n = 0; n < MAX_MEMBER_CHANGES; n++) c.m1.begin(memberAdd(`http://x${n}.weur:2380`))
+    c.run(5000)
+    expect(c.m1.node.lives).toBe(lives)
+  })
+
+  it.each([
+    ['long together', 6000, 'ok'],
+    ['together for a moment', 0, '14 etcdserver: unhealthy cluster'],
+  ])('by a new leader counts how long machines were there before it: %s', (_, ms, expected) => {
+    const steady = { ...machine, steadyMs: 5000, sleeps: false }
+    const c = new Cluster({ config: (name) => ({ machine: { ...steady, name } }) })
+    c.run(ms)
+    const { leader, follower } = c
+    leader.moveLeader(leader.idOf(follower.name))
+    expect(outcome(() => follower.ask(memberAdd('http://m4.weur:2380')))).toBe(expected)
+  })
+
+  it('refuses a second learner, a name that is taken, and what is no URL', () => {
+    const c = new Cluster()
+    c.add('m4', { learner: true })
+    expect(outcome(() => c.add('m5', { learner: true }))).toBe(
+      '9 etcdserver: too many learner members in cluster',
+    )
+    expect(outcome(() => c.add('m4'))).toBe('9 etcdserver: Peer URLs already exists')
+    expect(outcome(() => c.add('m1'))).toBe('9 etcdserver: Peer URLs already exists')
+    expect(outcome(() => accepted(c.everywhere(memberAdd('m6'))))).toBe(
+      '3 etcdserver: given member URLs are invalid',
+    )
+  })
+
+  it('refuses more peer URLs than a row has room for, with those of the others', () => {
+    const c = new Cluster()
+    c.m1.put('a')
+    const urlOf = (letters: number) => `http://${'a'.repeat(letters)}:2380`
+    const update = (letters: number) =>
+      outcome(() => accepted(c.everywhere(memberUpdate(c.m1.id, urlOf(letters)))))
+    expect(update(MEMBER_CHANGE_BYTES)).toBe('3 etcdserver: request is too large')
+    expect(update(1000)).toBe('ok')
+  })
+
+  it('allows at most MAX_MEMBERS members, including learners', () => {
+    const c = new Cluster({ size: MAX_MEMBERS })
+    c.m1.put('a')
+    for (const learner of [false, true])
+      expect(outcome(() => c.add('more', { learner }))).toBe(
+        '9 quorate: a cluster has at most 9 members: remove one first',
+      )
+    c.remove(c.follower.id)
+    expect(outcome(() => c.add('more'))).toBe('ok')
+  })
+
+  it('refuses a voter while another has not started, or members are missing', () => {
+    const c = new Cluster()
+    c.net.spawn = null
+    c.add('m4')
+    c.add('m5')
+    expect(outcome(() => c.add('m6'))).toBe(
+      '2 etcdserver: re-configuration failed due to not enough started members',
+    )
+  })
+
+  it('refuses anybody while one of three is away', () => {
+    const c = new Cluster()
+    c.m1.put('a')
+    c.follower.kill()
+    c.run(5000)
+    const at = c.members.filter((m) => m.up).slice(0, 1)
+    expect(outcome(() => c.add('m4', { at }))).toBe('14 etcdserver: unhealthy cluster')
+    expect(outcome(() => c.remove(c.m1.id, at))).toMatch(/unhealthy/)
+  })
+
+  it('promotes a learner once it has caught up, asked anywhere', () => {
+    const c = new Cluster()
+    c.m1.put('a')
+    const { followers } = c
+    const id = c.add('m4', { learner: true, at: followers })
+    expect(outcome(() => c.promote(id, followers))).toBe(
+      '9 etcdserver: can only promote a learner member which is in sync with leader',
+    )
+    c.run(3000)
+    c.promote(id, followers)
+    expect(outcome(() => c.promote(id, followers))).toBe(
+      '9 etcdserver: can only promote a learner member',
+    )
+    expect(outcome(() => c.promote(77n))).toBe('5 etcdserver: member not found')
+    expect(c.m4.list()).toHaveLength(4)
+  })
+})
+
+describe('removing', () => {
+  it('wipes the one that goes, and the others go on without the leader', () => {
+    const c = new Cluster()
+    c.m1.put('a')
+    const gone = c.leader
+    c.remove(gone.id, [gone])
+    c.run(2000)
+    expect(outcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
+    const [one, other] = c.allBut(gone) as [ClusterMember, ClusterMember]
+    one.put('b')
+    expect(other.list()).toHaveLength(2)
+    const tables = [...gone.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")].map(
+      String,
+    )
+    expect(tables).toEqual(['member'])
+    expect([...gone.disk.query('SELECT name FROM member')].map(String)).toEqual(['departed'])
+    gone.evict()
+    expect(outcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
+  })
+
+  it('goes from two to one, though only the leader that leaves knows that it is so', () => {
+    const c = new Cluster({ size: 2 })
+    c.m1.put('a')
+    const gone = c.leader
+    const left = c.follower
+    c.remove(gone.id, [gone])
+    c.run(3000)
+    left.put('b')
+    expect(left.list()).toHaveLength(1)
+  })
+
+  it('tells a member that was cut off when it comes back', () => {
+    const c = new Cluster()
+    c.m1.put('a')
+    const gone = c.follower
+    const { id } = gone
+    gone.kill(20_000)
+    c.run(4000)
+    c.remove(id)
+    c.run(30_000)
+    expect(outcome(() => gone.put('x'))).toMatch(/server stopped|timed out/)
+    expect(outcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
+  })
+
+  it('goes on at once with the living, though many that are gone never hear of it', () => {
+    const c = new Cluster({ size: 9 })
+    c.m1.put('a')
+    const gone = c.allBut(c.leader).slice(0, 6)
+    for (const member of gone) {
+      const { id } = member
+      member.cut()
+      c.remove(id, c.allBut(...gone))
+      c.run(500)
+    }
+    // Seconds in which the removed ones are told in vain, again and again.
+    c.run(10_000)
+    expect(
+      c.timed(() => {
+        c.add('m10')
+        c.until(() => outcome(() => c.member('m10').has('a')) === 'ok')
+      }),
+    ).toBeLessThan(2000)
+  })
+
+  it('refuses the last one, and one whose going breaks the quorum', () => {
+    const c = new Cluster({ size: 1 })
+    const id = c.leader.id
+    expect(outcome(() => c.remove(id))).toBe(
+      '2 etcdserver: re-configuration failed due to not enough started members',
+    )
+    expect(outcome(() => c.remove(12345n))).toBe('5 etcdserver: member not found')
+  })
+})
+
+describe('five from three, and back to one', () => {
+  it.each([1n, 2n, 3n])('with everybody asleep in between, seed %s', (seed) => {
+    const c = new Cluster({ seed })
+    const at = (): ClusterMember => c.members.find((m) => m.inspection?.blank === false) ?? c.m1
+    let keys = 0
+    const write = (): void => {
+      const key = `k${++keys}`
+      at().put(key)
+    }
+    for (const name of ['m4', 'm5']) {
+      write()
+      c.run(60_000)
+      expect(c.members.filter(({ node }) => node.timers > 0)).toEqual([])
+      c.add(name)
+      c.run(10_000)
+      expect(
+        at()
+          .list()
+          .map((m) => m.name),
+      ).toContain(name)
+    }
+    for (const name of ['m1', 'm4', 'm2', 'm3']) {
+      write()
+      c.run(60_000)
+      const here = c.m5
+      const id = here.idOf(name)
+      expect(id).not.toBe(0n)
+      c.remove(id, [here])
+      c.run(5000)
+      here.put(`after ${name}`)
+    }
+    expect(c.m5.list().map((m) => m.name)).toEqual(['m5'])
+    for (let i = 1; i <= keys; i++) expect(c.m5.has(`k${i}`)).toBe(true)
+  })
+})
+
+describe('the leader crashes', () => {
+  const steps = Array.from({ length: 30 }, (_, i) => i * 12)
+  it.each(steps)('%s ms after an addition, a promotion and a removal were asked for', (ms) => {
+    const c = new Cluster({ seed: ms + 1 })
+    c.m1.put('a')
+    const crashSoon = (): void => {
+      c.loop.after(ms, () => {
+        c.leading?.kill(4000)
+      })
+    }
+    crashSoon()
+    const id = c.add('m4', { learner: true })
+    c.run(8000)
+    const at = c.members.find((m) => m.up && m.name !== 'm4') ?? c.m1
+    expect(at.list().filter((m) => m.id === id)).toEqual([{ id, name: 'm4', learner: true }])
+    crashSoon()
+    // A second try of a promotion that was made says so, as the first would have.
+    // A leader that has only just begun does not know yet how far the learner is.
+    const promoted = outcome(() => c.promote(id))
+    if (promoted.includes('in sync')) {
+      c.run(3000)
+      c.promote(id)
+    } else expect(promoted).toBe('ok')
+    c.run(8000)
+    const gone = c.m1.idOf('m2')
+    crashSoon()
+    c.remove(gone, [c.m1, c.m3, c.m4])
+    c.run(8000)
+    c.m4.put('b')
+    const names = c.m4.list().map((m) => m.name)
+    expect(names.sort()).toEqual(['m1', 'm3', 'm4'])
+    expect(c.m4.has('a')).toBe(true)
+  })
+})
+
+describe('a newcomer loses its data', () => {
+  it.each([0, 15, 30, 45, 60, 75, 90, 120, 150])(
+    '%s ms after it was added: it is introduced anew, or never votes',
+    (ms) => {
+      const c = new Cluster({ seed: ms + 7 })
+      c.m1.put('a')
+      const id = c.add('m4')
+      c.run(ms)
+      const started = c.m1.list().find((m) => m.id === id)?.name === 'm4'
+      if (c.members.length === 4) c.m4.wipe()
+      c.run(8000)
+      c.m1.put('b')
+      c.run(1000)
+      const { inspection: seen } = c.m4
+      if (started) expect(seen?.blank ?? true).toBe(true)
+      else if (seen?.blank === false) expect(c.m4.has('b')).toBe(true)
+    },
+  )
+
+  it('is left out for good once it is on record', () => {
+    const c = new Cluster()
+    c.m1.put('a')
+    c.add('m4')
+    c.run(5000)
+    c.m4.wipe()
+    c.m1.put('b')
+    c.run(20_000)
+    expect(outcome(() => c.m4.put('c'))).toMatch(/blank member/)
+  })
+})
+
+describe('a founder that was away when the cluster was made', () => {
+  it('is introduced to members that have changed since, and gets the state that they led to', () => {
+    const c = new Cluster({ created: false })
+    const { m1, m2, m3 } = c
+    c.afterEvent = (member) => {
+      if (member === m1 && m1.inspection?.blank === false && m3.up) m3.kill()
+    }
+    c.create()
+    c.afterEvent = () => {}
+    m1.put('a')
+    accepted(c.everywhere(memberUpdate(m1.idOf('m2'), 'http://m2.apac:2380'), [m1]))
+    expect(m1.inspection?.membership.version).toBeGreaterThan(0)
+    c.afterEvent = ({ object, inspection: seen }) => {
+      if (seen === null || seen.blank !== false || seen.restoring) return
+      expect(seen.membership.version, object).toBeLessThanOrEqual(seen.applied)
+    }
+    m3.start()
+    m1.put('b')
+    c.run(5000)
+    m3.put('c')
+    expect(m3.has('a')).toBe(true)
+    expect(m3.inspection?.membership).toEqual(m1.inspection?.membership)
+    // Its vote counts.
+    m2.kill()
+    m1.evict()
+    c.run(3000)
+    m3.put('d')
+  })
+})
+
+describe('one becomes two and one again, and a member dies', () => {
+  // Each step of the course there, whoever takes it: a crash after it loses what is not durable
+  // yet.
+  it.each([
+    ['the first', 'm1', 'm2'],
+    ['the first', 'm1', 'm1'],
+    ['the second', 'm2', 'm2'],
+    ['the second', 'm2', 'm1'],
+  ])(
+    '%s, at any moment: all that was acknowledged is kept, and it goes on (%s dies, %s is removed)',
+    (_, dies, removed) => {
+      for (let step = 1, more = true; more; step += dies === 'm1' ? 1 : 2) {
+        const c = new Cluster({ size: 1, seed: step })
+        c.m1.put('a')
+        more = dieAfter(c, step, dies, () =>
+          expect(
+            outcome(() => c.add('m2')),
+            `added, step ${step}`,
+          ).toBe('ok'),
+        )
+        c.run(4000)
+        // Whoever lost its memory sleeps: the next call to anybody brings the newcomer to life.
+        c.m1.list()
+        c.run(4000)
+        expect(
+          outcome(() => c.m2.put('b')),
+          `written, step ${step}`,
+        ).toBe('ok')
+        const id = c.m1.idOf(removed)
+        const left = removed === 'm1' ? c.m2 : c.m1
+        more =
+          dieAfter(c, step, dies, () =>
+            expect(
+              outcome(() => c.remove(id)),
+              `removed, step ${step}`,
+            ).toBe('ok'),
+          ) || more
+        c.run(8000)
+        expect(
+          outcome(() => left.put('c')),
+          `written alone, step ${step}`,
+        ).toBe('ok')
+        for (const key of ['a', 'b']) expect(left.has(key), `${key}, step ${step}`).toBe(true)
+        expect(left.list()).toHaveLength(1)
+      }
+    },
+  )
+})
+
+/** Has `name` die for four seconds after so many events of anybody; false: it was over before. */
+function dieAfter(c: Cluster, events: number, name: string, course: () => void): boolean {
+  let left = events
+  c.afterEvent = () => {
+    if (--left === 0) c.loop.after(0, () => c.members.findLast((m) => m.name === name)?.kill(4000))
+  }
+  course()
+  c.run(3000)
+  c.afterEvent = () => {}
+  return left <= 0
+}
+
+describe('everything at once', () => {
+  const seeds = Array.from({ length: SEEDS }, (_, i) => BigInt(FROM + i))
+  it.each(seeds)(
+    'one leader a term, nothing acknowledged is lost, the same members everywhere, seed %s',
+    (seed) => {
+      course(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)
+    },
+  )
+})

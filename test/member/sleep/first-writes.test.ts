@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest'
+import { Cluster } from '../../harness/cluster.ts'
+
+const RTT = 200
+const SEEDS = [1, 2, 3, 4, 5, 6]
+
+/** All have slept and lost their memory. */
+function forgetful(size: number, seed: number): Cluster {
+  const cluster = new Cluster({ size, seed, latencyMs: RTT / 2 })
+  cluster.m1.put('a')
+  cluster.sleep()
+  cluster.evict()
+  return cluster
+}
+
+test('a first write at a follower of five that lost their memory takes three round trips', () => {
+  const ms = SEEDS.map((seed) => {
+    const cluster = forgetful(5, seed)
+    return cluster.timed(() => cluster.m2.put('b'))
+  })
+  expect(Math.round(ms.reduce((sum, n) => sum + n, 0) / ms.length / RTT)).toBe(3)
+})
+
+test('of seven that wake three hang: a first write waits for no answer of theirs', () => {
+  for (const seed of SEEDS) {
+    const cluster = forgetful(7, seed)
+    for (const name of ['m2', 'm3', 'm4']) cluster.member(name).cut()
+    expect(cluster.timed(() => cluster.member('m7').put('b'))).toBeLessThan(2000)
+  }
+})

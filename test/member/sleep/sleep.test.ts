@@ -1,0 +1,345 @@
+import { describe, expect, test } from 'vitest'
+import { SLEEP_ENTRIES } from '../../../src/limits.ts'
+import { Sleep, type SleepOwner } from '../../../src/member/sleep/sleep-protocol.ts'
+import type { Clock } from '../../../src/ports.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import type { ICall } from '../../harness/door.ts'
+import type { ClusterMember } from '../../harness/member.ts'
+import { outcome, refusal } from '../../harness/refused.ts'
+import { get, put } from '../../harness/requests.ts'
+
+const SEED = 7
+
+/** A cluster with one key that has fallen asleep. */
+function sleeping(size: number, latencyMs = 10): Cluster {
+  const cluster = new Cluster({ size, seed: SEED, latencyMs })
+  cluster.m1.put('a')
+  cluster.sleep()
+  return cluster
+}
+
+for (const [size, latencyMs] of [
+  [1, 10],
+  [3, 10],
+  [5, 10],
+  [3, 150],
+] as const) {
+  test(`${size} idle, ${latencyMs} ms apart: no message, no timer, no event for ten minutes`, () => {
+    const cluster = sleeping(size, latencyMs)
+    const { messages, steps } = cluster
+    cluster.run(600_000)
+    expect(cluster.messages - messages).toBe(0)
+    expect(cluster.steps - steps).toBe(0)
+    expect(cluster.members.map(({ node }) => node.timers)).toEqual(new Array(size).fill(0))
+  })
+}
+
+test('nine around the world fall asleep, though an object has only five calls at once', () => {
+  const cluster = new Cluster({ size: 9, latencyMs: 1 })
+  const place = (object: string): number => Number(/m(\d)/.exec(object)?.[1])
+  // One way, in milliseconds: up to 180 between m1 and m9.
+  cluster.net.travel = (from, to) => 20 + 20 * Math.abs(place(from) - place(to))
+  for (const name of ['m1', 'm5', 'm9']) {
+    cluster.member(name).put('a')
+    cluster.sleep(20_000)
+  }
+})
+
+test('any member can be asked for anything, whether or not it has kept its memory', () => {
+  for (const kept of [true, false]) {
+    for (const name of ['m1', 'm2', 'm3']) {
+      for (const call of [put('b'), get('a')]) {
+        const cluster = sleeping(3)
+        if (!kept) cluster.evict()
+        expect(cluster.timed(() => cluster.member(name).ask(call))).toBeLessThan(200)
+        cluster.sleep()
+      }
+    }
+  }
+})
+
+describe('round trips until the first answer', () => {
+  const RTT = 2 * 100
+
+  test.each<['leader' | 'follower', string, ICall, kept: number, lost: number]>([
+    ['leader', 'put', put('b'), 1, 2],
+    ['follower', 'put', put('b'), 1, 2],
+    ['leader', 'read', get('a'), 1, 1],
+    ['follower', 'read', get('a'), 1, 2],
+  ])('the %s is asked for a %s', (role, _, call, kept, lost) => {
+    const rounds = (evicted: boolean): number => {
+      const cluster = sleeping(3, RTT / 2)
+      const member = cluster[role]
+      if (evicted) cluster.evict()
+      return Math.round(cluster.timed(() => member.ask(call)) / RTT)
+    }
+    expect([rounds(false), rounds(true)]).toEqual([kept, lost])
+  })
+})
+
+test('a life that ends in a tick leaves no timer that would keep it in memory', () => {
+  const timers: (() => void)[] = []
+  const clock = { now: () => 0, setTimer: (_: number, fn: () => void) => timers.push(fn) }
+  const owner = {
+    isBusy: () => true,
+    onWake: () => {},
+    tick: () => {},
+    silence: 0,
+    turn: (fn: () => void) => {
+      fn()
+      sleep.stop()
+    },
+  }
+  const options = { tickMs: 100, sleepAfterTicks: 10 }
+  const sleep = new Sleep(owner as unknown as SleepOwner, clock as unknown as Clock, options)
+  sleep.wake('write')
+  timers.shift()?.()
+  expect(timers).toEqual([])
+})
+
+test('a read that wakes all writes each member’s new term, and nothing else', () => {
+  const cluster = sleeping(3)
+  cluster.evict()
+  const { rowsWritten } = cluster
+  cluster.m2.get('a')
+  cluster.sleep()
+  expect(cluster.rowsWritten - rowsWritten).toBe(3)
+})
+
+test('a write that was lost with its leader does not come back after a sleep', () => {
+  const cluster = sleeping(3)
+  const { leader: old, followers } = cluster
+  // The leader's write reaches nobody, and its memory goes with everybody's.
+  for (const other of followers) other.kill()
+  old.begin(put('lost'))
+  cluster.run(50)
+  old.kill()
+  for (const other of followers) other.start()
+  expect(followers[0]?.get('lost')).toBe(null)
+  cluster.sleep(60_000)
+  cluster.leader.kill()
+  cluster.evict()
+  old.start()
+  expect(old.get('lost')).toBe(null)
+})
+
+test('a leader that is gone is noticed by who needs it, at once', () => {
+  for (const kept of [true, false]) {
+    const cluster = sleeping(3)
+    const { leader, follower: other } = cluster
+    if (!kept) cluster.evict()
+    leader.kill()
+    expect(cluster.timed(() => other.put('b'))).toBeLessThan(400)
+    expect(cluster.leader.name).not.toBe(leader.name)
+    // The two that are left sleep without it.
+    cluster.sleep(60_000)
+  }
+})
+
+test('a serializable read wakes nobody', () => {
+  for (const size of [1, 3, 5]) {
+    const cluster = sleeping(size)
+    cluster.evict()
+    const { messages } = cluster
+    for (const m of cluster.members) expect(m.get('a', { serializable: true })).toBe('v')
+    expect(cluster.messages).toBe(messages)
+    expect(cluster.asleep).toBe(true)
+  }
+})
+
+test('few writes stay in the log over a sleep, and their rows are saved; more go to the tables', () => {
+  const cluster = sleeping(3)
+  const rows: number[] = []
+  for (let i = 0; i < 2 * SLEEP_ENTRIES; i++) {
+    cluster.evict()
+    const { rowsWritten } = cluster
+    cluster.m2.put('b', `${i}`)
+    cluster.sleep()
+    rows.push(cluster.rowsWritten - rowsWritten)
+  }
+  // A term and a row of the log at each member, and the leader's that all is committed.
+  const few = 3 + 3 + 1
+  expect(Math.min(...rows)).toBe(few)
+  const times = rows.filter((n) => n > few).length
+  expect(times).toBeGreaterThan(1)
+  expect(times).toBeLessThan(8)
+  // Each knows without the others what is committed.
+  cluster.evict()
+  const { messages } = cluster
+  for (const m of cluster.members)
+    expect(m.get('b', { serializable: true })).toBe(`${2 * SLEEP_ENTRIES - 1}`)
+  expect(cluster.messages).toBe(messages)
+})
+
+test('alone and asked for nothing, a member gives up looking for a leader', () => {
+  const cluster = new Cluster({ seed: SEED })
+  cluster.m1.put('a')
+  const alone = cluster.follower
+  for (const m of cluster.allBut(alone)) m.kill()
+  cluster.run(120_000)
+  expect(alone.node.timers).toBe(0)
+  // Back again, they answer whoever asks.
+  for (const m of cluster.members) m.start()
+  alone.put('b')
+})
+
+test('who was away when the others fell asleep is told of what it missed, and all sleep again', () => {
+  for (const evicted of [false, true]) {
+    const cluster = sleeping(3)
+    const away = cluster.follower
+    const watch = away.watch({ create_request: { key: btoa('b') } })
+    const others = cluster.allBut(away)
+    away.cut()
+    others[0]?.put('b', 'news')
+    cluster.run(8000)
+    expect(others.map(({ asleep }) => asleep)).toEqual([true, true])
+    if (evicted) cluster.evict()
+    away.heal()
+    cluster.run(30_000)
+    expect(away.get('b', { serializable: true })).toBe('news')
+    expect(watch.taken.at(-1)).toContain(btoa('news'))
+    cluster.sleep()
+    const { wakes } = cluster
+    cluster.run(3_600_000)
+    expect(cluster.wakes).toBe(wakes)
+  }
+})
+
+test('who stays away is looked for six times an hour, and the others sleep meanwhile', () => {
+  const cluster = sleeping(3)
+  const away = cluster.follower
+  away.kill()
+  cluster.allBut(away)[0]?.put('b', 'news')
+  cluster.run(3_600_000)
+  const { wakes } = cluster
+  for (const evicted of [false, true]) {
+    if (evicted) cluster.evict()
+    cluster.run(3_600_000)
+  }
+  expect(cluster.wakes - wakes).toBeGreaterThan(2 * 2 * 5 - 1)
+  expect(cluster.wakes - wakes).toBeLessThan(2 * 2 * 6 + 1)
+  away.start()
+  cluster.run(600_000)
+  expect(away.get('b', { serializable: true })).toBe('news')
+})
+
+test('who was away is told also where the others lost each other meanwhile', () => {
+  const cluster = sleeping(3)
+  const away = cluster.follower
+  const [one, other] = cluster.allBut(away)
+  away.cut()
+  one?.put('b', 'news')
+  cluster.run(500)
+  other?.cut()
+  cluster.run(20_000)
+  for (const member of cluster.members) member.heal()
+  cluster.run(600_000)
+  expect(away.get('b', { serializable: true })).toBe('news')
+})
+
+test('who was away is told also where the clock went back as he was looked for', () => {
+  const cluster = sleeping(3)
+  const away = cluster.follower
+  const others = cluster.allBut(away)
+  away.cut()
+  others[0]?.put('b', 'news')
+  cluster.run(5000)
+  const { wakes } = cluster
+  cluster.loop.run(cluster.now + 20_000, () => cluster.wakes > wakes)
+  for (const { node } of others) node.jump(-8000)
+  cluster.run(10_000)
+  away.heal()
+  cluster.run(600_000)
+  expect(away.get('b', { serializable: true })).toBe('news')
+})
+
+/** Whether the lease is on its disk: it may be asleep. */
+function hasLease({ disk }: ClusterMember): boolean {
+  return [...disk.query('SELECT 1 FROM lease')].length > 0
+}
+
+test('a lease ends in time though all have slept, with their memory and without', () => {
+  for (const evicted of [false, true]) {
+    const cluster = sleeping(3)
+    cluster.punctual()
+    cluster.m2.grant(7, 30)
+    const granted = cluster.now
+    cluster.sleep()
+    if (evicted) cluster.evict()
+    const { wakes } = cluster
+    cluster.loop.run(granted + 60_000, () => !hasLease(cluster.m1))
+    const ms = cluster.now - granted
+    expect(ms).toBeGreaterThanOrEqual(30_000)
+    expect(ms).toBeLessThan(31_500)
+    // Woken for that alone, once.
+    cluster.sleep(120_000)
+    expect(cluster.wakes - wakes).toBeLessThanOrEqual(4)
+  }
+})
+
+test('a lease that is kept alive by calls that wake the cluster keeps its time over each sleep', () => {
+  for (const evicted of [false, true]) {
+    const cluster = sleeping(3)
+    cluster.punctual()
+    cluster.m2.grant(7, 30)
+    for (let i = 0; i < 6; i++) {
+      cluster.sleep(20_000)
+      if (evicted) cluster.evict()
+      expect(cluster.inTurn(i).keepAlive(7)).toBe(30)
+    }
+    const renewed = cluster.now
+    cluster.loop.run(renewed + 60_000, () => !hasLease(cluster.m1))
+    expect(cluster.now - renewed).toBeGreaterThanOrEqual(30_000 - 50)
+    expect(cluster.now - renewed).toBeLessThan(31_500)
+  }
+})
+
+test('a lease ends although the leader is gone for good while all sleep', () => {
+  for (const evicted of [false, true]) {
+    const cluster = sleeping(3)
+    cluster.punctual()
+    cluster.m2.grant(7, 30)
+    const granted = cluster.now
+    cluster.run(5000)
+    const { leader } = cluster
+    if (evicted) cluster.evict()
+    leader.kill()
+    const others = cluster.allBut(leader)
+    const gone = () => !others.some(hasLease)
+    cluster.loop.run(granted + 200_000, gone)
+    // At most a TTL late, and what the alarms of those who don't lead are later.
+    expect(gone()).toBe(true)
+    expect(cluster.now - granted).toBeLessThan(30_000 + 30_000 + 18_000)
+    cluster.run(60_000)
+    expect(others.every(({ node }) => node.timers === 0)).toBe(true)
+  }
+})
+
+test('somebody who waits at a member keeps the cluster awake until he is answered', () => {
+  const cluster = sleeping(3)
+  const waiting = cluster.follower.begin(
+    get('a', { serializable: true, minRevision: 3, timeoutMs: 4000 }),
+  )
+  cluster.run(3000)
+  expect(waiting.answer).toBeUndefined()
+  expect(cluster.asleep).toBe(false)
+  cluster.run(30_000)
+  expect(waiting.answer).toBeDefined()
+  expect(cluster.asleep).toBe(true)
+})
+
+test('who requires a leader is not refused because all have slept or died; but where none can be had', () => {
+  const cluster = new Cluster({ seed: SEED })
+  const { m1: alone, m2, m3, members } = cluster
+  alone.put('a')
+  // Nobody ever slept: who led stands nowhere.
+  for (const m of members) m.crash()
+  for (const m of members) m.get('a', { requireLeader: true })
+  for (const m of [m2, m3]) m.kill()
+  cluster.run(5000)
+  expect(outcome(() => alone.get('a', { timeoutMs: 3000 }))).toMatch(/timed out/)
+  const ms = cluster.timed(() => {
+    expect(refusal(() => alone.get('a', { requireLeader: true }))).toBe('etcdserver: no leader')
+  })
+  expect(ms).toBeLessThan(100)
+})

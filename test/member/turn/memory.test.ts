@@ -1,0 +1,69 @@
+/** A member's memory is 128 MB: what is over and done with must not stay there. */
+import { expect, test } from 'vitest'
+import { encodePutRequest } from '../../../src/etcd/convert.ts'
+import { Backlog } from '../../../src/member/apply/backlog.ts'
+import { createLog } from '../../../src/member/storage/log-slots.ts'
+import { SqlLog } from '../../../src/member/storage/sql-log.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
+import { EntryType } from '../../../src/raft/index.ts'
+import { logIndex, NO_MEMBER, term } from '../../../src/types.ts'
+import { heldMiB } from '../../harness/memory.ts'
+import { NodeSql } from '../../harness/node-sql.ts'
+import { Solo } from '../../harness/solo.ts'
+import { finish, Replica } from '../../mvcc/replica.ts'
+import { put, range } from '../../mvcc/requests.ts'
+
+test('large writes are not held once they are answered', () => {
+  const solo = Solo.created()
+  const before = heldMiB()
+  let answered = 0
+  for (let i = 0; i < 60; i++) {
+    const body = encodePutRequest({ ...put(`large/${i}`, ''), value: new Uint8Array(2 ** 20) })
+    solo.call(quorate.member.Method.PUT, body, () => answered++)
+  }
+  solo.run(5000)
+  expect(answered).toBe(60)
+  // The newest are kept for members that are a little behind.
+  expect(heldMiB() - before).toBeLessThan(16)
+})
+
+test('of entries that wait to be applied few are held, and all come in their order', () => {
+  const sql = new NodeSql()
+  createLog(sql)
+  const hardState = { term: term(1), vote: NO_MEMBER, commit: logIndex(0) }
+  const conf = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
+  const log = new SqlLog(sql, null, () => ({ hardState, conf }))
+  const backlog = new Backlog(log)
+  const before = heldMiB()
+  for (let i = 1; i <= 60; i++) {
+    const data = new Uint8Array(i % 3 === 0 ? 10 : 2 ** 20).fill(i)
+    const entry = { index: logIndex(i), term: term(1), type: EntryType.Normal, data }
+    log.append([entry])
+    backlog.push(entry)
+  }
+  expect(heldMiB() - before).toBeLessThan(12)
+  for (let i = 1; i <= 60; i++) {
+    const { index, data } = backlog.first() ?? {}
+    expect([index, data?.length, data?.[0]]).toEqual([i, i % 3 === 0 ? 10 : 2 ** 20, i])
+    backlog.shift()
+  }
+  expect([backlog.size, backlog.first()]).toEqual([0, undefined])
+})
+
+test('a count is remembered without what came beside its request', () => {
+  const replica = new Replica()
+  const keys = Array.from({ length: 300 }, (_, i) => put(`k${i}`, ''))
+  replica.applyAll(
+    keys.map((request) => ({ request, id: null })),
+    300,
+  )
+  const before = heldMiB()
+  for (let i = 0; i < 40; i++) {
+    const list = new Uint8Array(2 ** 20)
+    list.set(Buffer.from(`kl${i}`))
+    const [key, rangeEnd] = [list.subarray(0, 1), list.subarray(1, 4)]
+    const { count } = finish(replica.store.read({ ...range(''), key, rangeEnd, countOnly: true }))
+    expect(count).toBe(300)
+  }
+  expect(heldMiB() - before).toBeLessThan(4)
+})

@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest'
+import { Cluster } from '../../harness/cluster.ts'
+import { compact, del, manyPuts, put } from '../../harness/requests.ts'
+import type { FakeSocket } from '../../harness/sockets.ts'
+
+const KEYS = 5000
+
+interface Told {
+  readonly result: {
+    readonly canceled?: boolean
+    readonly events?: readonly { readonly type?: string; readonly prev_kv?: object }[]
+  }
+}
+
+function toldTo({ taken }: FakeSocket): Told['result'][] {
+  return taken.map((text) => (JSON.parse(text) as Told).result)
+}
+
+test.each(['together', 'one by one'])(
+  'who has heard all is told of a large delete too, though it is compacted at once: asked %s',
+  (how) => {
+    const cluster = new Cluster()
+    const { m1 } = cluster
+    for (let from = 0; from < KEYS; from += 100) m1.ask(manyPuts(100, (i) => `k${from + i}`))
+    const revision = m1.put('other', '1')
+    const all = m1.watch({
+      create_request: { key: btoa('k'), range_end: btoa('l'), prev_kv: true },
+    })
+    const other = m1.watch({ create_request: { key: btoa('other') } })
+    cluster.run(100)
+    const calls = [del('k', { rangeEnd: 'l' }), compact(revision + 1), put('other', '2')]
+    if (how === 'together') {
+      const asked = calls.map((call) => m1.begin(call))
+      cluster.until(() => asked.every(({ answer }) => answer !== undefined))
+    } else for (const call of calls) m1.ask(call)
+    cluster.run(10_000)
+    for (const socket of [all, other])
+      expect(toldTo(socket).filter(({ canceled }) => canceled)).toEqual([])
+    expect(toldTo(other).flatMap(({ events = [] }) => events)).toHaveLength(1)
+    const deletes = toldTo(all).flatMap(({ events = [] }) => events)
+    expect(deletes).toHaveLength(KEYS)
+    expect(deletes.every(({ type, prev_kv }) => type === 'DELETE' && prev_kv)).toBe(true)
+    // Nothing is kept for them any more.
+    cluster.until(() => m1.replica?.store.physicalDone(revision + 1) === true, 60_000)
+  },
+)
+
+test('a client that takes nothing holds no history, and loses only watches whose events wait', () => {
+  const cluster = new Cluster()
+  const { m1 } = cluster
+  for (let from = 0; from < KEYS; from += 100)
+    m1.ask(manyPuts(100, (i) => `k${from + i}`.padEnd(200, '-')))
+  const socket = m1.watch(
+    { create_request: { key: btoa('k'), range_end: btoa('l'), watch_id: 1 } },
+    { create_request: { key: btoa('touched'), watch_id: 2 } },
+    { create_request: { key: btoa('untouched'), watch_id: 3 } },
+  )
+  cluster.run(100)
+  socket.fast = false
+  m1.ask(del('k', { rangeEnd: 'l' }))
+  m1.put('touched')
+  const revision = m1.put('other')
+  m1.compact(revision)
+  cluster.until(() => m1.replica?.store.physicalDone(revision) === true, 20_000)
+  socket.take()
+  socket.fast = true
+  m1.put('untouched')
+  cluster.run(1000)
+  const told = toldTo(socket)
+  expect(told.filter(({ canceled }) => canceled)).toMatchObject([{ watch_id: '2' }])
+  expect(told.flatMap(({ events = [] }) => events)).toHaveLength(KEYS + 1)
+})

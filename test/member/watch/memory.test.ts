@@ -1,0 +1,157 @@
+/** What watches hold in memory: what is to be sent, however much one revision changes. */
+import { describe, expect, it, vi } from 'vitest'
+import { MAX_WATCH_MESSAGE_BYTES, SLICE_ROWS, WATCH_TURN_BYTES } from '../../../src/limits.ts'
+import { GatheredResponse } from '../../../src/member/watch/response.ts'
+import { WatchHub, type WatchSpec } from '../../../src/mvcc/index.ts'
+import { VERSIONS_PER_ROW } from '../../../src/mvcc/limits.ts'
+import { Watcher, type WatchOutlet } from '../../../src/mvcc/watcher.ts'
+import { Replica } from '../../mvcc/replica.ts'
+import { bytes, del, put } from '../../mvcc/requests.ts'
+
+// Small, so that few keys are much.
+vi.mock('../../../src/limits.ts', async (original: () => Promise<object>) => ({
+  ...(await original()),
+  SLICE_ROWS: 10,
+  WATCH_TURN_BYTES: 20_000,
+  MAX_WATCH_MESSAGE_BYTES: 50_000,
+}))
+
+const KEYS = 500
+/** JSON of a deleted key, at least. */
+const EVENT_BYTES = 60
+
+/** Watchers of a store with KEYS keys, and what they hear. */
+class Audience {
+  readonly replica = new Replica()
+  readonly hub: WatchHub
+  readonly watchers: Watcher[] = []
+  /** How many events each response had. */
+  readonly heard = new Map<Watcher, number[]>()
+  readonly overflowed: Watcher[] = []
+  /** Bytes that were held for all watchers at once, at most. */
+  most = 0
+
+  constructor(keys = KEYS) {
+    const entries = Array.from({ length: keys }, (_, i) => ({
+      request: put(`k/${String(i).padStart(5, '0')}`, ''),
+      id: null,
+    }))
+    this.replica.applyAll(entries, 100)
+    this.hub = new WatchHub(this.replica.store)
+  }
+
+  watch(key: string, rangeEnd = '', startRevision = 0): Watcher {
+    const spec: WatchSpec = {
+      ...{ id: BigInt(this.watchers.length), key: bytes(key), rangeEnd: bytes(rangeEnd) },
+      ...{ startRevision, noPut: false, noDelete: false, prevKv: false, fragment: false },
+      progressNotify: false,
+    }
+    const outlet: WatchOutlet = {
+      full: false,
+      respond: () => new GatheredResponse(spec),
+      tell: (to, response) => {
+        this.look(response.bytes)
+        this.heard.set(to, [...(this.heard.get(to) ?? []), response.events])
+      },
+      overflowed: (to) => {
+        this.look()
+        this.overflowed.push(to)
+        this.hub.remove(to)
+      },
+      compacted: () => {},
+      moved: () => {},
+    }
+    const watcher = new Watcher(spec, outlet)
+    this.watchers.push(watcher)
+    this.hub.add(watcher)
+    return watcher
+  }
+
+  look(more = 0): void {
+    const held = this.watchers.reduce((sum, { response }) => sum + (response?.bytes ?? 0), more)
+    this.most = Math.max(this.most, held)
+  }
+
+  /** Until all have heard all; the number of slices that took. */
+  catchUp(): number {
+    for (let slices = 1; slices < 10_000; slices++) {
+      if (!this.hub.run(1)) return slices
+      this.look()
+    }
+    throw new Error('some watcher stays behind')
+  }
+}
+
+describe('a revision that deletes very many keys', () => {
+  it('is read from history in pieces, and nothing of it is kept between them', () => {
+    const { replica } = new Audience()
+    const { revision } = replica.apply(del('k/', 'k0'))
+    const history = replica.store.history(revision)
+    const steps: number[] = []
+    for (let next = revision; next <= revision; ) {
+      const some = history.step(SLICE_ROWS, 1e6)
+      steps.push(some.events.length)
+      next = some.next
+    }
+    expect(steps.reduce((sum, n) => sum + n)).toBe(KEYS)
+    expect(Math.max(...steps)).toBe(SLICE_ROWS * VERSIONS_PER_ROW)
+  })
+
+  it('costs those who watch other keys nothing, and those who watch one of them that one', () => {
+    const audience = new Audience()
+    const other = audience.watch('other')
+    const one = audience.watch('k/00007')
+    audience.replica.apply(del('k/', 'k0'), 10)
+    expect(audience.catchUp()).toBeGreaterThan(KEYS / (SLICE_ROWS * VERSIONS_PER_ROW))
+    expect([audience.heard.get(other), audience.heard.get(one)]).toEqual([undefined, [1]])
+    expect(audience.most).toBeLessThan(2 * EVENT_BYTES)
+  })
+
+  it.each([
+    ['as it is applied', 1_000_000],
+    ['from history', 10],
+  ])(
+    'is told %s to some at a time, where many watch them all, and whole to each',
+    (_, rowBudget) => {
+      const audience = new Audience(100)
+      for (let i = 0; i < 50; i++) audience.watch('k/', 'k0')
+      audience.replica.apply(del('k/', 'k0'), rowBudget)
+      audience.catchUp()
+      expect([...audience.heard.values()]).toEqual(Array.from({ length: 50 }, () => [100]))
+      expect(audience.most).toBeGreaterThan(WATCH_TURN_BYTES)
+      // And the response that went beyond it.
+      expect(audience.most).toBeLessThan(WATCH_TURN_BYTES + 200 * EVENT_BYTES)
+    },
+  )
+
+  it('ends the stream that is to get more of it than it can, before the rest is read', () => {
+    const audience = new Audience(2000)
+    const all = audience.watch('k/', 'k0')
+    const last = audience.watch('k/01999')
+    audience.replica.apply(del('k/', 'k0'), 10)
+    audience.catchUp()
+    expect(audience.overflowed).toEqual([all])
+    expect(audience.most).toBeGreaterThan(MAX_WATCH_MESSAGE_BYTES - 2 * EVENT_BYTES)
+    expect(audience.most).toBeLessThanOrEqual(MAX_WATCH_MESSAGE_BYTES)
+    expect(audience.heard).toEqual(new Map([[last, [1]]]))
+  })
+
+  it('is told whole to a watcher that comes while it is read', () => {
+    const keys = 1.5 * SLICE_ROWS * VERSIONS_PER_ROW
+    const audience = new Audience(keys)
+    const { revision } = audience.replica.apply(del('k/', 'k0'))
+    audience.hub.run(0)
+    const first = audience.watch('k/', 'k0', revision)
+    audience.hub.run(1)
+    expect(first.response?.events).toBeGreaterThan(0)
+    const second = audience.watch('k/', 'k0', revision)
+    const later = audience.watch('k/', 'k0', revision + 1)
+    audience.replica.apply(put('k/1', ''))
+    audience.catchUp()
+    expect([first, second, later].map((watcher) => audience.heard.get(watcher))).toEqual([
+      [keys, 1],
+      [keys + 1],
+      [1],
+    ])
+  })
+})

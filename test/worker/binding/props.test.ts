@@ -1,0 +1,48 @@
+/** Mistakes in a binding's props or in the options of createQuorate never widen its access. */
+import { expect, test, vi } from 'vitest'
+import { Code } from '../../../src/errors.ts'
+import { callByBinding } from '../../../src/worker/binding/binding.ts'
+import { createQuorate } from '../../../src/worker/embedded.ts'
+
+vi.mock('cloudflare:workers', () => ({
+  waitUntil: () => {},
+  DurableObject: class {},
+  WorkerEntrypoint: class {},
+}))
+
+const env = { MEMBERS: { idFromName: (name: string) => name } } as never
+
+const INVALID: readonly (readonly [unknown, RegExp])[] = [
+  [{ user: 'root', prefx: 'a/' }, /unknown field "prefx". Valid fields: user, cluster, prefix/],
+  [{ constructor: 'a/' }, /unknown field "constructor"/],
+  [{ props: { prefix: 'a/' } }, /unknown field "props"/],
+  ...[undefined, null, '', 5, ['a/']].map((prefix) => [{ prefix }, /prefix must be/] as const),
+  ...[null, '', 5].map((user) => [{ user }, /user must be/] as const),
+  ...[null, '', 'A/b'].map((cluster) => [{ cluster }, /cluster must be/] as const),
+  ...[null, 'a/', [], new Map()].map((props) => [props, /expected a plain object/] as const),
+]
+
+test.each(INVALID)('a binding with the props %o calls no member', async (props, text) => {
+  const client = vi.fn()
+  const binding = { ports: { client }, env: {}, ctx: {}, props } as never
+  expect(await callByBinding(binding, 1, Uint8Array.of(10, 1, 98))).toEqual({
+    code: Code.PermissionDenied,
+    text: expect.stringMatching(text),
+    unknown: false,
+  })
+  expect(client).not.toHaveBeenCalled()
+})
+
+test.each(INVALID)('createQuorate rejects the options %o', (options, text) => {
+  expect(() => createQuorate(env, options as never)).toThrow(TypeError)
+  expect(() => createQuorate(env, options as never)).toThrow(text)
+})
+
+test('createQuorate validates its path and environment', () => {
+  for (const path of ['quorate', '/quorate/', '/', 5, null])
+    expect(() => createQuorate(env, { path: path as never })).toThrow(/path must be/)
+  for (const wrong of [undefined, { prefix: 'a/' }])
+    expect(() => createQuorate(wrong as never)).toThrow(/env.MEMBERS is missing/)
+  createQuorate(env, { path: '/a/b', prefix: 'a/' })
+  createQuorate(env, { path: undefined, user: undefined, cluster: undefined })
+})

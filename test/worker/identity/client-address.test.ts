@@ -1,0 +1,58 @@
+/** Per-address limits behind a Node port. */
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { Vouching } from '../../../packages/grpc/src/vouch.ts'
+import { REFUSALS_PER_CALLER } from '../../../src/limits.ts'
+import { addressOf, copyRequest } from '../../../src/worker/http/caller.ts'
+import { applyAddress, CLIENT_HEADER } from '../../../src/worker/identity/client-address.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { AWAY, Deployment, HERE } from '../deployment.ts'
+
+const SECRET = 's'.repeat(32)
+const PASSWORD = 'a long password'
+const CLOSED = { QUORATE_GRPC_SECRET: SECRET, QUORATE_ROOT_PASSWORD: PASSWORD }
+const port = new Vouching(SECRET)
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'] }))
+afterEach(() => void vi.useRealTimers())
+
+async function addressBy(assertion: string, env: object = CLOSED): Promise<string | null> {
+  const request = new Request(AWAY, { headers: { 'cf-connecting-ip': '198.51.100.1' } })
+  await applyAddress(request, assertion, env)
+  return addressOf(copyRequest(request))
+}
+
+it('takes an address only from an assertion that the port has signed for that purpose', async () => {
+  const signed = new Vouching(SECRET).address('192.0.2.1')
+  expect(await addressBy(signed)).toBe('192.0.2.1')
+  const forged = [
+    '192.0.2.1',
+    new Vouching('t'.repeat(32)).address('192.0.2.1'),
+    port.token('192.0.2.1').replace('certificate.', ''),
+  ]
+  for (const assertion of forged) expect(await addressBy(assertion)).toBe('198.51.100.1')
+  expect(await addressBy(new Vouching('').address('192.0.2.1'), {})).toBe('198.51.100.1')
+  vi.setSystemTime(Date.now() + 601_000)
+  expect(await addressBy(signed)).toBe('198.51.100.1')
+})
+
+it('exempts local clients only if there is no root password', async () => {
+  const local = port.address('127.0.0.1')
+  expect(await addressBy(local)).toBe('127.0.0.1')
+  expect(await addressBy(local, { QUORATE_GRPC_SECRET: SECRET })).toBeNull()
+})
+
+it('limits invalid tokens by address, and never locks out a token it has issued', async () => {
+  const d = new Deployment(CLOSED, HERE)
+  await d.ok('/clusters/default', {}, { authorization: `Basic ${b64(`root:${PASSWORD}`)}` })
+  const from = (address: string) => ({ [CLIENT_HEADER]: port.address(address) })
+  const status = async (address: string, authorization: string) =>
+    (await d.json('POST', '/v3/kv/range', { key: 'aw==' }, { ...from(address), authorization }))[0]
+  const invalid = 'abcdefghijklmnop.1'
+  for (let i = 0; i < REFUSALS_PER_CALLER; i++) await status('192.0.2.1', invalid)
+  expect([await status('192.0.2.1', invalid), await status('192.0.2.2', invalid)]).toEqual([
+    429, 401,
+  ])
+  const login = { name: 'root', password: PASSWORD }
+  const { token } = await d.ok('/v3/auth/authenticate', login, from('192.0.2.1'))
+  expect(await status('192.0.2.1', String(token))).toBe(200)
+})

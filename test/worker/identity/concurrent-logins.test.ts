@@ -1,0 +1,110 @@
+/** Bursts of valid credentials wait for each other; bursts of guesses are still limited. */
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { Code } from '../../../src/errors.ts'
+import {
+  AUTH_WAIT_MS,
+  MAX_AUTH_WAITERS,
+  REFUSALS_PER_CALLER,
+  TRIES_PER_CALLER,
+  TRIES_PER_USER,
+} from '../../../src/limits.ts'
+import { type ClientCall, Method } from '../../../src/worker/http/contract.ts'
+import { whenNotBusy } from '../../../src/worker/identity/auth-queue.ts'
+import { askStranger } from '../../../src/worker/identity/token-tries.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { authRecord } from '../../harness/secured.ts'
+import { AWAY, fresh, secured, whole } from '../whole.ts'
+
+beforeEach(() => {
+  // The clock stands still, so no attempt is regained. The "hash" of a password is the password.
+  vi.spyOn(Date, 'now').mockReturnValue(Date.now())
+  vi.spyOn(crypto.subtle, 'importKey').mockImplementation(async (_, key) => key as never)
+  vi.spyOn(crypto.subtle, 'deriveBits').mockImplementation(async (_, key) => {
+    const bits = new Uint8Array(32)
+    bits.set(key as unknown as Uint8Array)
+    return bits.buffer
+  })
+})
+afterEach(() => {
+  vi.restoreAllMocks()
+  vi.useRealTimers()
+})
+
+/** How often each result occurs among `count` concurrent calls. */
+async function tally(count: number, call: (i: number) => Promise<number>) {
+  const results: Record<number, number> = {}
+  for (const result of await Promise.all(Array.from({ length: count }, (_, i) => call(i))))
+    results[result] = (results[result] ?? 0) + 1
+  return results
+}
+
+async function withUser(between?: (call: ClientCall) => void) {
+  const { cluster, ok, send, root } = await secured({ QUORATE_OPEN: 'true' }, between, AWAY)
+  const name = fresh()
+  await ok('/v3/auth/user/add', { name, password: 'right' }, root)
+  const login = async (password: string, address: string) => {
+    const headers = { 'cf-connecting-ip': address }
+    return (await send('/v3/auth/authenticate', { name, password }, undefined, headers)).status
+  }
+  return { cluster, name, login }
+}
+
+test('concurrent logins with the right password all succeed', async () => {
+  const { login } = await withUser()
+  const count = TRIES_PER_CALLER + 30
+  expect(await tally(count, () => login('right', '192.0.2.1'))).toEqual({ 200: count })
+})
+
+test('concurrent guesses get no more attempts than sequential ones', async () => {
+  const { cluster, name, login } = await withUser()
+  const statuses = await tally(TRIES_PER_USER + 30, (i) => login(`guess${i}`, '192.0.2.2'))
+  expect(statuses).toEqual({ 400: TRIES_PER_USER, 429: 30 })
+  // The member has learned that they failed, and lets no other isolate wait for them.
+  const reasons = Array.from(
+    { length: TRIES_PER_USER },
+    () => cluster.m1.relay(authRecord(name))?.reason,
+  )
+  expect(reasons).toContain('tooManyTries')
+})
+
+test('a login waits at the member for the logins of other isolates', async () => {
+  let records = 0
+  const { cluster, name, login } = await withUser(({ method }) => {
+    if (method === Method.AUTH_RECORD && ++records === 3)
+      cluster.m1.relay({ method: Method.AUTH_RIGHT, body: new TextEncoder().encode(name) })
+  })
+  const pending = Array.from({ length: TRIES_PER_USER }, () => authRecord(name))
+  cluster.m1.node.call(pending, () => {})
+  expect(await login('right', '192.0.2.3')).toBe(200)
+  expect(records).toBe(3)
+})
+
+test("concurrent calls with the owner's password all succeed", async () => {
+  const env = { QUORATE_ROOT_PASSWORD: 'the right one' }
+  const { fetch } = whole(env, AWAY)
+  const headers = { authorization: `Basic ${b64('root:the right one')}` }
+  const count = TRIES_PER_USER + 30
+  const call = async () => (await fetch(`${AWAY}/metrics`, { headers }, env)).status
+  expect(await tally(count, call)).toEqual({ 200: count })
+})
+
+test('concurrent first calls with valid tokens all succeed', async () => {
+  const count = REFUSALS_PER_CALLER + 30
+  const call = async (i: number) =>
+    (await askStranger('c', `token${i}`, { network: '192.0.2.4' }, async () => ({}))).code ??
+    Code.OK
+  expect(await tally(count, call)).toEqual({ [Code.OK]: count })
+})
+
+test('the queue is bounded in length and time, and its errors are retryable', async () => {
+  vi.restoreAllMocks()
+  vi.useFakeTimers()
+  const codes: Code[] = []
+  for (let i = 0; i <= MAX_AUTH_WAITERS; i++)
+    whenNotBusy(() => 'busy').catch(({ code }) => codes.push(code))
+  await vi.advanceTimersByTimeAsync(1)
+  expect(codes).toEqual([Code.Unavailable])
+  vi.setSystemTime(Date.now() + AUTH_WAIT_MS)
+  await vi.runAllTimersAsync()
+  expect(codes).toEqual(new Array(MAX_AUTH_WAITERS + 1).fill(Code.Unavailable))
+})

@@ -1,0 +1,408 @@
+/**
+ * Backups where there are many clusters, and who is let in by what knows no cluster: the schedule,
+ * and certificates.
+ */
+import { pbkdf2Sync } from 'node:crypto'
+import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { ADMIN_BACKUP_INTERVAL_MS, ADMIN_BACKUP_MIN_AGE_MS } from '../../../src/limits.ts'
+import { scheduledBackups } from '../../../src/worker/owner/backups.ts'
+import '../../harness/digest.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { AWAY, Deployment, type Json } from '../deployment.ts'
+
+/** Names of their own for each test: what an isolate remembers is by name. */
+let n = 0
+const fresh = (): string => `kept-${++n}`
+const key = (text: string) => ({ key: b64(text) })
+const PASSWORD = 'the owner:s own pässword'
+const OWNER = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
+
+/** Node has none. */
+class FixedLengthStream extends TransformStream<Uint8Array, Uint8Array> {
+  constructor(size: number) {
+    let left = size
+    super({
+      transform(piece, controller) {
+        left -= piece.length
+        controller.enqueue(piece)
+      },
+      flush: () => expect(left).toBe(0),
+    })
+  }
+}
+
+beforeAll(() => {
+  Object.assign(globalThis, { FixedLengthStream })
+})
+
+/** A bucket in memory, as R2 has it. */
+function bucket(): { readonly BACKUPS: R2Bucket; readonly files: Map<string, Uint8Array> } {
+  const files = new Map<string, Uint8Array>()
+  const body = (bytes: Uint8Array): Response => new Response(bytes as BodyInit)
+  const part = (bytes: Uint8Array, { offset = 0, length = bytes.length } = {}): Uint8Array =>
+    bytes.subarray(offset, offset + length)
+  const r2 = {
+    async put(name: string, stream: ReadableStream<Uint8Array>) {
+      files.set(name, new Uint8Array(await new Response(stream).arrayBuffer()))
+    },
+    async list({ prefix }: { readonly prefix: string }) {
+      const objects = [...files.keys()]
+        .filter((name) => name.startsWith(prefix))
+        .map((name) => ({ key: name }))
+      return { objects, truncated: false }
+    },
+    async head(name: string) {
+      const size = files.get(name)?.length
+      return size === undefined ? null : { size }
+    },
+    async get(name: string, options: { readonly range?: { offset: number; length: number } } = {}) {
+      const bytes = files.get(name)
+      return bytes === undefined ? null : body(part(bytes, options.range))
+    },
+    async delete(name: string) {
+      files.delete(name)
+    },
+  }
+  return { BACKUPS: r2 as unknown as R2Bucket, files }
+}
+
+async function login(d: Deployment, name: string): Promise<Record<string, string>> {
+  const { token } = await d.ok(`/clusters/${name}/v3/auth/authenticate`, {
+    name: 'root',
+    password: PASSWORD,
+  })
+  return { authorization: String(token) }
+}
+
+describe('backups', () => {
+  test('are each cluster’s own, and one may begin with that of another', async () => {
+    const { BACKUPS, files } = bucket()
+    const d = new Deployment({ BACKUPS })
+    const [a, b, c] = [fresh(), fresh(), fresh()]
+    for (const name of [a, b]) {
+      await d.ok(`/clusters/${name}`)
+      await d.ok(`/clusters/${name}/v3/kv/put`, key(`k-${name}`))
+      expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({
+        cluster: name,
+        made: true,
+        revision: '2',
+      })
+    }
+    const { backups } = (await d.ok(`/clusters/${a}/backups`, {}, {}, 'GET')) as {
+      backups: string[]
+    }
+    expect(backups).toHaveLength(1)
+    expect([...files.keys()].filter((name) => name.startsWith(`${a}/`))).toEqual(backups)
+    expect(await d.ok(`/clusters/${c}/restore?from=${backups[0]}`)).toMatchObject({
+      cluster: c,
+      revision: '2',
+    })
+    expect(await d.keys(`/clusters/${c}`)).toEqual([`k-${a}`])
+    // Made anew under its name it has others: nothing is taken for unchanged.
+    await d.ok(`/clusters/${a}`, {}, {}, 'DELETE')
+    await d.ok(`/clusters/${a}`)
+    await d.ok(`/clusters/${a}/v3/kv/put`, key('k-anew'))
+    expect(await d.ok(`/clusters/${a}/backup`)).toMatchObject({ made: true, revision: '2' })
+  })
+
+  test('by schedule are made of every cluster that is named, also where auth is on', async () => {
+    const { BACKUPS, files } = bucket()
+    const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, AWAY)
+    const [a, b] = [fresh(), fresh()]
+    for (const name of ['default', a, b]) await d.ok(`/clusters/${name}`, {}, OWNER)
+    const now = new Date('2026-11-21T10:00:00Z')
+    const env = { BACKUPS, QUORATE_BACKUP_CLUSTERS: `default, ${a},${b}` }
+    await scheduledBackups(env, (target) => d.client(target), now)
+    expect([...files.keys()].map((name) => name.split('/')[0]).sort()).toEqual(
+      ['default', a, b].sort(),
+    )
+    // Each has its turn, should there be time for one alone.
+    const first = new Set<string | undefined>()
+    for (const day of [22, 23, 24]) {
+      files.clear()
+      const time = new Date(`2026-11-${day}T10:00:00Z`)
+      await scheduledBackups(env, (target) => d.client(target), time)
+      first.add([...files.keys()][0]?.split('/')[0])
+    }
+    expect(first).toEqual(new Set(['default', a, b]))
+    await d.ok(`/clusters/${b}`, {}, OWNER, 'DELETE')
+    await expect(scheduledBackups(env, (target) => d.client(target), now)).rejects.toThrow(
+      `no backup of ${b}`,
+    )
+  })
+})
+
+describe('a backup', () => {
+  test('has all that was answered before, though a member that is behind is asked for it', async () => {
+    const { BACKUPS } = bucket()
+    const d = new Deployment({ BACKUPS })
+    const name = fresh()
+    await d.ok(`/clusters/${name}`)
+    await d.ok(`/clusters/${name}/v3/kv/put`, key('k1'))
+    const first = await d.ok(`/clusters/${name}/backup`)
+    const members = d.many.look(name).clusters.flatMap((record) => d.many.membersOf(record))
+    // The edge asks m1 first, and does not know that it is cut off.
+    const [m1, ...others] = members
+    m1?.cut(others)
+    d.many.cluster.run(5000)
+    others[0]?.put('k2')
+    const behind = m1?.inspection?.revision
+    const second = await d.ok(`/clusters/${name}/backup`)
+    expect([first.revision, behind, second.revision]).toEqual(['2', 2, '3'])
+    expect(second.made).toBe(true)
+  })
+
+  test('wakes nobody where nothing has happened since the last one', async () => {
+    const { BACKUPS } = bucket()
+    const d = new Deployment({ BACKUPS })
+    const name = fresh()
+    await d.ok(`/clusters/${name}`)
+    const { key: made } = await d.ok(`/clusters/${name}/backup`)
+    d.many.cluster.sleep(30_000)
+    const { wakes } = d.many.cluster
+    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ key: made, made: false })
+    expect(d.many.cluster.wakes).toBe(wakes)
+    expect(d.many.cluster.asleep).toBe(true)
+  })
+
+  test('is the one that stays, though another was made in the same second', async () => {
+    const { BACKUPS, files } = bucket()
+    const d = new Deployment({ BACKUPS, QUORATE_BACKUP_KEEP: '1' })
+    const name = fresh()
+    await d.ok(`/clusters/${name}`)
+    // As text, r10 comes before r9.
+    for (let i = 2; i <= 9; i++) await d.ok(`/clusters/${name}/v3/kv/put`, key(`k${i}`))
+    for (const at of ['9', '10', '11']) {
+      expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ made: true, revision: at })
+      expect([...files.keys()]).toEqual([expect.stringContaining(`-r${at}-`)])
+      await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
+    }
+  })
+
+  test('with the latest state stays, though one that was asked for later is older', async () => {
+    const { BACKUPS, files } = bucket()
+    const d = new Deployment({ BACKUPS, QUORATE_BACKUP_KEEP: '1' })
+    const name = fresh()
+    await d.ok(`/clusters/${name}`)
+    const { key: made } = await d.ok(`/clusters/${name}/backup`)
+    // Its quorum round took long: by then another had been asked for.
+    const latest = String(made)
+      .replace(/-i\d+-/, '-i900-')
+      .replace(/\/\d{4}/, '/2020')
+    files.set(latest, files.get(String(made)) ?? new Uint8Array(0))
+    await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
+    const { removed } = await d.ok(`/clusters/${name}/backup`)
+    expect(removed).toEqual([made])
+    expect([...files.keys()]).toContain(latest)
+  })
+
+  test.each([
+    ['2', 2],
+    ['all', 21],
+    ['9999999', 21],
+    ['', 14],
+  ])('stays where QUORATE_BACKUP_KEEP is "%s", and %i in all', async (keep, kept) => {
+    const { BACKUPS, files } = bucket()
+    const d = new Deployment({ BACKUPS, QUORATE_BACKUP_KEEP: keep })
+    const name = fresh()
+    await d.ok(`/clusters/${name}`)
+    for (let day = 10; day < 30; day++)
+      files.set(`${name}/200001${day}T030000Z-r1-i1-a.db`, new Uint8Array(32))
+    await d.ok(`/clusters/${name}/backup`)
+    expect(files.size).toBe(kept)
+  })
+
+  test('is the last on the list if it is the newest, whatever else lies there', async () => {
+    const { BACKUPS, files } = bucket()
+    const d = new Deployment({ BACKUPS })
+    const name = fresh()
+    await d.ok(`/clusters/${name}`)
+    const keys = ['notes.txt', '20000110T030000Z-r9-i9-a.db', '20000110T030000Z-r10-i10-a.db']
+    for (const key of keys.toReversed()) files.set(`${name}/${key}`, new Uint8Array(32))
+    const { backups } = await d.ok(`/clusters/${name}/backups`, {}, {}, 'GET')
+    expect(backups).toEqual(keys.map((key) => `${name}/${key}`))
+  })
+
+  test('that was cut off with the machine takes the place of none, and goes', async () => {
+    const { BACKUPS, files } = bucket()
+    const d = new Deployment({ BACKUPS })
+    const name = fresh()
+    await d.ok(`/clusters/${name}`)
+    const { key: cut } = await d.ok(`/clusters/${name}/backup`)
+    const later = String(cut).replace(/\d{8}T/, '20990101T')
+    files.set(later, files.get(String(cut))?.subarray(0, 4096) ?? new Uint8Array(0))
+    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ made: true, removed: [later] })
+    expect([...files.values()].every((file) => file.length % 512 === 32)).toBe(true)
+  })
+
+  test('is made though its bucket fails now and then; one that goes on failing is named', async () => {
+    const { BACKUPS, files } = bucket()
+    const d = new Deployment({ BACKUPS })
+    const name = fresh()
+    await d.ok(`/clusters/${name}`)
+    let failures = 2
+    const { list, put } = BACKUPS
+    let isCut = false
+    Object.assign(BACKUPS, {
+      put: async (name: string, file: ReadableStream<Uint8Array>) => {
+        isCut = !isCut
+        if (!isCut) return put.call(BACKUPS, name, file)
+        await file.getReader().read()
+        throw new Error('we encountered an internal error')
+      },
+      list: (options: R2ListOptions) => {
+        if (failures-- > 0) throw new Error('we encountered an internal error')
+        return list.call(BACKUPS, options)
+      },
+    })
+    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ made: true })
+    failures = Number.POSITIVE_INFINITY
+    expect(await d.json('POST', `/clusters/${name}/backup`)).toMatchObject([
+      503,
+      { message: 'quorate: the bucket for backups failed: we encountered an internal error' },
+    ])
+    expect(files.size).toBe(1)
+  })
+})
+
+describe('who shows a certificate', () => {
+  test('is that user in every cluster that has one of the name', async () => {
+    const d = new Deployment(
+      { QUORATE_ROOT_PASSWORD: PASSWORD, QUORATE_CLIENT_CERT_AUTH: 'true' },
+      AWAY,
+    )
+    const [a, b] = [fresh(), fresh()]
+    for (const name of ['default', a, b]) await d.ok(`/clusters/${name}`, {}, OWNER)
+    await d.ok(`/clusters/${a}/v3/auth/user/add`, { name: 'ann', password: 'x' }, await login(d, a))
+    const shown = (CN: string): object => ({
+      tlsClientAuth: {
+        certPresented: '1',
+        certVerified: 'SUCCESS',
+        certRevoked: '0',
+        certSubjectDNRFC2253: `CN=${CN}`,
+      },
+    })
+    const users = async (prefix: string): Promise<[number, Json]> =>
+      d.json('POST', `${prefix}/v3/auth/user/list`, {})
+    d.cf = shown('root')
+    expect(await users('')).toMatchObject([200, { users: ['root'] }])
+    expect(await users(`/clusters/${a}`)).toMatchObject([200, { users: ['ann', 'root'] }])
+    expect(await users(`/clusters/${b}`)).toMatchObject([200, { users: ['root'] }])
+    d.cf = shown('ann')
+    expect(await users(`/clusters/${a}`)).toMatchObject([
+      403,
+      { message: 'etcdserver: permission denied' },
+    ])
+    expect(await users(`/clusters/${b}`)).toMatchObject([
+      403,
+      { message: 'etcdserver: permission denied' },
+    ])
+  })
+})
+
+describe("a tenant's admin", () => {
+  /** A closed deployment with a named cluster, and a token of that cluster's root. */
+  async function tenant(keep = '') {
+    const { BACKUPS, files } = bucket()
+    const env = { BACKUPS, QUORATE_ROOT_PASSWORD: PASSWORD, QUORATE_BACKUP_KEEP: keep }
+    const d = new Deployment(env, AWAY)
+    const name = fresh()
+    for (const one of ['default', name]) await d.ok(`/clusters/${one}`, {}, OWNER)
+    const admin = await login(d, name)
+    const path = `/clusters/${name}`
+    const backUp = async (headers: Record<string, string>) => {
+      await d.ok(`${path}/v3/kv/put`, key('k'), admin)
+      return d.json('POST', `${path}/backup`, {}, headers)
+    }
+    return { d, BACKUPS, files, name, path, admin, backUp }
+  }
+
+  async function hasOwnersHash(d: Deployment, name: string): Promise<boolean> {
+    const response = await d.fetch(`/clusters/${name}/snapshot`, { headers: await login(d, name) })
+    expect(response.status).toBe(200)
+    const file = Buffer.from(await response.arrayBuffer()).toString('latin1')
+    return [...file.matchAll(/\$pbkdf2-sha256\$i=(\d+)\$([\w+/]+)\$([\w+/]{43})/g)].some(
+      ([, rounds, salt = '', hash = '']) =>
+        pbkdf2Sync(PASSWORD, Buffer.from(salt, 'base64'), Number(rounds), 32, 'sha256').equals(
+          Buffer.from(hash, 'base64'),
+        ),
+    )
+  }
+
+  test("finds no hash of the owner's password in a snapshot, even after a restore", async () => {
+    const { d, name } = await tenant()
+    expect(await hasOwnersHash(d, 'default')).toBe(true)
+    expect(await hasOwnersHash(d, name)).toBe(false)
+    for (const source of ['default', name]) {
+      const { key: from } = await d.ok(`/clusters/${source}/backup`, {}, await login(d, source))
+      const copy = fresh()
+      await d.ok(`/clusters/${copy}/restore?from=${from}`, {}, OWNER)
+      expect(await hasOwnersHash(d, copy)).toBe(false)
+    }
+  })
+
+  test("cannot test guesses at the owner's password through another user", async () => {
+    const { d, path, admin } = await tenant()
+    await d.ok(`${path}/v3/auth/user/add`, { name: 'ann', password: 'x' }, admin)
+    const hashedPassword = b64('$quorate-owner$')
+    await d.ok(`${path}/v3/auth/user/changepw`, { name: 'ann', hashedPassword }, admin)
+    for (const body of [
+      { name: 'ann', password: PASSWORD },
+      { name: 'root', password: 'x' },
+    ])
+      expect(await d.refused(`${path}/v3/auth/authenticate`, body)).toMatch('authentication failed')
+  })
+
+  test.each(['2', '0'])('cannot push out or pile up backups if %s are kept', async (keep) => {
+    const { files, admin, backUp } = await tenant(keep)
+    const most = Number(keep) || 14
+    const keys = [(await backUp(OWNER))[1].key]
+    for (let i = 0; i < most; i++) keys.push((await backUp(admin))[1].key)
+    expect(await backUp(admin)).toMatchObject([
+      429,
+      { message: expect.stringMatching(/too many backups/) },
+    ])
+    expect([...files.keys()]).toEqual(keys)
+    expect(await backUp(OWNER)).toMatchObject([200, { made: true, removed: [] }])
+  })
+
+  test('replaces old backups of admins one at a time', async () => {
+    const { files, name, admin, backUp } = await tenant('2')
+    const old = [10, 11].map((day) => `${name}/200001${day}T030000Z-r1-i1-a.admin.db`)
+    for (const one of old) files.set(one, new Uint8Array(32))
+    expect(await backUp(admin)).toMatchObject([200, { removed: [old[0]] }])
+    expect((await backUp(admin))[0]).toBe(429)
+  })
+
+  test.each([
+    [ADMIN_BACKUP_MIN_AGE_MS, ADMIN_BACKUP_INTERVAL_MS, 200],
+    [ADMIN_BACKUP_MIN_AGE_MS - 3_600_000, ADMIN_BACKUP_INTERVAL_MS, 429],
+    [ADMIN_BACKUP_MIN_AGE_MS, ADMIN_BACKUP_INTERVAL_MS - 3_600_000, 429],
+  ])('with backups that are %i and %i ms old gets %i', async (oldest, newest, status) => {
+    const { files, name, admin, backUp } = await tenant('2')
+    for (const age of [oldest, newest]) {
+      const time = new Date(Date.now() - age).toISOString().replace(/[-:]|\.\d+/g, '')
+      files.set(`${name}/${time}-r1-i1-a.admin.db`, new Uint8Array(32))
+    }
+    expect((await backUp(admin))[0]).toBe(status)
+  })
+
+  test('is authenticated before the bucket is accessed', async () => {
+    const { d, BACKUPS, path, admin } = await tenant()
+    const ann = { name: 'ann', password: 'x' }
+    await d.ok(`${path}/v3/auth/user/add`, ann, admin)
+    const { token } = await d.ok(`${path}/v3/auth/authenticate`, ann)
+    const spies = (['list', 'head', 'get'] as const).map((method) => vi.spyOn(BACKUPS, method))
+    for (const authorization of ['abcdefghijklmnop.1', String(token)])
+      for (const cluster of [path, '/clusters/none'])
+        for (const [method, rest] of [
+          ['POST', 'backup'],
+          ['GET', 'backups'],
+          ['POST', 'restore?from=a/b'],
+        ] as const) {
+          const [status] = await d.json(method, `${cluster}/${rest}`, undefined, { authorization })
+          expect([401, 403]).toContain(status)
+        }
+    for (const spy of spies) expect(spy).not.toHaveBeenCalled()
+  })
+})

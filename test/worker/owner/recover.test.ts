@@ -1,0 +1,142 @@
+/**
+ * `POST /members/<name>/recover`: who may, what is asked of the member, and what the caller is
+ * told.
+ */
+import { describe, expect, it } from 'vitest'
+import { quorate } from '../../../src/proto/generated/member.js'
+import { fromU64 } from '../../../src/proto/int64.ts'
+import { type Answer, type ClientCall, Method } from '../../../src/worker/http/contract.ts'
+import { secured } from '../../harness/secured.ts'
+import { edge } from '../fake.ts'
+
+const made: Answer = {
+  body: quorate.member.Recovered.encode({
+    cluster: fromU64(7n),
+    member: fromU64(9n),
+    revision: 12,
+    unsure: 2,
+    lost: ['m1'],
+  }).finish(),
+}
+/** What a member says that was asked who is in the cluster. */
+const listOf = (...names: readonly string[]): Answer => ({
+  body: quorate.member.MemberAddresses.encode({
+    members: names.map((name) => ({ name })),
+  }).finish(),
+})
+/** A member that is alone, or whose others are dead. */
+const alone = ({ method }: ClientCall): Answer =>
+  method === Method.MEMBER_ADDRESSES ? listOf('m2') : made
+const owner = { authorization: `Basic ${btoa('root:opensesame')}` }
+const CLOSED = { QUORATE_ROOT_PASSWORD: 'opensesame' }
+const forced = (body: Uint8Array): boolean => quorate.member.RecoverRequest.decode(body).force
+
+describe('recover', () => {
+  it('asks the member of the path, and says what may be lost', async () => {
+    const { post, asked } = edge(alone)
+    const answer = await post('/clusters/shop/members/m2/recover', '')
+    expect(answer.status).toBe(200)
+    const body = (await answer.json()) as Record<string, unknown>
+    expect(body).toMatchObject({
+      cluster_id: '7',
+      member_id: '9',
+      revision: '12',
+      unsure_entries: '2',
+      lost_members: ['m1'],
+    })
+    expect(body.warning).toMatch(/is lost/)
+    const target = { cluster: 'shop', member: 'm2' }
+    expect(asked.map((call) => [call.method, call.target])).toEqual([
+      [Method.MEMBER_ADDRESSES, target],
+      [Method.RECOVER, target],
+    ])
+    expect(forced(asked[1]?.body ?? new Uint8Array(0))).toBe(false)
+  })
+
+  it('passes on force, and a token', async () => {
+    const { post, asked } = edge(alone)
+    expect(
+      (await post('/members/m2/recover', { force: true }, { authorization: 'abc.1' })).status,
+    ).toBe(200)
+    expect(forced(asked[0]?.body ?? new Uint8Array(0))).toBe(true)
+    expect(asked[0]).toMatchObject({ token: 'abc.1' })
+  })
+
+  it.each(['{"force":1}', '{"force":true,"x":1}', '[]', '"x"', '{', '{"forced":true}'])(
+    'refuses %s',
+    async (body) => {
+      const { post, asked } = edge(alone)
+      const answer = await post('/members/m2/recover', body)
+      expect(answer.status).toBe(400)
+      expect(asked).toEqual([])
+    },
+  )
+
+  it('asks the others itself, since the member may only be cut off from them', async () => {
+    const seen = new Map([
+      ['m1', ['m1', 'm2', 'm3']],
+      ['m2', ['m1', 'm2', 'm3']],
+    ])
+    const { post, asked } = edge((call) => {
+      const { member } = asked.at(-1)?.target ?? {}
+      const names = seen.get(member ?? '')
+      if (call.method !== Method.MEMBER_ADDRESSES) return made
+      return names === undefined ? { code: 14, message: 'etcdserver: no leader' } : listOf(...names)
+    })
+    const refused = await post('/members/m2/recover', '')
+    expect([refused.status, await refused.text()]).toEqual([
+      400,
+      expect.stringContaining('quorate: 2 of 3 voters live, a majority'),
+    ])
+    expect(asked.some(({ method }) => method === Method.RECOVER)).toBe(false)
+    expect((await post('/members/m2/recover', { force: true })).status).toBe(200)
+    // It was removed, and says who is there without it.
+    seen.set('m1', ['m2', 'm3'])
+    expect((await post('/members/m2/recover', '')).status).toBe(200)
+  })
+
+  it('is refused where the member does not say in time who the others are', async () => {
+    const silent = { code: 14, message: 'etcdserver: request timed out' }
+    const { post, asked } = edge(({ method }) =>
+      method === Method.MEMBER_ADDRESSES ? silent : made,
+    )
+    expect((await post('/members/m2/recover', '')).status).toBeGreaterThan(500)
+    expect(asked.some(({ method }) => method === Method.RECOVER)).toBe(false)
+  })
+
+  it('tells how many voters live only to who may recover', async () => {
+    const { cluster, root, ann } = secured()
+    // No quorum confirms anything to this member.
+    cluster.m2.cut()
+    const { post, asked } = edge(
+      ({ method, body, token = '' }) =>
+        cluster
+          .member(asked.at(-1)?.target.member ?? '')
+          .answerTo({ method, body, token }) as Answer,
+    )
+    const told = async (headers = {}) => (await post('/members/m2/recover', '', headers)).text()
+    expect(await told()).toContain('etcdserver: user name is empty')
+    expect(await told({ authorization: ann.token })).toContain('etcdserver: permission denied')
+    expect(await told({ authorization: root.token })).toContain('3 of 3 voters live')
+  })
+
+  it('is of a member alone, and by POST', async () => {
+    const { post, fetch, asked } = edge(alone)
+    for (const path of ['/recover', '/clusters/shop/recover'])
+      expect((await post(path)).status).toBe(404)
+    expect((await fetch('/members/m2/recover')).status).toBe(501)
+    expect(asked).toEqual([])
+  })
+
+  it('is for the owner, where the deployment is closed', async () => {
+    const { fetch, asked } = edge(alone)
+    const url = 'https://quorate.example/members/m2/recover'
+    const ask = (headers: Record<string, string>) => fetch(url, { method: 'POST', headers }, CLOSED)
+    expect((await ask({})).status).toBe(401)
+    expect((await ask({ authorization: `Basic ${btoa('root:wrong')}` })).status).toBe(401)
+    expect(asked).toEqual([])
+    expect((await ask(owner)).status).toBe(200)
+    expect(asked[1]).toMatchObject({ method: Method.RECOVER, closed: true })
+    expect(asked[1]?.token).toBeUndefined()
+  })
+})

@@ -1,0 +1,148 @@
+/** The edge and a real member, with delays between them and clocks that disagree. */
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { REQUEST_WINDOW_ENTRIES } from '../../../src/limits.ts'
+import { toNumber } from '../../../src/proto/int64.ts'
+import type { ClientCall } from '../../../src/worker/http/contract.ts'
+import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
+import type { Answer, Call } from '../../../src/worker/transport/call-batcher.ts'
+import { get, put } from '../../harness/requests.ts'
+import { Solo } from '../../harness/solo.ts'
+import { etcd } from '../../proto/generated/etcd.js'
+import { type Behaviour, type Fake, fakeMembers } from './fake.ts'
+
+const HOUR_MS = 3_600_000
+
+let solo: Solo
+let fake: Fake
+let clusters = 0
+/** Milliseconds by which the member's clock is ahead of the edge's. */
+let skew = 0
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
+  solo = Solo.created()
+  fake = fakeMembers()
+  fake.now = () => solo.now
+  clusters++
+  setSkew(0)
+  behave(serve)
+})
+afterEach(() => {
+  vi.useRealTimers()
+})
+
+function setSkew(ms: number): void {
+  skew = ms
+  vi.setSystemTime(solo.now - skew)
+}
+
+function behave(behaviour: Behaviour): void {
+  fake.members.set(`delayed-${clusters}/m1`, behaviour)
+}
+
+/** Runs calls on the member. Both clocks advance together. */
+function serve(calls: readonly Call[]): Answer[] {
+  solo.run(Math.max(0, Date.now() + skew - solo.now))
+  const answers: Answer[] = []
+  let left = calls.length
+  solo.member.calls(calls, (i, answer) => {
+    answers[i] = answer
+    left--
+  })
+  while (left > 0) solo.run(1)
+  setSkew(skew)
+  return answers
+}
+
+/** Applies more writes than the request window holds, one batch every 10 ms. */
+function fillWindow(): void {
+  for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 1000; i += 500) {
+    vi.setSystemTime(Date.now() + 10)
+    serve(Array.from({ length: 500 }, () => put('other', 'x', { requestId: solo.mintId() })))
+  }
+}
+
+/** Sends a put through the edge to the one member, as a self-hosted member's edge does. */
+async function edgePut(value: string, more: Partial<ClientCall> = {}): Promise<Answer> {
+  const client = clusterClient({ cluster: `delayed-${clusters}`, member: 'm1' }, fake.caller)
+  const call = { ...put('k', value), requestId: solo.mintId(), timeoutMs: 7000, minRevision: 0 }
+  const answer = client.call({ ...call, ...more } as ClientCall)
+  await vi.advanceTimersByTimeAsync(1000)
+  return answer
+}
+
+function stored(): { value: string; version: number } {
+  const [kv] = etcd.RangeResponse.decode(serve([get('k')])[0]?.body ?? new Uint8Array(0)).kvs
+  return { value: Buffer.from(kv?.value ?? []).toString(), version: toNumber(kv?.version) }
+}
+
+test.each([
+  { skewMs: 0, named: false },
+  { skewMs: 0, named: true },
+  { skewMs: HOUR_MS, named: false },
+  { skewMs: -HOUR_MS, named: false },
+])('a delayed first attempt does not overwrite a later put: %o', async ({ skewMs, named }) => {
+  setSkew(skewMs)
+  let delayed: readonly Call[] = []
+  behave((calls) => {
+    delayed = calls
+    behave(serve)
+    throw new Error('the connection was lost')
+  })
+  expect((await edgePut('old', { named })).code).toBeFalsy()
+  expect((await edgePut('new')).code).toBeFalsy()
+  fillWindow()
+  expect(serve(delayed).map(({ reason }) => reason)).toEqual(['tooLate'])
+  expect(stored()).toEqual({ value: 'new', version: 2 })
+})
+
+test.each([HOUR_MS, -HOUR_MS])('a clock skew of %i ms costs one retry, once', async (skewMs) => {
+  setSkew(skewMs)
+  fillWindow()
+  expect((await edgePut('first', { named: true })).code).toBeFalsy()
+  expect(fake.sent.length).toBe(2)
+  fillWindow()
+  expect((await edgePut('second')).code).toBeFalsy()
+  expect(fake.sent.length).toBe(3)
+  expect(stored()).toEqual({ value: 'second', version: 2 })
+})
+
+test('the edge does not revive a delayed attempt whose caller has retried elsewhere', async () => {
+  const requestId = solo.mintId()
+  behave((calls) => {
+    behave(serve)
+    serve([put('k', 'old', { requestId, named: true, retry: true })])
+    serve([put('k', 'new', { requestId: solo.mintId() })])
+    fillWindow()
+    return serve(calls)
+  })
+  const answer = await edgePut('old', { requestId, named: true })
+  expect([answer.reason, answer.unknown]).toEqual(['tooLate', true])
+  expect(stored()).toEqual({ value: 'new', version: 2 })
+})
+
+test('time in the queue of the edge counts for a retry, but not for a first attempt', async () => {
+  const slow = Promise.withResolvers<void>()
+  behave(async (calls) => {
+    behave(serve)
+    const answers = serve(calls)
+    await slow.promise
+    return answers
+  })
+  const client = clusterClient({ cluster: `delayed-${clusters}`, member: 'm1' }, fake.caller)
+  const send = (more: Partial<ClientCall>) =>
+    client.call({
+      ...put('k'),
+      ...{ requestId: solo.mintId(), timeoutMs: 7000, minRevision: 0, named: true, ...more },
+    } as ClientCall)
+  const ahead = send({})
+  await vi.advanceTimersByTimeAsync(1)
+  const queued = [send({}), send({ retry: true })]
+  await vi.advanceTimersByTimeAsync(1)
+  fillWindow()
+  vi.setSystemTime(Date.now() + 10)
+  slow.resolve()
+  await vi.advanceTimersByTimeAsync(1000)
+  const answers = await Promise.all([ahead, ...queued])
+  expect(answers.map(({ reason }) => reason ?? '')).toEqual(['', '', 'tooLate'])
+})

@@ -1,0 +1,741 @@
+/** Sessions over members that are not there: the protocol, and what is refused. */
+import { readFileSync } from 'node:fs'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { quorate } from '../../../packages/grpc/src/generated/session.js'
+import { Vouching } from '../../../packages/grpc/src/vouch.ts'
+import { Code } from '../../../src/errors.ts'
+import * as convert from '../../../src/etcd/convert.ts'
+import {
+  SESSION_BUFFER_BYTES,
+  SESSION_CALLS,
+  SESSION_DRAIN_MS,
+  SESSION_LISTS,
+  SESSION_LOGINS,
+  SESSION_MESSAGE_BYTES,
+  SESSION_MS,
+  SESSION_STALL_MS,
+} from '../../../src/limits.ts'
+import { quorate as internal } from '../../../src/proto/generated/member.js'
+import { requestFromJSON } from '../../../src/proto/json/protojson.ts'
+import { encodeAnswers, Method, readClientMessage } from '../../../src/proto/session.ts'
+import { addressOf } from '../../../src/worker/http/caller.ts'
+import type { Answer, ClientCall, RequestContext } from '../../../src/worker/http/contract.ts'
+import { RequestHeaders } from '../../../src/worker/http/request-headers.ts'
+import { Trace } from '../../../src/worker/http/trace.ts'
+import { WAYS } from '../../../src/worker/session/methods.ts'
+import { Session } from '../../../src/worker/session/session.ts'
+import fc from '../../harness/fast-check.ts'
+import { etcd } from '../../proto/generated/etcd.js'
+import { type Env, FakeSocket, header, healthy } from '../fake.ts'
+import { TinyMember } from '../tiny.ts'
+
+const { ClientMessage, ServerMessage } = quorate.session
+const { Keepalives, Method: Member } = internal.member
+type ClientMessage = quorate.session.ClientMessage.$Properties
+
+/** A session, and what its client was sent. */
+class Fake {
+  readonly asked: ClientCall[] = []
+  /** The client address of each call. */
+  readonly addresses: (string | null)[] = []
+  readonly watch = new FakeSocket()
+  /** What the client has not taken of what it was sent. */
+  bufferedAmount = 0
+  closed: readonly [code: number, reason: string] | null = null
+  texts: string[] = []
+  readonly #sent: quorate.session.ServerMessage.$Properties[] = []
+  readonly #session: Session<Env>
+  lend: RequestContext<Env>['session']
+
+  constructor(
+    answer: (call: ClientCall) => Answer | Promise<Answer> = healthy,
+    { closed = false, env = {} as Env, socket = () => this.watch } = {},
+  ) {
+    const request = new Request('http://localhost:2379/v3/session')
+    const context: RequestContext<Env> = {
+      request: request as RequestContext<Env>['request'],
+      headers: new RequestHeaders(request.headers),
+      env,
+      ctx: undefined,
+      target: { cluster: 'default', member: null },
+      path: '/v3/session',
+      closed,
+      founds: false,
+      trace: new Trace(null),
+    }
+    const never = () => Promise.reject(new Error('not here'))
+    const ports = {
+      client: (_: unknown, { session, request }: RequestContext<Env>) => {
+        this.addresses.push(addressOf(request))
+        this.lend = session
+        return {
+          call: async (call: ClientCall) => {
+            this.asked.push(call)
+            return answer(call)
+          },
+        }
+      },
+      watch: async () => socket(),
+      create: never,
+      founder: () => ({ call: never }),
+      forget: () => {},
+    }
+    this.#session = new Session(
+      this,
+      context,
+      ports,
+      { token: null, verified: null },
+      null,
+      () => {},
+    )
+    this.#session.begin()
+  }
+
+  send(data: string | Uint8Array): void {
+    if (typeof data === 'string') this.texts.push(data)
+    else this.#sent.push(ServerMessage.decode(data))
+  }
+
+  close(code: number, reason: string): void {
+    this.closed = [code, reason]
+  }
+
+  /** As the client. */
+  say(message: ClientMessage): void {
+    this.#session.onMessage(ClientMessage.encode(message).finish())
+  }
+
+  bytes(data: string | Uint8Array): void {
+    this.#session.onMessage(data)
+  }
+
+  hangUp(): void {
+    this.#session.end()
+  }
+
+  get sent(): readonly quorate.session.ServerMessage.$Properties[] {
+    return this.#sent
+  }
+
+  get answers(): readonly quorate.session.Answer.$Properties[] {
+    return this.#sent.flatMap(({ answers }) => answers ?? [])
+  }
+
+  refusals(): string[] {
+    return this.answers.map(({ call, code, text }) => `${call}: ${code} ${text}`)
+  }
+}
+
+const put = (key: string) => requestFromJSON('PutRequest', json({ key: btoa(key) }))
+const range = (key: string) => requestFromJSON('RangeRequest', json({ key: btoa(key) }))
+const json = (value: unknown) => new TextEncoder().encode(JSON.stringify(value))
+
+beforeEach(() => {
+  vi.useFakeTimers()
+})
+afterEach(() => {
+  vi.useRealTimers()
+})
+const soon = () => vi.advanceTimersByTimeAsync(1)
+
+describe('the protocol', () => {
+  it('has a number for each call of etcd, and the code has the same', () => {
+    const ours = { METHOD_UNSPECIFIED: 0, ...Method }
+    expect(ours).toEqual(
+      Object.fromEntries(
+        Object.entries(quorate.session.Method).filter(([name]) => /^[A-Z_]+$/.test(name)),
+      ),
+    )
+    expect([...WAYS.keys()].sort((a, b) => a - b)).toEqual(Object.values(Method))
+  })
+
+  it('is on its page: every method with its number', () => {
+    const page = readFileSync('docs/session.md', 'utf8')
+    for (const [name, number] of Object.entries(Method))
+      expect(page).toMatch(new RegExp(`\\| ${number} +\\| \`${name}\``))
+  })
+
+  it('reads what generated code writes, whatever it is', () => {
+    const u32 = fc.nat(2 ** 32 - 1)
+    const bytes = fc.uint8Array({ maxLength: 300 })
+    const call = fc.record({
+      id: u32,
+      method: fc.nat(99),
+      request: bytes,
+      requestId: bytes,
+      timeoutMs: u32,
+      minRevision: fc.nat(2 ** 53 - 1),
+      requireLeader: fc.boolean(),
+      login: u32,
+      told: bytes,
+      json: fc.boolean(),
+      ageMs: u32,
+    })
+    const message = fc.record({
+      hello: fc.record({ version: u32, window: u32 }),
+      logins: fc.array(fc.record({ login: u32, token: fc.string({ unit: 'grapheme' }) })),
+      calls: fc.array(call),
+      requests: fc.array(fc.record({ call: u32, request: bytes, last: fc.boolean() })),
+      taken: fc.array(fc.record({ call: u32, bytes: u32 })),
+      cancels: fc.array(u32),
+    })
+    fc.assert(
+      fc.property(message, (sent) => {
+        const read = { hello: {}, logins: [], calls: [], requests: [], taken: [], cancels: [] } as {
+          [K in keyof typeof sent]: unknown[] | object
+        }
+        const list = (name: 'logins' | 'calls' | 'requests' | 'taken' | 'cancels'): unknown[] =>
+          read[name] as unknown[]
+        readClientMessage(ClientMessage.encode(sent).finish(), {
+          hello: (version, window) => {
+            read.hello = { version, window }
+          },
+          login: (login, token) => list('logins').push({ login, token }),
+          call: (one) => list('calls').push({ ...one }),
+          request: (of, request, last) => list('requests').push({ call: of, request, last }),
+          taken: (of, n) => list('taken').push({ call: of, bytes: n }),
+          cancel: (one) => list('cancels').push(one),
+          isOver: false,
+        })
+        const plain = (value: unknown): unknown =>
+          JSON.parse(JSON.stringify(value, (_, v) => (v instanceof Uint8Array ? [...v] : v)))
+        expect(plain(read)).toEqual(plain(sent))
+      }),
+    )
+  })
+
+  it('writes what generated code reads', () => {
+    const answer = fc.record({
+      call: fc.nat(2 ** 32 - 1),
+      message: fc.uint8Array({ maxLength: 300 }),
+      partial: fc.boolean(),
+      more: fc.boolean(),
+      code: fc.integer({ min: 1, max: 16 }),
+      text: fc.string({ unit: 'grapheme' }),
+      unknown: fc.boolean(),
+      timing: fc.string({ unit: 'grapheme' }),
+    })
+    fc.assert(
+      fc.property(fc.array(answer), (sent) => {
+        const { answers } = ServerMessage.decode(encodeAnswers(sent, 0))
+        expect(
+          answers.map(({ call, message, partial, more, code, text, unknown, timing }) => {
+            const flags = { partial, more, unknown }
+            return { call, message: [...(message ?? [])], ...flags, code, text, timing }
+          }),
+        ).toEqual(sent.map((a) => ({ ...a, message: [...a.message] })))
+      }),
+    )
+  })
+
+  it('takes bytes that are torn anywhere for the end of the session, and not for a call', async () => {
+    const whole = ClientMessage.encode({
+      logins: [{ login: 1, token: 'abc' }],
+      calls: [{ id: 1, method: Method.KV_PUT, request: put('a'), requestId: new Uint8Array(16) }],
+      requests: [{ call: 9, request: put('a') }],
+    }).finish()
+    for (let length = 1; length < whole.length; length++) {
+      const session = new Fake()
+      session.bytes(whole.slice(0, length))
+      await soon()
+      // A message that ends between two of its parts is a shorter one.
+      if (session.closed === null) expect(session.asked.length).toBeLessThanOrEqual(1)
+      else expect(session.closed).toEqual([1002, 'quorate: these bytes are no ClientMessage'])
+      session.hangUp()
+    }
+  })
+})
+
+describe('calls', () => {
+  it('of one message are asked together, and answered in one message', async () => {
+    const session = new Fake()
+    session.say({
+      calls: Array.from({ length: 50 }, (_, i) => ({
+        id: i + 1,
+        method: i % 2 ? Method.KV_PUT : Method.KV_RANGE,
+        request: i % 2 ? put('a') : range('a'),
+      })),
+    })
+    await soon()
+    expect(session.asked).toHaveLength(50)
+    expect(session.sent).toHaveLength(2)
+    expect(session.sent[0]?.welcome).toMatchObject({
+      version: 1,
+      maxCalls: SESSION_CALLS,
+      maxMessageBytes: SESSION_MESSAGE_BYTES,
+    })
+    expect(session.answers.map(({ call }) => call)).toEqual(
+      Array.from({ length: 50 }, (_, i) => i + 1),
+    )
+  })
+
+  it('say what headers say by HTTP', async () => {
+    const session = new Fake()
+    const requestId = new Uint8Array(16).fill(7)
+    session.say({
+      logins: [{ login: 4, token: 'Bearer abcdefghijklmnop.3' }],
+      calls: [
+        {
+          id: 1,
+          method: Method.KV_PUT,
+          request: put('a'),
+          requestId,
+          timeoutMs: 300,
+          minRevision: 9,
+          requireLeader: true,
+          login: 4,
+        },
+        { id: 2, method: Method.KV_PUT, request: put('a') },
+      ],
+    })
+    await soon()
+    expect(session.asked[1]).toMatchObject({
+      requestId,
+      named: true,
+      timeoutMs: 300,
+      minRevision: 9,
+      requireLeader: true,
+      token: 'abcdefghijklmnop.3',
+    })
+    expect(session.asked[0]).not.toHaveProperty('named')
+    expect(session.asked[0]).not.toHaveProperty('token')
+  })
+
+  it('are refused where they are none, and the others are answered', async () => {
+    const session = new Fake()
+    session.say({
+      calls: [
+        { id: 1, method: 999 as number },
+        { id: 2, method: Method.KV_PUT, request: put('') },
+        { id: 3, method: Method.KV_PUT, request: put('a'), requestId: new Uint8Array(15) },
+        { id: 4, method: Method.KV_PUT, request: put('a'), login: 8 },
+        { id: 5, method: Method.KV_PUT, request: Uint8Array.of(10, 200) },
+        { id: 6, method: Method.AUTH_ROLE_ADD, request: Uint8Array.of(10, 1, 0xff) },
+        { id: 7, method: Method.KV_PUT, request: put('a') },
+      ],
+    })
+    await soon()
+    expect(session.refusals().sort()).toEqual([
+      '1: 12 quorate: no method 999',
+      '2: 3 etcdserver: key is not provided',
+      '3: 3 quorate: request_id must be 16 random bytes',
+      '4: 16 etcdserver: invalid auth token',
+      '5: 13 proto: cannot parse invalid wire-format data',
+      '6: 13 proto: string field contains invalid UTF-8',
+      '7: 0 ',
+    ])
+  })
+
+  it('are answered once: a cancelled one by code 1, whatever its member says then', async () => {
+    const { promise, resolve } = Promise.withResolvers<Answer>()
+    const session = new Fake(() => promise)
+    session.say({ calls: [{ id: 1, method: Method.KV_PUT, request: put('a') }] })
+    session.say({ cancels: [1, 1, 7] })
+    await soon()
+    resolve({ body: convert.encodePutResponse(header, { kind: 'put', prevKv: null }) })
+    await soon()
+    expect(session.refusals()).toEqual(['1: 1 context canceled'])
+  })
+
+  it('that have got a lock keep it, if they are cancelled when the answer has left', async () => {
+    const member = new TinyMember()
+    const session = new Fake(member.answer)
+    const request = requestFromJSON('LockRequest', json({ name: btoa('l'), lease: 1 }))
+    session.say({ calls: [{ id: 1, method: Method.LOCK_LOCK, request }] })
+    await soon()
+    session.say({ cancels: [1] })
+    await soon()
+    expect(session.refusals()).toEqual(['1: 0 '])
+    expect(member.order).toEqual(['l/1'])
+  })
+
+  it('in JSON are answered in JSON, with where their time went', async () => {
+    const session = new Fake()
+    const ask = (id: number, json: string, method: number = Method.KV_PUT) =>
+      session.say({ calls: [{ id, method, request: Buffer.from(json), json: true }] })
+    ask(1, '{"key":"YQ=="}')
+    ask(2, '{"key":')
+    ask(3, '{}')
+    ask(4, '{}', Method.WATCH_WATCH)
+    await soon()
+    const [done, ...refused] = session.answers.toSorted((a, b) => (a.call ?? 0) - (b.call ?? 0))
+    expect(JSON.parse(String(Buffer.from(done?.message ?? [])))).toHaveProperty('header')
+    expect(done?.timing).toMatch(/^trace;desc=\w{32}/)
+    expect(refused.map(({ code, text }) => [code, text])).toEqual([
+      [3, 'unexpected EOF'],
+      [3, 'etcdserver: key is not provided'],
+      [12, 'quorate: this method has no JSON in a session'],
+    ])
+    expect(refused.map(({ timing }) => /^trace;desc=\w{32}$/.test(timing ?? ''))).toEqual([
+      true,
+      true,
+      true,
+    ])
+  })
+
+  it('whose outcome is unknown say so', async () => {
+    const session = new Fake(() => ({
+      code: Code.Unavailable,
+      message: 'etcdserver: request timed out',
+      unknown: true,
+    }))
+    session.say({ calls: [{ id: 1, method: Method.KV_PUT, request: put('a') }] })
+    await soon()
+    expect(session.answers).toMatchObject([{ call: 1, code: 14, unknown: true }])
+  })
+})
+
+describe('keepalives', () => {
+  const alive = (ID: number) => requestFromJSON('LeaseKeepAliveRequest', json({ ID }))
+  const say = (session: Fake, ids: readonly number[]) => {
+    session.say({
+      calls: [{ id: 1, method: Method.LEASE_LEASE_KEEP_ALIVE }],
+      requests: ids.map((id) => ({ call: 1, request: alive(id) })),
+    })
+  }
+  const renewed = (session: Fake) =>
+    session.answers.map(({ code, message }) => code || decodeKeepAlive(message))
+  const decodeKeepAlive = (message?: Uint8Array | null) =>
+    Number(etcd.LeaseKeepAliveResponse.decode(message ?? new Uint8Array(0)).ID)
+
+  it('of one message are asked together, and answered in one message', async () => {
+    const session = new Fake((call) => {
+      if (call.method !== Member.LEASE_KEEP_ALIVES) return healthy(call)
+      const { messages } = Keepalives.decode(call.body)
+      const bodies = messages.map(
+        (body) => healthy({ ...call, method: Member.LEASE_KEEP_ALIVE, body }).body,
+      )
+      return { body: Keepalives.encode({ messages: bodies as Uint8Array[] }).finish() }
+    })
+    say(session, [7, 8, 9])
+    await soon()
+    expect(session.asked).toHaveLength(1)
+    expect(renewed(session)).toEqual([7, 8, 9])
+    expect(session.sent.at(-1)?.answers).toHaveLength(3)
+  })
+
+  it('all get a response when many of them wait for the window', async () => {
+    const session = new Fake((call) =>
+      call.method === Member.LEASE_KEEP_ALIVES ? { code: Code.Unimplemented } : healthy(call),
+    )
+    const ids = Array.from({ length: 50 }, (_, i) => i + 1)
+    session.say({ hello: { version: 1, window: 100 } })
+    say(session, ids)
+    for (const _ of ids) {
+      await soon()
+      session.say({ taken: [{ call: 1, bytes: 100 }] })
+    }
+    expect(renewed(session)).toEqual(ids)
+  })
+
+  it('are all renewed when a client sends 25,000 at once', async () => {
+    const session = new Fake(({ body }) => ({ body }))
+    say(
+      session,
+      Array.from({ length: 25_000 }, (_, i) => i + 1),
+    )
+    await soon()
+    expect(session.answers.filter(({ code }) => !code)).toHaveLength(25_000)
+  })
+
+  it('end their own stream when handling them throws', async () => {
+    const torn = Uint8Array.of(0x0a, 0x7f)
+    const session = new Fake((call) =>
+      call.method === Member.LEASE_KEEP_ALIVES ? { body: torn } : healthy(call),
+    )
+    say(session, [7, 8])
+    await soon()
+    expect(session.refusals()).toEqual(['1: 13 quorate: internal error'])
+    expect(session.closed).toBeNull()
+  })
+
+  it('are asked one by one where one is refused, or the member knows no better', async () => {
+    for (const code of [Code.PermissionDenied, Code.Unimplemented]) {
+      const session = new Fake((call) => {
+        if (call.method === Member.LEASE_KEEP_ALIVES) return { code, message: 'not all' }
+        if (code === Code.PermissionDenied && convert.decodeLeaseKeepAlive(call.body) === 9n)
+          return { code, message: 'not this one' }
+        return healthy(call)
+      })
+      say(session, [7, 8, 9])
+      await soon()
+      expect(renewed(session)).toEqual([7, 8, code === Code.PermissionDenied ? code : 9])
+    }
+  })
+})
+
+describe('watches', () => {
+  const open = async (...request: number[]) => {
+    const session = new Fake()
+    const call = { id: 1, method: Method.WATCH_WATCH, request: Uint8Array.from(request) }
+    session.say({ calls: [call] })
+    await soon()
+    return session
+  }
+
+  it.each([
+    ['a repeated key', [0x0a, 6, 0x0a, 1, 0x62, 0x0a, 1, 0x61], {}],
+    ['a cancel before the create', [0x12, 0, 0x0a, 3, 0x0a, 1, 0x61], {}],
+    ['a known field of another wire type', [0x0a, 5, 0x08, 1, 0x0a, 1, 0x61], {}],
+    [
+      'split filters',
+      [0x0a, 7, 0x28, 0, 0x0a, 1, 0x61, 0x28, 1],
+      { filters: ['NOPUT', 'NODELETE'] },
+    ],
+  ])('accept a request with %s', async (_, request, rest) => {
+    const session = await open(...request)
+    expect(session.watch.sent).toEqual([
+      JSON.stringify({ create_request: { key: 'YQ==', ...rest } }),
+    ])
+  })
+
+  it.each(['{"error":', '{"result":{"events":7}}'])(
+    'end alone when the member sends %s',
+    async (line) => {
+      const session = await open(0x0a, 3, 0x0a, 1, 0x61)
+      session.watch.say(line)
+      await soon()
+      expect(session.answers.map(({ code }) => Boolean(code))).toEqual([true])
+      expect([session.watch.closed, session.closed]).toEqual([true, null])
+    },
+  )
+})
+
+describe('limits', () => {
+  it('SESSION_CALLS: as many are open, the next is refused; one message of more ends the session', async () => {
+    const session = new Fake(() => new Promise(() => {}))
+    const calls = (from: number, n: number) =>
+      Array.from({ length: n }, (_, i) => ({
+        id: from + i,
+        method: Method.KV_RANGE,
+        request: range('a'),
+      }))
+    session.say({ calls: calls(1, SESSION_CALLS) })
+    await soon()
+    expect(session.refusals()).toEqual([])
+    session.say({ calls: calls(SESSION_CALLS + 1, 1) })
+    await soon()
+    expect(session.refusals()).toEqual([
+      `${SESSION_CALLS + 1}: 14 quorate: too many requests: retry later`,
+    ])
+    session.say({ cancels: [5], calls: [] })
+    session.say({ calls: calls(SESSION_CALLS + 2, 1) })
+    await soon()
+    expect(session.refusals().slice(1)).toEqual(['5: 1 context canceled'])
+    const other = new Fake()
+    other.say({ calls: calls(1, SESSION_CALLS + 1) })
+    expect(other.closed?.[0]).toBe(1002)
+  })
+
+  it('SESSION_MESSAGE_BYTES: a message of so many is read, a longer one is not', async () => {
+    const large = (bytes: number) => {
+      // Field 15 is unknown, and skipped.
+      const message = new Uint8Array(bytes)
+      const length = bytes - 5
+      message.set([122, (length & 127) | 128, ((length >> 7) & 127) | 128])
+      message.set([((length >> 14) & 127) | 128, length >> 21], 3)
+      return message
+    }
+    const session = new Fake()
+    session.bytes(large(SESSION_MESSAGE_BYTES))
+    expect(session.closed).toBeNull()
+    session.bytes(large(SESSION_MESSAGE_BYTES + 1))
+    expect(session.closed?.[0]).toBe(1009)
+  })
+
+  it('SESSION_LOGINS: so many tokens have names, one more ends the session', () => {
+    const session = new Fake()
+    const logins = Array.from({ length: SESSION_LOGINS }, (_, login) => ({ login, token: '' }))
+    session.say({ logins })
+    session.say({ logins })
+    expect(session.closed).toBeNull()
+    session.say({ logins: [{ login: SESSION_LOGINS, token: '' }] })
+    expect(session.closed?.[0]).toBe(1002)
+  })
+
+  it('an id twice, none, or a text end the session', () => {
+    for (const calls of [
+      [{ id: 0 }],
+      [
+        { id: 1, method: 1 },
+        { id: 1, method: 1 },
+      ],
+    ]) {
+      const session = new Fake(() => new Promise(() => {}))
+      session.say({ calls })
+      expect(session.closed?.[0]).toBe(1002)
+    }
+    const session = new Fake()
+    session.bytes('ping')
+    expect([session.texts, session.closed]).toEqual([['pong'], null])
+    session.bytes('{}')
+    expect(session.closed?.[0]).toBe(1002)
+  })
+
+  it('a client that takes nothing is waited for, and cut off after SESSION_STALL_MS', async () => {
+    const session = new Fake()
+    session.say({ calls: [{ id: 1, method: Method.WATCH_WATCH, request: watchRequest('a') }] })
+    await soon()
+    session.bufferedAmount = SESSION_BUFFER_BYTES + 1
+    session.watch.say('{"result":{"watch_id":"1","created":true}}')
+    await soon()
+    expect(session.answers).toEqual([])
+    session.bufferedAmount = 0
+    await vi.advanceTimersByTimeAsync(100)
+    expect(session.answers).toHaveLength(1)
+    session.bufferedAmount = SESSION_BUFFER_BYTES + 1
+    session.watch.say('{"result":{"watch_id":"1"}}')
+    await vi.advanceTimersByTimeAsync(SESSION_STALL_MS - 100)
+    expect(session.closed).toBeNull()
+    await vi.advanceTimersByTimeAsync(200)
+    expect(session.closed?.[0]).toBe(1001)
+    expect(session.watch.closed).toBe(true)
+  })
+})
+
+const watchRequest = (key: string) =>
+  requestFromJSON('WatchRequest', json({ create_request: { key: btoa(key) } }))
+
+describe('the end', () => {
+  it.each([
+    ['for long', (_: Fake) => vi.advanceTimersByTimeAsync(SESSION_MS + 100)],
+    [
+      'for very many lists',
+      async (session: Fake) => {
+        for (let i = 0; i < SESSION_LISTS; i++) session.lend?.onList()
+      },
+    ],
+  ])('open %s: it is drained, and then closed', async (_, age) => {
+    let answered: (answer: Answer) => void = () => {}
+    const session = new Fake(
+      () =>
+        new Promise((resolve) => {
+          answered = resolve
+        }),
+    )
+    session.say({ calls: [{ id: 1, method: Method.KV_PUT, request: put('a') }] })
+    await soon()
+    await age(session)
+    expect(session.sent.at(-1)?.drain).toMatchObject({ ms: SESSION_DRAIN_MS })
+    session.say({ calls: [{ id: 2, method: Method.KV_PUT, request: put('a') }] })
+    await soon()
+    expect(session.refusals()).toEqual(['2: 14 quorate: this session ends: begin another'])
+    answered({ body: Uint8Array.of(10, 0) })
+    await soon()
+    expect(session.answers[1]).toMatchObject({ call: 1, code: 0 })
+    expect(session.closed).toBeNull()
+    await vi.advanceTimersByTimeAsync(SESSION_DRAIN_MS + 100)
+    expect(session.closed?.[0]).toBe(1001)
+    expect(vi.getTimerCount()).toBe(0)
+  })
+
+  it('is no answer to a watch: its client goes on in the next session', async () => {
+    const session = new Fake()
+    session.say({ calls: [{ id: 1, method: Method.WATCH_WATCH, request: watchRequest('a') }] })
+    await vi.advanceTimersByTimeAsync(SESSION_MS + SESSION_DRAIN_MS + 200)
+    expect(session.closed?.[0]).toBe(1001)
+    expect(session.watch.closed).toBe(true)
+    expect(session.answers).toEqual([])
+  })
+
+  describe.each([
+    ['LockRequest', Method.LOCK_LOCK],
+    ['CampaignRequest', Method.ELECTION_CAMPAIGN],
+  ] as const)('while a %s waits', (request, method) => {
+    const waiting = (member: TinyMember, lease: number) => {
+      const session = new Fake(member.answer, { socket: member.socket })
+      const message = requestFromJSON(request, json({ name: btoa('l'), lease }))
+      session.say({ calls: [{ id: 1, method, request: message }] })
+      return session
+    }
+
+    it('comes after a drain: who asks again in another session has its place still', async () => {
+      const member = new TinyMember()
+      member.put('l/1')
+      const old = waiting(member, 2)
+      await vi.advanceTimersByTimeAsync(SESSION_MS + SESSION_DRAIN_MS + 200)
+      expect(old.closed?.[0]).toBe(1001)
+      member.put('l/3')
+      expect(member.order).toEqual(['l/1', 'l/2', 'l/3'])
+      const next = waiting(member, 2)
+      await soon()
+      member.drop('l/1')
+      await soon()
+      expect(next.answers).toMatchObject([{ call: 1, code: 0 }])
+    })
+
+    it('comes after a drain: a lease that the edge has granted is of use to nobody', async () => {
+      const member = new TinyMember()
+      member.put('l/1')
+      waiting(member, 0)
+      await vi.advanceTimersByTimeAsync(SESSION_MS + SESSION_DRAIN_MS + 200)
+      expect(member.order).toEqual(['l/1'])
+    })
+
+    it.each([
+      ['cancels', (session: Fake) => session.say({ cancels: [1] })],
+      ['hangs up', (session: Fake) => session.hangUp()],
+    ])('comes later: who %s before makes room at once', async (_, leave) => {
+      const member = new TinyMember()
+      member.put('l/1')
+      const session = waiting(member, 2)
+      await vi.advanceTimersByTimeAsync(SESSION_MS + 100)
+      expect(member.order).toEqual(['l/1', 'l/2'])
+      leave(session)
+      await soon()
+      expect(member.order).toEqual(['l/1'])
+    })
+  })
+
+  it('of a client that is gone ends its watches, and leaves no timer', async () => {
+    const session = new Fake()
+    session.say({
+      calls: [{ id: 1, method: Method.WATCH_WATCH, request: watchRequest('a'), timeoutMs: 9000 }],
+    })
+    await soon()
+    expect(session.watch.sent).toEqual(['{"create_request":{"key":"YQ=="}}'])
+    session.hangUp()
+    expect(session.watch.closed).toBe(true)
+    expect(vi.getTimerCount()).toBe(0)
+  })
+})
+
+describe('assertions of a Node port', () => {
+  const SECRET = 's'.repeat(32)
+  const env = { QUORATE_GRPC_SECRET: SECRET }
+  const call = (id: number, login: number) => ({
+    id,
+    login,
+    method: Method.KV_RANGE,
+    request: range('a'),
+  })
+  /** Signatures are verified outside the fake clock. */
+  async function answered(fake: Fake, count: number): Promise<void> {
+    while (fake.answers.length < count) await vi.advanceTimersByTimeAsync(0)
+  }
+
+  it('give each call the address of its login, unless they are forged', async () => {
+    const fake = new Fake(healthy, { env })
+    for (const [i, secret] of [SECRET, 't'.repeat(32)].entries()) {
+      const client = new Vouching(secret).address('192.0.2.1')
+      fake.say({ logins: [{ login: 1, client }], calls: [call(i + 1, 1)] })
+      await answered(fake, i + 1)
+    }
+    expect(fake.addresses).toEqual(['192.0.2.1', null])
+  })
+
+  it('start no call for a certificate after their expiry, and end none that is running', async () => {
+    const fake = new Fake(healthy, { env })
+    fake.say({
+      logins: [{ login: 1, token: new Vouching(SECRET).token('ann') }],
+      calls: [call(1, 1)],
+    })
+    await answered(fake, 1)
+    expect(fake.asked[0]?.verified).toMatchObject({ user: 'ann' })
+    expect(fake.asked[0]?.verified?.expires).toBeUndefined()
+    await vi.advanceTimersByTimeAsync(601_000)
+    fake.say({ calls: [call(2, 1)] })
+    await answered(fake, 2)
+    expect(fake.refusals()[1]).toBe('2: 16 etcdserver: invalid auth token')
+  })
+})
