@@ -1,8 +1,16 @@
-/** etcd's own programs, built by Go where nobody has them: once, into the user's cache. */
-import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+/** etcd's own programs. Go builds them from the published modules, once, into the user's cache. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 
 export const VERSION = 'v3.7.3'
 
@@ -10,11 +18,40 @@ export function cacheDir(): string {
   return join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), `quorate-etcd-${VERSION}`)
 }
 
-/** The program's path. `main`: its source, where the package itself is none. */
+const ETCD_MAIN = `package main
+
+import (
+	"os"
+
+	"go.etcd.io/etcd/server/v3/etcdmain"
+)
+
+func main() { etcdmain.Main(os.Args) }
+`
+
+/**
+ * The path of one of etcd's programs. `ETCD` may name the etcd binary or its directory; a program
+ * that is not there is built. Throws if that needs Go and Go is missing.
+ */
+export function etcdProgram(name: 'etcd' | 'etcdctl' | 'etcdutl'): string {
+  const given = process.env.ETCD
+  if (given) {
+    const etcd = statSync(given).isDirectory() ? join(given, 'etcd') : given
+    const file = name === 'etcd' ? etcd : join(dirname(etcd), name)
+    if (name === 'etcd' || existsSync(file)) return file
+  }
+  return name === 'etcd'
+    ? build(name, 'go.etcd.io/etcd/server/v3', ETCD_MAIN)
+    : build(name, `go.etcd.io/etcd/${name}/v3`)
+}
+
+/** Builds a Go program unless it is cached, and returns its path. `main`: the source of a library's caller. */
 export function build(name: string, goPackage: string, main: string | null = null): string {
   const dir = cacheDir()
   const file = join(dir, name)
   if (existsSync(file)) return file
+  if (spawnSync('go', ['version']).status !== 0)
+    throw new Error(`cannot build ${name} without Go. Install it from https://go.dev/dl/`)
   process.stderr.write(`building ${name} ${VERSION} ...\n`)
   mkdirSync(dir, { recursive: true })
   const source = mkdtempSync(join(tmpdir(), 'quorate-etcd-build-'))
@@ -24,8 +61,10 @@ export function build(name: string, goPackage: string, main: string | null = nul
     execFileSync('go', args, { cwd: source, stdio: ['ignore', 'ignore', 'inherit'] })
   go('get', `${goPackage}@${VERSION}`)
   if (main !== null) go('mod', 'tidy')
-  go('build', '-o', `${file}.new`, main === null ? goPackage : '.')
-  renameSync(`${file}.new`, file)
+  // Another test process may be building the same program.
+  const partial = `${file}.${process.pid}`
+  go('build', '-o', partial, main === null ? goPackage : '.')
+  renameSync(partial, file)
   rmSync(source, { recursive: true, force: true })
   return file
 }
