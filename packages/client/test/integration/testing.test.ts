@@ -104,7 +104,7 @@ test.each([
   // The terminal tells all that was started in it.
   ['is ended by Ctrl-C', "process.kill(0, 'SIGINT')"],
 ])('the server is gone when the test run %s', async (_, end) => {
-  const script = `import { testCluster } from '../cluster/packages/client/src/testing/index.ts'
+  const script = `import { testCluster } from './packages/client/src/testing/index.ts'
 const cluster = await testCluster({ members: 1 })
 process.stdout.write(cluster.url, () => { ${end} })`
   const node = [
