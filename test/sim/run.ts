@@ -6,11 +6,15 @@
  * out what is committed: --every 2. --jobs divides the seeds, or the bugs, among so many processes.
  * The last line is "N passed, N failed".
  */
+import { enableCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
 import { BUGS, bugNamed } from './bugs.ts'
 import type { Figures } from './figures.ts'
 import { runJobs } from './jobs.ts'
 import { mutateSource } from './mutate.ts'
+
+// Each planted bug runs in a new process, which would otherwise compile all of src/ again.
+enableCompileCache()
 
 const { values } = parseArgs({
   options: {
