@@ -55,12 +55,18 @@ export const KINDS: readonly Kind[] = [
   { name: 'cut off', victims: 1, weight: 3, harm: (world) => weather(world, { isCut: true }) },
   { name: 'cut one way', victims: 1, weight: 3, harm: oneWay },
   { name: 'slow wire', victims: 1, weight: 3, harm: slow },
-  { name: 'lossy wire', victims: 1, weight: 3, harm: (world) => weather(world, { loss: 0.2 }) },
+  { name: 'lossy wire', victims: 1, weight: 3, harm: lossy },
   { name: 'replace one', victims: 1, weight: 1, harm: replace, isLoss: true },
   { name: CLOCK_AHEAD, victims: 1, weight: 1, harm: (world) => clock(world, 1), needsShim: true },
   { name: 'clock back', victims: 1, weight: 1, harm: (world) => clock(world, -1), needsShim: true },
   { name: 'disk full', victims: 1, weight: 2, harm: fullDisk, needsShim: true },
 ]
+
+function lossy(world: World): Promise<void> {
+  // A stream of its own: the number of packets varies, and must not shift the fault's other draws.
+  const packets = new Prng(BigInt(world.prng.u32()), 'packets')
+  return weather(world, { isLost: () => packets.chance(0.2) })
+}
 
 async function kill({ victims, prng }: World): Promise<void> {
   await Promise.all(

@@ -3,7 +3,6 @@
  * under load; then they are held to what their clients saw. The last line is "N passed, N failed".
  */
 import { execFileSync } from 'node:child_process'
-import { randomInt } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,7 +18,7 @@ import { tableOf } from './table.ts'
 const HELP = `npm run chaos -- [options]
   --faults N     so many faults; without it 200, or as many as there is time for
   --minutes N    for so long; a run that is interrupted shows the table of its whole rounds
-  --seed N       draws the faults and the load; without it by chance
+  --seed N       the seed of the faults and the load (default 1)
   --only KIND    these kinds of faults alone, as the table names them: --only 'kill all,disk full'
   --etcd DIR     then the same with etcd's binaries, etcd and etcdutl, in this directory
 `
@@ -28,7 +27,7 @@ const { values } = parseArgs({
   options: {
     faults: { type: 'string' },
     minutes: { type: 'string' },
-    seed: { type: 'string', default: String(randomInt(2 ** 32)) },
+    seed: { type: 'string', default: '1' },
     only: { type: 'string' },
     etcd: { type: 'string' },
     help: { type: 'boolean', short: 'h' },

@@ -15,7 +15,8 @@ export function buildQuorate(dir: string): Program {
   symlinkSync(join(root, 'node_modules'), join(dir, 'node_modules'))
   const command = [process.execPath, join(dir, 'dev/etcd.js')]
   const restore = (file: string) => ['--initial-snapshot', file]
-  return { name: 'quorate', command, hasShim: buildShim(dir), restore }
+  buildShim(dir)
+  return { name: 'quorate', command, hasShim: true, restore }
 }
 
 export function findEtcd(from: string): Program {
@@ -32,17 +33,14 @@ export function findEtcd(from: string): Program {
 }
 
 /** Has workerd run with shim.c. */
-function buildShim(dir: string): boolean {
+function buildShim(dir: string): void {
   const guard = join(dir, 'dev/guard.sh')
   const file = join(dir, 'shim.so')
   const source = join(root, 'test/chaos/shim.c')
   const { error, status } = spawnSync('cc', ['-shared', '-fPIC', '-O2', '-o', file, source])
-  if (error !== undefined || status !== 0) {
-    console.log('left out: clocks that jump and full disks, since cc does not run here')
-    return false
-  }
+  if (error !== undefined || status !== 0)
+    throw new Error('npm run chaos needs a C compiler (cc) to fake clock jumps and full disks')
   const [first = '', ...rest] = readFileSync(guard, 'utf8').split('\n')
   const load = `export LD_PRELOAD=${file} SHIM="$(dirname "$PWD").shim"`
   writeFileSync(guard, [first, load, ...rest].join('\n'))
-  return true
 }

@@ -13,8 +13,8 @@ export interface Weather {
   readonly isCut?: boolean
   /** Everything takes so much longer, in milliseconds. */
   readonly delay?: number
-  /** How often something is lost, and has to be sent again. */
-  readonly loss?: number
+  /** Decides whether a packet is lost and has to be sent again. */
+  readonly isLost?: () => boolean
 }
 
 /** What TCP waits at least before it sends again. */
@@ -94,9 +94,9 @@ export class Wire {
 
   async #pass(pair: string): Promise<void> {
     while (this.#weather.get(pair)?.isCut) await this.#changed.promise
-    const { delay = 0, loss = 0 } = this.#weather.get(pair) ?? {}
+    const { delay = 0, isLost } = this.#weather.get(pair) ?? {}
     if (delay > 0) await sleep(delay)
-    for (let wait = AGAIN_MS; Math.random() < loss; wait *= 2) await sleep(wait)
+    for (let wait = AGAIN_MS; isLost?.(); wait *= 2) await sleep(wait)
   }
 
   /** Whose process has the other end of a connection: Linux knows. */
