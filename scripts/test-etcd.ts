@@ -1,38 +1,26 @@
 /**
- * `npm run test:etcd`: a real etcd 3.7.3 as judge. `ETCD` is its binary or the directory that has
+ * `npm run test:etcd [-- --seed N]`: compares Quorate with a real etcd 3.7.3. `ETCD` is its binary or the directory that has
  * it; without it, Go builds one (a minute, once). What was recorded of it is asked again, then
  * random calls go to both, those of auth apart.
  */
-import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { makeCertificates } from '../test/clients/certificate-steps.ts'
-import { build, cacheDir, VERSION } from '../test/etcd/build.ts'
+import { build, cacheDir, etcdProgram, VERSION } from '../test/etcd/build.ts'
 import { Servers } from '../test/etcd/servers.ts'
 
-const MAIN = `package main
-
-import (
-	"os"
-
-	"go.etcd.io/etcd/server/v3/etcdmain"
-)
-
-func main() { etcdmain.Main(os.Args) }
-`
-
-const binary = findEtcd() ?? buildEtcd()
+const { seed } = parseArgs({ options: { seed: { type: 'string', default: '1' } } }).values
+const binary = etcdProgram('etcd')
+const version = execFileSync(binary, ['--version'], { encoding: 'utf8' })
+if (!version.includes(VERSION.slice(1)))
+  console.log(`ETCD is not ${VERSION}: ${version.split('\n')[0]}`)
 const work = mkdtempSync(join(tmpdir(), 'quorate-test-etcd-'))
+// Every comparison starts a new Quorate; they share one bundle.
+process.env.QUORATE_TEST_BUNDLES = work
 const servers = new Servers(binary)
 let passed = 0
 let failed = 0
@@ -42,23 +30,39 @@ try {
     [],
     { ETCD: etcd, QUORATE: quorate },
   ])
-  await judge('random', (etcd, quorate) => ['test/etcd/random.ts', [etcd, quorate], {}])
-  await judge('oddities', (etcd, quorate) => ['test/etcd/oddities.ts', [etcd, quorate], {}])
-  await judge('locks', (etcd, quorate) => ['test/etcd/locks.ts', [etcd, quorate], {}])
-  await judge('watches', (etcd, quorate) => ['test/etcd/watches.ts', [etcd, quorate], {}])
-  await judge('auth', (etcd, quorate) => ['test/etcd/auth.ts', [etcd, quorate], {}])
+  await judge('random', (etcd, quorate) => [
+    'test/etcd/random.ts',
+    [etcd, quorate, '--seed', seed],
+    {},
+  ])
+  await judge('oddities', (etcd, quorate) => [
+    'test/etcd/oddities.ts',
+    [etcd, quorate, '--seed', seed],
+    {},
+  ])
+  await judge('locks', (etcd, quorate) => [
+    'test/etcd/locks.ts',
+    [etcd, quorate, '--seed', seed],
+    {},
+  ])
+  await judge('watches', (etcd, quorate) => [
+    'test/etcd/watches.ts',
+    [etcd, quorate, '--seed', seed],
+    {},
+  ])
+  await judge('auth', (etcd, quorate) => ['test/etcd/auth.ts', [etcd, quorate, '--seed', seed], {}])
   await judge('alarms', (etcd, quorate) => ['test/etcd/alarms.ts', [etcd, quorate], {}])
   await judge('headers', (etcd, quorate) => ['test/etcd/headers.ts', [etcd, quorate], {}])
   await judge('metrics', (etcd, quorate) => ['test/etcd/metrics.ts', [etcd, quorate], {}])
   await judge('etcdctl', (etcd, quorate) => [
     'test/clients/etcdctl.ts',
-    [tool('etcdctl'), etcd, quorate],
+    [etcdProgram('etcdctl'), etcd, quorate],
     {},
   ])
   await judgeCertificates()
   await judge('quorate', async (etcd, quorate) => [
     'test/clients/cli.ts',
-    [tool('etcdctl'), etcd, await servers.etcd(join(work, 'another')), quorate],
+    [etcdProgram('etcdctl'), etcd, await servers.etcd(join(work, 'another')), quorate],
     {},
   ])
   await judge('clientv3', (etcd, quorate) => [
@@ -71,28 +75,19 @@ try {
     [etcd, quorate, 'node', 'test/clients/node/main.cjs', nodeClient()],
     {},
   ])
-  const python = pythonClient()
-  if (python === null) console.log('== python-etcd3: not run, no Python here')
-  else
-    await judge('python-etcd3', (etcd, quorate) => [
-      'test/clients/programs.ts',
-      [etcd, quorate, python, 'test/clients/python/main.py'],
-      {},
-    ])
+  await judge('python-etcd3', (etcd, quorate) => [
+    'test/clients/programs.ts',
+    [etcd, quorate, pythonClient(), 'test/clients/python/main.py'],
+    {},
+  ])
   console.log('== snapshots')
-  await run('test/etcd/snapshots.ts', [binary, tool('etcdutl')], {})
+  await run('test/etcd/snapshots.ts', [binary, etcdProgram('etcdutl'), '--seed', seed], {})
 } finally {
   servers.end()
   rmSync(work, { recursive: true, force: true })
 }
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed === 0 && passed > 0 ? 0 : 1
-
-/** One of etcd's tools: beside etcd, or built. */
-function tool(name: 'etcdctl' | 'etcdutl'): string {
-  const file = join(dirname(binary), name)
-  return existsSync(file) ? file : build(name, `go.etcd.io/etcd/${name}/v3`)
-}
 
 /** A program on etcd's Go client: test/clients/go. */
 function goClient(): string {
@@ -114,13 +109,12 @@ function nodeClient(): string {
   return main
 }
 
-/** A Python that has python-etcd3; null: there is no Python here. */
-function pythonClient(): string | null {
+/** A Python that has python-etcd3. Needs python3 with its venv module. */
+function pythonClient(): string {
   const dir = join(cacheDir(), 'python-etcd3-0.12.0')
   const python = join(dir, 'bin', 'python')
   if (existsSync(join(dir, 'ready'))) return python
-  if (spawnSync('python3', ['-m', 'venv', '--clear', dir], { stdio: 'ignore' }).status !== 0)
-    return null
+  execFileSync('python3', ['-m', 'venv', '--clear', dir], { stdio: 'inherit' })
   // What it was generated by is as old.
   const packages = ['etcd3==0.12.0', 'protobuf==3.20.3']
   execFileSync(python, ['-m', 'pip', 'install', '-q', ...packages], {
@@ -153,7 +147,7 @@ async function judgeCertificates(): Promise<void> {
   const flags = makeCertificates(dir)
   const etcd = await servers.etcd(join(work, 'etcd-certificates'), undefined, flags)
   const quorate = await servers.quorate(join(work, 'quorate-certificates'), 1, {}, flags)
-  await run('test/clients/etcdctl.ts', [tool('etcdctl'), etcd, quorate, dir], {})
+  await run('test/clients/etcdctl.ts', [etcdProgram('etcdctl'), etcd, quorate, dir], {})
   servers.end()
 }
 
@@ -176,18 +170,4 @@ async function run(
   const [, good, bad] = /(\d+) passed, (\d+) failed\s*$/.exec(output) ?? []
   passed += Number(good ?? 0)
   failed += Number(bad ?? 1)
-}
-
-function findEtcd(): string | undefined {
-  const path = process.env.ETCD
-  if (path === undefined || path === '') return undefined
-  const file = statSync(path).isDirectory() ? join(path, 'etcd') : path
-  const version = execFileSync(file, ['--version'], { encoding: 'utf8' })
-  if (!version.includes(VERSION.slice(1)))
-    console.log(`ETCD is not ${VERSION}: ${version.split('\n')[0]}`)
-  return file
-}
-
-function buildEtcd(): string {
-  return build('etcd', 'go.etcd.io/etcd/server/v3', MAIN)
 }

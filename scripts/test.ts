@@ -1,185 +1,159 @@
 /**
- * `npm test`: everything, at counts that two cores finish within half an hour; `npm run
- * test:long`: the same at full counts. `--only a,b` runs some parts. The last line adds up what
- * every part counted.
+ * node scripts/test.ts quick|extended|long [--only a,b] [--seed N]
+ *
+ * - quick (`npm test`): needs only Node, and takes a few minutes.
+ * - extended (`npm run test:extended`): what CI runs next. Needs the tools in CONTRIBUTING.md.
+ * - long (`npm run test:long`): all tests at full counts, with a random seed.
+ *
+ * The last line is "N passed, N failed".
  */
-import { spawn, spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { randomInt } from 'node:crypto'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { availableParallelism, tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
+import type { JsonTestResults } from 'vitest/node'
 import { NODE_FLAGS } from '../test/sim/jobs.ts'
+import { type Count, type Part, runStages, type Stage, summaryOf } from './test-runner.ts'
 
-interface Count {
-  readonly passed: number
-  readonly failed: number
-  /** What failed, a line each. */
-  readonly which?: readonly string[]
-}
-
-interface Part {
-  readonly name: string
-  readonly command: readonly string[]
-  /** What it counted, from its output; without it, the part as a whole is one. */
-  readonly count?: (output: string) => Count | undefined
-}
-
-const { values } = parseArgs({
-  options: { long: { type: 'boolean', default: false }, only: { type: 'string' } },
+const { values, positionals } = parseArgs({
+  options: { only: { type: 'string' }, seed: { type: 'string' } },
+  allowPositionals: true,
 })
-const { long } = values
-const temporary = mkdtempSync(join(tmpdir(), 'quorate-npm-test-'))
+const [suite = '', ...others] = positionals
+if (others.length > 0) usage(`unexpected argument ${others[0]}. Try: npm run test:unit -- <folder>`)
+const long = suite === 'long'
+const seed = values.seed ?? String(long ? randomInt(1, 2 ** 30) : 1)
+if (!/^\d{1,10}$/.test(seed) || Number(seed) > 2 ** 30) usage(`--seed must be 0 to ${2 ** 30}`)
+const reports = mkdtempSync(join(tmpdir(), 'quorate-test-reports-'))
+process.once('exit', () => rmSync(reports, { recursive: true, force: true }))
 
-/**
- * Two tracks at once, one for each core: what runs processes and looks at the clock, and what only
- * computes. In a track one part follows the other.
- */
-const TRACKS: readonly (readonly Part[])[] = [
-  [
-    { name: 'types', command: ['npm', 'run', '-s', 'types'] },
-    { name: 'lint', command: ['npm', 'run', '-s', 'lint'] },
-    { name: 'layers', command: ['npm', 'run', '-s', 'layers'] },
-    { name: 'tidy', command: ['npm', 'run', '-s', 'tidy'] },
-    { name: 'proto', command: ['npm', 'run', '-s', 'check:proto'] },
-    vitest('start'),
-    vitest('workerd'),
-    ...chaos(),
+const cores = String(availableParallelism())
+const unit = vitest('unit')
+const smoke = vitest('smoke')
+const integration = vitest('integration')
+const bugs = sim('bugs', /^(found|MISSED) /, '--bugs', '--jobs', long ? cores : '1')
+/** Builds etcd's programs unless they are cached, so that no test has to wait for Go. */
+const etcdBuild: Part = {
+  name: 'build:etcd',
+  command: ['node', 'test/etcd/build.ts'],
+  progress: /^building /,
+}
+const chaos = counted(
+  'chaos',
+  /round \d+/,
+  npm('chaos', '--', '--seed', seed, '--faults', long ? '1000' : '200'),
+)
+const etcd = counted('etcd', /^== |^building /, npm('test:etcd', '--', '--seed', seed))
+
+const SUITES: Readonly<Record<string, readonly Stage[]>> = {
+  // Fastest first, so that a simple mistake shows within seconds.
+  quick: [
+    [
+      [
+        script('layers'),
+        script('check:bugs'),
+        script('tidy'),
+        script('lint'),
+        script('check:proto'),
+      ],
+      [script('types')],
+    ],
+    [[smoke], [simSeeds(10)]],
+    [[unit]],
   ],
-  [sim('sim', '--seeds', long ? '10000' : '200'), sim('bugs', '--bugs'), vitest('node')],
-]
+  // Tests with real processes often wait. Pure computation fills the gaps at a low priority.
+  extended: [
+    [[etcdBuild], [script('check:site')]],
+    [[integration, chaos, etcd], [simSeeds(200), bugs].map(lowPriority)],
+  ],
+  long: [
+    [[etcdBuild, unit, smoke, integration, simSeeds(10_000, '--jobs', cores), bugs, chaos, etcd]],
+  ],
+}
 
-/** Of what vitest's reporter writes, what is read here. */
-interface Report {
-  readonly numPassedTests: number
-  readonly numFailedTests: number
-  readonly testResults: readonly {
-    readonly name: string
-    readonly message: string
-    readonly assertionResults: readonly {
-      status: string
-      fullName: string
-      failureMessages: readonly string[]
-    }[]
-  }[]
+const stages = SUITES[suite] ?? usage(`the suite must be one of ${Object.keys(SUITES).join(', ')}`)
+const names = stages.flat(2).map(({ name }) => name)
+const only = values.only?.split(',') ?? names
+for (const name of only)
+  if (!names.includes(name)) usage(`no part is named ${name}. The parts: ${names.join(', ')}`)
+const chosen = stages.map((stage) =>
+  stage.map((track) => track.filter(({ name }) => only.includes(name))),
+)
+
+if (long) console.log(`seed ${seed}`)
+const env = { QUORATE_TEST_SEED: seed, QUORATE_TEST_LONG: long ? '1' : '', NO_COLOR: '1' }
+const results = await runStages(chosen, { env, print: console.log })
+console.log(['', ...summaryOf(results)].join('\n'))
+const failing = results.filter(({ failed }) => failed > 0)
+if (failing.length > 0) {
+  const command = suite === 'quick' ? 'npm test' : `npm run test:${suite}`
+  const parts = failing.map(({ name }) => name).join(',')
+  console.log(`replay: ${command} -- --seed ${seed} --only ${parts}`)
+}
+const total = (of: 'passed' | 'failed') => results.reduce((sum, result) => sum + result[of], 0)
+console.log(`${total('passed')} passed, ${total('failed')} failed`)
+process.exitCode = failing.length > 0 ? 1 : 0
+
+function usage(message: string): never {
+  console.error(`quorate: ${message}`)
+  process.exit(2)
+}
+
+function npm(...args: string[]): Part['command'] {
+  return ['npm', 'run', '-s', ...args]
+}
+
+/** An npm script that passes or fails as a whole. */
+function script(name: string): Part {
+  return { name, command: npm(name) }
+}
+
+function lowPriority(part: Part): Part {
+  return { ...part, command: ['nice', '-n', '19', ...part.command] }
+}
+
+/** A program that ends with the line "N passed, N failed". */
+function counted(name: string, progress: RegExp, command: Part['command']): Part {
+  const count = (output: string): Count | undefined => {
+    const last = [...output.matchAll(/^(\d+) passed, (\d+) failed$/gm)].at(-1)
+    if (last === undefined) return undefined
+    const failures = output.match(/^(MISSED |seed \d+: |never happened: |VIOLATION ).*/gm) ?? []
+    const failed = Number(last[2])
+    return { passed: Number(last[1]), failed, failures: failed > 0 ? failures : [] }
+  }
+  return { name, command, progress, count }
+}
+
+function sim(name: string, progress: RegExp, ...args: string[]): Part {
+  return counted(name, progress, ['node', ...NODE_FLAGS, 'test/sim/run.ts', ...args])
+}
+
+function simSeeds(count: number, ...args: string[]): Part {
+  return sim('sim', /^\d+ seeds in /, '--from', seed, '--seeds', String(count), ...args)
 }
 
 function vitest(project: string): Part {
-  const report = join(temporary, `${project}.json`)
+  const report = join(reports, `${project}.json`)
+  const reporters = ['--reporter=default', '--reporter=json', `--outputFile=${report}`]
   return {
     name: project,
-    command: [
-      'vitest',
-      'run',
-      '--project',
-      project,
-      '--reporter=default',
-      '--reporter=json',
-      `--outputFile=${report}`,
-    ],
-    count() {
-      const { numPassedTests, numFailedTests, testResults } = JSON.parse(
-        readFileSync(report, 'utf8'),
-      ) as Report
-      const which = testResults.flatMap(({ name, message, assertionResults }) => {
-        const file = relative(process.cwd(), name)
-        const failed = assertionResults.filter((test) => test.status === 'failed')
-        const lines = failed.map(
-          (test) => `${file}: ${test.fullName}: ${test.failureMessages[0]?.split('\n')[0] ?? ''}`,
-        )
-        return lines.length === 0 && message ? [`${file}: ${message.split('\n')[0]}`] : lines
-      })
-      return { passed: numPassedTests, failed: numFailedTests, which }
-    },
+    command: ['vitest', 'run', '--project', project, ...reporters],
+    progress: /\.test\.ts \(\d+ tests?\b/,
+    count: () =>
+      existsSync(report) ? countOf(JSON.parse(readFileSync(report, 'utf8'))) : undefined,
   }
 }
 
-function sim(name: string, ...args: string[]): Part {
-  return { name, command: ['node', ...NODE_FLAGS, 'test/sim/run.ts', ...args], count: closingLine }
-}
-
-/** Its judge is written in Go. */
-function chaos(): readonly Part[] {
-  if (spawnSync('go', ['version']).status !== 0) {
-    process.stdout.write('== chaos: not run, no Go here\n')
-    return []
-  }
-  const command = ['npm', 'run', '-s', 'chaos', '--', '--faults', long ? '1000' : '200']
-  return [{ name: 'chaos', command, count: closingLine }]
-}
-
-function closingLine(output: string): Count | undefined {
-  const [, passed, failed] = /(\d+) passed, (\d+) failed\s*$/.exec(output) ?? []
-  if (passed === undefined) return undefined
-  return {
-    passed: Number(passed),
-    failed: Number(failed),
-    which: output
-      .split('\n')
-      .filter((line) => /^(MISSED |seed \d+: |never happened: |VIOLATION )/.test(line)),
-  }
-}
-
-async function run({
-  name,
-  command,
-  count,
-}: Part): Promise<Count & { name: string; seconds: number }> {
-  const began = performance.now()
-  const child = spawn(command[0] ?? '', command.slice(1), {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, ...(long ? { QUORATE_TEST_LONG: '1' } : {}) },
+function countOf(report: JsonTestResults): Count {
+  const firstLine = (text = '') => text.split('\n')[0]
+  const failures = report.testResults.flatMap(({ name, message, assertionResults }) => {
+    const file = relative(process.cwd(), name)
+    const lines = assertionResults
+      .filter(({ status }) => status === 'failed')
+      .map((test) => `${file}: ${test.fullName}: ${firstLine(test.failureMessages?.[0])}`)
+    return lines.length === 0 && message ? [`${file}: ${firstLine(message)}`] : lines
   })
-  let output = ''
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.setEncoding('utf8').on('data', (text: string) => {
-      output += text
-    })
-  }
-  const code = await new Promise<number>((resolve) => {
-    child.once('error', () => resolve(127))
-    child.once('close', (status) => resolve(status ?? 1))
-  })
-  process.stdout.write(`\n== ${name}\n${output}`)
-  let counted: Count | undefined
-  try {
-    counted = count?.(output)
-  } catch {
-    // It ended before it had counted.
-  }
-  counted ??= count ? { passed: 0, failed: 0 } : { passed: code === 0 ? 1 : 0, failed: 0 }
-  // A part that fails has failed, whatever it counted; one that counted nothing has tested nothing.
-  const hollow = code !== 0 || counted.passed + counted.failed === 0
-  return {
-    ...counted,
-    failed: counted.failed || (hollow ? 1 : 0),
-    name,
-    seconds: (performance.now() - began) / 1000,
-  }
+  const { numPassedTests: passed, numFailedTests: failed, numPendingTests: skipped } = report
+  return { passed, failed, skipped, failures }
 }
-
-const only = values.only?.split(',')
-const all = TRACKS.flat().map((part) => part.name)
-for (const name of only ?? [])
-  if (!all.includes(name)) throw new Error(`no part ${name}; there are ${all.join(', ')}`)
-const results: Awaited<ReturnType<typeof run>>[] = []
-const track = async (parts: readonly Part[]): Promise<void> => {
-  for (const part of parts)
-    if (only === undefined || only.includes(part.name)) results.push(await run(part))
-}
-await Promise.all(TRACKS.map(track))
-rmSync(temporary, { recursive: true, force: true })
-
-process.stdout.write('\n')
-for (const { name, which } of results)
-  for (const line of which ?? []) process.stdout.write(`FAILED ${name}: ${line}\n`)
-for (const { name, passed, failed, seconds } of results) {
-  const verdict = failed > 0 ? `${passed} passed, ${failed} FAILED` : `${passed} passed`
-  process.stdout.write(
-    `  ${name.padEnd(10)}${verdict.padEnd(32)}${seconds.toFixed(1).padStart(7)} s\n`,
-  )
-}
-const sum = (of: (count: Count) => number) =>
-  results.reduce((total, result) => total + of(result), 0)
-const failed = sum((count) => count.failed)
-process.stdout.write(`${sum((count) => count.passed)} passed, ${failed} failed\n`)
-process.exitCode = failed > 0 ? 1 : 0

@@ -68,3 +68,5 @@ export function build(name: string, goPackage: string, main: string | null = nul
   rmSync(source, { recursive: true, force: true })
   return file
 }
+
+if (import.meta.main) for (const name of ['etcd', 'etcdctl', 'etcdutl'] as const) etcdProgram(name)

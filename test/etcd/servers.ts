@@ -3,6 +3,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createServer } from 'node:net'
+import { PRELOAD } from '../harness/processes.ts'
 
 /** Guards the processes that were started. */
 export class Servers {
@@ -50,7 +51,7 @@ export class Servers {
     ]
     const child = spawn(this.#binary, args, { stdio: 'ignore' })
     this.#children.push(child)
-    for (let i = 0; i < 200; i++) {
+    for (let i = 0; i < 1200; i++) {
       const health = await fetch(`${metrics}/readyz`).then(
         (answer) => answer.ok,
         () => false,
@@ -69,6 +70,7 @@ export class Servers {
     flags: readonly string[] = [],
   ): Promise<string> {
     const args = [
+      ...PRELOAD,
       'scripts/start/main.ts',
       '--port',
       '0',

@@ -7,7 +7,7 @@ import * as uncached from '../../scripts/start/bundle.ts'
 export const { compatibility } = uncached
 
 export const bundle: typeof uncached.bundle = (entry, members, separate = false) => {
-  // Set by global-setup.ts, and removed when the run ends.
+  // A directory that is removed when the run ends.
   const dir = process.env.QUORATE_TEST_BUNDLES
   if (dir === undefined) return uncached.bundle(entry, members, separate)
   const key = JSON.stringify([resolve(entry), members, separate])

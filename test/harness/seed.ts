@@ -1,7 +1,7 @@
 /** The seed and the size of randomized tests. Only `npm run test:long` changes either. */
 
 /** Whether this is `npm run test:long`. */
-export const LONG = process.env.QUORATE_TEST_LONG !== undefined
+export const LONG = Boolean(process.env.QUORATE_TEST_LONG)
 
 /** The seed of every randomized test. Set `QUORATE_TEST_SEED` to replay a long run. */
 export const SEED = Number(process.env.QUORATE_TEST_SEED ?? 1)

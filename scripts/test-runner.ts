@@ -1,0 +1,100 @@
+/** Runs the parts of a test suite as child processes, shows their progress and counts the results. */
+import { spawn } from 'node:child_process'
+import { createInterface } from 'node:readline'
+
+export interface Count {
+  readonly passed: number
+  readonly failed: number
+  readonly skipped?: number
+  /** One line for each failure, repeated in the summary. */
+  readonly failures?: readonly string[]
+}
+
+export interface Part {
+  readonly name: string
+  readonly command: readonly [program: string, ...args: string[]]
+  /** The lines of output to show while it runs. All output is shown if it fails. */
+  readonly progress?: RegExp
+  /** Reads the results from its output. Without this, the whole part counts as one test. */
+  readonly count?: (output: string) => Count | undefined
+}
+
+/** Parts that run one after the other. */
+export type Track = readonly Part[]
+/** Tracks that run at the same time. A stage starts when the stage before it has ended. */
+export type Stage = readonly Track[]
+
+export interface Result extends Count {
+  readonly name: string
+  readonly seconds: number
+}
+
+export interface RunOptions {
+  /** Added to the environment of every part. */
+  readonly env: Readonly<Record<string, string>>
+  readonly print: (line: string) => void
+}
+
+/** Runs every part, also after a failure. Returns the results in the order in which they ended. */
+export async function runStages(stages: readonly Stage[], options: RunOptions): Promise<Result[]> {
+  const results: Result[] = []
+  const runTrack = async (track: Track): Promise<void> => {
+    for (const part of track) results.push(await runPart(part, options))
+  }
+  for (const stage of stages) await Promise.all(stage.map(runTrack))
+  return results
+}
+
+async function runPart(part: Part, { env, print }: RunOptions): Promise<Result> {
+  const { name, progress } = part
+  const [program, ...args] = part.command
+  const say = (line: string) => print(`[${name}] ${line}`)
+  say('started')
+  const started = performance.now()
+  const child = spawn(program, args, {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    env: { ...process.env, ...env },
+  })
+  const lines: string[] = []
+  for (const input of [child.stdout, child.stderr])
+    createInterface({ input }).on('line', (line) => {
+      lines.push(line)
+      if (progress?.test(line)) say(line.trim())
+    })
+  const succeeded = await new Promise<boolean>((resolve) => {
+    child.once('error', (error) => {
+      lines.push(error.message)
+      resolve(false)
+    })
+    child.once('close', (code) => resolve(code === 0))
+  })
+  const output = lines.join('\n')
+  const seconds = (performance.now() - started) / 1000
+  const result = { ...countOf(part, output, succeeded), name, seconds }
+  if (result.failed > 0) print(`\n${output}\n`)
+  say(`${verdictOf(result)} in ${seconds.toFixed(1)} s`)
+  return result
+}
+
+function countOf({ count }: Part, output: string, succeeded: boolean): Count {
+  const whole = { passed: succeeded ? 1 : 0, failed: 0 }
+  const counted = count === undefined ? whole : (count(output) ?? { passed: 0, failed: 0 })
+  // A part that exits with an error or runs no test has failed, whatever it counted.
+  const isBroken = !succeeded || counted.passed === 0
+  return { ...counted, failed: Math.max(counted.failed, isBroken ? 1 : 0) }
+}
+
+function verdictOf({ passed, failed, skipped = 0 }: Count): string {
+  return `${passed} passed${failed > 0 ? `, ${failed} FAILED` : ''}${skipped > 0 ? `, ${skipped} skipped` : ''}`
+}
+
+/** The failures, then the count and the time of each part. */
+export function summaryOf(results: readonly Result[]): string[] {
+  return [
+    ...results.flatMap(({ name, failures = [] }) => failures.map((f) => `FAILED ${name}: ${f}`)),
+    ...results.map(
+      (result) =>
+        `  ${result.name.padEnd(14)}${verdictOf(result).padEnd(32)}${result.seconds.toFixed(1).padStart(7)} s`,
+    ),
+  ]
+}
