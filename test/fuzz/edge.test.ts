@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, vi } from 'vitest'
 import { httpStatus } from '../../src/base/status.ts'
 import { KeepAliveSocket } from '../../src/worker/etcd/keepalive.ts'
-import { Solo } from '../harness/solo.ts'
+import { Cluster } from '../harness/cluster.ts'
 import { secured, whole } from '../worker/whole.ts'
 import { fuzz } from './fuzz.ts'
 import { shown } from './mutate.ts'
@@ -97,8 +97,9 @@ fuzz(
   6000,
   300_000,
   (mutator, times, seed) => {
-    const solo = Solo.created()
-    let socket = solo.openWatch()
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    let socket = m1.watch()
     let answers = 0
     for (let i = 0; i < times; i++) {
       const { path, body } = mutator.next()
@@ -106,23 +107,23 @@ fuzz(
       const what = `seed ${seed}, message ${i}: ${shown({ path, body })}`
       const acks = mutator.random.chance(10)
       if (socket.closed !== null || mutator.random.chance(2)) {
-        solo.member.onSocketClose(socket)
-        solo.sockets.all.delete(socket)
-        socket = solo.openWatch({ acks })
+        m1.instance.onSocketClose(socket)
+        m1.sockets.all.delete(socket)
+        socket = m1.watchWith({ acks })
       }
-      solo.member.onSocketMessage(
+      m1.instance.onSocketMessage(
         socket,
         mutator.random.chance(50) ? Buffer.from(body).toString() : body,
       )
-      if (mutator.random.chance(3)) solo.run(20)
-      if (mutator.random.chance(1)) solo.evict()
+      if (mutator.random.chance(3)) cluster.run(20)
+      if (mutator.random.chance(1)) m1.restart()
       for (const text of socket.taken.splice(0)) {
         answers++
         const { result, error } = JSON.parse(text) as { result?: object; error?: { code: number } }
         expect(result ?? error, what).toBeDefined()
         if (error !== undefined) expect([3, 2, 8], what).toContain(error.code)
       }
-      expect(solo.aborts, what).toEqual([])
+      expect(m1.aborts, what).toEqual([])
     }
     expect(answers).toBeGreaterThan(times / 50)
   },
@@ -133,12 +134,13 @@ fuzz(
   3000,
   100_000,
   async (mutator, times, seed) => {
-    const solo = Solo.created()
+    const cluster = Cluster.single()
+    const { m1 } = cluster
     const door = {
       call: (call: object) =>
         new Promise<object>((resolve) => {
-          solo.member.calls([call], (_, answer) => resolve(answer))
-          solo.run(50)
+          m1.instance.calls([call], (_, answer) => resolve(answer))
+          cluster.run(50)
         }),
     }
     const options = {
@@ -165,7 +167,7 @@ fuzz(
         mutator.random.chance(50) ? Buffer.from(request.body).toString() : request.body.buffer,
       )
       for (const text of said) expect(() => JSON.parse(text), what).not.toThrow()
-      expect(solo.aborts, what).toEqual([])
+      expect(m1.aborts, what).toEqual([])
     }
   },
 )

@@ -10,7 +10,8 @@ import { Code } from '../../src/errors.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { requestFromJSON } from '../../src/proto/json/protojson.ts'
 import { RPCS } from '../../src/worker/call/rpcs.ts'
-import { Solo } from '../harness/solo.ts'
+import { Cluster } from '../harness/cluster.ts'
+import type { ClusterMember } from '../harness/member.ts'
 import { fuzz } from './fuzz.ts'
 import { SEEDS } from './mutate.ts'
 
@@ -40,10 +41,11 @@ fuzz(
   400_000,
   (mutator, times, seed) => {
     const { int, chance, pick } = mutator.random
-    let solo = Solo.created()
+    let cluster = Cluster.single()
     const codes = new Map<number, number>()
     for (let i = 0; i < times; i++) {
-      if (i % 500 === 499) solo = Solo.created()
+      if (i % 500 === 499) cluster = Cluster.single()
+      const { m1 } = cluster
       const call = CALLS[int(CALLS.length)] ?? {}
       const made: Call = {
         method: chance(80)
@@ -73,11 +75,11 @@ fuzz(
       }
       const what = `seed ${seed}, call ${i}: ${JSON.stringify({ ...made, body: Buffer.from(made.body ?? []).toString('hex'), requestId: Buffer.from(made.requestId ?? []).toString('hex') })}`
       let code = -1
-      solo.member.calls([made], (_, answer) => {
+      m1.instance.calls([made], (_, answer) => {
         code = answer.code ?? 0
       })
-      expect(solo.aborts, what).toEqual([])
-      for (let ms = 0; code === -1 && ms < 70_000; ms += 50) solo.run(50)
+      expect(m1.aborts, what).toEqual([])
+      for (let ms = 0; code === -1 && ms < 70_000; ms += 50) cluster.run(50)
       // A page or a ticket of another life waits for nobody here.
       if (made.method !== Method.WAIT) expect(code, what).not.toBe(-1)
       codes.set(code, (codes.get(code) ?? 0) + 1)
@@ -87,8 +89,9 @@ fuzz(
 )
 
 test('what changes something without an id of 16 bytes is refused', () => {
-  const solo = Solo.created()
-  solo.run(1000)
+  const cluster = Cluster.single()
+  const { m1 } = cluster
+  cluster.run(1000)
   const { PUT, DELETE_RANGE, COMPACT, MEMBER_ADD, CLUSTER_CHANGE, LEASE_GRANT } = Method
   const url = (name: string) =>
     Buffer.from(JSON.stringify({ peerURLs: [`http://${name}.weur:2380`] }))
@@ -99,19 +102,20 @@ test('what changes something without an id of 16 bytes is refused', () => {
   for (const method of [PUT, DELETE_RANGE, COMPACT, MEMBER_ADD, CLUSTER_CHANGE, LEASE_GRANT]) {
     for (const requestId of [null, ...[0, 1, 15, 17, 32].map((length) => new Uint8Array(length))]) {
       const codes: number[] = []
-      solo.member.calls(
+      m1.instance.calls(
         [{ method, body: bodies.get(method) ?? new Uint8Array(0), requestId }],
         (_, { code }) => codes.push(code ?? 0),
       )
-      solo.run(1000)
+      cluster.run(1000)
       expect(codes, `${Method[method]} with ${requestId?.length}`).toEqual([Code.InvalidArgument])
     }
   }
 })
 
 fuzz('lists that are none are refused at the door', 1000, 50_000, async (mutator, times, seed) => {
-  const solo = Solo.created()
-  const server = new CallServer(solo.member)
+  const cluster = Cluster.single()
+  const { m1 } = cluster
+  const server = new CallServer(m1.instance)
   const list = CallList.encode({
     calls: CALLS.slice(0, 5).map((call) => ({ ...call, requestId: new Uint8Array(16) })),
   }).finish()
@@ -122,7 +126,7 @@ fuzz('lists that are none are refused at the door', 1000, 50_000, async (mutator
       async (response) => AnswerList.decode(new Uint8Array(await response.arrayBuffer())),
       () => null,
     )
-    solo.run(1000)
+    cluster.run(1000)
     if (
       (await Promise.race([
         answer,
@@ -130,7 +134,7 @@ fuzz('lists that are none are refused at the door', 1000, 50_000, async (mutator
       ])) === null
     )
       refused++
-    expect(solo.aborts, `seed ${seed}, list ${i}: ${Buffer.from(body).toString('hex')}`).toEqual([])
+    expect(m1.aborts, `seed ${seed}, list ${i}: ${Buffer.from(body).toString('hex')}`).toEqual([])
   }
   expect(refused).toBeGreaterThan(times / 20)
 })
@@ -141,9 +145,10 @@ fuzz(
   200_000,
   (mutator, times, seed) => {
     const { int, chance } = mutator.random
-    const solo = Solo.created()
-    solo.run(1000)
-    const before = JSON.stringify(state(solo))
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    cluster.run(1000)
+    const before = JSON.stringify(state(m1))
     const entry = { term: 9, index: 1, type: 0, data: new Uint8Array(20) }
     const message = {
       type: 3,
@@ -188,21 +193,21 @@ fuzz(
       }
       const batch = PeerBatch.encode({ ...envelope, ...shapes[int(shapes.length)] }).finish()
       const body = chance(40) ? batch : mutator.bytes(batch)
-      const answer = quorate.member.PeerAnswer.decode(solo.member.peer(body))
+      const answer = quorate.member.PeerAnswer.decode(m1.instance.peer(body))
       if (answer.refused === NO_BATCH) torn++
       else if (answer.refused !== '') refused++
       const what = `seed ${seed}, batch ${i}: ${Buffer.from(body).toString('hex')}`
-      expect(solo.aborts, what).toEqual([])
+      expect(m1.aborts, what).toEqual([])
     }
     expect(refused).toBeGreaterThan(times / 4)
     expect(torn).toBeGreaterThan(0)
-    solo.run(1000)
-    expect(JSON.stringify(state(solo))).toBe(before)
+    cluster.run(1000)
+    expect(JSON.stringify(state(m1))).toBe(before)
   },
 )
 
-function state(solo: Solo): unknown {
-  const seen = solo.member.inspect()
+function state(m1: ClusterMember): unknown {
+  const seen = m1.instance.inspect()
   if (seen.blank) return 'blank'
   const { term, role, commit, applied, lastIndex, revision, compactRevision, restoring } = seen
   return { term, role, commit, applied, lastIndex, revision, compactRevision, restoring }

@@ -37,6 +37,11 @@ export interface ClusterOptions {
   readonly seed?: number | bigint
   /** Between any two, one way; 10. 'drawn': five in the mean, and disks are slow by chance, too. */
   readonly latencyMs?: number | 'drawn'
+  /**
+   * Removes all jitter: timers and alarms fire on time, and events and disk writes take no time. An
+   * event therefore runs before the call that sends it returns.
+   */
+  readonly exact?: boolean
   /** Members that have nothing to do stay awake. */
   readonly sleepless?: boolean
   /** Of every member, or of each of its lives, by the member's name. */
@@ -85,6 +90,11 @@ export class Cluster {
     return new Cluster({ seed, latencyMs: 'drawn', sleepless: true, config })
   }
 
+  /** A cluster of one member, `m1`, with exact timing. */
+  static single(config: Config = {}): Cluster {
+    return new Cluster({ size: 1, exact: true, config })
+  }
+
   #spawn(
     object: string,
     options: ClusterOptions,
@@ -108,10 +118,16 @@ export class Cluster {
       node,
       sockets: new FakeSockets(),
       alarmsSet: 0,
+      aborts: [],
       life: null,
     }
     const member = new ClusterMember(memberObject, this)
     if (options.latencyMs !== 'drawn') node.diskMs = 0.1
+    if (options.exact) {
+      node.exact = true
+      node.service = 0
+      node.disk.losesTurns = false
+    }
     this.members.push(member)
     this.net.nodes.set(object, node)
     return member
@@ -160,7 +176,10 @@ export class Cluster {
         },
       },
       host: {
-        ...host,
+        abort: (reason) => {
+          memberObject.aborts.push(reason)
+          host.abort(reason)
+        },
         log: (level, event, fields) => {
           const text = JSON.stringify(fields, (_, v: unknown) =>
             typeof v === 'bigint' ? v.toString(16) : v,

@@ -40,6 +40,8 @@ export class Disk implements Sql {
   /** Told after each turn that wrote. */
   onTurn: (() => void) | null = null
   statementsRun = 0
+  /** Whether a crash can lose turns. If not, the disk keeps no copy of them to replay. */
+  losesTurns = true
 
   private readonly perChange = new Map<string, number>()
   private db: DatabaseSync
@@ -187,7 +189,7 @@ export class Disk implements Sql {
     const lost = this.issued - seq
     const turns = lost === 0 ? this.turns : this.turns.slice(0, -lost)
     // Where no turn is lost the database is as it will be found.
-    if (lost > 0 || this.begun || this.cursors > 0) {
+    if (this.losesTurns && (lost > 0 || this.begun || this.cursors > 0)) {
       this.reopen(this.image.bytes)
       for (const turn of turns) {
         this.begin.run()
@@ -249,7 +251,8 @@ export class Disk implements Sql {
   private close(statements: readonly Statement[]): void {
     this.issued++
     this.alarmTouched = false
-    this.turns.push({ seq: this.issued, statements, alarm: this.alarmAt })
+    if (this.losesTurns) this.turns.push({ seq: this.issued, statements, alarm: this.alarmAt })
+    else this.image = { seq: this.issued, bytes: null, alarm: this.alarmAt }
     if (this.nextImage === null && this.turns.length >= IMAGE_EVERY) {
       this.nextImage = { seq: this.issued, bytes: this.db.serialize(), alarm: this.alarmAt }
     }

@@ -64,6 +64,8 @@ export interface MemberObject {
   readonly sockets: FakeSockets
   /** How often it has set its alarm: a row each. */
   alarmsSet: number
+  /** The reason for each time that it aborted itself. */
+  readonly aborts: string[]
   /** The newest life. */
   life: { readonly number: number; readonly member: Member; readonly ports: Ports } | null
 }
@@ -123,6 +125,32 @@ export class ClusterMember {
     return this.alive && life?.number === this.node.lives ? life : null
   }
 
+  /**
+   * The `Member` itself, which is started if it is not in memory. Calls to it bypass the event
+   * queue, and its responses do not wait for the disk.
+   */
+  get instance(): Member {
+    if (!this.alive) this.node.event('start', () => {})
+    const { life } = this
+    if (life === null) throw new Error(`${this.object} is down or busy and cannot start`)
+    return life.member
+  }
+
+  /** The reason for each time that it aborted itself. */
+  get aborts(): readonly string[] {
+    return this.#memberObject.aborts
+  }
+
+  /** The clients' sockets, which survive an eviction. */
+  get sockets(): FakeSockets {
+    return this.#memberObject.sockets
+  }
+
+  /** The revision of its store. */
+  get revision(): number {
+    return this.liveReplica.store.revision
+  }
+
   /** Null: it has no memory, or is in no cluster. */
   get replica(): Replica | null {
     return this.life?.member.replica ?? null
@@ -180,7 +208,9 @@ export class ClusterMember {
 
   #wait(pending: Pending): IAnswer | null {
     const { loop } = this.#world
-    loop.run(loop.now + GIVE_UP_MS, () => pending.answer !== undefined)
+    const done = () => pending.answer !== undefined
+    // With exact timing, a call that completes at once must not advance the clock.
+    if (!(this.node.exact && done())) loop.run(loop.now + GIVE_UP_MS, done)
     return pending.answer ?? null
   }
 
@@ -197,6 +227,18 @@ export class ClusterMember {
   /** The answer. Throws Refused, or CutOff. */
   ask(call: ICall): IAnswer {
     return accepted(this.answerTo(call))
+  }
+
+  /** Sends the calls in one batch, so that one turn handles them all. Throws like `ask`. */
+  batch(calls: readonly ICall[]): IAnswer[] {
+    const pending = calls.map((): Pending => ({ answer: undefined }))
+    this.node.call(
+      calls.map((call) => ({ requestId: this.#world.mintId(), ...this.#about, ...call })),
+      (i, answer) => {
+        ;(pending[i] as Pending).answer = answer
+      },
+    )
+    return pending.map((one) => accepted(this.#wait(one)))
   }
 
   #body(call: ICall): Uint8Array {
@@ -312,10 +354,15 @@ export class ClusterMember {
 
   /** The same, by somebody who says who he is. */
   watchAs(who: NonNullable<WatchOptions['who']>, ...asked: readonly object[]): FakeSocket {
+    return this.watchWith({ who }, ...asked)
+  }
+
+  /** Like `watch`, with options for the stream. */
+  watchWith(options: Partial<WatchOptions>, ...asked: readonly object[]): FakeSocket {
     const socket = new FakeSocket()
     this.node.event('watch', (member) => {
       this.#memberObject.sockets.all.add(socket)
-      member.openWatch(socket, { requireLeader: false, acks: false, who })
+      member.openWatch(socket, { requireLeader: false, acks: false, ...options })
       for (const request of asked) member.onSocketMessage(socket, JSON.stringify(request))
     })
     return socket
@@ -357,6 +404,12 @@ export class ClusterMember {
   /** Its memory is taken, as of one that is not in use. */
   evict(): void {
     this.node.die('eviction')
+  }
+
+  /** Evicts it and starts it again without waiting for the next request. */
+  restart(): void {
+    this.evict()
+    this.node.event('start', () => {})
   }
 
   /** Its disk is lost. */

@@ -79,6 +79,8 @@ export class SimNode {
   downUntil = 0
   /** Its alarms go off when they should. */
   punctual = false
+  /** No jitter: timers and alarms fire once and on time, and writes are durable at once. */
+  exact = false
   /** Alarms that reached it. */
   alarms = 0
   /** Milliseconds that one event takes. */
@@ -222,7 +224,7 @@ export class SimNode {
       return
     }
     const start = Math.max(loop.now, this.busyUntil)
-    this.busyUntil = start + this.service * (0.5 + this.env.prng.float())
+    this.busyUntil = start + this.service * (this.exact ? 1 : 0.5 + this.env.prng.float())
     if (start <= loop.now && !this.running) this.enter(what, fn, gone)
     else loop.at(start, () => this.enter(what, fn, gone))
   }
@@ -313,7 +315,7 @@ export class SimNode {
         now: () => this.now(),
         setTimer: (ms, fn): Timer => {
           const late = prng.chance(0.05) ? prng.exponential(20) : prng.float()
-          const planned = loop.after(Math.max(ms, 0) + late, () => {
+          const planned = loop.after(Math.max(ms, 0) + (this.exact ? 0 : late), () => {
             life.timers.delete(planned)
             if (this.life !== life) return
             this.eventOf(life, 'timer', () => {
@@ -369,6 +371,10 @@ export class SimNode {
     const { loop, prng } = this.env
     const life = this.life
     const seq = this.disk.issued
+    if (this.exact) {
+      this.becomeDurable(seq)
+      return
+    }
     // Group commit: many turns reach the disk with one flush now and then.
     const delay =
       this.diskMs * (prng.chance(0.02) ? 5 + prng.exponential(10) : 0.3 + prng.exponential(0.7))
@@ -456,7 +462,7 @@ export class SimNode {
       late += Math.min(prng.exponential(2000), LATEST_ALARM)
       faults.hit('late alarm')
     }
-    const wait = Math.max(at - (EPOCH + loop.now + this.clockOffset), 0) + late
+    const wait = Math.max(at - (EPOCH + loop.now + this.clockOffset), 0) + (this.exact ? 0 : late)
     this.alarmPlan = loop.after(Math.max(wait, this.downUntil - loop.now), () => this.fireAlarm())
   }
 
@@ -465,7 +471,7 @@ export class SimNode {
     this.alarmPlan = null
     this.alarmFor = null
     if (this.disk.alarm === null) return
-    const twice = prng.chance(0.05)
+    const twice = prng.chance(0.05) && !this.exact
     this.event(
       'alarm',
       (member) => {

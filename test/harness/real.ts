@@ -56,8 +56,8 @@ const REMEMBERED = 64
 /** The newest entries of each log, though it may have overwritten them. */
 const newest = new WeakMap<SqlLog, Map<number, Entry>>()
 
-/** For what happens to a log within one event. */
-function rememberAppended(): void {
+/** Records entries for `Inspection.appended`, which sees what happens to a log within one event. */
+export function rememberAppended(): void {
   const { append, reset } = SqlLog.prototype
   SqlLog.prototype.append = function (
     this: SqlLog,
@@ -76,7 +76,6 @@ function rememberAppended(): void {
     reset.call(this, ...state)
   }
 }
-rememberAppended()
 
 /** The door of `member`, which lives on `ports`. */
 export function doorOf(member: Member, ports: Ports): SimMember {

@@ -9,8 +9,8 @@ import * as convert from '../../src/etcd/convert.ts'
 import * as limits from '../../src/limits.ts'
 import { ranged } from '../../src/mvcc/index.ts'
 import { quorate } from '../../src/proto/generated/member.js'
-import { Solo } from '../harness/solo.ts'
-import { put } from '../mvcc/requests.ts'
+import { Cluster } from '../harness/cluster.ts'
+import type { ClusterMember } from '../harness/member.ts'
 import { edge } from '../worker/fake.ts'
 import { whole } from '../worker/whole.ts'
 
@@ -223,33 +223,34 @@ describe('at its edge', () => {
   })
 
   it('MIN_REVISION_WAIT_MS: so long a read waits for its revision', () => {
-    const solo = Solo.created()
+    const cluster = Cluster.single()
+    const { m1 } = cluster
     const ask = (): { code?: number | null; message?: string | null } | null => {
       let said: { code?: number | null; message?: string | null } | null = null
       const body = convert.encodeRangeRequest(
         ranged({ key: new Uint8Array([97]), serializable: true }),
       )
-      solo.member.calls(
+      m1.instance.calls(
         [{ method: quorate.member.Method.RANGE, body, minRevision: 2 }],
         (_, answer) => {
           said = answer
         },
       )
-      solo.run(limits.MIN_REVISION_WAIT_MS - 2 * limits.TICK_MS)
+      cluster.run(limits.MIN_REVISION_WAIT_MS - 2 * limits.TICK_MS)
       expect(said).toBeNull()
-      solo.run(4 * limits.TICK_MS)
+      cluster.run(4 * limits.TICK_MS)
       return said
     }
     expect(ask()).toMatchObject({
       code: 14,
       message: expect.stringContaining('applied index took too long'),
     })
-    solo.write(put('a', '1'))
+    m1.put('a', '1')
     let at = -1
     const body = convert.encodeRangeRequest(
       ranged({ key: new Uint8Array([97]), serializable: true }),
     )
-    solo.member.calls(
+    m1.instance.calls(
       [{ method: quorate.member.Method.RANGE, body, minRevision: 2 }],
       (_, answer) => {
         at = answer.code ?? 0
@@ -260,11 +261,11 @@ describe('at its edge', () => {
 
   const create = (bytes: number): string => JSON.stringify({ create_request: { key: b64(bytes) } })
   const last = (
-    solo: Solo,
+    m1: ClusterMember,
     text: string,
-    socket = solo.openWatch(),
+    socket = m1.watch(),
   ): { cancel_reason?: string; error?: string } => {
-    solo.member.onSocketMessage(socket, text)
+    m1.instance.onSocketMessage(socket, text)
     const { result, error } = JSON.parse(socket.taken.at(-1) ?? '{}') as {
       result?: object
       error?: { message: string }
@@ -274,31 +275,31 @@ describe('at its edge', () => {
   const REFUSED = 'etcdserver: too many requests'
 
   it('MAX_WATCH_KEY_BYTES: exactly so much one stream watches, not a byte more', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
+    const { m1 } = Cluster.single()
+    const socket = m1.watch()
     for (let n = 0; n < 7; n++)
-      expect(last(solo, create(1 * MiB), socket).cancel_reason).toBeUndefined()
+      expect(last(m1, create(1 * MiB), socket).cancel_reason).toBeUndefined()
     expect(7 * MiB).toBe(limits.MAX_WATCH_KEY_BYTES - 1 * MiB)
-    expect(last(solo, create(1 * MiB + 1), socket).cancel_reason).toBe(REFUSED)
-    expect(last(solo, create(1 * MiB), socket).cancel_reason).toBeUndefined()
-    expect(last(solo, create(1), socket).cancel_reason).toBe(REFUSED)
+    expect(last(m1, create(1 * MiB + 1), socket).cancel_reason).toBe(REFUSED)
+    expect(last(m1, create(1 * MiB), socket).cancel_reason).toBeUndefined()
+    expect(last(m1, create(1), socket).cancel_reason).toBe(REFUSED)
   })
 
   it('MAX_MEMBER_WATCH_KEY_BYTES: exactly so much all streams watch, not a byte more', () => {
-    const solo = Solo.created()
+    const { m1 } = Cluster.single()
     const streams = limits.MAX_MEMBER_WATCH_KEY_BYTES / limits.MAX_WATCH_KEY_BYTES
     for (let n = 0; n < streams * 8; n++) {
-      const socket = solo.openWatch()
-      expect(last(solo, create(1 * MiB), socket).cancel_reason).toBeUndefined()
+      const socket = m1.watch()
+      expect(last(m1, create(1 * MiB), socket).cancel_reason).toBeUndefined()
     }
-    const one = solo.openWatch()
-    expect(last(solo, create(1), one).cancel_reason).toBe(REFUSED)
+    const one = m1.watch()
+    expect(last(m1, create(1), one).cancel_reason).toBe(REFUSED)
   })
 
   it('MAX_WATCH_STREAMS: so many streams a member has, not one more', () => {
-    const solo = Solo.created()
-    for (let n = 0; n < limits.MAX_WATCH_STREAMS; n++) solo.openWatch()
-    const socket = solo.openWatch()
+    const { m1 } = Cluster.single()
+    for (let n = 0; n < limits.MAX_WATCH_STREAMS; n++) m1.watch()
+    const socket = m1.watch()
     expect(JSON.parse(socket.taken[0] ?? '{}')).toMatchObject({
       error: { code: 14, message: 'quorate: too many requests: retry later' },
     })

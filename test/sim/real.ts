@@ -5,8 +5,10 @@ import * as storeLimits from '../../src/mvcc/limits.ts'
 import type { Ports } from '../../src/ports.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
 import type { SimMember } from '../harness/door.ts'
-import { doorOf } from '../harness/real.ts'
+import { doorOf, rememberAppended } from '../harness/real.ts'
 import type { Limits } from './limits.ts'
+
+rememberAppended()
 
 export type MakeMember = (ports: Ports, object: string, limits: Limits, life: number) => SimMember
 

@@ -4,16 +4,15 @@
  */
 import { expect, onTestFinished, test } from 'vitest'
 import { AuthResult } from '../../../src/auth/index.ts'
-import { encodeDeleteRangeRequest, encodeTxnRequest } from '../../../src/etcd/requests-write.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../../src/limits.ts'
 import { permitsWrite } from '../../../src/member/access/permissions.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { authRevision, type LeaseId } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import { call, manyPuts, writes } from '../../harness/requests.ts'
-import { Solo } from '../../harness/solo.ts'
+import type { ClusterMember } from '../../harness/member.ts'
+import { call, deletes, manyPuts, writes } from '../../harness/requests.ts'
 import { Replica } from '../../mvcc/replica.ts'
-import { bytes, del, grant, put, txn } from '../../mvcc/requests.ts'
+import { bytes, grant, put, txn } from '../../mvcc/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 const { Method } = quorate.member
@@ -21,8 +20,8 @@ const many = <T>(n: number, make: (i: number) => T): T[] =>
   Array.from({ length: n }, (_, i) => make(i))
 
 /** How many transactions the store is in while `run` runs. */
-function turnsOf(solo: Solo, run: () => void): number {
-  const { sql } = solo
+function turnsOf(m1: ClusterMember, run: () => void): number {
+  const sql = m1.disk
   const { transaction } = sql
   let turns = 0
   sql.transaction = (fn) => {
@@ -34,32 +33,19 @@ function turnsOf(solo: Solo, run: () => void): number {
 }
 
 test('deletes of keys that are gone already are done a few at a time', () => {
-  const solo = Solo.created()
-  const deletion = encodeDeleteRangeRequest(del('k', 'l'))
-  for (let n = 0; n < 10; n++) {
-    const puts = encodeTxnRequest(
-      txn(
-        [],
-        many(100, (i) => put(`k${n}/${i}`, '')),
-      ),
-    )
-    solo.call(Method.TXN, puts)
-  }
-  solo.run(100)
-  solo.call(Method.DELETE_RANGE, deletion)
-  solo.run(100)
-  const answers: unknown[] = []
-  const body = encodeTxnRequest(
-    txn(
-      [],
-      many(128, () => del('k', 'l')),
-    ),
-  )
-  const turns = turnsOf(solo, () => {
-    for (let i = 0; i < 5; i++) solo.call(Method.TXN, body, (answer) => answers.push(answer))
-    solo.run(5000)
+  const cluster = Cluster.single()
+  const { m1 } = cluster
+  for (let n = 0; n < 10; n++) m1.ask(manyPuts(100, (i) => `k${n}/${i}`))
+  m1.del('k', { rangeEnd: 'l' })
+  cluster.run(100)
+  const deletion = call(Method.TXN, etcd.TxnRequest, {
+    success: many(128, () => deletes('k', 'l')),
   })
-  expect(answers).toHaveLength(5)
+  const turns = turnsOf(m1, () => {
+    const pending = many(5, () => m1.begin(deletion))
+    cluster.run(5000)
+    expect(pending.filter(({ answer }) => answer)).toHaveLength(5)
+  })
   expect(turns).toBeGreaterThan(100)
 })
 

@@ -6,8 +6,9 @@ import { Sessions } from '../../../src/member/session/sessions.ts'
 import { Room } from '../../../src/member/turn/answer-room.ts'
 import { quorate as members } from '../../../src/proto/generated/member.js'
 import { Method } from '../../../src/proto/session.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import type { ClusterMember } from '../../harness/member.ts'
 import { FakeSocket } from '../../harness/sockets.ts'
-import { Solo } from '../../harness/solo.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 const { ClientMessage, ServerMessage } = quorate.session
@@ -19,13 +20,13 @@ class Client extends FakeSocket {
   messages = 0
   reads = true
   #untaken: Uint8Array[] = []
-  readonly #solo: Solo
+  readonly #member: ClusterMember
 
-  constructor(solo: Solo, who = {}) {
+  constructor(member: ClusterMember, who = {}) {
     super()
-    this.#solo = solo
-    solo.sockets.all.add(this)
-    solo.member.sessions.open(this, who)
+    this.#member = member
+    member.sockets.all.add(this)
+    member.instance.sessions.open(this, who)
   }
 
   override send(data: string | Uint8Array): void {
@@ -47,7 +48,7 @@ class Client extends FakeSocket {
   }
 
   say(message: quorate.session.ClientMessage.$Properties): void {
-    this.#solo.member.onSocketMessage(this, ClientMessage.encode(message).finish())
+    this.#member.instance.onSocketMessage(this, ClientMessage.encode(message).finish())
   }
 
   /** The whole message of a call, where it was answered to the end. */
@@ -64,8 +65,8 @@ const put = (key: string, value = 'v') =>
 const range = (key: string, end = '') =>
   etcd.RangeRequest.encode({ key: Buffer.from(key), rangeEnd: Buffer.from(end) }).finish()
 
-function busy(solo: Solo): Client {
-  const client = new Client(solo)
+function busy(m1: ClusterMember): Client {
+  const client = new Client(m1)
   const request = range('a')
   client.say({ calls: [{ id: 1, method: Method.KV_RANGE, request, minRevision: 1_000_000 }] })
   return client
@@ -73,8 +74,9 @@ function busy(solo: Solo): Client {
 
 describe('a session at one member', () => {
   it('takes the calls of one message in one turn, and answers them in one message', () => {
-    const solo = Solo.created()
-    const client = new Client(solo)
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const client = new Client(m1)
     const before = client.messages
     client.say({
       calls: Array.from({ length: 20 }, (_, i) => ({
@@ -83,7 +85,7 @@ describe('a session at one member', () => {
         request: put(`k${i}`),
       })),
     })
-    solo.run(100)
+    cluster.run(100)
     expect(client.answers.map(({ call, code }) => [call, code])).toEqual(
       Array.from({ length: 20 }, (_, i) => [i + 1, 0]),
     )
@@ -91,54 +93,56 @@ describe('a session at one member', () => {
   })
 
   it('outlives the memory of its member, with who has opened it', () => {
-    const solo = Solo.created()
-    const client = new Client(solo, { closed: true })
-    solo.evict()
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const client = new Client(m1, { closed: true })
+    m1.restart()
     client.say({ calls: [{ id: 1, method: Method.KV_RANGE, request: range('a') }] })
-    solo.run(3000)
+    cluster.run(3000)
     expect(client.closed).toBeNull()
     // Auth is off here, and a closed deployment lets nobody in by that.
     expect(client.answers).toMatchObject([{ call: 1, code: 7 }])
   })
 
   it('that waited for an answer when memory was lost is closed, and does not wait for ever', () => {
-    const solo = Solo.created()
-    const client = busy(solo)
-    solo.evict()
+    const { m1 } = Cluster.single()
+    const client = busy(m1)
+    m1.restart()
     expect(client.closed?.code).toBe(1012)
-    const answered = busy(solo)
+    const answered = busy(m1)
     answered.say({ cancels: [1] })
-    solo.evict()
+    m1.restart()
     expect(answered.closed).toBeNull()
     expect(answered.answers).toMatchObject([{ call: 1, code: 1 }])
   })
 
   it('gives a long answer as its client takes it, and cuts off who takes nothing', () => {
-    const solo = Solo.created()
-    const client = new Client(solo)
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const client = new Client(m1)
     for (let i = 0; i < 5; i++) {
       const request = put(`l${i}`, 'x'.repeat(900_000))
       client.say({ calls: [{ id: 9, method: Method.KV_PUT, request }] })
-      solo.run(100)
+      cluster.run(100)
     }
     client.reads = false
     client.say({ calls: [{ id: 1, method: Method.KV_RANGE, request: range('l', 'm') }] })
-    solo.run(5000)
+    cluster.run(5000)
     expect(client.buffered).toBeLessThan(SESSION_BUFFER_BYTES + 2_000_000)
-    expect(solo.member.room.bytes).toBeGreaterThan(900_000)
+    expect(m1.instance.room.bytes).toBeGreaterThan(900_000)
     client.say({ calls: [{ id: 2, method: Method.KV_RANGE, request: range('a') }] })
     for (let i = 0; i < 200; i++) {
       client.read()
-      solo.run(50)
+      cluster.run(50)
     }
     const { kvs } = etcd.RangeResponse.decode(client.whole(1) ?? new Uint8Array(0))
     expect(kvs.map(({ value }) => value?.length)).toEqual(Array(5).fill(900_000))
     expect(client.answers.find(({ call }) => call === 2)?.text).toMatch('too many requests')
-    expect(solo.member.room.bytes).toBe(0)
+    expect(m1.instance.room.bytes).toBe(0)
     client.say({ calls: [{ id: 3, method: Method.KV_RANGE, request: range('l', 'm') }] })
-    solo.run(SESSION_STALL_MS + 1000)
+    cluster.run(SESSION_STALL_MS + 1000)
     expect(client.closed?.code).toBe(1013)
-    expect(solo.member.room.bytes).toBe(0)
+    expect(m1.instance.room.bytes).toBe(0)
   })
 
   it('is given the next page of a long answer in its turn: small calls are heard after each page', () => {
@@ -183,8 +187,8 @@ describe('a session at one member', () => {
   })
 
   it('has no calls that somebody writes down, nor other callers', () => {
-    const solo = Solo.created()
-    const client = new Client(solo)
+    const { m1 } = Cluster.single()
+    const client = new Client(m1)
     client.say({ calls: [{ id: 1, method: Method.AUTH_AUTH_ENABLE }] })
     expect(client.answers).toMatchObject([{ call: 1, code: 12 }])
     client.say({ logins: [{ login: 0, token: 'abcdefghijklmnop.3' }] })
@@ -192,13 +196,14 @@ describe('a session at one member', () => {
   })
 
   it('leaves watches alone: sockets of both kinds are told apart', () => {
-    const solo = Solo.created()
-    const watch = solo.openWatch()
-    const client = new Client(solo)
-    solo.evict()
-    solo.say(watch, { create_request: { key: btoa('a') } })
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const watch = m1.watch()
+    const client = new Client(m1)
+    m1.restart()
+    m1.say(watch, { create_request: { key: btoa('a') } })
     client.say({ calls: [{ id: 1, method: Method.KV_PUT, request: put('a') }] })
-    solo.run(3000)
+    cluster.run(3000)
     expect(watch.taken.filter((text) => text.includes('"events"'))).toHaveLength(1)
     expect([watch.closed, client.closed]).toEqual([null, null])
   })

@@ -18,7 +18,8 @@ import type { PutRequest, RangeRequest, RequestOp, TxnRequest } from '../../../s
 import { quorate } from '../../../src/proto/generated/member.js'
 import { toNumber } from '../../../src/proto/int64.ts'
 import { leaseId, NO_LEASE } from '../../../src/types.ts'
-import { Solo } from '../../harness/solo.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import type { ClusterMember } from '../../harness/member.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 const { AnswerList, BackupRequest, CallList, Method } = quorate.member
@@ -30,16 +31,18 @@ const bytes = (text: string): Uint8Array => Buffer.from(text)
 const ALL = ranged({ key: bytes('k'), rangeEnd: bytes('l') })
 const EMPTY = new Uint8Array(0)
 
-let solo: Solo
+let cluster: Cluster
+let m1: ClusterMember
 let server: CallServer
 let ids = 0
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
-  solo = Solo.created()
-  solo.run(1000)
-  for (let i = 0; i < KEYS; i++) solo.write(put(`k${String(i).padStart(2, '0')}`, 'x'.repeat(SIZE)))
-  server = new CallServer(solo.member)
+  cluster = Cluster.single()
+  m1 = cluster.m1
+  cluster.run(1000)
+  for (let i = 0; i < KEYS; i++) m1.put(`k${String(i).padStart(2, '0')}`, 'x'.repeat(SIZE))
+  server = new CallServer(m1.instance)
 })
 afterEach(() => {
   vi.useRealTimers()
@@ -77,7 +80,7 @@ interface Asked {
 /** As the member answers it, whatever becomes of the answer. */
 function ask(call: quorate.member.ICall): Asked {
   const asked: Asked = { answer: null }
-  solo.member.calls([call], (_, answer) => {
+  m1.instance.calls([call], (_, answer) => {
     asked.answer = answer
   })
   return asked
@@ -85,8 +88,8 @@ function ask(call: quorate.member.ICall): Asked {
 
 /** The room is full of what others have not taken. */
 function crowd(): () => void {
-  solo.member.room.add(ANSWERS_BYTES)
-  return () => solo.member.room.remove(ANSWERS_BYTES)
+  m1.instance.room.add(ANSWERS_BYTES)
+  return () => m1.instance.room.remove(ANSWERS_BYTES)
 }
 
 async function list(...calls: quorate.member.ICall[]): Promise<Response> {
@@ -98,7 +101,7 @@ async function list(...calls: quorate.member.ICall[]): Promise<Response> {
 /** Some time goes by, in which nobody takes anything. */
 async function settled(ms = 60): Promise<void> {
   for (let n = 0; n < 20; n++) {
-    solo.run(1)
+    cluster.run(1)
     await Promise.resolve()
   }
   await vi.advanceTimersByTimeAsync(ms)
@@ -137,13 +140,13 @@ test('many large answers at once: a member holds a few of them, and gives all, a
     )
     expect(held).toBeGreaterThan(KEYS * SIZE)
     expect(held).toBeLessThanOrEqual(ANSWERS_BYTES)
-    expect(solo.member.room.bytes).toBeLessThanOrEqual(ANSWERS_BYTES + 2 * SIZE)
+    expect(m1.instance.room.bytes).toBeLessThanOrEqual(ANSWERS_BYTES + 2 * SIZE)
     const [answer] = await take(there.shift() as Response)
     expect(ranges({ answer: answer ?? null })).toEqual([KEYS])
     await settled()
   }
   expect(taken).toBe(8)
-  expect(solo.member.room.bytes).toBe(0)
+  expect(m1.instance.room.bytes).toBe(0)
 })
 
 test('a list of several calls has a large answer or two in it, and how to ask for the others', async () => {
@@ -158,13 +161,13 @@ test('a list of several calls has a large answer or two in it, and how to ask fo
       (answer.body?.length ?? 0) > 0 ? [answer] : await take(await list(waitFor(answer)))
     expect(etcd.RangeResponse.decode(whole?.body ?? EMPTY).kvs[0]?.value?.length).toBe(SIZE)
   }
-  expect(solo.member.room.bytes).toBe(0)
+  expect(m1.instance.room.bytes).toBe(0)
 })
 
 describe('where there is no room', () => {
   test('small reads and writes are answered at once', () => {
     crowd()
-    solo.write(put('small', 'v'))
+    m1.put('small', 'v')
     const answers = [
       ask(callOf(Method.RANGE, convert.encodeRangeRequest(ranged({ key: bytes('small') })))),
       ask(reads(txn(ranged({ key: bytes('small') })))),
@@ -172,7 +175,7 @@ describe('where there is no room', () => {
       ask(callOf(Method.PUT, convert.encodePutRequest(put('small', 'w', true)))),
       ask(callOf(Method.MEMBER_LIST, EMPTY)),
     ]
-    solo.run(50)
+    cluster.run(50)
     for (const { answer } of answers)
       expect([answer?.code ?? 0, (answer?.body?.length ?? 0) > 0]).toEqual([0, true])
   })
@@ -199,10 +202,10 @@ describe('where there is no room', () => {
   test.each(large)('%s waits for some', (_, call) => {
     const free = crowd()
     const asked = ask(call())
-    solo.run(TIMEOUT_MS / 2)
+    cluster.run(TIMEOUT_MS / 2)
     expect(asked.answer).toBe(null)
     free()
-    solo.run(100)
+    cluster.run(100)
     expect(asked.answer?.message ?? '').toBe('')
     expect(asked.answer?.body?.length).toBeGreaterThan(0)
   })
@@ -210,25 +213,25 @@ describe('where there is no room', () => {
   test.each(large)('%s is refused in its time', (_, call) => {
     const free = crowd()
     const asked = ask(call())
-    solo.run(TIMEOUT_MS + 200)
+    cluster.run(TIMEOUT_MS + 200)
     expect(asked.answer).toMatchObject({
       code: 14,
       message: 'quorate: too many requests: retry later',
     })
     expect(asked.answer?.unknown ?? false).toBe(false)
     free()
-    expect(solo.member.room.bytes).toBe(0)
+    expect(m1.instance.room.bytes).toBe(0)
   })
 
   test('a range in pages begins at once: its first page is short, and has no large value', () => {
     crowd()
     const asked = ask(callOf(Method.RANGE, convert.encodeRangeRequest(ALL)))
-    solo.run(50)
+    cluster.run(50)
     const page = etcd.RangeResponse.decode(asked.answer?.body ?? EMPTY)
     expect([asked.answer?.code ?? 0, Number(page.count), page.kvs.length]).toEqual([0, KEYS, 0])
     expect(asked.answer?.next?.length).toBeGreaterThan(0)
     const rest = ask({ method: Method.PAGE, body: asked.answer?.next ?? EMPTY, timeoutMs: 1000 })
-    solo.run(500)
+    cluster.run(500)
     expect(rest.answer).toBe(null)
   })
 
@@ -253,14 +256,14 @@ describe('where there is no room', () => {
   test.each(writes)('%s is done, and its answer waits', (name, call) => {
     const wrote = !name.includes('of ranges')
     const free = crowd()
-    const { revision } = solo
+    const { revision } = m1
     const asked = ask(call())
-    solo.run(TIMEOUT_MS / 2)
+    cluster.run(TIMEOUT_MS / 2)
     expect(asked.answer).toBe(null)
-    expect(solo.revision).toBe(wrote ? revision + 1 : revision)
-    solo.write(put('k01', 'later'))
+    expect(m1.revision).toBe(wrote ? revision + 1 : revision)
+    m1.put('k01', 'later')
     free()
-    solo.run(100)
+    cluster.run(100)
     expect(asked.answer?.message ?? '').toBe('')
     expect(asked.answer?.body?.length).toBeGreaterThan(SIZE)
   })
@@ -270,23 +273,23 @@ describe('where there is no room', () => {
     (name, call) => {
       const wrote = !name.includes('of ranges')
       const free = crowd()
-      const { revision } = solo
+      const { revision } = m1
       const write = call()
       const asked = ask(write)
-      solo.run(TIMEOUT_MS + 200)
+      cluster.run(TIMEOUT_MS + 200)
       expect(asked.answer).toMatchObject({
         message: 'quorate: too many requests: retry later',
         unknown: true,
       })
       const again = ask({ ...write, retry: true })
-      solo.run(TIMEOUT_MS + 200)
+      cluster.run(TIMEOUT_MS + 200)
       expect(again.answer).toMatchObject({ unknown: true })
       free()
       const once = ask({ ...write, retry: true })
-      solo.run(200)
+      cluster.run(200)
       expect(once.answer?.message ?? '').toBe('')
       expect(once.answer?.body?.length).toBeGreaterThan(SIZE)
-      expect(solo.revision).toBe(wrote ? revision + 1 : revision)
+      expect(m1.revision).toBe(wrote ? revision + 1 : revision)
     },
   )
 })
@@ -298,15 +301,15 @@ describe('very many ranges of many keys at once', () => {
   /** Asks for all in one turn; counts what was answered. */
   const askAll = (calls: readonly quorate.member.ICall[]): number[] => {
     const answered: number[] = []
-    solo.member.calls(calls, (i) => answered.push(i))
+    m1.instance.calls(calls, (i) => answered.push(i))
     return answered
   }
 
   test('in pages begin at once, and no large value is read for them', () => {
-    const before = solo.sql.rowsRead
+    const before = m1.disk.rows.read
     const answered = askAll(Array.from({ length: 24 }, () => range(all)))
     expect(answered).toHaveLength(24)
-    expect(solo.sql.rowsRead - before).toBeLessThan(24 * KEYS * 2)
+    expect(m1.disk.rows.read - before).toBeLessThan(24 * KEYS * 2)
   })
 
   test('in one piece begin over several turns, and small reads do not wait for them', () => {
@@ -317,7 +320,7 @@ describe('very many ranges of many keys at once', () => {
     const answered = askAll([...Array.from({ length: 24 }, () => range()), small])
     expect(answered).toContain(24)
     expect(answered.length).toBeLessThanOrEqual(2 * MAX_SLICES_PER_TURN + 1)
-    solo.run(1000)
+    cluster.run(1000)
     expect(answered).toHaveLength(25)
   })
 
@@ -327,11 +330,11 @@ describe('very many ranges of many keys at once', () => {
     }
     const change = (method: number, message: { finish(): Uint8Array }): void => {
       const { answer } = ask(as('root', callOf(method, message.finish())))
-      solo.run(50)
+      cluster.run(50)
       expect(answer?.message ?? '').toBe('')
     }
     ask(callOf(Method.AUTH_BOOTSTRAP, bytes('a hash')))
-    solo.run(50)
+    cluster.run(50)
     change(
       Method.USER_ADD,
       etcd.AuthUserAddRequest.encode({ name: 'ann', options: { noPassword: true } }),
@@ -345,10 +348,10 @@ describe('very many ranges of many keys at once', () => {
       ...Array.from({ length: 20 }, () => as('root', range())),
       as('ann', range()),
     ])
-    solo.run(200)
+    cluster.run(200)
     expect(answered).toEqual([])
     free()
-    solo.run(1000)
+    cluster.run(1000)
     expect(answered).toHaveLength(21)
     expect(answered.indexOf(20)).toBeLessThanOrEqual(1)
   })
@@ -359,26 +362,26 @@ describe('an answer that is too large for any member', () => {
 
   test('is refused before it is made, and the room is free again', () => {
     const asked = ask(reads(txn(...copies)))
-    solo.run(500)
+    cluster.run(500)
     expect(asked.answer).toMatchObject({
       code: 8,
       message: `etcdserver: the answer is larger than ${MAX_ANSWER_BYTES} bytes: ask with a limit`,
     })
-    expect(solo.member.room.bytes).toBe(0)
+    expect(m1.instance.room.bytes).toBe(0)
   })
 
   test('to a write says that it was done, at each of its tries', () => {
-    const { revision } = solo
+    const { revision } = m1
     const write = reads(txn(put('other', 'v'), ...copies))
     for (const retry of [false, true, true]) {
       const asked = ask({ ...write, retry })
-      solo.run(500)
+      cluster.run(500)
       expect(asked.answer).toMatchObject({
         code: 8,
         message: 'quorate: it was done, and its answer is too large to be told',
       })
-      expect(solo.revision).toBe(revision + 1)
-      expect(solo.member.room.bytes).toBe(0)
+      expect(m1.revision).toBe(revision + 1)
+      expect(m1.instance.room.bytes).toBe(0)
     }
   })
 })
@@ -402,7 +405,7 @@ describe('an answer that nobody takes', () => {
     const asked = ask(reads(txn(ALL), 60_000))
     await settled()
     expect(ranges(asked)).toEqual([KEYS])
-    expect(solo.member.room.bytes).toBe(0)
+    expect(m1.instance.room.bytes).toBe(0)
   })
 
   test('is let go where nobody comes with its ticket', async () => {
@@ -412,29 +415,29 @@ describe('an answer that nobody takes', () => {
     )
     free()
     await settled()
-    expect(solo.member.room.bytes).toBeGreaterThan(KEYS * SIZE)
+    expect(m1.instance.room.bytes).toBeGreaterThan(KEYS * SIZE)
     await settled(DOOR_UNCLAIMED_MS)
-    expect(solo.member.room.bytes).toBe(0)
+    expect(m1.instance.room.bytes).toBe(0)
     const [gone] = await take(await list(waitFor(told)))
     expect(gone?.unknown).toBe(true)
   })
 })
 
 test('very many small answers that nobody takes leave room for those without a body', () => {
-  solo.write(put('small', 'v'.repeat(SMALL_ANSWER_BYTES / 2)))
+  m1.put('small', 'v'.repeat(SMALL_ANSWER_BYTES / 2))
   const get = () =>
     callOf(Method.RANGE, convert.encodeRangeRequest(ranged({ key: bytes('small') })))
-  const { room } = solo.member
+  const { room } = m1.instance
   while (room.takesSmall) room.add(SMALL_ANSWER_BYTES)
   const full = room.bytes
   const asked = ask(get())
-  solo.write(put('other', 'v'))
+  m1.put('other', 'v')
   const lease = { kind: 'leaseGrant', id: leaseId(7n), ttl: 60 } as const
   const granted = ask(callOf(Method.LEASE_GRANT, convert.encodeLeaseGrantRequest(lease)))
-  solo.run(200)
+  cluster.run(200)
   expect(asked.answer).toBe(null)
   expect(toNumber(etcd.LeaseGrantResponse.decode(granted.answer?.body ?? EMPTY).ID)).toBe(7)
   for (let left = full; left > 0; left -= SMALL_ANSWER_BYTES) room.remove(SMALL_ANSWER_BYTES)
-  solo.run(100)
+  cluster.run(100)
   expect(etcd.RangeResponse.decode(asked.answer?.body ?? EMPTY).kvs.length).toBe(1)
 })

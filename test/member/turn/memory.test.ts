@@ -1,28 +1,26 @@
 /** A member's memory is 128 MB: what is over and done with must not stay there. */
 import { expect, test } from 'vitest'
-import { encodePutRequest } from '../../../src/etcd/convert.ts'
 import { Backlog } from '../../../src/member/apply/backlog.ts'
 import { createLog } from '../../../src/member/storage/log-slots.ts'
 import { SqlLog } from '../../../src/member/storage/sql-log.ts'
-import { quorate } from '../../../src/proto/generated/member.js'
 import { EntryType } from '../../../src/raft/index.ts'
 import { logIndex, NO_MEMBER, term } from '../../../src/types.ts'
+import { Cluster } from '../../harness/cluster.ts'
 import { heldMiB } from '../../harness/memory.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
-import { Solo } from '../../harness/solo.ts'
+import * as requests from '../../harness/requests.ts'
 import { finish, Replica } from '../../mvcc/replica.ts'
 import { put, range } from '../../mvcc/requests.ts'
 
 test('large writes are not held once they are answered', () => {
-  const solo = Solo.created()
+  const cluster = Cluster.single()
+  const { m1 } = cluster
   const before = heldMiB()
-  let answered = 0
-  for (let i = 0; i < 60; i++) {
-    const body = encodePutRequest({ ...put(`large/${i}`, ''), value: new Uint8Array(2 ** 20) })
-    solo.call(quorate.member.Method.PUT, body, () => answered++)
-  }
-  solo.run(5000)
-  expect(answered).toBe(60)
+  const pending = Array.from({ length: 60 }, (_, i) =>
+    m1.begin(requests.put(`large/${i}`, new Uint8Array(2 ** 20))),
+  )
+  cluster.run(5000)
+  expect(pending.filter(({ answer }) => answer)).toHaveLength(60)
   // The newest are kept for members that are a little behind.
   expect(heldMiB() - before).toBeLessThan(16)
 })

@@ -11,11 +11,11 @@ import {
   WATCH_STALL_MS,
   WATCH_TURN_BYTES,
 } from '../../../src/limits.ts'
+import { Cluster } from '../../harness/cluster.ts'
 import { computedMs } from '../../harness/cpu.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { put } from '../../harness/requests.ts'
 import type { FakeSocket } from '../../harness/sockets.ts'
-import { Solo } from '../../harness/solo.ts'
-import { put } from '../../mvcc/requests.ts'
 
 const create = (key: string, more: object = {}) =>
   JSON.stringify({ create_request: { key: b64(key), ...more } })
@@ -39,27 +39,27 @@ function revisionsOf(socket: FakeSocket): string[] {
 
 describe('a client that asks', () => {
   it('and does not listen is cut off before its answers fill the memory', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
-    solo.member.onSocketMessage(socket, create('a'))
+    const { m1 } = Cluster.single()
+    const socket = m1.watch()
+    m1.instance.onSocketMessage(socket, create('a'))
     socket.fast = false
     const [answer = ''] = socket.taken
     for (let i = 0; i < 1000 && socket.closed === null; i++)
-      solo.member.onSocketMessage(socket, PROGRESS.repeat(1000))
+      m1.instance.onSocketMessage(socket, PROGRESS.repeat(1000))
     expect(socket.closed).toMatchObject({ code: 1013 })
     expect(socket.most).toBeGreaterThan(WATCH_ANSWER_BYTES)
     expect(socket.most).toBeLessThan(WATCH_ANSWER_BYTES + 2 * answer.length + 1000)
-    expect(solo.member.replica?.watches.size).toBe(0)
-    expect(solo.aborts).toEqual([])
+    expect(m1.replica?.watches.size).toBe(0)
+    expect(m1.aborts).toEqual([])
   })
 
   it('and listens may go on for ever', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
-    solo.member.onSocketMessage(socket, create('a'))
+    const { m1 } = Cluster.single()
+    const socket = m1.watch()
+    m1.instance.onSocketMessage(socket, create('a'))
     let bytes = 0
     for (let i = 0; i < 60; i++) {
-      solo.member.onSocketMessage(socket, PROGRESS.repeat(1000))
+      m1.instance.onSocketMessage(socket, PROGRESS.repeat(1000))
       for (const text of socket.taken.splice(0)) bytes += text.length
     }
     expect(socket.closed).toBeNull()
@@ -67,17 +67,17 @@ describe('a client that asks', () => {
   })
 
   it('for the progress of very many watches, very often, does not hold the member', () => {
-    const solo = Solo.created()
+    const { m1 } = Cluster.single()
     const opened = (watches: number) => {
-      const socket = solo.openWatch()
-      solo.member.onSocketMessage(socket, create('a').repeat(watches - 1))
+      const socket = m1.watch()
+      m1.instance.onSocketMessage(socket, create('a').repeat(watches - 1))
       // One that is not synced, behind all others: there is no answer.
-      solo.member.onSocketMessage(socket, create('b', { start_revision: 1_000_000 }))
+      m1.instance.onSocketMessage(socket, create('b', { start_revision: 1_000_000 }))
       return socket
     }
     const timeOf = (socket: FakeSocket) => {
       const started = computedMs()
-      solo.member.onSocketMessage(socket, PROGRESS.repeat(80_000))
+      m1.instance.onSocketMessage(socket, PROGRESS.repeat(80_000))
       return computedMs() - started
     }
     const [few, socket] = [opened(2), opened(MAX_WATCHES_PER_STREAM)]
@@ -85,7 +85,7 @@ describe('a client that asks', () => {
     timeOf(few)
     expect(timeOf(socket)).toBeLessThan(10 * timeOf(few))
     expect(socket.taken).toHaveLength(length)
-    solo.member.onSocketMessage(
+    m1.instance.onSocketMessage(
       socket,
       `{"cancel_request":{"watch_id":${MAX_WATCHES_PER_STREAM - 1}}}${PROGRESS}`,
     )
@@ -93,15 +93,15 @@ describe('a client that asks', () => {
   })
 
   it('for as many watches as there may be, at once, is answered', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
+    const { m1 } = Cluster.single()
+    const socket = m1.watch()
     socket.fast = false
-    solo.member.onSocketMessage(socket, create('a').repeat(MAX_WATCHES_PER_STREAM / 2))
-    solo.member.onSocketMessage(socket, create('a').repeat(MAX_WATCHES_PER_STREAM / 2))
+    m1.instance.onSocketMessage(socket, create('a').repeat(MAX_WATCHES_PER_STREAM / 2))
+    m1.instance.onSocketMessage(socket, create('a').repeat(MAX_WATCHES_PER_STREAM / 2))
     expect(socket.closed).toBeNull()
     socket.take()
     expect(socket.taken.filter((text) => text.includes('"canceled"'))).toEqual([])
-    solo.member.onSocketMessage(socket, create('a'))
+    m1.instance.onSocketMessage(socket, create('a'))
     socket.take()
     expect(JSON.parse(socket.taken.at(-1) ?? '').result).toMatchObject({
       canceled: true,
@@ -110,41 +110,43 @@ describe('a client that asks', () => {
   })
 
   it('with a message of more than may be is refused', () => {
-    const solo = Solo.created()
+    const { m1 } = Cluster.single()
     const pad = (bytes: number): string => create('a').padEnd(bytes, ' ')
-    const [good, bad, wide] = [solo.openWatch(), solo.openWatch(), solo.openWatch()]
-    solo.member.onSocketMessage(good, pad(MAX_BODY_BYTES))
+    const [good, bad, wide] = [m1.watch(), m1.watch(), m1.watch()]
+    m1.instance.onSocketMessage(good, pad(MAX_BODY_BYTES))
     expect(good.closed).toBeNull()
-    solo.member.onSocketMessage(bad, pad(MAX_BODY_BYTES + 1))
+    m1.instance.onSocketMessage(bad, pad(MAX_BODY_BYTES + 1))
     // As many characters, but two bytes each.
-    solo.member.onSocketMessage(wide, `{"x":"${'ä'.repeat(MAX_BODY_BYTES / 2)}"}`)
+    m1.instance.onSocketMessage(wide, `{"x":"${'ä'.repeat(MAX_BODY_BYTES / 2)}"}`)
     for (const socket of [bad, wide])
       expect(errorsOf(socket)).toEqual(['etcdserver: request is too large'])
   })
 
   it('with a request that does not end is refused as soon as it is too large, or late', () => {
-    const solo = Solo.created()
-    const [large, late, whole] = [solo.openWatch(), solo.openWatch(), solo.openWatch()]
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const [large, late, whole] = [m1.watch(), m1.watch(), m1.watch()]
     const half = MAX_BODY_BYTES / 2
     const begun = '{"create_request":'.padEnd(half - 1, ' ')
-    for (const socket of [large, late, whole]) solo.member.onSocketMessage(socket, begun)
-    solo.member.onSocketMessage(large, ' '.repeat(half + 1))
+    for (const socket of [large, late, whole]) m1.instance.onSocketMessage(socket, begun)
+    m1.instance.onSocketMessage(large, ' '.repeat(half + 1))
     expect(errorsOf(large)).toEqual(['etcdserver: request is too large'])
-    solo.member.onSocketMessage(whole, '{"key":"YQ=="}}')
-    solo.run(BODY_TIMEOUT_MS - 1000)
+    m1.instance.onSocketMessage(whole, '{"key":"YQ=="}}')
+    cluster.run(BODY_TIMEOUT_MS - 1000)
     expect([errorsOf(late), late.closed]).toEqual([[], null])
-    solo.run(1100)
+    cluster.run(1100)
     expect(errorsOf(late)).toEqual(['context deadline exceeded'])
     expect([whole.taken.length, whole.closed]).toEqual([1, null])
-    expect(solo.member.replica?.watches.size).toBe(1)
+    expect(m1.replica?.watches.size).toBe(1)
   })
 
   it('with requests that do not end: what has come of them is bounded over all clients', () => {
-    const solo = Solo.created()
+    const cluster = Cluster.single()
+    const { m1 } = cluster
     const begun = '{"create_request":'.padEnd(MAX_BODY_BYTES - 1, ' ')
     const sockets = Array.from({ length: 10 }, () => {
-      const socket = solo.openWatch()
-      solo.member.onSocketMessage(socket, begun)
+      const socket = m1.watch()
+      m1.instance.onSocketMessage(socket, begun)
       return socket
     })
     const held = Math.floor(WATCH_PART_BYTES / MAX_BODY_BYTES)
@@ -154,19 +156,20 @@ describe('a client that asks', () => {
     expect(errorsOf(sockets[held] as FakeSocket)).toEqual([
       'quorate: too many requests: retry later',
     ])
-    solo.run(BODY_TIMEOUT_MS + 100)
+    cluster.run(BODY_TIMEOUT_MS + 100)
     expect(sockets.filter((socket) => socket.closed === null)).toEqual([])
-    const after = solo.openWatch()
-    solo.member.onSocketMessage(after, begun)
+    const after = m1.watch()
+    m1.instance.onSocketMessage(after, begun)
     expect(after.closed).toBeNull()
   })
 
   it('by a token that nobody knows yet: what waits for that is bounded over all clients', () => {
-    const solo = Solo.created()
+    const cluster = Cluster.single()
+    const { m1 } = cluster
     const token = `${'a'.repeat(16)}.999999`
     const sockets = Array.from({ length: 5 }, () => {
-      const socket = solo.openWatch({ who: { token } })
-      solo.member.onSocketMessage(socket, create('a').padEnd(MAX_BODY_BYTES))
+      const socket = m1.watchWith({ who: { token } })
+      m1.instance.onSocketMessage(socket, create('a').padEnd(MAX_BODY_BYTES))
       return socket
     })
     const held = Math.floor(WATCH_HELD_BYTES / MAX_BODY_BYTES)
@@ -176,52 +179,55 @@ describe('a client that asks', () => {
     expect(errorsOf(sockets[held] as FakeSocket)).toEqual([
       'quorate: too many requests: retry later',
     ])
-    solo.run(3000)
+    cluster.run(3000)
     expect(sockets.map((socket) => socket.taken.length)).toEqual(sockets.map(() => 1))
   })
 })
 
 describe('a large event', () => {
   it('for very many who watch is told to some in each turn, and to each of them once', () => {
-    const solo = Solo.created()
-    const sockets = Array.from({ length: 100 }, () => solo.openWatch())
-    for (const socket of sockets) solo.member.onSocketMessage(socket, create('a'))
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const sockets = Array.from({ length: 100 }, () => m1.watch())
+    for (const socket of sockets) m1.instance.onSocketMessage(socket, create('a'))
     // All that leaves between two of these moments left in one turn.
     let most = 0
     const heard = (): number =>
       sockets.reduce((sum, s) => sum + s.taken.reduce((bytes, text) => bytes + text.length, 0), 0)
     let before = heard()
-    const told = solo.write(put('a', LARGE), put('a', 'small'))
+    const told = m1.batch([put('a', LARGE), put('a', 'small')])
     for (let i = 0; i < 200; i++) {
       most = Math.max(most, heard() - before)
       before = heard()
-      solo.run(1)
+      cluster.run(1)
     }
-    expect(told.map((answer) => answer?.code ?? 0)).toEqual([0, 0])
+    expect(told.map((answer) => answer.code ?? 0)).toEqual([0, 0])
     for (const socket of sockets) expect(revisionsOf(socket)).toEqual(['2', '3'])
     expect(most).toBeGreaterThan(0)
     expect(most).toBeLessThan(2 * WATCH_TURN_BYTES + LARGE_BYTES * 2)
   })
 
   it('before each of many small ones does not make their responses too large for a client', () => {
-    const solo = Solo.created()
+    const cluster = Cluster.single()
+    const { m1 } = cluster
     const keys = Array.from({ length: 30 }, (_, i) => `a${i}`)
-    for (const key of keys) solo.write(put(key, LARGE))
-    const start_revision = solo.revision + 1
-    for (const key of keys) solo.write(put(key, 'small'))
-    const socket = solo.openWatch()
+    for (const key of keys) m1.put(key, LARGE)
+    const start_revision = m1.revision + 1
+    for (const key of keys) m1.put(key, 'small')
+    const socket = m1.watch()
     const more = { range_end: b64('b'), prev_kv: true, start_revision }
-    solo.member.onSocketMessage(socket, create('a', more))
-    solo.run(1000)
+    m1.instance.onSocketMessage(socket, create('a', more))
+    cluster.run(1000)
     expect(errorsOf(socket)).toEqual([])
     expect(revisionsOf(socket)).toEqual(keys.map((_, i) => String(start_revision + i)))
   })
 
   it('for very many who take nothing fills no memory; who takes them gets them all, the others are cut off soon', () => {
-    const solo = Solo.created()
-    const slow = Array.from({ length: 100 }, () => solo.openWatch())
-    const good = Array.from({ length: 3 }, () => solo.openWatch())
-    for (const socket of [...slow, ...good]) solo.member.onSocketMessage(socket, create('a'))
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const slow = Array.from({ length: 100 }, () => m1.watch())
+    const good = Array.from({ length: 3 }, () => m1.watch())
+    for (const socket of [...slow, ...good]) m1.instance.onSocketMessage(socket, create('a'))
     for (const socket of slow) socket.fast = false
     let most = 0
     const look = (): void => {
@@ -231,11 +237,11 @@ describe('a large event', () => {
       )
     }
     for (let i = 0; i < 5; i++) {
-      solo.write(put('a', LARGE))
+      m1.put('a', LARGE)
       look()
     }
     for (let ms = 0; ms < WATCH_STALL_MS / 2; ms += 20) {
-      solo.run(20)
+      cluster.run(20)
       look()
     }
     expect(most).toBeGreaterThan(MAX_MEMBER_WATCH_BYTES / 2)
@@ -243,6 +249,6 @@ describe('a large event', () => {
     for (const socket of good) expect(revisionsOf(socket)).toEqual(['2', '3', '4', '5', '6'])
     expect(slow.filter((socket) => socket.closed !== null).length).toBeGreaterThan(50)
     expect(WATCH_CROWDED_MS).toBeLessThan(WATCH_STALL_MS)
-    expect(solo.aborts).toEqual([])
+    expect(m1.aborts).toEqual([])
   })
 })

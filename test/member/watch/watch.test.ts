@@ -1,13 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { encodeDeleteRangeRequest } from '../../../src/etcd/convert.ts'
-import { quorate } from '../../../src/proto/generated/member.js'
+import { WATCH_SCAN_PAUSE_MS } from '../../../src/limits.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { del, deletes, put, writes } from '../../harness/requests.ts'
 import { FakeSocket } from '../../harness/sockets.ts'
-import { Solo } from '../../harness/solo.ts'
-import { compaction, del, put, txn } from '../../mvcc/requests.ts'
 import { Watched } from './watched.ts'
 
-const { Method } = quorate.member
-const b64 = (text: string) => Buffer.from(text, 'latin1').toString('base64')
 const create = (key: string, more: object = {}) => ({ create_request: { key: b64(key), ...more } })
 const cancel = (id: string | number) => ({ cancel_request: { watch_id: id } })
 const progress = { progress_request: {} }
@@ -38,15 +36,15 @@ const gone = (key: string, modified: number) => ({
 
 describe('a stream of watches', () => {
   it('tells a watch of what happens to its key, one response a revision', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
-    solo.say(socket, create('a'), create('a', { range_end: b64('c'), prev_kv: true }))
+    const { m1 } = Cluster.single()
+    const socket = m1.watch()
+    m1.say(socket, create('a'), create('a', { range_end: b64('c'), prev_kv: true }))
     expect(heard(socket)).toEqual([
       { at: '1', created: true },
       { at: '1', watch_id: '1', created: true },
     ])
-    solo.write(put('a', '1'), put('b', '2'), put('c', '3'))
-    solo.write(txn([], [put('a', '4'), del('b'), put('bb', '5')]))
+    m1.batch([put('a', '1'), put('b', '2'), put('c', '3')])
+    m1.txn([writes('a', '4'), deletes('b'), writes('bb', '5')])
     expect(heard(socket)).toEqual([
       { at: '2', events: [{ kv: kv('a', '1', 2, 2, 1) }] },
       { at: '2', watch_id: '1', events: [{ kv: kv('a', '1', 2, 2, 1) }] },
@@ -62,29 +60,29 @@ describe('a stream of watches', () => {
         ],
       },
     ])
-    expect(solo.aborts).toEqual([])
+    expect(m1.aborts).toEqual([])
   })
 
   it('catches up from a start revision', () => {
-    const solo = Solo.created()
-    for (let i = 0; i < 5; i++) solo.write(put('a', String(i)))
-    const socket = solo.openWatch()
-    solo.say(socket, create('a', { start_revision: 4 }))
+    const { m1 } = Cluster.single()
+    for (let i = 0; i < 5; i++) m1.put('a', String(i))
+    const socket = m1.watch()
+    m1.say(socket, create('a', { start_revision: 4 }))
     expect(heard(socket)).toEqual([
       { at: '6', created: true },
       { at: '6', events: [4, 5, 6].map((r) => ({ kv: kv('a', String(r - 2), 2, r, r - 1) })) },
     ])
-    solo.write(put('a', 'x'))
+    m1.put('a', 'x')
     expect(heard(socket)).toEqual([{ at: '7', events: [{ kv: kv('a', 'x', 2, 7, 6) }] }])
   })
 
   it('filters puts or deletes, and sends nothing where all is filtered', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
-    solo.say(socket, create('a', { filters: ['NOPUT'] }), create('a', { filters: ['NODELETE'] }))
+    const { m1 } = Cluster.single()
+    const socket = m1.watch()
+    m1.say(socket, create('a', { filters: ['NOPUT'] }), create('a', { filters: ['NODELETE'] }))
     heard(socket)
-    solo.write(put('a', '1'))
-    solo.write(del('a'))
+    m1.put('a', '1')
+    m1.del('a')
     expect(heard(socket)).toEqual([
       { at: '2', watch_id: '1', events: [{ kv: kv('a', '1', 2, 2, 1) }] },
       { at: '3', events: [gone('a', 3)] },
@@ -92,45 +90,50 @@ describe('a stream of watches', () => {
   })
 
   it('reports progress to those who ask for it and saw nothing, however long the member was away', () => {
-    const solo = Solo.created({ watchProgressMs: 1000 })
-    const socket = solo.openWatch()
-    solo.say(
+    const cluster = Cluster.single({ watchProgressMs: 1000 })
+    const { m1 } = cluster
+    const socket = m1.watch()
+    m1.say(
       socket,
       create('a', { progress_notify: true }),
       create('b', { progress_notify: true }),
       create('c'),
     )
     heard(socket)
-    expect(solo.alarmAt).toBeGreaterThanOrEqual(solo.now + 1000)
-    solo.run(500)
-    solo.write(put('a', '1'))
+    expect(m1.disk.alarm).toBeGreaterThanOrEqual(m1.node.now() + 1000)
+    cluster.run(500)
+    m1.put('a', '1')
     heard(socket)
-    solo.run(700)
+    cluster.run(700)
     expect(heard(socket)).toEqual([{ at: '2', watch_id: '1' }])
-    solo.run(5000) // it sleeps
+    cluster.run(5000) // it sleeps
     heard(socket)
-    solo.evict()
-    solo.run(1200)
+    // The interval has up to 10% of jitter. Start at a report, so that exactly one more is due.
+    cluster.until(() => socket.taken.length > 0)
+    heard(socket)
+    m1.restart()
+    cluster.run(1200)
     expect(heard(socket)).toEqual([{ at: '2' }, { at: '2', watch_id: '1' }])
-    solo.say(socket, cancel(0), cancel(1))
-    solo.run(1200)
+    m1.say(socket, cancel(0), cancel(1))
+    cluster.run(1200)
     heard(socket)
-    expect(solo.alarmAt).toBeNull()
+    expect(m1.disk.alarm).toBeNull()
   })
 
   it('cuts a response into fragments where the watch asks for it, and says so where it is too large', () => {
-    const solo = Solo.created()
-    const fragments = solo.openWatch()
-    const whole = solo.openWatch()
-    solo.say(fragments, create('a', { range_end: b64('b'), fragment: true, prev_kv: true }))
-    solo.say(whole, create('a', { range_end: b64('b'), prev_kv: true }))
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const fragments = m1.watch()
+    const whole = m1.watch()
+    m1.say(fragments, create('a', { range_end: b64('b'), fragment: true, prev_kv: true }))
+    m1.say(whole, create('a', { range_end: b64('b'), prev_kv: true }))
     const value = 'x'.repeat(1_000_000)
-    for (let i = 0; i < 20; i++) solo.write(put(`a${String(i).padStart(2, '0')}`, value))
+    for (let i = 0; i < 20; i++) m1.put(`a${String(i).padStart(2, '0')}`, value)
     heard(fragments)
     heard(whole)
-    solo.write(del('a', 'b'))
+    m1.del('a', { rangeEnd: 'b' })
     // So much is told in turns of its own.
-    solo.run(50)
+    cluster.run(50)
     const frames = heard(fragments) as { fragment?: boolean; events: { kv: { key: string } }[] }[]
     // Two values of a million bytes stay below two MiB.
     expect(frames.map((f) => [f.fragment ?? false, f.events.length])).toEqual([
@@ -146,11 +149,12 @@ describe('a stream of watches', () => {
 
 describe('a stream that is asked', () => {
   it('answers as etcd 3.7.3 does, request by request', () => {
-    const solo = Solo.created()
-    for (let i = 0; i < 10; i++) solo.write(put('a', String(i)))
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    for (let i = 0; i < 10; i++) m1.put('a', String(i))
     // What it compacted is still on the disk: no watch is to see it all the same.
-    solo.write({ kind: 'compaction', revision: 4, physical: false })
-    const socket = solo.openWatch()
+    m1.compact(4)
+    const socket = m1.watch()
     const compacted = 'etcdserver: mvcc: required revision has been compacted'
     const duplicate = 'mvcc: duplicate watch ID provided on the WatchStream'
     const refused = { at: '11', watch_id: '-1', created: true, canceled: true }
@@ -205,48 +209,48 @@ describe('a stream that is asked', () => {
       ],
     ]
     for (const [request, answers] of conversation) {
-      solo.say(socket, request)
+      m1.say(socket, request)
       // One after the other at one moment: history is scanned for those that come together.
-      solo.run(100)
+      cluster.run(100)
       expect(heard(socket), JSON.stringify(request)).toEqual(answers)
     }
-    solo.say(socket, create('q'), create('q'))
+    m1.say(socket, create('q'), create('q'))
     expect(heard(socket)).toMatchObject([{ watch_id: '5' }, { watch_id: '6' }])
-    solo.say(socket, create('q'))
+    m1.say(socket, create('q'))
     expect(heard(socket)).toMatchObject([{ watch_id: '8' }])
   })
 
   it('ends with an error at what is no request, where nothing is watched', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
-    solo.say(socket, create('a'), cancel(0))
+    const { m1 } = Cluster.single()
+    const socket = m1.watch()
+    m1.say(socket, create('a'), cancel(0))
     heard(socket)
-    solo.member.onSocketMessage(socket, '{bad')
+    m1.instance.onSocketMessage(socket, '{bad')
     expect(heard(socket)).toEqual([
       { error: "invalid character 'b' looking for beginning of object key string", code: 3 },
     ])
     expect(socket.closed?.code).toBe(1008)
-    solo.evict()
-    expect(solo.member.replica?.watches.size).toBe(0)
+    m1.restart()
+    expect(m1.replica?.watches.size).toBe(0)
   })
 
   it.each(['xx', '{bad', '[]', '{"create_request":{"key":5}}', `{"create_request":{"key":"Y`])(
     'goes on with its watches at what is no request, and hears nothing of its client any more: %s',
     (junk) => {
-      const solo = Solo.created()
-      const socket = solo.openWatch()
-      solo.say(socket, create('a'))
+      const { m1 } = Cluster.single()
+      const socket = m1.watch()
+      m1.say(socket, create('a'))
       for (const text of [
         junk,
         JSON.stringify(create('b')),
         'Q=="}}',
         JSON.stringify(create('b')),
       ]) {
-        solo.member.onSocketMessage(socket, text)
+        m1.instance.onSocketMessage(socket, text)
       }
       heard(socket)
-      solo.write(put('b', '1'))
-      solo.write(put('a', '1'))
+      m1.put('b', '1')
+      m1.put('a', '1')
       expect(heard(socket)).toEqual([{ at: '3', events: [{ kv: kv('a', '1', 3, 3, 1) }] }])
       expect(socket.closed).toBeNull()
     },
@@ -259,50 +263,50 @@ describe('a stream that is asked', () => {
       string,
     ]
     for (let at = 1; at < a.length; at++) {
-      const solo = Solo.created()
-      const socket = solo.openWatch()
-      for (const piece of [a.slice(0, at), a.slice(at)]) solo.member.onSocketMessage(socket, piece)
+      const { m1 } = Cluster.single()
+      const socket = m1.watch()
+      for (const piece of [a.slice(0, at), a.slice(at)]) m1.instance.onSocketMessage(socket, piece)
       const within = (a.slice(0, at).match(/"/g)?.length ?? 0) % 2 === 1
       expect(heard(socket)[0], `${at}`).toMatchObject(within ? { code: 3 } : {})
       expect(socket.closed === null, `${at}`).toBe(!within)
     }
-    const solo = Solo.created()
-    const socket = solo.openWatch()
+    const { m1 } = Cluster.single()
+    const socket = m1.watch()
     const cut = a.length + 1
     for (const piece of [a.slice(0, 1), ' ', '', (a + b).slice(1, cut), (a + b + c).slice(cut)]) {
-      solo.member.onSocketMessage(socket, piece)
+      m1.instance.onSocketMessage(socket, piece)
     }
     expect(heard(socket)).toMatchObject([{ created: true }, { watch_id: '1' }, { watch_id: '2' }])
   })
 
   it('has limits', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const socket = m1.watch()
     const tooMany = {
       watch_id: '-1',
       created: true,
       canceled: true,
       cancel_reason: 'etcdserver: too many requests',
     }
-    for (let i = 0; i < 5; i++) solo.say(socket, create(`${i}${'k'.repeat(1_500_000)}`))
+    for (let i = 0; i < 5; i++) m1.say(socket, create(`${i}${'k'.repeat(1_500_000)}`))
     heard(socket)
-    solo.say(socket, create(`5${'k'.repeat(1_500_000)}`))
+    m1.say(socket, create(`5${'k'.repeat(1_500_000)}`))
     expect(heard(socket)).toMatchObject([tooMany])
-    solo.say(socket, cancel(0), create(`5${'k'.repeat(1_500_000)}`))
+    m1.say(socket, cancel(0), create(`5${'k'.repeat(1_500_000)}`))
     expect(heard(socket)).toMatchObject([{ canceled: true }, { watch_id: '5', created: true }])
-    solo.evict()
-    solo.run(50)
-    solo.write(put(`5${'k'.repeat(1_400_000)}`, ''), put(`4${'k'.repeat(1_400_000)}`, ''))
+    m1.restart()
+    cluster.run(50)
+    m1.batch([put(`5${'k'.repeat(1_400_000)}`, ''), put(`4${'k'.repeat(1_400_000)}`, '')])
     expect(socket.closed).toBeNull()
-    solo.member.onSocketMessage(socket, ' '.repeat(2 * 1024 * 1024 + 1))
+    m1.instance.onSocketMessage(socket, ' '.repeat(2 * 1024 * 1024 + 1))
     expect(heard(socket)).toMatchObject([{ error: 'etcdserver: request is too large', code: 3 }])
   })
 })
 
 describe('a stream at a member that can serve nobody', () => {
   it('is refused by a member without a cluster', () => {
-    const blank = new Solo()
-    const socket = blank.openWatch()
+    const socket = new Cluster({ size: 1, exact: true, created: false }).m1.watch()
     expect(heard(socket)).toMatchObject([
       { code: 14, error: expect.stringContaining('quorate: blank member') },
     ])
@@ -332,19 +336,20 @@ describe('a stream at a member that can serve nobody', () => {
 
 describe('a stream whose client is slow', () => {
   it('holds a slow client’s events back until it takes them, and cuts off one that takes nothing', () => {
-    const solo = Solo.created()
-    const slow = solo.openWatch()
-    const quick = solo.openWatch()
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const slow = m1.watch()
+    const quick = m1.watch()
     slow.fast = false
-    for (const socket of [slow, quick]) solo.say(socket, create('a'))
+    for (const socket of [slow, quick]) m1.say(socket, create('a'))
     const value = 'x'.repeat(100_000)
-    for (let i = 0; i < 100; i++) solo.write(put('a', value))
+    for (let i = 0; i < 100; i++) m1.put('a', value)
     expect(quick.taken).toHaveLength(101)
     expect(slow.most).toBeLessThan(1_500_000)
-    expect(solo.member.replica?.watches.busyReason()).toBe('watches')
+    expect(m1.replica?.watches.busyReason()).toBe('watches')
     for (let i = 0; i < 1000 && slow.waiting > 0; i++) {
       slow.take(3)
-      solo.run(100)
+      cluster.run(100)
     }
     const revisions = (socket: FakeSocket) =>
       socket.taken.flatMap((t) =>
@@ -354,9 +359,9 @@ describe('a stream whose client is slow', () => {
       )
     expect(revisions(slow)).toEqual(revisions(quick))
     expect(slow.most).toBeLessThan(3_000_000)
-    expect(solo.member.replica?.watches.busyReason()).toBe(null)
-    solo.write(put('a', value))
-    solo.run(31_000)
+    expect(m1.replica?.watches.busyReason()).toBe(null)
+    m1.put('a', value)
+    cluster.run(31_000)
     expect(slow.closed).toEqual({
       code: 1013,
       reason: expect.stringContaining('quorate: watch closed'),
@@ -364,47 +369,49 @@ describe('a stream whose client is slow', () => {
     slow.take()
     expect(JSON.parse(slow.taken.at(-1) ?? '').error.code).toBe(14)
     expect(quick.closed).toBeNull()
-    expect(solo.member.replica?.watches.busyReason()).toBe(null)
+    expect(m1.replica?.watches.busyReason()).toBe(null)
   })
 
   it('counts what an edge says its client has taken', () => {
-    const solo = Solo.created()
-    const edge = solo.openWatch({ acks: true })
-    solo.say(edge, create('a'))
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const edge = m1.watchWith({ acks: true })
+    m1.say(edge, create('a'))
     const bytes = () => edge.taken.reduce((n, t) => n + Buffer.byteLength(t), 0)
     const acknowledge = (total: number) => {
       const message = new Uint8Array(8)
       new DataView(message.buffer).setBigUint64(0, BigInt(total))
-      solo.member.onSocketMessage(edge, message)
+      m1.instance.onSocketMessage(edge, message)
     }
     const value = 'x'.repeat(100_000)
-    for (let i = 0; i < 100; i++) solo.write(put('a', value))
+    for (let i = 0; i < 100; i++) m1.put('a', value)
     expect(bytes()).toBeLessThan(1_500_000)
     for (let i = 0; i < 1000; i++) {
       const before = bytes()
       acknowledge(before)
-      solo.run(5)
+      cluster.run(2 * WATCH_SCAN_PAUSE_MS)
       if (bytes() === before) break
     }
     expect(bytes()).toBeGreaterThan(13_000_000)
-    expect(solo.member.replica?.watches.busyReason()).toBe(null)
-    solo.evict()
-    solo.run(200)
-    expect(solo.member.replica?.watches.busyReason()).toBe(null)
-    solo.run(60_000)
+    expect(m1.replica?.watches.busyReason()).toBe(null)
+    m1.restart()
+    cluster.run(200)
+    expect(m1.replica?.watches.busyReason()).toBe(null)
+    cluster.run(60_000)
     expect(edge.closed).toBeNull()
   })
 })
 
 describe('a stream whose member loses its memory', () => {
   it('goes on after its member lost its memory', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
-    solo.say(socket, create('a', { watch_id: '-5' }))
-    solo.write(put('a', '1'))
-    solo.evict()
-    solo.run(100)
-    solo.write(put('a', '2'))
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const socket = m1.watch()
+    m1.say(socket, create('a', { watch_id: '-5' }))
+    m1.put('a', '1')
+    m1.restart()
+    cluster.run(100)
+    m1.put('a', '2')
     expect(heard(socket)).toEqual([
       { at: '1', watch_id: '-5', created: true },
       { at: '2', watch_id: '-5', events: [{ kv: kv('a', '1', 2, 2, 1) }] },
@@ -413,22 +420,23 @@ describe('a stream whose member loses its memory', () => {
   })
 
   it('that is quiet while history is compacted wakes up where it was', () => {
-    const solo = Solo.created()
-    const quiet = solo.openWatch()
-    const rested = solo.openWatch()
-    for (const socket of [quiet, rested]) solo.say(socket, create('q'))
-    for (let i = 0; i < 20; i++) solo.write(put('a', String(i)))
-    solo.write(compaction(15))
-    solo.evict()
-    solo.run(100)
-    for (let i = 0; i < 20; i++) solo.write(put('a', String(i)))
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const quiet = m1.watch()
+    const rested = m1.watch()
+    for (const socket of [quiet, rested]) m1.say(socket, create('q'))
+    for (let i = 0; i < 20; i++) m1.put('a', String(i))
+    m1.compact(15, { physical: true })
+    m1.restart()
+    cluster.run(100)
+    for (let i = 0; i < 20; i++) m1.put('a', String(i))
     // Nothing was told since: only rest() says how far all are.
     const before = rested.attaches
-    solo.member.replica?.watches.beforeSleep()
+    m1.replica?.watches.beforeSleep()
     expect(rested.attaches).toBe(before + 1)
-    solo.evict()
-    solo.run(100)
-    solo.write(put('q', '1'))
+    m1.restart()
+    cluster.run(100)
+    m1.put('q', '1')
     for (const socket of [quiet, rested]) {
       expect(heard(socket)).toEqual([
         { at: '1', created: true },
@@ -438,58 +446,58 @@ describe('a stream whose member loses its memory', () => {
   })
 
   it('with ten thousand watches survives its member’s memory, in few rows', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
-    const rows = solo.sql.rowsWritten
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const socket = m1.watch()
+    const rows = m1.disk.rows.written
     for (let i = 0; i < 10_000; i++) {
-      solo.say(socket, create(`key/${i}`))
-      if (i === 5000) solo.evict()
+      m1.say(socket, create(`key/${i}`))
+      if (i === 5000) m1.restart()
     }
-    expect(solo.sql.rowsWritten - rows).toBeLessThan(60)
+    expect(m1.disk.rows.written - rows).toBeLessThan(60)
     expect(heard(socket)).toHaveLength(10_000)
-    solo.say(socket, create('one more'))
+    m1.say(socket, create('one more'))
     expect(heard(socket)).toMatchObject([
       { canceled: true, cancel_reason: 'etcdserver: too many requests' },
     ])
-    solo.evict()
-    solo.run(100)
-    solo.write(put('key/7', 'w'), put('key/777', 'x'), put('key/none', 'y'), put('key/9999', 'z'))
+    m1.restart()
+    cluster.run(100)
+    m1.batch([put('key/7', 'w'), put('key/777', 'x'), put('key/none', 'y'), put('key/9999', 'z')])
     expect(heard(socket)).toMatchObject([
       { watch_id: '7' },
       { watch_id: '777' },
       { watch_id: '9999' },
     ])
-    solo.say(socket, cancel(777))
-    solo.evict()
-    solo.run(100)
+    m1.say(socket, cancel(777))
+    m1.restart()
+    cluster.run(100)
     heard(socket)
-    solo.write(put('key/777', 'x'), put('key/9999', 'z'))
+    m1.batch([put('key/777', 'x'), put('key/9999', 'z')])
     expect(heard(socket)).toMatchObject([{ watch_id: '9999' }])
     socket.close(1000, 'gone')
-    solo.evict()
-    solo.run(100)
-    expect([...solo.sql.query('SELECT count(*) FROM watch_stream')]).toEqual([[0]])
+    m1.restart()
+    cluster.run(100)
+    expect([...m1.disk.query('SELECT count(*) FROM watch_stream')]).toEqual([[0]])
   })
 
   it('hears of a delete in slices when it shows, as one revision, whenever memory is lost meanwhile', () => {
-    const solo = Solo.created()
-    const socket = solo.openWatch()
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const socket = m1.watch()
     for (let i = 0; i < 3000; i += 500) {
-      solo.write(
-        ...Array.from({ length: 500 }, (_, k) => put(`a${String(i + k).padStart(4, '0')}`, '')),
-      )
+      m1.batch(Array.from({ length: 500 }, (_, k) => put(`a${String(i + k).padStart(4, '0')}`, '')))
     }
-    solo.say(socket, create('a', { range_end: b64('b') }), create('a0007'))
+    m1.say(socket, create('a', { range_end: b64('b') }), create('a0007'))
     heard(socket)
-    solo.call(Method.DELETE_RANGE, encodeDeleteRangeRequest(del('a', 'b')))
-    const { revision } = solo
+    m1.begin(del('a', { rangeEnd: 'b' }))
+    const { revision } = m1
     expect(heard(socket)).toEqual([])
-    for (let n = 0; n < 100 && solo.revision === revision; n++) {
-      if (n % 3 === 1) solo.evict()
-      solo.run(1)
+    for (let n = 0; n < 100 && m1.revision === revision; n++) {
+      if (n % 3 === 1) m1.restart()
+      cluster.run(1)
     }
-    solo.run(10)
-    solo.write(put('a0007', 'again'))
+    cluster.run(10)
+    m1.put('a0007', 'again')
     const frames = heard(socket) as {
       at: string
       watch_id?: string

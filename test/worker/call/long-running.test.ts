@@ -16,7 +16,9 @@ import { ask } from '../../../src/worker/call/unary.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { SHORTEST_TRY_MS } from '../../../src/worker/routing/member-call.ts'
 import type { Answer } from '../../../src/worker/transport/call-batcher.ts'
-import { Solo } from '../../harness/solo.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import type { ClusterMember } from '../../harness/member.ts'
+import * as requests from '../../harness/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import { type Fake, fakeMembers } from '../routing/fake.ts'
 
@@ -42,21 +44,23 @@ vi.mock('../../../src/mvcc/limits.ts', async (original) => ({
   VERSIONS_PER_ROW: 1 / 4,
 }))
 
-let solo: Solo
+let cluster: Cluster
+let m1: ClusterMember
 let fake: Fake
-let cluster = 0
+let clusters = 0
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
-  solo = Solo.created()
+  cluster = Cluster.single()
+  m1 = cluster.m1
   fake = fakeMembers()
-  cluster++
-  let server = new CallServer(solo.member)
-  let member = solo.member
+  clusters++
+  let server = new CallServer(m1.instance)
+  let member = m1.instance
   for (const name of ['m1', 'm2', 'm3']) {
-    fake.members.set(`growth-${cluster}/${name}`, async (calls) => {
-      if (member !== solo.member) {
-        member = solo.member
+    fake.members.set(`growth-${clusters}/${name}`, async (calls) => {
+      if (member !== m1.instance) {
+        member = m1.instance
         server = new CallServer(member)
         fake.boot++
       }
@@ -82,9 +86,9 @@ function fill(lease: LeaseId = NO_LEASE): void {
       put(`key/${String(from + i).padStart(6, '0')}`, lease),
     )
     const txn: TxnRequest = { kind: 'txn', compare: [], success, failure: [] }
-    expect(solo.write(txn)[0]?.code ?? 0).toBe(0)
+    m1.ask({ method: Method.TXN, body: convert.encodeTxnRequest(txn) })
   }
-  solo.turnMs = 1000
+  m1.node.service = 1000
 }
 
 /** From here on no call is answered before a turn of the member has taken its time. */
@@ -93,8 +97,8 @@ function call(
   body: Uint8Array,
   { write = false, ownMs = 0 } = {},
 ): Promise<Answer> {
-  const target = { cluster: `growth-${cluster}`, member: null }
-  const requestId = solo.mintId()
+  const target = { cluster: `growth-${clusters}`, member: null }
+  const requestId = cluster.mintId()
   const timeoutMs = ownMs || PROPOSAL_TIMEOUT_MS
   const asked = { method, body, timeoutMs, minRevision: 0, ...(write ? { requestId } : {}) }
   return ask(clusterClient(target, fake.caller), asked, ownMs > 0)
@@ -128,11 +132,11 @@ let waiting = 0
 async function awaited(
   promise: Promise<Answer>,
 ): Promise<{ readonly answer: Answer; readonly ms: number }> {
-  const from = solo.now
+  const from = cluster.now
   waiting++
   const watched = promise.then((answer) => {
     waiting--
-    return { answer, ms: solo.now - from }
+    return { answer, ms: cluster.now - from }
   })
   driver ??= drive(from)
   await driver
@@ -141,10 +145,10 @@ async function awaited(
 
 /** Until nobody waits any more. */
 async function drive(from: number): Promise<void> {
-  for (let last = solo.now; waiting > 0; last = solo.now) {
-    if (solo.now - from > 3_600_000) throw new Error('not within an hour')
-    solo.run(50)
-    await vi.advanceTimersByTimeAsync(solo.now - last)
+  for (let last = cluster.now; waiting > 0; last = cluster.now) {
+    if (cluster.now - from > 3_600_000) throw new Error('not within an hour')
+    cluster.run(m1.node.service)
+    await vi.advanceTimersByTimeAsync(cluster.now - last)
   }
   driver = null
 }
@@ -170,17 +174,17 @@ describe('work that grows with the data is answered, however long it takes', () 
     expect(said(answer)).toBe(OK)
     expect(ms).toBeGreaterThan(30_000)
     const { hash: figure, header } = etcd.HashKVResponse.decode(answer.body ?? NOTHING)
-    const job = solo.member.replica?.store.hashKV(toNumber(header?.revision))
+    const job = m1.replica?.store.hashKV(toNumber(header?.revision))
     expect(job?.step(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)?.hash).toBe(figure)
     expect(callsOf(Method.HASH_KV)).toBe(1)
   })
 
   test('HashKV of what is compacted meanwhile, for longer than a pin lasts', async () => {
     fill()
-    const at = solo.revision
-    for (let n = 0; n < 3; n++) solo.write(put('key/000000'))
+    const at = m1.revision
+    for (let n = 0; n < 3; n++) m1.put('key/000000')
     const hash = awaited(hashing(at))
-    const compaction = awaited(compacting(solo.revision))
+    const compaction = awaited(compacting(m1.revision))
     const { answer, ms } = await hash
     expect(ms).toBeGreaterThan(PIN_MS)
     expect(said(answer)).toBe(OK)
@@ -199,10 +203,10 @@ describe('work that grows with the data is answered, however long it takes', () 
 
   test('callers who ask for the same hash share it; there are so many that wait, not one more', async () => {
     fill()
-    solo.write(...Array.from({ length: MAX_HASHES + 1 }, (_, i) => put(`more${i}`)))
+    m1.batch(Array.from({ length: MAX_HASHES + 1 }, (_, i) => requests.put(`more${i}`)))
     const same = Array.from({ length: 50 }, () => awaited(hashing(0)))
     const others = Array.from({ length: MAX_HASHES + 1 }, (_, i) =>
-      awaited(hashing(solo.revision - 1 - i)),
+      awaited(hashing(m1.revision - 1 - i)),
     )
     const answers = (await Promise.all(same)).map(({ answer }) => answer)
     expect(new Set(answers.map(said))).toEqual(new Set([OK]))
@@ -228,7 +232,7 @@ describe('work that grows with the data is answered, however long it takes', () 
 
   test('a delete of all keys; writes behind it wait, and are answered; reads go on', async () => {
     fill()
-    solo.turnMs = 1500
+    m1.node.service = 1500
     const deletion = awaited(deleting())
     const behind = awaited(putting('behind'))
     const body = convert.encodeRangeRequest(ranged({ key: Buffer.from('key/000000') }))
@@ -241,7 +245,7 @@ describe('work that grows with the data is answered, however long it takes', () 
     expect(toNumber(etcd.DeleteRangeResponse.decode(answer.body ?? NOTHING).deleted)).toBe(KEYS)
     expect(said((await behind).answer)).toBe(OK)
     // Who waits behind it is not proposed again and again meanwhile.
-    expect(solo.member.replica?.commit).toBeLessThan(KEYS / TXN + 20)
+    expect(m1.replica?.commit).toBeLessThan(KEYS / TXN + 20)
   })
 
   test('a delete of all keys whose member loses its memory in the middle', async () => {
@@ -249,37 +253,37 @@ describe('work that grows with the data is answered, however long it takes', () 
     const deletion = deleting()
     const loss = (async (): Promise<Answer> => {
       await new Promise((resolve) => setTimeout(resolve, 20_000))
-      expect(solo.member.replica?.store.pendingJob).not.toBeNull()
-      solo.evict()
+      expect(m1.replica?.store.pendingJob).not.toBeNull()
+      m1.restart()
       return {}
     })()
     await awaited(loss)
     const { answer } = await awaited(deletion)
     expect(said(answer)).toBe(OK)
     expect(toNumber(etcd.DeleteRangeResponse.decode(answer.body ?? NOTHING).deleted)).toBe(KEYS)
-    expect(solo.revision).toBe(KEYS / TXN + 2)
+    expect(m1.revision).toBe(KEYS / TXN + 2)
   })
 
   test('a lease with all keys is revoked', async () => {
-    solo.write({ kind: 'leaseGrant', id: LEASE, ttl: 100_000 })
+    m1.grant(Number(LEASE), 100_000)
     fill(LEASE)
     const body = convert.encodeLeaseRevokeRequest({ kind: 'leaseRevoke', id: LEASE })
     const { answer, ms } = await awaited(call(Method.LEASE_REVOKE, body, { write: true }))
     expect(said(answer)).toBe(OK)
     expect(ms).toBeGreaterThan(30_000)
-    expect(solo.member.replica?.store.lease(LEASE)).toBeNull()
+    expect(m1.replica?.store.lease(LEASE)).toBeNull()
   })
 
   test('a physical compaction, and a defragment behind it: answered when all is gone from the disk', async () => {
     fill()
-    solo.turnMs = 0
+    m1.node.service = 0
     fill()
-    const compaction = awaited(compacting(solo.revision))
+    const compaction = awaited(compacting(m1.revision))
     const defragment = awaited(call(Method.DEFRAGMENT, NOTHING))
     for (const { answer, ms } of [await compaction, await defragment]) {
       expect(said(answer)).toBe(OK)
       expect(ms).toBeGreaterThan(30_000)
     }
-    expect(solo.member.replica?.store.physicalDone(solo.revision)).toBe(true)
+    expect(m1.replica?.store.physicalDone(m1.revision)).toBe(true)
   })
 })

@@ -5,14 +5,16 @@ import { toNumber } from '../../../src/proto/int64.ts'
 import type { ClientCall } from '../../../src/worker/http/contract.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import type { Answer, Call } from '../../../src/worker/transport/call-batcher.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import type { ClusterMember } from '../../harness/member.ts'
 import { get, put } from '../../harness/requests.ts'
-import { Solo } from '../../harness/solo.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import { type Behaviour, type Fake, fakeMembers } from './fake.ts'
 
 const HOUR_MS = 3_600_000
 
-let solo: Solo
+let cluster: Cluster
+let m1: ClusterMember
 let fake: Fake
 let clusters = 0
 /** Milliseconds by which the member's clock is ahead of the edge's. */
@@ -20,9 +22,10 @@ let skew = 0
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
-  solo = Solo.created()
+  cluster = Cluster.single()
+  m1 = cluster.m1
   fake = fakeMembers()
-  fake.now = () => solo.now
+  fake.now = () => m1.node.now()
   clusters++
   setSkew(0)
   behave(serve)
@@ -33,7 +36,7 @@ afterEach(() => {
 
 function setSkew(ms: number): void {
   skew = ms
-  vi.setSystemTime(solo.now - skew)
+  vi.setSystemTime(m1.node.now() - skew)
 }
 
 function behave(behaviour: Behaviour): void {
@@ -42,14 +45,14 @@ function behave(behaviour: Behaviour): void {
 
 /** Runs calls on the member. Both clocks advance together. */
 function serve(calls: readonly Call[]): Answer[] {
-  solo.run(Math.max(0, Date.now() + skew - solo.now))
+  cluster.run(Math.max(0, Date.now() + skew - m1.node.now()))
   const answers: Answer[] = []
   let left = calls.length
-  solo.member.calls(calls, (i, answer) => {
+  m1.instance.calls(calls, (i, answer) => {
     answers[i] = answer
     left--
   })
-  while (left > 0) solo.run(1)
+  while (left > 0) cluster.run(1)
   setSkew(skew)
   return answers
 }
@@ -58,14 +61,14 @@ function serve(calls: readonly Call[]): Answer[] {
 function fillWindow(): void {
   for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 1000; i += 500) {
     vi.setSystemTime(Date.now() + 10)
-    serve(Array.from({ length: 500 }, () => put('other', 'x', { requestId: solo.mintId() })))
+    serve(Array.from({ length: 500 }, () => put('other', 'x', { requestId: cluster.mintId() })))
   }
 }
 
 /** Sends a put through the edge to the one member, as a self-hosted member's edge does. */
 async function edgePut(value: string, more: Partial<ClientCall> = {}): Promise<Answer> {
   const client = clusterClient({ cluster: `delayed-${clusters}`, member: 'm1' }, fake.caller)
-  const call = { ...put('k', value), requestId: solo.mintId(), timeoutMs: 7000, minRevision: 0 }
+  const call = { ...put('k', value), requestId: cluster.mintId(), timeoutMs: 7000, minRevision: 0 }
   const answer = client.call({ ...call, ...more } as ClientCall)
   await vi.advanceTimersByTimeAsync(1000)
   return answer
@@ -108,11 +111,11 @@ test.each([HOUR_MS, -HOUR_MS])('a clock skew of %i ms costs one retry, once', as
 })
 
 test('the edge does not revive a delayed attempt whose caller has retried elsewhere', async () => {
-  const requestId = solo.mintId()
+  const requestId = cluster.mintId()
   behave((calls) => {
     behave(serve)
     serve([put('k', 'old', { requestId, named: true, retry: true })])
-    serve([put('k', 'new', { requestId: solo.mintId() })])
+    serve([put('k', 'new', { requestId: cluster.mintId() })])
     fillWindow()
     return serve(calls)
   })
@@ -133,7 +136,7 @@ test('time in the queue of the edge counts for a retry, but not for a first atte
   const send = (more: Partial<ClientCall>) =>
     client.call({
       ...put('k'),
-      ...{ requestId: solo.mintId(), timeoutMs: 7000, minRevision: 0, named: true, ...more },
+      ...{ requestId: cluster.mintId(), timeoutMs: 7000, minRevision: 0, named: true, ...more },
     } as ClientCall)
   const ahead = send({})
   await vi.advanceTimersByTimeAsync(1)

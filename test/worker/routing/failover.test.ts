@@ -10,10 +10,11 @@ import type { Caller } from '../../../src/worker/routing/caller.ts'
 import { CircuitBreaker } from '../../../src/worker/routing/circuit-breaker.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import type { Answer } from '../../../src/worker/transport/call-batcher.ts'
+import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
+import type { ClusterMember } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
 import { numberedId } from '../../harness/requests.ts'
-import { Solo } from '../../harness/solo.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import { answering, type Behaviour, broken, type Fake, fakeMembers, silent } from './fake.ts'
 
@@ -23,16 +24,18 @@ const CALLER = { cf: { latitude: '39', longitude: '-119' } }
 const noLeader: Answer = Errors.noLeader().fields
 const unknown: Answer = { ...Errors.timeout().fields, unknown: true }
 
-let solo: Solo
+let cluster: Cluster
+let m1: ClusterMember
 let fake: Fake
-let cluster = 0
+let clusters = 0
 let ids = 0
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
-  solo = Solo.created()
+  cluster = Cluster.single()
+  m1 = cluster.m1
   fake = fakeMembers(CALLER)
-  cluster++
+  clusters++
   for (const member of ['m1', 'm2', 'm3']) behave(member, serves)
 })
 afterEach(() => {
@@ -40,16 +43,16 @@ afterEach(() => {
 })
 
 function behave(member: string, behaviour: Behaviour): void {
-  fake.members.set(`failover-${cluster}/${member}`, behaviour)
+  fake.members.set(`failover-${clusters}/${member}`, behaviour)
 }
 
 /** All doors lead to the same state, as those of one cluster do. */
 const serves: Behaviour = (calls) => {
   const answers: (Answer | null)[] = calls.map(() => null)
-  solo.member.calls(calls, (i, answer) => {
+  m1.instance.calls(calls, (i, answer) => {
     answers[i] = answer
   })
-  for (let n = 0; n < 10_000 && answers.includes(null); n++) solo.run(1)
+  for (let n = 0; n < 10_000 && answers.includes(null); n++) cluster.run(1)
   return answers.map((answer) => answer ?? unknown)
 }
 const diesMidAnswer: Behaviour = async (calls, object) => {
@@ -72,7 +75,7 @@ const cutOff: Behaviour = async (calls) => {
 function put(key: string, timeoutMs = 7000, caller: Caller = fake.caller): Promise<Answer> {
   const requestId = numberedId(++ids)
   const body = etcd.PutRequest.encode({ key: bytes(key), value: bytes('v') }).finish()
-  const target = { cluster: `failover-${cluster}`, member: null }
+  const target = { cluster: `failover-${clusters}`, member: null }
   return clusterClient(target, caller).call({
     method: Method.PUT,
     body,
@@ -84,7 +87,7 @@ function put(key: string, timeoutMs = 7000, caller: Caller = fake.caller): Promi
 
 function get(serializable: boolean): Promise<Answer> {
   const body = etcd.RangeRequest.encode({ key: bytes('k'), serializable }).finish()
-  const target = { cluster: `failover-${cluster}`, member: null }
+  const target = { cluster: `failover-${clusters}`, member: null }
   return clusterClient(target, fake.caller).call({
     method: Method.RANGE,
     body,
@@ -107,13 +110,9 @@ async function timed(call: Promise<Answer>): Promise<{ answer: Answer; ms: numbe
 
 /** How often a key was written. */
 function version(key: string): number {
-  let found = 0
   const body = etcd.RangeRequest.encode({ key: bytes(key) }).finish()
-  solo.call(Method.RANGE, body, (answer) => {
-    found = toNumber(etcd.RangeResponse.decode(answer.body ?? new Uint8Array(0)).kvs[0]?.version)
-  })
-  solo.run(100)
-  return found
+  const answer = m1.ask({ method: Method.RANGE, body })
+  return toNumber(etcd.RangeResponse.decode(answer.body ?? new Uint8Array(0)).kvs[0]?.version)
 }
 
 /** Who was asked, in this order; again and again counts once. */
