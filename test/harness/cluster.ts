@@ -222,6 +222,12 @@ export class Cluster {
     return found
   }
 
+  /** The object with this name, in any cluster. Like a Durable Object, it exists on first use. */
+  object(name: string): ClusterMember {
+    const node = this.net.nodes.get(name) ?? this.net.spawn?.(name, '')
+    return this.members.find((m) => m.node === node) as ClusterMember
+  }
+
   get m1(): ClusterMember {
     return this.member('m1')
   }

@@ -14,9 +14,9 @@ import { clusterClient } from '../../src/worker/routing/cluster-client.ts'
 import { createCluster, founderClient } from '../../src/worker/routing/cluster-creation.ts'
 import { forgetLocation } from '../../src/worker/routing/cluster-locations.ts'
 import { membersWatch } from '../../src/worker/routing/watch-client.ts'
+import { Cluster } from '../harness/cluster.ts'
 import type { IAnswer } from '../harness/door.ts'
 import { b64 } from '../harness/encoding.ts'
-import { Many } from '../harness/many.ts'
 import type { Env as EdgeEnv } from './fake.ts'
 
 const { AnswerList, CallList } = quorate.member
@@ -33,7 +33,8 @@ export interface Leaving {
 
 /** Guards the members, and what the edge has sent them. */
 export class Deployment {
-  readonly many: Many
+  /** The default cluster, and the members of all others. */
+  readonly cluster = new Cluster()
   readonly sent: Leaving[] = []
   readonly env: EdgeEnv
   readonly host: string
@@ -47,7 +48,6 @@ export class Deployment {
   readonly #callerOf: (request: Request) => Caller
 
   constructor(env: EdgeEnv = {}, host = HERE) {
-    this.many = new Many()
     this.env = env
     this.host = host
     const namespace = {
@@ -88,7 +88,7 @@ export class Deployment {
       this.sent.push(leaving)
       const fault = this.lost.has(object) ? 'before' : this.fault(leaving)
       if (fault === 'before') throw new Error('it never arrived')
-      const member = this.many.object(object)
+      const member = this.cluster.object(object)
       const answers: IAnswer[] = []
       for (const call of calls) {
         const answer = member.relay(call)

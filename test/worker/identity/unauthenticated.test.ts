@@ -19,6 +19,7 @@ import {
 } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/http/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { defaultMembers } from '../../member/api/clusters.ts'
 import { AWAY, Deployment, type Json } from '../deployment.ts'
 import { fresh } from '../whole.ts'
 
@@ -161,7 +162,7 @@ describe('guessing, through a real member', () => {
       timeoutMs: 7000,
     }
     // The one that is asked first comes last, so that it has had no time to forget.
-    for (const member of d.many.home.toReversed()) {
+    for (const member of defaultMembers(d.cluster).toReversed()) {
       let given = 0
       while (member.answerTo({ ...record, network: 'far' })?.code !== 8)
         expect(++given).toBeLessThan(3 * TRIES_PER_USER)
@@ -373,10 +374,10 @@ describe('a token that nobody has', () => {
     async (path, body) => {
       const { d, other } = await closed()
       const awake = () =>
-        d.many.cluster.members.filter(({ node }) => node.timers > 0).map(({ object }) => object)
-      d.many.cluster.run(30_000)
+        d.cluster.members.filter(({ node }) => node.timers > 0).map(({ object }) => object)
+      d.cluster.run(30_000)
       expect(awake()).toEqual([])
-      const rows = () => d.many.cluster.members.map(({ disk }) => disk.rows.written)
+      const rows = () => d.cluster.members.map(({ disk }) => disk.rows.written)
       const before = rows()
       for (const index of [1, 100, 9_007_199_254_740_991]) {
         for (const prefix of [

@@ -2,6 +2,14 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { MAX_FOUNDERS, TRIES_PER_USER } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/http/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
+import {
+  addCluster,
+  bootstrap,
+  defaultMembers,
+  deleteCluster,
+  membersOf,
+  register,
+} from '../../member/api/clusters.ts'
 import { AWAY, Deployment, type Json } from '../deployment.ts'
 
 /** Names of their own for each test: what an isolate remembers is by name. */
@@ -253,12 +261,12 @@ describe('the edge remembers where a cluster is', () => {
   test('so that only the first call asks, and wakes nobody for that', async () => {
     const d = new Deployment()
     const name = fresh()
-    d.many.found(name)
-    d.many.cluster.run(20_000)
-    const { wakes } = d.many.cluster
+    addCluster(d.cluster, name)
+    d.cluster.run(20_000)
+    const { wakes } = d.cluster
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
     expect(toDefault(d).map(({ methods }) => methods)).toEqual([[Method.CLUSTER_FIND]])
-    expect(d.many.cluster.wakes - wakes, 'its own three members').toBe(3)
+    expect(d.cluster.wakes - wakes, 'its own three members').toBe(3)
     for (let i = 0; i < 20; i++) await d.ok(`/clusters/${name}/v3/kv/put`, key(`k${i}`))
     expect(toDefault(d)).toHaveLength(1)
   })
@@ -266,10 +274,10 @@ describe('the edge remembers where a cluster is', () => {
   test('so that the default cluster may be out of reach; a cold one says what is', async () => {
     const d = new Deployment()
     const [warm, cold] = [fresh(), fresh()]
-    d.many.found(warm)
-    d.many.found(cold)
+    addCluster(d.cluster, warm)
+    addCluster(d.cluster, cold)
     await d.ok(`/clusters/${warm}/v3/kv/put`, key('k'))
-    for (const { object } of d.many.home) d.lost.add(object)
+    for (const { object } of defaultMembers(d.cluster)) d.lost.add(object)
     await d.ok(`/clusters/${warm}/v3/kv/put`, key('k'))
     const [status, { message }] = await d.json('POST', `/clusters/${cold}/v3/kv/put`, key('k'))
     expect([status, message]).toEqual([
@@ -283,11 +291,11 @@ describe('the edge remembers where a cluster is', () => {
   test('and learns from its members that another has its name now', async () => {
     const d = new Deployment()
     const name = fresh()
-    const old = d.many.found(name)
+    const old = addCluster(d.cluster, name)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-old'))
     // Elsewhere:
-    d.many.delete(name)
-    const young = d.many.found(name)
+    deleteCluster(d.cluster, name)
+    const young = addCluster(d.cluster, name)
     expect(young.generation).toBeGreaterThan(old.generation)
     expect(await d.keys(`/clusters/${name}`)).toEqual([])
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-new'))
@@ -298,7 +306,7 @@ describe('the edge remembers where a cluster is', () => {
   test('a write that the old one may have done is not done once more in the new one', async () => {
     const d = new Deployment()
     const name = fresh()
-    d.many.found(name)
+    addCluster(d.cluster, name)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-old'))
     let puts = 0
     d.fault = ({ object, methods }) => {
@@ -315,8 +323,8 @@ describe('the edge remembers where a cluster is', () => {
     d.fault = ((before) => (leaving) => {
       const fault = before(leaving)
       if (fault === 'after') {
-        d.many.delete(name)
-        d.many.found(name)
+        deleteCluster(d.cluster, name)
+        addCluster(d.cluster, name)
       }
       return fault
     })(d.fault)
@@ -328,14 +336,14 @@ describe('the edge remembers where a cluster is', () => {
   test('and finds the new one although nobody is left of the old one to tell', async () => {
     const d = new Deployment()
     const name = fresh()
-    const old = d.many.found(name)
+    const old = addCluster(d.cluster, name)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-old'))
-    for (const member of d.many.membersOf(old)) {
+    for (const member of membersOf(d.cluster, old)) {
       d.lost.add(member.object)
       member.cut()
     }
-    d.many.delete(name)
-    d.many.found(name)
+    deleteCluster(d.cluster, name)
+    addCluster(d.cluster, name)
     expect(await d.refused(`/clusters/${name}/v3/kv/range`, key('k'))).toContain('timed out')
     await new Promise((resolve) => setTimeout(resolve, 50))
     expect(await d.keys(`/clusters/${name}`)).toEqual([])
@@ -344,19 +352,19 @@ describe('the edge remembers where a cluster is', () => {
   test('a cluster that is deleted and not made again is not there', async () => {
     const d = new Deployment()
     const name = fresh()
-    d.many.found(name)
+    addCluster(d.cluster, name)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
-    d.many.delete(name)
+    deleteCluster(d.cluster, name)
     expect((await d.json('POST', `/clusters/${name}/v3/kv/put`, key('k')))[0]).toBe(404)
   })
 
   test('one that is being made is not there yet', async () => {
     const d = new Deployment()
     const name = fresh()
-    const record = d.many.make(name)
+    const record = register(d.cluster, name)
     const making = `quorate: cluster ${name} is being made: POST /clusters/${name} once more goes on with it`
     expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(making)
-    d.many.create(record)
+    bootstrap(d.cluster, record)
     expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(making)
     expect((await d.ok(`/clusters/${name}`, {}, {}, 'GET')).state).toBe('creating')
     await d.ok(`/clusters/${name}`)
@@ -426,8 +434,8 @@ describe('cut off on the way, at whichever call', () => {
   test('a deletion that can not reach a member says whom, and the list remembers', async () => {
     const d = new Deployment()
     const name = fresh()
-    const record = d.many.found(name)
-    const [, m2] = d.many.membersOf(record)
+    const record = addCluster(d.cluster, name)
+    const [, m2] = membersOf(d.cluster, record)
     if (m2 === undefined) throw new Error('three members')
     m2.cut()
     const gone = await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')

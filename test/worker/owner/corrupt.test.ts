@@ -41,7 +41,7 @@ async function corrupt(d: Deployment, closed: boolean) {
     { action: 'ACTIVATE', memberID: third, alarm: 'CORRUPT' },
     token,
   )
-  d.many.cluster.run(TOKEN_TTL_MS + 60_000)
+  d.cluster.run(TOKEN_TTL_MS + 60_000)
   expect(await d.refused(`${at}/v3/kv/range`, key, token)).toBe('etcdserver: invalid auth token')
   return { at, third }
 }
@@ -72,7 +72,7 @@ describe.each([
       await d.ok(`${at}/v3/cluster/member/remove`, { ID: third }, root)
       await d.ok(`${at}/v3/cluster/member/add`, { peerURLs: ['http://m4.enam:2380'] }, root)
       for (let i = 0; i < 50 && !(await members(d, at, root)).some((m) => m.name === 'm4'); i++)
-        d.many.cluster.run(200)
+        d.cluster.run(200)
       expect((await members(d, at, root)).map((m) => m.name).sort()).toEqual(['m1', 'm2', 'm4'])
       await d.ok(
         `${at}/v3/maintenance/alarm`,

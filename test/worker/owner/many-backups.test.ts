@@ -8,6 +8,7 @@ import { ADMIN_BACKUP_INTERVAL_MS, ADMIN_BACKUP_MIN_AGE_MS } from '../../../src/
 import { scheduledBackups } from '../../../src/worker/owner/backups.ts'
 import '../../harness/digest.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { membersOf, readList } from '../../member/api/clusters.ts'
 import { AWAY, Deployment, type Json } from '../deployment.ts'
 
 /** Names of their own for each test: what an isolate remembers is by name. */
@@ -140,11 +141,13 @@ describe('a backup', () => {
     await d.ok(`/clusters/${name}`)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k1'))
     const first = await d.ok(`/clusters/${name}/backup`)
-    const members = d.many.look(name).clusters.flatMap((record) => d.many.membersOf(record))
+    const members = readList(d.cluster, name).clusters.flatMap((record) =>
+      membersOf(d.cluster, record),
+    )
     // The edge asks m1 first, and does not know that it is cut off.
     const [m1, ...others] = members
     m1?.cut(others)
-    d.many.cluster.run(5000)
+    d.cluster.run(5000)
     others[0]?.put('k2')
     const behind = m1?.inspection?.revision
     const second = await d.ok(`/clusters/${name}/backup`)
@@ -158,11 +161,11 @@ describe('a backup', () => {
     const name = fresh()
     await d.ok(`/clusters/${name}`)
     const { key: made } = await d.ok(`/clusters/${name}/backup`)
-    d.many.cluster.sleep(30_000)
-    const { wakes } = d.many.cluster
+    d.cluster.sleep(30_000)
+    const { wakes } = d.cluster
     expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ key: made, made: false })
-    expect(d.many.cluster.wakes).toBe(wakes)
-    expect(d.many.cluster.asleep).toBe(true)
+    expect(d.cluster.wakes).toBe(wakes)
+    expect(d.cluster.asleep).toBe(true)
   })
 
   test('is the one that stays, though another was made in the same second', async () => {

@@ -9,6 +9,7 @@ import { withReports } from '../../../src/worker/owner/progress.ts'
 import '../../harness/digest.ts'
 import { b64 } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
+import { membersOf, readList, storedNames } from '../../member/api/clusters.ts'
 import { AWAY, Deployment, type Json } from '../deployment.ts'
 
 /** Names of their own for each test: what an isolate remembers is by name. */
@@ -69,7 +70,9 @@ const shown = async (d: Deployment, name: string, headers = {}): Promise<Json> =
   (await d.json('GET', `/clusters/${name}`, undefined, headers))[1]
 
 function founderOf(d: Deployment, name: string): ClusterMember {
-  const [founder] = d.many.look(name).clusters.flatMap((record) => d.many.membersOf(record))
+  const [founder] = readList(d.cluster, name).clusters.flatMap((record) =>
+    membersOf(d.cluster, record),
+  )
   if (founder === undefined) throw new Error('it has founders')
   return founder
 }
@@ -385,10 +388,10 @@ describe('a restore that is interrupted', () => {
       await restore(d, `/clusters/${name}/restore`, file, { signal: caller.signal })
       d.fault = () => null
       const founder = founderOf(d, name)
-      left.push(d.many.rows(founder).length)
+      left.push(storedNames(founder).length)
       expect(await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')).toEqual({ name, state: 'deleted' })
-      d.many.cluster.run(10_000)
-      expect(d.many.rows(founder)).toEqual(['member.departed'])
+      d.cluster.run(10_000)
+      expect(storedNames(founder)).toEqual(['member.departed'])
       expect(founder.disk.alarm).toBeNull()
       await d.ok(`/clusters/${name}`)
       expect(await d.keys(`/clusters/${name}`)).toEqual([])
@@ -408,8 +411,8 @@ describe('a restore that is interrupted', () => {
     d.fault = ({ methods }) => (methods.includes(Method.RESTORE) && ++calls >= 4 ? 'before' : null)
     await restore(d, `/clusters/${name}/restore`, file)
     d.fault = () => null
-    d.many.cluster.run(1_300_000)
-    expect(d.many.rows(founderOf(d, name))).toEqual([])
+    d.cluster.run(1_300_000)
+    expect(storedNames(founderOf(d, name))).toEqual([])
     expect((await restore(d, `/clusters/${name}/restore`, file))[0]).toBe(200)
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2'])
   })

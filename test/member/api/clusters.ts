@@ -1,0 +1,108 @@
+/**
+ * Creates and deletes clusters next to the default one. Each of the edge's steps is a function, so
+ * that a test can stop after any of them. All members live in the default cluster's `Cluster`.
+ */
+import type { ClusterList, ClusterRecord, ListChange } from '../../../src/cluster/list.ts'
+import { decodeList, encodeListChange } from '../../../src/cluster/list-wire.ts'
+import { keyOf } from '../../../src/cluster/names.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
+import { fromU64 } from '../../../src/proto/int64.ts'
+import { clusterId } from '../../../src/types.ts'
+import type { Cluster } from '../../harness/cluster.ts'
+import type { ICall } from '../../harness/door.ts'
+import type { ClusterMember } from '../../harness/member.ts'
+import { accepted } from '../../harness/refused.ts'
+import { bytes, call, Method } from '../../harness/requests.ts'
+
+const NAMES = ['m1', 'm2', 'm3']
+
+/** The members of the default cluster, which holds the cluster list. */
+export function defaultMembers(cluster: Cluster): ClusterMember[] {
+  return cluster.members.filter(({ object }) => object.startsWith('default/'))
+}
+
+/** The initial members of a listed cluster. */
+export function membersOf(cluster: Cluster, record: ClusterRecord): ClusterMember[] {
+  const key = keyOf(record.name, record.generation)
+  return record.founders.map(({ name }) => cluster.object(`${key}/${name}`))
+}
+
+/** A member that was added to a listed cluster later. */
+export function addedMember(
+  cluster: Cluster,
+  record: ClusterRecord,
+  name: string,
+  id: bigint,
+): ClusterMember {
+  const key = keyOf(record.name, record.generation)
+  return cluster.object(`${key}/${name}.${id.toString(16).padStart(16, '0')}`)
+}
+
+/** Step 1: adds a cluster to the list. */
+export function register(cluster: Cluster, name: string, names = NAMES): ClusterRecord {
+  return askForList(cluster, listChange(making(name, names))).clusters[0] as ClusterRecord
+}
+
+/** Step 2: tells its first member to create it. */
+export function bootstrap(cluster: Cluster, record: ClusterRecord): void {
+  membersOf(cluster, record)[0]?.ask(creation(record))
+}
+
+/** Step 3: marks it as ready in the list. */
+export function markReady(cluster: Cluster, { generation }: ClusterRecord): void {
+  askForList(cluster, listChange({ kind: 'ready', generation }))
+}
+
+/** Runs all three steps. */
+export function addCluster(cluster: Cluster, name: string, names = NAMES): ClusterRecord {
+  const record = register(cluster, name, names)
+  bootstrap(cluster, record)
+  markReady(cluster, record)
+  return record
+}
+
+/** Returns the list after the deletion. */
+export function deleteCluster(cluster: Cluster, name: string): ClusterList {
+  return askForList(cluster, listChange({ kind: 'remove', name }))
+}
+
+/** The list, or its entry for `name`. Linearizable, unless it is read from the member `at`. */
+export function readList(cluster: Cluster, name = '', at?: ClusterMember): ClusterList {
+  return at === undefined
+    ? askForList(cluster, { method: Method.CLUSTER_LIST, body: bytes(name) })
+    : askForList(cluster, { method: Method.CLUSTER_FIND, body: bytes(name) }, [at])
+}
+
+function askForList(cluster: Cluster, request: ICall, at = defaultMembers(cluster)): ClusterList {
+  return decodeList(accepted(cluster.everywhere(request, at)).body ?? bytes(''))
+}
+
+/** What an object stores: the names of its tables, and of the rows in `member`. */
+export function storedNames({ disk }: ClusterMember): string[] {
+  const tables = [
+    ...disk.query(
+      "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%'",
+    ),
+  ]
+  const names = tables.map((row) => String(row[0])).filter((name) => name !== 'member')
+  const own =
+    names.length === tables.length ? [] : [...disk.query('SELECT name FROM member ORDER BY name')]
+  return [...names.sort(), ...own.map((row) => `member.${row[0]}`)]
+}
+
+export function listChange(change: ListChange, about: ICall = {}): ICall {
+  return { ...about, method: Method.CLUSTER_CHANGE, body: encodeListChange(change) }
+}
+
+/** The change that adds a cluster to the list. */
+export function making(name: string, names: readonly string[] = NAMES): ListChange {
+  const founders = names.map((member) => ({ name: member, region: 'wnam', clientUrl: '' }))
+  return { kind: 'make', name, id: clusterId(0n), restored: false, founders }
+}
+
+/** The call that makes a cluster's first member create it. */
+export function creation({ name: cluster, generation, id, founders }: ClusterRecord): ICall {
+  const named = founders.map((f) => ({ ...f, object: `${keyOf(cluster, generation)}/${f.name}` }))
+  const request = { cluster, generation, id: fromU64(id), founders: named }
+  return call(Method.CREATE, quorate.member.CreateRequest, request, { timeoutMs: 7000 })
+}
