@@ -26,6 +26,7 @@ const { AnswerList, BackupRequest, CallList, Method } = quorate.member
 type Answer = quorate.member.IAnswer
 const KEYS = 12
 const SIZE = 1_000_000
+const LARGE = Buffer.alloc(SIZE, 'x')
 const TIMEOUT_MS = 1000
 const bytes = (text: string): Uint8Array => Buffer.from(text)
 const ALL = ranged({ key: bytes('k'), rangeEnd: bytes('l') })
@@ -41,10 +42,11 @@ beforeEach(() => {
   cluster = Cluster.single()
   m1 = cluster.m1
   cluster.run(1000)
-  for (let i = 0; i < KEYS; i++) m1.put(`k${String(i).padStart(2, '0')}`, 'x'.repeat(SIZE))
+  for (let i = 0; i < KEYS; i++) m1.put(`k${String(i).padStart(2, '0')}`, LARGE)
   server = new CallServer(m1.instance)
 })
 afterEach(() => {
+  cluster.dispose()
   vi.useRealTimers()
 })
 

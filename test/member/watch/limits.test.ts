@@ -20,7 +20,7 @@ import type { FakeSocket } from '../../harness/sockets.ts'
 const create = (key: string, more: object = {}) =>
   JSON.stringify({ create_request: { key: b64(key), ...more } })
 const PROGRESS = '{"progress_request":{}}'
-const LARGE = 'x'.repeat(1_000_000)
+const LARGE = Buffer.alloc(1_000_000, 'x')
 /** Of the message that tells of it. */
 const LARGE_BYTES = Math.ceil((LARGE.length * 4) / 3)
 

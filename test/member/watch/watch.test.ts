@@ -127,7 +127,7 @@ describe('a stream of watches', () => {
     const whole = m1.watch()
     m1.say(fragments, create('a', { range_end: b64('b'), fragment: true, prev_kv: true }))
     m1.say(whole, create('a', { range_end: b64('b'), prev_kv: true }))
-    const value = 'x'.repeat(1_000_000)
+    const value = Buffer.alloc(1_000_000, 'x')
     for (let i = 0; i < 20; i++) m1.put(`a${String(i).padStart(2, '0')}`, value)
     heard(fragments)
     heard(whole)
@@ -262,15 +262,14 @@ describe('a stream that is asked', () => {
       string,
       string,
     ]
+    const { m1 } = Cluster.single()
     for (let at = 1; at < a.length; at++) {
-      const { m1 } = Cluster.single()
       const socket = m1.watch()
       for (const piece of [a.slice(0, at), a.slice(at)]) m1.instance.onSocketMessage(socket, piece)
       const within = (a.slice(0, at).match(/"/g)?.length ?? 0) % 2 === 1
       expect(heard(socket)[0], `${at}`).toMatchObject(within ? { code: 3 } : {})
       expect(socket.closed === null, `${at}`).toBe(!within)
     }
-    const { m1 } = Cluster.single()
     const socket = m1.watch()
     const cut = a.length + 1
     for (const piece of [a.slice(0, 1), ' ', '', (a + b).slice(1, cut), (a + b + c).slice(cut)]) {
@@ -342,7 +341,7 @@ describe('a stream whose client is slow', () => {
     const quick = m1.watch()
     slow.fast = false
     for (const socket of [slow, quick]) m1.say(socket, create('a'))
-    const value = 'x'.repeat(100_000)
+    const value = Buffer.alloc(100_000, 'x')
     for (let i = 0; i < 100; i++) m1.put('a', value)
     expect(quick.taken).toHaveLength(101)
     expect(slow.most).toBeLessThan(1_500_000)
@@ -383,7 +382,7 @@ describe('a stream whose client is slow', () => {
       new DataView(message.buffer).setBigUint64(0, BigInt(total))
       m1.instance.onSocketMessage(edge, message)
     }
-    const value = 'x'.repeat(100_000)
+    const value = Buffer.alloc(100_000, 'x')
     for (let i = 0; i < 100; i++) m1.put('a', value)
     expect(bytes()).toBeLessThan(1_500_000)
     for (let i = 0; i < 1000; i++) {
