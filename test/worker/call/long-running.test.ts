@@ -147,7 +147,7 @@ async function awaited(
 async function drive(from: number): Promise<void> {
   for (let last = cluster.now; waiting > 0; last = cluster.now) {
     if (cluster.now - from > 3_600_000) throw new Error('not within an hour')
-    cluster.run(m1.node.service)
+    cluster.run(Math.max(m1.node.service, 50))
     await vi.advanceTimersByTimeAsync(cluster.now - last)
   }
   driver = null
