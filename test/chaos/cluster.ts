@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { freePorts } from '../integration/self-hosted/machine.ts'
+import { freePorts } from '../harness/ports.ts'
 import { stateOf } from './api.ts'
 import { Wire } from './wire.ts'
 

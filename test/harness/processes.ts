@@ -1,6 +1,6 @@
 /** Starts the real thing, as a person would, on ports and a directory of its own. */
-import { type ChildProcess, spawn } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -11,6 +11,10 @@ export const root = fileURLToPath(new URL('../..', import.meta.url).href)
 
 /** Arguments for `node` that make a server reuse the run's Worker bundles. */
 export const PRELOAD = ['--import', new URL('preload.ts', import.meta.url).href]
+const RESERVE_PORTS = ['--import', new URL('reserve-ports.ts', import.meta.url).href]
+
+/** Lets a Node process skip type stripping and compilation, which are most of its startup time. */
+export const COMPILE_CACHE = { NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache') }
 
 export interface Started {
   readonly child: ChildProcess
@@ -24,7 +28,7 @@ export function temporaryDir(onFinished: (cleanUp: () => Promise<void>) => void)
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
   onFinished(async () => {
     for (const { pid } of processesOf(dir)) kill(pid, 'SIGKILL')
-    await waitFor(() => processesOf(dir).length === 0, 5000)
+    await waitFor(() => processesOf(dir).length === 0, 30_000)
     rmSync(dir, { recursive: true, force: true })
   })
   return dir
@@ -43,12 +47,20 @@ export function start(
   args: readonly string[],
   { direct = false, env = {} }: { direct?: boolean; env?: Record<string, string> } = {},
 ): Started {
-  const command = direct
-    ? ['node', ...PRELOAD, 'scripts/start/main.ts', ...args]
-    : ['npm', 'start', '--', ...args]
-  const child = spawn(command[0] ?? '', command.slice(1), {
+  return direct
+    ? launch('node', [...PRELOAD, ...RESERVE_PORTS, 'scripts/start/main.ts', ...args], env)
+    : launch('npm', ['start', '--', ...args], env)
+}
+
+/** Runs a program in the repository's root, with `env` added to its environment. */
+export function launch(
+  command: string,
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Started {
+  const child = spawn(command, args, {
     cwd: root,
-    env: { ...withoutNpm(), ...env },
+    env: { ...withoutNpm(), ...COMPILE_CACHE, ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   let output = ''
@@ -85,18 +97,30 @@ export interface Process {
 
 /** What runs on a data directory: npm, its shell, the starter, the guard, workerd. */
 export function processesOf(dir: string): Process[] {
-  const found: Process[] = []
-  for (const name of readdirSync('/proc')) {
-    if (!/^\d+$/.test(name) || Number(name) === process.pid) continue
+  const all = existsSync('/proc/self') ? processesInProc() : processesFromPs()
+  return all.filter(({ pid, args }) => pid !== process.pid && args.some((arg) => arg.includes(dir)))
+}
+
+/** A zombie has no arguments here. */
+function processesInProc(): Process[] {
+  return readdirSync('/proc').flatMap((name) => {
+    if (!/^\d+$/.test(name)) return []
     try {
-      if (/^\S+ \(.*\) Z/.test(readFileSync(`/proc/${name}/stat`, 'latin1'))) continue
-      const args = readFileSync(`/proc/${name}/cmdline`, 'utf8').split('\0')
-      if (args.some((arg) => arg.includes(dir))) found.push({ pid: Number(name), args })
+      return { pid: Number(name), args: readFileSync(`/proc/${name}/cmdline`, 'utf8').split('\0') }
     } catch {
-      // It ended while we looked.
+      // It has exited in the meantime.
+      return []
     }
-  }
-  return found
+  })
+}
+
+/** For macOS. An argument that contains a space is split. */
+function processesFromPs(): Process[] {
+  const lines = execFileSync('ps', ['-Aww', '-o', 'pid=', '-o', 'args='], { encoding: 'utf8' })
+  return lines.split('\n').map((line) => {
+    const [pid, ...args] = line.trim().split(/ +/)
+    return { pid: Number(pid), args }
+  })
 }
 
 const KINDS = {
