@@ -97,3 +97,8 @@ export class Client {
     this.session.destroy()
   }
 }
+
+/** Bytes from the seeded `Math.random`. */
+export function noise(length: number): Buffer {
+  return Buffer.from(Uint8Array.from({ length }, () => Math.random() * 256))
+}

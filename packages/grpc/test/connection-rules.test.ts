@@ -1,10 +1,13 @@
 /** etcd's rules for gRPC connections: keepalive, concurrent streams and `hasleader`. */
 import { once } from 'node:events'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { settle, stopTimers } from '../../../test/harness/event-loop.ts'
 import { Pings } from '../src/pings.ts'
-import { scripted } from './scripted.ts'
+import { fakePort } from './fake.ts'
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0'
+/** As in gRPC, a shorter interval between pings is raised to this. */
+const MIN_INTERVAL_MS = 1000
 const HAS_LEADER = { hasleader: 'true' }
 const NO_LEADER = { code: 14, text: 'etcdserver: no leader' }
 
@@ -19,28 +22,40 @@ test.each([
 })
 
 test('a client that does not acknowledge a ping is disconnected', async () => {
-  const { raw } = await scripted({ keepalive: { intervalMs: 1, timeoutMs: 1 } })
+  const { raw } = await fakePort({}, { keepalive: { intervalMs: 1, timeoutMs: 1 } })
+  stopTimers()
   const { socket, received } = raw(PREFACE)
+  await once(socket, 'data')
+  await vi.advanceTimersByTimeAsync(MIN_INTERVAL_MS)
+  await settle()
+  expect(socket.destroyed).toBe(false)
+  await vi.advanceTimersByTimeAsync(1)
   await received
   expect(socket.destroyed).toBe(true)
 })
 
 test('a client that acknowledges a ping is pinged again', async () => {
-  const { client } = await scripted({ keepalive: { intervalMs: 1, timeoutMs: 3_600_000 } })
-  const { session } = client()
-  await once(session, 'ping')
-  await once(session, 'ping')
+  const { client } = await fakePort({}, { keepalive: { intervalMs: 1, timeoutMs: 3_600_000 } })
+  stopTimers()
+  const own = client()
+  const { session } = own
+  for (let i = 0; i < 2; i++) {
+    await settle()
+    // This call is ordered after the acknowledgement of the previous ping.
+    await own.call('/grpc.health.v1.Health/Check', Buffer.alloc(0))
+    await Promise.all([once(session, 'ping'), vi.advanceTimersByTimeAsync(MIN_INTERVAL_MS)])
+  }
   expect(session.destroyed).toBe(false)
 })
 
 test('the limit on concurrent streams is announced', async () => {
-  const { client } = await scripted({ maxConcurrentStreams: 7 })
+  const { client } = await fakePort({}, { maxConcurrentStreams: 7 })
   const [settings] = await once(client().session, 'remoteSettings')
   expect(settings.maxConcurrentStreams).toBe(7)
 })
 
 test('idle streams that require a leader end when it is lost, and others stay', async () => {
-  const { client, calls, until } = await scripted()
+  const { client, calls, until } = await fakePort()
   const own = client()
   const paths = ['/etcdserverpb.Watch/Watch', '/etcdserverpb.Lease/LeaseKeepAlive']
   const streams = paths.map((path) => own.begin(path, HAS_LEADER))
@@ -48,7 +63,11 @@ test('idle streams that require a leader end when it is lost, and others stay', 
   await own.call('/grpc.health.v1.Health/Check', Buffer.alloc(0))
   // The monitor survives the loss of its session.
   const first = await until(() => calls[0])
+  stopTimers()
   first.socket.terminate()
+  // The port sets its retry timer when it notices the loss.
+  while (vi.getTimerCount() === 0) await settle()
+  await vi.advanceTimersByTimeAsync(1000)
   const monitor = await until(() => calls[1])
   expect(monitor).toMatchObject({ requireLeader: true })
   monitor.respond(NO_LEADER)

@@ -1,54 +1,135 @@
-import { once } from 'node:events'
-import type { Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
+/** A fake cluster that records what it receives, and a port in front of it. */
+import { EventEmitter, once } from 'node:events'
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import { type AddressInfo, connect, type Socket } from 'node:net'
 import { onTestFinished } from 'vitest'
-import { WebSocketServer } from 'ws'
+import { type WebSocket, WebSocketServer } from 'ws'
 import { quorate } from '../src/generated/session.js'
-import { openPort, type Port, type PortOptions } from '../src/index.ts'
+import { openPort, type PortOptions } from '../src/index.ts'
+import { Client } from './client.ts'
 
 const { ClientMessage, ServerMessage, Method } = quorate.session
 
-/**
- * A cluster that says of each call whose token it came with, of each request what it was, and gives
- * text on a WebSocket back. Auth is on in it.
- */
-export function serveAsCluster(server: Server): void {
-  server.on('request', (asked, answer) => {
-    let body = ''
-    asked.on('data', (piece) => {
-      body += piece
-    })
-    asked.on('end', () => answer.end(`${asked.method} ${asked.url} ${asked.headers.host} ${body}`))
-  })
-  new WebSocketServer({ server }).on('connection', (socket) => {
-    const tokens = new Map<number, string>()
-    socket.on('message', (data, isBinary) => {
-      if (!isBinary) return socket.send(data)
-      const { logins, calls } = ClientMessage.decode(data)
-      for (const { login, token } of logins) tokens.set(login ?? 0, token ?? '')
-      const answers = calls.map(({ id, login, method }) => {
-        const isStatus = method === Method.AUTH_AUTH_STATUS
-        const message = isStatus ? Buffer.of(0x10, 1) : Buffer.from(tokens.get(login ?? 0) ?? '')
-        return { call: id ?? 0, message }
-      })
-      if (answers.length > 0) socket.send(ServerMessage.encode({ answers }).finish())
-    })
-  })
+export type Answer = Omit<quorate.session.Answer.$Properties, 'call'>
+
+/** A call that has reached the cluster. */
+export type Received = quorate.session.Call.$Shape & {
+  readonly socket: WebSocket
+  readonly identity: quorate.session.Login.$Shape | undefined
+  readonly respond: (answer?: Answer) => void
 }
 
-/** The port before such a cluster, until the test ends. */
-export async function portBefore(
-  cluster: Server,
-  options: PortOptions = {},
-): Promise<Port & { readonly port: number }> {
-  await once(cluster.listen(0, '127.0.0.1'), 'listening')
-  const url = new URL(`http://127.0.0.1:${(cluster.address() as AddressInfo).port}`)
-  const { server, shutdown, close } = openPort({ url }, options)
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => {
-    close()
-    cluster.closeAllConnections()
-    cluster.close()
+/** How the cluster reacts. By default it accepts upgrades and leaves responding to the test. */
+export interface Script {
+  readonly onCall?: (call: Received) => void
+  readonly onRequest?: (request: IncomingMessage, response: ServerResponse) => void
+  readonly onUpgrade?: (request: IncomingMessage, socket: Socket, accept: () => void) => void
+}
+
+/** Responds to a call with its token and to a request with its description. Auth is enabled. */
+export const ECHO = {
+  onCall({ method, identity, respond }) {
+    const isStatus = method === Method.AUTH_AUTH_STATUS
+    respond({ message: isStatus ? Buffer.of(0x10, 1) : Buffer.from(identity?.token ?? '') })
+  },
+  onRequest(request, response) {
+    let body = ''
+    request.on('data', (chunk) => {
+      body += chunk
+    })
+    const { method, url, headers } = request
+    request.on('end', () => response.end(`${method} ${url} ${headers.host} ${body}`))
+  },
+} satisfies Script
+
+/** Runs a fake cluster on `cluster` until the test ends. Text on a WebSocket is echoed. */
+export async function fakeCluster(script: Script = {}, cluster: Server = createServer()) {
+  const { onUpgrade = (_, __, accept) => accept() } = script
+  const changes = new EventEmitter().setMaxListeners(0)
+  const calls: Received[] = []
+  const messages: (quorate.session.ClientMessage.$Shape & { readonly bytes: number })[] = []
+  const requests: { readonly request: IncomingMessage; readonly response: ServerResponse }[] = []
+  const upgrades: IncomingMessage[] = []
+  const sessions = new Set<WebSocket>()
+  // Never listens: it gets the upgrades that the script accepts.
+  const accepted = createServer()
+  cluster.on('request', (request, response) => {
+    requests.push({ request, response })
+    script.onRequest?.(request, response)
+    changes.emit('change')
   })
-  return { server, shutdown, close, port: (server.address() as AddressInfo).port }
+  cluster.on('upgrade', (request, socket: Socket, head) => {
+    upgrades.push(request)
+    socket.on('error', () => {})
+    onUpgrade(request, socket, () => accepted.emit('upgrade', request, socket, head))
+    changes.emit('change')
+  })
+  new WebSocketServer({ server: accepted }).on('connection', (socket) => {
+    const logins = new Map<unknown, quorate.session.Login.$Shape>()
+    sessions.add(socket)
+    socket.on('error', () => {})
+    socket.on('close', () => {
+      sessions.delete(socket)
+      changes.emit('change')
+    })
+    socket.on('message', (data, isBinary) => {
+      if (!isBinary) return socket.send(String(data) === 'ping' ? 'pong' : data)
+      const message = ClientMessage.decode(data)
+      messages.push(Object.assign(message, { bytes: data.length }))
+      for (const login of message.logins) logins.set(login.login, login)
+      for (const call of message.calls) {
+        const respond: Received['respond'] = (answer) =>
+          socket.send(
+            ServerMessage.encode({ answers: [{ ...answer, call: call.id ?? 0 }] }).finish(),
+          )
+        const received = { ...call, socket, identity: logins.get(call.login), respond }
+        calls.push(received)
+        script.onCall?.(received)
+      }
+      changes.emit('change')
+    })
+  })
+  await once(cluster.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void cluster.close().closeAllConnections())
+  const url = new URL(`http://127.0.0.1:${(cluster.address() as AddressInfo).port}`)
+
+  /** Resolves with the first value of `find` that is neither undefined nor false. */
+  async function until<T>(find: () => T | undefined | false): Promise<T> {
+    for (;;) {
+      const found = find()
+      if (found !== undefined && found !== false) return found
+      await once(changes, 'change')
+    }
+  }
+
+  return { cluster, url, calls, messages, requests, upgrades, sessions, until }
+}
+
+/** Runs a port in front of a fake cluster until the test ends. */
+export async function fakePort(script: Script = {}, options: PortOptions = {}) {
+  const fake = await fakeCluster(script)
+  const { server, shutdown, close } = openPort({ url: fake.url }, options)
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => close())
+  const { port } = server.address() as AddressInfo
+
+  function client(): Client {
+    const made = new Client(`http://127.0.0.1:${port}`)
+    onTestFinished(() => made.close())
+    return made
+  }
+
+  /** Sends bytes on a new connection. `received` resolves with all it gets, once it is closed. */
+  function raw(bytes: string | Buffer): { socket: Socket; received: Promise<string> } {
+    const socket = connect(port, '127.0.0.1').on('error', () => {})
+    onTestFinished(() => void socket.destroy())
+    let text = ''
+    socket.on('data', (piece) => {
+      text += piece
+    })
+    socket.write(bytes)
+    return { socket, received: new Promise((resolve) => socket.once('close', () => resolve(text))) }
+  }
+
+  return { ...fake, server, shutdown, port, client, raw }
 }

@@ -1,29 +1,25 @@
 /** Who breaks off anywhere, or sends anything, ends his own connection and nothing else. */
-import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdtempSync } from 'node:fs'
-import { createServer as createCluster, type IncomingMessage } from 'node:http'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { Worker } from 'node:worker_threads'
-import { expect, onTestFinished, test } from 'vitest'
-import { WebSocketServer } from 'ws'
-import { quorate } from '../src/generated/session.js'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { settle, stopTimers, turns } from '../../../test/harness/event-loop.ts'
+import { rounds } from '../../../test/harness/seed.ts'
 import { openPort } from '../src/index.ts'
 import { createOpenPort } from '../src/port.ts'
 import { Relay } from '../src/relay.ts'
 import { GrpcServer, type Handler } from '../src/server.ts'
 import { Link } from '../src/upstream.ts'
-import { Client, frame } from './client.ts'
-import { portBefore } from './fake.ts'
+import { Client, frame, noise } from './client.ts'
+import { fakePort } from './fake.ts'
 
 /** Answers each message with itself, later. */
 const echo: Handler = (call) => {
   let answered = Promise.resolve()
   const later = (answer: () => void): void => {
-    answered = answered.then(() => sleep(Math.random() * 5)).then(answer)
+    answered = answered.then(() => turns(Math.random() * 5)).then(answer)
   }
   call.serve({
     kind: 'duplex',
@@ -58,28 +54,21 @@ async function served(): Promise<number> {
   return (port.address() as AddressInfo).port
 }
 
-/** Answers the first bytes of a request as workerd does headers that are too long, and is gone. */
-const REFUSING = `
-  const { workerData, parentPort } = require('node:worker_threads')
-  require('node:net').createServer((socket) => {
-    socket.on('error', () => {})
-    socket.once('data', () => {
-      socket.pause()
-      setTimeout(() => socket.write('HTTP/1.1 431 No\\r\\n\\r\\n', () => socket.destroy()), 20)
-    })
-  }).listen(workerData, () => parentPort.postMessage('listening'))`
-
 test('a refusal arrives though its request is still coming', async () => {
-  const path = join(mkdtempSync(join(tmpdir(), 'quorate-port-')), 'socket')
-  const behind = new Worker(REFUSING, { eval: true, workerData: path })
-  await once(behind, 'message')
+  const dir = mkdtempSync(join(tmpdir(), 'quorate-port-'))
+  const path = join(dir, 'socket')
+  let connections = 0
+  const behind = createServer({ pauseOnConnect: true }, () => connections++).listen(path)
+  await once(behind, 'listening')
   const url = new URL('http://127.0.0.1')
   const { server: port, close } = openPort({ url, socketPath: path })
   await new Promise<void>((resolve) => port.listen(0, '127.0.0.1', resolve))
-  onTestFinished(async () => {
+  onTestFinished(() => {
     close()
-    await behind.terminate()
+    behind.close()
+    rmSync(dir, { recursive: true })
   })
+  stopTimers()
   for (let i = 0; i < 10; i++) {
     const socket = connect((port.address() as AddressInfo).port, '127.0.0.1')
     let answer = ''
@@ -88,10 +77,16 @@ test('a refusal arrives though its request is still coming', async () => {
       answer += bytes
     })
     socket.write('POST / HTTP/1.1\r\nConnection: close\r\nContent-Length: 9999\r\n\r\na')
-    await sleep(10)
+    const connected = once(behind, 'connection')
+    // The port waits a while for the rest of a small body before it connects to the cluster.
+    while (connections === i) await turns(10).then(() => vi.advanceTimersByTimeAsync(100))
+    const [upstream] = (await connected) as [Socket]
+    await settle()
+    // The port finds more of the request and the whole response in the same turn. The cluster
+    // closes without reading the request, as workerd does when the headers are too long.
     socket.write('a'.repeat(1000))
-    // This process gets no turn until more of the request and all of the answer are there.
-    for (const end = performance.now() + 40; performance.now() < end; );
+    upstream.write('HTTP/1.1 431 No\r\n\r\n')
+    upstream.destroy()
     await once(socket, 'close')
     expect(answer).toContain('431')
   }
@@ -102,29 +97,28 @@ test('clients that vanish in mid-call, and bytes that are no protocol', async ()
   const url = `http://127.0.0.1:${port}`
   const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
   const settings = Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0)
-  await Promise.all(
-    Array.from({ length: 200 }, async (_, i) => {
-      if (i % 2 === 0) {
-        const socket = connect(port, '127.0.0.1')
-        socket.on('error', () => {})
-        const junk = randomBytes(Math.floor(Math.random() * 300))
-        const begin = [Buffer.alloc(0), preface.subarray(0, i % 24), preface][i % 3] ?? preface
-        socket.write(Buffer.concat([begin, i % 3 === 2 ? settings : Buffer.alloc(0), junk]))
-        await sleep(Math.random() * 50)
-        if (i % 4 === 0) socket.resetAndDestroy()
-        else socket.destroy()
-        return
-      }
-      const client = new Client(url)
-      const calls = Array.from({ length: 10 }, () => client.begin('/Test/Echo'))
-      for (const call of calls) call.stream.write(frame(randomBytes(5000)))
-      for (const call of calls) if (Math.random() < 0.5) call.stream.end()
-      await sleep(Math.random() * 20)
-      for (const call of calls) if (Math.random() < 0.5) call.stream.close(8)
-      if (i % 4 === 1) client.close()
-      else setTimeout(() => client.close(), 30)
-    }),
-  )
+  const message = frame(noise(5000))
+  for (let i = 0; i < rounds(60, 200); i++) {
+    if (i % 2 === 0) {
+      const socket = connect(port, '127.0.0.1')
+      socket.on('error', () => {})
+      const junk = noise(Math.floor(Math.random() * 300))
+      const begin = [Buffer.alloc(0), preface.subarray(0, i % 24), preface][i % 3] ?? preface
+      socket.write(Buffer.concat([begin, i % 3 === 2 ? settings : Buffer.alloc(0), junk]))
+      await turns(Math.random() * 10)
+      if (i % 4 === 0) socket.resetAndDestroy()
+      else socket.destroy()
+      continue
+    }
+    const client = new Client(url)
+    const calls = Array.from({ length: 10 }, () => client.begin('/Test/Echo'))
+    for (const call of calls) call.stream.write(message)
+    for (const call of calls) if (Math.random() < 0.5) call.stream.end()
+    await turns(Math.random() * 15)
+    for (const call of calls) if (Math.random() < 0.5) call.stream.close(8)
+    if (i % 4 === 1) client.close()
+    else void turns(10).then(() => client.close())
+  }
   const client = new Client(url)
   onTestFinished(() => client.close())
   const { code, messages } = await client.call('/Test/Echo', Buffer.from('still here'))
@@ -133,9 +127,7 @@ test('clients that vanish in mid-call, and bytes that are no protocol', async ()
 })
 
 /** Sends twenty messages with one field of a MiB, a text; how many have left. */
-function flood(port: number, path: string): () => number {
-  const client = new Client(`http://127.0.0.1:${port}`)
-  onTestFinished(() => client.close())
+function flood(client: Client, path: string): () => number {
   const { stream } = client.begin(path, { 'grpc-timeout': '1H' })
   const message = frame(
     Buffer.concat([Buffer.of(0x12, 0x80, 0x80, 0x40), Buffer.alloc(2 ** 20, 'a')]),
@@ -146,38 +138,31 @@ function flood(port: number, path: string): () => number {
 }
 
 test('what is sent on a stream stays with its client until a session takes it', async () => {
-  const cluster = createCluster()
-  const asked = once(cluster, 'upgrade')
-  const { port } = await portBefore(cluster)
-  const left = flood(port, '/etcdserverpb.Lease/LeaseKeepAlive')
-  const [request, socket, head] = (await asked) as [IncomingMessage, Socket, Buffer]
-  await sleep(500)
+  const held: (() => void)[] = []
+  const { client, messages, until } = await fakePort({
+    onUpgrade: (_, __, accept) => held.push(accept),
+  })
+  const left = flood(client(), '/etcdserverpb.Lease/LeaseKeepAlive')
+  const accept = await until(() => held[0])
+  await settle(left)
   expect(left()).toBeLessThan(5)
 
-  let taken = 0
-  new WebSocketServer({ server: cluster }).on('connection', (session) => {
-    session.on('message', (data) => {
-      const { calls, requests } = quorate.session.ClientMessage.decode(data)
-      taken += calls.length + requests.length
-    })
-  })
-  cluster.emit('upgrade', request, socket, head)
-  await expect.poll(() => taken, { timeout: 10_000 }).toBe(20)
+  accept()
+  const taken = () => messages.flatMap((one) => [...(one.calls ?? []), ...(one.requests ?? [])])
+  await until(() => taken().length >= 20)
+  expect(taken()).toHaveLength(20)
 })
 
 test('a call that logs in is read no further until that is answered', async () => {
-  let asked = 0
-  const { port } = await portBefore(createCluster(() => void asked++))
-  flood(port, '/etcdserverpb.Auth/Authenticate')
-  await expect.poll(() => asked, { timeout: 10_000 }).toBe(1)
-  await sleep(500)
-  expect(asked).toBe(1)
+  const { client, requests, until } = await fakePort()
+  const left = flood(client(), '/etcdserverpb.Auth/Authenticate')
+  await until(() => requests[0])
+  await settle(left)
+  expect(requests).toHaveLength(1)
 })
 
 test('a health watch takes one request, however many its client sends', async () => {
-  const { port } = await portBefore(createCluster())
-  const client = new Client(`http://127.0.0.1:${port}`)
-  onTestFinished(() => client.close())
+  const client = (await fakePort()).client()
   const watch = client.begin('/grpc.health.v1.Health/Watch')
   for (let i = 0; i < 100; i++) watch.send(Buffer.alloc(0))
   expect(await watch.ended).toMatchObject({ code: 13 })

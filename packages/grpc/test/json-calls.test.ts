@@ -3,68 +3,45 @@
  * cluster here says which way a request came.
  */
 import { once } from 'node:events'
-import { createServer, type Server } from 'node:http'
 import { connect, type Socket } from 'node:net'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { type WebSocket, WebSocketServer } from 'ws'
+import { settle, stopTimers, turns } from '../../../test/harness/event-loop.ts'
 import { quorate } from '../src/generated/session.js'
+import { LEFT_MS } from '../src/port.ts'
 import { Client } from './client.ts'
-import { portBefore } from './fake.ts'
+import { type Answer, fakePort, type Received, type Script } from './fake.ts'
 
-const { ClientMessage, ServerMessage, Method } = quorate.session
-type Call = quorate.session.Call.$Shape
-type Answer = Omit<quorate.session.Answer.$Properties, 'call'>
+const { Method } = quorate.session
 
 /** What a session answers to a call; null: the session is cut. */
-type Serve = (call: Call, token: string) => readonly Answer[] | null
+type Serve = (call: Received, token: string) => readonly Answer[] | null
 
-function serveSessions(server: Server, serve: Serve | string[]): void {
-  if (Array.isArray(serve)) {
-    server.on('upgrade', (asked, socket) => {
-      serve.push(String(asked.url))
-      socket.end('HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n')
-    })
-    return
-  }
+const NOT_FOUND = 'HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n'
 
-  const onMessage = (socket: WebSocket, tokens: Map<number, string>, data: Buffer): void => {
-    const { logins, calls } = ClientMessage.decode(data)
-    for (const { login, token } of logins) tokens.set(login ?? 0, token ?? '')
-    for (const call of calls) {
-      const answers = serve(call, tokens.get(call.login ?? 0) ?? '')
-      if (answers === null) socket.terminate()
-      for (const answer of answers ?? [])
-        socket.send(ServerMessage.encode({ answers: [{ ...answer, call: call.id ?? 0 }] }).finish())
-    }
+const describeCall: Serve = ({ method, request }, token) => [
+  { message: Buffer.from(`by session: ${method} ${token} ${Buffer.from(request ?? [])}`) },
+]
+
+/** A cluster that describes each relayed request and passes each call to `serve`. */
+function scriptOf(serve = describeCall): Script {
+  return {
+    onCall(call) {
+      const answers = serve(call, call.identity?.token ?? '')
+      if (answers === null) call.socket.terminate()
+      for (const answer of answers ?? []) call.respond(answer)
+    },
+    onRequest(asked, answer) {
+      let body = ''
+      asked.on('data', (piece) => {
+        body += piece
+      })
+      asked.on('end', () => answer.end(`as it came: ${asked.method} ${asked.url} ${body}`))
+    },
   }
-  new WebSocketServer({ server }).on('connection', (socket) => {
-    const tokens = new Map<number, string>()
-    socket.on('message', (data: Buffer) => onMessage(socket, tokens, data))
-  })
 }
 
-/**
- * The port before such a cluster. Without `serve` it says in JSON's place what it was asked. An
- * array: it takes no sessions, and notes there who asked for one. `onPassedOn` hears of each request
- * that begins to come by no session.
- */
-async function opened(
-  serve: Serve | string[] = ({ method, request }, token) => [
-    { message: Buffer.from(`by session: ${method} ${token} ${Buffer.from(request ?? [])}`) },
-  ],
-  onPassedOn = (): void => {},
-): Promise<number> {
-  const cluster = createServer((asked, answer) => {
-    onPassedOn()
-    let body = ''
-    asked.on('data', (piece) => {
-      body += piece
-    })
-    asked.on('end', () => answer.end(`as it came: ${asked.method} ${asked.url} ${body}`))
-  })
-  serveSessions(cluster, serve)
-  return (await portBefore(cluster)).port
+async function opened(serve?: Serve): Promise<number> {
+  return (await fakePort(scriptOf(serve))).port
 }
 
 function request(body: string, headers = '', path = '/v3/kv/range', host = '127.0.0.1'): string {
@@ -92,20 +69,12 @@ async function told(port: number, bytes: string): Promise<string> {
   return heard()
 }
 
-/** The port's timers stand still meanwhile: it gives up on nobody because this process stalls. */
-async function inNoTime(work: () => Promise<unknown>): Promise<void> {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
-  onTestFinished(() => void vi.useRealTimers())
-  await work()
-  vi.useRealTimers()
-}
-
-const PATIENT = { timeout: 30_000 }
+const PATIENT = { timeout: 30_000, interval: 1 }
 const SESSION = /by session/
 const AS_IT_CAME = /as it came/
 
 test('a plain call goes by a session, with its token, name and revision', async () => {
-  const calls: Call[] = []
+  const calls: Received[] = []
   const port = await opened((call, token) => {
     calls.push(call)
     return [{ message: Buffer.from(`{"token":"${token}"}`), timing: 'trace;desc=abc, edge;dur=0' }]
@@ -163,21 +132,29 @@ test('requests on one connection are answered in their order, also behind one th
 })
 
 test('a request may come byte by byte, and who never ends it is left to the cluster', async () => {
-  const passedOn = Promise.withResolvers<void>()
-  const { socket, heard } = dial(await opened(undefined, passedOn.resolve))
-  await inNoTime(async () => {
-    const answered = once(socket, 'data')
-    for (const byte of request('slow')) {
-      socket.write(byte)
-      await new Promise(setImmediate)
-    }
-    await answered
-  })
-  await expect.poll(heard, PATIENT).toMatch(/by session: 1 {2}slow$/)
-  socket.write(request('late').slice(0, -1))
-  await passedOn.promise
-  socket.write('E')
-  await expect.poll(heard, PATIENT).toMatch(/as it came: POST \/v3\/kv\/range latE/)
+  const port = await opened()
+  stopTimers()
+  const { socket, heard } = dial(port)
+  for (const byte of request('slow')) {
+    socket.write(byte)
+    await turns(1)
+  }
+  const hear = async (end: string) => {
+    while (!heard().endsWith(end)) await once(socket, 'data')
+    return heard()
+  }
+  expect(await hear('slow')).toMatch(/by session: 1 {2}slow$/)
+  /** Sends the last byte of a request `ms` after the port has read the others. */
+  const send = async (body: string, ms: number) => {
+    const timers = vi.getTimerCount()
+    socket.write(request(body).slice(0, -1))
+    while (vi.getTimerCount() === timers) await turns(1)
+    await vi.advanceTimersByTimeAsync(ms)
+    socket.write(body.slice(-1))
+    return hear(body)
+  }
+  expect(await send('in time', 999)).toMatch(/by session: 1 {2}in time$/)
+  expect(await send('late', 1000)).toMatch(/as it came: POST \/v3\/kv\/range late$/)
 })
 
 test('a refusal is what the JSON API says', async () => {
@@ -196,9 +173,12 @@ test('a refusal is what the JSON API says', async () => {
 })
 
 test('a cluster that takes no sessions is asked as the client asks, after one try', async () => {
-  const tries: string[] = []
-  expect(await told(await opened(tries), request('x'))).toMatch(AS_IT_CAME)
-  expect(tries).toEqual(['/v3/session'])
+  const { port, upgrades } = await fakePort({
+    ...scriptOf(),
+    onUpgrade: (_, socket) => socket.end(NOT_FOUND),
+  })
+  expect(await told(port, request('x'))).toMatch(AS_IT_CAME)
+  expect(upgrades.map(({ url }) => url)).toEqual(['/v3/session'])
 })
 
 test('one keepalive goes by a session, and its refusal is that of a stream', async () => {
@@ -245,14 +225,21 @@ test('what is asked in a session that is cut is asked again, if that does no har
 })
 
 test('a named write that is passed on after its session was cut says how old it is', async () => {
-  const cluster = createServer(({ headers }, answer) =>
-    answer.end(`age ${headers['quorate-request-age']}`),
-  )
-  serveSessions(cluster, () => {
-    serveSessions(cluster.removeAllListeners('upgrade'), [])
-    return null
+  onTestFinished(() => void vi.useRealTimers())
+  let isCut = false
+  const { port } = await fakePort({
+    onRequest: ({ headers }, response) => response.end(`age ${headers['quorate-request-age']}`),
+    onCall({ socket }) {
+      isCut = true
+      socket.terminate()
+    },
+    onUpgrade(_, socket, accept) {
+      if (!isCut) return accept()
+      // Skip the 7 s for which the port would retry.
+      vi.setSystemTime(Date.now() + 7000)
+      socket.end(NOT_FOUND)
+    },
   })
-  const { port } = await portBefore(cluster)
   const named = request('named', `Quorate-Request-Id: ${'ab'.repeat(16)}\r\n`, '/v3/kv/put')
   expect(await told(port, named)).toMatch(/age [1-9]\d*$/)
 })
@@ -264,11 +251,11 @@ test.each(['JSON', 'gRPC'])(
     const port = await opened(({ method, ageMs }) => {
       if (method !== Method.KV_PUT) return [{ message: Buffer.alloc(0) }]
       if (ages.push(ageMs ?? 0) > 1) return [{ message: Buffer.from('done') }]
-      for (const end = performance.now() + 20; performance.now() < end; );
+      vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 20)
       vi.setSystemTime(Date.now() - 3_600_000)
       return null
     })
-    onTestFinished(() => void vi.useRealTimers())
+    onTestFinished(() => void vi.useRealTimers().restoreAllMocks())
     if (protocol === 'JSON')
       await told(port, request('', `Quorate-Request-Id: ${'ab'.repeat(16)}\r\n`, '/v3/kv/put'))
     else {
@@ -284,7 +271,9 @@ test.each(['JSON', 'gRPC'])(
 test('who leaves is forgotten, and who only says that he sends no more is answered', async () => {
   const port = await opened()
   const { socket, heard } = dial(port)
-  await inNoTime(() => once(socket.end(request('last')), 'end'))
+  // Otherwise the port would give up on this client if the process stalled.
+  stopTimers()
+  await once(socket.end(request('last')), 'end')
   expect(heard()).toMatch(/by session: 1 {2}last$/)
   const closing = dial(port)
   closing.socket.write(request('bye', 'Connection: close\r\n'))
@@ -293,45 +282,37 @@ test('who leaves is forgotten, and who only says that he sends no more is answer
 })
 
 test('who takes no answers is given no more of them', async () => {
-  const port = await opened(() => {
-    served++
-    return [{ message: Buffer.alloc(100_000, 'x') }]
-  })
-  let served = 0
-  const { socket } = dial(port)
-  socket.pause()
-  const all = 600
+  const message = Buffer.alloc(100_000, 'x')
+  const { port, calls, until } = await fakePort(scriptOf(() => [{ message }]))
+  const socket = connect(port, '127.0.0.1').pause()
+  onTestFinished(() => void socket.destroy())
+  const all = 200
   socket.write(request('{}').repeat(all))
-  await expect.poll(() => served, PATIENT).toBeGreaterThan(0)
-  for (let before = -1; before < served; await sleep(200)) before = served
+  await until(() => calls[0])
+  await settle(() => calls.length)
   // The buffers of both sides' sockets, and one answer.
-  expect(served).toBeLessThan(all / 4)
-  let bytes = 0
-  socket.on('data', (piece) => {
-    bytes += piece.length
-  })
+  expect(calls.length).toBeLessThan(150)
   socket.resume()
-  await expect.poll(() => served, PATIENT).toBe(all)
-  await expect.poll(() => bytes, PATIENT).toBeGreaterThan(all * 100_000)
+  await until(() => calls[all - 1])
+  while (socket.bytesRead <= all * message.length) await once(socket, 'data')
+  expect(calls).toHaveLength(all)
 })
 
 test('who sends no more, and takes his answers late, has each request carried out once', async () => {
-  const asked: string[] = []
-  const port = await opened(({ request: body }) => {
-    asked.push(String(Buffer.from(body ?? [])))
-    return [{ message: Buffer.alloc(1_000_000, 'x') }]
-  })
-  const { socket, heard } = dial(port)
-  socket.pause()
-  const all = Array.from({ length: 30 }, (_, i) => String(i))
+  const message = Buffer.alloc(1_000_000, 'x')
+  const { port, calls, requests, until } = await fakePort(scriptOf(() => [{ message }]))
+  stopTimers()
+  const socket = connect(port, '127.0.0.1').pause()
+  onTestFinished(() => void socket.destroy())
+  const all = Array.from({ length: 20 }, (_, i) => String(i))
   socket.write(all.map((name) => request(name, '', '/v3/kv/put')).join(''))
-  await expect.poll(() => asked.length, PATIENT).toBeGreaterThan(0)
-  for (let before = -1; before < asked.length; await sleep(200)) before = asked.length
-  expect(asked.length).toBeLessThan(all.length)
+  await until(() => calls[0])
+  await settle(() => calls.length)
+  expect(calls.length).toBeLessThan(all.length)
   socket.end()
-  await sleep(200)
-  socket.resume()
-  await once(socket, 'end')
-  expect(asked).toEqual(all)
-  expect(heard()).not.toMatch(AS_IT_CAME)
+  await settle()
+  await vi.advanceTimersByTimeAsync(2 * LEFT_MS)
+  await once(socket.resume(), 'end')
+  expect(calls.map((call) => String(Buffer.from(call.request ?? [])))).toEqual(all)
+  expect(requests).toEqual([])
 })

@@ -35,7 +35,7 @@ test('a long message leaves without being copied, and reads as a short one does'
     const { messages } = new MessageReader('', length).read(
       Buffer.concat(framed(message).filter((piece) => piece !== undefined)),
     )
-    expect(messages).toEqual([message])
+    expect(messages.map((read) => message.equals(read))).toEqual([true])
   }
 })
 

@@ -1,28 +1,22 @@
 /** What a client may do to the port, and nobody else should notice. */
 import { once } from 'node:events'
-import { createServer } from 'node:http'
 import { connect } from 'node:net'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import { Client, frame } from './client.ts'
-import { portBefore, serveAsCluster } from './fake.ts'
+import { settle } from '../../../test/harness/event-loop.ts'
+import { frame } from './client.ts'
+import { ECHO, fakePort } from './fake.ts'
 
-async function opened() {
-  const asked: string[] = []
-  const cluster = createServer((request) => void asked.push(String(request.url)))
-  serveAsCluster(cluster)
-  return { asked, ...(await portBefore(cluster)) }
-}
-
-const PATIENT = { timeout: 10_000 }
+const PATIENT = { timeout: 30_000, interval: 1 }
 
 // Without the mend this process never gets to anything again.
 test('who begins as HTTP/2 does, and says no more, holds up nobody', async () => {
-  const { port } = await opened()
+  const { server, port } = await fakePort(ECHO)
+  const accepted = once(server, 'connection')
   const socket = connect(port, '127.0.0.1')
   onTestFinished(() => void socket.destroy())
   socket.write('P')
-  await sleep(100)
+  const [inPort] = await accepted
+  await expect.poll(() => inPort.bytesRead, PATIENT).toBe(1)
   expect((await fetch(`http://127.0.0.1:${port}/version`)).status).toBe(200)
   socket.write('RI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0')
   const [settings] = await once(socket, 'data')
@@ -34,23 +28,21 @@ test.each([
   ['has begun a request', 'POST /v3'],
   ['speaks HTTP/2', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0'],
 ])('a client that %s and leaves is gone', async (_, bytes) => {
-  const { server, port } = await opened()
+  const { server, port } = await fakePort(ECHO)
   const socket = connect(port, '127.0.0.1')
   socket.on('data', () => {})
   await once(socket, 'connect')
   socket.write(bytes)
   const count = () => new Promise((resolve) => server.getConnections((_, n) => resolve(n)))
   await expect.poll(count, PATIENT).toBe(1)
-  await sleep(100)
+  await settle()
   // As where its process is killed.
   socket.end()
   await expect.poll(count, PATIENT).toBe(0)
 })
 
 test('a message that is none ends its call alone', async () => {
-  const { port } = await opened()
-  const client = new Client(`http://127.0.0.1:${port}`)
-  onTestFinished(() => client.close())
+  const client = (await fakePort(ECHO)).client()
   for (const path of ['etcdserverpb.Watch/Watch', 'grpc.health.v1.Health/Check']) {
     const call = client.begin(`/${path}`)
     call.stream.end(frame(Buffer.of(0x0a, 0xff)))
@@ -59,21 +51,19 @@ test('a message that is none ends its call alone', async () => {
 })
 
 test('what follows a plain call is passed on once, though its client sends no more', async () => {
-  const { asked, port } = await opened()
+  const { requests, port, raw } = await fakePort(ECHO)
   await (await fetch(`http://127.0.0.1:${port}/v3/kv/range`, { method: 'POST', body: '{}' })).text()
-  const socket = connect(port, '127.0.0.1')
-  socket.on('data', () => {})
+  const { socket, received } = raw('')
   const request = (path: string, header: string) =>
     `POST ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 2\r\n${header}\r\n{}`
-  const before = asked.length
   socket.end(request('/v3/kv/range', '') + request('/v3/kv/put', 'X-Other: 1\r\n'))
-  await sleep(500)
-  expect(asked.slice(before).filter((path) => path === '/v3/kv/put').length).toBeLessThan(2)
+  await received
+  await settle()
+  expect(requests.filter(({ request }) => request.url === '/v3/kv/put').length).toBeLessThan(2)
 })
 
 test('bytes that a client sends before its upgrade is accepted are not lost', async () => {
-  const cluster = createServer()
-  const { server, port } = await portBefore(cluster)
+  const { cluster, server, port } = await fakePort({ onUpgrade: () => {} })
   const accepted = once(server, 'connection')
   const socket = connect(port, '127.0.0.1').on('error', () => {})
   onTestFinished(() => void socket.destroy())
@@ -81,7 +71,6 @@ test('bytes that a client sends before its upgrade is accepted are not lost', as
     'GET /v3/watch HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n'
   socket.write(head)
   const [, upstream] = await once(cluster, 'upgrade')
-  upstream.on('error', () => {})
   const [inPort] = await accepted
   socket.write('early')
   await expect.poll(() => inPort.bytesRead, PATIENT).toBe(head.length + 'early'.length)

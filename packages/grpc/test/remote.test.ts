@@ -1,6 +1,6 @@
 /** In front of a cluster that is reached by https, and is there by another name and path. */
 import { once } from 'node:events'
-import { createServer, type Server } from 'node:https'
+import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
@@ -8,7 +8,7 @@ import { extension, Id, issue } from '../src/certificates.ts'
 import { der, SEQUENCE } from '../src/der.ts'
 import { openPort, type Upstream } from '../src/index.ts'
 import { Client } from './client.ts'
-import { serveAsCluster } from './fake.ts'
+import { ECHO, fakeCluster } from './fake.ts'
 
 // It leads to this machine, and is no name of it that the port knows.
 const NAME = '0.0.0.0'
@@ -22,19 +22,17 @@ async function opened(upstream: Upstream): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
-async function served(): Promise<{ readonly server: Server; readonly host: string }> {
-  const server = createServer({ cert: certificate.cert, key: certificate.key })
-  serveAsCluster(server)
-  onTestFinished(() => {
-    server.closeAllConnections()
-    server.close()
-  })
-  await once(server.listen(0), 'listening')
-  return { server, host: `${NAME}:${(server.address() as AddressInfo).port}` }
+/** Starts the cluster and returns its host and port. */
+async function served(): Promise<string> {
+  const { url } = await fakeCluster(
+    ECHO,
+    createServer({ cert: certificate.cert, key: certificate.key }),
+  )
+  return `${NAME}:${url.port}`
 }
 
 test('gRPC, JSON and WebSockets are passed on to it', async () => {
-  const { host } = await served()
+  const host = await served()
   const url = await opened({ url: new URL(`https://${host}/clusters/prod`), ca: certificate.cert })
   const post = async (): Promise<string> =>
     (await fetch(`${url}/v3/kv/range?x`, { method: 'POST', body: 'body' })).text()
@@ -55,7 +53,7 @@ test('gRPC, JSON and WebSockets are passed on to it', async () => {
 })
 
 test('who calls hears why it is not reached', async () => {
-  const { host } = await served()
+  const host = await served()
   const url = await opened({ url: new URL(`https://${host}`) })
   const answer = await fetch(`${url}/v3/kv/range`, { method: 'POST', body: 'x'.repeat(100_000) })
   const message = expect.stringContaining("the cluster can't be reached: self-signed certificate")

@@ -4,7 +4,7 @@ import { SESSION_CALLS, SESSION_LOGINS, SESSION_MESSAGE_BYTES } from '../../../s
 import { Cluster } from '../src/cluster.ts'
 import { type Caller, type Listener, Session } from '../src/session.ts'
 import { Link } from '../src/upstream.ts'
-import { scripted } from './scripted.ts'
+import { fakeCluster, fakePort } from './fake.ts'
 
 const CLIENT = { address: '192.0.2.1', network: '192.0.2.1' }
 const DEAF: Listener = { onMessage() {}, onEnd() {}, onCut() {}, onFailure() {} }
@@ -12,9 +12,8 @@ const LAST = 99
 const callerOf = (token = ''): Caller => ({ client: CLIENT, token: () => token })
 
 async function linked() {
-  const fake = await scripted()
-  const { port } = fake.cluster.address() as { port: number }
-  return { ...fake, link: new Link({ url: new URL(`http://127.0.0.1:${port}`) }) }
+  const fake = await fakeCluster()
+  return { ...fake, link: new Link({ url: fake.url }) }
 }
 
 /** Each runs within one turn of the event loop, as the frames of one TCP read do. */
@@ -75,7 +74,7 @@ test('callers that wait for a session do not all get the same one', async () => 
 })
 
 test('a timeout beyond 32 bits does not wrap around', async () => {
-  const { client, calls, until } = await scripted()
+  const { client, calls, until } = await fakePort()
   void client().call('/etcdserverpb.KV/Range', Buffer.alloc(0), { 'grpc-timeout': '4294968S' })
   expect((await until(() => calls[0])).timeoutMs).toBe(2 ** 31 - 1)
 })

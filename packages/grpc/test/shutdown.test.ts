@@ -1,20 +1,15 @@
 /** A graceful shutdown: calls in flight finish, and streams end with a retryable error. */
 import { once } from 'node:events'
-import { expect, onTestFinished, test, vi } from 'vitest'
-import { scripted } from './scripted.ts'
+import { expect, test, vi } from 'vitest'
+import { stopTimers } from '../../../test/harness/event-loop.ts'
+import { fakePort } from './fake.ts'
 
 const EMPTY = Buffer.alloc(0)
 const post = (path: string) =>
   `POST ${path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}`
 
-/** Stops the clock, so that no deadline of the shutdown passes on a slow machine. */
-function stopClock(): void {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
-  onTestFinished(() => void vi.useRealTimers())
-}
-
 test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', async () => {
-  const { client, calls, until, shutdown, server } = await scripted()
+  const { client, calls, until, shutdown, server } = await fakePort()
   const own = client()
   const put = own.call('/etcdserverpb.KV/Put', EMPTY)
   const held = await until(() => calls[0])
@@ -23,7 +18,7 @@ test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', a
   watch.send(Buffer.of(0x0a, 0))
   const lock = own.call('/v3lockpb.Lock/Lock', EMPTY)
   await until(() => calls[2])
-  stopClock()
+  stopTimers()
   const closed = shutdown()
   expect((await once(own.session, 'goaway'))[0]).toBe(0)
   await vi.advanceTimersByTimeAsync(1000)
@@ -36,7 +31,7 @@ test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', a
 })
 
 test('JSON: calls finish, a watch ends with Unavailable, and idle connections close', async () => {
-  const { raw, calls, requests, until, shutdown } = await scripted()
+  const { raw, calls, requests, until, shutdown } = await fakePort()
   const silent = raw('')
   const plain = raw(post('/v3/kv/put'))
   const relayed = raw(post('/v3/auth/user/add'))
@@ -45,7 +40,7 @@ test('JSON: calls finish, a watch ends with Unavailable, and idle connections cl
   const stream = await until(() => requests[1])
   stream.response.write('{"result":{}}\n')
   await once(watch.socket, 'data')
-  stopClock()
+  stopTimers()
   const closed = shutdown()
   await vi.advanceTimersByTimeAsync(1000)
   expect(await watch.received).toMatch(/"grpc_code":14.*\n\r\n0\r\n\r\n$/)
@@ -58,10 +53,10 @@ test('JSON: calls finish, a watch ends with Unavailable, and idle connections cl
 })
 
 test('a call that never finishes does not hold up the shutdown', async () => {
-  const { client, calls, until, shutdown } = await scripted()
+  const { client, calls, until, shutdown } = await fakePort()
   const put = client().call('/etcdserverpb.KV/Put', EMPTY)
   await until(() => calls[0])
-  stopClock()
+  stopTimers()
   const closed = shutdown()
   await vi.advanceTimersByTimeAsync(5000)
   await closed

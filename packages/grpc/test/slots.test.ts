@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { REQUESTS, Slots } from '../src/slots.ts'
 import { frame } from './client.ts'
-import { scripted } from './scripted.ts'
+import { fakePort } from './fake.ts'
 
 const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate'
 const EMPTY = Buffer.alloc(0)
@@ -51,7 +51,7 @@ test('a wait ends at its limit', async () => {
 })
 
 test('a login with many messages logs in once', async () => {
-  const { client, requests, until } = await scripted()
+  const { client, requests, until } = await fakePort()
   const login = client().begin(AUTHENTICATE)
   login.stream.write(Buffer.concat(Array(50).fill(frame(EMPTY))))
   const { response } = await until(() => requests[0])
@@ -61,7 +61,7 @@ test('a login with many messages logs in once', async () => {
 })
 
 test('many logins of one connection take turns, and another connection passes them', async () => {
-  const { client, requests, until } = await scripted()
+  const { client, requests, until } = await fakePort()
   const greedy = client()
   const logins = Array.from({ length: 50 }, () => greedy.call(AUTHENTICATE, EMPTY))
   // Its response shows that the port has read all of the logins.
@@ -77,7 +77,7 @@ test('many logins of one connection take turns, and another connection passes th
 })
 
 test('snapshots of one connection take turns', async () => {
-  const { client, calls, upgrades, until } = await scripted()
+  const { client, calls, upgrades, until } = await fakePort()
   const own = client()
   const path = '/etcdserverpb.Maintenance/Snapshot'
   const snapshots = Array.from({ length: 10 }, () => own.call(path, EMPTY))
@@ -89,7 +89,7 @@ test('snapshots of one connection take turns', async () => {
 })
 
 test('pipelined requests reach the cluster one after the other', async () => {
-  const { raw, requests, until } = await scripted()
+  const { raw, requests, until } = await fakePort()
   const { received } = raw('GET /a HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(9) + LAST)
   for (let i = 0; i < 10; i++) {
     const { response } = await until(() => requests[i])
@@ -103,7 +103,7 @@ test.each([
   ['Content-Length: 4\r\n\r\nab', 'cd'],
   ['Transfer-Encoding: chunked\r\n\r\n2\r\nab\r\n', '2\r\ncd\r\n0\r\n\r\n'],
 ])('a request with a slow body takes no slot of complete requests: %j', async (start, rest) => {
-  const { raw, requests, until } = await scripted()
+  const { raw, requests, until } = await fakePort()
   const acquire = vi.spyOn(REQUESTS, 'acquire')
   onTestFinished(() => acquire.mockRestore())
   const { socket } = raw(`POST /slow HTTP/1.1\r\nHost: a\r\n${start}`)
@@ -114,7 +114,7 @@ test.each([
 })
 
 test('a Content-Length after more than a thousand headers still frames the body', async () => {
-  const { cluster, raw, requests, until } = await scripted()
+  const { cluster, raw, requests, until } = await fakePort()
   cluster.maxHeadersCount = 0
   const headers = `Host: a\r\n${'a: b\r\n'.repeat(1100)}Content-Length: ${LAST.length}`
   const { received } = raw(`POST /outer HTTP/1.1\r\n${headers}\r\n\r\n${LAST}`)

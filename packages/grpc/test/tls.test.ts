@@ -1,22 +1,23 @@
 /** TLS on the port, in front of a cluster that says what it is told. */
-import { randomBytes, X509Certificate } from 'node:crypto'
+import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer, type IncomingMessage } from 'node:http'
+import type { IncomingMessage } from 'node:http'
 import { connect as connectHttp2 } from 'node:http2'
 import { request } from 'node:https'
-import { type AddressInfo, connect as connectPlain } from 'node:net'
+import { connect as connectPlain } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, type SecureContextOptions, type TLSSocket } from 'node:tls'
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
+import { turns } from '../../../test/harness/event-loop.ts'
+import { rounds } from '../../../test/harness/seed.ts'
 import { extension, Id, issue, selfSigned } from '../src/certificates.ts'
 import { der, INTEGER, SEQUENCE } from '../src/der.ts'
-import { openPort, type Port, SecurePort, TlsFileError, type TlsOptions } from '../src/index.ts'
-import { Client } from './client.ts'
-import { serveAsCluster } from './fake.ts'
+import { SecurePort, TlsFileError, type TlsOptions } from '../src/index.ts'
+import { Client, noise } from './client.ts'
+import { ECHO, fakePort } from './fake.ts'
 
 const SECRET = 'a secret of thirty-two characters'
 const RANGE = '/etcdserverpb.KV/Range'
@@ -40,22 +41,16 @@ const fileOf = (name: string, content: string | Buffer) => {
 const files = { cert: fileOf('cert', server.cert), key: fileOf('key', server.key) }
 const withClients = { ...files, trustedCa: fileOf('ca', authority.cert) }
 
-const cluster = createServer()
-serveAsCluster(cluster)
+afterAll(() => rmSync(dir, { recursive: true }))
 
-beforeAll(() => once(cluster.listen(0, '127.0.0.1'), 'listening'))
-afterAll(() => {
-  cluster.closeAllConnections()
-  cluster.close()
-  rmSync(dir, { recursive: true })
-})
-
-async function opened(tls: TlsOptions): Promise<string> {
-  const url = new URL(`http://127.0.0.1:${(cluster.address() as AddressInfo).port}`)
-  const port: Port = openPort({ url }, { tls, secret: SECRET })
-  onTestFinished(() => port.close())
-  await once(port.server.listen(0, '127.0.0.1'), 'listening')
-  return `https://localhost:${(port.server.address() as AddressInfo).port}`
+/** Returns the URL of a new port. `requested` gets the method and path of each relayed request. */
+async function opened(tls: TlsOptions, requested: string[] = []): Promise<string> {
+  const onRequest: typeof ECHO.onRequest = (request, response) => {
+    requested.push(`${request.method} ${request.url}`)
+    ECHO.onRequest(request, response)
+  }
+  const { port } = await fakePort({ ...ECHO, onRequest }, { tls, secret: SECRET })
+  return `https://localhost:${port}`
 }
 
 const trust = { ca: server.cert }
@@ -210,23 +205,14 @@ test('a file that is no good is named before anybody can call', async () => {
   }
 })
 
-/** What the cluster is asked for from now on, until the test ends. */
-function recorded(): readonly string[] {
-  const asked: string[] = []
-  const onRequest = ({ method, url }: IncomingMessage) => void asked.push(`${method} ${url}`)
-  cluster.on('request', onRequest)
-  onTestFinished(() => void cluster.off('request', onRequest))
-  return asked
-}
-
 const HIDDEN = 'GET /hidden HTTP/1.1\r\nHost: localhost\r\n\r\n'
 
 test.each(['GET', 'HEAD', 'DELETE', 'OPTIONS', 'POST'])(
   'what a %s has for a body is no request of its own, which would shift all answers',
   async (method) => {
     // With certificates what comes by HTTP/1.1 shares connections to the cluster, too.
-    const url = await opened({ files: withClients, clientCertAuth: true })
-    const asked = recorded()
+    const asked: string[] = []
+    const url = await opened({ files: withClients, clientCertAuth: true }, asked)
     const by = { ...trust, ...ann }
 
     const headers = { 'transfer-encoding': 'chunked' }
@@ -246,8 +232,8 @@ test.each(['GET', 'HEAD', 'DELETE', 'OPTIONS', 'POST'])(
 )
 
 test('nobody gets a tunnel, whose bytes would be requests', async () => {
-  const url = await opened({ files })
-  const asked = recorded()
+  const asked: string[] = []
+  const url = await opened({ files }, asked)
   const session = connectHttp2(url, trust)
   const names = { ':method': 'CONNECT', ':authority': 'x:1', 'content-length': 0 }
   const stream = session.request(names).end(HIDDEN)
@@ -262,7 +248,7 @@ test('clients that vanish, and bytes that are no protocol, end nothing but thems
   const halves = [
     'GET /v3/watch HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n',
     'POST /v3/x HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\nabc',
-    randomBytes(200),
+    noise(200),
   ]
   const strange = [
     { ':path': '/a b' },
@@ -270,25 +256,24 @@ test('clients that vanish, and bytes that are no protocol, end nothing but thems
     { ':method': 'BAD METHOD', ':path': '/' },
     { ':method': 'POST', ':path': '/v3/x', expect: '100-continue' },
   ]
-  await Promise.all(
-    Array.from({ length: 100 }, async (_, i) => {
-      const socket = i % 2 === 0 ? connectPlain(port) : connect({ port, ...trust })
-      socket.on('error', () => {})
-      const begun = Buffer.concat([Buffer.of(22, 3, 1), randomBytes(i)])
-      socket.write(i % 2 === 0 ? begun : (halves[i % 3] ?? ''))
-      const session = connectHttp2(url, trust)
-      session.on('error', () => {})
-      for (const headers of strange) {
-        const stream = session.request(headers)
-        stream.on('error', () => {})
-        stream.write(randomBytes(3000))
-        if (i % 3 === 0) setTimeout(() => stream.close(8), i % 7)
-      }
-      await sleep(Math.random() * 50)
-      socket.destroy()
-      session.destroy()
-    }),
-  )
+  for (let i = 0; i < rounds(30, 100); i++) {
+    const socket = i % 2 === 0 ? connectPlain(port) : connect({ port, ...trust })
+    socket.on('error', () => {})
+    const begun = Buffer.concat([Buffer.of(22, 3, 1), noise(i)])
+    socket.write(i % 2 === 0 ? begun : (halves[i % 3] ?? ''))
+    const session = connectHttp2(url, trust)
+    session.on('error', () => {})
+    for (const headers of strange) {
+      const stream = session.request(headers)
+      stream.on('error', () => {})
+      stream.write(noise(3000))
+      if (i % 3 === 0) void turns(Math.random() * i).then(() => stream.close(8))
+    }
+    // Each client vanishes one turn later than the one before: from the handshake to the response.
+    await turns(i)
+    socket.destroy()
+    session.destroy()
+  }
   expect(await post(`${url}/v3/x`)).toMatch(/^200/)
   expect(await tokenBy(url, {}, { token: 'mine' })).toBe('mine')
 })

@@ -1,6 +1,7 @@
 /** The port reads a watch request as Go does, and forwards what the cluster reads the same way. */
 import { expect, test } from 'vitest'
 import { writeJSON } from '../../../src/proto/json/protojson.ts'
+import { rounds, SEED } from '../../../test/harness/seed.ts'
 import { decodeWatchRequest, encodeWatchRequest } from '../src/watch-request.ts'
 import { Encodings, levelOf } from './encodings.ts'
 
@@ -33,8 +34,8 @@ test.each(['0a', '0a0208', '0a0108', '0a010f', '7b', '7c', '7b74', '00', '0a0138
 )
 
 test('the port and the edge agree on the ID and revision in every encoding', () => {
-  const encodings = new Encodings(1)
-  for (let i = 0; i < 300; i++) {
+  const encodings = new Encodings(SEED)
+  for (let i = 0; i < rounds(100, 300); i++) {
     const bytes = encodings.message('WatchRequest', levelOf(i))
     const request = decodeWatchRequest(bytes)
     const json = forwarded(bytes)

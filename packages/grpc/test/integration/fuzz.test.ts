@@ -2,13 +2,13 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { type MessageName, messageNames } from '../../../../src/proto/json/schema.ts'
 import { address, start, temporaryDir } from '../../../../test/harness/processes.ts'
+import { SEED } from '../../../../test/harness/seed.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
 import { HEALTH } from '../../src/health.ts'
 import { METHODS } from '../../src/methods.ts'
 import { Client, frame } from '../client.ts'
 import { Encodings, levelOf } from '../encodings.ts'
 
-const SEED = Number(process.env.QUORATE_FUZZ_SEED ?? 32)
 const CALLS_PER_METHOD = 24
 /** The port decodes the requests of these streams itself, so they get more calls. */
 const CALLS_PER_DUPLEX = 240
@@ -101,4 +101,4 @@ test('the process, and the calls and watch of a bystander, survive', async () =>
   }
   expect(started.child.exitCode).toBeNull()
   expect(started.output()).not.toMatch(/internal error|is gone/)
-}, 180_000)
+})

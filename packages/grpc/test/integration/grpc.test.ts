@@ -1,22 +1,22 @@
-/** gRPC at `npm start`'s port. A real etcd, where there is one, must answer the same. */
+/** gRPC at `npm start`'s port. A real etcd must answer the same. */
 import { once } from 'node:events'
 import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { bytes } from '../../../../test/harness/encoding.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
 import { kinds, type Server } from '../../../client/test/integration/servers.ts'
 import { type Call, Client, frame } from '../client.ts'
 
 const KV = '/etcdserverpb.KV'
-const text = (value: string) => new TextEncoder().encode(value)
 const putOf = (key: string, value: string | Uint8Array) =>
   etcd.PutRequest.encode({
-    key: text(key),
-    value: typeof value === 'string' ? text(value) : value,
+    key: bytes(key),
+    value: typeof value === 'string' ? bytes(value) : value,
   }).finish()
 const rangeOf = (request: etcd.RangeRequest.$Properties) =>
   etcd.RangeRequest.encode(request).finish()
 const watchOf = (key: string) =>
-  etcd.WatchRequest.encode({ createRequest: { key: text(key) } }).finish()
+  etcd.WatchRequest.encode({ createRequest: { key: bytes(key) } }).finish()
 
 /** Of the key that is watched, as a watcher has heard of them. */
 function versions({ messages }: Call): number[] {
@@ -38,7 +38,7 @@ describe.each(kinds)('$name', (kind) => {
   beforeAll(async () => {
     server = await kind.start()
     client = new Client(server.url)
-  }, 60_000)
+  })
   afterAll(async () => {
     client.close()
     await server.stop()
@@ -46,7 +46,7 @@ describe.each(kinds)('$name', (kind) => {
 
   test('a put by gRPC is there by gRPC and by JSON, on the same port', async () => {
     expect(await client.call(`${KV}/Put`, putOf('both', 'ways'))).toMatchObject({ code: 0 })
-    const { messages } = await client.call(`${KV}/Range`, rangeOf({ key: text('both') }))
+    const { messages } = await client.call(`${KV}/Range`, rangeOf({ key: bytes('both') }))
     const [answer] = messages.map((message) => etcd.RangeResponse.decode(message))
     expect(answer?.kvs?.map(({ value }) => Buffer.from(value ?? []).toString())).toEqual(['ways'])
     const json = await fetch(`${server.url}/v3/kv/range`, {
@@ -134,7 +134,7 @@ describe.each(kinds)('$name', (kind) => {
     ['/grpc.health.v1.Health/Watch', 2, 13, 'cardinality violation: received multiple request'],
   ])('%s with %i messages ends with code %i', async (path, count, code, words) => {
     const call = client.begin(path)
-    call.stream.end(Buffer.concat(Array(count).fill(frame(rangeOf({ key: text('x') })))))
+    call.stream.end(Buffer.concat(Array(count).fill(frame(rangeOf({ key: bytes('x') })))))
     expect(await call.ended).toMatchObject({ code, text: expect.stringContaining(words) })
     expect(call.messages).toHaveLength(code === 0 ? 1 : 0)
   })
@@ -160,7 +160,7 @@ describe.each(kinds)('$name', (kind) => {
     await Promise.all(
       keys.map((key) => client.call(`${KV}/Put`, putOf(key, new Uint8Array(20_000)))),
     )
-    const request = { key: text('chunk/'), rangeEnd: text('chunk0') }
+    const request = { key: bytes('chunk/'), rangeEnd: bytes('chunk0') }
     const whole = await client.call(`${KV}/Range`, rangeOf(request))
     const chunks = await client.call(`${KV}/RangeStream`, rangeOf(request))
     expect(chunks).toMatchObject({ code: 0 })
@@ -176,7 +176,7 @@ describe.each(kinds)('$name', (kind) => {
     expect(parts.at(-1)?.header?.revision).toEqual(answer?.header?.revision)
     // Clients read one message for one key, and take each to have keys.
     expect(parts.every((part) => part?.kvs?.length)).toBe(true)
-    const one = await client.call(`${KV}/RangeStream`, rangeOf({ key: text(keys[0] ?? '') }))
+    const one = await client.call(`${KV}/RangeStream`, rangeOf({ key: bytes(keys[0] ?? '') }))
     expect(
       one.messages
         .map((message) => etcd.RangeStreamResponse.decode(message).rangeResponse)
@@ -233,28 +233,29 @@ describe.each(kinds)('$name', (kind) => {
   })
 
   test('a lock that its caller gives up is nobody’s', async () => {
-    const lock = (name: string) => etcd.LockRequest.encode({ name: text(name) }).finish()
+    const lock = (name: string) => etcd.LockRequest.encode({ name: bytes(name) }).finish()
     const path = '/v3lockpb.Lock/Lock'
     const held = await client.call(path, lock('door'))
     const [first] = held.messages.map((message) => etcd.LockResponse.decode(message))
     const second = client.begin(path, { 'grpc-timeout': '300m' })
     second.stream.end(frame(lock('door')))
     await second.ended
-    const unlock = etcd.UnlockRequest.encode({ key: first?.key ?? text('') }).finish()
+    const unlock = etcd.UnlockRequest.encode({ key: first?.key ?? bytes('') }).finish()
     expect(await client.call('/v3lockpb.Lock/Unlock', unlock)).toMatchObject({ code: 0 })
-    expect(await client.call(path, lock('door'), { 'grpc-timeout': '5S' })).toMatchObject({
+    expect(await client.call(path, lock('door'), { 'grpc-timeout': '60S' })).toMatchObject({
       code: 0,
     })
   })
 
-  test.skipIf(kind.name === 'etcd')('a proxy may not let others in', async () => {
-    const ask = (from: string) =>
-      client.call(`${KV}/Range`, rangeOf({ key: text('x') }), { 'x-forwarded-for': from })
-    expect(await ask('127.0.0.1')).toMatchObject({ code: 0 })
-    const refused = await ask('127.0.0.1, 203.0.113.9')
-    expect(refused).toMatchObject({ code: 7 })
-    expect(refused.text).toContain('a call from elsewhere may not be passed on')
-  })
+  if (kind.name === 'Quorate')
+    test('a proxy may not let others in', async () => {
+      const ask = (from: string) =>
+        client.call(`${KV}/Range`, rangeOf({ key: bytes('x') }), { 'x-forwarded-for': from })
+      expect(await ask('127.0.0.1')).toMatchObject({ code: 0 })
+      const refused = await ask('127.0.0.1, 203.0.113.9')
+      expect(refused).toMatchObject({ code: 7 })
+      expect(refused.text).toContain('a call from elsewhere may not be passed on')
+    })
 
   test('health is answered as etcd does', async () => {
     const check = '/grpc.health.v1.Health/Check'

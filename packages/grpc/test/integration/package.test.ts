@@ -1,16 +1,23 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 
-const home = fileURLToPath(new URL('../..', import.meta.url))
-const modules = fileURLToPath(new URL('../../../../node_modules', import.meta.url))
+const root = fileURLToPath(new URL('../../../..', import.meta.url))
+const modules = join(root, 'node_modules')
 
 test('what npm pack gives opens a port', () => {
   const cwd = mkdtempSync(join(tmpdir(), 'quorate-grpc-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
+  // Packing builds dist/, so it runs in a copy: other test files use the repository meanwhile.
+  const copy = join(cwd, 'repository')
+  const home = join(copy, 'packages/grpc')
+  for (const path of ['tsconfig.json', 'packages/grpc'])
+    cpSync(join(root, path), join(copy, path), { recursive: true })
+  rmSync(join(home, 'dist'), { recursive: true, force: true })
+  symlinkSync(modules, join(copy, 'node_modules'))
   const pack = ['pack', '--silent', '--pack-destination', cwd]
   const tarball = execFileSync('npm', pack, { cwd: home, encoding: 'utf8' }).trim()
   execFileSync('tar', ['-xzf', tarball.split('\n').at(-1) ?? ''], { cwd })

@@ -1,13 +1,13 @@
 /** What a client of gRPC notices when workerd dies behind the port: nothing but some time. */
-import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
+import { bytes } from '../../../../test/harness/encoding.ts'
 import { address, find, kill, start, temporaryDir } from '../../../../test/harness/processes.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
 import { Client, frame } from '../client.ts'
 
-const text = (value: string) => new TextEncoder().encode(value)
-
-test('watches and observers hear everything once, keepalives go on, and writes are done once', async () => {
+test.concurrent('watches and observers hear everything once, keepalives go on, and writes are done once', async ({
+  onTestFinished,
+}) => {
   const dir = temporaryDir(onTestFinished)
   const url = await address(start(['--port', '0', '--data-dir', dir], { direct: true }))
   const client = new Client(url)
@@ -15,7 +15,7 @@ test('watches and observers hear everything once, keepalives go on, and writes a
 
   const watch = client.begin('/etcdserverpb.Watch/Watch')
   const create = (key: string) =>
-    etcd.WatchRequest.encode({ createRequest: { key: text(key), prevKv: true } }).finish()
+    etcd.WatchRequest.encode({ createRequest: { key: bytes(key), prevKv: true } }).finish()
   for (const key of ['a', 'gone', 'b']) watch.send(create(key))
   await watch.has(3)
   watch.send(etcd.WatchRequest.encode({ cancelRequest: { watchId: 1 } }).finish())
@@ -26,7 +26,7 @@ test('watches and observers hear everything once, keepalives go on, and writes a
   const renew = etcd.LeaseKeepAliveRequest.encode({ ID: 5 }).finish()
   alive.send(renew)
   await alive.has(1)
-  const campaign = { name: text('chief'), lease: 5, value: text('first') }
+  const campaign = { name: bytes('chief'), lease: 5, value: bytes('first') }
   const won = await client.call(
     '/v3electionpb.Election/Campaign',
     etcd.CampaignRequest.encode(campaign).finish(),
@@ -39,37 +39,6 @@ test('watches and observers hear everything once, keepalives go on, and writes a
   const proclaimed = ['first']
 
   const counts = { a: 0, b: 0 }
-  const killer = (async () => {
-    const killed: number[] = []
-    while (killed.length < 3) {
-      await sleep(700)
-      // The next one may not have been started yet.
-      const pid = await vi.waitFor(() => {
-        const found = find(dir, 'workerd')
-        expect(killed).not.toContain(found)
-        return found
-      }, 20_000)
-      kill(pid, 'SIGKILL')
-      killed.push(pid)
-    }
-  })()
-  for (let i = 0; i < 400; i++) {
-    const key = i % 2 === 0 ? 'a' : 'b'
-    const put = etcd.PutRequest.encode({ key: text(key), value: text(String(i)) }).finish()
-    expect(await client.call('/etcdserverpb.KV/Put', put)).toMatchObject({ code: 0 })
-    counts[key]++
-    if (i % 20 === 0) {
-      const request = etcd.ProclaimRequest.encode({
-        leader: leader ?? null,
-        value: text(String(i)),
-      })
-      const proclaim = await client.call('/v3electionpb.Election/Proclaim', request.finish())
-      expect(proclaim).toMatchObject({ code: 0 })
-      proclaimed.push(String(i))
-    }
-    await sleep(10)
-  }
-  await killer
   const heard = () =>
     watch.messages
       .slice(4)
@@ -77,8 +46,32 @@ test('watches and observers hear everything once, keepalives go on, and writes a
       .flatMap(({ watchId, events }) =>
         (events ?? []).map(({ kv }) => `${watchId}:${String(kv?.version)}`),
       )
-  while (heard().length < 400) await watch.has(watch.messages.length + 1)
-  await sleep(100)
+  // An event arrives at about the time of its write's response, so each kill hits a call in flight.
+  const killer = (async () => {
+    for (const events of [50, 150, 250]) {
+      while (heard().length < events) await watch.has(watch.messages.length + 1)
+      kill(find(dir, 'workerd'), 'SIGKILL')
+    }
+  })()
+  for (let i = 0; i < 400; i++) {
+    const key = i % 2 === 0 ? 'a' : 'b'
+    const put = etcd.PutRequest.encode({ key: bytes(key), value: bytes(String(i)) }).finish()
+    expect(await client.call('/etcdserverpb.KV/Put', put)).toMatchObject({ code: 0 })
+    counts[key]++
+    if (i % 20 === 0) {
+      const request = etcd.ProclaimRequest.encode({
+        leader: leader ?? null,
+        value: bytes(String(i)),
+      })
+      const proclaim = await client.call('/v3electionpb.Election/Proclaim', request.finish())
+      expect(proclaim).toMatchObject({ code: 0 })
+      proclaimed.push(String(i))
+    }
+  }
+  await killer
+  // A duplicate would arrive before the last event of its watch.
+  while (!['0:200', '2:200'].every((last) => heard().includes(last)))
+    await watch.has(watch.messages.length + 1)
   const versions = Array.from({ length: 200 }, (_, i) => i + 1)
   expect(heard().filter((event) => event.startsWith('0:'))).toEqual(versions.map((v) => `0:${v}`))
   expect(heard().filter((event) => event.startsWith('2:'))).toEqual(versions.map((v) => `2:${v}`))
@@ -92,7 +85,9 @@ test('watches and observers hear everything once, keepalives go on, and writes a
   expect(alive.messages.length).toBe(2)
 })
 
-test('--no-front: workerd has the ports itself, with JSON and no gRPC', async () => {
+test.concurrent('--no-front: workerd has the ports itself, with JSON and no gRPC', async ({
+  onTestFinished,
+}) => {
   const dir = temporaryDir(onTestFinished)
   const args = ['--port', '0', '--data-dir', dir, '--members', '1', '--no-front']
   const url = await address(start(args, { direct: true }))
