@@ -1,0 +1,17 @@
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { watchNpm } from '../../../scripts/start/ancestors.ts'
+
+test('the death of npm is reported once, within 250 ms', () => {
+  const fake = Object.create(process, { ppid: { value: process.ppid, writable: true } })
+  vi.useFakeTimers().stubEnv('npm_lifecycle_event', 'start').stubGlobal('process', fake)
+  onTestFinished(() => void vi.unstubAllGlobals().unstubAllEnvs().useRealTimers())
+  const onGone = vi.fn()
+  watchNpm(onGone)
+  vi.advanceTimersByTime(1000)
+  expect(onGone).not.toHaveBeenCalled()
+  fake.ppid++
+  vi.advanceTimersByTime(250)
+  expect(onGone).toHaveBeenCalledOnce()
+  vi.advanceTimersByTime(1000)
+  expect(onGone).toHaveBeenCalledOnce()
+})
