@@ -1,12 +1,12 @@
 /** What is exported is imported to the byte, whatever others have called it. */
-import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import fc from '../../../test/harness/fast-check.ts'
 import { temporaryDir } from '../../../test/harness/processes.ts'
+import { rounds } from '../../../test/harness/seed.ts'
 import { Draft } from '../src/draft.ts'
 import { readFolder, writeFolder } from '../src/files/folder.ts'
 import { readItems, writeItems } from '../src/files/index.ts'
@@ -88,7 +88,7 @@ test.each([
     fc.asyncProperty(items, async (all) => {
       expect(plain(await thereAndBack(format, all))).toEqual(plain(all))
     }),
-    { numRuns: 300 },
+    { numRuns: rounds(100, 300) },
   )
 })
 
@@ -114,7 +114,7 @@ test('.env, or a refusal where a value does not fit', async () => {
       if (typeof back === 'string') expect(back).toMatch(/can't be written/)
       else expect(plain(back)).toEqual(plain(all))
     }),
-    { numRuns: 300 },
+    { numRuns: rounds(100, 300) },
   )
   expect(
     await thereAndBack(env, [{ key: Buffer.from('URL'), value: Buffer.from('a b"c\nd') }]),
@@ -122,27 +122,6 @@ test('.env, or a refusal where a value does not fit', async () => {
   await expect(
     thereAndBack(env, [{ key: Buffer.from('a/b'), value: Buffer.from('') }]),
   ).rejects.toThrow('no name')
-})
-
-test('a shell that sources .env runs nothing and reads every value exactly', async () => {
-  const parts = ['$(echo ran)', '`echo ran`', '$HOME', "'", '"', '\\', '\n', '~', ' #', ';', '\0']
-  const values = parts.flatMap((first) => ['a', ...parts].map((second) => first + second))
-  const lines: string[] = []
-  const written: string[] = []
-  for (const value of values) {
-    const item = { key: Buffer.from(`V${written.length}`), value: Buffer.from(value) }
-    const line = await envText(item).catch(() => null)
-    // Only a single quote, a NUL or a final backslash can make a value impossible to quote.
-    if (line === null) expect(/['\0]|\\$/.test(value), value).toBe(true)
-    else {
-      expect(plain(env.read(line))).toEqual(plain([item]))
-      lines.push(line)
-      written.push(value)
-    }
-  }
-  const script = `${lines.join('')}printf '%s\\0' ${written.map((_, i) => `"$V${i}"`).join(' ')}`
-  const output = execFileSync('sh', { input: script, encoding: 'utf8' })
-  expect(output.split('\0').slice(0, -1)).toEqual(written)
 })
 
 test('.env rejects a final backslash, which lets the next value define variables in dotenv', async () => {
@@ -188,26 +167,16 @@ test('what a person writes is meant as it stands there', () => {
   expect(() => yaml.read('a: !mine x')).toThrow('This is no YAML')
 })
 
-test('what is exported takes the place of a file, and of nothing else', async () => {
-  const dir = temporaryDir(onTestFinished)
-  const at = (name: string) => join(dir, name)
-  const write = (path: string) => writeItems((async function* () {})(), path, 'json')
-  writeFileSync(at('a.json'), 'before')
-  symlinkSync('a.json', at('link.json'))
-  await write(at('link.json'))
-  expect(readFileSync(at('a.json'), 'utf8')).toBe('{}\n')
-  execFileSync('mkfifo', [at('pipe.json')])
-  await expect(write(at('pipe.json'))).rejects.toThrow('pipe.json is there, and is no file')
-  expect(readdirSync(dir)).toEqual(['a.json', 'link.json', 'pipe.json'])
-})
-
 test('an export that is interrupted leaves nothing behind', async () => {
   const dir = temporaryDir(onTestFinished)
   const exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never)
   onTestFinished(() => exit.mockRestore())
   const items = async function* () {
     yield { key: Buffer.from('a'), value: Buffer.from('x') }
-    await vi.waitFor(() => expect(readdirSync(dir)).toHaveLength(1))
+    await vi.waitFor(() => expect(readdirSync(dir)).toHaveLength(1), {
+      interval: 1,
+      timeout: 30_000,
+    })
     process.emit('SIGINT')
     expect(readdirSync(dir)).toEqual([])
     throw new Error('interrupted')

@@ -1,14 +1,12 @@
 /** The command line itself, without a cluster. */
-import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, globSync, readFileSync } from 'node:fs'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { buffer } from 'node:stream/consumers'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { PassThrough } from 'node:stream'
+import { buffer, json } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { settle } from '../../../test/harness/event-loop.ts'
 import manifest from '../package.json' with { type: 'json' }
 import { helpOf, leavesOf } from '../scripts/docs.ts'
 import { getRequest } from '../src/commands/get.ts'
@@ -17,9 +15,12 @@ import { durationOf, globalsOf } from '../src/globals.ts'
 import { wordsOf } from '../src/input.ts'
 import { programWith, run } from '../src/program.ts'
 import { runCommand } from '../src/spawn.ts'
+import { quorate, replaceStream, serve } from './run.ts'
+
+// `lease keep-alive` sleeps between renewals.
+vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }))
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
-const bin = fileURLToPath(new URL('../bin/quorate.js', import.meta.url))
 
 test('every command says what it does, and gives examples that it takes', async () => {
   const program = await programWith()
@@ -32,16 +33,10 @@ test('every command says what it does, and gives examples that it takes', async 
   }
 })
 
-test('a value that the client rejects is reported as a bad argument', () => {
-  const { status, stderr } = spawnSync(process.execPath, [
-    bin,
-    '--cluster-name',
-    '../a',
-    'get',
-    'k',
-  ])
-  expect(String(stderr)).toMatch(/^Error: connect: options.cluster must be .*\n$/)
-  expect(status).toBe(128)
+test('a value that the client rejects is reported as a bad argument', async () => {
+  const { code, err } = await quorate(['--cluster-name', '../a', 'get', 'k'])
+  expect(err).toMatch(/^Error: connect: options.cluster must be .*\n$/)
+  expect(code).toBe(128)
 })
 
 /** Up to a pipe, or to what is said of it. `quorate etcd` has flags of its own. */
@@ -73,26 +68,6 @@ async function commandOf(line: string): Promise<string> {
   await program.parseAsync(wordsOf(line), { from: 'user' })
   return name
 }
-
-test('a shell completes commands, and flags for whom a dash has asked', async () => {
-  const spy = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  await run(['completion', 'bash'])
-  const script = Buffer.concat(spy.mock.calls.map(([piece]) => Buffer.from(piece))).toString()
-  spy.mockRestore()
-  const completed = (...words: readonly string[]) =>
-    execFileSync(
-      'bash',
-      [
-        '-c',
-        `${script}\nCOMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _quorate; echo "\${COMPREPLY[@]}"`,
-      ].concat('bash', 'quorate', ...words),
-      { encoding: 'utf8' },
-    ).trim()
-  expect(completed('lea')).toBe('lease')
-  expect(completed('lease', '')).toBe('grant revoke timetolive list keep-alive')
-  expect(completed('--endpoints', 'a:1', 'get', '--pref')).toBe('--prefix')
-  expect(completed('lease', 'grant', '--endp')).toBe('--endpoints')
-})
 
 test('times are written as Go writes them', () => {
   expect(['500ms', '5s', '1m30s', '1.5h'].map(durationOf)).toEqual([500, 5000, 90_000, 5_400_000])
@@ -199,39 +174,24 @@ test('--version says the version of the package, and nothing else', async () => 
   out.mockRestore()
 })
 
-test.runIf(existsSync('/dev/full'))('what can not be written is no success', () => {
-  const said = shell('version > /dev/full')
-  expect([said.status, said.stderr]).toEqual([1, 'Error: stdout: no space left on device\n'])
-})
+/** Where calls are counted: one that takes a third of its time is made again. */
+const ONE_TRY = ['--command-timeout', '60s'] as const
 
-test('a new password that is empty is asked for', () => {
-  const said = shell('--endpoints 127.0.0.1:1 user add ann --new-user-password "" < /dev/null')
-  expect([said.status, said.stderr]).toEqual([128, expect.stringContaining('Password of ann')])
-})
-
-test('a password that nobody gives is not waited for', () => {
-  const said = shell('--endpoints 127.0.0.1:1 user add ann < /dev/null')
-  expect(said.status).toBe(128)
-  expect(said.stderr).toContain('Error: no password was given')
-})
-
-test('a script may say a new password and again, as to etcdctl', () => {
-  const said = shell('--endpoints 127.0.0.1:1 --command-timeout 100ms user add ann', 'pw\npw\n')
-  expect(said.stderr).not.toContain('password was given')
-  expect(said.stderr).toContain('127.0.0.1:1')
-})
-
-test('a flag is switched in all of the ways of Go, and a password may be `true`', () => {
-  const said = shell(
-    '--endpoints 127.0.0.1:1 --command-timeout 100ms --hex=1 user add ann --new-user-password=true',
-  )
-  expect(said.stderr).toContain('127.0.0.1:1')
+test('a flag is switched in all of the ways of Go, and a password may be `true`', async () => {
+  const bodies: unknown[] = []
+  const url = await serve(async (request, response) => {
+    bodies.push(await json(request))
+    response.end('{}')
+  })
+  const command = '--hex=1 user add ann --new-user-password=true'.split(' ')
+  expect(await quorate(['--endpoints', url, ...ONE_TRY, ...command])).toMatchObject({ code: 0 })
+  expect(bodies).toMatchObject([{ name: 'ann', password: 'true' }])
 })
 
 test('a lease is kept alive when nobody has answered for a part of its time', async () => {
   let wasAway = false
   onTestFinished(() => void vi.useRealTimers())
-  const server = createServer((_, response) => {
+  const url = await serve((_, response) => {
     const isFirst = out.mock.calls.length === 0
     if (isFirst || wasAway) return response.end(`{"result":{"ID":"7","TTL":"${isFirst ? 12 : 0}"}}`)
     wasAway = true
@@ -239,33 +199,24 @@ test('a lease is kept alive when nobody has answered for a part of its time', as
     // a real outage ends when it will on a busy machine.
     vi.setSystemTime(Date.now() + 3500)
     return response.destroy()
-  }).listen(0, '127.0.0.1')
-  onTestFinished(() => void server.close())
-  await once(server, 'listening')
-  const { port } = server.address() as AddressInfo
+  })
   const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  const endpoint = ['--endpoints', `127.0.0.1:${port}`, '--command-timeout', '3s']
+  const endpoint = ['--endpoints', url, '--command-timeout', '3s']
   await run([...endpoint, 'lease', 'keep-alive', '7']).finally(() => out.mockRestore())
   expect(wasAway).toBe(true)
 })
 
-/** Where calls are counted: one that takes a third of its time is made again. */
-const ONE_TRY = ['--command-timeout', '60s'] as const
-
 test('an answer that is longer than text may be is asked for once', async () => {
   let asked = 0
-  const server = createServer((_, response) => {
+  const url = await serve((_, response) => {
     asked++
     response.end('{}')
-  }).listen(0, '127.0.0.1')
-  onTestFinished(() => void server.close())
-  await once(server, 'listening')
-  const { port } = server.address() as AddressInfo
+  })
   const decode = vi.spyOn(TextDecoder.prototype, 'decode').mockImplementation(() => {
     throw new RangeError('Invalid string length')
   })
   onTestFinished(() => decode.mockRestore())
-  const call = run(['--endpoints', `127.0.0.1:${port}`, ...ONE_TRY, 'get', 'a'])
+  const call = run(['--endpoints', url, ...ONE_TRY, 'get', 'a'])
   await expect(call).rejects.toThrow('too long')
   expect(asked).toBe(1)
 })
@@ -280,51 +231,30 @@ test('a certificate that is none is not tried again and again', async () => {
   })
 })
 
-test('what is no number is said to be none', () => {
-  const said = shell('--endpoints 127.0.0.1:1 --command-timeout 100ms lock a --ttl soon')
-  expect([said.status, said.stderr]).toEqual([1, expect.stringContaining('whole number')])
+test('what is no number is said to be none', async () => {
+  const { code, err } = await quorate('--endpoints 127.0.0.1:1 lock a --ttl soon'.split(' '))
+  expect([code, err]).toEqual([1, expect.stringContaining('whole number')])
 })
 
 test('a stream asks for no page before the last one is read', async () => {
   let asked = 0
   const value = Buffer.alloc(1_000_000).toString('base64')
-  const server = createServer((_, response) => {
+  const url = await serve((_, response) => {
     asked++
     response.end(JSON.stringify({ kvs: [{ key: 'YQ==', value }], more: asked < 4, count: '4' }))
-  }).listen(0, '127.0.0.1')
-  onTestFinished(() => void server.close())
-  await once(server, 'listening')
-  const { port } = server.address() as AddressInfo
-  const flags = ['--endpoints', `127.0.0.1:${port}`, ...ONE_TRY, '--prefix', '--stream']
-  const child = spawn(process.execPath, [bin, 'get', 'a', ...flags])
-  await vi.waitFor(() => expect(asked).toBeGreaterThan(0), { timeout: 10_000 })
-  await sleep(500)
+  })
+  const flags = ['--endpoints', url, ...ONE_TRY, '--prefix', '--stream']
+  const stdout = new PassThrough()
+  onTestFinished(replaceStream('stdout', stdout))
+  const running = run(['get', 'a', ...flags]).finally(() => stdout.end())
+  await once(stdout, 'readable')
+  await settle()
   expect(asked).toBe(1)
-  expect(await buffer(child.stdout)).toHaveLength(4 * 1_000_003)
+  const [output] = await Promise.all([buffer(stdout), running])
+  expect(output).toHaveLength(4 * 1_000_003)
 })
 
 test('a command that can not be run is said to be the reason', async () => {
   const call = runCommand(['true'], { LONG: 'x'.repeat(3_000_000) })
   await expect(call).rejects.toThrow(/^true: /)
 })
-
-test('an argument that is no text is refused: it would be another key', () => {
-  const said = shell(`get "$(printf 'b\\376')"`)
-  expect([said.status, said.stderr]).toEqual([
-    128,
-    expect.stringContaining('an argument is not all'),
-  ])
-  const line = shell('txn', Buffer.from('\nput b\xfe x\n\n\n', 'latin1'))
-  expect([line.status, line.stderr]).toEqual([
-    3,
-    expect.stringContaining('a line of stdin is not all'),
-  ])
-})
-
-function shell(line: string, input: string | Uint8Array = '') {
-  const command = `"$0" "$1" ${line}`
-  return spawnSync('/bin/sh', ['-c', command, process.execPath, bin], {
-    input,
-    encoding: 'utf8',
-  })
-}

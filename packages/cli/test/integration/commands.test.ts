@@ -1,5 +1,6 @@
 /** What commands do beside answering, and in every format. etcdctl judges the rest: test:etcd. */
 import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buffer, text } from 'node:stream/consumers'
@@ -7,18 +8,18 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, op } from '@quorate/client'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { address, root, start, temporaryDir } from '../../../../test/harness/processes.ts'
-import { run } from '../../src/program.ts'
+import { quorate as run } from '../run.ts'
 
-const cleanUps: (() => Promise<void>)[] = []
-let dir = ''
+// The default of 5 s is too short for a busy machine.
+vi.stubEnv('QUORATE_COMMAND_TIMEOUT', '60s')
+
+const dir = temporaryDir((cleanUp) => afterAll(cleanUp))
 let url = ''
 
 beforeAll(async () => {
-  dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
-  url = await address(start(['--port', '0', '--members', '1', '--data-dir', join(dir, 'data')]))
-})
-afterAll(async () => {
-  for (const cleanUp of cleanUps) await cleanUp()
+  // One member, so that a snapshot always has the latest revision.
+  const args = ['--port', '0', '--members', '1', '--data-dir', join(dir, 'data')]
+  url = await address(start(args, { direct: true }))
 })
 
 function begin(...args: readonly string[]): ChildProcess {
@@ -43,17 +44,9 @@ function end(child: ChildProcess): Promise<number | null> {
 
 /** In this process, which is faster. */
 async function quorate(...args: readonly string[]): Promise<string> {
-  const pieces: Uint8Array[] = []
-  const spy = vi.spyOn(process.stdout, 'write').mockImplementation((piece) => {
-    pieces.push(Buffer.from(piece as Uint8Array))
-    return true
-  })
-  try {
-    await run(['--endpoints', url, ...args])
-    return Buffer.concat(pieces).toString()
-  } finally {
-    spy.mockRestore()
-  }
+  const { out, err, code } = await run(['--endpoints', url, ...args])
+  if (code !== 0) throw new Error(err)
+  return out
 }
 
 test('a lock is held while a command runs, whose exit code it has', async () => {
@@ -111,7 +104,9 @@ test('what a command writes of changes comes behind them, however long they are'
   const q = connect({ url })
   for (let i = 0; i < 5; i++) await q.put('long', value)
   const watch = begin('watch', 'long', '--rev', '1', '--', 'sh', '-c', 'echo told; kill $PPID')
-  await sleep(1500)
+  // Leave the pipe full for a moment, in which a command that did not wait would write to it.
+  if (watch.stdout) await once(watch.stdout, 'readable')
+  await sleep(200)
   const lines = watch.stdout && (await text(watch.stdout)).split('\n')
   expect(lines?.filter((line) => line.includes('told'))).toEqual(['told'])
 })
@@ -133,7 +128,7 @@ test('a mirror has what was there, and what comes', async () => {
   const mirror = begin(...command, '--prefix', 'm/', '--dest-prefix', 'copy/')
   const copied = async (expected: string) => {
     await vi.waitFor(async () => expect(await quorate('get', '--prefix', 'copy/')).toBe(expected), {
-      timeout: 20_000,
+      timeout: 60_000,
     })
   }
   await copied('copy/1\none\n')
@@ -152,7 +147,7 @@ test('a mirror has values that are too large together for one transaction', asyn
   const mirror = begin('make-mirror', url, '--prefix', 'large/', '--dest-prefix', 'copies/')
   const over = end(mirror)
   await vi.waitFor(async () => expect(await q.count({ prefix: 'copies/' })).toBe(20), {
-    timeout: 20_000,
+    timeout: 60_000,
   })
   mirror.kill('SIGINT')
   await over

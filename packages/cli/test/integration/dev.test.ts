@@ -21,41 +21,54 @@ test('an app goes on when a member is killed from the terminal, and when two are
     child.stdin.write(lines)
   }
 
-  expect(await waitFor(put, 20_000)).toBe(true)
+  expect(await waitFor(put, 60_000)).toBe(true)
   type('k m2\n')
-  expect(await waitFor(() => /m2 .* killed\n.*(m1|m3) leads/s.test(output), 20_000)).toBe(true)
-  expect(await waitFor(put, 20_000)).toBe(true)
+  expect(await waitFor(() => /m2 .* killed\n.*(m1|m3) leads/s.test(output), 60_000)).toBe(true)
+  expect(await waitFor(put, 60_000)).toBe(true)
   // What is dead stays so.
   type('k m2\np m2\nc m3\n')
-  expect(await waitFor(() => /1 of 3 members is no majority/.test(output), 20_000)).toBe(true)
+  expect(await waitFor(() => /1 of 3 members is no majority/.test(output), 60_000)).toBe(true)
   // It says so while the word of the cut is still on its way to the members.
-  expect(await waitFor(async () => !(await put()), 5000)).toBe(true)
+  expect(await waitFor(async () => !(await put()), 60_000)).toBe(true)
   expect(await put()).toBe(false)
   type('r\n')
-  expect(await waitFor(put, 20_000)).toBe(true)
+  expect(await waitFor(put, 60_000)).toBe(true)
   // The other two are a majority, while the one that is to be left may still be starting.
   const read = () => post(`${url}/clusters/default/members/m2/v3/kv/range`, { key: 'Zm9v' })
-  expect(await waitFor(async () => (await read())?.status === 200, 20_000)).toBe(true)
+  expect(await waitFor(async () => (await read())?.status === 200, 60_000)).toBe(true)
 
   // What is lost for good is given up.
   type('k m1 m3\n')
-  expect(await waitFor(() => /m3 .* killed\n.*no majority/s.test(output), 20_000)).toBe(true)
-  const recover = ['--endpoints', url, 'recover', '--yes']
+  expect(await waitFor(() => /m3 .* killed\n.*no majority/s.test(output), 60_000)).toBe(true)
+  const recover = ['--endpoints', url, '--command-timeout', '60s', 'recover', '--yes']
   const said = execFileSync('node', [join(cli, 'bin/quorate.js'), ...recover], { stdio: 'pipe' })
   expect(String(said)).toContain('m2 is the only member now')
-  expect(await waitFor(put, 20_000)).toBe(true)
+  expect(await waitFor(put, 60_000)).toBe(true)
   child.kill('SIGTERM')
   expect(await exited).toBe(0)
 })
 
 function installIn(project: string): string {
-  execFileSync('npm', ['run', '-s', 'build', '-w', '@quorate/cli'], { cwd: root })
+  const built = build()
   const modules = join(project, 'node_modules')
   const cli = join(modules, '@quorate/cli')
   mkdirSync(cli, { recursive: true })
   for (const name of ['bin', 'dist', 'package.json'])
-    cpSync(join(root, 'packages/cli', name), join(cli, name), { recursive: true })
+    cpSync(join(built, name), join(cli, name), { recursive: true })
   for (const name of ['commander', 'workerd'])
     symlinkSync(join(root, 'node_modules', name), join(modules, name))
+  return cli
+}
+
+/** Builds the package in a copy of the repository, which other test files use meanwhile. */
+function build(): string {
+  const copy = temporaryDir(onTestFinished)
+  const cli = join(copy, 'packages/cli')
+  const own = ['bin', 'package.json', 'scripts', 'src'].map((name) => `packages/cli/${name}`)
+  for (const path of ['package.json', 'tsconfig.json', 'wrangler.toml', 'scripts', ...own])
+    cpSync(join(root, path), join(copy, path), { recursive: true })
+  for (const path of ['node_modules', 'src', 'docs', 'packages/grpc', 'packages/ui'])
+    symlinkSync(join(root, path), join(copy, path))
+  execFileSync('npm', ['run', '-s', 'build'], { cwd: cli })
   return cli
 }

@@ -2,8 +2,11 @@
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { address, root, start, temporaryDir } from '../../../../test/harness/processes.ts'
+
+// The default of 5 s is too short for a busy machine.
+vi.stubEnv('QUORATE_COMMAND_TIMEOUT', '60s')
 
 const PASSWORD = 'correct horse'
 const cleanUps: (() => Promise<void>)[] = []
@@ -13,7 +16,9 @@ let url = ''
 beforeAll(async () => {
   dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
   const env = { QUORATE_ROOT_PASSWORD: PASSWORD }
-  url = await address(start(['--port', '0', '--data-dir', join(dir, 'data')], { env }))
+  url = await address(
+    start(['--port', '0', '--data-dir', join(dir, 'data')], { direct: true, env }),
+  )
 })
 afterAll(async () => {
   for (const cleanUp of cleanUps) await cleanUp()

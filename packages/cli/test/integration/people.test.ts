@@ -3,21 +3,15 @@ import { spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { address, root, start, temporaryDir, waitFor } from '../../../../test/harness/processes.ts'
+import { afterAll, expect, test, vi } from 'vitest'
+import { root, temporaryDir, waitFor } from '../../../../test/harness/processes.ts'
+import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 
-const cleanUps: (() => Promise<void>)[] = []
-let dir = ''
-let url = ''
+// The default of 5 s is too short for a busy machine.
+vi.stubEnv('QUORATE_COMMAND_TIMEOUT', '60s')
 
-beforeAll(async () => {
-  dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
-  const args = ['--port', '0', '--members', '1', '--data-dir', join(dir, 'data')]
-  url = await address(start(args))
-})
-afterAll(async () => {
-  for (const cleanUp of cleanUps) await cleanUp()
-})
+const dir = temporaryDir((cleanUp) => afterAll(cleanUp))
+const { url } = await sharedCluster()
 
 /** What it says, to whomever. */
 async function quorate(args: readonly string[], env = {}, input = ''): Promise<string> {

@@ -1,20 +1,18 @@
 /** `quorate deploy`, `init --service` and `doctor`, with a fake wrangler and an in-process cluster. */
-import '../../../test/harness/digest.ts'
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
+import '../../../../test/harness/digest.ts'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { AWAY, Deployment } from '../../../test/worker/deployment.ts'
+import { COMPILE_CACHE } from '../../../../test/harness/processes.ts'
+import { AWAY, Deployment } from '../../../../test/worker/deployment.ts'
+import { quorate as run, serve } from '../run.ts'
 import type { Account, Binding } from './fake-wrangler.ts'
 
-// Each test starts many short processes.
-vi.setConfig({ testTimeout: 180_000 })
+// `deploy` sleeps before it retries an address that is not known yet.
+vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }))
 
 const beside = (path: string) => fileURLToPath(new URL(path, import.meta.url).href)
 const PASSWORD = "it's $correct"
@@ -34,37 +32,28 @@ async function setUp(initial: Account = { versions: [], live: [] }) {
   const account = (): Account => JSON.parse(readFileSync(join(dir, 'account.json'), 'utf8'))
   let deployment: Deployment | undefined
   let isKnown = initial.live.length > 0
-  const server = createServer(async (request, response) => {
+  const url = await serve(async (request, response) => {
     const [body, wasKnown] = [await text(request), isKnown]
     isKnown = true
     // Cloudflare does not know a new Worker's address at once.
     if (!wasKnown) return void response.writeHead(404).end('<html>')
     deployment ??= new Deployment({ QUORATE_ROOT_PASSWORD: account().password ?? PASSWORD }, AWAY)
-    const { method = '', url = '', headers } = request
+    const { method = '', url: path = '', headers } = request
     const init = { method, headers: headers as Record<string, string>, ...(body && { body }) }
-    const answer = await deployment.fetch(url, init)
+    const answer = await deployment.fetch(path, init)
     response.writeHead(answer.status, Object.fromEntries(answer.headers)).end(await answer.text())
-  }).listen(0, '127.0.0.1')
-  await once(server, 'listening')
+  })
+  const cwd = process.cwd()
+  process.chdir(dir)
+  const PATH = [dir, process.env.PATH].join(delimiter)
+  const env = { ...COMPILE_CACHE, URL: url, ACCOUNT: dir, PATH, QUORATE_COMMAND_TIMEOUT: '1m' }
+  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value)
   onTestFinished(() => {
-    server.close()
+    vi.unstubAllEnvs()
+    process.chdir(cwd)
     rmSync(dir, { recursive: true })
   })
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  const quorate = async (...args: readonly string[]) => {
-    const PATH = [dir, process.env.PATH].join(delimiter)
-    const child = spawn(process.execPath, [beside('../bin/quorate.js'), ...args], {
-      cwd: dir,
-      env: { ...process.env, URL: url, ACCOUNT: dir, PATH, QUORATE_COMMAND_TIMEOUT: '1m' },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    })
-    const [out, err] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, 'exit'),
-    ])
-    return { out, err, code: child.exitCode }
-  }
+  const quorate = (...args: readonly string[]) => run(args)
   const asRoot = (args: string) =>
     quorate(
       '--endpoints',

@@ -1,0 +1,131 @@
+/** The command line with a real shell: stdin, stdout, special files, and output that is sourced. */
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { json, text } from 'node:stream/consumers'
+import { expect, onTestFinished, test } from 'vitest'
+import { latin1Text } from '../../../../test/harness/encoding.ts'
+import { root, temporaryDir } from '../../../../test/harness/processes.ts'
+import { writeItems } from '../../src/files/index.ts'
+import type { Item } from '../../src/files/item.ts'
+import { env } from '../../src/files/text.ts'
+import { quorate, serve } from '../run.ts'
+
+const BIN = join(root, 'packages/cli/bin/quorate.js')
+const PATIENT = ['--command-timeout', '60s']
+
+const plain = ({ key, value }: Item) => [key, value].map(latin1Text)
+
+/** Runs `quorate` with the rest of a shell command line. */
+async function shell(line: string, input: string | Uint8Array = '') {
+  const child = spawn('/bin/sh', ['-c', `"$0" "$1" ${line}`, process.execPath, BIN])
+  child.stdin.on('error', () => {}).end(input)
+  child.stdout.resume()
+  const [stderr] = await Promise.all([text(child.stderr), once(child, 'exit')])
+  return { status: child.exitCode, stderr }
+}
+
+test('what can not be written is no success', async () => {
+  const said = await shell('version > /dev/full')
+  expect([said.status, said.stderr]).toEqual([1, 'Error: stdout: no space left on device\n'])
+})
+
+test('a new password that is empty is asked for', async () => {
+  const said = await shell(
+    '--endpoints 127.0.0.1:1 user add ann --new-user-password "" < /dev/null',
+  )
+  expect([said.status, said.stderr]).toEqual([128, expect.stringContaining('Password of ann')])
+})
+
+test('a password that nobody gives is not waited for', async () => {
+  const said = await shell('--endpoints 127.0.0.1:1 user add ann < /dev/null')
+  expect(said.status).toBe(128)
+  expect(said.stderr).toContain('Error: no password was given')
+})
+
+test('an argument that is no text is refused: it would be another key', async () => {
+  const said = await shell(`get "$(printf 'b\\376')"`)
+  expect([said.status, said.stderr]).toEqual([
+    128,
+    expect.stringContaining('an argument is not all'),
+  ])
+  const line = await shell('txn', Buffer.from('\nput b\xfe x\n\n\n', 'latin1'))
+  expect([line.status, line.stderr]).toEqual([
+    3,
+    expect.stringContaining('a line of stdin is not all'),
+  ])
+})
+
+test('a script may say a new password and again, as to etcdctl', async () => {
+  const bodies: unknown[] = []
+  const url = await serve(async (request, response) => {
+    bodies.push(await json(request))
+    response.end('{}')
+  })
+  const said = await shell(`--endpoints ${url} ${PATIENT.join(' ')} user add ann`, 'pw\npw\n')
+  expect(said.status, said.stderr).toBe(0)
+  expect(bodies).toMatchObject([{ name: 'ann', password: 'pw' }])
+})
+
+test('a shell completes commands, and flags for whom a dash has asked', async () => {
+  const { out: script } = await quorate(['completion', 'bash'])
+  const completed = (...words: readonly string[]) =>
+    execFileSync(
+      'bash',
+      [
+        '-c',
+        `${script}\nCOMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _quorate; echo "\${COMPREPLY[@]}"`,
+      ].concat('bash', 'quorate', ...words),
+      { encoding: 'utf8' },
+    ).trim()
+  expect(completed('lea')).toBe('lease')
+  expect(completed('lease', '')).toBe('grant revoke timetolive list keep-alive')
+  expect(completed('--endpoints', 'a:1', 'get', '--pref')).toBe('--prefix')
+  expect(completed('lease', 'grant', '--endp')).toBe('--endpoints')
+})
+
+test('the variables that member add prints are safe to source', async () => {
+  const name = '$(echo ran)`echo ran`"\\'
+  const members = [{ ID: '1', name, peerURLs: ['http://a:1'] }]
+  const url = await serve((_, response) => response.end(JSON.stringify({ header: {}, members })))
+  const command = ['member', 'add', 'm2', '--peer-urls', 'http://b:1']
+  const { out } = await quorate(['--endpoints', url, ...PATIENT, ...command], { isTTY: true })
+  const input = `${out.slice(out.indexOf('ETCD_NAME'))}printf %s "$ETCD_INITIAL_CLUSTER"`
+  expect(execFileSync('sh', { input, encoding: 'utf8' })).toBe(`${name}=http://a:1`)
+})
+
+test('a shell that sources .env runs nothing and reads every value exactly', async () => {
+  const parts = ['$(echo ran)', '`echo ran`', '$HOME', "'", '"', '\\', '\n', '~', ' #', ';', '\0']
+  const values = parts.flatMap((first) => ['a', ...parts].map((second) => first + second))
+  const lines: string[] = []
+  const written: string[] = []
+  for (const value of values) {
+    const item = { key: Buffer.from(`V${written.length}`), value: Buffer.from(value) }
+    const line = await text(Readable.from(env.write(Readable.from([item])))).catch(() => null)
+    // Only a single quote, a NUL or a final backslash can make a value impossible to quote.
+    if (line === null) expect(/['\0]|\\$/.test(value), value).toBe(true)
+    else {
+      expect([...env.read(line)].map(plain)).toEqual([plain(item)])
+      lines.push(line)
+      written.push(value)
+    }
+  }
+  const script = `${lines.join('')}printf '%s\\0' ${written.map((_, i) => `"$V${i}"`).join(' ')}`
+  const output = execFileSync('sh', { input: script, encoding: 'utf8' })
+  expect(output.split('\0').slice(0, -1)).toEqual(written)
+})
+
+test('what is exported takes the place of a file, and of nothing else', async () => {
+  const dir = temporaryDir(onTestFinished)
+  const at = (name: string) => join(dir, name)
+  const write = (path: string) => writeItems((async function* () {})(), path, 'json')
+  writeFileSync(at('a.json'), 'before')
+  symlinkSync('a.json', at('link.json'))
+  await write(at('link.json'))
+  expect(readFileSync(at('a.json'), 'utf8')).toBe('{}\n')
+  execFileSync('mkfifo', [at('pipe.json')])
+  await expect(write(at('pipe.json'))).rejects.toThrow('pipe.json is there, and is no file')
+  expect(readdirSync(dir)).toEqual(['a.json', 'link.json', 'pipe.json'])
+})
