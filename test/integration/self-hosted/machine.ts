@@ -1,9 +1,10 @@
 /** Runs `quorate etcd`, as a machine does that has one member. */
-import { spawn, spawnSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { PRELOAD, root, type Started, waitFor } from '../../harness/processes.ts'
+import { b64, unb64 } from '../../harness/encoding.ts'
+import { freePorts } from '../../harness/ports.ts'
+import { launch, PRELOAD, type Started, waitFor } from '../../harness/processes.ts'
 
 export interface Machine {
   readonly name: string
@@ -12,6 +13,8 @@ export interface Machine {
   readonly dir: string
   /** Starts it, or starts it again. */
   run(...flags: string[]): Started
+  /** Starts it with more environment variables. */
+  runWith(env: Readonly<Record<string, string>>, ...flags: string[]): Started
   /** Starts it on an empty disk of so many megabytes, which is gone with it. */
   runOnDisk(megabytes: number, ...flags: string[]): Started
 }
@@ -20,7 +23,10 @@ const MAIN = [...PRELOAD, 'scripts/etcd/main.ts']
 const READY = 'ready to serve client requests'
 
 /** Machines on free ports, with their data below `dir`. */
-export async function machines(dir: string, ...names: string[]): Promise<Machine[]> {
+export async function machines<const Names extends readonly string[]>(
+  dir: string,
+  ...names: Names
+): Promise<{ [I in keyof Names]: Machine }> {
   const ports = await freePorts(2 * names.length)
   const made = names.map((name, i) => {
     const [url, peerURL] = [ports[2 * i], ports[2 * i + 1]].map(
@@ -29,7 +35,7 @@ export async function machines(dir: string, ...names: string[]): Promise<Machine
     return { name, url, peerURL, dir: join(dir, name) }
   })
   const cluster = made.map(({ name, peerURL }) => `${name}=${peerURL}`).join()
-  return made.map((machine) => {
+  return made.map((machine): Machine => {
     const { name, url, peerURL, dir } = machine
     const own = ['--name', name, '--data-dir', dir, '--initial-cluster', cluster]
     const clients = ['--listen-client-urls', url, '--advertise-client-urls', url]
@@ -37,56 +43,56 @@ export async function machines(dir: string, ...names: string[]): Promise<Machine
     const all = [...own, ...clients, ...peers]
     return {
       ...machine,
-      run: (...flags) => started('node', [...MAIN, ...all, ...flags]),
+      run: (...flags) => launch('node', [...MAIN, ...all, ...flags]),
+      runWith: (env, ...flags) => launch('node', [...MAIN, ...all, ...flags], env),
       runOnDisk: (megabytes, ...flags) => {
         mkdirSync(dir, { recursive: true })
         const script = `mount -t tmpfs -o size=${megabytes}m none "$0" && exec node "$@"`
-        return started('unshare', ['-rm', 'sh', '-c', script, dir, ...MAIN, ...all, ...flags])
+        return launch('unshare', ['-rm', 'sh', '-c', script, dir, ...MAIN, ...all, ...flags])
       },
     }
-  })
+  }) as { [I in keyof Names]: Machine }
 }
 
 /** Whether `runOnDisk` can be had here: not every kernel lets everybody mount what only he sees. */
-export const hasDisks =
+export const hasDisks = (): boolean =>
   spawnSync('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'none', '/tmp']).status === 0
-
-function started(command: string, args: readonly string[]): Started {
-  const child = spawn(command, args, {
-    cwd: root,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
-  let output = ''
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => (output += text))
-  const exited = new Promise<number | null>((resolve) => child.once('close', resolve))
-  return { child, output: () => output, exited }
-}
 
 /** Waits until all serve. */
 export async function ready(...started: readonly Started[]): Promise<void> {
   for (const { child, output } of started) {
-    await waitFor(() => output().includes(READY) || child.exitCode !== null, 30_000)
+    await waitFor(() => output().includes(READY) || child.exitCode !== null, 90_000)
     if (!output().includes(READY)) throw new Error(`it does not serve:\n${output()}`)
   }
 }
 
-/**
- * Below those that the kernel gives to whoever connects: one of these may be gone in a moment. And
- * above 10080, which fetch refuses to call.
- */
-export async function freePorts(count: number): Promise<readonly number[]> {
-  const ports = new Set<number>()
-  while (ports.size < count) {
-    const port = 10_100 + Math.floor(Math.random() * 20_000)
-    if (await isFree(port)) ports.add(port)
-  }
-  return [...ports]
+export interface Listed {
+  readonly ID: string
+  readonly name?: string
+  readonly clientURLs?: readonly string[]
+  readonly peerURLs?: readonly string[]
 }
 
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false))
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
+export async function call<T>(url: string, path: string, body: object = {}): Promise<T> {
+  const signal = AbortSignal.timeout(60_000)
+  const answer = await fetch(`${url}${path}`, {
+    method: 'POST',
+    body: JSON.stringify(body),
+    signal,
   })
+  if (!answer.ok) throw new Error(`${path}: ${answer.status} ${await answer.text()}`)
+  return (await answer.json()) as T
 }
+
+export const put = (url: string, key: string, value: string) =>
+  call(url, '/v3/kv/put', { key: b64(key), value: b64(value) })
+
+export async function get(url: string, key: string): Promise<string | undefined> {
+  const { kvs } = await call<{ kvs?: { value: string }[] }>(url, '/v3/kv/range', { key: b64(key) })
+  return kvs?.[0] && unb64(kvs[0].value)
+}
+
+/** Linearizable: that one machine is ready does not say that another has heard of it yet. */
+export const membersOf = async (url: string) =>
+  (await call<{ members: Listed[] }>(url, '/v3/cluster/member/list', { linearizable: true }))
+    .members

@@ -1,25 +1,18 @@
 /** `quorate etcd` on storage that is lost or damaged. */
+import { randomBytes } from 'node:crypto'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { b64 } from '../../harness/encoding.ts'
 import { find, kill, post, type Started, temporaryDir, waitFor } from '../../harness/processes.ts'
-import { type Machine, machines, ready } from './machine.ts'
-
-async function alone(): Promise<Machine> {
-  const [machine] = await machines(temporaryDir(onTestFinished), 'm1')
-  if (!machine) throw new Error('a machine was asked for')
-  return machine
-}
+import { hasDisks, type Machine, machines, put, ready } from './machine.ts'
 
 function databaseOf({ dir }: Machine): string {
   const [name = ''] = fs.globSync('member/*/[0-9a-f]*.sqlite', { cwd: dir })
   return join(dir, name)
 }
 
-async function put({ url }: Machine, key: string): Promise<void> {
-  const body = JSON.stringify({ key: btoa(key), value: btoa('v'.repeat(100_000)) })
-  expect((await fetch(`${url}/v3/kv/put`, { method: 'POST', body })).status).toBe(200)
-}
+const VALUE = 'v'.repeat(100_000)
 
 async function stop(member: Started, signal: NodeJS.Signals): Promise<void> {
   member.child.kill(signal)
@@ -33,11 +26,13 @@ async function expectExit(member: Started, cause: string): Promise<void> {
   expect(member.output()).toMatch(new RegExp(`"fatal".*${cause}.*To recover`))
 }
 
-test('a clean shutdown checkpoints, and an older or corrupt database does not start', async () => {
-  const m1 = await alone()
+test.concurrent('a clean shutdown checkpoints, and an older or corrupt database does not start', async ({
+  onTestFinished,
+}) => {
+  const [m1] = await machines(temporaryDir(onTestFinished), 'm1')
   const first = m1.run()
   await ready(first)
-  await put(m1, 'a')
+  await put(m1.url, 'a', VALUE)
   await stop(first, 'SIGTERM')
   const database = databaseOf(m1)
   expect(fs.existsSync(`${database}-wal`)).toBe(false)
@@ -47,7 +42,7 @@ test('a clean shutdown checkpoints, and an older or corrupt database does not st
   fs.rmSync(join(m1.dir, 'position.json'))
   const second = m1.run()
   await ready(second)
-  await put(m1, 'b')
+  await put(m1.url, 'b', VALUE)
   await stop(second, 'SIGTERM')
   const current = fs.readFileSync(database)
 
@@ -61,23 +56,27 @@ test('a clean shutdown checkpoints, and an older or corrupt database does not st
     await expectExit(member, cause)
     expect(member.output()).not.toMatch(/"(birth|leader)"/)
   }
-}, 180_000)
+})
 
-test('a shutdown checkpoints even if the signal ends workerd too, as under systemd', async () => {
-  const m1 = await alone()
+test.concurrent('a shutdown checkpoints even if the signal ends workerd too, as under systemd', async ({
+  onTestFinished,
+}) => {
+  const [m1] = await machines(temporaryDir(onTestFinished), 'm1')
   const member = m1.run()
   await ready(member)
-  await put(m1, 'a')
+  await put(m1.url, 'a', VALUE)
   kill(find(m1.dir, 'workerd'), 'SIGKILL')
   await stop(member, 'SIGTERM')
   expect(fs.existsSync(`${databaseOf(m1)}-wal`)).toBe(false)
-}, 120_000)
+})
 
-test('a kill does not count as damage; losing files while workerd restarts or runs does', async () => {
-  const m1 = await alone()
+test.concurrent('a kill does not count as damage; losing files while workerd restarts or runs does', async ({
+  onTestFinished,
+}) => {
+  const [m1] = await machines(temporaryDir(onTestFinished), 'm1')
   const first = m1.run()
   await ready(first)
-  await put(m1, 'a')
+  await put(m1.url, 'a', VALUE)
   await stop(first, 'SIGKILL')
 
   const second = m1.run()
@@ -85,7 +84,11 @@ test('a kill does not count as damage; losing files while workerd restarts or ru
   const database = databaseOf(m1)
   kill(find(m1.dir, 'workerd'), 'SIGKILL')
   const isServed = async () => {
-    const response = await post(`${m1.url}/v3/kv/range`, { key: btoa('a'), count_only: true })
+    const response = await post(
+      `${m1.url}/v3/kv/range`,
+      { key: b64('a'), count_only: true },
+      30_000,
+    )
     return JSON.stringify(response ?? null).includes('"count":"1"')
   }
   expect(await waitFor(() => second.output().includes('serves again'), 50_000)).toBe(true)
@@ -103,4 +106,26 @@ test('a kill does not count as damage; losing files while workerd restarts or ru
   await ready(third)
   fs.rmSync(database)
   await expectExit(third, 'missing or empty')
-}, 180_000)
+})
+
+test.concurrent('a full disk is said to be full', async ({ onTestFinished, skip }) => {
+  skip(!hasDisks(), 'this kernel does not let unprivileged users mount a tmpfs (unshare -rm)')
+  const dir = temporaryDir(onTestFinished)
+  const [m1] = await machines(dir, 'm1')
+  const member = m1.runOnDisk(6)
+  await ready(member)
+  const value = randomBytes(200_000).toString('hex')
+  await expect(
+    (async () => {
+      for (let i = 0; i < 100; i++) await put(m1.url, 'a', value)
+    })(),
+  ).rejects.toThrow()
+  expect(await waitFor(() => member.output().includes('SQLITE_FULL'), 60_000)).toBe(true)
+})
+
+test.concurrent('a full disk of logs ends no member', async ({ onTestFinished }) => {
+  const [m1] = await machines(temporaryDir(onTestFinished), 'm1')
+  expect(fs.statSync('/dev/full').isCharacterDevice()).toBe(true)
+  await ready(m1.run('--log-outputs', '/dev/full,stderr'))
+  await put(m1.url, 'a', 'still serving')
+})

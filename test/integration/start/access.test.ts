@@ -78,7 +78,7 @@ describe('with a password', () => {
   it('nobody’s first call makes an open cluster', async () => {
     expect(await ask(`${url}/v3/kv/put`, { body: KEY })).toMatchObject({
       status: 400,
-      text: /user name is empty/,
+      text: expect.stringMatching(/user name is empty/),
     })
     for (const [method, path] of [
       ['POST', '/clusters/default'],
@@ -102,7 +102,10 @@ describe('with a password', () => {
       args.split(' ').map((arg) => (arg === 'root' ? `root:${PASSWORD}` : arg)),
     )
     const quorate = join(root, 'packages/cli/bin/quorate.js')
-    const said = calls.map((args) => execFileSync('node', [quorate, ...args], { encoding: 'utf8' }))
+    const env = { ...process.env, QUORATE_COMMAND_TIMEOUT: '60s' }
+    const said = calls.map((args) =>
+      execFileSync('node', [quorate, ...args], { env, encoding: 'utf8' }),
+    )
     expect(said).toEqual([expect.stringContaining('default, ready'), 'OK\n'])
     token = await login(url, PASSWORD)
     expect(

@@ -1,8 +1,11 @@
 /** Whoever copies the commands of the documentation into a shell gets what it says. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { promisify } from 'node:util'
+import { expect, test } from 'vitest'
+import { etcdProgram } from '../../etcd/build.ts'
+import { b64 } from '../../harness/encoding.ts'
 import { address, root, start, temporaryDir, waitFor } from '../../harness/processes.ts'
 
 /** They start or install something, or are nobody's to copy. */
@@ -13,14 +16,21 @@ const ENDLESS = /quorate tail|etcdctl watch|curl -N|new WebSocket/
 const RECORDED = '<!-- From here on'
 /**
  * `curl` succeeds with any answer: here a refusal is a failure. What this repository has is called
- * as it is, without npx; and without an etcdctl `quorate` takes the same commands.
+ * as it is, without npx. etcdctl is always the pinned release, whatever is on the PATH.
  */
 const SHELL = `set -euo pipefail
 curl() { command curl -sS --fail-with-body "$@"; }
 quorate() { node ${join(root, 'packages/cli/bin/quorate.js')} "$@"; }
 npx() { "$@"; }
-etcdctl() { if type -P etcdctl > /dev/null; then command etcdctl "$@"; else quorate "$@"; fi; }
+etcdctl() { '${etcdProgram('etcdctl')}' "$@"; }
 `
+
+/** Neither program may time out on a busy machine. `quorate` reads etcdctl's variables too. */
+const ENV = { ...process.env, ETCDCTL_COMMAND_TIMEOUT: '60s', ETCDCTL_DIAL_TIMEOUT: '60s' }
+
+async function bash(code: string, options: { cwd: string; env: typeof process.env }) {
+  return (await promisify(execFile)('bash', ['-c', code], options)).stdout
+}
 
 function blocksOf(page: string): string[] {
   const text = readFileSync(join(root, 'docs', page), 'utf8').split(RECORDED)[0] ?? ''
@@ -36,19 +46,19 @@ function linesOf(page: string): string[] {
   return commandsOf(page).flatMap((code) => code.trim().split('\n'))
 }
 
-test('commands of the documentation do what it says', async () => {
+test.concurrent('commands of the documentation do what it says', async ({ onTestFinished }) => {
   const dir = temporaryDir(onTestFinished)
-  const started = start(['--port', '0', '--data-dir', join(dir, 'data')])
+  const started = start(['--port', '0', '--data-dir', join(dir, 'data')], { direct: true })
   const url = await address(started)
   const host = new URL(url).host
   const put = (key: string, value: string) =>
     fetch(`${url}/v3/kv/put`, {
       method: 'POST',
-      body: JSON.stringify({ key: btoa(key), value: btoa(value) }),
+      body: JSON.stringify({ key: b64(key), value: b64(value) }),
     })
   // cli.md looks at it as it was at revision 17.
   for (let i = 0; i < 20; i++) await put('flags/beta', String(i))
-  const env = { ...process.env, QUORATE_ENDPOINTS: host, ETCDCTL_ENDPOINTS: host, EDITOR: 'true' }
+  const env = { ...ENV, QUORATE_ENDPOINTS: host, ETCDCTL_ENDPOINTS: host, EDITOR: 'true' }
   const options = { cwd: dir, env }
   const here = (code: string) => SHELL + code.replaceAll('127.0.0.1:2379', host)
 
@@ -65,10 +75,9 @@ test('commands of the documentation do what it says', async () => {
     return () => output
   })
 
-  const text = all
-    .filter((one) => !endless.includes(one))
-    .map((code) => execFileSync('bash', ['-c', here(code)], { ...options, encoding: 'utf8' }))
-    .join('\n')
+  let text = ''
+  for (const code of all.filter((one) => !endless.includes(one)))
+    text += `${await bash(here(code), options)}\n`
   expect(text).toContain('flags/dark\non\n')
   expect(text).toContain('"value":"YmFy"')
   expect(text).toContain('Cluster by-hand begins at revision')
@@ -78,45 +87,49 @@ test('commands of the documentation do what it says', async () => {
   const heard = await waitFor(async () => {
     for (const key of ['foo', 'flags/dark']) await put(key, 'changed')
     return said.every((output) => /changed|Y2hhbmdlZA==/.test(output()))
-  }, 30_000)
+  }, 60_000)
   expect(heard).toBe(true)
 })
 
-test('so do those for a deployment with a password, and by TLS', async () => {
+test.concurrent('so do those for a deployment with a password, and by TLS', async ({
+  onTestFinished,
+}) => {
   const dir = temporaryDir(onTestFinished)
   const password = 'of-the-owner'
   const args = ['--port', '0', '--members', '1', '--auto-tls', '--data-dir', join(dir, '.quorate')]
-  const url = await address(start(args, { env: { QUORATE_ROOT_PASSWORD: password } }))
+  const url = await address(start(args, { direct: true, env: { QUORATE_ROOT_PASSWORD: password } }))
   const certificate = join(dir, '.quorate/tls/cert.pem')
   const env = {
-    ...process.env,
+    ...ENV,
     CURL_CA_BUNDLE: certificate,
-    ETCDCTL_CACERT: certificate,
+    // Not ETCDCTL_CACERT: etcdctl rejects a flag that is also set in the environment.
+    QUORATE_CACERT: certificate,
     ETCDCTL_USER: `root:${password}`,
   }
   let token = ''
-  const run = (code: string): string => {
+  const run = (code: string): Promise<string> => {
     const here = code
       .replaceAll(/https:\/\/(?:<worker>|127\.0\.0\.1:2379)/g, url)
       .replaceAll('…', password)
       .replaceAll('<token>', token)
-    return execFileSync('bash', ['-c', SHELL + here], { cwd: dir, env, encoding: 'utf8' })
+    return bash(SHELL + here, { cwd: dir, env })
   }
   const [deployed = ''] = blocksOf('deploy.md').filter((code) => code.includes('curl -u root'))
   const [make = '', logIn = '', put = ''] = deployed.match(/^curl .*$/gm) ?? []
-  expect(run(make)).toContain('"state":"ready"')
-  token = JSON.parse(run(logIn)).token
-  expect(run(put)).toContain('"revision":"2"')
+  expect(await run(make)).toContain('"state":"ready"')
+  token = JSON.parse(await run(logIn)).token
+  expect(await run(put)).toContain('"revision":"2"')
 
   const [moved = ''] = blocksOf('own-machines.md').filter((code) => code.includes('<worker>'))
   const [toYourMachines = ''] = moved.match(/^.*# to your machines$/m) ?? []
-  run(toYourMachines)
-  expect(run('quorate snapshot status moved.db -w json')).toContain('"revision":2')
+  await run(toYourMachines)
+  expect(await run('quorate snapshot status moved.db -w json')).toContain('"revision":2')
 
   const [tls = ''] = blocksOf('grpc.md').filter((code) => code.includes('--auto-tls\n'))
   const [, byClient = '', byCurl = ''] = tls.split('\n')
-  expect(run(byClient)).toBe('OK\n')
-  expect(run(byCurl)).toContain('"etcdserver"')
+  expect(await run(byClient)).toBe('OK\n')
+  expect(await run(byClient.replace('etcdctl', 'quorate'))).toBe('OK\n')
+  expect(await run(byCurl)).toContain('"etcdserver"')
 })
 
 /** The shell, and what it has started. */

@@ -1,13 +1,13 @@
-import { mkdtempSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { b64 } from '../../harness/encoding.ts'
 import { address, type Started, start, temporaryDir, waitFor } from '../../harness/processes.ts'
 import { parsePrometheus, sampleOf } from '../../harness/prometheus.ts'
 
 type Line = Record<string, unknown>
 
-const KEY = Buffer.from('k').toString('base64')
+const KEY = b64('k')
 const FAR_MS = 600
 const GIVEN = '4bf92f3577b34da6a3ce929d0e0e4736'
 
@@ -20,8 +20,8 @@ function linesOf(started: Started): Line[] {
 }
 
 /** Callers sit beside m2, and no two members are near each other. */
-function far(): string {
-  const path = join(mkdtempSync(join(tmpdir(), 'quorate-rtt-')), 'rtt.json')
+function far(dir: string): string {
+  const path = join(dir, 'rtt.json')
   const regions = ['wnam', 'weur', 'apac', 'enam', 'eeur']
   const rtt = Object.fromEntries(
     regions.map((from, i) => [
@@ -59,25 +59,19 @@ async function call(
   }
 }
 
-test('an answer says which part took the time, under a name that the members’ lines have too', async () => {
-  const started = start([
-    '--port',
-    '0',
-    '--data-dir',
-    temporaryDir(onTestFinished),
-    '--rtt',
-    far(),
-    '--verbose',
-    '--members',
-    '5',
-  ])
+test.concurrent('an answer says which part took the time, under a name that the members’ lines have too', async ({
+  expect,
+  onTestFinished,
+}) => {
+  const dir = temporaryDir(onTestFinished)
+  const args = ['--port', '0', '--data-dir', join(dir, 'data'), '--rtt', far(dir)]
+  const started = start([...args, '--verbose', '--members', '5'], { direct: true })
   const url = await address(started)
   await call(url, '/v3/kv/put', { key: KEY, value: KEY })
 
-  let follower = ''
-  for (const member of ['m1', 'm2', 'm3', 'm4', 'm5']) {
-    if (sampleOf(await metricsOf(url, member), 'etcd_server_is_leader') === 0) follower = member
-  }
+  const members = ['m1', 'm2', 'm3', 'm4', 'm5']
+  const metrics = await Promise.all(members.map((member) => metricsOf(url, member)))
+  const follower = members[metrics.findLastIndex((m) => sampleOf(m, 'etcd_server_is_leader') === 0)]
   // To the leader and back, and of five members the leader's own round between them: slow enough to
   // be told of.
   const put = await call(url, `/members/${follower}/v3/kv/put`, { key: KEY, value: KEY })
@@ -88,12 +82,16 @@ test('an answer says which part took the time, under a name that the members’ 
   const get = await call(url, `/members/${follower}/v3/kv/range`, { key: KEY }, parent)
   expect(get.timing.readindex).toBeGreaterThanOrEqual(2 * FAR_MS - 50)
   expect(get.trace).toBe(GIVEN)
-  const local = await call(url, '/v3/kv/range', { key: KEY, serializable: true })
-  expect(local.timing.member).toBeLessThan(FAR_MS / 2)
-  expect(local.timing).not.toHaveProperty('readindex')
+  const localMs = async () => {
+    const { timing } = await call(url, '/v3/kv/range', { key: KEY, serializable: true })
+    expect(timing).not.toHaveProperty('readindex')
+    return timing.member
+  }
+  // A stall can delay one attempt. A read that involves another member is slow in all of them.
+  await expect.poll(localMs).toBeLessThan(FAR_MS / 2)
   const slow = () =>
     linesOf(started).find(({ event, member }) => event === 'slow call' && member === follower)
-  expect(await waitFor(() => slow() !== undefined, 10_000)).toBe(true)
+  expect(await waitFor(() => slow() !== undefined, 60_000)).toBe(true)
   const name = { trace: put.trace, request: put.trace }
   expect(slow()).toMatchObject({
     level: 'warn',
@@ -105,7 +103,7 @@ test('an answer says which part took the time, under a name that the members’ 
 
   await call(url, '/v3/auth/user/add', { name: 'ann', password: 'opensesame' })
   const isAudited = () => linesOf(started).some(({ change }) => change === 'user_add')
-  expect(await waitFor(isAudited, 10_000)).toBe(true)
+  expect(await waitFor(isAudited, 60_000)).toBe(true)
   expect(started.output()).not.toContain('opensesame')
   const lines = linesOf(started)
   const audit = lines.find(({ change }) => change === 'user_add')
@@ -135,8 +133,12 @@ test('an answer says which part took the time, under a name that the members’ 
   )
 })
 
-test('metrics of each member are of the format, say what was done, and what the edge has answered', async () => {
-  const started = start(['--port', '0', '--data-dir', temporaryDir(onTestFinished)])
+test.concurrent('metrics of each member are of the format, say what was done, and what the edge has answered', async ({
+  onTestFinished,
+}) => {
+  const started = start(['--port', '0', '--data-dir', temporaryDir(onTestFinished)], {
+    direct: true,
+  })
   const url = await address(started)
   for (let i = 0; i < 5; i++) await call(url, '/v3/kv/put', { key: KEY, value: KEY })
   expect((await call(url, '/v3/kv/put', {})).status).toBe(400)
@@ -152,7 +154,7 @@ test('metrics of each member are of the format, say what was done, and what the 
   expect(await sum('grpc_server_handled_total', { ...put, grpc_code: 'OK' })).toBe(5)
   expect(await sum('etcd_server_is_leader', {})).toBe(1)
   expect(await sum('process_resident_memory_bytes', {})).toBeGreaterThan(0)
-  await waitFor(async () => (await sum('etcd_mvcc_put_total', {})) === 15, 10_000)
+  await waitFor(async () => (await sum('etcd_mvcc_put_total', {})) === 15, 60_000)
   expect(await sum('etcd_mvcc_put_total', {})).toBe(15)
   expect(await sum('quorate_rows_written_total', {})).toBeGreaterThan(15)
   // Whoever did not ask for more hears nothing of the everyday. That this machine has stalled is

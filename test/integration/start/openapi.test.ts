@@ -1,12 +1,10 @@
 /** docs/openapi.json says what a cluster answers: to its own examples, and to whatever fits it. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Validator } from '@seriousme/openapi-schema-validator'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { CALLS, documentOf } from '../../../scripts/openapi/document.ts'
+import { CALLS } from '../../../scripts/openapi/document.ts'
 import { EXAMPLES } from '../../../scripts/openapi/examples.ts'
-import { pageOf } from '../../../scripts/openapi/page.ts'
 import { record } from '../../../scripts/openapi/record.ts'
 import { type Field, Kind, type MessageName, message } from '../../../src/proto/json/schema.ts'
 import fc from '../../harness/fast-check.ts'
@@ -29,7 +27,8 @@ beforeAll(() => {
   ])
   ajv.addSchema({ $id: 'doc', components: { schemas: Object.fromEntries(schemas) } })
   misfits = (name, value) => {
-    const validate = ajv.compile({ $ref: `doc#/components/schemas/${name}` })
+    const validate = ajv.getSchema(`doc#/components/schemas/${name}`)
+    if (validate === undefined) throw new Error(`the document has no schema ${name}`)
     return validate(value) ? '' : ajv.errorsText(validate.errors)
   }
 })
@@ -72,18 +71,10 @@ const LEFT_OUT = [
 
 async function cluster(): Promise<string> {
   const dir = temporaryDir(onTestFinished)
-  return address(start(['--port', '0', '--data-dir', dir, '--no-front']))
+  return address(start(['--port', '0', '--data-dir', dir, '--no-front'], { direct: true }))
 }
 
 describe('docs/openapi.json', () => {
-  it('is OpenAPI 3.1, and current', async () => {
-    expect(await new Validator().validate(JSON.parse(text))).toMatchObject({ valid: true })
-    const bare = JSON.parse(text, (key, value) => (key === 'example' ? undefined : value))
-    expect(bare, 'npm run openapi makes it anew').toEqual(documentOf({}))
-    const page = readFileSync(join(root, 'docs/http.md'), 'utf8')
-    expect(page, 'npm run openapi makes it anew').toBe(pageOf(page, JSON.parse(text)))
-  })
-
   it('is served, and fits what is answered to its examples, and to anything else', async () => {
     const url = await cluster()
     expect(await (await fetch(`${url}/openapi.json`)).json()).toEqual(document)
@@ -105,7 +96,7 @@ describe('docs/openapi.json', () => {
           const said = misfits(response.ok ? name : 'Error', await response.json())
           expect([path, response.status, said]).toEqual([path, response.status, ''])
         }),
-        { numRuns: 10, seed: 7 },
+        { numRuns: 10 },
       )
     }
     expect([...seen]).toEqual(expect.arrayContaining([200, 400]))

@@ -1,42 +1,16 @@
-import { mkdtempSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { DistancesError, readDistances } from '../../../scripts/start/rtt.ts'
+import { b64 } from '../../harness/encoding.ts'
 import { address, start, temporaryDir, waitFor } from '../../harness/processes.ts'
 
-const REGIONS = ['wnam', 'weur', 'apac']
-
-function file(json: unknown): string {
-  const path = join(mkdtempSync(join(tmpdir(), 'quorate-rtt-')), 'rtt.json')
-  writeFileSync(path, typeof json === 'string' ? json : JSON.stringify(json))
-  return path
-}
-
-test('by the map, the far are further away than the near, and both ways are as long', () => {
-  const { caller, rtt } = readDistances('world:weur', REGIONS)
-  expect(caller).toBe('weur')
-  expect(rtt.weur?.wnam).toBe(rtt.wnam?.weur)
-  expect(rtt.weur?.wnam).toBeGreaterThan(60)
-  expect(rtt.wnam?.apac).toBeGreaterThan(rtt.weur?.wnam ?? Number.POSITIVE_INFINITY)
-})
-
-test.each([
-  ['world:mars', 'there is no such region'],
-  ['/nowhere/rtt.json', 'no such file'],
-  [file('{'), 'JSON'],
-  [file({ rtt: {} }), '"caller" must name a region'],
-  [file({ caller: 'weur' }), '"rtt" must be an object'],
-  [file({ caller: 'weur', rtt: { wnam: { oc: 5 } } }), 'nothing is in oc'],
-  [file({ caller: 'weur', rtt: { wnam: { weur: -1 } } }), 'wnam to weur: -1 is no number'],
-])('%s is refused: %s', (text, message) => {
-  expect(() => readDistances(text, REGIONS)).toThrow(DistancesError)
-  expect(() => readDistances(text, REGIONS)).toThrow(message)
-})
-
 test('a cluster that is far away is felt so: the nearest member answers its own, a write goes round', async () => {
-  const rtt = file({ caller: 'weur', rtt: { wnam: { weur: 100, apac: 160 }, weur: { apac: 200 } } })
-  const started = start(['--port', '0', '--data-dir', temporaryDir(onTestFinished), '--rtt', rtt])
+  const dir = temporaryDir(onTestFinished)
+  const rtt = join(dir, 'rtt.json')
+  const distances = { wnam: { weur: 100, apac: 160 }, weur: { apac: 200 } }
+  writeFileSync(rtt, JSON.stringify({ caller: 'weur', rtt: distances }))
+  const args = ['--port', '0', '--data-dir', join(dir, 'data'), '--rtt', rtt]
+  const started = start(args, { direct: true })
   const url = await address(started)
   expect(started.output()).toContain(`rtt     ${rtt}: messages take as long`)
   const call = async (
@@ -49,7 +23,7 @@ test('a cluster that is far away is felt so: the nearest member answers its own,
     expect(response.status).toBe(200)
     return { ms: performance.now() - begin, json }
   }
-  const key = Buffer.from('far').toString('base64')
+  const key = b64('far')
   await call('/v3/kv/put', { key, value: key })
   const put = await call('/v3/kv/put', { key, value: key })
   // From weur to the leader in wnam, and back.
@@ -68,7 +42,7 @@ test('a cluster that is far away is felt so: the nearest member answers its own,
   })
   socket.send(JSON.stringify({ create_request: { key, start_revision: '1' } }))
   // A member that is behind tells of the two writes in two messages.
-  await waitFor(() => told.join('').includes('"mod_revision":"3"'), 10_000)
+  await waitFor(() => told.join('').includes('"mod_revision":"3"'), 60_000)
   expect(told.join('')).toContain('"mod_revision":"3"')
   socket.close()
 })

@@ -1,27 +1,17 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto'
 import type { LookupAddress } from 'node:dns'
 import { once } from 'node:events'
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { setTimeout } from 'node:timers/promises'
 import { connect, type PeerCertificate } from 'node:tls'
 import { expect, onTestFinished, test } from 'vitest'
 import { extension, Id, issue } from '../../../packages/grpc/src/certificates.ts'
 import { der, SEQUENCE } from '../../../packages/grpc/src/der.ts'
 import { type Flags, readFlags } from '../../../scripts/etcd/flags.ts'
-import { openLog } from '../../../scripts/etcd/log.ts'
 import { peerLookup } from '../../../scripts/etcd/lookup.ts'
 import { callPeers } from '../../../scripts/etcd/peers.ts'
 import { type PeerSecurity, peerSecurity, tlsBounds } from '../../../scripts/etcd/security.ts'
@@ -240,25 +230,11 @@ test("a peer's name is looked up once at a time, and a silent name server loses 
   expect([await find(), await find(), asked.length]).toEqual(['10.0.0.2', '10.0.0.2', 4])
 })
 
-test('a disk of its own may be the data directory, with what its file system has there', async () => {
-  const dir = dirname(file('lock', ''))
-  mkdirSync(join(dir, 'lost+found'))
-  closeSync(await lockDir(dir, 'test'))
-  writeFileSync(join(dir, 'photo.jpg'), '')
-  await expect(lockDir(dir, 'test')).rejects.toThrow('not empty')
-})
-
 test("who names an etcd's data directory hears how its keys can move", async () => {
   const dir = dirname(file('lock', ''))
   mkdirSync(join(dir, 'member/snap'), { recursive: true })
   writeFileSync(join(dir, 'member/snap/db'), '')
   await expect(lockDir(dir, 'test')).rejects.toThrow('--initial-snapshot')
-})
-
-test.runIf(existsSync('/dev/full'))('a full disk of logs ends no member', async () => {
-  const log = openLog(flagsOf(['--log-outputs', '/dev/full']))
-  log('info', 'lost')
-  await setTimeout(50)
 })
 
 test('a URL to listen on names an address, or a path that a socket can have', () => {

@@ -1,6 +1,8 @@
+import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
-import { OptionError, parseOptions } from '../../../scripts/start/options.ts'
+import { HELP, MAX_MEMBERS, OptionError, parseOptions } from '../../../scripts/start/options.ts'
+import { MAX_FOUNDERS } from '../../../src/limits.ts'
 
 const entry = resolve('src/worker/index.ts')
 const plain = {
@@ -107,4 +109,29 @@ test.each([
 ])('%j %j is refused: %s', (argv, env, message) => {
   expect(() => parseOptions(argv, env)).toThrow(OptionError)
   expect(() => parseOptions(argv, env)).toThrow(message)
+})
+
+test('code, help and manual agree on how many members and ports there may be', () => {
+  const words = [
+    'No',
+    'One',
+    'Two',
+    'Three',
+    'Four',
+    'Five',
+    'Six',
+    'Seven',
+    'Eight',
+    'Nine',
+    'Ten',
+  ]
+  const manual = readFileSync(
+    new URL('../../../docs/local.md', import.meta.url),
+    'utf8',
+  ).replaceAll('\n', ' ')
+  expect(manual).toContain(`One to ${words[MAX_MEMBERS]?.toLowerCase()} members.`)
+  expect(manual).toContain(`on port N, its members on N+2 to N+${MAX_MEMBERS + 1} `)
+  expect(HELP).toContain(`members of a new cluster, 1 to ${MAX_MEMBERS} `)
+  expect(HELP).toContain(`members get N+2 to N+${MAX_MEMBERS + 1} `)
+  expect(MAX_MEMBERS).toBe(MAX_FOUNDERS)
 })

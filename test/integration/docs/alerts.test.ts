@@ -1,13 +1,13 @@
 /**
  * What docs/ has for Prometheus, by its own promtool: each alert fires when it should, and ends. In
- * the table a minute is a sample: `0+10x15` is 0, 10, 20, … 150. Skipped where there is no promtool.
+ * the table a minute is a sample: `0+10x15` is 0, 10, 20, … 150.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 
 interface Case {
   readonly series: Readonly<Record<string, string>>
@@ -16,11 +16,9 @@ interface Case {
   readonly cleared: number
 }
 
-const rules = fileURLToPath(new URL('../../docs/alerts.yml', import.meta.url))
-const read = (name: string) => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8')
-const isThere = spawnSync('promtool', ['--version']).status === 0
-// Shown in any case, though nothing has failed.
-if (!isThere) writeSync(1, 'SKIPPED: alerts were not tried: no promtool on the PATH\n')
+const rules = fileURLToPath(new URL('../../../docs/alerts.yml', import.meta.url))
+const read = (name: string) =>
+  readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8')
 
 /** A gauge that is up for a quarter of an hour. */
 const risen = (normal: number, high: number) => `${normal}+0x4 ${high}+0x14 ${normal}+0x60`
@@ -100,7 +98,14 @@ test('each alert has a case', () => {
   expect(Object.keys(CASES)).toEqual([...named].map(([, name]) => name))
 })
 
-describe.runIf(isThere)('promtool', () => {
+describe('promtool', () => {
+  beforeAll(() => {
+    if (spawnSync('promtool', ['--version']).status !== 0)
+      throw new Error(
+        'promtool is not on the PATH. Install Prometheus: `apt-get install prometheus`, `brew install prometheus`, or https://prometheus.io/download/',
+      )
+  })
+
   /** JSON is YAML. */
   function promtool(args: readonly string[], file: string | object): void {
     const dir = mkdtempSync(join(tmpdir(), 'quorate-alerts-'))

@@ -1,0 +1,16 @@
+import { readFileSync } from 'node:fs'
+import { Validator } from '@seriousme/openapi-schema-validator'
+import { expect, test } from 'vitest'
+import { documentOf } from '../../scripts/openapi/document.ts'
+import { pageOf } from '../../scripts/openapi/page.ts'
+
+const read = (name: string) => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8')
+
+test('docs/openapi.json is OpenAPI 3.1, and current', async () => {
+  const text = read('openapi.json')
+  expect(await new Validator().validate(JSON.parse(text))).toMatchObject({ valid: true })
+  const bare = JSON.parse(text, (key, value) => (key === 'example' ? undefined : value))
+  expect(bare, 'npm run openapi makes it anew').toEqual(documentOf({}))
+  const page = read('http.md')
+  expect(page, 'npm run openapi makes it anew').toBe(pageOf(page, JSON.parse(text)))
+})

@@ -1,0 +1,158 @@
+/** The client, peer and metrics listeners of `quorate etcd`. */
+import { once } from 'node:events'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { type IncomingMessage, request as plainRequest } from 'node:http'
+import { request } from 'node:https'
+import { createServer } from 'node:net'
+import { join, relative } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { expect, test } from 'vitest'
+import { extension, Id, issue, selfSigned } from '../../../packages/grpc/src/certificates.ts'
+import { der, SEQUENCE } from '../../../packages/grpc/src/der.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { root, temporaryDir, waitFor } from '../../harness/processes.ts'
+import { type Machine, machines, membersOf, put, ready } from './machine.ts'
+
+test.concurrent('a start that failed for a taken port leaves the next one free to say another', async ({
+  onTestFinished,
+}) => {
+  const dir = temporaryDir(onTestFinished)
+  const [m1, taken] = await machines(dir, 'm1', 'taken')
+  const by = createServer().listen(Number(new URL(taken.peerURL).port), '127.0.0.1')
+  await once(by, 'listening')
+  onTestFinished(() => void by.close())
+  const at = (url: string) => [
+    ...['--initial-cluster', `m1=${url}`, '--initial-advertise-peer-urls', url],
+    ...['--listen-peer-urls', url],
+  ]
+  const refused = m1.run(...at(taken.peerURL))
+  expect(await refused.exited, refused.output()).toBe(1)
+  await ready(m1.run(...at(m1.peerURL), '--listen-client-http-urls', taken.url))
+  for (const url of [m1.url, taken.url])
+    expect((await membersOf(url))[0]?.peerURLs).toEqual([m1.peerURL])
+})
+
+test.concurrent('nobody says himself from where he calls', async ({ onTestFinished }) => {
+  const [m1] = await machines(temporaryDir(onTestFinished), 'm1')
+  const member = m1.runWith({ QUORATE_OPEN: 'true' }, '--initial-cluster', `m1=${m1.peerURL}`)
+  await ready(member)
+  const headers = { host: 'db.example', 'cf-connecting-ip': '192.0.2.66' }
+  const asked = plainRequest(`${m1.url}/v3/auth/user/add`, { method: 'POST', headers })
+  asked.end('{"name":"ann","password":"pw"}')
+  const [answer] = (await once(asked, 'response')) as [IncomingMessage]
+  expect(answer.resume().statusCode).toBe(200)
+  expect(await waitFor(() => member.output().includes('"audit"'), 60_000)).toBe(true)
+  expect(member.output()).not.toContain('192.0.2.66')
+})
+
+test.concurrent("who has to show a certificate to clients' ports has to for metrics; paths may be relative", async ({
+  onTestFinished,
+}) => {
+  const dir = temporaryDir(onTestFinished)
+  const authority = issue([[Id.commonName, 'tests']], 1, [
+    extension(Id.basicConstraints, der(SEQUENCE, Buffer.of(1, 1, 0xff))),
+  ])
+  const ann = issue([[Id.commonName, 'ann']], 1, [], authority.issuer)
+  const { cert, key } = selfSigned(1)
+  const fileOf = (name: string, content: string) => {
+    writeFileSync(join(dir, name), content)
+    return relative(root, join(dir, name))
+  }
+  const [certFile, keyFile] = [fileOf('cert', cert), fileOf('key', key)]
+  const [machine, other] = await machines(dir, 'm1', 'm2')
+  const peerURL = machine.peerURL.replace('http:', 'https:')
+  // Clients are served in clear here, and metrics are not all the same.
+  const metrics = other.url.replace('http:', 'https:')
+  const started = machine.run(
+    ...['--initial-cluster', `m1=${peerURL}`, '--initial-advertise-peer-urls', peerURL],
+    ...['--listen-peer-urls', peerURL, '--peer-cert-file', certFile, '--peer-key-file', keyFile],
+    ...['--listen-metrics-urls', metrics, '--cert-file', certFile, '--key-file', keyFile],
+    ...['--client-cert-auth', '--trusted-ca-file', fileOf('ca', authority.cert)],
+  )
+  await ready(started)
+  const statusFor = (by: object) =>
+    new Promise<number | undefined>((resolve, reject) => {
+      request(`${metrics}/health`, { ca: cert, agent: false, ...by }, (answer) =>
+        resolve(answer.resume().statusCode),
+      )
+        .on('error', reject)
+        .end()
+    })
+  expect(await statusFor({ cert: ann.cert, key: ann.key })).toBe(200)
+  await expect(statusFor({})).rejects.toThrow()
+  const isLogged = () => started.output().includes('rejected connection on client endpoint')
+  expect(await waitFor(isLogged, 60_000)).toBe(true)
+})
+
+test.concurrent('clients, peers and metrics are served by Unix sockets, also after a death', async ({
+  onTestFinished,
+}) => {
+  const dir = temporaryDir(onTestFinished)
+  const [m1, m2] = await machines(dir, 'm1', 'm2')
+  const run = ({ name, run }: Machine, client = `${name}.sock`) => {
+    const [own, peer] = [`unix://${dir}/${client}`, `unix://${dir}/${name}.peer`]
+    return run(
+      ...['--initial-cluster', `m1=unix://${dir}/m1.peer,m2=unix://${dir}/m2.peer`],
+      ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
+      ...['--listen-client-urls', own, '--advertise-client-urls', own],
+      ...['--listen-metrics-urls', `unix://${relative(root, dir)}/${name}.metrics`],
+    )
+  }
+  const ask = async (socket: string, path: string, body?: object) => {
+    const method = body ? 'POST' : 'GET'
+    const asked = plainRequest({ socketPath: join(dir, socket), path, method, agent: false })
+    const [answer] = await once(asked.end(JSON.stringify(body)), 'response')
+    return text(answer)
+  }
+  const [first, second] = [run(m1), run(m2)]
+  await ready(first, second)
+  await ask('m1.sock', '/v3/kv/put', { key: b64('a'), value: b64('by socket') })
+  expect(await ask('m2.metrics', '/health')).toContain('"health":"true"')
+  expect(statSync(join(dir, 'm1.peer')).mode & 0o077).toBe(0)
+
+  second.child.kill('SIGKILL')
+  await second.exited
+  // Neither the socket of who lives is taken away, nor a file.
+  writeFileSync(join(dir, 'notes'), 'mine')
+  for (const taken of ['m1.sock', 'notes']) {
+    const refused = run(m2, taken)
+    expect(await refused.exited).toBe(1)
+    expect(refused.output()).toContain('EADDRINUSE')
+  }
+  expect(readFileSync(join(dir, 'notes'), 'utf8')).toBe('mine')
+  await ready(run(m2))
+  for (const socket of ['m1.sock', 'm2.sock'])
+    expect(await ask(socket, '/v3/kv/range', { key: b64('a') })).toContain(b64('by socket'))
+})
+
+test.concurrent('an address that is named with TLS and without speaks both', async ({
+  onTestFinished,
+}) => {
+  const [m1] = await machines(temporaryDir(onTestFinished), 'm1')
+  const secure = m1.url.replace('http:', 'https:')
+  await ready(m1.run('--listen-client-urls', `${m1.url},${secure}`, '--auto-tls'))
+  await put(m1.url, 'a', 'in clear')
+  const ca = readFileSync(join(m1.dir, 'tls/cert.pem'))
+  const asked = request(`${secure}/v3/kv/range`, { method: 'POST', ca, agent: false })
+  const [answer] = await once(asked.end(JSON.stringify({ key: b64('a') })), 'response')
+  expect(await text(answer)).toContain(b64('in clear'))
+})
+
+test.concurrent('a single member starts with common flags, limits requests, and reports its memory', async ({
+  onTestFinished,
+}) => {
+  const [m1, spare] = await machines(temporaryDir(onTestFinished), 'm1', 'spare')
+  const member = m1.run(
+    ...['--initial-cluster', `m1=${m1.peerURL}`, '--listen-metrics-urls', spare.url],
+    ...['--listen-peer-urls', m1.peerURL.replace('127.0.0.1', '0.0.0.0')],
+    ...['--max-request-bytes', '2000', '--unsafe-no-fsync'],
+  )
+  await ready(member)
+  expect(member.output()).toContain(`listening for peers on ${m1.peerURL} instead`)
+  await put(m1.url, 'a', 'x'.repeat(1900))
+  await expect(put(m1.url, 'a', 'x'.repeat(2000))).rejects.toThrow('request is too large')
+  for (const url of [m1.url, spare.url])
+    expect(await (await fetch(`${url}/metrics`)).text()).toMatch(
+      /^process_resident_memory_bytes [1-9]\d+$/m,
+    )
+})

@@ -1,0 +1,55 @@
+/** The ports of `npm start`. */
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import { describe, expect } from 'vitest'
+import { MAX_MEMBERS } from '../../../scripts/start/options.ts'
+import { freePorts } from '../../harness/ports.ts'
+import { address } from '../../harness/processes.ts'
+import { startStub, test } from './fixtures.ts'
+
+describe.concurrent('ports', () => {
+  test.for([
+    ['the cluster', 0],
+    ['member m2', 3],
+  ] as const)('a taken port of %s is named', async ([whose, offset], { dir, onTestFinished }) => {
+    const [base] = await freePorts(MAX_MEMBERS + 2)
+    const server = createServer().listen(base + offset, '127.0.0.1')
+    onTestFinished(() => void server.close())
+    await once(server, 'listening')
+    const started = startStub(dir, '--port', `${base}`)
+    expect(await started.exited).not.toBe(0)
+    expect(started.output()).toContain(
+      `port ${base + offset} on 127.0.0.1 is taken (it would be the port of ${whose})`,
+    )
+  })
+
+  test.for([1, 3, 5])(
+    '%d members have a port each, and there are spare ones',
+    async (members, { dir }) => {
+      const started = startStub(dir, '--members', `${members}`)
+      const common = Number(new URL(await address(started)).port)
+      for (let i = 0; i < 9; i++) {
+        const answer = await fetch(`http://127.0.0.1:${common + 2 + i}/health`)
+        expect(await answer.json()).toMatchObject({ path: `/members/m${i + 1}/health` })
+      }
+      expect(started.output().match(/^ {2}m\d /gm)).toHaveLength(members)
+    },
+  )
+
+  test('a caller can not forge request.cf', async ({ dir }) => {
+    const url = await address(startStub(dir))
+    const forged = {
+      'MF-CF-Blob': '{"country":"XX"}',
+      'CF-Blob': '{"country":"XX"}',
+      cf: '{"country":"XX"}',
+    }
+    for (const base of [url, url.replace(/\d+$/, (port) => `${Number(port) + 2}`)]) {
+      const { cf } = (await (await fetch(`${base}/health`, { headers: forged })).json()) as {
+        cf: object | null
+      }
+      // What workerd itself knows of a connection: the kernel has told it.
+      const own = /^client(Ip|Pid|Uid)$/
+      expect(Object.keys(cf ?? {}).filter((name) => !own.test(name))).toEqual([])
+    }
+  })
+})

@@ -1,0 +1,53 @@
+/**
+ * Before anything is installed, or where what was installed can't run, each script says what to do.
+ */
+import { spawnSync } from 'node:child_process'
+import { cpSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { root, temporaryDir } from '../harness/processes.ts'
+
+const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+  scripts: Record<string, string>
+}
+/** The scripts that run TypeScript in Node. */
+const ours = Object.entries(scripts).filter(([, command]) => /\bnode\b.*\.ts\b/.test(command))
+const CHECK = './scripts/installed.cjs'
+
+/** Runs the command of `npm start` in a directory with only the check and an entry point. */
+function run({ modules, typeScript }: { modules: boolean; typeScript: boolean }) {
+  const dir = temporaryDir(onTestFinished)
+  const args = (scripts.start ?? '').replace(/^exec node /, '').split(' ')
+  for (const file of ['package.json', CHECK, args.at(-1) ?? ''])
+    cpSync(join(root, file), join(dir, file))
+  if (modules) mkdirSync(join(dir, 'node_modules/workerd'), { recursive: true })
+  const env = typeScript ? {} : { NODE_OPTIONS: '--no-experimental-strip-types' }
+  const { status, stderr } = spawnSync(process.execPath, args, { cwd: dir, env, encoding: 'utf8' })
+  return { status, stderr }
+}
+
+test('all scripts are looked at', () => {
+  expect(ours.map(([name]) => name)).toEqual(
+    expect.arrayContaining(['start', 'test', 'sim', 'bench', 'proto', 'layers']),
+  )
+})
+
+test.each(ours)('npm run %s loads the check before anything else', (_, command) => {
+  expect(command.replace(/^exec /, '').split(' ', 3)).toEqual(['node', '-r', CHECK])
+})
+
+test('the check reports that nothing is installed', () => {
+  for (const typeScript of [true, false])
+    expect(run({ modules: false, typeScript })).toEqual({
+      status: 1,
+      stderr: 'quorate: nothing is installed here yet: run npm install first.\n',
+    })
+})
+
+test('the check reports a Node that cannot run TypeScript', () => {
+  const { status, stderr } = run({ modules: true, typeScript: false })
+  expect(status).toBe(1)
+  expect(stderr).toMatch(
+    /^quorate: this Node \(v\S+\) does not run TypeScript\. npm install brings one .*\n$/,
+  )
+})
