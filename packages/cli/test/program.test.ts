@@ -23,6 +23,7 @@ vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }))
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 test('every command says what it does, and gives examples that it takes', async () => {
+  const commandOf = await parser()
   const program = await programWith()
   for (const leaf of leavesOf(program)) {
     expect(leaf.description(), leaf.name()).toMatch(/^[A-Z].*\.$/s)
@@ -52,11 +53,12 @@ test('every command in the documentation is one that it takes', async () => {
     .flatMap(([, , block = '']) => block.replace(/\\\n\s*/g, '').split('\n'))
     .flatMap((line) => COMMAND.exec(line.replace(/<\w[^>]*>/, '1a'))?.[1] ?? [])
   expect(lines.length).toBeGreaterThan(20)
+  const commandOf = await parser()
   for (const line of lines) expect(await commandOf(line), line).not.toBe('')
 })
 
-/** The name of the command that a line calls. Throws where the program does not take it. */
-async function commandOf(line: string): Promise<string> {
+/** Returns a function that names the command that a line calls, or throws if the line is invalid. */
+async function parser(): Promise<(line: string) => Promise<string>> {
   let name = ''
   const program = await programWith()
   for (const command of leavesOf(program)) {
@@ -65,8 +67,11 @@ async function commandOf(line: string): Promise<string> {
       name = command.name()
     })
   }
-  await program.parseAsync(wordsOf(line), { from: 'user' })
-  return name
+  return async (line) => {
+    name = ''
+    await program.parseAsync(wordsOf(line), { from: 'user' })
+    return name
+  }
 }
 
 test('times are written as Go writes them', () => {

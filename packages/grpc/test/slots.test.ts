@@ -1,6 +1,7 @@
 /** What clients can make the port open to the cluster is bounded. */
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { stopTimers, turns } from '../../../test/harness/event-loop.ts'
 import { REQUESTS, Slots } from '../src/slots.ts'
 import { frame } from './client.ts'
 import { fakePort } from './fake.ts'
@@ -106,7 +107,10 @@ test.each([
   const { raw, requests, until } = await fakePort()
   const acquire = vi.spyOn(REQUESTS, 'acquire')
   onTestFinished(() => acquire.mockRestore())
+  stopTimers()
   const { socket } = raw(`POST /slow HTTP/1.1\r\nHost: a\r\n${start}`)
+  // The port waits a while for the rest of a small body.
+  while (requests.length === 0) await turns(10).then(() => vi.advanceTimersByTimeAsync(100))
   const { request } = await until(() => requests[0])
   expect(acquire).not.toHaveBeenCalled()
   socket.write(rest)

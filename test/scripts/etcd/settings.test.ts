@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { connect, type PeerCertificate } from 'node:tls'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { extension, Id, issue } from '../../../packages/grpc/src/certificates.ts'
 import { der, SEQUENCE } from '../../../packages/grpc/src/der.ts'
 import { type Flags, readFlags } from '../../../scripts/etcd/flags.ts'
@@ -19,6 +19,11 @@ import { settingsOf } from '../../../scripts/etcd/settings.ts'
 import { foundersIn, listenURLs } from '../../../scripts/etcd/urls.ts'
 import { lockDir } from '../../../scripts/start/data.ts'
 import { tlsOptions } from '../../../scripts/start/tls.ts'
+
+// `peerLookup` waits for a slow name server. Here the wait lasts one turn of the event loop.
+vi.mock('node:timers/promises', () => ({
+  setTimeout: (_: number, value: unknown) => new Promise((done) => setImmediate(done, value)),
+}))
 
 function flagsOf(argv: readonly string[], env: Record<string, string> = {}): Flags {
   const flags = readFlags(argv, env, () => {})

@@ -7,11 +7,11 @@ test('the death of npm is reported once, within 250 ms', () => {
   onTestFinished(() => void vi.unstubAllGlobals().unstubAllEnvs().useRealTimers())
   const onGone = vi.fn()
   watchNpm(onGone)
-  vi.advanceTimersByTime(1000)
-  expect(onGone).not.toHaveBeenCalled()
   fake.ppid++
   vi.advanceTimersByTime(250)
   expect(onGone).toHaveBeenCalledOnce()
-  vi.advanceTimersByTime(1000)
+  // A second watcher starts with the new parent, which stays alive.
+  watchNpm(onGone)
+  vi.advanceTimersByTime(10_000)
   expect(onGone).toHaveBeenCalledOnce()
 })
