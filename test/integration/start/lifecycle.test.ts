@@ -4,11 +4,18 @@
  */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect } from 'vitest'
 import { MAX_MEMBERS } from '../../../scripts/start/options.ts'
 import { freePorts } from '../../harness/ports.ts'
-import { address, find, kill, processesOf, start, waitFor } from '../../harness/processes.ts'
+import {
+  address,
+  find,
+  kill,
+  processesOf,
+  start,
+  waitFor,
+  workerdSocket,
+} from '../../harness/processes.ts'
 import { ENTRY, post, startStub, test } from './fixtures.ts'
 
 async function startByNpm(dir: string) {
@@ -34,11 +41,21 @@ describe.concurrent('nothing is left running after', () => {
     expect(await waitFor(() => processesOf(dir).length === 0, 60_000), list(dir)).toBe(true)
   })
 
-  test.for([0, 40, 80, 120, 160, 200, 250, 300, 400])(
-    'SIGKILL of node %d ms after it began',
-    async (ms, { dir }) => {
+  /** Whether a start has reached each of its phases, in order. */
+  const PHASES: Readonly<Record<string, (dir: string) => boolean>> = {
+    'has been spawned': () => true,
+    'has opened the lock': (dir) => existsSync(join(dir, 'lock')),
+    'has recorded the members': (dir) => existsSync(join(dir, 'quorate.json')),
+    'has written the configuration': (dir) => existsSync(join(dir, 'run/workerd.capnp')),
+    'has spawned the guard': (dir) => processesOf(dir).length >= 2,
+    'has spawned workerd': (dir) => processesOf(dir).length >= 3,
+    "has opened workerd's socket": (dir) => existsSync(workerdSocket(dir)),
+  }
+  test.for(Object.entries(PHASES))(
+    'SIGKILL of node as soon as it %s',
+    async ([, isReached], { dir }) => {
       const started = startStub(dir)
-      await sleep(ms)
+      expect(await waitFor(() => isReached(dir), 60_000), started.output()).toBe(true)
       kill(started.child.pid, 'SIGKILL')
       expect(await waitFor(() => processesOf(dir).length === 0, 60_000), list(dir)).toBe(true)
       const again = startStub(dir)
