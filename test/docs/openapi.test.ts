@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { Validator } from '@seriousme/openapi-schema-validator'
 import { expect, test } from 'vitest'
 import { documentOf } from '../../scripts/openapi/document.ts'
 import { pageOf } from '../../scripts/openapi/page.ts'
+import { root } from '../harness/processes.ts'
 
-const read = (name: string) => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8')
+const read = (name: string) => readFileSync(join(root, 'docs', name), 'utf8')
 
 test('docs/openapi.json is OpenAPI 3.1, and current', async () => {
   const text = read('openapi.json')

@@ -1,6 +1,7 @@
 /** `quorate deploy`, `init --service` and `doctor`, with a fake wrangler and an in-process cluster. */
 import '../../../../test/harness/digest.ts'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import type { RequestListener } from 'node:http'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
@@ -8,8 +9,13 @@ import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { COMPILE_CACHE } from '../../../../test/harness/processes.ts'
 import { AWAY, Deployment } from '../../../../test/worker/deployment.ts'
-import { quorate as run, serve } from '../run.ts'
 import type { Account, Binding } from './fake-wrangler.ts'
+
+// Not a static import: this file is checked with the Workers types, and the CLI cannot be.
+const { quorate: run, serve } = await vi.importActual<{
+  quorate: (args: readonly string[]) => Promise<{ out: string; err: string; code: number }>
+  serve: (listener: RequestListener) => Promise<string>
+}>('../run.ts')
 
 // `deploy` sleeps before it retries an address that is not known yet.
 vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }))
