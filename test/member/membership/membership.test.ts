@@ -6,10 +6,9 @@ import type { ClusterMember } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
 import { accepted, outcome } from '../../harness/refused.ts'
 import { memberAdd, memberUpdate } from '../../harness/requests.ts'
+import { rounds, SEED, seeds } from '../../harness/seed.ts'
 import { course } from './course.ts'
-
-const SEEDS = Number(process.env.MEMBERSHIP_SEEDS ?? 100)
-const FROM = Number(process.env.MEMBERSHIP_FROM ?? 1)
+import { describeCrashPoints } from './crash-points.ts'
 
 const machine = {
   name: 'one',
@@ -220,7 +219,7 @@ describe('removing', () => {
 })
 
 describe('five from three, and back to one', () => {
-  it.each([1n, 2n, 3n])('with everybody asleep in between, seed %s', (seed) => {
+  it.each(seeds(2, 10))('with everybody asleep in between, seed %s', (seed) => {
     const c = new Cluster({ seed })
     const at = (): ClusterMember => c.members.find((m) => m.inspection?.blank === false) ?? c.m1
     let keys = 0
@@ -255,46 +254,11 @@ describe('five from three, and back to one', () => {
   })
 })
 
-describe('the leader crashes', () => {
-  const steps = Array.from({ length: 30 }, (_, i) => i * 12)
-  it.each(steps)('%s ms after an addition, a promotion and a removal were asked for', (ms) => {
-    const c = new Cluster({ seed: ms + 1 })
-    c.m1.put('a')
-    const crashSoon = (): void => {
-      c.loop.after(ms, () => {
-        c.leading?.kill(4000)
-      })
-    }
-    crashSoon()
-    const id = c.add('m4', { learner: true })
-    c.run(8000)
-    const at = c.members.find((m) => m.up && m.name !== 'm4') ?? c.m1
-    expect(at.list().filter((m) => m.id === id)).toEqual([{ id, name: 'm4', learner: true }])
-    crashSoon()
-    // A second try of a promotion that was made says so, as the first would have.
-    // A leader that has only just begun does not know yet how far the learner is.
-    const promoted = outcome(() => c.promote(id))
-    if (promoted.includes('in sync')) {
-      c.run(3000)
-      c.promote(id)
-    } else expect(promoted).toBe('ok')
-    c.run(8000)
-    const gone = c.m1.idOf('m2')
-    crashSoon()
-    c.remove(gone, [c.m1, c.m3, c.m4])
-    c.run(8000)
-    c.m4.put('b')
-    const names = c.m4.list().map((m) => m.name)
-    expect(names.sort()).toEqual(['m1', 'm3', 'm4'])
-    expect(c.m4.has('a')).toBe(true)
-  })
-})
-
 describe('a newcomer loses its data', () => {
   it.each([0, 15, 30, 45, 60, 75, 90, 120, 150])(
     '%s ms after it was added: it is introduced anew, or never votes',
     (ms) => {
-      const c = new Cluster({ seed: ms + 7 })
+      const c = new Cluster({ seed: SEED + ms + 6 })
       c.m1.put('a')
       const id = c.add('m4')
       c.run(ms)
@@ -351,70 +315,10 @@ describe('a founder that was away when the cluster was made', () => {
   })
 })
 
-describe('one becomes two and one again, and a member dies', () => {
-  // Each step of the course there, whoever takes it: a crash after it loses what is not durable
-  // yet.
-  it.each([
-    ['the first', 'm1', 'm2'],
-    ['the first', 'm1', 'm1'],
-    ['the second', 'm2', 'm2'],
-    ['the second', 'm2', 'm1'],
-  ])(
-    '%s, at any moment: all that was acknowledged is kept, and it goes on (%s dies, %s is removed)',
-    (_, dies, removed) => {
-      for (let step = 1, more = true; more; step += dies === 'm1' ? 1 : 2) {
-        const c = new Cluster({ size: 1, seed: step })
-        c.m1.put('a')
-        more = dieAfter(c, step, dies, () =>
-          expect(
-            outcome(() => c.add('m2')),
-            `added, step ${step}`,
-          ).toBe('ok'),
-        )
-        c.run(4000)
-        // Whoever lost its memory sleeps: the next call to anybody brings the newcomer to life.
-        c.m1.list()
-        c.run(4000)
-        expect(
-          outcome(() => c.m2.put('b')),
-          `written, step ${step}`,
-        ).toBe('ok')
-        const id = c.m1.idOf(removed)
-        const left = removed === 'm1' ? c.m2 : c.m1
-        more =
-          dieAfter(c, step, dies, () =>
-            expect(
-              outcome(() => c.remove(id)),
-              `removed, step ${step}`,
-            ).toBe('ok'),
-          ) || more
-        c.run(8000)
-        expect(
-          outcome(() => left.put('c')),
-          `written alone, step ${step}`,
-        ).toBe('ok')
-        for (const key of ['a', 'b']) expect(left.has(key), `${key}, step ${step}`).toBe(true)
-        expect(left.list()).toHaveLength(1)
-      }
-    },
-  )
-})
-
-/** Has `name` die for four seconds after so many events of anybody; false: it was over before. */
-function dieAfter(c: Cluster, events: number, name: string, course: () => void): boolean {
-  let left = events
-  c.afterEvent = () => {
-    if (--left === 0) c.loop.after(0, () => c.members.findLast((m) => m.name === name)?.kill(4000))
-  }
-  course()
-  c.run(3000)
-  c.afterEvent = () => {}
-  return left <= 0
-}
+describeCrashPoints(rounds(6, 1))
 
 describe('everything at once', () => {
-  const seeds = Array.from({ length: SEEDS }, (_, i) => BigInt(FROM + i))
-  it.each(seeds)(
+  it.each(seeds(8, 100).map(BigInt))(
     'one leader a term, nothing acknowledged is lost, the same members everywhere, seed %s',
     (seed) => {
       course(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)

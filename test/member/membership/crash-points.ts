@@ -1,0 +1,118 @@
+/** Tests that crash a member at successive points of a membership change. */
+import { describe, expect, it } from 'vitest'
+import { Cluster } from '../../harness/cluster.ts'
+import { outcome } from '../../harness/refused.ts'
+import { SEED } from '../../harness/seed.ts'
+
+/**
+ * Defines the tests for every `stride`-th crash point. The unit tests take a sample, and
+ * test/integration/large/membership.test.ts takes them all.
+ */
+export function describeCrashPoints(stride: number): void {
+  describeLeaderCrash(stride, SEED % stride)
+  describeGrowAndShrink(stride, SEED % stride)
+}
+
+function describeLeaderCrash(stride: number, offset: number): void {
+  describe('the leader crashes', () => {
+    const steps = Array.from({ length: 30 }, (_, i) => i * 12).filter(
+      (_, i) => i % stride === offset,
+    )
+    it.each(steps)('%s ms after an addition, a promotion and a removal were asked for', (ms) => {
+      const c = new Cluster({ seed: SEED + ms })
+      c.m1.put('a')
+      const crashSoon = (): void => {
+        c.loop.after(ms, () => {
+          c.leading?.kill(4000)
+        })
+      }
+      crashSoon()
+      const id = c.add('m4', { learner: true })
+      c.run(8000)
+      const at = c.members.find((m) => m.up && m.name !== 'm4') ?? c.m1
+      expect(at.list().filter((m) => m.id === id)).toEqual([{ id, name: 'm4', learner: true }])
+      crashSoon()
+      // A second try of a promotion that was made says so, as the first would have.
+      // A leader that has only just begun does not know yet how far the learner is.
+      const promoted = outcome(() => c.promote(id))
+      if (promoted.includes('in sync')) {
+        c.run(3000)
+        c.promote(id)
+      } else expect(promoted).toBe('ok')
+      c.run(8000)
+      const gone = c.m1.idOf('m2')
+      crashSoon()
+      c.remove(gone, [c.m1, c.m3, c.m4])
+      c.run(8000)
+      c.m4.put('b')
+      const names = c.m4.list().map((m) => m.name)
+      expect(names.sort()).toEqual(['m1', 'm3', 'm4'])
+      expect(c.m4.has('a')).toBe(true)
+    })
+  })
+}
+
+function describeGrowAndShrink(stride: number, offset: number): void {
+  describe('one becomes two and one again, and a member dies', () => {
+    // Each step of the course there, whoever takes it: a crash after it loses what is not durable
+    // yet.
+    it.each([
+      ['the first', 'm1', 'm2'],
+      ['the first', 'm1', 'm1'],
+      ['the second', 'm2', 'm2'],
+      ['the second', 'm2', 'm1'],
+    ])(
+      '%s, at any moment: all that was acknowledged is kept, and it goes on (%s dies, %s is removed)',
+      (_, dies, removed) => {
+        const gap = dies === 'm1' ? 1 : 2
+        for (let step = 1 + offset * gap, more = true; more; step += stride * gap) {
+          const c = new Cluster({ size: 1, seed: SEED + step - 1 })
+          c.m1.put('a')
+          more = dieAfter(c, step, dies, () =>
+            expect(
+              outcome(() => c.add('m2')),
+              `added, step ${step}`,
+            ).toBe('ok'),
+          )
+          c.run(4000)
+          // Whoever lost its memory sleeps: the next call to anybody brings the newcomer to life.
+          c.m1.list()
+          c.run(4000)
+          expect(
+            outcome(() => c.m2.put('b')),
+            `written, step ${step}`,
+          ).toBe('ok')
+          const id = c.m1.idOf(removed)
+          const left = removed === 'm1' ? c.m2 : c.m1
+          more =
+            dieAfter(c, step, dies, () =>
+              expect(
+                outcome(() => c.remove(id)),
+                `removed, step ${step}`,
+              ).toBe('ok'),
+            ) || more
+          c.run(8000)
+          expect(
+            outcome(() => left.put('c')),
+            `written alone, step ${step}`,
+          ).toBe('ok')
+          for (const key of ['a', 'b']) expect(left.has(key), `${key}, step ${step}`).toBe(true)
+          expect(left.list()).toHaveLength(1)
+          c.dispose()
+        }
+      },
+    )
+  })
+}
+
+/** Has `name` die for four seconds after so many events of anybody; false: it was over before. */
+function dieAfter(c: Cluster, events: number, name: string, course: () => void): boolean {
+  let left = events
+  c.afterEvent = () => {
+    if (--left === 0) c.loop.after(0, () => c.members.findLast((m) => m.name === name)?.kill(4000))
+  }
+  course()
+  c.run(3000)
+  c.afterEvent = () => {}
+  return left <= 0
+}
