@@ -4,9 +4,10 @@
  * memory lost at any moment, snapshots that take history's place.
  */
 
-import { describe, expect, it, vi } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import type { RequestOp, WriteRequest } from '../../../src/mvcc/types.ts'
 import fc from '../../harness/fast-check.ts'
+import { rounds } from '../../harness/seed.ts'
 import { del, put, txn } from '../../mvcc/requests.ts'
 import { type Asked, type Log, lastWhole, Watched } from './watched.ts'
 
@@ -29,7 +30,6 @@ vi.mock('../../../src/mvcc/limits.ts', async (original: () => Promise<object>) =
   HISTORY_ROW_BYTES: 100,
 }))
 
-const RUNS = Number(process.env.PROPERTY_RUNS ?? 60)
 const KEYS = ['a', 'a\0', 'aa', 'b', 'c', 'ÿ', '\0']
 
 const key = fc.constantFrom(...KEYS)
@@ -167,65 +167,52 @@ function play(steps: readonly Step[]): Watched {
   return world
 }
 
-function holds(check: (log: Log, world: Watched) => void): void {
-  fc.assert(
-    fc.property(course, (steps) => {
-      const world = play(steps)
-      for (const log of world.logs) check(log, world)
-    }),
-    { numRuns: RUNS },
-  )
-}
-
 const eventsOf = (log: Log) => log.responses.flatMap((r) => r.events)
 
-describe('watches are', () => {
-  it('ordered: events come in the order of their revisions', () => {
-    holds((log) => {
-      const revisions = eventsOf(log).map((e) => e.revision)
-      expect(revisions).toEqual([...revisions].sort((a, b) => a - b))
-      for (const r of log.responses)
-        expect(r.header).toBeGreaterThanOrEqual(r.events.at(-1)?.revision ?? 0)
-    })
-  })
+/** Each must hold for every watch of every history. */
+const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
+  'ordered: events come in the order of their revisions': (log) => {
+    const revisions = eventsOf(log).map((e) => e.revision)
+    expect(revisions).toEqual([...revisions].sort((a, b) => a - b))
+    for (const r of log.responses)
+      expect(r.header).toBeGreaterThanOrEqual(r.events.at(-1)?.revision ?? 0)
+  },
 
-  it('unique: no event comes twice', () => {
-    holds((log) => {
-      const seen = eventsOf(log).map((e) => e.json)
-      expect(new Set(seen).size).toBe(seen.length)
-    })
-  })
+  'unique: no event comes twice': (log) => {
+    const seen = eventsOf(log).map((e) => e.json)
+    expect(new Set(seen).size).toBe(seen.length)
+  },
 
-  it('reliable: whoever watches to the end has heard every event, and whoever left before heard all up to there', () => {
-    holds((log, world) => {
+  'reliable: whoever watches to the end has heard every event, and whoever left before heard all up to there':
+    (log, world) => {
       const all = world.expected(log.asked, log.from, world.truth.store.revision)
       const heard = eventsOf(log)
       expect(heard.map((e) => e.json)).toEqual(all.slice(0, heard.length).map((e) => e.json))
       if (!log.left && log.compacted === null) expect(heard.length).toBe(all.length)
-    })
-  })
+    },
 
-  it('atomic: all events of a revision come in one response, or in fragments that follow each other', () => {
-    holds((log, world) => {
-      let last = 0
-      let within = false
-      for (const r of log.responses) {
-        const first = r.events[0]?.revision
-        if (first === undefined) continue
-        if (within) expect(first).toBeGreaterThanOrEqual(last)
-        else expect(first).toBeGreaterThan(last)
-        last = r.events.at(-1)?.revision ?? last
-        within = r.fragment
-        expect(log.asked.fragment || !r.fragment).toBe(true)
-        if (r.fragment) continue
-        const heard = eventsOf(log).filter((e) => e.revision === last)
-        expect(heard.length).toBe(world.expected(log.asked, last, last).length)
-      }
-    })
-  })
+  'atomic: all events of a revision come in one response, or in fragments that follow each other': (
+    log,
+    world,
+  ) => {
+    let last = 0
+    let within = false
+    for (const r of log.responses) {
+      const first = r.events[0]?.revision
+      if (first === undefined) continue
+      if (within) expect(first).toBeGreaterThanOrEqual(last)
+      else expect(first).toBeGreaterThan(last)
+      last = r.events.at(-1)?.revision ?? last
+      within = r.fragment
+      expect(log.asked.fragment || !r.fragment).toBe(true)
+      if (r.fragment) continue
+      const heard = eventsOf(log).filter((e) => e.revision === last)
+      expect(heard.length).toBe(world.expected(log.asked, last, last).length)
+    }
+  },
 
-  it('resumable: a watch that goes on after the last revision it heard has missed nothing and hears nothing again', () => {
-    holds((log, world) => {
+  'resumable: a watch that goes on after the last revision it heard has missed nothing and hears nothing again':
+    (log, world) => {
       if (log.before === null) return
       const chain: Log[] = []
       for (let l: Log | null = log; l !== null; l = l.before) chain.unshift(l)
@@ -238,11 +225,10 @@ describe('watches are', () => {
       const all = world.expected(log.asked, first.from, world.truth.store.revision)
       expect(heard.map((e) => e.json)).toEqual(all.slice(0, heard.length).map((e) => e.json))
       if (!log.left && log.compacted === null) expect(heard.length).toBe(all.length)
-    })
-  })
+    },
 
-  it('bookmarkable: what comes after a progress notification is newer than it, and nothing older is missing', () => {
-    holds((log, world) => {
+  'bookmarkable: what comes after a progress notification is newer than it, and nothing older is missing':
+    (log, world) => {
       let heard = 0
       let bookmark = 0
       for (const r of log.responses) {
@@ -255,33 +241,45 @@ describe('watches are', () => {
         bookmark = r.header
         expect(heard).toBe(world.expected(log.asked, log.from, bookmark).length)
       }
-    })
-  })
-})
+    },
 
-describe('a watch', () => {
-  it('is cancelled for a compaction only if it asked for less, or was behind', () => {
-    holds((log, world) => {
-      if (log.compacted === null) return
-      const tooLate = log.asked.start > 0 && log.asked.start < log.compactedBefore
-      expect(tooLate || world.overtook.has(log.compacted)).toBe(true)
-    })
-  })
+  'a watch is cancelled for a compaction only if it asked for less, or was behind': (
+    log,
+    world,
+  ) => {
+    if (log.compacted === null) return
+    const tooLate = log.asked.start > 0 && log.asked.start < log.compactedBefore
+    expect(tooLate || world.overtook.has(log.compacted)).toBe(true)
+  },
 
-  it('hears what each key was before if it asks, unless that is compacted', () => {
-    holds((log, world) => {
-      const { compactRevision, revision } = world.main.store
-      const all: readonly (Asked | { previous: string | null })[] = world.expected(
-        log.asked,
-        log.from,
-        revision,
-      )
-      eventsOf(log).forEach((e, i) => {
-        const { previous } = all[i] as { previous: string | null }
-        if (!log.asked.prevKv) expect(e.previous).toBeNull()
-        else if (e.previous !== null || e.revision > compactRevision)
-          expect(e.previous).toBe(previous)
-      })
+  'a watch hears what each key was before if it asks, unless that is compacted': (log, world) => {
+    const { compactRevision, revision } = world.main.store
+    const all: readonly (Asked | { previous: string | null })[] = world.expected(
+      log.asked,
+      log.from,
+      revision,
+    )
+    eventsOf(log).forEach((e, i) => {
+      const { previous } = all[i] as { previous: string | null }
+      if (!log.asked.prevKv) expect(e.previous).toBeNull()
+      else if (e.previous !== null || e.revision > compactRevision)
+        expect(e.previous).toBe(previous)
     })
-  })
+  },
+}
+
+it('watches keep all guarantees in random histories', () => {
+  fc.assert(
+    fc.property(course, (steps) => {
+      const world = play(steps)
+      for (const [guarantee, check] of Object.entries(GUARANTEES)) {
+        try {
+          for (const log of world.logs) check(log, world)
+        } catch (cause) {
+          throw new Error(`violated: ${guarantee}`, { cause })
+        }
+      }
+    }),
+    { numRuns: rounds(30, 480) },
+  )
 })

@@ -8,6 +8,7 @@ import { Watches } from '../../../src/member/watch/streams.ts'
 import type { Batch } from '../../../src/mvcc/index.ts'
 import type { Event, WriteRequest } from '../../../src/mvcc/types.ts'
 import { clusterId, logIndex, memberId, type Revision, revision, term } from '../../../src/types.ts'
+import { b64, latin1Bytes } from '../../harness/encoding.ts'
 import { FakeSocket, FakeSockets } from '../../harness/sockets.ts'
 import { NOW, Replica } from '../../mvcc/replica.ts'
 import { compaction } from '../../mvcc/requests.ts'
@@ -112,8 +113,6 @@ export class Client {
     }
   }
 }
-
-const b64 = (text: string): string => Buffer.from(text, 'latin1').toString('base64')
 
 export class Watched {
   readonly sockets = new FakeSockets()
@@ -282,8 +281,8 @@ export class Watched {
     const filters = [...(asked.noPut ? ['NOPUT'] : []), ...(asked.noDelete ? ['NODELETE'] : [])]
     const { prevKv: prev_kv, fragment } = asked
     const where = {
-      key: b64(asked.key),
-      range_end: b64(asked.rangeEnd),
+      key: b64(latin1Bytes(asked.key)),
+      range_end: b64(latin1Bytes(asked.rangeEnd)),
       start_revision: String(asked.start),
     }
     this.say(client, { create_request: { ...where, filters, prev_kv, fragment } })
