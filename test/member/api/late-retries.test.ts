@@ -8,13 +8,24 @@ import { NodeSql } from '../../harness/node-sql.ts'
 import { sampleOf } from '../../harness/prometheus.ts'
 import { memberUpdate, put } from '../../harness/requests.ts'
 
+// A tenth of the real sizes, so that fewer writes fill the window and the log.
+vi.mock('../../../src/limits.ts', async (original) => {
+  const real = await original<typeof import('../../../src/limits.ts')>()
+  return {
+    ...real,
+    REQUEST_WINDOW_ENTRIES: real.REQUEST_WINDOW_ENTRIES / 10,
+    LOG_TAIL_BYTES: Math.floor(real.LOG_TAIL_BYTES / 10),
+    LOG_ROW_BYTES: Math.floor(real.LOG_ROW_BYTES / 10),
+  }
+})
+
 const EPOCH = 1_800_000_000_000
 
 /** More writes than the request window holds. With long values, the log does not keep them all. */
 function fillWindow(cluster: Cluster, value = ''): void {
   const { leader } = cluster
-  for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 100; i += 500) {
-    const asked = Array.from({ length: 500 }, () => leader.begin(put('b', value)))
+  for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 50; i += 50) {
+    const asked = Array.from({ length: 50 }, () => leader.begin(put('b', value)))
     cluster.until(() => asked.every((one) => one.answer !== undefined))
   }
 }
@@ -26,22 +37,22 @@ test('the age of a request maps to a commit index, also after a restart or a clo
   const clock = { now: () => now }
   const past = new PastCommits(sql, clock)
   expect(past.before(500)).toBe(0)
-  // 1000 entries every 100 ms.
+  // 100 entries every 100 ms.
   for (let i = 1; i <= 100; i++) {
     now += 100
-    past.sample(logIndex(1000 * i))
+    past.sample(logIndex(100 * i))
   }
   const ages = [0, 99, 100, 500, 900]
-  expect(ages.map((age) => past.before(age))).toEqual([99_000, 99_000, 98_000, 94_000, 90_000])
-  expect(past.before(5000)).toBeLessThan(100_000 - REQUEST_WINDOW_ENTRIES)
+  expect(ages.map((age) => past.before(age))).toEqual([9900, 9900, 9800, 9400, 9000])
+  expect(past.before(5000)).toBeLessThan(10_000 - REQUEST_WINDOW_ENTRIES)
   now += 100
-  expect(new PastCommits(sql, clock).before(500)).toBe(95_000)
+  expect(new PastCommits(sql, clock).before(500)).toBe(9500)
   // A clock that was set back makes no sample look older than it is.
   expect(new PastCommits(sql, { now: () => EPOCH }).before(500)).toBe(0)
-  expect(past.before(500)).toBe(95_000)
+  expect(past.before(500)).toBe(9500)
   // A jump forward counts as one step.
   now += 3_600_000
-  expect(past.before(500 + LEASE_CLOCK_STEP_MS)).toBe(95_000)
+  expect(past.before(500 + LEASE_CLOCK_STEP_MS)).toBe(9500)
 })
 
 test('a second try that comes too late is not done again, and its caller hears that nobody knows', () => {
@@ -101,6 +112,9 @@ test.each(['stays up', 'restarts', 'receives a snapshot'])(
     fillWindow(cluster, history === 'receives a snapshot' ? 'v'.repeat(2000) : '')
     follower.heal()
     cluster.run(10_000)
+    const to = { To: follower.id.toString(16) }
+    const snapshots = sampleOf(leader.metrics(), 'etcd_network_snapshot_send_success', to) ?? 0
+    expect(snapshots > 0).toBe(history === 'receives a snapshot')
     if (history === 'restarts') cluster.evict()
     expect(follower.answerTo(call)?.reason).toBe('tooLate')
     expect(follower.get('a')).toBe('new')

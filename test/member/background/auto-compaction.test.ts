@@ -3,6 +3,8 @@ import { parseRetention, type Retention, RetentionError } from '../../../src/mem
 import { Cluster } from '../../harness/cluster.ts'
 
 const MINUTE = 60_000
+/** Members that stay awake for hours of virtual time tick less often, which saves CPU time. */
+const SLOW_TICKS = { tickMs: 2000 }
 
 describe('the retention', () => {
   it.each<[string | undefined, string | undefined, Retention | null]>([
@@ -47,7 +49,10 @@ describe('compaction by the alarm', () => {
     Math.max(...Array.from({ length: times }, () => cluster.leader.put('k')))
 
   it('by time leaves what is younger than the retention, and ends when all is compacted', () => {
-    cluster = Cluster.sleepless(1, { retention: { mode: 'periodic', ms: 10 * MINUTE } })
+    cluster = Cluster.sleepless(1, {
+      ...SLOW_TICKS,
+      retention: { mode: 'periodic', ms: 10 * MINUTE },
+    })
     const first = put(5)
     cluster.run(5 * MINUTE)
     const second = put(5)
@@ -65,7 +70,10 @@ describe('compaction by the alarm', () => {
   })
 
   it('by time goes on after a sleep of all, by the alarm alone', () => {
-    cluster = Cluster.sleepless(2, { retention: { mode: 'periodic', ms: 10 * MINUTE } })
+    cluster = Cluster.sleepless(2, {
+      ...SLOW_TICKS,
+      retention: { mode: 'periodic', ms: 10 * MINUTE },
+    })
     const newest = put(5)
     cluster.run(2 * MINUTE)
     cluster.evict()
@@ -107,7 +115,7 @@ describe('compaction by the alarm', () => {
   })
 
   it('by revision leaves as many as it should, every five minutes', () => {
-    cluster = Cluster.sleepless(3, { retention: { mode: 'revision', count: 10 } })
+    cluster = Cluster.sleepless(3, { ...SLOW_TICKS, retention: { mode: 'revision', count: 10 } })
     put(5)
     cluster.run(6 * MINUTE)
     expect(compacted()).toBe(-1)
@@ -121,7 +129,7 @@ describe('compaction by the alarm', () => {
   })
 
   it('is off where nobody asks for it', () => {
-    cluster = Cluster.sleepless(4)
+    cluster = Cluster.sleepless(4, SLOW_TICKS)
     put(20)
     cluster.run(120 * MINUTE)
     expect(compacted()).toBe(-1)

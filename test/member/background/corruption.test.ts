@@ -9,7 +9,8 @@ import { refusal } from '../../harness/refused.ts'
 import { manyPuts } from '../../harness/requests.ts'
 import { rot } from '../../harness/versions.ts'
 
-const HOUR = 3_600_000
+const MINUTE = 60_000
+const HOUR = 60 * MINUTE
 const open: Cluster[] = []
 afterEach(() => {
   for (const cluster of open.splice(0)) cluster.dispose()
@@ -137,11 +138,11 @@ describe('silent corruption', () => {
   })
 
   test('of one of two that are left is the whole cluster’s: nobody knows who is right', () => {
-    const cluster = make(AWAKE)
+    const cluster = make({ ...AWAKE, corruptCheckMs: MINUTE })
     cluster.m1.put('a')
     rotOn(cluster, cluster.m2, 'a')
     cluster.m3.cut()
-    cluster.run(HOUR + 60_000)
+    cluster.run(2 * MINUTE)
     expect(alarms(cluster).slice(0, 2)).toEqual([['0:2'], ['0:2']])
   })
 
@@ -160,16 +161,16 @@ describe('silent corruption', () => {
   })
 
   test('is found by whoever leads after the leader is gone', () => {
-    const cluster = make(AWAKE)
+    const cluster = make({ ...AWAKE, corruptCheckMs: MINUTE })
     cluster.m1.put('a')
     rotOn(cluster, cluster.m2, 'a')
     const { id } = cluster.m2
-    cluster.run(HOUR / 2)
+    cluster.run(MINUTE / 2)
     cluster.m1.cut()
-    cluster.run(HOUR)
+    cluster.run(MINUTE)
     cluster.m1.heal()
     cluster.m3.put('b')
-    cluster.run(2 * HOUR)
+    cluster.run(2 * MINUTE)
     expect(alarms(cluster)).toEqual(everywhere(`${id}:2`))
   })
 })

@@ -16,6 +16,7 @@ import {
   memberAdd,
   memberRemove,
 } from '../../harness/requests.ts'
+import { SEED } from '../../harness/seed.ts'
 
 function lose(c: Cluster, ...members: ClusterMember[]): void {
   for (const m of members) m.kill()
@@ -164,7 +165,7 @@ describe('a change of members is in the log that is left', () => {
   it.each(Array.from({ length: 40 }, (_, i) => i + 1))(
     'it is void, wherever the change had got to (event %s)',
     (events) => {
-      const c = new Cluster({ seed: events })
+      const c = new Cluster({ seed: SEED + events - 1 })
       c.m1.put('a')
       const lone = c.follower
       const others = c.allBut(lone)
@@ -202,7 +203,7 @@ describe('a change of members is in the log that is left', () => {
   it.each(Array.from({ length: 20 }, (_, i) => i + 1))(
     'it began anew, or not, where it crashes in the midst (event %s)',
     (events) => {
-      const c = new Cluster({ seed: events })
+      const c = new Cluster({ seed: SEED + events - 1 })
       c.m1.put('a')
       c.run(500)
       lose(c, c.m1, c.m3)

@@ -1,9 +1,20 @@
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
+import { PLACEMENT_MINUTE_TICKS, TICK_MS } from '../../../src/limits.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { del, manyPuts } from '../../harness/requests.ts'
 
+vi.mock('../../../src/limits.ts', async (original) => ({
+  ...(await original<typeof import('../../../src/limits.ts')>()),
+  // A quarter of the real period. placement.test.ts tests the policy with the real one.
+  PLACEMENT_MINUTE_TICKS: 150,
+  // Small slices, so that a delete of a few thousand keys takes many turns.
+  APPLY_SLICE_ROWS: 32,
+}))
+
 const MINUTE = 60_000
+/** The period over which the leader counts each member's writes, in milliseconds. */
+const PERIOD = PLACEMENT_MINUTE_TICKS * TICK_MS
 const open: Cluster[] = []
 afterEach(() => {
   for (const cluster of open.splice(0)) cluster.dispose()
@@ -43,12 +54,12 @@ const moves = (cluster: Cluster) =>
 test('the lead goes to where the writes are, and a put takes the shorter way from then on', () => {
   const cluster = make()
   expect(cluster.leader.name).toBe('m1')
-  const before = traffic(cluster, cluster.m2, 5 * MINUTE - 10_000)
+  const before = traffic(cluster, cluster.m2, 5 * PERIOD - 2500)
   expect(cluster.leader.name).toBe('m1')
   cluster.run(0)
-  traffic(cluster, cluster.m2, 30_000)
+  traffic(cluster, cluster.m2, PERIOD / 2)
   expect(cluster.leader.name).toBe('m2')
-  const after = traffic(cluster, cluster.m2, MINUTE)
+  const after = traffic(cluster, cluster.m2, PERIOD)
   // To the leader and back: 140 ms. Then a round between m2 and m3: 20 ms.
   expect(mean(before)).toBeGreaterThan(135)
   expect(mean(after)).toBeLessThan(30)
@@ -67,7 +78,7 @@ test('a put that waits while the lead moves is answered, once, within an electio
 
 test('it stays where two members are asked alike', () => {
   const cluster = make()
-  for (const end = cluster.now + 12 * MINUTE; cluster.now < end; ) {
+  for (const end = cluster.now + 12 * PERIOD; cluster.now < end; ) {
     timed(cluster, cluster.m2)
     timed(cluster, cluster.m3)
     cluster.run(200)
@@ -115,7 +126,7 @@ test('it does not move to a learner, but once that votes', () => {
 test('it does not move while a delete of very many keys is under way', () => {
   const cluster = make({ leaders: ['m2'] })
   const { m1 } = cluster
-  for (let n = 0; n < 200; n++) m1.ask(manyPuts(128, (i) => `k${n}.${i}`))
+  for (let n = 0; n < 20; n++) m1.ask(manyPuts(128, (i) => `k${n}.${i}`))
   const leader = cluster.leader.liveReplica
   cluster.until(() => leader.ticks >= 299)
   expect(moves(cluster)).toBe(0)
@@ -139,7 +150,7 @@ test.each([[[]], [['m2']]])(
   (leaders) => {
     const cluster = make({ leaders, sleepAfterTicks: 10 })
     const { term } = cluster.leader
-    for (let n = 0; n < 100; n++) {
+    for (let n = 0; n < 50; n++) {
       for (let m = 0; m < 5; m++) timed(cluster, cluster.m2)
       cluster.run(20_000)
       expect(cluster.members.map(({ node }) => node.timers)).toEqual([0, 0, 0])

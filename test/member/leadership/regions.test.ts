@@ -1,11 +1,12 @@
 import { test } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
+import { seeds } from '../../harness/seed.ts'
 
 /** Milliseconds there and back from São Paulo to the other eight regions. */
 const ROUND_TRIPS = [170, 120, 190, 210, 300, 300, 330, 280]
 
 test('nine around the world fall asleep after each write, whichever answered late before', () => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (const seed of seeds(5, 50)) {
     const cluster = new Cluster({ size: 9, seed, latencyMs: 100 })
     const { net, leader } = cluster
     const others = cluster.allBut(leader).map(({ object }) => ({ object, at: net.prng.float() }))

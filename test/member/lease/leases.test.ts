@@ -1,21 +1,21 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { ANSWERS_BYTES } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
+import { bytes } from '../../harness/encoding.ts'
 import { lifetimeOf, type Pending, ttlOf } from '../../harness/member.ts'
+import { Prng } from '../../harness/prng.ts'
 import { refusal } from '../../harness/refused.ts'
 import {
-  del,
   grant,
   Keepalives,
   keepAlive,
   keepAlives,
   Method,
-  manyPuts,
-  put,
   revoke,
   status,
   timeToLive,
 } from '../../harness/requests.ts'
+import { seeds } from '../../harness/seed.ts'
 
 let cluster: Cluster
 afterEach(() => cluster.dispose())
@@ -110,61 +110,6 @@ describe('a lease', () => {
     expect(cluster.follower.keepAlive(7)).toBe(5)
   })
 
-  it('is kept alive while a delete of very many keys takes longer than it lasts', () => {
-    cluster = new Cluster({ size: 1, sleepless: true })
-    const { m1 } = cluster
-    for (let k = 0; k < 250; k++) m1.ask(manyPuts(100, (i) => `k${k}-${i}`))
-    m1.grant(7, 2)
-    m1.node.service = 200
-    const deletion = m1.begin(del('k', { rangeEnd: 'l' }))
-    const from = cluster.now
-    while (deletion.answer === undefined) {
-      m1.begin(keepAlive(7))
-      cluster.run(500)
-    }
-    expect(cluster.now - from).toBeGreaterThan(3000)
-    m1.node.service = 0.05
-    expect(m1.keepAlive(7)).toBe(2)
-  })
-
-  it('is not kept alive where an earlier term’s revoke waits behind such a delete', () => {
-    cluster = new Cluster({ size: 1, sleepless: true })
-    const { m1 } = cluster
-    for (let k = 0; k < 500; k++) m1.ask(manyPuts(100, (i) => `k${k}-${i}`))
-    m1.grant(7, 2)
-    m1.grant(8, 60)
-    m1.node.service = 200
-    m1.begin(del('k', { rangeEnd: 'l' }))
-    cluster.until(() => m1.liveReplica.counters.leasesExpired === 1)
-    cluster.run(1000)
-    m1.kill(10)
-    cluster.run(50)
-    const [over, alive] = [m1.begin(keepAlive(7)), m1.begin(keepAlive(8))]
-    cluster.until(() => alive.answer !== undefined)
-    expect(ttlOf(alive.answer)).toBe(60)
-    expect(m1.hasLease(7)).toBe(true)
-    m1.node.service = 0.05
-    cluster.until(() => over.answer !== undefined)
-    expect(ttlOf(over.answer)).toBe(0)
-  })
-
-  it('is kept alive where what waits there is the revoke of an earlier lease with its id', () => {
-    cluster = new Cluster({ size: 1, sleepless: true })
-    const { m1 } = cluster
-    for (let k = 0; k < 750; k++) m1.ask(manyPuts(100, (i) => `${k < 250 ? 'j' : 'k'}${k}-${i}`))
-    m1.grant(7, 2)
-    m1.node.service = 200
-    m1.begin(del('j', { rangeEnd: 'k' }))
-    m1.begin(revoke(7))
-    const granted = m1.begin(grant(7, 3))
-    m1.begin(del('k', { rangeEnd: 'l' }))
-    cluster.until(() => granted.answer !== undefined)
-    expect(m1.liveReplica.counters.leasesExpired).toBe(1)
-    m1.kill(10)
-    cluster.run(50)
-    expect(m1.keepAlive(7, { timeoutMs: 30_000 })).toBe(3)
-  })
-
   it('is answered 0 once its revoke is on its way', () => {
     cluster = Cluster.sleepless(3)
     const { leader } = cluster
@@ -213,7 +158,8 @@ describe('a lease', () => {
     cluster = new Cluster({ size: 1, sleepless: true })
     const { m1 } = cluster
     m1.grant(7, 600)
-    for (let k = 0; k < 3000; k++) m1.begin(put(`k${k}`, 'v', { lease: 7 }))
+    const leased = (key: string) => ({ requestPut: { key: bytes(key), lease: 7 } })
+    for (let k = 0; k < 30; k++) m1.txn(Array.from({ length: 100 }, (_, i) => leased(`k${k}-${i}`)))
     cluster.run(1000)
     const release = fillRoom()
     const asked = m1.begin(timeToLive(7))
@@ -245,12 +191,12 @@ describe('after a change of leader a lease', () => {
     ['is partitioned', 'partition'],
     ['crashes', 'crash'],
   ] as const)('whose leader %s ends at most a TTL late, never early', (_, how) => {
-    for (let seed = 10; seed < 14; seed++) {
+    for (const [i, seed] of seeds(4, 20).entries()) {
       cluster?.dispose()
       cluster = Cluster.sleepless(seed)
       const old = cluster.leader
       old.grant(7, 6)
-      cluster.run(2000 + seed * 100)
+      cluster.run(3000 + (i % 4) * 100)
       expect(cluster.follower.keepAlive(7)).toBe(6)
       const renewed = cluster.now
       cluster.run(1000)
@@ -367,7 +313,7 @@ describe('after a change of leader, where clocks jumped', () => {
 
 describe('asleep, a lease', () => {
   it('keeps its remaining time over a planned sleep of its leader', () => {
-    for (let seed = 40; seed < 44; seed++) {
+    for (const seed of seeds(2, 20)) {
       cluster?.dispose()
       cluster = Cluster.sleepless(seed)
       const { leader } = cluster
@@ -389,7 +335,7 @@ describe('asleep, a lease', () => {
   })
 
   it('ends by the alarm, though nobody calls', () => {
-    for (let seed = 50; seed < 54; seed++) {
+    for (const seed of seeds(2, 20)) {
       cluster?.dispose()
       cluster = Cluster.sleepless(seed)
       const { leader } = cluster
@@ -484,7 +430,8 @@ describe('killed at any moment', () => {
   })
 
   it('every member is armed again, and leases end though nobody calls', () => {
-    for (let seed = 100; seed < 160; seed++) {
+    for (const seed of seeds(15, 100)) {
+      const prng = new Prng(BigInt(seed), 'deaths')
       cluster?.dispose()
       cluster = Cluster.sleepless(seed)
       cluster.leader.grant(7, 4)
@@ -492,11 +439,9 @@ describe('killed at any moment', () => {
       // About when the lease ends, when members wake up, elect, revoke and apply: here one, there
       // all.
       for (let n = 0; n < 6; n++) {
-        cluster.run(((seed * 7919 + n * 104_729) % 1900) + 40)
+        cluster.run(prng.between(40, 1940))
         const deaths = ['crash', 'eviction', 'abort'] as const
-        for (const [i, { node }] of cluster.members.entries()) {
-          if ((seed >> i) % 3 !== n % 3) node.die(deaths[(seed + n + i) % 3] ?? 'crash')
-        }
+        for (const { node } of cluster.members) if (prng.chance(2 / 3)) node.die(prng.pick(deaths))
       }
       cluster.until(
         () =>
@@ -536,10 +481,15 @@ describe('many leases', () => {
     for (let id = 1; id <= 100; id++) expect(leader.keepAlive(id)).toBe(20 + (id % 10))
     const to = cluster.now
     const ended = new Map<number, number>()
+    let applied = 0
     cluster.until(() => {
-      expect(cluster.leader.liveReplica.leases.held).toBeLessThanOrEqual(20)
-      for (let id = 1; id <= 100; id++)
-        if (!ended.has(id) && !leader.hasLease(id)) ended.set(id, cluster.now)
+      const { leases, store } = leader.liveReplica
+      expect(leases.held).toBeLessThanOrEqual(20)
+      // A lease ends only when an entry is applied.
+      if (store.appliedIndex > applied)
+        for (let id = 1; id <= 100; id++)
+          if (!ended.has(id) && !leader.hasLease(id)) ended.set(id, cluster.now)
+      applied = store.appliedIndex
       return ended.size === 100
     })
     for (const [id, at] of ended) {

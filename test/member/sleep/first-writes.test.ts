@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
+import { seeds } from '../../harness/seed.ts'
 
 const RTT = 200
-const SEEDS = [1, 2, 3, 4, 5, 6]
+const SEEDS = seeds(6, 30)
 
 /** All have slept and lost their memory. */
 function forgetful(size: number, seed: number): Cluster {
