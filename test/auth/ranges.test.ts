@@ -3,8 +3,9 @@ import { contains, isValidPermissionRange, mergePermissions } from '../../src/au
 import { type Permission, PermissionType } from '../../src/auth/types.ts'
 import { compareBytes } from '../../src/base/bytes.ts'
 import fc from '../harness/fast-check.ts'
+import { rounds } from '../harness/seed.ts'
 
-const RUNS = Number(process.env.PROPERTY_RUNS ?? 3000)
+const RUNS = rounds(3000, 30_000)
 
 /**
  * Every key of up to four of these bytes: bounds have up to two, so no gap between any of them is

@@ -20,10 +20,11 @@ import {
 import { bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
 import { NodeSql } from '../harness/node-sql.ts'
+import { rounds } from '../harness/seed.ts'
 import { finish, NOW, outcomeOf, Replica, requestIdOf } from '../mvcc/replica.ts'
 import { grant, put } from '../mvcc/requests.ts'
 
-const RUNS = Number(process.env.PROPERTY_RUNS ?? 60)
+const RUNS = rounds(60, 600)
 const TTL = 300_000
 
 const add = (name: string): AuthOp => ({

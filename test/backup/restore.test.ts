@@ -18,11 +18,11 @@ import {
 } from '../../src/limits.ts'
 import { ReverseWriter } from '../../src/proto/wire.ts'
 import { MAX_REVISION, revision } from '../../src/types.ts'
+import { bytes } from '../harness/encoding.ts'
 
 type Pairs = readonly (readonly [Uint8Array, Uint8Array])[]
 type Buckets = Readonly<Record<string, Pairs>>
 
-const text = (said: string): Uint8Array => new TextEncoder().encode(said)
 const NOTHING = new Uint8Array(0)
 const OPTIONS: RestoreOptions = {
   bump: 0,
@@ -59,7 +59,7 @@ function key({
 }: KeyFields): Pairs[number] {
   return [
     revisionBytes(revision(main), sub),
-    message({ 1: text('k'), 2: created, 3: BigInt(main), 4: version, 5: value }),
+    message({ 1: bytes('k'), 2: created, 3: BigInt(main), 4: version, 5: value }),
   ]
 }
 
@@ -94,12 +94,12 @@ async function taken(file: Uint8Array, bump = 0): Promise<Uint8Array[]> {
   return chunks
 }
 
-const damaged = text('\xff\xff\xff\xff')
+const damaged = bytes('\xff\xff\xff\xff')
 const lease = (ttl: number): Buckets => ({
   lease: [[uint64Bytes(1n), message({ 1: 1n, 2: BigInt(ttl) })]],
 })
 const auth = (revision: number): Buckets => ({
-  auth: [[text('authRevision'), uint64Bytes(BigInt(revision))]],
+  auth: [[bytes('authRevision'), uint64Bytes(BigInt(revision))]],
 })
 const last = 2 ** 31 - 1
 
@@ -114,7 +114,7 @@ describe('is taken', () => {
     ['the longest lease', lease(MAX_LEASE_TTL)],
     ['the last change of a revision', { key: [key({ sub: last })] }],
     ['the largest value', { key: [key({ value: new Uint8Array(MAX_REQUEST_BYTES - 1) })] }],
-    ['what of meta nobody asks for', { meta: [[text('x'), new Uint8Array(5_000_000)]] }],
+    ['what of meta nobody asks for', { meta: [[bytes('x'), new Uint8Array(5_000_000)]] }],
   ])('%s', async (_, buckets, bump = 0) => {
     expect((await taken(fileOf(buckets), bump)).length).toBeGreaterThan(0)
   })
@@ -129,16 +129,16 @@ describe('is refused', () => {
     ['the last that is exact', { key: [key({ main: Number.MAX_SAFE_INTEGER })] }],
     [
       'one beyond that',
-      { key: [[concat([uint64Bytes(2n ** 53n), text('_'), uint64Bytes(0n)]), NOTHING]] },
+      { key: [[concat([uint64Bytes(2n ** 53n), bytes('_'), uint64Bytes(0n)]), NOTHING]] },
     ],
     ['one that a bump leads to', {}, MAX_RESTORED_REVISION - 1],
     [
       'compaction there',
-      { meta: [[text('finishedCompactRev'), revisionBytes(revision(MAX_RESTORED_REVISION + 1))]] },
+      { meta: [[bytes('finishedCompactRev'), revisionBytes(revision(MAX_RESTORED_REVISION + 1))]] },
     ],
     [
       'compaction begun there',
-      { meta: [[text('scheduledCompactRev'), revisionBytes(MAX_REVISION)]] },
+      { meta: [[bytes('scheduledCompactRev'), revisionBytes(MAX_REVISION)]] },
     ],
     ['a revision of auth there', auth(MAX_RESTORED_REVISION + 1)],
     ['a key that was made later than it was changed', { key: [key({ created: 3n })] }],
@@ -154,23 +154,25 @@ describe('is refused', () => {
     ],
     [
       'a user larger than any request',
-      { authUsers: [[text('u'), message({ 1: text('u'), 2: new Uint8Array(MAX_REQUEST_BYTES) })]] },
+      {
+        authUsers: [[bytes('u'), message({ 1: bytes('u'), 2: new Uint8Array(MAX_REQUEST_BYTES) })]],
+      },
     ],
     [
       'a role larger than any request',
-      { authRoles: [[text('r'), message({ 1: new Uint8Array(MAX_REQUEST_BYTES) })]] },
+      { authRoles: [[bytes('r'), message({ 1: new Uint8Array(MAX_REQUEST_BYTES) })]] },
     ],
     ['a version that is no message', { key: [[revisionBytes(revision(2)), damaged]] }],
     ['a lease that is no message', { lease: [[uint64Bytes(1n), damaged]] }],
-    ['a user that is no message', { authUsers: [[text('u'), damaged]] }],
+    ['a user that is no message', { authUsers: [[bytes('u'), damaged]] }],
     [
       'a user whose options are none',
-      { authUsers: [[text('u'), message({ 1: text('u'), 4: damaged })]] },
+      { authUsers: [[bytes('u'), message({ 1: bytes('u'), 4: damaged })]] },
     ],
-    ['a role that is no message', { authRoles: [[text('r'), damaged]] }],
+    ['a role that is no message', { authRoles: [[bytes('r'), damaged]] }],
     [
       'a role whose permissions are none',
-      { authRoles: [[text('r'), message({ 1: text('r'), 2: damaged })]] },
+      { authRoles: [[bytes('r'), message({ 1: bytes('r'), 2: damaged })]] },
     ],
     ['an alarm that is no message', { alarm: [[damaged, NOTHING]] }],
     [
@@ -182,10 +184,10 @@ describe('is refused', () => {
         ).sort(([a], [b]) => Buffer.compare(a, b)),
       },
     ],
-    ['a downgrade that is no JSON', { cluster: [[text('downgrade'), text('{"enabled"')]] }],
+    ['a downgrade that is no JSON', { cluster: [[bytes('downgrade'), bytes('{"enabled"')]] }],
     [
       'a downgrade to no version',
-      { cluster: [[text('downgrade'), text('{"target-version":"x","enabled":true}')]] },
+      { cluster: [[bytes('downgrade'), bytes('{"target-version":"x","enabled":true}')]] },
     ],
   ])('%s', async (_, buckets, bump = 0) => {
     await expect(taken(fileOf(buckets), bump)).rejects.toThrow(SnapshotError)
@@ -193,7 +195,7 @@ describe('is refused', () => {
 
   it('a page that is read whole and has no end', async () => {
     await expect(
-      taken(fileOf({ meta: [[text('x'), new Uint8Array(RESTORE_PAGE_BYTES)]] })),
+      taken(fileOf({ meta: [[bytes('x'), new Uint8Array(RESTORE_PAGE_BYTES)]] })),
     ).rejects.toThrow(FormatError)
   })
 
@@ -202,7 +204,7 @@ describe('is refused', () => {
     const twice = fileOf({
       key: [
         [place, content],
-        [concat([place, text('t')]), content],
+        [concat([place, bytes('t')]), content],
       ],
     })
     await expect(taken(twice)).rejects.toThrow(SnapshotError)
@@ -228,7 +230,7 @@ describe('is refused', () => {
 it('the users and roles of a file come in chunks as its keys do', async () => {
   const many = (make: (name: Uint8Array) => Uint8Array): Pairs =>
     Array.from({ length: 3000 }, (_, i) => {
-      const name = text(`n${String(i).padStart(5, '0')}`)
+      const name = bytes(`n${String(i).padStart(5, '0')}`)
       return [name, make(name)]
     })
   const users = many((name) => message({ 1: name, 2: new Uint8Array(1000) }))

@@ -1,17 +1,15 @@
 /** Many keys that one range deletes are read and written a page at a time. */
 
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { DELETED_TOGETHER } from '../../src/mvcc/limits.ts'
 import type { LeaseId } from '../../src/types.ts'
+import { latin1Text } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
+import { rounds } from '../harness/seed.ts'
 import { Replica } from './replica.ts'
 import { del, grant, put, txn } from './requests.ts'
 
-// A loaded machine is slow, not wrong.
-vi.setConfig({ testTimeout: 60_000 })
-
 const LEASE = 7n as LeaseId
-const text = (bytes: Uint8Array) => Buffer.from(bytes).toString('latin1')
 
 /** What the tables say, wherever a row of the history ends. */
 function tables({ sql, store }: Replica) {
@@ -27,7 +25,7 @@ function tables({ sql, store }: Replica) {
 it('leave the same in the tables as when they are deleted one by one', () => {
   fc.assert(
     fc.property(
-      fc.uniqueArray(fc.uint8Array({ minLength: 1, maxLength: 12 }).map(text), {
+      fc.uniqueArray(fc.uint8Array({ minLength: 1, maxLength: 12 }).map(latin1Text), {
         minLength: DELETED_TOGETHER + 20,
         maxLength: DELETED_TOGETHER + 200,
         size: 'max',
@@ -56,6 +54,6 @@ it('leave the same in the tables as when they are deleted one by one', () => {
         expect(tables(atOnce)).toEqual(tables(oneByOne))
       },
     ),
-    { numRuns: 20 },
+    { numRuns: rounds(8, 60) },
   )
 })

@@ -16,6 +16,7 @@ import { openTables } from '../../src/mvcc/tables.ts'
 import { type LeaseId, NO_LEASE, revision } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { NodeSql } from '../harness/node-sql.ts'
+import { rounds } from '../harness/seed.ts'
 
 // More than one number can say of a row's value.
 vi.mock('../../src/mvcc/limits.ts', async (original) => ({
@@ -84,6 +85,6 @@ it('what many rows say is what was written, in either set of tables', () => {
       writeNewest(first, plain)
       expectSame(readWholePage(first, NOTHING, 1000), plain)
     }),
-    { numRuns: 50 },
+    { numRuns: rounds(20, 150) },
   )
 })

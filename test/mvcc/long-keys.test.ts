@@ -3,7 +3,7 @@
  * many long keys, or large values, as it reads short ones.
  */
 import { expect, it, vi } from 'vitest'
-import { SLICE_BYTES } from '../../src/limits.ts'
+import { SLICE_BYTES, SLICE_ROWS } from '../../src/limits.ts'
 import type {
   Job,
   RangeCursor,
@@ -17,10 +17,19 @@ import type { LeaseId } from '../../src/types.ts'
 import { NOW, Replica } from './replica.ts'
 import { bytes, del, grant, put, range, revoke, txn } from './requests.ts'
 
-// A loaded machine is slow, not wrong.
-vi.setConfig({ testTimeout: 60_000 })
+// A sixteenth of the real sizes. Keys and values are sized by SLICE_BYTES, so they shrink too.
+vi.mock('../../src/limits.ts', async (original) => ({
+  ...(await original<typeof import('../../src/limits.ts')>()),
+  SLICE_BYTES: 64 * 1024,
+}))
+vi.mock('../../src/mvcc/limits.ts', async (original) => ({
+  ...(await original<typeof import('../../src/mvcc/limits.ts')>()),
+  UNWRITTEN_BYTES: 64 * 1024,
+}))
 
-const LENGTH = 2 ** 19
+const LENGTH = SLICE_BYTES / 2
+/** The row budget of a read shrinks alike, because a long key counts as many rows. */
+const STEP_ROWS = Math.ceil(SLICE_ROWS / 16)
 const LONG = 40
 /** Bytes that one step reads. */
 const MOST = 10 * SLICE_BYTES
@@ -51,7 +60,7 @@ function filled(): { readonly replica: Replica; readonly read: { now: number; mo
 /** Runs a job as a member does; what it reads counts by steps. */
 function inSteps<T>(replica: Replica, job: Job<T>): T {
   for (;;) {
-    const result = job.step(1000, SLICE_BYTES)
+    const result = job.step(STEP_ROWS, SLICE_BYTES)
     replica.betweenTurns()
     if (result !== null) return result
   }

@@ -122,7 +122,7 @@ describe('a long write', () => {
         replica.compactAll(300)
         expect(versionsOn(replica.sql).length).toBe(model.kept().length)
         expect(finish(store.hashKV(0)).hash).toBe(hashOf(model.hashed(model.revision)))
-      }, 30_000)
+      })
     }
   }
 

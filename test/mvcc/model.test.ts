@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import type { LeaseId, Revision } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
+import { rounds } from '../harness/seed.ts'
 import { versionsOn } from '../harness/versions.ts'
 import { hashOf } from './hash.ts'
 import { Model, plain } from './model.ts'
@@ -18,7 +19,7 @@ vi.mock('../../src/limits.ts', async (original) => ({
   LONG_KEY_BYTES: 2,
   SLICE_BYTES: 50,
 }))
-const RUNS = Number(process.env.PROPERTY_RUNS ?? 150)
+const RUNS = rounds(75, 150)
 
 const steps = fc.array(
   fc.oneof(

@@ -18,6 +18,7 @@ import type {
   WriteRequest,
 } from '../../src/mvcc/types.ts'
 import type { LeaseId, Revision } from '../../src/types.ts'
+import { latin1Text } from '../harness/encoding.ts'
 
 export interface ModelVersion extends KeyValue {
   readonly sub: number
@@ -31,7 +32,6 @@ export interface ModelResult {
   readonly answer: WriteAnswer | null
 }
 
-const text = (bytes: Uint8Array) => Buffer.from(bytes).toString('latin1')
 const compare = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b)
 const EMPTY = new Uint8Array(0)
 
@@ -63,7 +63,8 @@ export class Model {
   liveAt(revision: number, key: Uint8Array, rangeEnd: Uint8Array): ModelVersion[] {
     const newest = new Map<string, ModelVersion>()
     for (const v of this.versions) {
-      if (v.modRevision <= revision && covers(key, rangeEnd, v.key)) newest.set(text(v.key), v)
+      if (v.modRevision <= revision && covers(key, rangeEnd, v.key))
+        newest.set(latin1Text(v.key), v)
     }
     return [...newest.values()].filter((v) => !v.deleted).sort((a, b) => compare(a.key, b.key))
   }
@@ -275,11 +276,12 @@ export class Model {
    * compacted revision, and all after.
    */
   kept(): ModelVersion[] {
-    return this.versions.filter((v, i) => {
+    const newestCompacted = new Map<string, ModelVersion>()
+    for (const v of this.versions)
+      if (v.modRevision <= this.compacted) newestCompacted.set(latin1Text(v.key), v)
+    return this.versions.filter((v) => {
       if (v.modRevision > this.compacted) return true
-      const later = this.versions
-        .slice(i + 1)
-        .some((w) => compare(w.key, v.key) === 0 && w.modRevision <= this.compacted)
+      const later = newestCompacted.get(latin1Text(v.key)) !== v
       return !later && !(v.deleted && v.modRevision < this.compacted)
     })
   }

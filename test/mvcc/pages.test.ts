@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import {
   decodeCursor,
   encodeCursor,
@@ -9,6 +9,7 @@ import {
 } from '../../src/mvcc/index.ts'
 import type { Revision } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
+import { rounds } from '../harness/seed.ts'
 import { finish, NOW, outcomeOf, Replica } from './replica.ts'
 import { anyWrite, bytes, compaction, del, put, range, txn } from './requests.ts'
 
@@ -42,9 +43,6 @@ function readPages(
     between(n)
   }
 }
-
-// A loaded machine is slow, not wrong.
-vi.setConfig({ testTimeout: 60_000 })
 
 describe('an answer in pages', () => {
   it('is the answer at the revision of its first page, whatever is written meanwhile', () => {
@@ -240,9 +238,9 @@ describe('a count', () => {
           )
         }
       }),
-      { numRuns: 30 },
+      { numRuns: rounds(15, 90) },
     )
-  }, 60_000)
+  })
 })
 
 describe('the last keys', () => {

@@ -18,10 +18,11 @@ import { recordsOf } from '../../src/mvcc/record.ts'
 import { quorate } from '../../src/proto/generated/storage.js'
 import type { LogIndex, Revision } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
+import { rounds } from '../harness/seed.ts'
 import { NOW, outcomeOf, Replica } from './replica.ts'
 import { compaction, del, grant, put, range, revoke, txn } from './requests.ts'
 
-const RUNS = Number(process.env.PROPERTY_RUNS ?? 100)
+const RUNS = rounds(60, 100)
 const HOLD_MS = 60_000
 const KEYS = 40
 const { storage } = quorate
@@ -240,7 +241,7 @@ describe('an answer that takes more than one step', () => {
           }
           expect(store.physicalDone(store.compactRevision)).toBe(true)
         }),
-        { numRuns: Math.ceil(RUNS / 4), seed: 20_260_101 },
+        { numRuns: Math.ceil(RUNS / 4) },
       )
     },
   )
@@ -293,7 +294,7 @@ describe('an answer that takes more than one step', () => {
           }
         },
       ),
-      { numRuns: RUNS, seed: 20_260_102 },
+      { numRuns: RUNS },
     )
     expect(Math.min(whole, refused)).toBeGreaterThan(0)
   })

@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { Result, type WriteRequest } from '../../src/mvcc/index.ts'
 import { type LogIndex, logIndex } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
+import { rounds } from '../harness/seed.ts'
 import { type Entry, finish, NOW, Replica, requestIdOf } from './replica.ts'
 import { anyWrite, compaction, put } from './requests.ts'
 
@@ -48,7 +49,7 @@ describe('the request window', () => {
           })
         },
       ),
-      { numRuns: Number(process.env.PROPERTY_RUNS ?? 60) },
+      { numRuns: rounds(60, 600) },
     )
   }, 120_000)
 

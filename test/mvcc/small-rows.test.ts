@@ -6,6 +6,7 @@
 import { expect, it, vi } from 'vitest'
 import type { WriteRequest } from '../../src/mvcc/index.ts'
 import fc from '../harness/fast-check.ts'
+import { rounds } from '../harness/seed.ts'
 import { type Entry, finish, NOW, Replica, requestIdOf } from './replica.ts'
 import { compaction, del, put, range, txn } from './requests.ts'
 
@@ -16,9 +17,7 @@ vi.mock('../../src/mvcc/limits.ts', async (original) => ({
   INLINE_VALUE_BYTES: 0,
   DELETED_TOGETHER: 1,
 }))
-const RUNS = Number(process.env.PROPERTY_RUNS ?? 300)
-/** A loaded machine is slow, not wrong. */
-const TIMEOUT_MS = 60_000 + 300 * RUNS
+const RUNS = rounds(60, 300)
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']
 
 /** A revision: what it puts, by the length of the value; 0: it deletes the key. */
@@ -59,57 +58,53 @@ function shown(replica: Replica, revision: number): string[] {
   return kvs.map((kv) => String([Buffer.from(kv.key), Buffer.from(kv.value)]))
 }
 
-it(
-  'every version that may be read is there, and none that may not come back',
-  () => {
-    fc.assert(
-      fc.property(fc.array(step, { minLength: 5, maxLength: 25, size: 'max' }), (steps) => {
-        let [replica, other] = [new Replica(), new Replica()]
-        const log: Entry[] = []
-        const follow = (r: Replica, upTo = log.length) =>
-          r.applyAll(log.slice(r.store.appliedIndex, Math.max(upTo, 0)), 3)
-        const propose = (request: WriteRequest) => {
-          log.push({ request, id: requestIdOf(log.length) })
-          follow(replica)
-        }
-        /** By revision. */
-        const states: string[][] = [[], []]
-        const present = new Map<string, string>()
-        for (const { change, flush, compact, slices, send: lag } of steps) {
-          const value = `${replica.store.revision}`
-          for (const { key, size } of change)
-            if (size === 0) present.delete(key)
-            else present.set(key, value.padEnd(size, '.'))
-          propose(
-            txn(
-              [],
-              change.map(({ key, size }) =>
-                size === 0 ? del(key) : put(key, value.padEnd(size, '.')),
-              ),
+it('every version that may be read is there, and none that may not come back', () => {
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 5, maxLength: 25, size: 'max' }), (steps) => {
+      let [replica, other] = [new Replica(), new Replica()]
+      const log: Entry[] = []
+      const follow = (r: Replica, upTo = log.length) =>
+        r.applyAll(log.slice(r.store.appliedIndex, Math.max(upTo, 0)), 3)
+      const propose = (request: WriteRequest) => {
+        log.push({ request, id: requestIdOf(log.length) })
+        follow(replica)
+      }
+      /** By revision. */
+      const states: string[][] = [[], []]
+      const present = new Map<string, string>()
+      for (const { change, flush, compact, slices, send: lag } of steps) {
+        const value = `${replica.store.revision}`
+        for (const { key, size } of change)
+          if (size === 0) present.delete(key)
+          else present.set(key, value.padEnd(size, '.'))
+        propose(
+          txn(
+            [],
+            change.map(({ key, size }) =>
+              size === 0 ? del(key) : put(key, value.padEnd(size, '.')),
             ),
-          )
-          states[replica.store.revision] = [...present].map(String).sort()
-          if (flush) replica.sql.transaction(() => replica.store.flush())
-          const to = replica.store.revision - (compact ?? Number.POSITIVE_INFINITY)
-          if (to > replica.store.compactRevision) propose(compaction(to))
-          for (let n = 0; n < slices; n++)
-            replica.sql.transaction(() => replica.store.compactSlice(2, NOW))
-          if (lag !== null) {
-            follow(other, log.length - lag)
-            send(replica, other)
-            ;[replica, other] = [other, replica]
-          }
-          const { revision, compactRevision } = replica.store
-          for (let at = Math.max(1, compactRevision); at <= revision; at++)
-            expect(shown(replica, at), `at ${at}`).toEqual(states[at])
+          ),
+        )
+        states[replica.store.revision] = [...present].map(String).sort()
+        if (flush) replica.sql.transaction(() => replica.store.flush())
+        const to = replica.store.revision - (compact ?? Number.POSITIVE_INFINITY)
+        if (to > replica.store.compactRevision) propose(compaction(to))
+        for (let n = 0; n < slices; n++)
+          replica.sql.transaction(() => replica.store.compactSlice(2, NOW))
+        if (lag !== null) {
+          follow(other, log.length - lag)
+          send(replica, other)
+          ;[replica, other] = [other, replica]
         }
-        propose(compaction(replica.store.revision))
-        replica.compactAll()
-        const left = replica.versions().filter(({ version }) => version > 0)
-        expect(left).toHaveLength(present.size)
-      }),
-      { numRuns: RUNS },
-    )
-  },
-  TIMEOUT_MS,
-)
+        const { revision, compactRevision } = replica.store
+        for (let at = Math.max(1, compactRevision); at <= revision; at++)
+          expect(shown(replica, at), `at ${at}`).toEqual(states[at])
+      }
+      propose(compaction(replica.store.revision))
+      replica.compactAll()
+      const left = replica.versions().filter(({ version }) => version > 0)
+      expect(left).toHaveLength(present.size)
+    }),
+    { numRuns: RUNS },
+  )
+})

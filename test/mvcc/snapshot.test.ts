@@ -12,10 +12,11 @@ import { recordsOf, versionOfRecord } from '../../src/mvcc/record.ts'
 import { quorate } from '../../src/proto/generated/storage.js'
 import type { LeaseId, LogIndex } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
+import { rounds } from '../harness/seed.ts'
 import { type Entry, finish, NOW, outcomeOf, Replica, requestIdOf } from './replica.ts'
 import { anyWrite, compaction, del, grant, LEASES, put, range, revoke, txn } from './requests.ts'
 
-const RUNS = Number(process.env.PROPERTY_RUNS ?? 100)
+const RUNS = rounds(30, 100)
 const WINDOW = 6
 const { storage } = quorate
 const ID = new Uint8Array([1])
@@ -183,7 +184,7 @@ describe('a snapshot', () => {
       { numRuns: RUNS },
     )
     expect(incremental).toBeGreaterThan(RUNS / 5)
-  }, 120_000)
+  })
 
   it('that comes leaves alone what others read of the receiver, or ends it', () => {
     let kept = 0
@@ -222,7 +223,7 @@ describe('a snapshot', () => {
       { numRuns: RUNS },
     )
     expect(Math.min(kept, ended)).toBeGreaterThan(RUNS / 20)
-  }, 120_000)
+  })
 
   it('that is full leaves the state in use until the last chunk, wherever the receiver crashes', () => {
     let used = 0
@@ -269,7 +270,7 @@ describe('a snapshot', () => {
       { numRuns: RUNS / 2 },
     )
     expect(used).toBeGreaterThan(RUNS)
-  }, 120_000)
+  })
 
   it('that is full is the same where the sender is of before keys were sent', () => {
     const entries = numbered([
@@ -490,7 +491,7 @@ describe('a snapshot that does not come as it should', () => {
       }),
       { numRuns: RUNS },
     )
-  }, 120_000)
+  })
 
   it('of another sender takes the place of one that was not finished', () => {
     const entries = numbered([
@@ -618,7 +619,7 @@ describe('a snapshot of what is under way', () => {
     receiver.apply(revoke(5n))
     expect(finish(receiver.store.hashKV(0))).toEqual(finish(sender.store.hashKV(0)))
     expect(receiver.store.leases(null, 10)).toEqual([])
-  }, 60_000)
+  })
 
   it('takes back the slices of a write that was under way', () => {
     const entries = numbered([
