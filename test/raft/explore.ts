@@ -5,6 +5,7 @@
  */
 import { type Message, MessageType, Role } from '../../src/raft/index.ts'
 import { logIndex } from '../../src/types.ts'
+import { bytes } from '../harness/encoding.ts'
 import { showEntry, showMessage } from './encode.ts'
 import { Group } from './group.ts'
 
@@ -26,7 +27,11 @@ interface World {
   ahead: boolean
 }
 
-type Step = (world: World) => void
+/** Holds no reference to the world that it was found in, so it can be replayed in another. */
+interface Step {
+  readonly name: string
+  readonly run: (world: World) => void
+}
 
 export interface Explored {
   readonly states: number
@@ -38,10 +43,10 @@ export interface Explored {
 /** @throws Error with the way that led there, where something does not hold */
 export function explore(voters: number, { states: most }: { readonly states: number }): Explored {
   const seen = new Set<string>()
-  let frontier: (readonly string[])[] = [[]]
+  let frontier: (readonly Step[])[] = [[]]
   let [commitsAhead, reads] = [0, 0]
   while (frontier.length > 0) {
-    const next: (readonly string[])[] = []
+    const next: (readonly Step[])[] = []
     for (const way of frontier) {
       const world = replay(voters, way)
       const key = keyOf(world)
@@ -50,14 +55,14 @@ export function explore(voters: number, { states: most }: { readonly states: num
       if (world.ahead) commitsAhead++
       reads += world.group.reads.length
       if (seen.size >= most) return { states: seen.size, commitsAhead, reads }
-      for (const step of stepsFrom(world).keys()) next.push([...way, step])
+      for (const step of stepsFrom(world)) next.push([...way, step])
     }
     frontier = next
   }
   return { states: seen.size, commitsAhead, reads }
 }
 
-function replay(voters: number, way: readonly string[]): World {
+function replay(voters: number, way: readonly Step[]): World {
   const group = Group.of(voters, { oneRound: true })
   group.elect(1)
   const world: World = {
@@ -68,8 +73,8 @@ function replay(voters: number, way: readonly string[]): World {
     confirmations: '',
     ahead: false,
   }
-  for (const name of way) {
-    stepsFrom(world).get(name)?.(world)
+  for (const step of way) {
+    step.run(world)
     group.nodes.forEach(({ raft }, n) => {
       while (raft.hasReady()) group.ready(n + 1)
     })
@@ -79,29 +84,32 @@ function replay(voters: number, way: readonly string[]): World {
   return world
 }
 
-function stepsFrom({ group, done }: World): Map<string, Step> {
-  const steps = new Map<string, Step>()
-  const text = (n: number) => new TextEncoder().encode(`${n}`)
-  for (const m of group.messages) steps.set(showMessage(m), (world) => arrive(world, m))
+function stepsFrom({ group, done }: World): Step[] {
+  const steps = new Map<string, Step['run']>()
+  group.messages.forEach((m, i) => {
+    steps.set(showMessage(m), (world) => arrive(world, world.group.messages[i] as Message))
+  })
   group.nodes.forEach(({ raft }, i) => {
+    const n = i + 1
     const leads = raft.status().role === Role.Leader
     if (done.elections < ELECTIONS && !leads)
-      steps.set(`${i + 1} campaigns`, () => {
-        done.elections++
-        raft.campaign({ force: true })
+      steps.set(`${n} campaigns`, (world) => {
+        world.done.elections++
+        world.group.raft(n).campaign({ force: true })
       })
     if (done.writes < WRITES && leads)
-      steps.set(`${i + 1} writes`, () => {
-        raft.propose([text(++done.writes)])
+      steps.set(`${n} writes`, (world) => {
+        world.group.raft(n).propose([bytes(`${++world.done.writes}`)])
       })
-    if (done.reads < READS)
-      steps.set(`${i + 1} reads`, ({ asked }) => {
-        const name = `${++done.reads}`
-        asked.set(name, Math.max(...group.nodes.map((node) => node.raft.status().commit)))
-        raft.readIndex(text(done.reads))
-      })
+    if (done.reads < READS) steps.set(`${n} reads`, (world) => startRead(world, n))
   })
-  return steps
+  return [...steps].map(([name, run]) => ({ name, run }))
+}
+
+function startRead({ group, done, asked }: World, n: number): void {
+  const name = `${++done.reads}`
+  asked.set(name, Math.max(...group.nodes.map((node) => node.raft.status().commit)))
+  group.raft(n).readIndex(bytes(name))
 }
 
 function arrive(world: World, m: Message): void {
@@ -111,10 +119,10 @@ function arrive(world: World, m: Message): void {
   group.nodes[Number(m.to) - 1]?.raft.step(m)
 }
 
-function check(world: World, way: readonly string[]): void {
+function check(world: World, way: readonly Step[]): void {
   const { group, committed, asked } = world
   const fail = (what: string): never => {
-    throw new Error(`${what}:\n  ${way.join('\n  ')}`)
+    throw new Error(`${what}:\n  ${way.map(({ name }) => name).join('\n  ')}`)
   }
   for (const { raft } of group.nodes) {
     const { commit, role, term } = raft.status()

@@ -1,16 +1,14 @@
 /** Elections after a sleep: the first entry of a term may wait, and reads are confirmed by the votes. */
 import { describe, expect, test } from 'vitest'
 import { type Message, MessageType, Role } from '../../src/raft/index.ts'
+import { bytes } from '../harness/encoding.ts'
+import { seeds } from '../harness/seed.ts'
 import { Group, id, type Start } from './group.ts'
 import { NOTHING, Woken } from './woken.ts'
 
 /** All is committed, and everybody knows it. */
 const ASLEEP: Start = { log: [1], term: 1, commit: 1 }
 const MAY = { oneRound: true, mayPutOffFirstEntry: () => true }
-
-function text(s: string): Uint8Array {
-  return new TextEncoder().encode(s)
-}
 
 describe('the first entry of a term', () => {
   test('waits for the first proposal, and leaves with it in one append', () => {
@@ -65,7 +63,7 @@ describe('the first entry of a term', () => {
 
 describe('a read', () => {
   test('that waited when the election began is confirmed by it, with no further round', () => {
-    const group = Group.of(5, { ...MAY, onCampaign: () => text('waits') })
+    const group = Group.of(5, { ...MAY, onCampaign: () => bytes('waits') })
     group.lose = (m: Message) => m.type === MessageType.Heartbeat
     group.elect(1)
     expect(group.reads).toEqual(['1 waits 0'])
@@ -73,10 +71,10 @@ describe('a read', () => {
 
   test('is not confirmed by an election that began before it', () => {
     let elections = 0
-    const group = Group.of(3, { ...MAY, onCampaign: () => text(`${++elections}`) })
+    const group = Group.of(3, { ...MAY, onCampaign: () => bytes(`${++elections}`) })
     group.lose = () => true
     group.elect(1)
-    expect(group.raft(1).readIndex(text('late'))).toBe('proposal dropped')
+    expect(group.raft(1).readIndex(bytes('late'))).toBe('proposal dropped')
     group.heal()
     group.elect(1)
     expect(group.reads).toEqual(['1 2 0'])
@@ -89,7 +87,7 @@ describe('a read', () => {
     group.ready(1)
     for (const m of group.messages.splice(0)) if (m.to === id(2)) group.raft(2).step(m)
     group.ready(2)
-    expect(group.raft(2).readIndex(text('next'))).toBeNull()
+    expect(group.raft(2).readIndex(bytes('next'))).toBeNull()
     group.lose = (m) => m.to === id(3) || m.type === MessageType.Heartbeat
     group.settle([])
     expect(group.reads).toEqual(['2 next 1'])
@@ -98,8 +96,6 @@ describe('a read', () => {
 
 test('whatever happens to members that have slept, no read is stale and no promise is broken', () => {
   const happened = { ...NOTHING }
-  const walks = process.env.QUORATE_TEST_LONG ? 50_000 : 1500
-  for (let seed = 1; seed <= walks; seed++)
-    new Woken(seed, seed % 4 === 0 ? 5 : 3, happened).run(60)
+  for (const seed of seeds(1500, 50_000)) new Woken(seed, seed % 4 === 0 ? 5 : 3, happened).run(60)
   for (const [what, times] of Object.entries(happened)) expect(times, what).toBeGreaterThan(10)
 })

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { ConfChangeType, type Message, MessageType, singleChange } from '../../src/raft/index.ts'
 import { logIndex } from '../../src/types.ts'
+import { rounds } from '../harness/seed.ts'
 import { explore } from './explore.ts'
 import { Group, id, type Start } from './group.ts'
 
@@ -147,7 +148,7 @@ describe('reads', () => {
 })
 
 describe('all that can happen, up to a bound', () => {
-  const more = process.env.QUORATE_TEST_LONG ? 50 : 1
+  const more = rounds(1, 50)
 
   test('three voters', () => {
     const { states, commitsAhead, reads } = explore(3, { states: 8000 * more })
