@@ -44,13 +44,16 @@ describe('tries', () => {
 
 describe('a flood of names', () => {
   const longest = (i: number): string => `${i}`.padStart(MAX_USER_NAME_BYTES, 'n')
+  // Just over each limit, because every eviction scans all names.
+  const SHORT_FLOOD = MAX_TRIED_NAMES + 100
+  const LONG_FLOOD = MAX_TRIED_CHARS / MAX_USER_NAME_BYTES + 100
 
   it('takes no more memory than MAX_TRIED_NAMES and MAX_TRIED_CHARS say, however long they are', () => {
     const tries = new Tries(60, 2)
-    for (let i = 0; i < 10_000; i++) tries.take(longest(i), 0)
+    for (let i = 0; i < LONG_FLOOD; i++) tries.take(longest(i), 0)
     expect(tries.held.chars).toBeLessThanOrEqual(MAX_TRIED_CHARS)
     expect(tries.held.names).toBe(MAX_TRIED_CHARS / MAX_USER_NAME_BYTES)
-    for (let i = 0; i < 2 * MAX_TRIED_NAMES; i++) tries.take(`n${i}`, 0)
+    for (let i = 0; i < SHORT_FLOOD; i++) tries.take(`n${i}`, 0)
     expect(tries.held.names).toBe(MAX_TRIED_NAMES)
     expect(tries.held.chars).toBeLessThanOrEqual(MAX_TRIED_CHARS)
   })
@@ -58,8 +61,8 @@ describe('a flood of names', () => {
   it('gives nobody back the tries that are used up', () => {
     const tries = new Tries(60, 2)
     expect(times(99, () => tries.take('root', 0))).toBe(60)
-    for (let i = 0; i < 3 * MAX_TRIED_NAMES; i++) tries.take(`n${i}`, 10)
-    for (let i = 0; i < 3000; i++) tries.take(longest(i), 20)
+    for (let i = 0; i < SHORT_FLOOD; i++) tries.take(`n${i}`, 10)
+    for (let i = 0; i < LONG_FLOOD; i++) tries.take(longest(i), 20)
     expect(tries.take('root', 30)).toBe(false)
   })
 
