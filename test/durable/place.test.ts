@@ -1,9 +1,10 @@
+import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, test, vi } from 'vitest'
 import { coloOf, durablePlace } from '../../src/durable/place.ts'
 import { Slots } from '../../src/durable/slots.ts'
-import { MAX_CALLS_IN_FLIGHT } from '../../src/limits.ts'
+import { COLO_TIMEOUT_MS, MAX_CALLS_IN_FLIGHT } from '../../src/limits.ts'
 
 const TRACE =
   'fl=123f45\nh=www.cloudflare.com\nip=2001:db8::1\nts=1790000000.123\nvisit_scheme=https\ncolo=AMS\nsliver=none\nloc=NL\n'
@@ -54,9 +55,15 @@ test('is asked for, and null is all that comes of trouble', async () => {
 
 test('who never answers is given up, and the slot it took is free again', async () => {
   const slots = new Slots()
-  const began = Date.now()
-  expect(await ask(await serving(200, null), slots)).toBeNull()
-  expect(Date.now() - began).toBeGreaterThan(1500)
+  const deadline = new AbortController()
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(deadline.signal)
+  const colo = ask(await serving(200, null), slots)
+  const received = once(servers[0] as Server, 'request').then(() => 'pending')
+  expect(await Promise.race([colo, received])).toBe('pending')
+  expect(timeout).toHaveBeenCalledExactlyOnceWith(COLO_TIMEOUT_MS)
+  expect(COLO_TIMEOUT_MS).toBeGreaterThan(1500)
+  deadline.abort()
+  expect(await colo).toBeNull()
   let started = 0
   for (let n = 0; n < MAX_CALLS_IN_FLIGHT + 1; n++) slots.take(() => started++)
   expect(started).toBe(MAX_CALLS_IN_FLIGHT)
