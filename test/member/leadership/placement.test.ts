@@ -11,6 +11,7 @@ import {
 } from '../../../src/member/leadership/placement.ts'
 import { type MemberId, memberId } from '../../../src/types.ts'
 import fc from '../../harness/fast-check.ts'
+import { rounds } from '../../harness/seed.ts'
 
 const MINUTE = 600
 const ids = [1n, 2n, 3n].map(memberId)
@@ -246,7 +247,7 @@ describe('no flapping', () => {
         )
         expect(sum(moves)).toBeLessThanOrEqual(12)
       }),
-      { numRuns: 60 },
+      { numRuns: rounds(30, 300) },
     )
   })
 
@@ -266,7 +267,7 @@ describe('no flapping', () => {
         )
         for (const n of moves.values()) expect(n).toBeLessThanOrEqual(14)
       }),
-      { numRuns: 60 },
+      { numRuns: rounds(30, 300) },
     )
   })
 
@@ -284,7 +285,7 @@ describe('no flapping', () => {
         )
         expect(sum(moves)).toBe(0)
       }),
-      { numRuns: 20 },
+      { numRuns: rounds(10, 100) },
     )
   })
 })
