@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import {
   BODY_TIMEOUT_MS,
   MAX_BODY_BYTES,
@@ -12,7 +12,6 @@ import {
   WATCH_TURN_BYTES,
 } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import { computedMs } from '../../harness/cpu.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { put } from '../../harness/requests.ts'
 import type { FakeSocket } from '../../harness/sockets.ts'
@@ -68,22 +67,18 @@ describe('a client that asks', () => {
 
   it('for the progress of very many watches, very often, does not hold the member', () => {
     const { m1 } = Cluster.single()
-    const opened = (watches: number) => {
-      const socket = m1.watch()
-      m1.instance.onSocketMessage(socket, create('a').repeat(watches - 1))
-      // One that is not synced, behind all others: there is no answer.
-      m1.instance.onSocketMessage(socket, create('b', { start_revision: 1_000_000 }))
-      return socket
-    }
-    const timeOf = (socket: FakeSocket) => {
-      const started = computedMs()
-      m1.instance.onSocketMessage(socket, PROGRESS.repeat(80_000))
-      return computedMs() - started
-    }
-    const [few, socket] = [opened(2), opened(MAX_WATCHES_PER_STREAM)]
+    const socket = m1.watch()
+    m1.instance.onSocketMessage(socket, create('a').repeat(MAX_WATCHES_PER_STREAM - 1))
+    // One that is not synced, behind all others: there is no answer.
+    m1.instance.onSocketMessage(socket, create('b', { start_revision: 1_000_000 }))
     const { length } = socket.taken
-    timeOf(few)
-    expect(timeOf(socket)).toBeLessThan(10 * timeOf(few))
+    // Checking whether a watch is synced reads this once.
+    const reads = vi.spyOn(m1.liveReplica.watches.hub, 'syncedRevision', 'get')
+    m1.instance.onSocketMessage(socket, PROGRESS.repeat(100))
+    // The watches are scanned once per message, not once per request.
+    expect(Math.round(reads.mock.calls.length / MAX_WATCHES_PER_STREAM)).toBe(1)
+    reads.mockRestore()
+    m1.instance.onSocketMessage(socket, PROGRESS.repeat(80_000))
     expect(socket.taken).toHaveLength(length)
     m1.instance.onSocketMessage(
       socket,
