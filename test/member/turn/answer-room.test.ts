@@ -22,10 +22,27 @@ import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
+// An eighth of the real sizes, as are the values below.
+vi.mock('../../../src/limits.ts', async (original) => {
+  const real = await original<typeof import('../../../src/limits.ts')>()
+  const scaled = [
+    'ANSWERS_BYTES',
+    'DOOR_LIST_BYTES',
+    'DOOR_TICKET_BYTES',
+    'MAX_ANSWER_BYTES',
+    'PAGE_BYTES',
+    'SHORT_PAGE_BYTES',
+    'SLICE_BYTES',
+    'SMALL_ANSWER_BYTES',
+    'SMALL_ANSWERS_BYTES',
+  ] as const
+  return { ...real, ...Object.fromEntries(scaled.map((name) => [name, real[name] / 8])) }
+})
+
 const { AnswerList, BackupRequest, CallList, Method } = quorate.member
 type Answer = quorate.member.IAnswer
 const KEYS = 12
-const SIZE = 1_000_000
+const SIZE = 125_000
 const LARGE = Buffer.alloc(SIZE, 'x')
 const TIMEOUT_MS = 1000
 const bytes = (text: string): Uint8Array => Buffer.from(text)
