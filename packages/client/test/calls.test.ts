@@ -1,14 +1,22 @@
 /** What becomes of calls, without a cluster. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { RangeResponse } from '../src/generated/messages.ts'
 import { ServerMessage } from '../src/generated/session.ts'
 import { connect } from '../src/index.ts'
-// Loaded now: its first load would count against the time of a call, and fake timers don't wait for it.
-import '../src/later.ts'
 import { encode } from '../src/protobuf.ts'
 import { Lock, Range } from '../src/rpc.ts'
 import { Session } from '../src/session.ts'
+import {
+  advanceTo,
+  connectionRefused,
+  delay,
+  now,
+  quorateVersion,
+  silence,
+  useVirtualTime,
+} from './scripted.ts'
+
+useVirtualTime()
 
 test('an answer that has begun may take more than a third of the time to come', async () => {
   let asked = 0
@@ -16,7 +24,7 @@ test('an answer that has begun may take more than a third of the time to come', 
     asked++
     const body = new ReadableStream({
       async pull(controller) {
-        await sleep(600)
+        await delay(600)
         controller.enqueue(Buffer.from('{"count":"7"}'))
         controller.close()
       },
@@ -24,7 +32,10 @@ test('an answer that has begun may take more than a third of the time to come', 
     return new Response(body)
   }
   const q = connect({ url: 'http://far.test', timeout: 1500, session: false, fetch })
-  expect(await q.count({ prefix: '' })).toBe(7)
+  const count = q.count({ prefix: '' })
+  await vi.dynamicImportSettled()
+  await advanceTo(1500)
+  expect(await count).toBe(7)
   expect(asked).toBe(1)
 })
 
@@ -34,7 +45,7 @@ test('nor is it asked for again where it comes by a binding', async () => {
     asked++
     const body = new ReadableStream({
       async pull(controller) {
-        await sleep(600)
+        await delay(600)
         controller.enqueue(encode(RangeResponse, { count: 7n }))
         controller.close()
       },
@@ -43,7 +54,10 @@ test('nor is it asked for again where it comes by a binding', async () => {
   }
   const binding = { call, fetch: () => Promise.reject(new Error('no session is needed')) }
   const q = connect(binding, { timeout: 1500 })
-  expect(await q.count({ prefix: '' })).toBe(7)
+  const count = q.count({ prefix: '' })
+  await vi.dynamicImportSettled()
+  await advanceTo(1500)
+  expect(await count).toBe(7)
   expect(asked).toBe(1)
 })
 
@@ -61,7 +75,9 @@ test.each(['fetch', 'send'])(
     const binding = { call: () => {}, fetch }
     const lock = connect(binding).call(Lock, {}, { signal: controller.signal })
     await expect(lock).rejects.toMatchObject({ code: 'CANCELLED' })
-    await vi.waitFor(() => expect(close).toHaveBeenCalledOnce())
+    await vi.dynamicImportSettled()
+    await advanceTo(0)
+    expect(close).toHaveBeenCalledOnce()
   },
 )
 
@@ -89,13 +105,14 @@ test('a write may have been done where a proxy answers in the place of Quorate',
       ? new Response('{}', { headers: { 'quorate-version': '1' } })
       : new Response('<h1>Bad gateway</h1>', { status: 502 })
   const q = connect({ url: 'http://proxy.test', timeout: 200, session: false, fetch })
-  for (const value of ['1', '2'])
-    await expect(q.put('a', value)).rejects.toMatchObject({ outcome: 'unknown' })
+  for (const value of ['1', '2']) {
+    const error = q.put('a', value).catch((thrown: unknown) => thrown)
+    await vi.advanceTimersByTimeAsync(200)
+    expect(await error).toMatchObject({ outcome: 'unknown' })
+  }
 })
 
 test('calls need no session where a WebSocket neither opens nor fails', async () => {
-  vi.useFakeTimers()
-  onTestFinished(() => void vi.useRealTimers())
   const fetch = async () => Response.json({ count: 7 }, { headers: { 'quorate-version': '1' } })
   const Silent = class extends EventTarget {
     close() {}
@@ -109,8 +126,6 @@ test('calls need no session where a WebSocket neither opens nor fails', async ()
 })
 
 test('the first call waits for a session that is wanted', async () => {
-  vi.useFakeTimers()
-  onTestFinished(() => void vi.useRealTimers())
   const fetch = vi.fn(async () => Response.json({}, { headers: { 'quorate-version': '1' } }))
   const send = vi.fn()
   const Slow = class extends EventTarget {
@@ -135,8 +150,6 @@ test('the first call waits for a session that is wanted', async () => {
 })
 
 test('a call takes no longer where the clock is set back meanwhile', async () => {
-  vi.useFakeTimers()
-  onTestFinished(() => void vi.useRealTimers())
   const fetch = () => Promise.reject(new TypeError('connect ECONNREFUSED'))
   const q = connect({ url: 'http://away.test', timeout: 3000, session: false, fetch })
   const onEnd = vi.fn()
@@ -166,8 +179,6 @@ test('who gives up a cached read ends nobody else’s', async () => {
 })
 
 test('a cached read may take longer than the client’s calls', async () => {
-  vi.useFakeTimers()
-  onTestFinished(() => void vi.useRealTimers())
   const fetch = (_: string, { signal }: RequestInit) =>
     new Promise<Response>((resolve, reject) => {
       setTimeout(() => resolve(Response.json({})), 600)
@@ -192,8 +203,6 @@ test('a source of tokens that fails once is asked again by the next call', async
 })
 
 test('a source of tokens that says nothing once is asked again by the next call', async () => {
-  vi.useFakeTimers()
-  onTestFinished(() => void vi.useRealTimers())
   const token = vi.fn(async () => 'good').mockReturnValueOnce(new Promise(() => {}))
   const fetch = async () => Response.json({ count: 7 })
   const q = connect({ url: 'http://etcd.test', session: false, fetch, token })
@@ -205,8 +214,6 @@ test('a source of tokens that says nothing once is asked again by the next call'
 })
 
 test('who waits to be logged in by a silent endpoint is logged in by the next one', async () => {
-  vi.useFakeTimers()
-  onTestFinished(() => void vi.useRealTimers())
   const fetch = async (url: string): Promise<Response> =>
     url.startsWith('http://silent')
       ? new Promise(() => {})
@@ -216,4 +223,53 @@ test('who waits to be logged in by a silent endpoint is logged in by the next on
   const count = q.count({ prefix: '' })
   await vi.advanceTimersByTimeAsync(6000)
   expect(await count).toBe(7)
+})
+
+test.each(['read', 'write'])(
+  'a %s moves from a silent endpoint to the next after a third of the timeout',
+  async (kind) => {
+    const sent: string[] = []
+    const fetch = async (url: string): Promise<Response> => {
+      if (url === 'http://next.test/version') return quorateVersion()
+      sent.push(`${new URL(url).host} at ${now()}`)
+      return url.startsWith('http://silent') ? silence() : Response.json({})
+    }
+    const urls = ['http://silent.test', 'http://next.test']
+    const q = connect({ urls, timeout: 9000, session: false, fetch })
+    const call = kind === 'read' ? q.get('a') : q.put('a', '1')
+    await advanceTo(9000)
+    await call
+    expect(sent).toEqual(['silent.test at 0', 'next.test at 3000'])
+  },
+)
+
+test.each([
+  ['the least', 0, [0, 50, 150, 350, 750, 1550, 2550, 3550, 4550, 5550]],
+  ['the most', 1, [0, 100, 300, 700, 1500, 3100, 5100]],
+])('retries back off exponentially up to 2 s, with %s jitter', async (_, random, expected) => {
+  vi.mocked(Math.random).mockReturnValue(random)
+  const attempts: number[] = []
+  const fetch = () => {
+    attempts.push(now())
+    return connectionRefused()
+  }
+  const q = connect({ url: 'http://down.test', timeout: 6000, session: false, fetch })
+  const failedAt = q.get('a').catch(now)
+  await advanceTo(60_000)
+  expect(attempts).toEqual(expected)
+  expect(await failedAt).toBe(expected.at(-1))
+})
+
+test('a write that times out has an unknown outcome', async () => {
+  const q = connect({ url: 'http://silent.test', session: false, fetch: silence })
+  const failure = q.put('a', '1', { timeout: 200 }).catch((error: unknown) => [now(), error])
+  await advanceTo(60_000)
+  expect(await failure).toMatchObject([200, { code: 'DEADLINE_EXCEEDED', outcome: 'unknown' }])
+})
+
+test('a write that was never sent is not done, and can be retried', async () => {
+  const q = connect({ url: 'http://down.test', session: false, fetch: connectionRefused })
+  const error = q.put('a', '1', { timeout: 200 }).catch((thrown: unknown) => thrown)
+  await advanceTo(200)
+  expect(await error).toMatchObject({ code: 'UNAVAILABLE', outcome: 'not done', retryable: true })
 })

@@ -1,6 +1,37 @@
 /** What watches tell, without a cluster. */
 import { expect, test } from 'vitest'
-import { connect } from '../src/index.ts'
+import { b64, bytes } from '../../../test/harness/encoding.ts'
+import { connect, type Watcher } from '../src/index.ts'
+import {
+  advanceTo,
+  BlockedWebSocket,
+  connectionRefused,
+  now,
+  quorateVersion,
+  scriptedSockets,
+  useVirtualTime,
+} from './scripted.ts'
+
+useVirtualTime()
+
+/** Options for a client that watches with POST requests. */
+const BY_POST = { url: 'http://etcd.test', session: false, WebSocket: BlockedWebSocket }
+
+const CREATED = '{"result":{"header":{"revision":"1"},"created":true}}'
+
+function putAt(revision: number): string {
+  const events = [{ kv: { key: b64('a'), mod_revision: revision } }]
+  return JSON.stringify({ result: { header: { revision }, events } })
+}
+
+/** Reads in the background. The returned array grows by the revision of each change. */
+function revisionsOf(watcher: Watcher): bigint[] {
+  const revisions: bigint[] = []
+  void (async () => {
+    for await (const { revision } of watcher) revisions.push(revision)
+  })()
+  return revisions
+}
 
 test('a new watch misses nothing at a member that is behind', async () => {
   const header = (revision: number) => ({ cluster_id: '7', revision })
@@ -18,7 +49,7 @@ test('a new watch misses nothing at a member that is behind', async () => {
     url.endsWith('/watch')
       ? new Response(messages.map((result) => `${JSON.stringify({ result })}\n`).join(''))
       : Response.json({ header: header(100) })
-  const q = connect({ url: 'http://127.0.0.1:1', session: false, fetch })
+  const q = connect({ ...BY_POST, fetch })
   await q.put('k', '1')
   const watcher = q.watch('k')
   const told: bigint[] = []
@@ -36,13 +67,101 @@ test('who observes an election hears on where history was compacted while he was
     { header, created: true },
     { header, canceled: true, compact_revision: 500 },
   ]
-  const kvs = [{ key: btoa('job/9'), value: btoa('ann'), create_revision: 5, mod_revision: 5 }]
+  const kvs = [{ key: b64('job/9'), value: b64('ann'), create_revision: 5, mod_revision: 5 }]
   const fetch = async (url: string): Promise<Response> =>
     Response.json(url.endsWith('/watch') ? { result: streams.shift() } : { header, kvs })
-  const q = connect({ url: 'http://127.0.0.1:1', session: false, fetch })
+  const q = connect({ ...BY_POST, fetch })
   const leaders = q.election('job').observe()
-  for (const time of ['at first', 'again'])
-    expect((await leaders.next()).value?.text(), time).toBe('ann')
+  const seen = Promise.all([leaders.next(), leaders.next()])
+  await advanceTo(1000)
+  expect((await seen).map(({ value }) => value?.text())).toEqual(['ann', 'ann'])
   await leaders.return(null)
   expect(streams).toEqual([])
+})
+
+test('one revision may delete more keys than a function call takes arguments', async () => {
+  const keys = 150_000
+  expect(() => Math.max(...Array<number>(keys))).toThrow(RangeError)
+  const events = Array(keys).fill('{"type":"DELETE","kv":{"key":"YQ==","mod_revision":"2"}}')
+  const deleted = `{"result":{"header":{"revision":"2"},"events":[${events.join()}]}}`
+  const fetch = async () => new Response(`${CREATED}\n${deleted}\n`)
+  using watcher = connect({ ...BY_POST, fetch }).watch({ prefix: '' })
+  const { value } = await watcher.batches().next()
+  expect(value.changes.length).toBe(keys)
+})
+
+test('backs off if the server ends every watch at once', async () => {
+  const attempts: number[] = []
+  const fetch = async () => {
+    attempts.push(now())
+    return new Response(`${CREATED}\n`)
+  }
+  revisionsOf(connect({ ...BY_POST, fetch }).watch('a'))
+  await advanceTo(4000)
+  expect(attempts).toEqual([0, 25, 75, 175, 375, 775, 1575, 2575, 3575])
+})
+
+test('a watch that never connects fails at the first attempt after the timeout', async () => {
+  const watcher = connect({ ...BY_POST, timeout: 500, fetch: connectionRefused }).watch('a')
+  const first = watcher[Symbol.asyncIterator]().next()
+  const failure = first.catch((error: unknown) => [now(), error])
+  await advanceTo(60_000)
+  expect(await failure).toMatchObject([775, { code: 'UNAVAILABLE' }])
+})
+
+/** A watch over a WebSocket with a heartbeat of 9 s. The server responds to pings until `ms`. */
+function watchWithPongsUntil(ms: number) {
+  const pings: number[] = []
+  const starts: unknown[] = []
+  const { WebSocket, sockets } = scriptedSockets((data, socket) => {
+    if (data === 'ping') {
+      pings.push(now())
+      if (now() <= ms) socket.send('pong')
+    } else {
+      starts.push(JSON.parse(String(data)).create_request.start_revision)
+      socket.send(CREATED)
+    }
+  })
+  const fetch = async () => quorateVersion()
+  const options = { url: 'http://quorate.test', session: false, heartbeat: 9000, fetch, WebSocket }
+  return { pings, starts, sockets, revisions: revisionsOf(connect(options).watch('a')) }
+}
+
+test('an idle watch stays on one WebSocket, and pings once per heartbeat', async () => {
+  const { pings, sockets, revisions } = watchWithPongsUntil(Number.POSITIVE_INFINITY)
+  await advanceTo(180_000)
+  expect(pings).toEqual(Array.from({ length: 20 }, (_, i) => 9000 * (i + 1)))
+  sockets[0]?.send(putAt(2))
+  await advanceTo(180_000)
+  expect(revisions).toEqual([2n])
+  expect(sockets).toMatchObject([{ closedAt: undefined }])
+})
+
+test('a watch resumes on a new WebSocket if a pong is a third of the heartbeat late', async () => {
+  const { pings, starts, sockets } = watchWithPongsUntil(0)
+  await advanceTo(1000)
+  sockets[0]?.send(putAt(5))
+  await advanceTo(1000)
+  await advanceTo(14_000)
+  expect(pings).toEqual([10_000])
+  expect(sockets).toMatchObject([{ closedAt: 13_000 }, { openedAt: 13_025, closedAt: undefined }])
+  expect(starts[1]).toBe('6')
+})
+
+test('a watch by POST is renewed after each heartbeat of silence', async () => {
+  const requests: { at: number; start: unknown }[] = []
+  const fetch = async (_: string, { body }: RequestInit) => {
+    requests.push({ at: now(), start: JSON.parse(String(body)).create_request.start_revision })
+    const lines = requests.length === 3 ? `${CREATED}\n${putAt(2)}\n` : `${CREATED}\n`
+    return new Response(new ReadableStream({ start: (stream) => stream.enqueue(bytes(lines)) }))
+  }
+  const revisions = revisionsOf(connect({ ...BY_POST, heartbeat: 9000, fetch }).watch('a'))
+  await advanceTo(30_000)
+  expect(requests).toMatchObject([
+    { at: 0 },
+    { at: 9025, start: '2' },
+    { at: 18_050, start: '2' },
+    { at: 27_075, start: '3' },
+  ])
+  expect(revisions).toEqual([2n])
 })

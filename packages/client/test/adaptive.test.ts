@@ -1,0 +1,67 @@
+/** When a client opens and closes a session, on virtual time. */
+import { expect, test, vi } from 'vitest'
+import { ClientMessage, ServerMessage } from '../src/generated/session.ts'
+import { connect } from '../src/index.ts'
+import { decode, encode } from '../src/protobuf.ts'
+import { advanceTo, now, quorateVersion, scriptedSockets, useVirtualTime } from './scripted.ts'
+
+useVirtualTime()
+
+/** A client of an empty Quorate cluster, and how its calls arrived. */
+function client(options: { readonly session?: true } = {}) {
+  const server = { http: 0, session: 0, pings: [] as number[], isSessionSilent: false }
+  const fetch = async (url: string) => {
+    if (url.endsWith('/version')) return quorateVersion()
+    server.http++
+    return Response.json({})
+  }
+  const { WebSocket, sockets } = scriptedSockets((data, socket) => {
+    if (data === 'ping') server.pings.push(now())
+    if (server.isSessionSilent) return
+    if (typeof data === 'string') return socket.send('pong')
+    const answers = decode(ClientMessage, data).calls.map(({ id }) => ({ call: id }))
+    server.session += answers.length
+    socket.send(encode(ServerMessage, { answers }).slice().buffer)
+  })
+  const q = connect({ url: 'http://quorate.test', heartbeat: 9000, fetch, WebSocket, ...options })
+  const read = async (times: number): Promise<void> => {
+    for (let i = 0; i < times; i++) expect(await q.get('a')).toBeNull()
+    await vi.advanceTimersByTimeAsync(0)
+    await vi.dynamicImportSettled()
+  }
+  return { read, server, sockets }
+}
+
+test('the twentieth call within a second opens a session', async () => {
+  const { read, server, sockets } = client()
+  await read(19)
+  await advanceTo(1001)
+  await read(19)
+  await advanceTo(2001)
+  expect(sockets).toEqual([])
+  await read(1)
+  await read(200)
+  expect(sockets).toHaveLength(1)
+  expect(server).toMatchObject({ http: 39, session: 200 })
+})
+
+test('that session is closed one second after its last call', async () => {
+  const { read, server, sockets } = client()
+  await read(20)
+  await advanceTo(999)
+  await read(1)
+  await advanceTo(5000)
+  await read(1)
+  expect(sockets).toMatchObject([{ openedAt: 0, closedAt: 1999 }])
+  expect(server).toMatchObject({ http: 21, session: 1 })
+})
+
+test('with session: true it stays open until a pong is a third of the heartbeat late', async () => {
+  const { read, server, sockets } = client({ session: true })
+  await read(1)
+  await advanceTo(27_000)
+  server.isSessionSilent = true
+  await advanceTo(60_000)
+  expect(server.pings).toEqual([9000, 18_000, 27_000, 36_000])
+  expect(sockets).toMatchObject([{ closedAt: 39_000 }])
+})
