@@ -1,11 +1,13 @@
-/** What `cached` promises: how old it may be, and how little it asks. */
-import { setTimeout as sleep } from 'node:timers/promises'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { type Client, type ConnectOptions, connect } from '../../src/index.ts'
-import { kinds, type Server } from './servers.ts'
-import { Wire } from './wire.ts'
+/** Revalidation of cached reads against real servers. ../cached.test.ts checks the timing. */
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { type Client, connect } from '../../src/index.ts'
+import { clusters, type Server } from './servers.ts'
 
-describe.each(kinds)('$name', ({ start }) => {
+const maxStale = 600_000
+
+afterEach(() => void vi.useRealTimers())
+
+describe.each(clusters)('$name', ({ start }) => {
   let server: Server
   let writer: Client
   beforeAll(async () => {
@@ -14,150 +16,47 @@ describe.each(kinds)('$name', ({ start }) => {
   })
   afterAll(() => server.stop())
 
-  /** A client, and the calls it has made. */
-  function counted(): { q: Client; calls: string[] } {
+  /** Returns a function that moves the clock by `age` times maxStale, and then reads `prefix`. */
+  function reader(prefix: string) {
     const calls: string[] = []
-    const count = (at: string, init?: RequestInit) => {
-      calls.push(at.replace(/.*\/v3\//, ''))
-      return fetch(at, init)
+    const counted = (url: string, init: RequestInit) => {
+      calls.push(url.replace(/.*\//, ''))
+      return fetch(url, init)
     }
-    return { q: connect({ url: server.url, session: false, fetch: count }), calls }
+    const q = connect({ url: server.url, session: false, fetch: counted })
+    const cached = q.cached(prefix, { maxStale })
+    return async (age: number) => {
+      vi.setSystemTime(Date.now() + age * maxStale)
+      const all = await cached.getAll()
+      return { entries: all.map((one) => `${one.key}=${one.text()}`), calls: calls.splice(0) }
+    }
   }
 
-  test('a hundred thousand reads are one call', async () => {
-    await writer.put('many/dark', 'on')
-    const { q, calls } = counted()
-    const flags = q.cached('many/', { maxStale: 60_000 })
-    for (let i = 0; i < 100_000; i++)
-      if ((await flags.get('many/dark').text()) !== 'on') throw new Error('it is on')
-    expect(await flags.get('many/light')).toBeNull()
-    expect((await flags.getAll()).map(({ key }) => key)).toEqual(['many/dark'])
-    expect(calls).toEqual(['kv/range'])
+  test('values are read again only if they have changed', async () => {
+    const readAfter = reader('n/')
+    expect(await readAfter(0)).toEqual({ entries: [], calls: ['range'] })
+    expect(await readAfter(0.6)).toEqual({ entries: [], calls: ['txn'] })
+    for (const value of ['1', '2']) {
+      await writer.put('n/a', value)
+      const entries = [`n/a=${value}`]
+      expect(await readAfter(0.6)).toEqual({ entries, calls: ['txn', 'range'] })
+      expect(await readAfter(0)).toEqual({ entries, calls: [] })
+      await writer.put('outside', value)
+      expect(await readAfter(0.6)).toEqual({ entries, calls: ['txn'] })
+    }
   })
 
-  test('nothing is older than it may be, and values travel only where they have changed', async () => {
-    const maxStale = 400
-    const { q, calls } = counted()
-    const numbers = q.cached('old/', { maxStale })
-    /** When each value had been written. */
-    const written: number[] = []
-    const end = Date.now() + 5000
-    const write = async (): Promise<void> => {
-      for (let i = 0; Date.now() < end; i++) {
-        await writer.put('old/n', String(i))
-        written.push(Date.now())
-        // Long enough that most looks find nothing new.
-        await sleep(i % 4 === 0 ? 900 : 20)
-      }
-    }
-    const writing = write()
-    let reads = 0
-    while (Date.now() < end) {
-      const began = Date.now()
-      const text = await numbers.get('old/n').text()
-      const done = written.findLastIndex((at) => at < began - maxStale)
-      expect(Number(text ?? -1)).toBeGreaterThanOrEqual(done)
-      if (reads++ % 50 === 0) await sleep(1)
-    }
-    await writing
-    // One look in half of the time, at most, and a range where it found something.
-    const looks = calls.filter((path) => path === 'kv/txn').length
-    const ranges = calls.filter((path) => path === 'kv/range').length
-    expect(looks).toBeLessThan(5000 / (maxStale / 2) + 2)
-    expect(looks).toBeGreaterThan(5)
-    expect(ranges).toBeLessThan(looks)
-    expect(reads).toBeGreaterThan(1000)
-  })
-
-  test('a key that was deleted, or made anew, is noticed', async () => {
-    const { q } = counted()
-    const flags = q.cached('gone/', { maxStale: 100 })
+  test.each([0.6, 1.1])('a deleted or recreated key is noticed at %s of maxStale', async (age) => {
+    const readAfter = reader('gone/')
     await writer.put('gone/a', '1')
     await writer.put('gone/b', '1')
-    expect((await flags.getAll()).length).toBe(2)
+    expect((await readAfter(0)).entries).toEqual(['gone/a=1', 'gone/b=1'])
     await writer.delete('gone/a')
-    await sleep(101)
-    expect((await flags.getAll()).map(({ key }) => key)).toEqual(['gone/b'])
+    expect((await readAfter(age)).entries).toEqual(['gone/b=1'])
     await writer.delete('gone/b')
     await writer.put('gone/a', '2')
-    await sleep(101)
-    expect((await flags.getAll()).map((one) => one.text())).toEqual(['2'])
+    expect((await readAfter(age)).entries).toEqual(['gone/a=2'])
     await writer.delete({ prefix: 'gone/' })
-    await sleep(101)
-    expect(await flags.getAll()).toEqual([])
-  })
-
-  /** Installs an in-memory Cache API for this test, and returns its entries. */
-  function sharedCache(): Map<string, string> {
-    const entries = new Map<string, string>()
-    const match = async (url: string) =>
-      entries.has(url) ? new Response(entries.get(url)) : undefined
-    const put = async (url: string, body: Response) => void entries.set(url, await body.text())
-    vi.stubGlobal('caches', { default: { match, put } })
-    onTestFinished(() => void vi.unstubAllGlobals().useRealTimers())
-    return entries
-  }
-
-  const maxStale = 600_000
-  const shared = (prefix: string, options: ConnectOptions = {}) =>
-    connect({ url: server.url, session: false, ...options }).cached(prefix, {
-      maxStale,
-      shared: 'name',
-    })
-
-  test('only clients with the same endpoint, credentials and prefix share values', async () => {
-    sharedCache()
-    await writer.put('same/a', 'cached')
-    await shared('same/').getAll()
-    await writer.put('same/a', 'fresh')
-    const read = (prefix: string, options?: ConnectOptions) =>
-      shared(prefix, options).get('same/a').text().catch(String)
-    expect(await read('same/')).toBe('cached')
-    expect(await read('other/')).toBeNull()
-    expect(await read('', { prefix: 'same/' })).toBeNull()
-    for (const options of [
-      { prefix: 'tenant/' },
-      { url: `${server.url}/` },
-      { cluster: 'other' },
-      { username: 'ann', password: 'secret' },
-      { token: 'token' },
-      { token: () => 'token', timeout: 1000 },
-      { fetch },
-    ])
-      expect(await read('same/', options), Object.keys(options).join()).not.toBe('cached')
-  })
-
-  test('a wrong value in the shared cache is gone after maxStale', async () => {
-    const entries = sharedCache()
-    await writer.put('planted/a', 'right')
-    await shared('planted/').getAll()
-    const [[url, stored]] = [...entries] as [[string, string]]
-    const planted = stored.replace(btoa('right'), btoa('wrong'))
-    entries.set(url, planted)
-    const flags = shared('planted/')
-    expect(await flags.get('planted/a').text()).toBe('wrong')
-    vi.setSystemTime(Date.now() + maxStale * 0.6)
-    expect(await flags.get('planted/a').text()).toBe('right')
-    const future = JSON.stringify({ ...JSON.parse(planted), at: Date.now() + maxStale })
-    for (const invalid of [future, 'not JSON']) {
-      entries.set(url, invalid)
-      expect(await shared('planted/').get('planted/a').text()).toBe('right')
-    }
-  })
-
-  test('while the cluster is away it answers for as long as it may, and then says so', async () => {
-    const wire = await Wire.to(server.url)
-    const q = connect({ url: wire.url, session: false, timeout: 1000 })
-    const flags = q.cached('away/', { maxStale: 600_000 })
-    await writer.put('away/a', '1')
-    expect(await flags.get('away/a', { timeout: 15_000 }).text()).toBe('1')
-    const read = Date.now()
-    wire.close()
-    // The clock is set, and timers stay real: a sleep ends when it will on a busy machine.
-    onTestFinished(() => void vi.useRealTimers())
-    vi.setSystemTime(read + 320_000)
-    expect(await flags.get('away/a').text()).toBe('1')
-    vi.setSystemTime(read + 600_001)
-    await expect(flags.get('away/a')).rejects.toMatchObject({ code: 'UNAVAILABLE' })
+    expect((await readAfter(age)).entries).toEqual([])
   })
 })

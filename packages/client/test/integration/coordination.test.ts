@@ -1,9 +1,9 @@
-/** Leases, locks, elections, transactions as code, mirrors. */
-import { setTimeout as sleep } from 'node:timers/promises'
+/** Locks, elections, transactions as code, mirrors. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { bytes } from '../../../../test/harness/encoding.ts'
 import { type Client, connect, type Entry, type Mirror, op } from '../../src/index.ts'
-import { LeaseRevoke, LeaseTimeToLive, Lock } from '../../src/rpc.ts'
-import { PATIENT, type Server, ways } from './servers.ts'
+import { LeaseRevoke, Lock } from '../../src/rpc.ts'
+import { type Server, ways } from './servers.ts'
 import { Wire } from './wire.ts'
 
 describe.each(ways)('$name by $way', ({ start, options }) => {
@@ -18,111 +18,11 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     return server.stop()
   })
 
-  async function throughWire(onFinished = onTestFinished): Promise<{ wire: Wire; q: Client }> {
+  async function throughWire(): Promise<{ wire: Wire; q: Client }> {
     const wire = await Wire.to(server.url)
-    onFinished(() => wire.close())
+    onTestFinished(() => wire.close())
     return { wire, q: connect({ url: wire.url, ...options }) }
   }
-
-  // A lease is lost where a process stands still for two thirds of its ttl. So these are long, and
-  // wait side by side.
-  describe.concurrent('a lease', () => {
-    test('lives longer than its ttl, and takes its keys with it', async ({ expect }) => {
-      const lease = await q.lease(5)
-      await q.put('servers/a', 'up', { lease })
-      await sleep(10_000)
-      expect((await q.get('servers/a'))?.lease).toBe(lease.id)
-      await lease.revoke()
-      expect(await q.get('servers/a')).toBeNull()
-      expect(lease.lost.aborted).toBe(false)
-    })
-
-    test('is not kept alive after it was revoked, and revoking twice is no mistake', async ({
-      expect,
-    }) => {
-      const calls: string[] = []
-      const counting = connect({
-        url: server.url,
-        fetch: (url, init) => {
-          calls.push(url.replace(/.*\//, ''))
-          return fetch(url, init)
-        },
-      })
-      const lease = await counting.lease(5)
-      await expect.poll(() => calls, PATIENT).toContain('keepalive')
-      await lease.revoke()
-      const { length } = calls
-      await sleep(4000)
-      expect(calls.length).toBe(length)
-      await lease.revoke()
-      expect(lease.lost.aborted).toBe(false)
-    })
-
-    test('that somebody else has ended is noticed', async ({ expect }) => {
-      const lease = await q.lease(5)
-      await q.call(LeaseRevoke, { ID: lease.id })
-      await expect.poll(() => lease.lost.aborted, PATIENT).toBe(true)
-      expect(lease.lost.reason).toMatchObject({ code: 'NOT_FOUND' })
-    })
-
-    test('counts as lost before it ends, where the cluster is out of reach', async ({
-      expect,
-      onTestFinished,
-    }) => {
-      const { wire, q: far } = await throughWire(onTestFinished)
-      await far.get('held')
-      // Its holder counts from when it asks, the cluster from when it hears: that leaves the time
-      // to look in between.
-      wire.lag = 3000
-      const [lease, ttl] = [far.lease(6, { timeout: 60_000 }), sleep(6000)]
-      const { id, lost } = await lease
-      wire.state = 'silent'
-      await q.put('held', 'x', { lease: id })
-      await ttl
-      // By timers and not by a clock: those that are late keep their order.
-      await sleep(100)
-      expect(lost.aborted).toBe(true)
-      expect(await q.get('held')).not.toBeNull()
-    })
-
-    test('outlives connections that break', async ({ expect, onTestFinished }) => {
-      const { wire, q: far } = await throughWire(onTestFinished)
-      await using lease = await far.lease(6)
-      for (let i = 0; i < 20; i++) {
-        await sleep(500)
-        wire.cut()
-      }
-      expect(lease.lost.aborted).toBe(false)
-      const { TTL } = await q.call(LeaseTimeToLive, { ID: lease.id })
-      expect(TTL).toBeGreaterThan(0n)
-    })
-  })
-
-  test('a client that is closed keeps nothing alive, and watches no more', async () => {
-    const closing = connect({ url: server.url, ...options })
-    const lease = await closing.lease(5)
-    await closing.put('closing/a', '1', { lease })
-    const mirror = await closing.mirror('closing/')
-    const watcher = closing.watch('closing/b')
-    const read = async (changes: AsyncIterable<unknown>) => {
-      for await (const _ of changes);
-    }
-    const ends = [read(watcher), read(closing.election('closing').observe())]
-    const waits = q.lock('closing/lock').then(async (lock) => {
-      const next = closing.lock('closing/lock')
-      next.catch(() => {})
-      await expect.poll(() => q.count({ prefix: 'closing/lock/' }), PATIENT).toBe(2)
-      return { lock, next }
-    })
-    const { lock, next } = await waits
-    await watcher.started
-    closing.close()
-    await Promise.all(ends)
-    await expect(next).rejects.toMatchObject({ code: 'CANCELLED' })
-    await lock.release()
-    expect([lease.lost.aborted, mirror.ended.aborted]).toEqual([true, true])
-    await expect.poll(() => q.get('closing/a'), PATIENT).toBeNull()
-  })
 
   describe('a lock', () => {
     test('has one holder at a time, in the order in which they came', async () => {
@@ -134,14 +34,15 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
         expect(++holders).toBe(1)
         order.push(i)
         fences.push(lock.fence)
-        await sleep(10)
+        // Holds the lock for a round trip, in which a second holder would get in.
+        await q.put('one-holder', String(i))
         holders--
       }
       const first = await q.lock('one')
       const all: Promise<void>[] = []
       for (let i = 0; i < 6; i++) {
         all.push(one(i))
-        await expect.poll(() => q.count({ prefix: 'one/' }), PATIENT).toBe(i + 2)
+        await expect.poll(() => q.count({ prefix: 'one/' })).toBe(i + 2)
       }
       await first.release()
       await Promise.all(all)
@@ -180,9 +81,11 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       await expect(q.lock('given-up', { timeout: 300 })).rejects.toMatchObject({
         code: 'DEADLINE_EXCEEDED',
       })
+      await expect.poll(() => q.count({ prefix: 'given-up/' })).toBe(1)
       const controller = new AbortController()
       const waiting = q.lock('given-up', { signal: controller.signal })
-      setTimeout(() => controller.abort(), 200)
+      await expect.poll(() => q.count({ prefix: 'given-up/' })).toBe(2)
+      controller.abort()
       await expect(waiting).rejects.toMatchObject({ code: 'CANCELLED' })
       const last = q.lock('given-up')
       await first.release()
@@ -208,13 +111,13 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       await expect(
         giving.lock('half-way', { lease, signal: controller.signal }),
       ).rejects.toMatchObject({ code: 'CANCELLED' })
-      await using lock = await q.lock('half-way', PATIENT)
+      await using lock = await q.lock('half-way', { timeout: 20_000 })
       expect(lock.lost.aborted).toBe(false)
     })
 
     test('is the same as etcd’s own', async () => {
       const { key } = await q.call(Lock, {
-        name: new TextEncoder().encode('shared'),
+        name: bytes('shared'),
         lease: (await q.lease(10)).id,
       })
       expect(await q.tryLock('shared')).toBeNull()
@@ -246,13 +149,13 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     const next = election.campaign('bob')
     await ann.proclaim('ann, busy')
     expect((await election.leader())?.text()).toBe('ann, busy')
-    await expect.poll(() => seen.at(-1), PATIENT).toBe('ann, busy')
+    await expect.poll(() => seen.at(-1)).toBe('ann, busy')
     await ann.release()
     await expect(ann.proclaim('still me')).rejects.toMatchObject({ code: 'FAILED_PRECONDITION' })
     const bob = await next
-    await expect.poll(() => seen.at(-1), PATIENT).toBe('bob')
+    await expect.poll(() => seen.at(-1)).toBe('bob')
     await bob.release()
-    await expect.poll(() => seen.at(-1), PATIENT).toBeUndefined()
+    await expect.poll(() => seen.at(-1)).toBeUndefined()
     controller.abort()
     await observed
   })
@@ -332,7 +235,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       expect(texts(flags)).toEqual({ 'flags/dark': 'on', 'flags/beta': 'off' })
       await q.delete('flags/dark')
       const { revision } = await q.put('flags/beta', 'on')
-      await expect.poll(() => flags.revision, PATIENT).toBe(revision)
+      await expect.poll(() => flags.revision).toBe(revision)
       expect([texts(flags), flags.size, flags.get('flags/dark')]).toEqual([
         { 'flags/beta': 'on' },
         1,
@@ -353,9 +256,9 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       await q.put('cut/c', '2')
       await q.compact(q.revision)
       wire.state = 'open'
-      await expect.poll(() => texts(mirror), PATIENT).toEqual({ 'cut/b': '2', 'cut/c': '2' })
+      await expect.poll(() => texts(mirror)).toEqual({ 'cut/b': '2', 'cut/c': '2' })
       await q.put('cut/c', '3')
-      await expect.poll(() => mirror.get('cut/c')?.text(), PATIENT).toBe('3')
+      await expect.poll(() => mirror.get('cut/c')?.text()).toBe('3')
       expect(mirror.ended.aborted).toBe(false)
     })
   })

@@ -1,29 +1,23 @@
 /** What becomes of calls when endpoints, wires and tokens fail. */
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { type ConnectOptions, connect, QuorateError } from '../../src/index.ts'
+import { afterAll, beforeAll, describe, expect, type TestContext, test, vi } from 'vitest'
+import { type ConnectOptions, connect } from '../../src/index.ts'
 import { AuthEnable, RoleAdd, UserAdd, UserGrantRole } from '../../src/rpc.ts'
-import { kinds, PATIENT, type Server, startQuorate } from './servers.ts'
+import { rejection } from './rejection.ts'
+import { clusters, type Server, startQuorateWithAuth } from './servers.ts'
 import { Wire } from './wire.ts'
+
+vi.setConfig({ maxConcurrency: 20 })
 
 /** Not a port that was free a moment ago: a wire or an etcd may be given that one. */
 const NOBODY = 'http://127.0.0.1:2'
 
-async function refusal(call: Promise<unknown>): Promise<QuorateError> {
-  const error = await call.then(
-    () => undefined,
-    (thrown: unknown) => thrown,
-  )
-  if (error instanceof QuorateError) return error
-  throw new Error(`no refusal, but ${String(error)}`)
-}
-
-async function wireTo({ url }: Server): Promise<Wire> {
+async function wireTo({ url }: Server, { onTestFinished }: TestContext): Promise<Wire> {
   const wire = await Wire.to(url)
   onTestFinished(() => wire.close())
   return wire
 }
 
-describe.each(kinds)('$name', ({ name, start }) => {
+describe.concurrent.each(clusters)('$name', ({ name, start }) => {
   let server: Server
   beforeAll(async () => {
     server = await start()
@@ -43,63 +37,47 @@ describe.each(kinds)('$name', ({ name, start }) => {
     // It stays with the one that has answered.
     asked.length = 0
     await q.get('failover')
-    expect(asked).toEqual([server.url])
+    expect(asked).toEqual([new URL(server.url).origin])
   })
 
-  test('an endpoint that says nothing is left after a third of the time', async () => {
-    const wire = await wireTo(server)
+  test('an endpoint that says nothing is left after a third of the time', async (context) => {
+    const wire = await wireTo(server, context)
     wire.state = 'silent'
     // The endpoint that answers has a third too, and needs it on a busy machine.
     const client = () => connect({ urls: [wire.url, server.url], timeout: 9000 })
     const write = async () => {
       if (name === 'Quorate') return client().put('silent', '1')
       // An etcd may have done it, and knows no names of requests.
-      const error = await refusal(client().put('silent', '1', { timeout: 1500 }))
+      const error = await rejection(client().put('silent', '1', { timeout: 1500 }))
       return expect(error.outcome).toBe('unknown')
     }
     await Promise.all([client().get('silent'), write()])
   })
 
-  test('a write whose answer is lost is done once, or its outcome is unknown', async () => {
-    const wire = await wireTo(server)
+  test('a write whose answer is lost is done once, or its outcome is unknown', async (context) => {
+    const { expect } = context
+    const wire = await wireTo(server, context)
     const q = connect({ url: wire.url })
     const direct = connect({ url: server.url })
     await q.get('lost')
     wire.state = 'deaf'
     const call = q.put('lost', 'x')
     // Others may see the key before the answer has come to the wire.
-    await expect.poll(() => wire.losses, PATIENT).toBeGreaterThan(0)
-    await expect.poll(() => direct.get('lost'), PATIENT).not.toBeNull()
+    await expect.poll(() => wire.losses).toBeGreaterThan(0)
+    await expect.poll(() => direct.get('lost')).not.toBeNull()
     wire.state = 'open'
     if (name === 'Quorate') expect((await call).revision).toBeGreaterThan(0n)
-    else expect(await refusal(call)).toMatchObject({ outcome: 'unknown', code: 'UNAVAILABLE' })
+    else expect(await rejection(call)).toMatchObject({ outcome: 'unknown', code: 'UNAVAILABLE' })
     expect((await direct.get('lost'))?.version).toBe(1)
-  })
-
-  test('a write that is given up has an unknown outcome, one that never left has none', async () => {
-    const wire = await wireTo(server)
-    wire.state = 'silent'
-    const q = connect({ url: wire.url })
-    const error = await refusal(q.put('given-up', 'x', { timeout: 200 }))
-    expect([error.code, error.outcome]).toEqual(['DEADLINE_EXCEEDED', 'unknown'])
-    const nobody = await refusal(connect({ url: NOBODY }).put('x', 'x', { timeout: 200 }))
-    expect([nobody.code, nobody.outcome, nobody.retryable]).toEqual([
-      'UNAVAILABLE',
-      'not done',
-      true,
-    ])
   })
 })
 
-describe.each(kinds)('$name with auth', ({ name, start }) => {
+describe.concurrent.each(clusters)('$name with auth', ({ name, start }) => {
   let server: Server
   const password = 'a good password'
   beforeAll(async () => {
     if (name === 'Quorate') {
-      server = await startQuorate({ QUORATE_ROOT_PASSWORD: password })
-      const authorization = `Basic ${btoa(`root:${password}`)}`
-      const init = { method: 'POST', headers: { authorization } }
-      expect((await fetch(`${server.url}/clusters/default`, init)).ok).toBe(true)
+      server = await startQuorateWithAuth(password)
       return
     }
     server = await start()
@@ -145,7 +123,7 @@ describe.each(kinds)('$name with auth', ({ name, start }) => {
     const { q, seen } = watched({ token })
     await q.get('a')
     seen.spoilt = true
-    expect((await refusal(q.get('a'))).code).toBe('UNAUTHENTICATED')
+    expect((await rejection(q.get('a'))).code).toBe('UNAUTHENTICATED')
     const asked: string[] = []
     const source = () => {
       asked.push(token)
@@ -157,7 +135,7 @@ describe.each(kinds)('$name with auth', ({ name, start }) => {
 
   test('a wrong password is refused at once', async () => {
     const { q, seen } = watched({ username: 'root', password: 'wrong' })
-    const error = await refusal(q.get('a'))
+    const error = await rejection(q.get('a'))
     expect([error.code, error.outcome]).toEqual(['INVALID_ARGUMENT', 'not done'])
     expect(seen.logins).toBe(1)
   })

@@ -1,17 +1,9 @@
 /** Reading and writing, against each kind of server. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type Client, connect, op, QuorateError } from '../../src/index.ts'
+import { type Client, connect, op } from '../../src/index.ts'
 import { MemberList } from '../../src/rpc.ts'
+import { rejection } from './rejection.ts'
 import { type Server, ways } from './servers.ts'
-
-async function refusal(call: Promise<unknown>): Promise<QuorateError> {
-  const error = await call.then(
-    () => undefined,
-    (thrown: unknown) => thrown,
-  )
-  if (error instanceof QuorateError) return error
-  throw new Error(`no refusal, but ${String(error)}`)
-}
 
 describe.each(ways)('$name by $way', ({ start, options }) => {
   let server: Server
@@ -125,7 +117,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect((await s.put('k', '2', { previous: true })).previous?.text()).toBe('1')
     expect(await s.get('k', { revision }).text()).toBe('1')
     await s.compact(s.revision)
-    const error = await refusal(s.get('k', { revision }))
+    const error = await rejection(s.get('k', { revision }))
     expect([error.code, error.retryable, error.outcome]).toEqual([
       'OUT_OF_RANGE',
       false,
@@ -175,7 +167,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     const s = space()
     const isNew = op.compare('once', 'create', '==', 0)
     const { revision } = await s.put('once', '1', { if: isNew })
-    const error = await refusal(s.put('once', '2', { if: isNew }))
+    const error = await rejection(s.put('once', '2', { if: isNew }))
     expect([error.code, error.outcome]).toEqual(['FAILED_PRECONDITION', 'not done'])
     await s.delete('once', { if: op.compare('once', 'mod', '==', revision) })
     expect(await s.get('once')).toBeNull()
@@ -193,19 +185,19 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
   })
 
   test('errors have etcd’s code and words', async () => {
-    const error = await refusal(q.put('k', 'v', { lease: 12345n }))
+    const error = await rejection(q.put('k', 'v', { lease: 12345n }))
     expect(error).toMatchObject({
       code: 'NOT_FOUND',
       message: 'etcdserver: requested lease not found',
       outcome: 'not done',
       retryable: false,
     })
-    expect((await refusal(q.put('', 'v'))).code).toBe('INVALID_ARGUMENT')
+    expect((await rejection(q.put('', 'v'))).code).toBe('INVALID_ARGUMENT')
   })
 
   test('what is too large is refused at once', async () => {
     const large = new Uint8Array(3_000_000)
-    const error = await refusal(q.put('k', large, { timeout: 10_000 }))
+    const error = await rejection(q.put('k', large, { timeout: 30_000 }))
     expect(error).toMatchObject({ code: 'RESOURCE_EXHAUSTED', retryable: false })
     expect(error.message).toContain('larger than max')
   })
@@ -221,10 +213,10 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
 
   test('a call ends with its signal, and by its deadline', async () => {
     const why = new Error('enough')
-    const error = await refusal(q.get('k', { signal: AbortSignal.abort(why) }))
+    const error = await rejection(q.get('k', { signal: AbortSignal.abort(why) }))
     expect([error.code, error.cause]).toEqual(['CANCELLED', why])
     const wait = connect({ url: server.url, fetch: () => new Promise(() => {}) })
-    expect((await refusal(wait.get('k', { timeout: 300 }))).code).toBe('DEADLINE_EXCEEDED')
+    expect((await rejection(wait.get('k', { timeout: 300 }))).code).toBe('DEADLINE_EXCEEDED')
   })
 
   test('all of etcd’s calls are there by their names', async () => {

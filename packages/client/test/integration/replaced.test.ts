@@ -1,27 +1,22 @@
 /** A client that stays, while another cluster takes the place of the one that it has known. */
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
-import { waitFor } from '../../../../test/harness/processes.ts'
+import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { type SharedCluster, sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import { type Client, connect } from '../../src/index.ts'
-import { type Server, startQuorate } from './servers.ts'
 
-let server: Server
-let clusters = 0
+let original: SharedCluster
+let replacement: SharedCluster
 beforeAll(async () => {
-  server = await startQuorate()
-  await connect({ url: server.url }).put('a', '1')
-  for (const name of ['before', 'after'])
-    expect((await fetch(`${server.url}/clusters/${name}`, { method: 'POST' })).status).toBe(200)
-  const q = connect({ url: server.url, cluster: 'before', session: false })
+  ;[original, replacement] = await Promise.all([sharedCluster(), sharedCluster()])
+  const q = connect({ url: original.url, session: false })
   for (let i = 0; i < 10; i++) await q.put('flags/dark', `old ${i}`)
-  await connect({ url: server.url, cluster: 'after', session: false }).put('flags/dark', 'new')
+  await connect({ url: replacement.url, session: false }).put('flags/dark', 'new')
 })
-afterAll(() => server.stop())
 
 /** A client, and what has its address lead to the other cluster, which has fewer revisions. */
 function client(): { readonly q: Client; readonly replace: () => void } {
   let isReplaced = false
   const sockets = new Set<WebSocket>()
-  const now = (url: string) => (isReplaced ? url.replace('/before/', '/after/') : url)
+  const now = (url: string) => (isReplaced ? url.replace(original.name, replacement.name) : url)
   class Socket extends WebSocket {
     constructor(url: string, protocols: string[]) {
       super(now(url), protocols)
@@ -29,8 +24,8 @@ function client(): { readonly q: Client; readonly replace: () => void } {
     }
   }
   const q = connect({
-    url: server.url,
-    cluster: 'before',
+    url: original.origin,
+    cluster: original.name,
     session: false,
     timeout: 6000,
     fetch: (url, init) => fetch(now(url), init),
@@ -50,7 +45,7 @@ test('what is cached is not taken for what the other has', async () => {
   const dark = () => flags.get('flags/dark').text()
   expect(await dark()).toBe('old 9')
   replace()
-  expect(await waitFor(async () => (await dark()) === 'new', 3000)).toBe(true)
+  await expect.poll(dark).toBe('new')
 })
 
 test.each([
@@ -58,14 +53,15 @@ test.each([
   ['another value at the same revision', 0.6, ['a=0', 'b=0'], ['a=0', 'b=1']],
   ['another older value, after maxStale', 1.1, ['a=0', 'b=0'], ['a=1', 'b=0']],
 ])('a cache notices a restore that keeps the cluster ID: %s', async (_, age, before, after) => {
-  const names = [before, after].map(() => `restored-${++clusters}`)
-  for (const [i, cluster] of names.entries()) {
-    await fetch(`${server.url}/clusters/${cluster}`, { method: 'POST' })
-    for (const write of [before, after][i] ?? [])
-      await connect({ url: server.url, cluster }).put(write.slice(0, 1), write.slice(2))
-  }
+  const names = await Promise.all(
+    [before, after].map(async (writes) => {
+      const { name, url } = await sharedCluster()
+      for (const write of writes) await connect({ url }).put(write.slice(0, 1), write.slice(2))
+      return name
+    }),
+  )
   const q = connect({
-    url: server.url,
+    url: original.origin,
     session: false,
     async fetch(url, init) {
       const response = await fetch(url.replace('/v3/', `/clusters/${names[0]}/v3/`), init)
@@ -85,7 +81,7 @@ test('a mirror reads the other', async () => {
   const flags = await q.mirror('flags/')
   expect(flags.get('flags/dark')?.text()).toBe('old 9')
   replace()
-  expect(await waitFor(async () => flags.get('flags/dark')?.text() === 'new', 10_000)).toBe(true)
+  await expect.poll(() => flags.get('flags/dark')?.text()).toBe('new')
 })
 
 test('a watch that would go on says so, and a new one hears what changes', async () => {

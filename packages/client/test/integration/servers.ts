@@ -1,29 +1,9 @@
-/**
- * What the client is tried against: Quorate in workerd and, where there is a binary, a real etcd:
- * `ETCD`, or what `npm run test:etcd` has built.
- */
-import { existsSync, statSync } from 'node:fs'
-import { homedir } from 'node:os'
-import { join } from 'node:path'
+/** The servers that the client is tested against: Quorate in workerd, and a real etcd. */
+import { etcdProgram } from '../../../../test/etcd/build.ts'
 import { Servers } from '../../../../test/etcd/servers.ts'
 import { address, start, temporaryDir } from '../../../../test/harness/processes.ts'
+import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import type { ConnectOptions } from '../../src/index.ts'
-
-const given = process.env.ETCD
-const cached = join(
-  process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'),
-  'quorate-etcd-v3.7.3',
-  'etcd',
-)
-const etcd =
-  given === undefined || given === ''
-    ? cached
-    : statSync(given).isDirectory()
-      ? join(given, 'etcd')
-      : given
-
-/** For `expect.poll`, which waits one second by itself: a client's backoff alone may be two. */
-export const PATIENT = { timeout: 10_000 } as const
 
 export interface Server {
   readonly url: string
@@ -47,8 +27,23 @@ export async function startQuorate(env: Readonly<Record<string, string>> = {}): 
   }
 }
 
-async function startEtcd(): Promise<Server> {
-  const servers = new Servers(etcd)
+/** Starts a deployment that requires authentication, with its default cluster. */
+export async function startQuorateWithAuth(rootPassword: string): Promise<Server> {
+  const server = await startQuorate({ QUORATE_ROOT_PASSWORD: rootPassword })
+  const headers = { authorization: `Basic ${btoa(`root:${rootPassword}`)}` }
+  const response = await fetch(`${server.url}/clusters/default`, { method: 'POST', headers })
+  if (response.ok) return server
+  await server.stop()
+  throw new Error(`cannot create the default cluster: ${response.status}`)
+}
+
+async function startCluster(): Promise<Server> {
+  const { url } = await sharedCluster()
+  return { url, stop: async () => {} }
+}
+
+export async function startEtcd(): Promise<Server> {
+  const servers = new Servers(etcdProgram('etcd'))
   const cleanUps: (() => Promise<void>)[] = []
   const dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
   const url = await servers.etcd(dir)
@@ -67,12 +62,19 @@ export interface Way extends Kind {
   readonly options: Pick<ConnectOptions, 'session'>
 }
 
+/** Servers with a port of their own. */
 export const kinds: readonly Kind[] = [
   { name: 'Quorate', start: startQuorate },
-  ...(existsSync(etcd) ? [{ name: 'etcd', start: startEtcd } as const] : []),
+  { name: 'etcd', start: startEtcd },
+]
+
+/** Cheaper than `kinds`: Quorate is a cluster of the shared deployment, so its URL has a path. */
+export const clusters: readonly Kind[] = [
+  { name: 'Quorate', start: startCluster },
+  { name: 'etcd', start: startEtcd },
 ]
 
 export const ways: readonly Way[] = [
-  ...kinds.map((kind) => ({ ...kind, way: 'calls', options: { session: false } })),
-  { name: 'Quorate', start: startQuorate, way: 'a session', options: { session: true } },
+  ...clusters.map((kind) => ({ ...kind, way: 'calls', options: { session: false } })),
+  { name: 'Quorate', start: startCluster, way: 'a session', options: { session: true } },
 ]

@@ -1,16 +1,25 @@
 /** Sessions: when there is one, what it carries, and what becomes of it. */
-import { setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import { type Client, type ConnectOptions, connect } from '../../src/index.ts'
 import { UserAdd, UserChangePassword, UserGrantRole } from '../../src/rpc.ts'
-import { kinds, PATIENT, type Server, startQuorate } from './servers.ts'
+import { type Server, startEtcd, startQuorateWithAuth } from './servers.ts'
 import { Wire } from './wire.ts'
 
-let server: Server
+const password = 'a good password'
+let url: string
+/** A deployment of this file's own, which requires authentication. */
+let own: Server
+let etcd: Server
 beforeAll(async () => {
-  server = await startQuorate()
+  ;[{ url }, own, etcd] = await Promise.all([
+    sharedCluster(),
+    startQuorateWithAuth(password),
+    startEtcd(),
+  ])
 })
-afterAll(() => server.stop())
+afterAll(() => Promise.all([own.stop(), etcd.stop()]))
 
 interface Seen {
   /** Calls over HTTP, by the end of their path. */
@@ -48,12 +57,12 @@ function client(url: string, options: Omit<ConnectOptions, 'url'> = {}): { q: Cl
 /** Calls wait one second for a session, and then go without it: this reads until one carries them. */
 async function awaitSession(q: Client, seen: Seen): Promise<void> {
   const read = () => q.get('none').then(() => seen.messages)
-  await expect.poll(read, PATIENT).toBeGreaterThan(0)
+  await expect.poll(read).toBeGreaterThan(0)
   seen.calls = seen.calls.filter((call) => call !== 'range')
 }
 
 test('carries all calls of one turn in one message', async () => {
-  const { q, seen } = client(server.url, { session: true })
+  const { q, seen } = client(url, { session: true })
   await awaitSession(q, seen)
   await q.put('together', '1')
   const { messages } = seen
@@ -63,51 +72,53 @@ test('carries all calls of one turn in one message', async () => {
   expect(seen.calls).toEqual(['version'])
 })
 
-test('is there only while there are many calls, unless one wants it', async () => {
-  const { q, seen } = client(server.url)
+// ../adaptive.test.ts checks how many calls open it, and how long it stays idle.
+test('is opened for a burst of calls, and closed when it is idle', async () => {
+  const { q, seen } = client(url)
   for (let i = 0; i < 5; i++) await q.get('few')
   expect(seen.sockets.length).toBe(0)
-  for (let i = 0; i < 200; i++) await q.get('many')
-  expect(seen.sockets.length).toBe(1)
-  expect(seen.calls.length).toBeLessThan(150)
-  await expect.poll(() => seen.sockets[0]?.readyState, PATIENT).toBe(WebSocket.CLOSED)
+  while (seen.messages === 0) await Promise.all(Array.from({ length: 20 }, () => q.get('many')))
+  await expect.poll(() => seen.sockets.at(-1)?.readyState).toBe(WebSocket.CLOSED)
   expect(await q.get('few')).toBeNull()
 })
 
 test('is not asked of an etcd', async () => {
-  const etcd = kinds.find(({ name }) => name === 'etcd')
-  if (etcd === undefined) return
-  const other = await etcd.start()
-  onTestFinished(() => other.stop())
-  const { q, seen } = client(other.url, { session: true })
+  const { q, seen } = client(etcd.url, { session: true })
   for (let i = 0; i < 50; i++) await q.put('a', String(i))
   expect(seen.sockets.length).toBe(0)
 })
 
 test('doubles no write and loses none while it breaks again and again', async () => {
-  const wire = await Wire.to(server.url)
+  const wire = await Wire.to(url)
   onTestFinished(() => wire.close())
   const { q, seen } = client(wire.url, { session: true })
-  const puts = [await q.put('counted', 'first')] as unknown[]
-  for (let i = 0; i < 300; i++) {
-    puts.push(q.put('counted', String(i)))
-    if (i % 10 === 0) await sleep(2)
-    if (i % 50 === 25) wire.cut()
+  const put = (count: number) => Array.from({ length: count }, () => q.put('counted', ''))
+  await q.put('counted', 'first')
+  for (let round = 0; round < 6; round++) {
+    seen.messages = 0
+    await awaitSession(q, seen)
+    const first = put(15)
+    await Promise.race(first)
+    // These are on their way when the connection breaks.
+    const second = put(15)
+    await setImmediate()
+    await setImmediate()
+    wire.cut()
+    await Promise.all([...first, ...second, ...put(20)])
   }
-  await Promise.all(puts)
   expect((await q.get('counted'))?.version).toBe(301)
   expect(seen.sockets.length).toBeGreaterThan(1)
 })
 
 test('that says nothing more is left for another way', async () => {
-  const wire = await Wire.to(server.url)
+  const wire = await Wire.to(url)
   onTestFinished(() => wire.close())
   const { q, seen } = client(wire.url, { session: true })
   await awaitSession(q, seen)
   await q.put('silent', '1')
   wire.state = 'silent'
   const call = q.put('silent', '2', { timeout: 6000 })
-  await expect.poll(() => wire.losses, PATIENT).toBeGreaterThan(0)
+  await expect.poll(() => wire.losses).toBeGreaterThan(0)
   wire.state = 'open'
   // What was on the wire is lost; the server never answers it.
   await call
@@ -115,8 +126,8 @@ test('that says nothing more is left for another way', async () => {
 })
 
 test('carries large values, and much at a time', async () => {
-  // Each is written by three members, on one disk.
-  const { q } = client(server.url, { session: true, timeout: 50_000 })
+  // Not on the shared deployment: writing this much would stall other test files.
+  const { q } = client(own.url, { username: 'root', password, session: true, timeout: 50_000 })
   const value = new Uint8Array(900_000).map((_, i) => i & 255)
   await Promise.all(Array.from({ length: 12 }, (_, i) => q.put(`large/${i}`, value)))
   const all = await q.getAll({ prefix: 'large/' })
@@ -125,15 +136,10 @@ test('carries large values, and much at a time', async () => {
 })
 
 test('goes on with another token when its own has ended', async () => {
-  const password = 'a good password'
-  const closed = await startQuorate({ QUORATE_ROOT_PASSWORD: password })
-  onTestFinished(() => closed.stop())
-  const authorization = `Basic ${btoa(`root:${password}`)}`
-  await fetch(`${closed.url}/clusters/default`, { method: 'POST', headers: { authorization } })
-  const root = connect({ url: closed.url, username: 'root', password })
+  const root = connect({ url: own.url, username: 'root', password })
   await root.call(UserAdd, { name: 'ann', password })
   await root.call(UserGrantRole, { user: 'ann', role: 'root' })
-  const { q, seen } = client(closed.url, { username: 'ann', password, session: true })
+  const { q, seen } = client(own.url, { username: 'ann', password, session: true })
   await awaitSession(q, seen)
   await q.put('a', '1')
   const watcher = q.watch('a')

@@ -10,6 +10,8 @@ export class Wire {
    * - `silent`: it carries nothing and tells nobody, as a cable that is unplugged.
    */
   state: 'open' | 'deaf' | 'silent' = 'open'
+  /** Connections accepted so far. */
+  connections = 0
   /** Pieces of bytes that were lost so far. */
   losses = 0
   /** Milliseconds that what the client says is on its way. */
@@ -23,8 +25,9 @@ export class Wire {
   }
 
   static async to(target: string): Promise<Wire> {
-    const { hostname, port } = new URL(target)
+    const { hostname, port, pathname } = new URL(target)
     const server = createServer((near) => {
+      wire.connections++
       const far = connect({ host: hostname, port: Number(port) })
       for (const [from, to] of [
         [near, far],
@@ -51,7 +54,8 @@ export class Wire {
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
     const address = server.address()
     if (address === null || typeof address === 'string') throw new Error('no port')
-    const wire = new Wire(`http://127.0.0.1:${address.port}`, () => server.close())
+    const url = `http://127.0.0.1:${address.port}${pathname.replace(/\/$/, '')}`
+    const wire = new Wire(url, () => server.close())
     return wire
   }
 

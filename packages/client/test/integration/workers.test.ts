@@ -3,12 +3,12 @@ import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import type { Readable } from 'node:stream'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { freePort } from '../../../../test/etcd/servers.ts'
-import { waitFor } from '../../../../test/harness/processes.ts'
 import { connect } from '../../src/index.ts'
-import { PATIENT, type Server, startQuorate } from './servers.ts'
+import { type Server, startQuorateWithAuth } from './servers.ts'
 
 const password = 'a good password'
 let server: Server
@@ -16,9 +16,7 @@ let app: string
 const ends: (() => void)[] = []
 
 beforeAll(async () => {
-  server = await startQuorate({ QUORATE_ROOT_PASSWORD: password })
-  const authorization = `Basic ${btoa(`root:${password}`)}`
-  await fetch(`${server.url}/clusters/default`, { method: 'POST', headers: { authorization } })
+  server = await startQuorateWithAuth(password)
   app = await startWorker()
 })
 afterAll(async () => {
@@ -28,7 +26,6 @@ afterAll(async () => {
 
 async function startWorker(): Promise<string> {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-client-'))
-  const port = await freePort()
   const entry = new URL('app.worker.ts', import.meta.url).pathname
   const outfile = join(dir, 'app.js')
   await build({
@@ -47,19 +44,22 @@ const config :Workerd.Config = (
       compatibilityDate = "2026-01-01",
       bindings = [(name = "URL", text = "${server.url}"), (name = "PASSWORD", text = "${password}")])),
     (name = "internet", network = (allow = ["private", "public"]))],
-  sockets = [(name = "http", address = "127.0.0.1:${port}", http = (), service = "app")]);
+  sockets = [(name = "http", address = "127.0.0.1:0", http = (), service = "app")]);
 `
   writeFileSync(join(dir, 'config.capnp'), config)
-  const child = spawn('node_modules/.bin/workerd', ['serve', join(dir, 'config.capnp')], {
-    stdio: 'inherit',
+  const args = ['serve', '--control-fd=3', join(dir, 'config.capnp')]
+  const child = spawn('node_modules/.bin/workerd', args, {
+    stdio: ['ignore', 'inherit', 'inherit', 'pipe'],
   })
   ends.push(() => {
     child.kill('SIGKILL')
     rmSync(dir, { recursive: true, force: true })
   })
-  const url = `http://127.0.0.1:${port}`
-  await waitFor(() => fetch(url).then(Boolean, () => false), 10_000)
-  return url
+  for await (const line of createInterface({ input: child.stdio[3] as Readable })) {
+    const { event, port } = JSON.parse(line) as { event: string; port: number }
+    if (event === 'listen') return `http://127.0.0.1:${port}`
+  }
+  throw new Error('workerd exited before it listened')
 }
 
 async function ask(path: string): Promise<unknown> {
@@ -76,7 +76,7 @@ test('reads, writes and watches, with one client for all requests', async () => 
   expect(many).toEqual(many.map(() => ({ result: 'on' })))
   const q = connect({ url: server.url, username: 'root', password })
   // No answer has waited for that write.
-  await expect.poll(() => q.get('seen/a').text(), PATIENT).toBe('keys')
+  await expect.poll(() => q.get('seen/a').text()).toBe('keys')
 })
 
 test('locks a section that requests enter at the same time', async () => {
