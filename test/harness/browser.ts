@@ -1,15 +1,19 @@
-/** The browser in which pages are looked at. */
-import { existsSync, writeSync } from 'node:fs'
+/** The browser for tests that load pages. */
+import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
+import { type Browser, chromium } from 'playwright-core'
 
-/** Debian's, or what `CHROMIUM` names; undefined: there is none, and whoever needs it is skipped. */
-export const browser =
-  process.env.CHROMIUM ||
-  (process.env.PATH ?? '')
-    .split(delimiter)
-    .map((directory) => join(directory, 'chromium'))
-    .find(existsSync)
-
-// Shown in any case, though nothing has failed.
-if (browser === undefined)
-  writeSync(1, 'SKIPPED: no page was looked at: no chromium on the PATH, and none in CHROMIUM\n')
+/** Launches the program that `CHROMIUM` names, or else the `chromium` on the PATH. */
+export function launchBrowser(): Promise<Browser> {
+  const executablePath =
+    process.env.CHROMIUM ||
+    (process.env.PATH ?? '')
+      .split(delimiter)
+      .map((directory) => join(directory, 'chromium'))
+      .find(existsSync)
+  if (executablePath === undefined)
+    throw new Error(
+      'this test needs Chromium. Install it (on Debian: apt-get install chromium), or set CHROMIUM to the path of Chrome or Chromium',
+    )
+  return chromium.launch({ executablePath })
+}

@@ -1,5 +1,4 @@
 /** The client by a binding, in a real workerd: as whom it calls, and what it can't reach. */
-import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -7,7 +6,7 @@ import { Miniflare } from 'miniflare'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { compatibility } from '../../../../scripts/start/bundle.ts'
 import { withMembers, workerOf } from '../../../../test/harness/miniflare.ts'
-import { root, temporaryDir } from '../../../../test/harness/processes.ts'
+import { temporaryDir } from '../../../../test/harness/processes.ts'
 import { connect } from '../../src/index.ts'
 import {
   Authenticate,
@@ -16,8 +15,10 @@ import {
   UserAdd,
   UserGrantRole,
 } from '../../src/rpc.ts'
+import { copyOfRepository, npmBuild } from './repository.ts'
 import { wranglerDev } from './wrangler.ts'
 
+const cli = join(copyOfRepository(), 'packages/cli')
 const password = 'a good password'
 
 function quorate(name: string, env: Readonly<Record<string, string>>) {
@@ -228,8 +229,8 @@ entrypoint = "QuorateBinding"
 props = { prefix = "app/" }
 `
   writeFileSync(config, text)
-  execFileSync('npm', ['run', '-s', 'build', '-w', '@quorate/cli'], { cwd: root })
-  const url = await wranglerDev(config, join(root, 'packages/cli/dist/worker/wrangler.toml'))
+  npmBuild(cli)
+  const url = await wranglerDev(config, join(cli, 'dist/worker/wrangler.toml'))
   const answers = await Promise.all(
     ['put/app/a', 'watch/app/b', 'put/a'].map(async (path) =>
       (await fetch(`${url}/QUORATE/${path}`)).json(),
@@ -240,4 +241,4 @@ props = { prefix = "app/" }
     { result: '1' },
     denied(/reaches only keys that begin with "app\/"/),
   ])
-}, 120_000)
+})

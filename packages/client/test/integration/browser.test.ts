@@ -1,17 +1,19 @@
 /** The client in a real browser: calls, watches and locks, from a page of another origin. */
-import { execFileSync } from 'node:child_process'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
-import { chromium } from 'playwright-core'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
-import { browser } from '../../../../test/harness/browser.ts'
-import { root } from '../../../../test/harness/processes.ts'
+import { launchBrowser } from '../../../../test/harness/browser.ts'
 import { testCluster } from '../../src/testing/index.ts'
+import { copyOfRepository, npmBuild } from './repository.ts'
+
+const root = copyOfRepository()
 
 beforeAll(() => {
-  execFileSync('npm', ['run', '-s', 'build'], { cwd: root })
+  npmBuild(root)
+  // `testCluster` looks for the package `quorate` from the working directory.
+  process.chdir(root)
 })
 
 const PAGE = `import { connect } from ${JSON.stringify(fileURLToPath(new URL('../../src/index.ts', import.meta.url)))}
@@ -26,8 +28,7 @@ for await (const { entry } of watcher) {
 }
 `
 
-test('a page reads, writes, watches and locks', async ({ skip }) => {
-  if (browser === undefined) return skip()
+test('a page reads, writes, watches and locks', async () => {
   const { outputFiles } = await build({
     stdin: { contents: PAGE, resolveDir: root },
     ...{ bundle: true, format: 'esm', target: 'es2022', write: false },
@@ -38,7 +39,7 @@ test('a page reads, writes, watches and locks', async ({ skip }) => {
   }).listen(0, '127.0.0.1')
   onTestFinished(() => void server.close())
   await using cluster = await testCluster()
-  const chrome = await chromium.launch({ executablePath: browser })
+  const chrome = await launchBrowser()
   onTestFinished(() => chrome.close())
   const page = await chrome.newPage()
   const { port } = server.address() as AddressInfo

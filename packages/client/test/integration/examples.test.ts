@@ -1,30 +1,36 @@
 /** The examples do what their READMEs say, in workerd, as their own configurations start them. */
-import { execFileSync, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import net from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Miniflare } from 'miniflare'
-import { chromium } from 'playwright-core'
 import { parse } from 'smol-toml'
-import { beforeAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { createTestHarness } from 'wrangler'
-import { browser } from '../../../../test/harness/browser.ts'
+import { launchBrowser } from '../../../../test/harness/browser.ts'
 import { withMembers } from '../../../../test/harness/miniflare.ts'
-import { root, waitFor } from '../../../../test/harness/processes.ts'
 import { connect } from '../../src/index.ts'
+import { copyOfRepository, npmBuild } from './repository.ts'
+
+const root = copyOfRepository()
 
 beforeAll(() => {
   process.env.WRANGLER_SEND_METRICS = 'false'
   process.env.CLOUDFLARE_CF_FETCH_ENABLED = 'false'
-  execFileSync('npm', ['run', '-s', 'build'], { cwd: root })
-  execFileSync('npm', ['run', '-s', 'build', '-w', '@quorate/client'], { cwd: root })
+  // Wrangler runs the build command of wrangler.toml in the working directory.
+  process.chdir(root)
+  npmBuild(root)
+  npmBuild(join(root, 'packages/client'))
 })
 
-/** Starts what `npm run example -- …` starts, until the test is over. */
+const started: { close(): Promise<void> }[] = []
+afterAll(() => Promise.all(started.map((server) => server.close())))
+
+/** Starts what `npm run example -- …` starts, until the last test is over. */
 async function start(...configs: readonly string[]) {
   const server = createTestHarness({ root, workers: configs.map((configPath) => ({ configPath })) })
-  onTestFinished(() => server.close())
+  started.push(server)
   const { url } = await server.listen()
   /** As `curl` does it. */
   const curl = async (path: string, method = 'GET', body?: string) => {
@@ -64,9 +70,9 @@ test.each(['embedded', 'discovery'])(
     leaver.write(
       `POST /quorate/v3/lock/lock HTTP/1.1\r\nHost: ${host}\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
     )
-    expect(await waitFor(async () => (await waiting()) === '2', 5000)).toBe(true)
+    await expect.poll(waiting).toBe('2')
     leaver.resetAndDestroy()
-    expect(await waitFor(async () => (await waiting()) === '1', 5000)).toBe(true)
+    await expect.poll(waiting).toBe('1')
     await call('lock/unlock', { key })
     expect(await waiting()).toBeUndefined()
   },
@@ -104,66 +110,79 @@ test('embedded: counts every visit once, and serves the API below its path', asy
   expect(stranger.status).toBe(403)
 })
 
-test('flags: answers what a flag is, two seconds after a change at the latest', async () => {
-  const { curl } = await start('examples/flags/wrangler.toml', 'wrangler.toml')
-  expect(await curl('/dark')).toBe('off\n')
-  await curl('/dark', 'PUT', 'on')
-  await sleep(2001)
-  expect(await curl('/dark')).toBe('on\n')
-})
+// These wait for real time to pass, so they run at once. They all start first, because starting
+// takes enough CPU time to cost another example its lease.
+describe.concurrent('over time', () => {
+  type Example = Awaited<ReturnType<typeof start>>
+  let flags: Example
+  let cron: Example
+  let election: Example
+  let discovery: Example
+  beforeAll(async () => {
+    flags = await start('examples/flags/wrangler.toml', 'wrangler.toml')
+    cron = await start('examples/cron/wrangler.toml', 'wrangler.toml')
+    election = await start('examples/election/wrangler.toml', 'wrangler.toml')
+    discovery = await start('examples/discovery/wrangler.toml')
+  }, 300_000)
 
-test('cron: one run writes at a time, and one that has lost the lock is refused', async () => {
-  const { server, curl } = await start('examples/cron/wrangler.toml', 'wrangler.toml')
-  await server.getWorker().scheduled({ cron: '0 3 * * *' })
-  expect(await curl('/')).toMatch(/^the report: by run \d+\n$/)
-  // Either may come first: that one takes its time, and the other one answers at once.
-  const runs = [curl('/run?seconds=6'), curl('/run?seconds=6')]
-  expect(await Promise.race(runs)).toMatch(/at it/)
-  await curl('/expire')
-  expect(await curl('/run')).toMatch(/^written by run/)
-  const report = await curl('/')
-  expect(await Promise.all(runs)).toContainEqual(expect.stringMatching(/is refused/))
-  expect(await curl('/')).toBe(report)
-})
-
-test('election: another object leads when the leader is gone', async () => {
-  const { curl } = await start('examples/election/wrangler.toml', 'wrangler.toml')
-  const leads = (name: string) =>
-    waitFor(async () => (await curl('/')).startsWith(`${name} leads, `), 20_000)
-  await curl('/ann', 'POST')
-  expect(await leads('ann')).toBe(true)
-  await curl('/ben', 'POST')
-  await curl('/ann', 'DELETE')
-  expect(await leads('ben')).toBe(true)
-})
-
-test('discovery: the gateway finds servers while they live', async () => {
-  const { url, curl } = await start('examples/discovery/wrangler.toml')
-  expect(await curl('/hello')).toBe('no hello is there\n')
-  const servers = [1, 2].map(() => {
-    const file = join(root, 'examples/discovery/server.js')
-    const server = spawn(process.execPath, [file, 'hello', `${url}/quorate`], { stdio: 'ignore' })
-    onTestFinished(() => void server.kill('SIGKILL'))
-    return server
+  test('flags: answers what a flag is, two seconds after a change at the latest', async () => {
+    const { curl } = flags
+    expect(await curl('/dark')).toBe('off\n')
+    await curl('/dark', 'PUT', 'on')
+    // The example promises this bound in real time.
+    await sleep(2001)
+    expect(await curl('/dark')).toBe('on\n')
   })
-  const [first, second] = servers.map(({ pid }) => `hello from process ${pid}\n`)
-  const all = async () =>
-    new Set(await Promise.all(Array.from({ length: 20 }, () => curl('/hello'))))
-  const isTold = (...texts: unknown[]) => waitFor(async () => same(await all(), texts), 20_000)
-  expect(await isTold(first, second)).toBe(true)
-  servers[0]?.kill('SIGKILL')
-  expect(await isTold(second)).toBe(true)
+
+  test('cron: one run writes at a time, and one that has lost the lock is refused', async () => {
+    const { server, curl } = cron
+    await server.getWorker().scheduled({ cron: '0 3 * * *' })
+    expect(await curl('/')).toMatch(/^the report: by run \d+\n$/)
+    // Either may come first: that one takes its time, and the other one answers at once.
+    const runs = [curl('/run?seconds=6'), curl('/run?seconds=6')]
+    expect(await Promise.race(runs)).toMatch(/at it/)
+    await curl('/expire')
+    expect(await curl('/run')).toMatch(/^written by run/)
+    const report = await curl('/')
+    expect(await Promise.all(runs)).toContainEqual(expect.stringMatching(/is refused/))
+    expect(await curl('/')).toBe(report)
+  })
+
+  test('election: another object leads when the leader is gone', async ({ expect }) => {
+    const { curl } = election
+    const status = () => curl('/')
+    await curl('/ann', 'POST')
+    await expect.poll(status).toMatch(/^ann leads, /)
+    await curl('/ben', 'POST')
+    await curl('/ann', 'DELETE')
+    await expect.poll(status).toMatch(/^ben leads, /)
+  })
+
+  test('discovery: the gateway finds servers while they live', async ({
+    expect,
+    onTestFinished,
+  }) => {
+    const { url, curl } = discovery
+    expect(await curl('/hello')).toBe('no hello is there\n')
+    const servers = [1, 2].map(() => {
+      const file = join(root, 'examples/discovery/server.js')
+      const server = spawn(process.execPath, [file, 'hello', `${url}/quorate`], { stdio: 'ignore' })
+      onTestFinished(() => void server.kill('SIGKILL'))
+      return server
+    })
+    const [first, second] = servers.map(({ pid }) => `hello from process ${pid}\n`)
+    const all = async () =>
+      new Set(await Promise.all(Array.from({ length: 20 }, () => curl('/hello'))))
+    await expect.poll(all, { interval: 250 }).toEqual(new Set([first, second]))
+    servers[0]?.kill('SIGKILL')
+    await expect.poll(all, { interval: 250 }).toEqual(new Set([second]))
+  })
 })
 
-function same(found: ReadonlySet<unknown>, wanted: readonly unknown[]): boolean {
-  return found.size === wanted.length && wanted.every((one) => found.has(one))
-}
-
-test('live: a page shows what is configured, and every change', async ({ skip }) => {
-  if (browser === undefined) return skip()
+test('live: a page shows what is configured, and every change', async () => {
   const { url, curl } = await start('examples/live/wrangler.toml', 'wrangler.toml')
   await curl('/greeting', 'PUT', 'Hello')
-  const chrome = await chromium.launch({ executablePath: browser })
+  const chrome = await launchBrowser()
   onTestFinished(() => chrome.close())
   const page = await chrome.newPage()
   await page.goto(url)

@@ -2,7 +2,6 @@
 import { execFileSync } from 'node:child_process'
 import {
   copyFileSync,
-  cpSync,
   existsSync,
   globSync,
   mkdirSync,
@@ -22,6 +21,7 @@ import { build } from 'esbuild'
 import { publint } from 'publint'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { examples, generate, PAGE, withoutExample } from '../../scripts/api.ts'
+import { copyOfRepository } from './repository.ts'
 
 const home = fileURLToPath(new URL('../..', import.meta.url))
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
@@ -31,6 +31,7 @@ const { version } = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8'))
   readonly version: string
 }
 const TARBALLS = [`quorate-client-${version}.tgz`, `quorate-${version}.tgz`]
+const copy = copyOfRepository()
 let project: string
 
 function run(command: string, ...args: string[]): string {
@@ -46,36 +47,15 @@ function link(name: string): void {
   symlinkSync(join(modules, name), join(project, 'node_modules', name))
 }
 
-/**
- * Packs a copy of the repository. Packing makes each `dist/` anew, while tests in the other track
- * of `npm test` make and run those of the repository itself.
- */
-function pack(): void {
-  const copy = mkdtempSync(join(tmpdir(), 'quorate-packed-'))
-  try {
-    const filter = (path: string) =>
-      !/^(node_modules|dist|\.git|\.quorate|\.wrangler)$/.test(basename(path))
-    cpSync(root, copy, { recursive: true, filter })
-    // Our own packages are relative links, which lead into the copy once they are copied.
-    const into = (name: string) => join(copy, 'node_modules', name)
-    cpSync(join(modules, '@quorate'), into('@quorate'), { recursive: true, verbatimSymlinks: true })
-    for (const name of readdirSync(modules))
-      if (name !== '@quorate') symlinkSync(join(modules, name), into(name))
-    for (const cwd of [join(copy, 'packages/client'), copy])
-      execFileSync('npm', ['pack', '--pack-destination', project], { cwd, stdio: 'ignore' })
-  } finally {
-    rmSync(copy, { recursive: true, force: true })
-  }
-}
-
 beforeAll(() => {
   project = mkdtempSync(join(tmpdir(), 'quorate-client-'))
-  pack()
+  for (const cwd of [join(copy, 'packages/client'), copy])
+    execFileSync('npm', ['pack', '--pack-destination', project], { cwd, stdio: 'ignore' })
   writeFileSync(join(project, 'package.json'), '{"type":"module","private":true}')
   run('npm', 'install', '--offline', ...TARBALLS.map((name) => `./${name}`))
   mkdirSync(join(project, 'node_modules/@types'))
   for (const name of ['@types/node', 'undici-types', '@cloudflare']) link(name)
-}, 60_000)
+})
 afterAll(() => rmSync(project, { recursive: true, force: true }))
 
 const APP = `import { connect, op, QuorateError, type Client } from '@quorate/client'

@@ -2,11 +2,15 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
-import { root, waitFor } from '../../../../test/harness/processes.ts'
 import { testCluster } from '../../src/testing/index.ts'
+import { copyOfRepository, npmBuild } from './repository.ts'
+
+const root = copyOfRepository()
 
 beforeAll(() => {
-  execFileSync('npm', ['run', '-s', 'build'], { cwd: root })
+  npmBuild(root)
+  // `testCluster` looks for the package `quorate` from the working directory.
+  process.chdir(root)
 })
 
 test('each cluster is a new one', async () => {
@@ -69,7 +73,7 @@ test('without a majority it says at once that nobody leads, and no lease ends', 
   const why = 'no member leads: too many of them are cut off'
   await expect(cluster.advance(60_000)).rejects.toThrow(why)
   await expect(cluster.leader()).rejects.toThrow(why)
-}, 10_000)
+})
 
 test('a test that runs as a page would, in happy-dom, may command it', async () => {
   await using cluster = await testCluster({ members: 1 })
@@ -121,7 +125,7 @@ process.stdout.write(cluster.url, () => { ${end} })`
       () => false,
       () => true,
     )
-  expect(await waitFor(isGone, 10_000)).toBe(true)
+  await expect.poll(isGone).toBe(true)
 })
 
 test('in a Worker, the tests of its author reach a cluster by the binding', () => {

@@ -3,7 +3,6 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { freePort } from '../../../../test/etcd/servers.ts'
 import { root, temporaryDir, waitFor } from '../../../../test/harness/processes.ts'
 
 /**
@@ -12,8 +11,7 @@ import { root, temporaryDir, waitFor } from '../../../../test/harness/processes.
  */
 export async function wranglerDev(...configs: readonly [string, ...string[]]): Promise<string> {
   const dir = temporaryDir((cleanUp) => onTestFinished(cleanUp))
-  const port = await freePort()
-  const options = ['--port', String(port), '--persist-to', dir, '--inspector-port', '0']
+  const options = ['--port', '0', '--persist-to', dir, '--inspector-port', '0']
   const child = spawn(
     join(root, 'node_modules/.bin/wrangler'),
     [
@@ -24,8 +22,8 @@ export async function wranglerDev(...configs: readonly [string, ...string[]]): P
     ],
     {
       cwd: dirname(configs[0]),
-      env: { ...process.env, WRANGLER_SEND_METRICS: 'false', CI: '1' },
-      stdio: 'ignore',
+      env: { ...process.env, WRANGLER_SEND_METRICS: 'false', CI: '1', NO_COLOR: '1' },
+      stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
     },
   )
@@ -43,8 +41,12 @@ export async function wranglerDev(...configs: readonly [string, ...string[]]): P
       await exited
     }
   })
-  const url = `http://127.0.0.1:${port}`
-  if (!(await waitFor(() => fetch(url).then(Boolean, () => false), 90_000)))
-    throw new Error('wrangler dev did not start')
+  let output = ''
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => (output += text))
+  const ready = () => /Ready on (http:\S+)\s/.exec(output)?.[1]
+  await waitFor(() => ready() !== undefined || child.exitCode !== null, 90_000)
+  const url = ready()
+  if (url === undefined) throw new Error(`wrangler dev did not start:\n${output}`)
   return url
 }
