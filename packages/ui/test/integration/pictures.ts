@@ -1,6 +1,6 @@
 /** Holds pages to what they have looked like: `PICTURES=write` in the environment takes them anew. */
 import { readFileSync, writeFileSync } from 'node:fs'
-import type { BrowserContext, Page } from 'playwright-core'
+import type { Page } from 'playwright-core'
 
 /**
  * Pictures are compared by so many fields in each direction, whose red, green and blue may differ by
@@ -10,24 +10,19 @@ import type { BrowserContext, Page } from 'playwright-core'
 const FIELDS = 20
 const SAME_COLOUR = 4
 
+/** Decodes pictures. It stays open because opening a page is slow. */
+let blank: Page | undefined
+
 /** The share of a page that looks different from the picture of this name, from 0 to 1. */
-export async function difference(
-  chrome: BrowserContext,
-  page: Page,
-  name: string,
-): Promise<number> {
+export async function difference(page: Page, name: string): Promise<number> {
   const file = new URL(`pictures/${name}.png`, import.meta.url)
   const now = await page.screenshot({ animations: 'disabled', caret: 'hide' })
   if (process.env.PICTURES === 'write') writeFileSync(file, now)
-  const blank = await chrome.newPage()
-  try {
-    const [a, b] = [await fieldsOf(blank, now), await fieldsOf(blank, readFileSync(file))]
-    const differs = (field: number) =>
-      [0, 1, 2].some((i) => Math.abs((a[field + i] ?? 0) - (b[field + i] ?? 0)) > SAME_COLOUR)
-    return a.filter((_, i) => i % 4 === 0 && differs(i)).length / FIELDS ** 2
-  } finally {
-    await blank.close()
-  }
+  blank ??= await page.context().newPage()
+  const [a, b] = [await fieldsOf(blank, now), await fieldsOf(blank, readFileSync(file))]
+  const differs = (field: number) =>
+    [0, 1, 2].some((i) => Math.abs((a[field + i] ?? 0) - (b[field + i] ?? 0)) > SAME_COLOUR)
+  return a.filter((_, i) => i % 4 === 0 && differs(i)).length / FIELDS ** 2
 }
 
 /** Red, green, blue and opacity of each field. The browser reads PNG, and makes it smaller. */

@@ -1,0 +1,385 @@
+/** The dashboard's view of the keys, in a browser. */
+import { readFileSync } from 'node:fs'
+import { create, toBinary } from '@bufbuild/protobuf'
+import { FieldDescriptorProto_Type, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
+import type { Page, WebSocketRoute } from 'playwright-core'
+import { beforeAll, expect, onTestFinished, test } from 'vitest'
+import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
+import { type Client, connect, op } from '../../../client/src/index.ts'
+import {
+  button,
+  fastForwardUntil,
+  faults,
+  key,
+  openPage,
+  type PageOptions,
+  useBrowser,
+  value,
+} from './pages.ts'
+
+let url: string
+let q: Client
+
+useBrowser()
+beforeAll(async () => {
+  ;({ url } = await sharedCluster())
+  q = connect({ url, session: false })
+})
+
+const open = (options?: PageOptions) => openPage(`${url}/ui`, options)
+
+test('shows keys and values as they are, and what becomes of them', async () => {
+  const evil = '<img src=x onerror=alert(1)>'
+  await q.put(`app/${evil}`, evil)
+  const { revision: created } = await q.put('app/limits', '{"cpu":1}')
+  const page = await open()
+  await key(page, 'app/').waitFor()
+  await key(page, evil).click()
+  await page.locator('pre', { hasText: evil }).waitFor()
+  await key(page, 'limits').click()
+  await page.getByText('"cpu": 1').waitFor()
+  await q.put('app/limits', '{"cpu":2}')
+  await page.getByText('"cpu": 2').waitFor()
+  await q.put('app/new', '')
+  await key(page, 'new').waitFor()
+  await q.delete('app/new')
+  await key(page, 'new').waitFor({ state: 'detached' })
+  await button(page, 'History').click()
+  await page.locator('del', { hasText: '"cpu": 1' }).first().waitFor()
+  const first = await q.put('app/limits', '{"cpu":3}')
+  await q.put('app/limits', '{"cpu":4}')
+  await page.getByText(`Revision ${first.revision + 1n}`, { exact: true }).waitFor()
+  await page.getByLabel('Compare each version with').selectOption(`revision ${created}`)
+  await page.getByText(`From revision ${created} to ${first.revision + 1n}`).waitFor()
+  expect(await page.locator('del:visible').textContent()).toContain('"cpu": 1')
+  expect(await page.locator('ins:visible').textContent()).toContain('"cpu": 4')
+})
+
+test('compares long lists that have little in common, and goes on', async () => {
+  for (const step of [3, 7])
+    await q.put('steps', JSON.stringify(Array.from({ length: 8000 }, (_, i) => i * step)))
+  const page = await open()
+  await key(page, 'steps').click()
+  await button(page, 'History').click()
+  await page.locator('ins:visible', { hasText: '55993' }).waitFor()
+  expect(await page.locator('.difference:visible > *').count()).toBe(2)
+})
+
+test('shows protobuf by a descriptor set, which does not leave the browser', async () => {
+  const field = [
+    { name: 'items', jsonName: 'items', number: 1, type: FieldDescriptorProto_Type.INT32 },
+  ]
+  const messageType = [{ name: 'Cart', field }]
+  const file = [{ name: 'shop.proto', package: 'shop', syntax: 'proto3', messageType }]
+  const set = toBinary(FileDescriptorSetSchema, create(FileDescriptorSetSchema, { file }))
+  await q.put('cart1', new Uint8Array([8, 5]))
+  await q.put('cart2', new Uint8Array([255]))
+  onTestFinished(async () => {
+    await q.delete({ prefix: 'cart' })
+  })
+  const page = await open()
+  await key(page, 'cart1').click()
+  await button(page, 'Protobuf').click()
+  const choose = (buffer: Uint8Array) =>
+    page
+      .getByLabel(/descriptor set/)
+      .setInputFiles({ name: 'types.pb', mimeType: '', buffer: Buffer.from(buffer) })
+  await choose(Buffer.from('no descriptors'))
+  await page.getByText('This is no descriptor set').waitFor()
+  const sent: string[] = []
+  page.on('request', (request) => request.method() === 'POST' && sent.push(request.url()))
+  await choose(set)
+  await page.getByLabel('Message').selectOption('shop.Cart')
+  await page.getByText('"items": 5').waitFor()
+  expect(sent).toEqual([])
+  expect(await faults(page)).toEqual([])
+  await key(page, 'cart2').click()
+  await button(page, 'Protobuf').click()
+  await page.getByText('cart2 is no shop.Cart').waitFor()
+  await page.reload()
+  await key(page, 'cart1').click()
+  await button(page, 'Protobuf').click()
+  await page.getByLabel('Message').selectOption('shop.Cart')
+  await page.getByText('"items": 5').waitFor()
+})
+
+test('overwrites nothing that it has not shown', async () => {
+  await q.put('greeting', 'Hello')
+  const page = await open()
+  await key(page, 'greeting').click()
+  await button(page, 'Edit').click()
+  await page.getByLabel('Value as text').fill('Mine')
+  await q.put('greeting', 'Theirs')
+  await button(page, 'Save').click()
+  await page.getByText('Not saved: the key has changed meanwhile').waitFor()
+  await page.locator('del', { hasText: 'Theirs' }).waitFor()
+  expect(await q.get('greeting').text()).toBe('Theirs')
+  await button(page, 'Save mine in its place').click()
+  await value(page, 'Mine').waitFor()
+  expect(await q.get('greeting').text()).toBe('Mine')
+  const dialog = page.getByRole('dialog')
+  await button(page, 'Delete').click()
+  await q.put('greeting', 'Unseen')
+  await page.locator('pre', { hasText: 'Unseen' }).waitFor()
+  await dialog.getByRole('button', { name: 'Delete' }).click()
+  await dialog.getByText('Not deleted: the key has changed meanwhile.').waitFor()
+  expect(await q.get('greeting').text()).toBe('Unseen')
+  await dialog.getByRole('button', { name: 'Cancel' }).click()
+  await button(page, 'Delete').click()
+  await dialog.getByRole('button', { name: 'Delete' }).click()
+  await page.getByText('This key is not there any more.').waitFor()
+  expect(await q.get('greeting')).toBeNull()
+})
+
+test('loses nothing of what somebody writes, whatever becomes of the key meanwhile', async () => {
+  await q.put('switch', 'off')
+  const page = await open()
+  await key(page, 'switch').click()
+  await button(page, 'Edit').click()
+  await page.getByLabel('Value as text').fill('cafe')
+  await button(page, 'History').click()
+  await page.getByText(/^Created at revision/).waitFor()
+  // Text as before, though what is there now is read as JSON first.
+  await q.put('switch', '{"a":1}')
+  await page.locator('ins', { hasText: '{"a":1}' }).waitFor()
+  await button(page, 'Value').click()
+  await button(page, 'Save').click()
+  await button(page, 'Save mine in its place').click()
+  await value(page, 'cafe').waitFor()
+  expect(await q.get('switch').text()).toBe('cafe')
+  await button(page, 'Edit').click()
+  await page.getByLabel('Value as text').fill('on')
+  await q.put('switch2', '')
+  await key(page, 'switch2').click()
+  await page.getByText('The value is empty.').waitFor()
+  await page.getByRole('link', { name: 'Cluster' }).click()
+  await page.getByRole('link', { name: 'Keys' }).click()
+  await key(page, 'switch').click()
+  await q.delete({ prefix: 'switch' })
+  await key(page, 'switch').waitFor({ state: 'detached' })
+  await button(page, 'Save').click()
+  await page.getByText('Somebody has deleted it.').waitFor()
+  await button(page, 'Create it anew').click()
+  await page.locator('pre', { hasText: 'on' }).waitFor()
+  expect(await q.get('switch').text()).toBe('on')
+})
+
+test('follows changes, and takes keys out and in by a file', async () => {
+  await q.put('moved/a', '{"n":1}')
+  await q.put('moved/b', 'b')
+  const page = await open()
+  await key(page, 'moved/').click()
+  await button(page, 'Follow changes').click()
+  await page.getByText('Waiting for changes').waitFor()
+  const changes = page.getByRole('list', { name: 'Changes' }).getByRole('listitem')
+  // Somebody writes until the watch has begun.
+  for (let i = 0; (await changes.count()) === 0; i++) await q.put('moved/c', String(i))
+  await button(page, 'Pause').click()
+  await q.delete('moved/c')
+  await page.getByText(/^Paused. [1-9]\d* more since.$/).waitFor()
+  await button(page, 'Go on').click()
+  await changes.first().getByText('delete').waitFor()
+
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    button(page, 'Export').click(),
+  ])
+  const file = JSON.parse(readFileSync(await download.path(), 'utf8'))
+  expect(file).toEqual({ a: { n: 1 }, b: 'b' })
+  const buffer = Buffer.from(JSON.stringify({ ...file, b: 'other', d: 'd' }))
+  await page.getByLabel('Import').setInputFiles({ name: 'x.json', mimeType: '', buffer })
+  await page.getByText('1 new, 1 with another value than now, 1 as they are already.').waitFor()
+  await page.getByRole('dialog').getByRole('button', { name: 'Import' }).click()
+  await page.getByText('2 keys imported.').waitFor()
+  expect(await q.get('moved/b').text()).toBe('other')
+  expect(await q.get('moved/d').text()).toBe('d')
+})
+
+/** A page whose calls the test can hold back on their way to the server. */
+async function openWithGate() {
+  const held: (() => void)[] = []
+  const gate = {
+    isHolding: false,
+    /** Messages from the server so far. */
+    received: 0,
+    held: () => held.length,
+    release(): void {
+      for (const send of held.splice(0)) send()
+    },
+  }
+  const prepare = (page: Page) =>
+    page.routeWebSocket(/session/, (socket) => {
+      const server = socket.connectToServer()
+      socket.onMessage((message) => {
+        if (gate.isHolding) held.push(() => server.send(message))
+        else server.send(message)
+      })
+      server.onMessage((message) => {
+        gate.received++
+        socket.send(message)
+      })
+    })
+  return { page: await open({ prepare }), gate }
+}
+
+test('tells of the folder that is chosen, though another one answers later', async () => {
+  await q.put('first/a', 'a')
+  await q.put('first/b', 'b')
+  await q.put('second/c', 'c')
+  const { page, gate } = await openWithGate()
+  await key(page, 'second/').waitFor()
+  await page.getByText(/keys as of revision/).waitFor()
+  gate.isHolding = true
+  await key(page, 'first/').click()
+  await page.getByText('Counting…').waitFor()
+  await expect.poll(gate.held).toBeGreaterThan(0)
+  gate.isHolding = false
+  await key(page, 'second/').click()
+  await page.getByText('1 key as of revision').waitFor()
+  const { received } = gate
+  gate.release()
+  await expect.poll(() => gate.received).toBeGreaterThan(received)
+  // The page shows this key after it has handled the late responses.
+  await q.put('second-sentinel', '')
+  await key(page, 'second-sentinel').waitFor()
+  await button(page, 'Delete all of them').click()
+  await page.getByRole('heading', { name: 'Delete 1 key?' }).waitFor()
+})
+
+const UNREACHABLE = 'The cluster does not answer'
+const CALL_TIMEOUT_MS = 15_000
+const RETRY_MS = 3000
+
+/** A page, and a way to put the cluster out of its reach, and back. */
+async function openCuttable() {
+  let isAway = false
+  const sockets: WebSocketRoute[] = []
+  const prepare = async (page: Page) => {
+    await page.routeWebSocket(/session/, (socket) => {
+      if (isAway) return socket.close()
+      socket.connectToServer()
+      sockets.push(socket)
+    })
+    await page.route('**/v3/**', (route) => (isAway ? route.abort() : route.continue()))
+  }
+  const page = await open({ clock: true, prepare })
+  const cut = async () => {
+    isAway = true
+    for (const socket of sockets) await socket.close()
+  }
+  const heal = () => {
+    isAway = false
+  }
+  return { page, cut, heal }
+}
+
+test('goes on by itself when the cluster has been out of reach', async () => {
+  await q.put('reached', 'before')
+  const { page, cut, heal } = await openCuttable()
+  await key(page, 'reached').waitFor()
+  await cut()
+  await key(page, 'reached').click()
+  await page.getByLabel('Keys that begin with').fill('reached')
+  await fastForwardUntil(page.getByText(UNREACHABLE).nth(1), CALL_TIMEOUT_MS)
+  heal()
+  await fastForwardUntil(page.getByText('1 key that begin with reached'), RETRY_MS)
+  await q.put('reached', 'after')
+  await fastForwardUntil(page.locator('pre', { hasText: 'after' }), RETRY_MS)
+  // Each part of the page tries again at a time of its own.
+  await fastForwardUntil(page.getByText(UNREACHABLE).first(), RETRY_MS, 'detached')
+})
+
+test('does not say that auth is on when nobody could be asked', async () => {
+  const { page, cut, heal } = await openCuttable()
+  await page
+    .getByText(/keys?$/)
+    .first()
+    .waitFor()
+  await cut()
+  await page.getByRole('link', { name: 'Access' }).click()
+  await fastForwardUntil(page.getByText(UNREACHABLE), CALL_TIMEOUT_MS)
+  heal()
+  await fastForwardUntil(page.getByText(/^Auth is/), RETRY_MS)
+  expect(await page.getByText(/^Auth is off/).count()).toBe(1)
+})
+
+test('stops an import when somebody cancels it', async () => {
+  await q.put('halved/a', 'a')
+  const { page, gate } = await openWithGate()
+  await key(page, 'halved/').click()
+  const names = Array.from({ length: 1000 }, (_, i) => [`n${i}`, 'v'])
+  const buffer = Buffer.from(JSON.stringify(Object.fromEntries(names)))
+  await page.getByLabel('Import').setInputFiles({ name: 'x.json', mimeType: '', buffer })
+  const dialog = page.getByRole('dialog')
+  await dialog.waitFor()
+  gate.isHolding = true
+  await dialog.getByRole('button', { name: 'Import' }).click()
+  // Lets one transaction through at a time, until the page reports progress.
+  await expect
+    .poll(() => {
+      gate.release()
+      return dialog.getByText('keys put…').isVisible()
+    })
+    .toBe(true)
+  await dialog.getByRole('button', { name: 'Cancel' }).click()
+  gate.isHolding = false
+  gate.release()
+  const told = await page.getByText(/^[\d,]+ keys imported.$/).textContent()
+  const put = Number(told?.replace(/\D/g, ''))
+  expect(put).toBeLessThan(1000)
+  expect(await q.getAll({ prefix: 'halved/n' })).toHaveLength(put)
+})
+
+test('reads of very many keys what is looked at', async () => {
+  const names = Array.from({ length: 3000 }, (_, i) => `many/${String(i).padStart(4, '0')}`)
+  for (let from = 0; from < names.length; from += 100)
+    await q
+      .txn()
+      .then(...names.slice(from, from + 100).map((name) => op.put(name, '')))
+      .commit()
+  const page = await open()
+  await page.getByLabel('Keys that begin with').fill('many/')
+  await page.getByLabel('Arrange').selectOption('Flat list')
+  await page.getByText('3,000 keys that begin with many/').waitFor()
+  await key(page, 'many/0000').click()
+  expect(await page.getByRole('treeitem').count()).toBeLessThan(100)
+  // The end of what has been read is where more is read.
+  while (!(await key(page, 'many/2999').isVisible())) await page.keyboard.press('End')
+})
+
+test('stays at a key when others come above it', async () => {
+  for (const name of ['walk/b', 'walk/c']) await q.put(name, name)
+  const page = await open()
+  await page.getByLabel('Keys that begin with').fill('absent/')
+  await page.getByText('No keys start with "absent/"').waitFor()
+  await page.getByLabel('Keys that begin with').fill('walk/')
+  await page.getByText('2 keys that begin with walk/').waitFor()
+  // Keys are counted by one call, and read by another.
+  await key(page, 'walk/c').waitFor()
+  await page.getByRole('tree').focus()
+  await page.keyboard.press('End')
+  await q.put('walk/a', '')
+  await page.getByText('3 keys that begin with walk/').waitFor()
+  await page.keyboard.press('Enter')
+  await page.locator('pre', { hasText: 'walk/c' }).waitFor()
+})
+
+test('shows and counts a key that is put before its watch has begun', async () => {
+  await q.put('between/early', '')
+  const held = Promise.withResolvers<void>()
+  // Without a session each watch has a socket of its own, which can be held up alone.
+  const prepare = (page: Page) =>
+    page.routeWebSocket(/./, (socket) => {
+      if (!socket.url().includes('/watch')) return socket.close()
+      const server = socket.connectToServer()
+      socket.onMessage((message) => void held.promise.then(() => server.send(message)))
+    })
+  const page = await open({ prepare })
+  await page.getByLabel('Keys that begin with').fill('between/')
+  await page.getByText('1 key that begin').waitFor()
+  await key(page, 'between/early').waitFor()
+  await q.put('between/late', '')
+  held.resolve()
+  await key(page, 'between/late').waitFor()
+  await page.getByText('2 keys that begin with between/').waitFor()
+})

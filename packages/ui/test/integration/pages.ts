@@ -1,0 +1,79 @@
+/** Opens the dashboard in a browser, and finds things in it. */
+import axe, { type AxeResults } from 'axe-core'
+import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
+import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
+import { launchBrowser } from '../../../../test/harness/browser.ts'
+
+let browser: Browser
+let shared: BrowserContext
+
+/** Runs one browser for the tests of a file. */
+export function useBrowser(): void {
+  beforeAll(async () => {
+    browser = await launchBrowser()
+    shared = await browser.newContext()
+  })
+  afterAll(() => browser?.close())
+}
+
+export interface PageOptions {
+  /** Gives the page a clock for `fastForwardUntil`. */
+  readonly clock?: boolean
+  /** Runs before the page loads, for example to intercept its requests. */
+  readonly prepare?: (page: Page) => Promise<unknown>
+}
+
+/** Opens a page. The test fails if the page throws, violates its CSP, or contacts another host. */
+export async function openPage(url: string, { clock, prepare }: PageOptions = {}): Promise<Page> {
+  // A clock applies to a whole context.
+  const page = await (clock ? browser : shared).newPage()
+  const wrong: string[] = []
+  page.on('pageerror', (error) => wrong.push(error.message))
+  page.on('console', (message) => {
+    if (/Content.Security.Policy|TrustedHTML/i.test(message.text())) wrong.push(message.text())
+  })
+  const { host } = new URL(url)
+  page.on('request', (request) => {
+    const asked = new URL(request.url())
+    if (asked.protocol !== 'data:' && asked.host !== host) wrong.push(request.url())
+  })
+  onTestFinished(async () => {
+    await page.close()
+    expect(wrong).toEqual([])
+  })
+  if (clock) await page.clock.install()
+  await prepare?.(page)
+  await page.goto(url)
+  return page
+}
+
+/**
+ * Advances the page's clock in steps of `ms` until an element reaches `state`. A step can time out
+ * a call that is in flight, so the real time between steps doubles.
+ */
+export async function fastForwardUntil(
+  element: Locator,
+  ms: number,
+  state: 'visible' | 'detached' = 'visible',
+): Promise<void> {
+  for (let timeout = 250; timeout < 30_000; timeout *= 2) {
+    const isReached = await element.waitFor({ state, timeout }).then(
+      () => true,
+      () => false,
+    )
+    if (isReached) return
+    await element.page().clock.fastForward(ms)
+  }
+  await element.waitFor({ state })
+}
+
+/** What keeps somebody from using the page who does not see it. */
+export async function faults(page: Page): Promise<string[]> {
+  if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe.source)
+  const { violations } = (await page.evaluate('axe.run()')) as AxeResults
+  return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)
+}
+export const key = (page: Page, name: string) => page.getByRole('treeitem', { name, exact: true })
+export const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
+/** Not any `pre`: the comparison of a conflict has the text too, before it is saved. */
+export const value = (page: Page, hasText: string) => page.locator('pre.value', { hasText })
