@@ -117,12 +117,10 @@ describe.concurrent('over time', () => {
   let flags: Example
   let cron: Example
   let election: Example
-  let discovery: Example
   beforeAll(async () => {
     flags = await start('examples/flags/wrangler.toml', 'wrangler.toml')
     cron = await start('examples/cron/wrangler.toml', 'wrangler.toml')
     election = await start('examples/election/wrangler.toml', 'wrangler.toml')
-    discovery = await start('examples/discovery/wrangler.toml')
   }, 300_000)
 
   test('flags: answers what a flag is, two seconds after a change at the latest', async () => {
@@ -157,26 +155,24 @@ describe.concurrent('over time', () => {
     await curl('/ann', 'DELETE')
     await expect.poll(status).toMatch(/^ben leads, /)
   })
+})
 
-  test('discovery: the gateway finds servers while they live', async ({
-    expect,
-    onTestFinished,
-  }) => {
-    const { url, curl } = discovery
-    expect(await curl('/hello')).toBe('no hello is there\n')
-    const servers = [1, 2].map(() => {
-      const file = join(root, 'examples/discovery/server.js')
-      const server = spawn(process.execPath, [file, 'hello', `${url}/quorate`], { stdio: 'ignore' })
-      onTestFinished(() => void server.kill('SIGKILL'))
-      return server
-    })
-    const [first, second] = servers.map(({ pid }) => `hello from process ${pid}\n`)
-    const all = async () =>
-      new Set(await Promise.all(Array.from({ length: 20 }, () => curl('/hello'))))
-    await expect.poll(all, { interval: 250 }).toEqual(new Set([first, second]))
-    servers[0]?.kill('SIGKILL')
-    await expect.poll(all, { interval: 250 }).toEqual(new Set([second]))
+// Runs alone: its servers exit if they cannot renew their 3 s lease in time.
+test('discovery: the gateway finds servers while they live', async () => {
+  const { url, curl } = await start('examples/discovery/wrangler.toml')
+  expect(await curl('/hello')).toBe('no hello is there\n')
+  const servers = [1, 2].map(() => {
+    const file = join(root, 'examples/discovery/server.js')
+    const server = spawn(process.execPath, [file, 'hello', `${url}/quorate`], { stdio: 'ignore' })
+    onTestFinished(() => void server.kill('SIGKILL'))
+    return server
   })
+  const [first, second] = servers.map(({ pid }) => `hello from process ${pid}\n`)
+  const all = async () =>
+    new Set(await Promise.all(Array.from({ length: 20 }, () => curl('/hello'))))
+  await expect.poll(all, { interval: 500 }).toEqual(new Set([first, second]))
+  servers[0]?.kill('SIGKILL')
+  await expect.poll(all, { interval: 500 }).toEqual(new Set([second]))
 })
 
 test('live: a page shows what is configured, and every change', async () => {
