@@ -9,8 +9,11 @@ import {
 import { type ClientCall, Method } from '../../../src/worker/http/contract.ts'
 import { rememberWrong, wasWrong } from '../../../src/worker/identity/wrong-passwords.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
 import type { Env } from '../fake.ts'
 import { AWAY, fresh, secured, whole } from '../whole.ts'
+
+useCheapHashing()
 
 afterEach(() => {
   vi.restoreAllMocks()
@@ -42,8 +45,7 @@ describe('guessing', () => {
     return statuses
   }
   beforeEach(() => {
-    // The clock stands still, so that not one try more is gained; and nothing is hashed but what is
-    // to fit.
+    // The clock stands still, so that not one try more is gained.
     const now = Date.now()
     vi.spyOn(Date, 'now').mockImplementation(() => now)
   })
@@ -58,7 +60,7 @@ describe('guessing', () => {
     const statuses = await tries(send, TRIES_PER_USER + 1, wrong, (i) => from(`10.0.0.${i}`))
     expect(statuses).toEqual([...new Array(TRIES_PER_USER).fill(400), 429])
     await login(other, 'right')
-  }, 60_000)
+  })
 
   it('does not keep a user out of where the user has been before', async () => {
     const { ok, send, root } = await away()
@@ -88,7 +90,7 @@ describe('guessing', () => {
       () => from('2001:db8:1:2::3'),
     )
     expect(statuses).toEqual([...new Array(TRIES_PER_USER).fill(400), 429])
-  }, 60_000)
+  })
 
   it('is not what a client does that goes on with an old password: nobody is kept out for it', async () => {
     const { ok, send, root } = await away()
@@ -108,7 +110,7 @@ describe('guessing', () => {
     // What was wrong once may be right by now.
     await ok('/v3/auth/user/changepw', { name, password: 'old' }, root)
     expect(await login(1, 'old', '192.0.2.77')).toEqual([200])
-  }, 60_000)
+  })
 
   it.each([
     ['to ask for the user', Method.AUTH_RECORD],
@@ -139,7 +141,6 @@ describe('guessing', () => {
       hasLeader = true
       expect(await login(1)).toEqual([200])
     },
-    60_000,
   )
 
   it.each([
@@ -171,7 +172,6 @@ describe('guessing', () => {
         await tries(send, 1, unknown, () => from(neighbour, { 'cf-worker': 'good.example' })),
       ).toEqual([400])
     },
-    60_000,
   )
 
   it('an address that anybody could say, on a laptop, is not believed', async () => {
@@ -233,7 +233,6 @@ describe('guessing', () => {
   })
 
   it('nobody can have passwords hashed without end', async () => {
-    vi.spyOn(crypto.subtle, 'deriveBits').mockImplementation(async () => new ArrayBuffer(32))
     const { send } = whole({ QUORATE_OPEN: 'true' }, AWAY)
     const statuses = []
     for (let i = 0; i < HASHES_PER_CALLER + 1; i++) {

@@ -2,7 +2,6 @@
  * What who has not been let in can do to a deployment that is closed: the real edge and doors over
  * real members, on virtual time.
  */
-import { randomBytes } from 'node:crypto'
 import bcrypt from 'bcryptjs'
 import { afterEach, beforeEach, describe, expect, it, test, vi } from 'vitest'
 import {
@@ -19,9 +18,12 @@ import {
 } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/http/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
 import { defaultMembers } from '../../member/api/clusters.ts'
 import { AWAY, Deployment, type Json } from '../deployment.ts'
 import { fresh } from '../whole.ts'
+
+useCheapHashing()
 
 const PASSWORD = 'the right one'
 const OWNER = { authorization: `Basic ${b64(`root:${PASSWORD}`)}` }
@@ -39,7 +41,7 @@ const from = (address: string, token?: string): Record<string, string> => ({
   ...(token === undefined ? {} : { authorization: token }),
 })
 const letters = (): string =>
-  Buffer.from(randomBytes(16).map((byte) => 97 + (byte % 26))).toString()
+  String.fromCharCode(...Array.from({ length: 16 }, () => 97 + Math.floor(Math.random() * 26)))
 /** Of the shape that members make, and nobody's. */
 const made = (index = 1): string => `${letters()}.${index}`
 
@@ -129,7 +131,6 @@ describe('a name that is longer than any user has', () => {
 
   it('counts against its network all the same', async () => {
     const { d } = await closed()
-    vi.spyOn(crypto.subtle, 'deriveBits').mockImplementation(async () => new ArrayBuffer(32))
     const address = network()
     const statuses = new Set<number>()
     for (let i = 0; i < 121; i++) {
@@ -149,12 +150,10 @@ describe('a name that is longer than any user has', () => {
 describe('guessing, through a real member', () => {
   it('does not keep a user out of where the user has been before', async () => {
     const { d, login, home } = await closed()
-    vi.spyOn(crypto.subtle, 'deriveBits').mockImplementation(async () => new ArrayBuffer(32))
     const guess = () =>
       status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(network()))
     let tries = 0
     while ((await guess()) !== 429) expect(++tries).toBeLessThanOrEqual(TRIES_PER_USER)
-    vi.mocked(crypto.subtle.deriveBits).mockRestore()
     // Straight at the member, past the edge's own count: what other isolates let through.
     const record = {
       method: Method.AUTH_RECORD,
@@ -181,20 +180,15 @@ describe('guessing, through a real member', () => {
   it.each([
     ['simple tokens', {}],
     ['JWT', JWT],
-  ])(
-    'costs who knows the password nothing, at the member too: %s',
-    async (_, extra) => {
-      const { d, login, root, home } = await closed(extra)
-      const name = fresh()
-      await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(home, root))
-      for (let i = 0; i < TRIES_PER_USER * 2; i++) await login('', name, 'right', network())
-    },
-    120_000,
-  )
+  ])('costs who knows the password nothing, at the member too: %s', async (_, extra) => {
+    const { d, login, root, home } = await closed(extra)
+    const name = fresh()
+    await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(home, root))
+    for (let i = 0; i < TRIES_PER_USER * 2; i++) await login('', name, 'right', network())
+  })
 
   it('of root’s password counts together, however it is tried', async () => {
     const { d, other, home, login } = await closed()
-    vi.spyOn(crypto.subtle, 'deriveBits').mockImplementation(async () => new ArrayBuffer(32))
     const guesses = [
       () => status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(network())),
       () =>
@@ -223,7 +217,6 @@ describe('guessing, through a real member', () => {
       if ((await guesses[tries % guesses.length]?.()) === 429) break
     expect(tries).toBeLessThanOrEqual(TRIES_PER_USER)
     for (const guess of guesses) expect(await guess()).toBe(429)
-    vi.mocked(crypto.subtle.deriveBits).mockRestore()
     await login('', 'root', PASSWORD, home)
   })
 })

@@ -1,7 +1,9 @@
-import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { MAX_FOUNDERS, TRIES_PER_USER } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/http/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
 import {
   addCluster,
   bootstrap,
@@ -11,6 +13,9 @@ import {
   register,
 } from '../../member/api/clusters.ts'
 import { AWAY, Deployment, type Json } from '../deployment.ts'
+
+useCheapHashing()
+useJumpingClock()
 
 /** Names of their own for each test: what an isolate remembers is by name. */
 let n = 0
@@ -345,7 +350,7 @@ describe('the edge remembers where a cluster is', () => {
     deleteCluster(d.cluster, name)
     addCluster(d.cluster, name)
     expect(await d.refused(`/clusters/${name}/v3/kv/range`, key('k'))).toContain('timed out')
-    await new Promise((resolve) => setTimeout(resolve, 50))
+    await vi.advanceTimersByTimeAsync(50)
     expect(await d.keys(`/clusters/${name}`)).toEqual([])
   })
 
@@ -573,9 +578,6 @@ describe('in a deployment that is closed to strangers', () => {
       { name, password: 'right' },
       await login(`/clusters/${b}`),
     )
-    // The clock stands still: on a slow machine tries would grow again as fast as they are used.
-    const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now())
-    onTestFinished(() => clock.mockRestore())
     const guess = { name, password: 'guess' }
     const status = async () =>
       (await d.json('POST', `/clusters/${a}/v3/auth/authenticate`, guess))[0]

@@ -2,14 +2,18 @@
  * Backups where there are many clusters, and who is let in by what knows no cluster: the schedule,
  * and certificates.
  */
-import { pbkdf2Sync } from 'node:crypto'
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { ADMIN_BACKUP_INTERVAL_MS, ADMIN_BACKUP_MIN_AGE_MS } from '../../../src/limits.ts'
 import { scheduledBackups } from '../../../src/worker/owner/backups.ts'
 import '../../harness/digest.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { cheapPbkdf2, useCheapHashing } from '../../harness/hashing.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
 import { membersOf, readList } from '../../member/api/clusters.ts'
 import { AWAY, Deployment, type Json } from '../deployment.ts'
+
+useCheapHashing()
+useJumpingClock()
 
 /** Names of their own for each test: what an isolate remembers is by name. */
 let n = 0
@@ -326,7 +330,7 @@ describe("a tenant's admin", () => {
     const file = Buffer.from(await response.arrayBuffer()).toString('latin1')
     return [...file.matchAll(/\$pbkdf2-sha256\$i=(\d+)\$([\w+/]+)\$([\w+/]{43})/g)].some(
       ([, rounds, salt = '', hash = '']) =>
-        pbkdf2Sync(PASSWORD, Buffer.from(salt, 'base64'), Number(rounds), 32, 'sha256').equals(
+        cheapPbkdf2(PASSWORD, Buffer.from(salt, 'base64'), Number(rounds)).equals(
           Buffer.from(hash, 'base64'),
         ),
     )

@@ -5,8 +5,13 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { Method } from '../../../src/worker/http/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
 import { AWAY, Deployment, HERE } from '../deployment.ts'
 import { fresh } from '../whole.ts'
+
+useCheapHashing()
+useJumpingClock()
 
 beforeEach(() => {
   for (const level of ['log', 'info', 'warn', 'error'] as const)

@@ -7,10 +7,15 @@ import { Errors } from '../../../src/errors.ts'
 import { Method } from '../../../src/worker/http/contract.ts'
 import { withReports } from '../../../src/worker/owner/progress.ts'
 import '../../harness/digest.ts'
-import { b64 } from '../../harness/encoding.ts'
+import { b64, bytes } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
 import type { ClusterMember } from '../../harness/member.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
 import { membersOf, readList, storedNames } from '../../member/api/clusters.ts'
 import { AWAY, Deployment, type Json } from '../deployment.ts'
+
+useCheapHashing()
+useJumpingClock()
 
 /** Names of their own for each test: what an isolate remembers is by name. */
 let n = 0
@@ -152,13 +157,12 @@ describe('a restore into a cluster of its own', () => {
     expect((await d.json('GET', `/clusters/${name}`))[0]).toBe(404)
   })
 
-  const text = (words: string) => new TextEncoder().encode(words)
   test.each([
-    ['a word', text('hello')],
+    ['a word', bytes('hello')],
     ['nothing', new Uint8Array(0)],
-    ['a page of the web', text(`<!doctype html>${'<p>404</p>'.repeat(10_000)}`)],
+    ['a page of the web', bytes(`<!doctype html>${'<p>404</p>'.repeat(10_000)}`)],
     ['zeros with room for a sum', new Uint8Array(512 * 100 + 32)],
-    ['a database of another program', text('SQLite format 3\0'.padEnd(4096 + 32, '\0'))],
+    ['a database of another program', bytes('SQLite format 3\0'.padEnd(4096 + 32, '\0'))],
   ])(
     'of %s is refused as no snapshot, by any name and however it is sent, and nothing is on record',
     async (_, file) => {
