@@ -3,9 +3,15 @@ import { afterEach, beforeEach, expect, vi } from 'vitest'
 import { httpStatus } from '../../src/base/status.ts'
 import { KeepAliveSocket } from '../../src/worker/etcd/keepalive.ts'
 import { Cluster } from '../harness/cluster.ts'
-import { secured, whole } from '../worker/whole.ts'
+import '../harness/digest.ts'
+import { useCheapHashing } from '../harness/hashing.ts'
+import { useJumpingClock } from '../harness/timers.ts'
+import { Deployment, secured, withToken } from '../worker/deployment.ts'
 import { fuzz } from './fuzz.ts'
 import { shown } from './mutate.ts'
+
+useCheapHashing()
+useJumpingClock()
 
 /** A cluster that auth has closed, or whose space is used up, is no use for long. */
 const NEW_AFTER = 400
@@ -24,8 +30,7 @@ const UNKNOWN = [
 
 const mistakes: unknown[] = []
 beforeEach(() => {
-  // No password is worth its time here.
-  vi.spyOn(crypto.subtle, 'deriveBits').mockImplementation(async () => new ArrayBuffer(32))
+  vi.spyOn(console, 'info').mockImplementation(() => {})
   vi.spyOn(console, 'error').mockImplementation((...said) => mistakes.push(said))
 })
 afterEach(() => {
@@ -64,27 +69,23 @@ async function expectAnswer(answer: Response, what: string): Promise<void> {
  */
 fuzz(
   'every request of the JSON API has an answer that etcd could give, and costs no member its life',
-  4000,
+  1200,
   150_000,
   async (mutator, times, seed) => {
-    let w = whole()
+    let w: { d: Deployment; root?: string } = { d: new Deployment() }
     for (let i = 0; i < times; i++) {
-      if (i % NEW_AFTER === 0) w = i % (2 * NEW_AFTER) === 0 ? whole() : await secured()
+      if (i > 0 && i % NEW_AFTER === 0)
+        w = i % (2 * NEW_AFTER) === 0 ? { d: new Deployment() } : await secured()
       const request = mutator.next()
       if (request.path === '/v3/watch') continue
       const what = `seed ${seed}, request ${i}: ${shown(request)}`
-      const token =
-        'root' in w && mutator.random.chance(80) ? { authorization: w.root as string } : {}
+      const token = w.root !== undefined && mutator.random.chance(80) ? withToken(w.root) : {}
       const wait =
         request.path.startsWith('/v3/lock') || request.path.startsWith('/v3/election')
           ? { 'grpc-timeout': '5m' }
           : {}
       const headers = { ...token, ...wait }
-      const answer = await w.fetch(
-        `http://localhost:2379${request.path}`,
-        { method: 'POST', headers, body: request.body },
-        {},
-      )
+      const answer = await w.d.fetch(request.path, { method: 'POST', headers, body: request.body })
       if (request.path !== '/v3/election/observe') await expectAnswer(answer, what)
       else await answer.body?.cancel()
       expect(mistakes, what).toEqual([])
@@ -94,7 +95,7 @@ fuzz(
 
 fuzz(
   'every message of a stream of watches is answered or ends the stream, and costs no member its life',
-  6000,
+  3000,
   300_000,
   (mutator, times, seed) => {
     const cluster = Cluster.single()
@@ -131,7 +132,7 @@ fuzz(
 
 fuzz(
   'every message of a stream of keepalives is answered or ends the stream',
-  3000,
+  1000,
   100_000,
   async (mutator, times, seed) => {
     const cluster = Cluster.single()

@@ -3,7 +3,7 @@
  * it says: exactly so much passes, one more does not.
  */
 import { existsSync, readFileSync } from 'node:fs'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { limitsOf, limitsSource, pageOf } from '../../scripts/limits.ts'
 import * as convert from '../../src/etcd/convert.ts'
 import * as limits from '../../src/limits.ts'
@@ -11,8 +11,8 @@ import { ranged } from '../../src/mvcc/index.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { Cluster } from '../harness/cluster.ts'
 import type { ClusterMember } from '../harness/member.ts'
+import { Deployment } from '../worker/deployment.ts'
 import { edge } from '../worker/fake.ts'
-import { whole } from '../worker/whole.ts'
 
 const KiB = 1024
 const MiB = 1024 * KiB
@@ -74,7 +74,7 @@ async function post(
 }
 
 async function member(path: string, body: object): Promise<readonly [number, string]> {
-  const answer = await whole().send(path, body)
+  const answer = await new Deployment().post(path, body)
   return [
     answer.status,
     ((await answer.json()) as { message?: string; TTL?: string }).message ?? '',
@@ -146,9 +146,9 @@ describe('at its edge', () => {
       [limits.MIN_LEASE_TTL, limits.MIN_LEASE_TTL],
       [limits.MIN_LEASE_TTL + 1, limits.MIN_LEASE_TTL + 1],
     ]) {
-      expect((await whole().ok('/v3/lease/grant', { ID: '7', TTL: String(asked) })).TTL).toBe(
-        String(granted),
-      )
+      expect(
+        (await new Deployment().ok('/v3/lease/grant', { ID: '7', TTL: String(asked) })).TTL,
+      ).toBe(String(granted))
     }
   })
 
@@ -204,7 +204,9 @@ describe('at its edge', () => {
         })
       return state
     }
-    const settled = () => new Promise((resolve) => setTimeout(resolve, 100))
+    vi.useFakeTimers()
+    onTestFinished(() => void vi.useRealTimers())
+    const settled = () => vi.advanceTimersByTimeAsync(100)
     const held = Array.from({ length: limits.MAX_NETWORK_BYTES / MiB }, (_, i) =>
       open(`2001:db8::${i}`),
     )

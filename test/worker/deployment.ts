@@ -8,7 +8,13 @@ import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
 import { createApp } from '../../src/worker/app.ts'
 import { networkOfCaller } from '../../src/worker/http/caller.ts'
-import type { MemberClient, Target } from '../../src/worker/http/contract.ts'
+import type {
+  Answer,
+  ClientCall,
+  EdgePorts,
+  MemberClient,
+  Target,
+} from '../../src/worker/http/contract.ts'
 import type { Caller } from '../../src/worker/routing/caller.ts'
 import { clusterClient } from '../../src/worker/routing/cluster-client.ts'
 import { createCluster, founderClient } from '../../src/worker/routing/cluster-creation.ts'
@@ -18,12 +24,28 @@ import { Cluster } from '../harness/cluster.ts'
 import type { IAnswer } from '../harness/door.ts'
 import { b64 } from '../harness/encoding.ts'
 import type { Env as EdgeEnv } from './fake.ts'
+import { WatchSocket } from './watch-socket.ts'
 
 const { AnswerList, CallList } = quorate.member
 
 export type Json = Record<string, unknown>
 export const AWAY = 'https://quorate.example.workers.dev'
 export const HERE = 'http://localhost:2379'
+
+/** Virtual milliseconds in which a committed write reaches the watches of every member. */
+const WATCH_DELIVERY_MS = 100
+
+let names = 0
+
+/** A name for a user or a cluster that no other test uses. The edge caches state by name. */
+export function fresh(): string {
+  return `name${++names}`
+}
+
+/** The header that carries a token. */
+export function withToken(token: string): Record<string, string> {
+  return { authorization: token }
+}
 
 /** A call of the edge to an object, about to leave. */
 export interface Leaving {
@@ -44,6 +66,14 @@ export class Deployment {
   fault: (leaving: Leaving) => 'before' | 'after' | null = () => null
   /** What Cloudflare says of who calls. */
   cf: object | undefined
+  /** The edge's calls before routing, so without lookups and retries. */
+  readonly calls: ClientCall[] = []
+  /** Wraps each of `calls`. `route` sends it to the members. */
+  intercept: (call: ClientCall, route: () => Promise<Answer>) => Promise<Answer> = (_, route) =>
+    route()
+  /** Every watch stream that the edge has opened. */
+  readonly sockets: WatchSocket[] = []
+  readonly ports: EdgePorts<EdgeEnv>
   readonly #app
   readonly #callerOf: (request: Request) => Caller
 
@@ -58,7 +88,12 @@ export class Deployment {
           !(REGIONS as readonly unknown[]).includes(options.locationHint)
         )
           throw new TypeError('the platform knows no such region')
-        return { fetch: this.#fetcher(object) }
+        const post = this.#fetcher(object)
+        const fetch = async (url: string, init: RequestInit) =>
+          init.body instanceof Uint8Array
+            ? post(url, { body: init.body })
+            : { webSocket: this.#openWatch(object, new URL(url), new Headers(init.headers)) }
+        return { fetch }
       },
     }
     const callerOf = (request: Request, founds = false): Caller => ({
@@ -70,14 +105,50 @@ export class Deployment {
       network: networkOfCaller(request),
     })
     this.#callerOf = callerOf
-    this.#app = createApp<EdgeEnv>({
+    this.ports = {
       client: (target, { request, founds, trace }) =>
-        clusterClient(target, { ...callerOf(request, founds), trace }),
+        this.#intercepted(clusterClient(target, { ...callerOf(request, founds), trace })),
       watch: (target, { request, founds }, call) =>
         membersWatch(target, callerOf(request, founds), call),
       create: (record, { request }, restored) => createCluster(record, callerOf(request), restored),
       founder: (record, { request }) => founderClient(record, callerOf(request)),
       forget: (cluster) => forgetLocation(cluster, null),
+    }
+    this.#app = createApp(this.ports)
+  }
+
+  #intercepted(client: MemberClient): MemberClient {
+    return {
+      call: (call) => {
+        this.calls.push(call)
+        return this.intercept(call, () => client.call(call))
+      },
+    }
+  }
+
+  #openWatch(object: string, { searchParams }: URL, headers: Headers): WatchSocket {
+    if (this.lost.has(object)) throw new Error('it never arrived')
+    if (!searchParams.has('watch')) throw new Error('only watch streams are supported')
+    const options = {
+      requireLeader: searchParams.has('leader'),
+      acks: searchParams.has('acks'),
+      who: JSON.parse(decodeURIComponent(headers.get('quorate-who') ?? '{}')),
+    }
+    const socket = new WatchSocket(this.cluster.object(object), options, () => this.deliverEvents())
+    this.sockets.push(socket)
+    return socket
+  }
+
+  /**
+   * Runs the members until open watch streams have caught up. Calls through the edge do this
+   * themselves; call it after writing to a member directly.
+   */
+  deliverEvents(): void {
+    const open = this.sockets.filter((socket) => !socket.closed)
+    if (open.length === 0) return
+    this.cluster.run(WATCH_DELIVERY_MS)
+    queueMicrotask(() => {
+      for (const socket of open) socket.deliver()
     })
   }
 
@@ -95,6 +166,7 @@ export class Deployment {
         if (answer === null) throw new Error('the connection was cut')
         answers.push(answer)
       }
+      this.deliverEvents()
       if (fault === 'after') throw new Error('its answer is lost')
       const list = AnswerList.encode({ answers, boot: fromU64(1n) }).finish()
       return new Response(list as Uint8Array<ArrayBuffer>)
@@ -102,7 +174,7 @@ export class Deployment {
   }
 
   fetch(path: string, init: RequestInit = {}): Promise<Response> {
-    const request = new Request(`${this.host}${path}`, init)
+    const request = new Request(path.startsWith('http') ? path : `${this.host}${path}`, init)
     if (this.cf !== undefined) Object.defineProperty(request, 'cf', { value: this.cf })
     return this.#app.fetch(request, this.env)
   }
@@ -125,6 +197,24 @@ export class Deployment {
     })
     const text = await answer.text()
     return [answer.status, text.startsWith('{') ? (JSON.parse(text) as Json) : { text }]
+  }
+
+  post(path: string, body: object = {}, headers: Record<string, string> = {}): Promise<Response> {
+    return this.fetch(path, { method: 'POST', headers, body: JSON.stringify(body) })
+  }
+
+  /** The JSON body of the response to a POST, whatever its status. */
+  async call(path: string, body: object = {}, headers: Record<string, string> = {}): Promise<Json> {
+    return (await this.json('POST', path, body, headers))[1]
+  }
+
+  /** Authenticates in the default cluster and returns the token. */
+  async login(
+    name: string,
+    password: string,
+    headers: Record<string, string> = {},
+  ): Promise<string> {
+    return String((await this.ok('/v3/auth/authenticate', { name, password }, headers)).token)
   }
 
   /** What a call answers that must not be refused. */
@@ -163,4 +253,13 @@ export class Deployment {
     const kvs = (json.kvs ?? []) as { readonly key: string }[]
     return kvs.map(({ key }) => Buffer.from(bytesOfBase64(key)).toString())
   }
+}
+
+/** A deployment whose default cluster has auth enabled, and a token of root (password `rootpw`). */
+export async function secured(env: EdgeEnv = {}, host = HERE) {
+  const d = new Deployment(env, host)
+  await d.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })
+  await d.ok('/v3/auth/user/grant', { user: 'root', role: 'root' })
+  await d.ok('/v3/auth/enable')
+  return { d, root: await d.login('root', 'rootpw') }
 }

@@ -1,15 +1,31 @@
-/** An edge over members that are not there: every call is written down and answered as told. */
+/**
+ * Scripted members, for tests that need a particular response or failure. Tests that need members
+ * with state use `Deployment`.
+ */
+import type { ClusterRecord } from '../../src/cluster/list.ts'
+import { encodeList } from '../../src/cluster/list-wire.ts'
 import * as convert from '../../src/etcd/convert.ts'
+import { quorate } from '../../src/proto/generated/member.js'
+import { fromU64 } from '../../src/proto/int64.ts'
 import { clusterId, memberId, revision, term } from '../../src/types.ts'
 import { createApp, type EdgeEnv } from '../../src/worker/app.ts'
 import {
   type Answer,
   type ClientCall,
+  type EdgePorts,
   type MemberSocket,
   Method,
   type Target,
   type WatchCall,
 } from '../../src/worker/http/contract.ts'
+import { errorOfRefusal } from '../../src/worker/http/reason.ts'
+import type { Caller } from '../../src/worker/routing/caller.ts'
+import type { Call } from '../../src/worker/transport/call-batcher.ts'
+import { text } from '../harness/encoding.ts'
+
+const { AnswerList, CallList } = quorate.member
+
+const REGIONS = ['wnam', 'weur', 'apac']
 
 export const header: convert.Header = {
   clusterId: clusterId(14443903163313418560n),
@@ -56,6 +72,60 @@ export function healthy(call: ClientCall): Answer {
   }
 }
 
+/** A cluster that was made with these members. */
+export function recordOf(
+  name: string,
+  members: readonly string[] = ['m1', 'm2', 'm3'],
+  generation = 0,
+): ClusterRecord {
+  const founders = members.map((member, i) => ({
+    name: member,
+    region: REGIONS[i] ?? 'wnam',
+    clientUrl: '',
+  }))
+  return { name, generation, id: clusterId(1n), ready: true, restored: false, founders }
+}
+
+/** What the default cluster says of one. */
+export function foundAt(...records: readonly ClusterRecord[]): Answer {
+  return { body: encodeList({ made: 0, clusters: records, deleted: [] }) }
+}
+
+export const write = (method: Method, id: number, timeoutMs = 3000) => ({
+  method,
+  body: new Uint8Array(1),
+  requestId: new Uint8Array(16).fill(id),
+  timeoutMs,
+  minRevision: 0,
+})
+
+export const read = (method: Method, timeoutMs = 3000) => ({
+  method,
+  body: new Uint8Array(0),
+  timeoutMs,
+  minRevision: 0,
+})
+
+export const broken: Behaviour = () => {
+  throw new Error('this object was reset')
+}
+export const silent: Behaviour = () => new Promise(() => {})
+export const answering =
+  (answer: Answer): Behaviour =>
+  (calls) =>
+    calls.map(() => answer)
+
+export interface Sent {
+  readonly object: string
+  readonly calls: readonly Call[]
+}
+
+/** What a member does with a list: answers, or throws. */
+export type Behaviour = (calls: readonly Call[], object: string) => Answer[] | Promise<Answer[]>
+
+/** The response to one call. */
+type Script = (call: ClientCall) => Answer | Promise<Answer>
+
 export interface Asked extends ClientCall {
   readonly target: Target
 }
@@ -88,8 +158,8 @@ export class FakeSocket implements MemberSocket {
   }
 
   /** As the member. */
-  say(text: string): void {
-    for (const listener of this.#listeners.get('message') ?? []) listener({ data: text })
+  say(data: string): void {
+    for (const listener of this.#listeners.get('message') ?? []) listener({ data })
   }
 
   hangUp(): void {
@@ -97,48 +167,104 @@ export class FakeSocket implements MemberSocket {
   }
 }
 
-/** The edge, and what it asked so far. */
-export function edge(
-  answer: (call: ClientCall) => Answer | Promise<Answer> = healthy,
-  socket = new FakeSocket(),
-  sockets: () => FakeSocket = () => socket,
-) {
-  const asked: Asked[] = []
-  const watched: (WatchCall & { readonly target: Target })[] = []
-  const app = createApp<Env>({
-    client: (target) => ({
-      async call(call) {
-        asked.push({ ...call, target })
-        return answer(call)
-      },
-    }),
-    founder: ({ name: cluster }) => ({
-      async call(call) {
-        asked.push({ ...call, target: { cluster, member: null } })
-        return answer(call)
-      },
-    }),
-    async watch(target, _, call) {
-      watched.push({ ...call, target })
-      return sockets()
-    },
-    async create({ name: cluster }) {
-      asked.push({
-        target: { cluster, member: null },
-        method: Method.CREATE,
-        body: new Uint8Array(0),
-        timeoutMs: 0,
-        minRevision: 0,
-      })
-      return answer({
-        method: Method.CREATE,
-        body: new Uint8Array(0),
-        timeoutMs: 0,
-        minRevision: 0,
-      })
+/**
+ * Members that follow a script and record what they receive. Routing tests reach them through the
+ * Durable Object binding in `caller`. Tests of the layers above routing use `ports`, which has no
+ * batching, retries or state shared between tests.
+ */
+export class Fake {
+  /** Overrides the script for batches that arrive through the binding, by object name. */
+  readonly members = new Map<string, Behaviour>()
+  /** Returns the socket for a watch stream, or the error that rejects it. */
+  accept: (object: string) => FakeSocket | Answer = () => new FakeSocket()
+  leader = ''
+  boot = 1n
+  /** The members' clock. 0: they do not report it. */
+  now = (): number => 0
+
+  /** Batches, metrics and WebSocket upgrades that arrived through the binding. */
+  readonly sent: Sent[] = []
+  readonly told: { readonly counts: object[]; readonly limited: number }[] = []
+  readonly upgrades: Request[] = []
+  /** Calls and watch streams that arrived through the ports. */
+  readonly asked: Asked[] = []
+  readonly watched: (WatchCall & { readonly target: Target })[] = []
+
+  readonly caller: Caller
+  readonly ports: EdgePorts<Env> = {
+    client: (target) => ({ call: (call) => this.#call(target, call) }),
+    founder: ({ name }) => ({ call: (call) => this.#call({ cluster: name, member: null }, call) }),
+    create: ({ name }) => this.#call({ cluster: name, member: null }, read(Method.CREATE, 0)),
+    watch: async (target, _, call) => {
+      this.watched.push({ ...call, target })
+      const accepted = this.accept(`${target.cluster}/${target.member ?? 'm1'}`)
+      if (accepted instanceof FakeSocket) return accepted
+      throw errorOfRefusal(accepted)
     },
     forget: () => {},
-  })
+  }
+  readonly #script: Script
+
+  constructor(script: Script, caller: Partial<Caller> = {}) {
+    this.#script = script
+    const namespace = {
+      idFromName: (name: string) => name,
+      get: (object: string) => ({
+        fetch: async (url: string, init: RequestInit) =>
+          init.body instanceof Uint8Array
+            ? this.#batch(object, init.body)
+            : this.#upgrade(object, new Request(url, init)),
+      }),
+    }
+    const env = {
+      MEMBERS: namespace as unknown as Caller['env']['MEMBERS'],
+      QUORATE_MEMBERS: 'm1,m2,m3',
+      QUORATE_REGIONS: REGIONS.join(),
+    }
+    this.caller = { env, waitUntil: () => {}, cf: undefined, loopback: false, ...caller }
+  }
+
+  async #call(target: Target, call: ClientCall): Promise<Answer> {
+    this.asked.push({ ...call, target })
+    return this.#script(call)
+  }
+
+  async #batch(object: string, body: Uint8Array): Promise<Response> {
+    const { calls, counts, limited } = CallList.decode(body)
+    const override = this.members.get(object)
+    // Every cluster exists, unless the test overrides the lookup.
+    const isLookup = calls[0]?.method === Method.CLUSTER_FIND && override === undefined
+    if (!isLookup) this.sent.push({ object, calls })
+    if (counts.length > 0 || limited > 0)
+      this.told.push({ counts: counts.map((count) => ({ ...count })), limited })
+    const respond = (call: Call) =>
+      isLookup ? foundAt(recordOf(text(call.body))) : this.#script(call as ClientCall)
+    const answers = await (override?.(calls, object) ?? Promise.all(calls.map(respond)))
+    const about = { leader: this.leader, boot: fromU64(this.boot), now: this.now() }
+    return new Response(
+      AnswerList.encode({ answers, ...about }).finish() as Uint8Array<ArrayBuffer>,
+    )
+  }
+
+  #upgrade(object: string, request: Request): object {
+    this.upgrades.push(request)
+    const accepted = this.accept(object)
+    if (accepted instanceof FakeSocket) return { webSocket: accepted }
+    return { webSocket: null, json: async () => accepted }
+  }
+}
+
+/** Members that send an empty successful response to every call. */
+export function fakeMembers(caller: Partial<Caller> = {}): Fake {
+  return new Fake(() => ({}), caller)
+}
+
+/** The HTTP API over scripted members. Every watch stream gets `socket`. */
+export function edge(script: Script = healthy, socket = new FakeSocket()) {
+  const fake = new Fake(script)
+  fake.accept = () => socket
+  const { asked, watched, ports } = fake
+  const app = createApp<Env>(ports)
   const fetch = (path: string, init: RequestInit = {}, env: Env = {}) =>
     app.fetch(
       new Request(path.startsWith('http') ? path : `http://localhost:2379${path}`, init),

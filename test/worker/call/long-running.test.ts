@@ -20,7 +20,7 @@ import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import * as requests from '../../harness/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { type Fake, fakeMembers } from '../routing/fake.ts'
+import { type Fake, fakeMembers } from '../fake.ts'
 
 const { Method } = quorate.member
 const KEYS = 12_000

@@ -1,28 +1,36 @@
-import { describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, test, vi } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
 import { CALLS_AT_PLACE, PLACE_LOOK_MS, WATCH_AGAIN_MS } from '../../../src/limits.ts'
 import { standingCount } from '../../../src/worker/etcd/queue-places.ts'
-import { type Answer, type ClientCall, Method } from '../../../src/worker/http/contract.ts'
-import { b64 } from '../../harness/encoding.ts'
+import { type ClientCall, Method } from '../../../src/worker/http/contract.ts'
+import { pause } from '../../../src/worker/transport/pause.ts'
+import { b64, unb64 } from '../../harness/encoding.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
+import { AWAY, HERE } from '../deployment.ts'
 import { edge } from '../fake.ts'
-import { TinyMember } from '../tiny.ts'
+import { LockQueue } from '../lock-queue.ts'
+import type { WatchSocket } from '../watch-socket.ts'
 
-// Also keeps the timer of an answer that one test left unread from going off in another.
 useJumpingClock()
 
-const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
-const settled = () => sleep(10)
-const DEPLOYED = { QUORATE_OPEN: 'true' }
+/** Long enough for several calls in a row, and shorter than WATCH_AGAIN_MS. */
+const settled = () => pause(30)
 
-let clusters = 0
-function over(
-  member: TinyMember,
-  answer: (call: ClientCall) => Answer | Promise<Answer> = member.answer,
-) {
-  const { asked, fetch, watched } = edge(answer, undefined, member.socket)
-  // Each test has a cluster to itself: an answer that nobody reads is kept for a while.
-  const cluster = `/clusters/c${++clusters}`
+// The edge tracks waiters by key across requests, so every test must end its own.
+const callers: AbortController[] = []
+afterEach(async () => {
+  for (const caller of callers.splice(0)) caller.abort()
+  await settled()
+  expect(standingCount()).toBe(0)
+})
+
+/** The key and start revision of a socket's watch. */
+function watchOf({ sent }: WatchSocket) {
+  const { key, start_revision } = JSON.parse(sent[0] ?? '').create_request
+  return { key: unb64(key), from: Number(start_revision) }
+}
+
+function over({ d }: LockQueue) {
   /**
    * A call that need not be answered at once: as from the internet, where nobody is probed, or as
    * on a laptop.
@@ -33,7 +41,7 @@ function over(
     { laptop = false, headers = {} as Record<string, string> } = {},
   ) => {
     const caller = new AbortController()
-    const host = laptop ? 'http://localhost' : 'https://quorate.example.workers.dev'
+    callers.push(caller)
     const init = { method: 'POST', body: JSON.stringify(body), headers, signal: caller.signal }
     const call = {
       caller,
@@ -44,7 +52,7 @@ function over(
         return (await call.answer?.text()) ?? ''
       },
     }
-    call.done = fetch(host + cluster + path, init, DEPLOYED).then((answer) => {
+    call.done = d.fetch((laptop ? HERE : AWAY) + path, init).then((answer) => {
       call.answer = answer
     })
     return call
@@ -57,122 +65,126 @@ function over(
       body: (await call.answer?.json()) as Record<string, unknown>,
     }
   }
-  return { asked, watched, begin, ask }
+  return { asked: d.calls, begin, ask }
 }
 
 const lockOf = (lease: number, name = 'l') => ({ name: b64(name), lease: String(lease) })
 
 describe('lock', () => {
   test('a lock that is free is had by one transaction; one that is held already, too', async () => {
-    const member = new TinyMember()
-    const { ask, asked } = over(member)
+    const queue = new LockQueue()
+    const { ask, asked } = over(queue)
     const want = {
       status: 200,
-      body: { header: expect.objectContaining({ revision: '6' }), key: b64('l/1') },
+      body: { header: expect.objectContaining({ revision: '2' }), key: b64('l/1') },
     }
     expect(await ask('/v3/lock/lock', lockOf(1))).toEqual(want)
     expect(await ask('/v3/lock/lock', lockOf(1))).toEqual(want)
     expect(asked.map((call) => call.method)).toEqual([Method.TXN, Method.TXN])
-    expect(member.order).toEqual(['l/1'])
+    expect(queue.order).toEqual(['l/1'])
   })
 
   test('without a lease one of a minute is granted', async () => {
-    const member = new TinyMember()
-    const { ask, asked } = over(member)
-    expect((await ask('/v3/lock/lock', { name: b64('l') })).body.key).toBe(b64('l/4d'))
+    const queue = new LockQueue()
+    const { ask, asked } = over(queue)
+    const { body } = await ask('/v3/lock/lock', { name: b64('l') })
+    const { kvs } = await queue.d.ok('/v3/kv/range', { key: body.key })
+    const [{ lease }] = kvs as [{ lease: string }]
+    expect(body.key).toBe(b64(`l/${BigInt(lease).toString(16)}`))
     expect(asked[0]).toMatchObject({ method: Method.LEASE_GRANT, body: new Uint8Array([8, 60]) })
   })
 
   test('who waits watches the one key before its own, and is woken in order', async () => {
-    const member = new TinyMember()
-    const { begin, ask } = over(member)
+    const queue = new LockQueue()
+    const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
     const [b, c] = [begin('/v3/lock/lock', lockOf(2)), begin('/v3/lock/lock', lockOf(3))]
     await settled()
-    expect(member.sockets.map((s) => s.watched?.key)).toEqual(['l/1', 'l/2'])
+    expect(queue.d.sockets.map((s) => watchOf(s).key)).toEqual(['l/1', 'l/2'])
     expect(await ask('/v3/lock/unlock', { key: b64('l/1') })).toMatchObject({
       status: 200,
-      body: { header: { revision: '9' } },
+      body: { header: { revision: '5' } },
     })
     await settled()
     expect([b.answer?.status, c.answer]).toEqual([200, null])
-    expect(member.sockets.map((s) => s.closed)).toEqual([true, false])
-    member.drop('l/2')
+    expect(queue.d.sockets.map((s) => s.closed)).toEqual([true, false])
+    queue.drop('l/2')
     await settled()
-    expect(await c.answer?.json()).toMatchObject({ header: { revision: '10' }, key: b64('l/3') })
-    expect(member.sockets.every((s) => s.closed)).toBe(true)
+    expect(await c.answer?.json()).toMatchObject({ header: { revision: '6' }, key: b64('l/3') })
+    expect(queue.d.sockets.every((s) => s.closed)).toBe(true)
   })
 
   test('one in the middle that leaves lets nobody in before its turn', async () => {
-    const member = new TinyMember()
-    const { begin, ask } = over(member)
+    const queue = new LockQueue()
+    const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
     const [b, c] = [begin('/v3/lock/lock', lockOf(2)), begin('/v3/lock/lock', lockOf(3))]
     await settled()
     b.caller.abort()
     await settled()
-    expect(member.order).toEqual(['l/1', 'l/3'])
-    expect(member.sockets.filter((s) => !s.closed).map((s) => s.watched?.key)).toEqual(['l/1'])
+    expect(queue.order).toEqual(['l/1', 'l/3'])
+    expect(queue.d.sockets.filter((s) => !s.closed).map((s) => watchOf(s).key)).toEqual(['l/1'])
     expect(c.answer).toBe(null)
-    member.drop('l/1')
+    queue.drop('l/1')
     await settled()
     expect(c.answer?.status).toBe(200)
   })
 
   test('a socket that breaks is opened again where it broke off, and misses nothing', async () => {
-    const member = new TinyMember()
-    const { begin, ask } = over(member)
+    const queue = new LockQueue()
+    const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
     const b = begin('/v3/lock/lock', lockOf(2))
     await settled()
-    const [first] = member.sockets
-    if (first !== undefined) first.closed = true
+    const [first] = queue.d.sockets
     first?.hangUp()
-    member.drop('l/1')
-    await sleep(WATCH_AGAIN_MS + 50)
+    queue.drop('l/1')
+    await pause(WATCH_AGAIN_MS + 50)
     expect(b.answer?.status).toBe(200)
-    expect(member.sockets.map((s) => s.watched?.from)).toEqual([7, 7])
+    expect(queue.d.sockets.map((s) => watchOf(s).from)).toEqual([3, 3])
   })
 
   test('who waits does so at members that know a leader, however long none does', async () => {
-    const member = new TinyMember()
-    const { socket } = member
-    let refusals = 0
-    const fickle = () => {
-      if (refusals-- > 0) throw Errors.noLeader()
-      return socket()
-    }
-    const { begin, ask, watched } = over(Object.assign(member, { socket: fickle }))
+    const queue = new LockQueue()
+    const watch = vi.spyOn(queue.d.ports, 'watch')
+    const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
     const b = begin('/v3/lock/lock', lockOf(2))
     await settled()
-    refusals = 2
-    const [first] = member.sockets
+    watch.mockRejectedValueOnce(Errors.noLeader()).mockRejectedValueOnce(Errors.noLeader())
+    const [first] = queue.d.sockets
     first?.say('{"error":{"code":14,"message":"etcdserver: no leader"}}')
-    member.drop('l/1')
-    await sleep(8 * WATCH_AGAIN_MS)
+    queue.drop('l/1')
+    await pause(8 * WATCH_AGAIN_MS)
     expect(b.answer?.status).toBe(200)
-    expect(watched.map(({ requireLeader }) => requireLeader)).toEqual([true, true, true, true])
+    const requireLeader = watch.mock.calls.map(([, , call]) => call.requireLeader)
+    expect(requireLeader).toEqual([true, true, true, true])
   })
 
   test('a watch that a compaction has overtaken is no error: it is looked again', async () => {
-    const member = new TinyMember()
-    member.put('l/1')
-    member.put('l/2')
-    const { begin } = over(member)
-    member.compacted = 100
+    const queue = new LockQueue()
+    queue.put('l/1')
+    queue.put('l/2')
+    const { begin } = over(queue)
+    const { watch } = queue.d.ports
+    queue.d.ports.watch = (...request) => {
+      queue.m1.put('0')
+      queue.m1.compact(queue.m1.put('0'))
+      return watch(...request)
+    }
     const b = begin('/v3/lock/lock', lockOf(3))
     await settled()
-    member.drop('l/2')
+    queue.drop('l/2')
     await settled()
-    member.drop('l/1')
-    await sleep(3 * WATCH_AGAIN_MS)
+    queue.drop('l/1')
+    await pause(3 * WATCH_AGAIN_MS)
     expect(b.answer?.status).toBe(200)
+    expect(queue.d.sockets[0]?.received.at(-1)).toContain('compact_revision')
   })
 
   test('who sets a time and waits for longer leaves nothing behind', async () => {
-    const member = new TinyMember()
-    const { begin, ask } = over(member)
+    const queue = new LockQueue()
+    const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
     const b = begin('/v3/lock/lock', lockOf(2), { headers: { 'grpc-timeout': '50m' } })
     await b.done
@@ -181,18 +193,18 @@ describe('lock', () => {
       { code: 4, message: 'context deadline exceeded' },
     ])
     await settled()
-    expect(member.order).toEqual(['l/1'])
-    expect(member.sockets[0]?.closed).toBe(true)
+    expect(queue.order).toEqual(['l/1'])
+    expect(queue.d.sockets[0]?.closed).toBe(true)
   })
 
   test('whose key is gone when its turn comes has no lock', async () => {
-    const member = new TinyMember()
-    const { begin, ask } = over(member)
+    const queue = new LockQueue()
+    const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
     const b = begin('/v3/lock/lock', lockOf(2))
     await settled()
-    member.drop('l/2')
-    member.drop('l/1')
+    queue.drop('l/2')
+    queue.drop('l/1')
     await b.done
     expect([b.answer?.status, await b.answer?.json()]).toMatchObject([
       500,
@@ -220,7 +232,7 @@ describe('lock', () => {
       'etcdserver: key is not provided',
     ],
   ])('%s %j is refused with code %i: %s', async (path, body, code, message) => {
-    expect(await over(new TinyMember()).ask(path, body)).toMatchObject({
+    expect(await over(new LockQueue()).ask(path, body)).toMatchObject({
       status: 500,
       body: { code, message },
     })
@@ -235,14 +247,14 @@ describe('lock', () => {
 })
 
 /** A client whose answers to some calls are held up until a test lets them go. */
-function slowOver(member: TinyMember, slow: (call: ClientCall) => boolean) {
+function slowOver(queue: LockQueue, slow: (call: ClientCall) => boolean) {
   const held: (() => void)[] = []
-  const answer = async (call: ClientCall): Promise<Answer> => {
-    const done = member.answer(call)
+  queue.d.intercept = async (call, route) => {
+    const done = await route()
     if (slow(call)) await new Promise<void>((resolve) => held.push(resolve))
     return done
   }
-  const server = over(member, answer)
+  const server = over(queue)
   return { ...server, held, release: () => held.splice(0).map((go) => go()) }
 }
 
@@ -264,109 +276,109 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
   test.each([{ laptop: false }, { laptop: true }])(
     'before it is known that it has entered: %j',
     async (where) => {
-      const member = new TinyMember()
-      const { begin, held, release } = slowOver(member, isTxn)
+      const queue = new LockQueue()
+      const { begin, held, release } = slowOver(queue, isTxn)
       const b = begin(path, ask(2), where)
       await settled()
-      expect([member.order, held.length]).toEqual([['l/2'], 1])
+      expect([queue.order, held.length]).toEqual([['l/2'], 1])
       b.caller.abort()
       await settled()
       release()
       await settled()
       release()
       await settled()
-      expect(member.order).toEqual([])
+      expect(queue.order).toEqual([])
     },
   )
 
   test('while it waits', async () => {
-    const member = new TinyMember()
-    member.put('l/1')
-    const { begin } = over(member)
+    const queue = new LockQueue()
+    queue.put('l/1')
+    const { begin } = over(queue)
     const b = begin(path, ask(2))
     await settled()
     b.caller.abort()
     await settled()
-    expect(member.order).toEqual(['l/1'])
+    expect(queue.order).toEqual(['l/1'])
   })
 
   test('while it is looked whether its turn has come', async () => {
-    const member = new TinyMember()
-    member.put('l/1')
+    const queue = new LockQueue()
+    queue.put('l/1')
     let hold = false
-    const { begin, release } = slowOver(member, (call) => hold && isRange(call))
+    const { begin, release } = slowOver(queue, (call) => hold && isRange(call))
     const b = begin(path, ask(2))
     await settled()
     hold = true
-    member.drop('l/1')
+    queue.drop('l/1')
     await settled()
     b.caller.abort()
     release()
     await settled()
-    expect(member.order).toEqual([])
+    expect(queue.order).toEqual([])
   })
 
   test.each(['abort', 'cancel'] as const)(
     'when it has won and was not told yet: %s',
     async (how) => {
-      const member = new TinyMember()
-      member.put('l/1')
-      const { begin } = over(member)
+      const queue = new LockQueue()
+      queue.put('l/1')
+      const { begin } = over(queue)
       const b = begin(path, ask(2), { laptop: true })
       await settled()
-      member.drop('l/1')
+      queue.drop('l/1')
       await b.done
       const { reader, first } = await readerOf(b)
       expect(() => JSON.parse(first), 'nobody takes the beginning for an answer').toThrow()
       if (how === 'abort') b.caller.abort()
       else await reader.cancel()
       await settled()
-      expect(member.order).toEqual([])
+      expect(queue.order).toEqual([])
     },
   )
 
   test('nor when it was free, and its caller is not there to hear so', async () => {
-    const member = new TinyMember()
-    const { begin } = over(member)
+    const queue = new LockQueue()
+    const { begin } = over(queue)
     const b = begin(path, ask(2), { laptop: true })
     await b.done
     await (await readerOf(b)).reader.cancel()
     await settled()
-    expect(member.order).toEqual([])
+    expect(queue.order).toEqual([])
   })
 
   test('what it was told is its own, also if it leaves then', async () => {
-    const member = new TinyMember()
-    const { begin } = over(member)
+    const queue = new LockQueue()
+    const { begin } = over(queue)
     const b = begin(path, ask(2), { laptop: true })
     await b.done
     const { reader, first } = await readerOf(b)
     const last = await reader.read()
     expect(JSON.parse(first + new TextDecoder().decode(last.value))).toMatchObject({
-      header: { revision: '6' },
+      header: { revision: '2' },
     })
     b.caller.abort()
     await reader.cancel()
     await settled()
-    expect(member.order).toEqual(['l/2'])
+    expect(queue.order).toEqual(['l/2'])
   })
 
   test('what it had before stays, whatever becomes of its asking again', async () => {
-    const member = new TinyMember()
-    const { begin } = over(member)
+    const queue = new LockQueue()
+    const { begin } = over(queue)
     await begin(path, ask(1)).text()
     const again = begin(path, ask(1))
     again.caller.abort()
     await settled()
-    expect(member.order).toEqual(['l/1'])
+    expect(queue.order).toEqual(['l/1'])
   })
 
   test('one that tries again with the same lease has it, whenever it is heard that the first try has left', async () => {
     const before = standingCount()
     for (const late of [false, true]) {
-      const member = new TinyMember()
-      member.put('l/1')
-      const { begin } = over(member)
+      const queue = new LockQueue()
+      queue.put('l/1')
+      const { begin } = over(queue)
       const [first, second] = [
         begin(path, ask(2), { laptop: true }),
         begin(path, ask(2), { laptop: true }),
@@ -374,44 +386,44 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
       await settled()
       if (!late) first.caller.abort()
       await settled()
-      member.drop('l/1')
+      queue.drop('l/1')
       if (late) await (await first.done.then(() => readerOf(first))).reader.cancel()
       expect(JSON.parse(await second.text()), `${late}`).toMatchObject({ header: {} })
       await settled()
-      expect(member.order, `${late}`).toEqual(['l/2'])
+      expect(queue.order, `${late}`).toEqual(['l/2'])
       expect(standingCount()).toBe(before)
     }
   })
 
   test('what others left at a key holds up nobody who comes to it later', async () => {
     const before = standingCount()
-    const member = new TinyMember()
-    member.put('l/1')
-    const { begin, ask: call } = over(member)
+    const queue = new LockQueue()
+    queue.put('l/1')
+    const { begin, ask: call } = over(queue)
     const gone = begin(path, ask(2))
     await settled()
-    member.drop('l/2')
+    queue.drop('l/2')
     const stays = begin(path, ask(2))
     await settled()
     gone.caller.abort()
     await settled()
-    member.drop('l/1')
+    queue.drop('l/1')
     expect(JSON.parse(await stays.text())).toMatchObject({ header: {} })
     await settled()
     expect(standingCount()).toBe(before)
-    const again = await Promise.race([call(path, ask(2)), sleep(2 * WATCH_AGAIN_MS)])
+    const again = await Promise.race([call(path, ask(2)), pause(2 * WATCH_AGAIN_MS)])
     expect(again).toMatchObject({ status: 200 })
-    expect(member.order).toEqual(['l/2'])
+    expect(queue.order).toEqual(['l/2'])
   })
 
   test('of very many with the same lease, of whom nobody heard that they left, the oldest wait no more', async () => {
-    const member = new TinyMember()
-    member.put('l/1')
-    const { begin } = over(member)
+    const queue = new LockQueue()
+    queue.put('l/1')
+    const { begin } = over(queue)
     const calls = Array.from({ length: CALLS_AT_PLACE + 3 }, () =>
       begin(path, ask(2), { laptop: true }),
     )
-    await sleep(PLACE_LOOK_MS + 500)
+    await pause(PLACE_LOOK_MS + 500)
     const over3 = [500, 500, 500]
     expect(calls.map((call) => call.answer?.status ?? 0)).toEqual([
       ...over3,
@@ -421,18 +433,18 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
       code: 2,
       message: 'etcdserver: too many requests',
     })
-    expect(member.sockets.filter((socket) => !socket.closed)).toHaveLength(CALLS_AT_PLACE)
-    expect(member.order, 'the others have their place').toEqual(['l/1', 'l/2'])
+    expect(queue.d.sockets.filter((socket) => !socket.closed)).toHaveLength(CALLS_AT_PLACE)
+    expect(queue.order, 'the others have their place').toEqual(['l/1', 'l/2'])
     for (const call of calls) call.caller.abort()
     await settled()
-    expect(member.order).toEqual(['l/1'])
+    expect(queue.order).toEqual(['l/1'])
   })
 
   test('nobody comes to a key that is being given up', async () => {
-    const member = new TinyMember()
-    member.put('l/1')
+    const queue = new LockQueue()
+    queue.put('l/1')
     let hold = false
-    const { begin, asked, release } = slowOver(member, (call) => hold && isTxn(call))
+    const { begin, asked, release } = slowOver(queue, (call) => hold && isTxn(call))
     const first = begin(path, ask(2))
     await settled()
     hold = true
@@ -444,15 +456,15 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     expect(asked, 'the second has to wait').toHaveLength(calls)
     hold = false
     release()
-    await sleep(2 * WATCH_AGAIN_MS)
-    member.drop('l/1')
+    await pause(2 * WATCH_AGAIN_MS)
+    queue.drop('l/1')
     expect(JSON.parse(await second.text())).toMatchObject({ header: {} })
-    expect(member.order).toEqual(['l/2'])
+    expect(queue.order).toEqual(['l/2'])
   })
 
   test('a deadline that passes while it enters is told in time, and nothing stays', async () => {
-    const member = new TinyMember()
-    const { begin, release } = slowOver(member, isTxn)
+    const queue = new LockQueue()
+    const { begin, release } = slowOver(queue, isTxn)
     const b = begin(path, ask(2), { headers: { 'grpc-timeout': '50m' } })
     await b.done
     expect([b.answer?.status, await b.answer?.json()]).toMatchObject([
@@ -463,21 +475,16 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     await settled()
     release()
     await settled()
-    expect(member.order).toEqual([])
+    expect(queue.order).toEqual([])
   })
 
   test('nor where it was not heard what came of its entering', async () => {
-    const member = new TinyMember()
-    /** As a member does: who comes a second time is told what the first time came to. */
-    const known = new Map<string, Answer>()
-    const { begin, asked } = over(member, (call) => {
-      const id = Buffer.from(call.requestId ?? []).toString('hex')
-      const first = !known.has(id)
-      const done = known.get(id) ?? member.answer(call)
-      known.set(id, done)
-      const lost = first && asked.length === 1
-      return lost ? { ...Errors.timeout().fields, unknown: true } : done
-    })
+    const queue = new LockQueue()
+    const { begin, asked } = over(queue)
+    queue.d.intercept = async (call, route) => {
+      const done = await route()
+      return call === asked[0] ? { ...Errors.timeout().fields, unknown: true } : done
+    }
     const b = begin(path, ask(2))
     await b.done
     expect([b.answer?.status, await b.answer?.json()]).toMatchObject([
@@ -486,28 +493,28 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     ])
     await settled()
     expect(asked.map(({ retry }) => retry ?? false)).toEqual([false, true, false])
-    expect(member.order).toEqual([])
+    expect(queue.order).toEqual([])
   })
 
   test.each([{ laptop: false }, { laptop: true }])(
     'a refusal says so by its status, however late: %j',
     async (where) => {
-      const member = new TinyMember()
-      member.put('l/1')
-      const { begin } = over(member)
+      const queue = new LockQueue()
+      queue.put('l/1')
+      const { begin } = over(queue)
       const b = begin(path, ask(2), { ...where, headers: { 'grpc-timeout': '3S' } })
-      await sleep(2500)
+      await pause(2500)
       expect(b.answer, 'nothing is said before it is known').toBe(null)
       await b.done
       expect([b.answer?.status, await b.answer?.json()]).toMatchObject([504, { code: 4 }])
-      expect(member.order).toEqual(['l/1'])
+      expect(queue.order).toEqual(['l/1'])
     },
   )
 })
 
 test('a proclamation, a resignation and a release are done under the caller’s own name, so once', async () => {
-  const member = new TinyMember()
-  const { asked, begin, ask } = over(member)
+  const queue = new LockQueue()
+  const { asked, begin, ask } = over(queue)
   const { body } = await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
   await ask('/v3/lock/lock', lockOf(1))
   const name = 'ab'.repeat(16)
@@ -527,15 +534,15 @@ test('a proclamation, a resignation and a release are done under the caller’s 
 
 describe('election', () => {
   test('who campaigns leads when those before are gone; the header is that of its candidature', async () => {
-    const member = new TinyMember()
-    const { begin, ask } = over(member)
+    const queue = new LockQueue()
+    const { begin, ask } = over(queue)
     const first = await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
-    const leader = { name: b64('e'), key: b64('e/1'), rev: '6', lease: '1' }
-    expect(first.body).toMatchObject({ header: { revision: '6' }, leader })
+    const leader = { name: b64('e'), key: b64('e/1'), rev: '2', lease: '1' }
+    expect(first.body).toMatchObject({ header: { revision: '2' }, leader })
     const second = begin('/v3/election/campaign', { ...lockOf(2, 'e'), value: b64('two') })
     await settled()
     expect((await ask('/v3/election/proclaim', { leader, value: b64('uno') })).body).toMatchObject({
-      header: { revision: '8' },
+      header: { revision: '4' },
     })
     expect((await ask('/v3/election/leader', { name: b64('e') })).body).toMatchObject({
       kv: { value: b64('uno'), lease: '1' },
@@ -543,22 +550,22 @@ describe('election', () => {
     expect((await ask('/v3/election/resign', { leader })).status).toBe(200)
     await second.done
     expect(await second.answer?.json()).toMatchObject({
-      header: { revision: '7' },
-      leader: { rev: '7', lease: '2' },
+      header: { revision: '3' },
+      leader: { rev: '3', lease: '2' },
     })
     expect(
       (await ask('/v3/election/resign', { leader })).status,
       'it leads no more, and so what',
     ).toBe(200)
-    expect(member.order).toEqual(['e/2'])
+    expect(queue.order).toEqual(['e/2'])
   })
 
   test('who stands already says its new value', async () => {
-    const member = new TinyMember()
-    const { ask } = over(member)
+    const queue = new LockQueue()
+    const { ask } = over(queue)
     await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
     await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
-    expect(member.revision).toBe(6)
+    expect(queue.m1.inspection?.revision).toBe(2)
     await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('other') })
     expect((await ask('/v3/election/leader', { name: b64('e') })).body).toMatchObject({
       kv: { value: b64('other') },
@@ -566,8 +573,8 @@ describe('election', () => {
   })
 
   test('observe tells each leader and each of its words once, through broken sockets and empty times', async () => {
-    const member = new TinyMember()
-    const { begin } = over(member)
+    const queue = new LockQueue()
+    const { begin } = over(queue)
     const observer = begin('/v3/election/observe', { name: b64('e') })
     await observer.done
     const lines: string[] = []
@@ -577,33 +584,30 @@ describe('election', () => {
         const { done, value } = await reader.read()
         if (done) return
         const { result } = JSON.parse(new TextDecoder().decode(value))
-        lines.push(
-          `${result.header.revision} ${Buffer.from(result.kv.key, 'base64')} ${Buffer.from(result.kv.value, 'base64')}`,
-        )
+        lines.push(`${result.header.revision} ${unb64(result.kv.key)} ${unb64(result.kv.value)}`)
       }
     })()
     await settled()
-    member.put('e/1', 'a')
+    queue.put('e/1', 'a')
     await settled()
-    member.put('e/2', 'b')
-    member.put('e/1', 'c')
+    queue.put('e/2', 'b')
+    queue.put('e/1', 'c')
     await settled()
-    const last = member.sockets.at(-1)
-    if (last !== undefined) last.closed = true
+    const last = queue.d.sockets.at(-1)
     last?.hangUp()
-    member.put('e/1', 'd')
-    await sleep(WATCH_AGAIN_MS + 50)
-    member.drop('e/1')
+    queue.put('e/1', 'd')
+    await pause(WATCH_AGAIN_MS + 50)
+    queue.drop('e/1')
     await settled()
-    member.drop('e/2')
+    queue.drop('e/2')
     await settled()
-    member.put('e/3', 'f')
+    queue.put('e/3', 'f')
     await settled()
-    expect(lines).toEqual(['6 e/1 a', '8 e/1 c', '9 e/1 d', '10 e/2 b', '12 e/3 f'])
-    expect(member.sockets.filter((s) => !s.closed)).toHaveLength(1)
+    expect(lines).toEqual(['2 e/1 a', '4 e/1 c', '5 e/1 d', '6 e/2 b', '8 e/3 f'])
+    expect(queue.d.sockets.filter((s) => !s.closed)).toHaveLength(1)
     await reader.cancel()
     await reading
     await settled()
-    expect(member.sockets.filter((s) => !s.closed)).toHaveLength(0)
+    expect(queue.d.sockets.filter((s) => !s.closed)).toHaveLength(0)
   })
 })

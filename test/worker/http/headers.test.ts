@@ -1,16 +1,24 @@
 /** Headers, by the rules of etcd's gateway. */
 import { expect, it } from 'vitest'
-import { type Env, edge } from '../fake.ts'
-import { secured } from '../whole.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
+import { AWAY, Deployment, secured } from '../deployment.ts'
+import { edge } from '../fake.ts'
 import { HEADERS } from './recorded-headers.ts'
 
+useCheapHashing()
+
 it('are taken, and refused, as etcd does with them', async () => {
-  const { fetch, root } = await secured()
+  const { d, root } = await secured()
   const got: unknown[] = []
   for (const [said] of HEADERS) {
     const headers = new Headers()
     for (const [name, value] of said) headers.append(name, value.replace('$T', root))
-    const answer = await fetch('/v3/kv/range', { method: 'POST', headers, body: '{"key":"YQ=="}' })
+    const answer = await d.fetch('/v3/kv/range', {
+      method: 'POST',
+      headers,
+      body: '{"key":"YQ=="}',
+    })
     const json = (await answer.json()) as { code?: number; message?: string }
     got.push([said, answer.status, json.code ?? 0, json.message ?? ''])
   }
@@ -22,11 +30,10 @@ it.each([
   { 'grpc-metadata-token': '' },
   { 'grpc-metadata-authorization': '' },
 ])('a token that is empty lets nobody into a closed deployment: %j', async (headers) => {
-  const env: Env = { QUORATE_ROOT_PASSWORD: 'of the owner' }
-  const { fetch, root } = await secured()
-  expect(root).not.toBe('')
-  const away = 'https://quorate.example/v3/kv/range'
-  const answer = await fetch(away, { method: 'POST', headers, body: '{"key":"YQ=="}' }, env)
+  const d = new Deployment({ QUORATE_ROOT_PASSWORD: 'of the owner' }, AWAY)
+  await d.ok('/clusters/default', {}, { authorization: `Basic ${b64('root:of the owner')}` })
+  expect(await d.login('root', 'of the owner')).not.toBe('')
+  const answer = await d.fetch('/v3/kv/range', { method: 'POST', headers, body: '{"key":"YQ=="}' })
   expect([answer.status, await answer.json()]).toMatchObject([
     401,
     { message: 'etcdserver: invalid auth token' },

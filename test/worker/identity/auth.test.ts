@@ -5,9 +5,10 @@ import { Method } from '../../../src/worker/http/contract.ts'
 import { checkPassword, hashPassword } from '../../../src/worker/identity/password.ts'
 import { computedMs } from '../../harness/cpu.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
 import { etcd } from '../../proto/generated/etcd.js'
+import { AWAY, Deployment, fresh, type Json, secured, withToken } from '../deployment.ts'
 import type { Env } from '../fake.ts'
-import { AWAY, fresh, type Json, secured, whole } from '../whole.ts'
 
 const SECRET = 'a secret of at least thirty-two characters'
 
@@ -16,13 +17,21 @@ afterEach(() => {
 })
 
 describe('passwords', () => {
+  useCheapHashing()
+
   it('open the door to who has the right one, and say no more to who has not', async () => {
-    const { ok, say, login, root } = await secured()
+    const { d, root } = await secured()
     const [name, nobody] = [fresh(), fresh()]
-    await ok('/v3/auth/user/add', { name, password: 'päss' }, root)
-    await ok('/v3/auth/user/add', { name: `${name}-none`, options: { no_password: true } }, root)
-    const token = await login(name, 'päss')
-    expect(await ok('/v3/auth/user/get', { name }, `Bearer ${token}`)).not.toHaveProperty('roles')
+    await d.ok('/v3/auth/user/add', { name, password: 'päss' }, withToken(root))
+    await d.ok(
+      '/v3/auth/user/add',
+      { name: `${name}-none`, options: { no_password: true } },
+      withToken(root),
+    )
+    const token = await d.login(name, 'päss')
+    expect(
+      await d.ok('/v3/auth/user/get', { name }, withToken(`Bearer ${token}`)),
+    ).not.toHaveProperty('roles')
     const wrong = {
       code: 3,
       message: 'etcdserver: authentication failed, invalid user ID or password',
@@ -33,30 +42,32 @@ describe('passwords', () => {
       { name: nobody, password: 'päss' },
       {},
     ]) {
-      expect(await say('/v3/auth/authenticate', tried)).toMatchObject(wrong)
+      expect(await d.call('/v3/auth/authenticate', tried)).toMatchObject(wrong)
     }
     expect(
-      await say('/v3/auth/authenticate', { name: `${name}-none`, password: 'x' }),
+      await d.call('/v3/auth/authenticate', { name: `${name}-none`, password: 'x' }),
     ).toMatchObject({
       code: 2,
       message: 'auth: authentication failed, password was given for no password user',
     })
-    expect(await say('/v3/kv/put', { key: b64('a') }, token)).toMatchObject({ code: 7 })
-    expect(await say('/v3/kv/put', { key: b64('a') })).toMatchObject({
+    expect(await d.call('/v3/kv/put', { key: b64('a') }, withToken(token))).toMatchObject({
+      code: 7,
+    })
+    expect(await d.call('/v3/kv/put', { key: b64('a') })).toMatchObject({
       code: 3,
       message: 'etcdserver: user name is empty',
     })
   })
 
   it('are checked at the same cost whether or not there is such a user', async () => {
-    const { ok, say, root } = await secured()
+    const { d, root } = await secured()
     const [name, nobody] = [fresh(), fresh()]
-    await ok('/v3/auth/user/add', { name, password: 'right' }, root)
-    await ok('/v3/auth/user/changepw', { name: name, password: '' }, root)
+    await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
+    await d.ok('/v3/auth/user/changepw', { name: name, password: '' }, withToken(root))
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
     for (const tried of [name, nobody, 'root']) {
       derive.mockClear()
-      await say('/v3/auth/authenticate', { name: tried, password: 'wrong' })
+      await d.call('/v3/auth/authenticate', { name: tried, password: 'wrong' })
       expect(
         derive.mock.calls.map(([how]) => (how as unknown as { iterations: number }).iterations),
       ).toEqual([100_000])
@@ -68,30 +79,36 @@ describe('passwords', () => {
     for (const level of ['log', 'info', 'warn', 'error'] as const) {
       vi.spyOn(console, level).mockImplementation((...said) => lines.push(said.join(' ')))
     }
-    const { cluster, asked, ok, say, login, root } = await secured()
+    const { d, root } = await secured()
     const name = fresh()
     const secrets = ['opensesame-1', 'opensesame-2', 'opensesame-3', 'opensesame-4']
-    await ok('/v3/auth/user/add', { name, password: secrets[0] }, root)
-    await ok('/v3/auth/user/changepw', { name, password: secrets[1] }, root)
-    await ok(
+    await d.ok('/v3/auth/user/add', { name, password: secrets[0] }, withToken(root))
+    await d.ok('/v3/auth/user/changepw', { name, password: secrets[1] }, withToken(root))
+    await d.ok(
       '/v3/auth/user/add',
       { name: `${name}-none`, password: secrets[2], options: { no_password: true } },
-      root,
+      withToken(root),
     )
-    await login(name, secrets[1] ?? '')
-    lines.push(JSON.stringify(await say('/v3/auth/authenticate', { name, password: secrets[3] })))
-    lines.push(JSON.stringify(await say('/v3/auth/user/add', { name, password: secrets[3] }, root)))
-    const { disk } = cluster.m1
+    await d.login(name, secrets[1] ?? '')
+    lines.push(
+      JSON.stringify(await d.call('/v3/auth/authenticate', { name, password: secrets[3] })),
+    )
+    lines.push(
+      JSON.stringify(
+        await d.call('/v3/auth/user/add', { name, password: secrets[3] }, withToken(root)),
+      ),
+    )
+    const { disk } = d.cluster.m1
     const tables = [...disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")].map(
       (row) => String(row[0]),
     )
     const kept = tables.flatMap((table) => [...disk.query(`SELECT * FROM ${table}`)].flat())
     const text = (value: unknown): string =>
       value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : String(value)
-    const all = [...asked.map((call) => call.body), ...kept].map(text)
+    const all = [...d.calls.map((call) => call.body), ...kept].map(text)
     for (const secret of secrets) {
       expect(all.some((text) => text.includes(secret))).toBe(false)
-      expect([...lines, ...cluster.log].some((line) => line.includes(secret))).toBe(false)
+      expect([...lines, ...d.cluster.log].some((line) => line.includes(secret))).toBe(false)
     }
     // The search finds what is there.
     expect(all.some((text) => text.includes('pbkdf2-sha256'))).toBe(true)
@@ -105,44 +122,43 @@ describe('passwords', () => {
     for (const level of ['log', 'info', 'warn', 'error'] as const) {
       vi.spyOn(console, level).mockImplementation((...said) => lines.push(said.join(' ')))
     }
-    const { cluster, fetch, ok: done, say, login, root } = await secured(env)
+    const { d, root } = await secured(env)
     let owner = root
     // A JWT of root's ends with each change that root makes.
-    const ok = async (path: string, message: object, token: string) => {
-      await done(path, message, token)
-      if (token === owner && 'QUORATE_JWT_METHOD' in env) owner = await login('root', 'rootpw')
+    const change = async (path: string, message: object, token: string) => {
+      await d.ok(path, message, withToken(token))
+      if (token === owner && 'QUORATE_JWT_METHOD' in env) owner = await d.login('root', 'rootpw')
     }
     const name = fresh()
     const hash = await bcrypt.hash('opensesame-3', 4)
-    await ok('/v3/auth/user/add', { name, password: 'opensesame-1' }, owner)
-    const token = await login(name, 'opensesame-1')
-    await ok('/v3/auth/user/changepw', { name, password: 'opensesame-2' }, owner)
-    await ok('/v3/auth/user/changepw', { name, hashedPassword: b64(hash) }, owner)
-    await ok('/v3/auth/role/add', { name: 'r' }, owner)
-    await ok(
+    await change('/v3/auth/user/add', { name, password: 'opensesame-1' }, owner)
+    const token = await d.login(name, 'opensesame-1')
+    await change('/v3/auth/user/changepw', { name, password: 'opensesame-2' }, owner)
+    await change('/v3/auth/user/changepw', { name, hashedPassword: b64(hash) }, owner)
+    await change('/v3/auth/role/add', { name: 'r' }, owner)
+    await change(
       '/v3/auth/role/grant',
       { name: 'r', perm: { permType: 'READWRITE', key: b64('a') } },
       owner,
     )
-    await ok('/v3/auth/user/grant', { user: name, role: 'r' }, owner)
-    const again = await login(name, 'opensesame-3')
-    await ok('/v3/kv/put', { key: b64('a'), value: b64('opensesame-4') }, again)
-    await say('/v3/kv/put', { key: b64('b'), value: b64('opensesame-4') }, again)
+    await change('/v3/auth/user/grant', { user: name, role: 'r' }, owner)
+    const again = await d.login(name, 'opensesame-3')
+    await change('/v3/kv/put', { key: b64('a'), value: b64('opensesame-4') }, again)
+    await d.call('/v3/kv/put', { key: b64('b'), value: b64('opensesame-4') }, withToken(again))
     for (const bad of [token, `${again}x`, 'nonsense', `Bearer ${root.slice(1)}`]) {
-      await say('/v3/auth/user/add', { name: 'x', password: 'opensesame-5' }, bad)
-      await say('/v3/kv/range', { key: b64('a') }, bad)
+      await d.call('/v3/auth/user/add', { name: 'x', password: 'opensesame-5' }, withToken(bad))
+      await d.call('/v3/kv/range', { key: b64('a') }, withToken(bad))
     }
-    await say('/v3/auth/authenticate', { name, password: 'opensesame-6' })
-    await fetch(
-      `${AWAY}/clusters/prod`,
-      { method: 'POST', headers: { authorization: `Basic ${b64(`root:${SECRET}`)}` } },
-      env,
-    )
-    await ok('/v3/auth/user/delete', { name }, owner)
-    await done('/v3/auth/disable', {}, owner)
+    await d.call('/v3/auth/authenticate', { name, password: 'opensesame-6' })
+    await d.fetch(`${AWAY}/clusters/prod`, {
+      method: 'POST',
+      headers: { authorization: `Basic ${b64(`root:${SECRET}`)}` },
+    })
+    await change('/v3/auth/user/delete', { name }, owner)
+    await d.ok('/v3/auth/disable', {}, withToken(owner))
     const all = [
       ...lines,
-      ...cluster.log.filter((line) => / log (?:debug|info|warn|error) /.test(line)),
+      ...d.cluster.log.filter((line) => / log (?:debug|info|warn|error) /.test(line)),
     ]
     // The lines are those that are meant.
     expect(all.filter((line) => line.includes('"audit"')).length).toBeGreaterThan(15)
@@ -175,41 +191,68 @@ describe('passwords', () => {
   })
 
   it('that are too long are refused as by etcd', async () => {
-    const { say, ok } = whole()
+    const d = new Deployment()
     const long = { code: 2, message: 'bcrypt: password length exceeds 72 bytes' }
-    expect(await say('/v3/auth/user/add', { name: 'a', password: 'ä'.repeat(37) })).toMatchObject(
-      long,
-    )
-    await ok('/v3/auth/user/add', { name: 'a', password: 'ä'.repeat(36) })
     expect(
-      await say('/v3/auth/user/changepw', { name: 'a', password: 'x'.repeat(73) }),
+      await d.call('/v3/auth/user/add', { name: 'a', password: 'ä'.repeat(37) }),
     ).toMatchObject(long)
+    await d.ok('/v3/auth/user/add', { name: 'a', password: 'ä'.repeat(36) })
+    expect(
+      await d.call('/v3/auth/user/changepw', { name: 'a', password: 'x'.repeat(73) }),
+    ).toMatchObject(long)
+  })
+
+  it('are checked again where auth changes meanwhile, under a request id of its own each time', async () => {
+    const { d, root } = await secured()
+    let changes = 3
+    d.intercept = async (call, route) => {
+      if (call.method === Method.AUTHENTICATE && changes-- > 0)
+        await d.ok('/v3/auth/role/add', { name: `r${changes}` }, withToken(root))
+      return route()
+    }
+    d.calls.length = 0
+    expect(await d.login('root', 'rootpw')).not.toBe('')
+    const tries = d.calls.filter((call) => call.method === Method.AUTHENTICATE)
+    expect(tries).toHaveLength(4)
+    expect(
+      new Set(tries.map((call) => Buffer.from(call.requestId ?? []).toString('hex'))).size,
+    ).toBe(4)
+    changes = 1000
+    expect(
+      await d.call('/v3/auth/authenticate', { name: 'root', password: 'rootpw' }),
+    ).toMatchObject({
+      message: 'quorate: too many requests: retry later',
+    })
   })
 })
 
 describe('passwords as hashes', () => {
   it('of etcd are brought over by their hashes, and fit', async () => {
-    const { ok, say, login, root } = await secured()
+    const { d, root } = await secured()
     const name = fresh()
-    await ok('/v3/auth/user/add', { name, password: 'before' }, root)
+    await d.ok('/v3/auth/user/add', { name, password: 'before' }, withToken(root))
     const hash = await bcrypt.hash('of etcd', 4)
     // Go's library writes 2a where this one writes 2b.
     for (const prefix of ['$2a$', '$2b$']) {
-      await ok(
+      await d.ok(
         '/v3/auth/user/changepw',
         { name, hashedPassword: b64(`${prefix}${hash.slice(4)}`) },
-        root,
+        withToken(root),
       )
-      expect(await login(name, 'of etcd')).toMatch(/^[A-Za-z]{16}\.\d+$/)
+      expect(await d.login(name, 'of etcd')).toMatch(/^[A-Za-z]{16}\.\d+$/)
     }
-    expect(await say('/v3/auth/authenticate', { name, password: 'before' })).toMatchObject({
+    expect(await d.call('/v3/auth/authenticate', { name, password: 'before' })).toMatchObject({
       code: 3,
     })
     expect(
-      await say('/v3/auth/user/changepw', { name, hashedPassword: 'no base64' }, root),
+      await d.call(
+        '/v3/auth/user/changepw',
+        { name, hashedPassword: 'no base64' },
+        withToken(root),
+      ),
     ).toMatchObject({ code: 2 })
-    await ok('/v3/auth/user/changepw', { name }, root)
-    expect(await say('/v3/auth/authenticate', { name, password: '' })).toMatchObject({ code: 3 })
+    await d.ok('/v3/auth/user/changepw', { name }, withToken(root))
+    expect(await d.call('/v3/auth/authenticate', { name, password: '' })).toMatchObject({ code: 3 })
   })
 
   it('are hashed so that etcd can check them, where the deployment asks for that', async () => {
@@ -242,63 +285,42 @@ describe('passwords as hashes', () => {
     expect(await checkPassword('', hashes[0] as Uint8Array, {})).toBe(true)
     expect(await checkPassword('x', hashes[0] as Uint8Array, {})).toBe(false)
   })
-
-  it('are checked again where auth changes meanwhile, under a request id of its own each time', async () => {
-    let changes = 0
-    const w = await secured({}, async (call) => {
-      if (call.method !== Method.AUTHENTICATE || changes <= 0) return
-      changes--
-      await w.ok('/v3/auth/role/add', { name: `r${changes}` }, w.root)
-    })
-    changes = 3
-    w.asked.length = 0
-    expect(await w.login('root', 'rootpw')).not.toBe('')
-    const tries = w.asked.filter((call) => call.method === Method.AUTHENTICATE)
-    expect(tries).toHaveLength(4)
-    expect(
-      new Set(tries.map((call) => Buffer.from(call.requestId ?? []).toString('hex'))).size,
-    ).toBe(4)
-    changes = 1000
-    expect(
-      await w.say('/v3/auth/authenticate', { name: 'root', password: 'rootpw' }),
-    ).toMatchObject({
-      message: 'quorate: too many requests: retry later',
-    })
-  })
 })
 
 describe('a password in a request that its caller named', () => {
+  useCheapHashing()
+
   const NAMED = { 'quorate-request-id': 'ab'.repeat(16) }
-  const bodies = (w: Awaited<ReturnType<typeof secured>>, method: number) =>
-    w.asked
+  const bodies = (d: Deployment, method: number) =>
+    d.calls
       .filter((call) => call.method === method)
       .map((call) => Buffer.from(call.body).toString('hex'))
 
   it.each([{}, { QUORATE_PASSWORD_SCHEME: 'bcrypt' }])(
     'is the same content on every try, and another’s is another: %j',
     async (env) => {
-      const w = await secured(env)
+      const { d, root } = await secured(env)
       const name = fresh()
-      await w.ok('/v3/auth/user/add', { name, password: 'zero' }, w.root)
-      w.asked.length = 0
+      await d.ok('/v3/auth/user/add', { name, password: 'zero' }, withToken(root))
+      d.calls.length = 0
       for (const password of ['one', 'one', 'two', 'one'])
-        await w.ok('/v3/auth/user/changepw', { name, password }, w.root, NAMED)
-      const [first, again, other] = bodies(w, Method.USER_CHANGE_PASSWORD)
+        await d.ok('/v3/auth/user/changepw', { name, password }, { ...withToken(root), ...NAMED })
+      const [first, again, other] = bodies(d, Method.USER_CHANGE_PASSWORD)
       expect(again).toBe(first)
       expect(other).not.toBe(first)
       // The last one is the first one again, which was done.
-      expect(await w.login(name, 'two')).not.toBe('')
+      expect(await d.login(name, 'two')).not.toBe('')
     },
   )
 
   it('has another salt for another user, and by chance where nothing is named', async () => {
-    const w = await secured({})
-    w.asked.length = 0
+    const { d, root } = await secured({})
+    d.calls.length = 0
     for (const name of ['ann', 'bob'])
-      await w.ok('/v3/auth/user/add', { name, password: 'x' }, w.root, NAMED)
+      await d.ok('/v3/auth/user/add', { name, password: 'x' }, { ...withToken(root), ...NAMED })
     for (const name of ['cid', 'dan'])
-      await w.ok('/v3/auth/user/add', { name, password: 'x' }, w.root)
-    const hashes = w.asked
+      await d.ok('/v3/auth/user/add', { name, password: 'x' }, withToken(root))
+    const hashes = d.calls
       .filter((call) => call.method === Method.USER_ADD)
       .map(({ body }) =>
         Buffer.from(etcd.AuthUserAddRequest.decode(body).hashedPassword, 'base64').toString(),
@@ -309,11 +331,11 @@ describe('a password in a request that its caller named', () => {
   })
 
   it('makes a token of its own at each login, and leaves the name unsaid', async () => {
-    const w = await secured({})
-    w.asked.length = 0
-    const tokens = [await w.login('root', 'rootpw', NAMED), await w.login('root', 'rootpw', NAMED)]
+    const { d } = await secured({})
+    d.calls.length = 0
+    const tokens = [await d.login('root', 'rootpw', NAMED), await d.login('root', 'rootpw', NAMED)]
     expect(new Set(tokens).size).toBe(2)
-    for (const { requestId, named } of w.asked) {
+    for (const { requestId, named } of d.calls) {
       expect(named).toBeUndefined()
       expect(Buffer.from(requestId ?? []).toString('hex')).not.toBe('ab'.repeat(16))
     }
@@ -321,6 +343,8 @@ describe('a password in a request that its caller named', () => {
 })
 
 describe('JSON Web Tokens', () => {
+  useCheapHashing()
+
   const pairs: Record<string, () => Promise<{ key: string; pub: string }>> = {
     HS256: async () => ({ key: SECRET, pub: '' }),
     ...Object.fromEntries(
@@ -338,28 +362,28 @@ describe('JSON Web Tokens', () => {
     '%s: made for the right password, good at any member, void when auth changes',
     async (method) => {
       const { key, pub } = (await pairs[method]?.()) ?? { key: '', pub: '' }
-      const { ok, say, asked, root } = await secured({
+      const { d, root } = await secured({
         QUORATE_JWT_METHOD: method,
         QUORATE_JWT_KEY: key,
       })
       expect(root.split('.')).toHaveLength(3)
-      asked.length = 0
-      await ok('/v3/kv/put', { key: b64('a') }, root)
-      expect(asked[0]).toMatchObject({ verified: { user: 'root', revision: 3 } })
-      expect(asked[0]?.token).toBeUndefined()
+      d.calls.length = 0
+      await d.ok('/v3/kv/put', { key: b64('a') }, withToken(root))
+      expect(d.calls[0]).toMatchObject({ verified: { user: 'root', revision: 3 } })
+      expect(d.calls[0]?.token).toBeUndefined()
       // One that has the public key alone takes it too, and makes none.
-      const other = whole({
+      const other = new Deployment({
         QUORATE_JWT_METHOD: method,
         QUORATE_JWT_KEY: pub ? '' : key,
         QUORATE_JWT_PUBLIC_KEY: pub,
       })
-      await other.ok('/v3/kv/put', { key: b64('a') }, root)
-      expect(other.asked[0]).toMatchObject({ verified: { user: 'root' } })
-      await ok('/v3/auth/role/add', { name: 'r' }, root)
-      expect(await say('/v3/kv/put', { key: b64('a') }, root)).toMatchObject({
+      await other.ok('/v3/kv/put', { key: b64('a') }, withToken(root))
+      expect(other.calls[0]).toMatchObject({ verified: { user: 'root' } })
+      await d.ok('/v3/auth/role/add', { name: 'r' }, withToken(root))
+      expect(await d.call('/v3/kv/put', { key: b64('a') }, withToken(root))).toMatchObject({
         message: 'etcdserver: revision of auth store is old',
       })
-      expect(await say('/v3/kv/range', { key: b64('a') }, root)).toMatchObject({
+      expect(await d.call('/v3/kv/range', { key: b64('a') }, withToken(root))).toMatchObject({
         message: 'etcdserver: revision of auth store is old',
       })
     },
@@ -368,12 +392,12 @@ describe('JSON Web Tokens', () => {
   it('of who can only verify are not made', async () => {
     const { pub } = (await pairs.ES256?.()) ?? { pub: '' }
     const env = { QUORATE_JWT_METHOD: 'ES256', QUORATE_JWT_PUBLIC_KEY: pub }
-    const w = whole(env)
-    await w.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })
-    await w.ok('/v3/auth/user/grant', { user: 'root', role: 'root' })
-    await w.ok('/v3/auth/enable')
+    const d = new Deployment(env)
+    await d.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })
+    await d.ok('/v3/auth/user/grant', { user: 'root', role: 'root' })
+    await d.ok('/v3/auth/enable')
     expect(
-      await w.say('/v3/auth/authenticate', { name: 'root', password: 'rootpw' }),
+      await d.call('/v3/auth/authenticate', { name: 'root', password: 'rootpw' }),
     ).toMatchObject({
       code: 2,
       message: 'auth: token signing attempted with verify-only key',
@@ -388,16 +412,16 @@ describe('JSON Web Tokens', () => {
         .setProtectedHeader({ alg: 'HS256' })
         .sign(new TextEncoder().encode(secret))
     const token = await sign(old, { username: 'root', revision: 3 })
-    const both = await secured({
+    const { d: both, root } = await secured({
       ...hs,
       QUORATE_JWT_KEY: young,
       QUORATE_JWT_METHOD_2: 'HS256',
       QUORATE_JWT_KEY_2: old,
     })
-    await both.ok('/v3/kv/put', { key: b64('a') }, token)
-    await both.ok('/v3/kv/put', { key: b64('a') }, both.root)
-    const one = await secured({ ...hs, QUORATE_JWT_KEY: young })
-    expect(await one.say('/v3/kv/put', { key: b64('a') }, token)).toMatchObject({
+    await both.ok('/v3/kv/put', { key: b64('a') }, withToken(token))
+    await both.ok('/v3/kv/put', { key: b64('a') }, withToken(root))
+    const { d: one } = await secured({ ...hs, QUORATE_JWT_KEY: young })
+    expect(await one.call('/v3/kv/put', { key: b64('a') }, withToken(token))).toMatchObject({
       code: 16,
       message: 'etcdserver: invalid auth token',
     })
@@ -405,7 +429,7 @@ describe('JSON Web Tokens', () => {
 
   it('that are forged, old or odd are none', async () => {
     const { key, pub } = (await pairs.RS256?.()) ?? { key: '', pub: '' }
-    const { say, ok, root } = await secured({ QUORATE_JWT_METHOD: 'RS256', QUORATE_JWT_KEY: key })
+    const { d, root } = await secured({ QUORATE_JWT_METHOD: 'RS256', QUORATE_JWT_KEY: key })
     const claims = { username: 'root', revision: 3 }
     const hs = (secret: string, payload: Json = claims) =>
       new SignJWT(payload)
@@ -424,9 +448,11 @@ describe('JSON Web Tokens', () => {
       'a.b.c',
     ]
     for (const token of forged)
-      expect(await say('/v3/kv/put', { key: b64('a') }, token)).toMatchObject({ code: 16 })
-    await ok('/v3/kv/put', { key: b64('a') }, root)
-    const plain = await secured({ QUORATE_JWT_METHOD: 'HS256', QUORATE_JWT_KEY: SECRET })
+      expect(await d.call('/v3/kv/put', { key: b64('a') }, withToken(token))).toMatchObject({
+        code: 16,
+      })
+    await d.ok('/v3/kv/put', { key: b64('a') }, withToken(root))
+    const { d: plain } = await secured({ QUORATE_JWT_METHOD: 'HS256', QUORATE_JWT_KEY: SECRET })
     const odd: Json[] = [
       { username: 'root' },
       { revision: 3 },
@@ -436,13 +462,13 @@ describe('JSON Web Tokens', () => {
     ]
     for (const payload of [...odd, { ...claims, exp: 1_000_000 }]) {
       expect(
-        await plain.say('/v3/kv/put', { key: b64('a') }, await hs(SECRET, payload)),
+        await plain.call('/v3/kv/put', { key: b64('a') }, withToken(await hs(SECRET, payload))),
       ).toMatchObject({ code: 16 })
     }
     await plain.ok(
       '/v3/kv/put',
       { key: b64('a') },
-      await hs(SECRET, { ...claims, exp: 9_999_999_999 }),
+      withToken(await hs(SECRET, { ...claims, exp: 9_999_999_999 })),
     )
   })
 
@@ -453,14 +479,16 @@ describe('JSON Web Tokens', () => {
     [{ QUORATE_JWT_METHOD: 'ES256', QUORATE_JWT_KEY: 'notakeyatallbutsecret' }],
     [{ QUORATE_JWT_METHOD: 'RS256' }],
   ])('%j is said to be wrong, without a word of the key', async (env) => {
-    const { say } = whole(env)
-    const answer = await say('/v3/kv/put', { key: b64('a') }, 'a.b.c')
+    const d = new Deployment(env)
+    const answer = await d.call('/v3/kv/put', { key: b64('a') }, withToken('a.b.c'))
     expect(answer).toMatchObject({ code: 13, message: expect.stringContaining('QUORATE_JWT') })
     expect(JSON.stringify(answer)).not.toMatch(/secret/)
   })
 })
 
 describe('a deployment whose owner has set a password', () => {
+  useCheapHashing()
+
   const PASSWORD = 'the owner:s own pässword'
   const env: Env = { QUORATE_ROOT_PASSWORD: PASSWORD }
   const basic = (name: string, password: string) => ({
@@ -468,22 +496,22 @@ describe('a deployment whose owner has set a password', () => {
   })
 
   it('makes a cluster for its owner, whose user is root from the first moment on', async () => {
-    const { send, ok, say, login, asked } = whole(env, AWAY)
-    expect((await send('/clusters/default', {}, undefined, basic('root', PASSWORD))).status).toBe(
-      200,
-    )
-    expect(asked.map((call) => call.method)).toEqual([Method.CREATE, Method.AUTH_BOOTSTRAP])
-    const token = await login('root', PASSWORD)
-    await ok('/v3/kv/put', { key: b64('a') }, token)
-    expect(await ok('/v3/auth/status', {}, token)).toMatchObject({ enabled: true })
+    const d = new Deployment(env, AWAY)
+    expect((await d.post('/clusters/default', {}, basic('root', PASSWORD))).status).toBe(200)
+    expect(d.sent.flatMap(({ methods }) => methods)).toEqual([Method.CREATE, Method.AUTH_BOOTSTRAP])
+    const token = await d.login('root', PASSWORD)
+    await d.ok('/v3/kv/put', { key: b64('a') }, withToken(token))
+    expect(await d.ok('/v3/auth/status', {}, withToken(token))).toMatchObject({ enabled: true })
     // Again: nothing changes.
-    expect((await send('/clusters/default', {}, undefined, basic('root', PASSWORD))).status).toBe(
-      200,
-    )
-    await ok('/v3/kv/put', { key: b64('a') }, token)
-    await ok('/v3/auth/disable', {}, token)
-    expect(await say('/v3/kv/put', { key: b64('a') }, token)).toMatchObject({ code: 7 })
-    expect(await say('/v3/auth/authenticate', { name: 'root', password: PASSWORD })).toMatchObject({
+    expect((await d.post('/clusters/default', {}, basic('root', PASSWORD))).status).toBe(200)
+    await d.ok('/v3/kv/put', { key: b64('a') }, withToken(token))
+    await d.ok('/v3/auth/disable', {}, withToken(token))
+    expect(await d.call('/v3/kv/put', { key: b64('a') }, withToken(token))).toMatchObject({
+      code: 7,
+    })
+    expect(
+      await d.call('/v3/auth/authenticate', { name: 'root', password: PASSWORD }),
+    ).toMatchObject({
       code: 9,
     })
   })
@@ -501,7 +529,7 @@ describe('a deployment whose owner has set a password', () => {
     { 'quorate-root-password': PASSWORD },
   ]
   it.each(strangers)('is closed to %j', async (headers) => {
-    const { fetch, asked } = whole(env, AWAY)
+    const d = new Deployment(env, AWAY)
     const tries: [string, string, number][] = [
       ['POST', '/clusters/default', 401],
       ['GET', '/health', 401],
@@ -511,12 +539,12 @@ describe('a deployment whose owner has set a password', () => {
       ['GET', '/members/m1/metrics', 401],
     ]
     for (const [method, path, status] of tries) {
-      const answer = await fetch(`${AWAY}${path}`, { method, headers }, env)
+      const answer = await d.fetch(path, { method, headers })
       expect([path, answer.status]).toEqual([path, status])
       expect(answer.headers.get('www-authenticate')).toMatch(/^Basic realm=/)
       expect(await answer.text()).not.toContain(PASSWORD)
     }
-    expect(asked).toEqual([])
+    expect(d.sent).toEqual([])
     // Whatever else they say of themselves, a member hears that strangers are not to be answered.
     for (const path of [
       '/v3/kv/range',
@@ -525,50 +553,46 @@ describe('a deployment whose owner has set a password', () => {
       '/v3/maintenance/status',
       '/v3/lease/keepalive',
     ]) {
-      const answer = await fetch(
-        `${AWAY}${path}`,
-        { method: 'POST', headers, body: JSON.stringify({ key: b64('a'), ID: 1 }) },
-        env,
-      )
+      const answer = await d.fetch(path, {
+        method: 'POST',
+        headers,
+        body: JSON.stringify({ key: b64('a'), ID: 1 }),
+      })
       expect(answer.status).toBeGreaterThanOrEqual(400)
     }
-    for (const call of asked) expect(call.closed).toBe(true)
-    if (!('authorization' in headers)) expect(asked).toEqual([])
+    for (const call of d.calls) expect(call.closed).toBe(true)
+    if (!('authorization' in headers)) expect(d.sent).toEqual([])
   })
 
   it('tells everybody its version, and that a member lives', async () => {
-    const { fetch } = whole(env, AWAY)
+    const d = new Deployment(env, AWAY)
     for (const path of ['/version', '/livez', '/livez/serializable_read']) {
-      expect((await fetch(`${AWAY}${path}`, {}, env)).status).toBe(200)
+      expect((await d.fetch(path)).status).toBe(200)
     }
   })
 
   it('tells its owner the rest', async () => {
-    const { fetch } = whole(env, AWAY)
+    const d = new Deployment(env, AWAY)
     const headers = basic('root', PASSWORD)
     for (const path of ['/health', '/readyz', '/metrics'])
-      expect((await fetch(`${AWAY}${path}`, { headers }, env)).status).toBe(200)
+      expect((await d.fetch(path, { headers })).status).toBe(200)
   })
 
   it('is open where it says so, and nowhere else: not on loopback either', async () => {
-    const open = whole({ ...env, QUORATE_OPEN: 'true' }, AWAY)
+    const open = new Deployment({ ...env, QUORATE_OPEN: 'true' }, AWAY)
     await open.ok('/v3/kv/put', { key: b64('a') })
-    expect(open.asked.map((call) => call.closed)).toEqual([undefined])
-    const near = whole(env)
-    expect(await near.say('/v3/kv/put', { key: b64('a') })).toMatchObject({
+    expect(open.calls.map((call) => call.closed)).toEqual([undefined])
+    const near = new Deployment(env)
+    expect(await near.call('/v3/kv/put', { key: b64('a') })).toMatchObject({
       message: 'etcdserver: user name is empty',
     })
-    expect(near.asked).toEqual([])
+    expect(near.sent).toEqual([])
   })
 
   it('takes tokens by WebSocket as by header', async () => {
-    const { fetch, asked } = whole(env, AWAY)
-    const answer = await fetch(
-      `${AWAY}/v3/lease/keepalive`,
-      { headers: { upgrade: 'websocket' } },
-      env,
-    )
+    const d = new Deployment(env, AWAY)
+    const answer = await d.fetch('/v3/lease/keepalive', { headers: { upgrade: 'websocket' } })
     expect(await answer.json()).toMatchObject({ message: 'etcdserver: user name is empty' })
-    expect(asked).toEqual([])
+    expect(d.sent).toEqual([])
   })
 })

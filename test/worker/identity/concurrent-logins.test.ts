@@ -8,26 +8,31 @@ import {
   TRIES_PER_CALLER,
   TRIES_PER_USER,
 } from '../../../src/limits.ts'
-import { type ClientCall, Method } from '../../../src/worker/http/contract.ts'
+import { Method } from '../../../src/worker/http/contract.ts'
 import { whenNotBusy } from '../../../src/worker/identity/auth-queue.ts'
 import { askStranger } from '../../../src/worker/identity/token-tries.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
 import { authRecord } from '../../harness/secured.ts'
-import { AWAY, fresh, secured, whole } from '../whole.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
+import { AWAY, Deployment, fresh, secured, withToken } from '../deployment.ts'
+
+// Fake timers take quadratic time in the number of waiters.
+vi.mock('../../../src/limits.ts', async (original) => ({
+  ...(await original<object>()),
+  MAX_AUTH_WAITERS: 200,
+}))
+
+useCheapHashing()
+useJumpingClock()
 
 beforeEach(() => {
-  // The clock stands still, so no attempt is regained. The "hash" of a password is the password.
+  // The clocks of the edge and of m1 stand still, so no attempt is regained.
   vi.spyOn(Date, 'now').mockReturnValue(Date.now())
-  vi.spyOn(crypto.subtle, 'importKey').mockImplementation(async (_, key) => key as never)
-  vi.spyOn(crypto.subtle, 'deriveBits').mockImplementation(async (_, key) => {
-    const bits = new Uint8Array(32)
-    bits.set(key as unknown as Uint8Array)
-    return bits.buffer
-  })
+  vi.spyOn(console, 'info').mockImplementation(() => {})
 })
 afterEach(() => {
   vi.restoreAllMocks()
-  vi.useRealTimers()
 })
 
 /** How often each result occurs among `count` concurrent calls. */
@@ -38,15 +43,17 @@ async function tally(count: number, call: (i: number) => Promise<number>) {
   return results
 }
 
-async function withUser(between?: (call: ClientCall) => void) {
-  const { cluster, ok, send, root } = await secured({ QUORATE_OPEN: 'true' }, between, AWAY)
+async function withUser() {
+  const { d, root } = await secured({ QUORATE_OPEN: 'true' }, AWAY)
   const name = fresh()
-  await ok('/v3/auth/user/add', { name, password: 'right' }, root)
+  await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
+  const { m1 } = d.cluster
+  m1.node.clockFrozen = m1.node.now()
   const login = async (password: string, address: string) => {
     const headers = { 'cf-connecting-ip': address }
-    return (await send('/v3/auth/authenticate', { name, password }, undefined, headers)).status
+    return (await d.post('/v3/auth/authenticate', { name, password }, headers)).status
   }
-  return { cluster, name, login }
+  return { d, m1, name, login }
 }
 
 test('concurrent logins with the right password all succeed', async () => {
@@ -56,35 +63,34 @@ test('concurrent logins with the right password all succeed', async () => {
 })
 
 test('concurrent guesses get no more attempts than sequential ones', async () => {
-  const { cluster, name, login } = await withUser()
+  const { m1, name, login } = await withUser()
   const statuses = await tally(TRIES_PER_USER + 30, (i) => login(`guess${i}`, '192.0.2.2'))
   expect(statuses).toEqual({ 400: TRIES_PER_USER, 429: 30 })
   // The member has learned that they failed, and lets no other isolate wait for them.
-  const reasons = Array.from(
-    { length: TRIES_PER_USER },
-    () => cluster.m1.relay(authRecord(name))?.reason,
-  )
+  const reasons = Array.from({ length: TRIES_PER_USER }, () => m1.relay(authRecord(name))?.reason)
   expect(reasons).toContain('tooManyTries')
 })
 
 test('a login waits at the member for the logins of other isolates', async () => {
   let records = 0
-  const { cluster, name, login } = await withUser(({ method }) => {
+  const { d, m1, name, login } = await withUser()
+  d.intercept = ({ method }, route) => {
     if (method === Method.AUTH_RECORD && ++records === 3)
-      cluster.m1.relay({ method: Method.AUTH_RIGHT, body: new TextEncoder().encode(name) })
-  })
+      m1.relay({ method: Method.AUTH_RIGHT, body: new TextEncoder().encode(name) })
+    return route()
+  }
   const pending = Array.from({ length: TRIES_PER_USER }, () => authRecord(name))
-  cluster.m1.node.call(pending, () => {})
+  m1.node.call(pending, () => {})
   expect(await login('right', '192.0.2.3')).toBe(200)
   expect(records).toBe(3)
 })
 
 test("concurrent calls with the owner's password all succeed", async () => {
   const env = { QUORATE_ROOT_PASSWORD: 'the right one' }
-  const { fetch } = whole(env, AWAY)
+  const d = new Deployment(env, AWAY)
   const headers = { authorization: `Basic ${b64('root:the right one')}` }
   const count = TRIES_PER_USER + 30
-  const call = async () => (await fetch(`${AWAY}/metrics`, { headers }, env)).status
+  const call = async () => (await d.fetch('/metrics', { headers })).status
   expect(await tally(count, call)).toEqual({ 200: count })
 })
 
@@ -98,7 +104,7 @@ test('concurrent first calls with valid tokens all succeed', async () => {
 
 test('the queue is bounded in length and time, and its errors are retryable', async () => {
   vi.restoreAllMocks()
-  vi.useFakeTimers()
+  vi.setTimerTickMode('manual')
   const codes: Code[] = []
   for (let i = 0; i <= MAX_AUTH_WAITERS; i++)
     whenNotBusy(() => 'busy').catch(({ code }) => codes.push(code))

@@ -6,12 +6,12 @@ import {
   TRIES_PER_CALLER,
   TRIES_PER_USER,
 } from '../../../src/limits.ts'
-import { type ClientCall, Method } from '../../../src/worker/http/contract.ts'
+import { Method } from '../../../src/worker/http/contract.ts'
 import { rememberWrong, wasWrong } from '../../../src/worker/identity/wrong-passwords.ts'
-import { b64 } from '../../harness/encoding.ts'
+import { b64, bytes } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
+import { AWAY, Deployment, fresh, secured, withToken } from '../deployment.ts'
 import type { Env } from '../fake.ts'
-import { AWAY, fresh, secured, whole } from '../whole.ts'
 
 useCheapHashing()
 
@@ -26,21 +26,20 @@ it('no more wrong passwords are remembered than the limit says, the last ones', 
 
 describe('guessing', () => {
   /** Where addresses mean something. */
-  const away = () => secured({ QUORATE_OPEN: 'true' }, undefined, AWAY)
+  const away = () => secured({ QUORATE_OPEN: 'true' }, AWAY)
   const from = (address: string, more: Record<string, string> = {}) => ({
     'cf-connecting-ip': address,
     ...more,
   })
-  type Send = Awaited<ReturnType<typeof away>>['send']
   const tries = async (
-    send: Send,
+    d: Deployment,
     times: number,
     body: (i: number) => object,
     headers: (i: number) => Record<string, string>,
   ) => {
     const statuses: number[] = []
     for (let i = 0; i < times; i++) {
-      statuses.push((await send('/v3/auth/authenticate', body(i), undefined, headers(i))).status)
+      statuses.push((await d.post('/v3/auth/authenticate', body(i), headers(i))).status)
     }
     return statuses
   }
@@ -48,34 +47,36 @@ describe('guessing', () => {
     // The clock stands still, so that not one try more is gained.
     const now = Date.now()
     vi.spyOn(Date, 'now').mockImplementation(() => now)
+    // Sending thousands of audit lines to the reporter is slow.
+    vi.spyOn(console, 'info').mockImplementation(() => {})
   })
 
   it('is slowed down for a user, wherever it comes from; not by those who know, and not for other users', async () => {
-    const { ok, login, send, root } = await away()
+    const { d, root } = await away()
     const [name, other] = [fresh(), fresh()]
-    await ok('/v3/auth/user/add', { name, password: 'right' }, root)
-    await ok('/v3/auth/user/add', { name: other, password: 'right' }, root)
-    for (let i = 0; i < TRIES_PER_USER + 5; i++) await login(name, 'right')
+    await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
+    await d.ok('/v3/auth/user/add', { name: other, password: 'right' }, withToken(root))
+    for (let i = 0; i < TRIES_PER_USER + 5; i++) await d.login(name, 'right')
     const wrong = (i: number) => ({ name, password: `guess${i}` })
-    const statuses = await tries(send, TRIES_PER_USER + 1, wrong, (i) => from(`10.0.0.${i}`))
+    const statuses = await tries(d, TRIES_PER_USER + 1, wrong, (i) => from(`10.0.0.${i}`))
     expect(statuses).toEqual([...new Array(TRIES_PER_USER).fill(400), 429])
-    await login(other, 'right')
+    await d.login(other, 'right')
   })
 
   it('does not keep a user out of where the user has been before', async () => {
-    const { ok, send, root } = await away()
+    const { d, root } = await away()
     const name = fresh()
-    await ok('/v3/auth/user/add', { name, password: 'right' }, root)
+    await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
     const login = (address: string) =>
       tries(
-        send,
+        d,
         1,
         () => ({ name, password: 'right' }),
         () => from(address),
       )
     expect(await login('2001:db8:1:2::3')).toEqual([200])
     await tries(
-      send,
+      d,
       TRIES_PER_USER + 1,
       (i) => ({ name, password: `guess${i}` }),
       (i) => from(`10.1.0.${i}`),
@@ -84,7 +85,7 @@ describe('guessing', () => {
     expect(await login('2001:db8:1:2:ffff::9')).toEqual([200])
     // Who guesses from there has as many tries as anybody, and no more.
     const statuses = await tries(
-      send,
+      d,
       TRIES_PER_USER + 1,
       (i) => ({ name, password: `other guess${i}` }),
       () => from('2001:db8:1:2::3'),
@@ -93,13 +94,13 @@ describe('guessing', () => {
   })
 
   it('is not what a client does that goes on with an old password: nobody is kept out for it', async () => {
-    const { ok, send, root } = await away()
+    const { d, root } = await away()
     const name = fresh()
-    await ok('/v3/auth/user/add', { name, password: 'old' }, root)
-    await ok('/v3/auth/user/changepw', { name, password: 'new' }, root)
+    await d.ok('/v3/auth/user/add', { name, password: 'old' }, withToken(root))
+    await d.ok('/v3/auth/user/changepw', { name, password: 'new' }, withToken(root))
     const login = (times: number, password: string, address: string) =>
       tries(
-        send,
+        d,
         times,
         () => ({ name, password }),
         () => from(address),
@@ -108,7 +109,7 @@ describe('guessing', () => {
     expect(await login(times, 'old', '192.0.2.77')).toEqual(new Array(times).fill(400))
     expect(await login(1, 'new', '192.0.2.78')).toEqual([200])
     // What was wrong once may be right by now.
-    await ok('/v3/auth/user/changepw', { name, password: 'old' }, root)
+    await d.ok('/v3/auth/user/changepw', { name, password: 'old' }, withToken(root))
     expect(await login(1, 'old', '192.0.2.77')).toEqual([200])
   })
 
@@ -120,17 +121,17 @@ describe('guessing', () => {
     async (_, method) => {
       const name = fresh()
       let hasLeader = true
-      const between = (call: ClientCall): void => {
-        if (hasLeader || call.method !== method) return
+      const { d, root } = await away()
+      d.intercept = (call, route) => {
+        if (hasLeader || call.method !== method) return route()
         // A member takes back what it has counted itself when it is asked for the token.
-        cluster.m1.relay({ method: Method.AUTH_RIGHT, body: new TextEncoder().encode(name) })
-        throw Errors.noLeader()
+        d.cluster.m1.relay({ method: Method.AUTH_RIGHT, body: bytes(name) })
+        return Promise.reject(Errors.noLeader())
       }
-      const { cluster, ok, send, root } = await secured({ QUORATE_OPEN: 'true' }, between, AWAY)
-      await ok('/v3/auth/user/add', { name, password: 'right' }, root)
+      await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
       const login = (times: number) =>
         tries(
-          send,
+          d,
           times,
           () => ({ name, password: 'right' }),
           () => from('192.0.2.99'),
@@ -155,50 +156,48 @@ describe('guessing', () => {
   ])(
     'is slowed down for %s, whomever it tries; a member is not even asked, and others are not slowed down',
     async (_, address, neighbour, more) => {
-      const { send, asked } = await away()
+      const { d } = await away()
       const unknown = () => ({ name: fresh(), password: 'x' })
-      const statuses = await tries(send, TRIES_PER_CALLER + 1, unknown, (i) =>
-        from(address(i), more),
-      )
+      const statuses = await tries(d, TRIES_PER_CALLER + 1, unknown, (i) => from(address(i), more))
       expect(statuses).toEqual([...new Array(TRIES_PER_CALLER).fill(400), 429])
-      const before = asked.length
-      const last = await send('/v3/auth/authenticate', unknown(), undefined, from(address(1), more))
+      const before = d.calls.length
+      const last = await d.post('/v3/auth/authenticate', unknown(), from(address(1), more))
       expect(await last.json()).toMatchObject({
         code: 8,
         message: expect.stringContaining('too many tries'),
       })
-      expect(asked.length).toBe(before)
+      expect(d.calls.length).toBe(before)
       expect(
-        await tries(send, 1, unknown, () => from(neighbour, { 'cf-worker': 'good.example' })),
+        await tries(d, 1, unknown, () => from(neighbour, { 'cf-worker': 'good.example' })),
       ).toEqual([400])
     },
   )
 
   it('an address that anybody could say, on a laptop, is not believed', async () => {
-    const { send, asked, ok, root } = await secured({ QUORATE_OPEN: 'true' })
+    const { d, root } = await secured({ QUORATE_OPEN: 'true' })
     await tries(
-      send,
+      d,
       1,
       () => ({ name: fresh(), password: 'x' }),
       () => from('192.0.2.9'),
     )
-    expect(asked.at(-1)?.network).toBeUndefined()
-    asked.length = 0
-    await send('/v3/auth/role/add', { name: 'r' }, root, from('192.0.2.9'))
-    expect(asked[0]?.network).toBeUndefined()
-    await ok('/v3/auth/role/delete', { role: 'r' }, root)
+    expect(d.calls.at(-1)?.network).toBeUndefined()
+    d.calls.length = 0
+    await d.post('/v3/auth/role/add', { name: 'r' }, { ...withToken(root), ...from('192.0.2.9') })
+    expect(d.calls[0]?.network).toBeUndefined()
+    await d.ok('/v3/auth/role/delete', { role: 'r' }, withToken(root))
   })
 
   it("at the owner's password counts too, and the owner is not kept out of where the owner has been", async () => {
     const env: Env = { QUORATE_ROOT_PASSWORD: 'the right one' }
-    const { fetch } = whole(env, AWAY)
+    const d = new Deployment(env, AWAY)
     const ask = async (password: string, address: string, origin?: string) => {
       const headers = {
         authorization: `Basic ${b64(`root:${password}`)}`,
         ...from(address),
         ...(origin ? { origin } : {}),
       }
-      return (await fetch(`${AWAY}/metrics`, { headers }, env)).status
+      return (await d.fetch('/metrics', { headers })).status
     }
     expect(await ask('the right one', '203.0.113.1')).toBe(200)
     let given = 0
@@ -215,7 +214,7 @@ describe('guessing', () => {
 
   it("a browser's own word for the owner does not count in what another page has it get", async () => {
     const env: Env = { QUORATE_ROOT_PASSWORD: 'the right one' }
-    const { fetch } = whole(env, AWAY)
+    const d = new Deployment(env, AWAY)
     const ask = async (site: string | null, path = '/metrics') => {
       // Known from the test before.
       const known = from('203.0.113.1')
@@ -224,7 +223,7 @@ describe('guessing', () => {
         ...known,
         ...(site === null ? {} : { 'sec-fetch-site': site }),
       }
-      return (await fetch(`${AWAY}${path}`, { headers }, env)).status
+      return (await d.fetch(path, { headers })).status
     }
     for (const site of ['cross-site', 'same-site', 'whatever'])
       expect([site, await ask(site)]).toEqual([site, 401])
@@ -233,13 +232,12 @@ describe('guessing', () => {
   })
 
   it('nobody can have passwords hashed without end', async () => {
-    const { send } = whole({ QUORATE_OPEN: 'true' }, AWAY)
+    const d = new Deployment({ QUORATE_OPEN: 'true' }, AWAY)
     const statuses = []
     for (let i = 0; i < HASHES_PER_CALLER + 1; i++) {
       const headers = { 'cf-connecting-ip': '192.0.2.8' }
       statuses.push(
-        (await send('/v3/auth/user/add', { name: `u${i}`, password: 'x' }, undefined, headers))
-          .status,
+        (await d.post('/v3/auth/user/add', { name: `u${i}`, password: 'x' }, headers)).status,
       )
     }
     expect(statuses).toEqual([...new Array(HASHES_PER_CALLER).fill(200), 429])

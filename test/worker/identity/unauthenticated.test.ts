@@ -20,8 +20,7 @@ import { Method } from '../../../src/worker/http/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { defaultMembers } from '../../member/api/clusters.ts'
-import { AWAY, Deployment, type Json } from '../deployment.ts'
-import { fresh } from '../whole.ts'
+import { AWAY, Deployment, fresh, type Json } from '../deployment.ts'
 
 useCheapHashing()
 
@@ -458,7 +457,7 @@ describe('a token that nobody has', () => {
       await status(
         d,
         '/v3/auth/role/grant',
-        { name: 'r'.repeat(1_000_000), perm: KEY },
+        { name: 'r'.repeat(i === 0 ? 1_000_000 : 2 * MAX_AUDIT_CHARS), perm: KEY },
         from(address, made()),
       )
     }

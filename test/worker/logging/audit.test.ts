@@ -3,8 +3,10 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { createApp } from '../../../src/worker/app.ts'
 import { type Answer, type ClientCall, Method } from '../../../src/worker/http/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { type Env, edge, healthy } from '../fake.ts'
-import { foundAt, recordOf } from '../routing/fake.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
+import { type Env, edge, foundAt, healthy, recordOf } from '../fake.ts'
+
+useCheapHashing()
 
 type Line = Record<string, string>
 const AWAY = 'https://quorate.example.workers.dev'
@@ -188,8 +190,9 @@ describe('what came of it', () => {
 
   it('also to a caller who does not wait for it', async () => {
     const promises: Promise<unknown>[] = []
+    const release = Promise.withResolvers<void>()
     const { app } = edge(async (call) => {
-      await new Promise((resolve) => setTimeout(resolve, 20))
+      await release.promise
       return knowing()(call)
     })
     const request = new Request('http://localhost/v3/auth/user/delete', {
@@ -198,6 +201,7 @@ describe('what came of it', () => {
     })
     void app.fetch(request, {}, { waitUntil: (promise) => promises.push(promise) })
     await vi.waitFor(() => expect(promises).toHaveLength(1))
+    release.resolve()
     await Promise.all(promises)
     expect(audits()).toMatchObject([{ change: 'user_delete', code: 'OK' }])
   })

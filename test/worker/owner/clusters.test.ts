@@ -12,14 +12,11 @@ import {
   membersOf,
   register,
 } from '../../member/api/clusters.ts'
-import { AWAY, Deployment, type Json } from '../deployment.ts'
+import { AWAY, Deployment, fresh, type Json } from '../deployment.ts'
 
 useCheapHashing()
 useJumpingClock()
 
-/** Names of their own for each test: what an isolate remembers is by name. */
-let n = 0
-const fresh = (): string => `prod-${++n}`
 const key = (text: string) => ({ key: b64(text) })
 const PASSWORD = 'the owner:s own pässword'
 const OWNER = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }

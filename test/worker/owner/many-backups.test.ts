@@ -10,14 +10,11 @@ import { b64 } from '../../harness/encoding.ts'
 import { cheapPbkdf2, useCheapHashing } from '../../harness/hashing.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { membersOf, readList } from '../../member/api/clusters.ts'
-import { AWAY, Deployment, type Json } from '../deployment.ts'
+import { AWAY, Deployment, fresh, type Json } from '../deployment.ts'
 
 useCheapHashing()
 useJumpingClock()
 
-/** Names of their own for each test: what an isolate remembers is by name. */
-let n = 0
-const fresh = (): string => `kept-${++n}`
 const key = (text: string) => ({ key: b64(text) })
 const PASSWORD = 'the owner:s own pässword'
 const OWNER = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }

@@ -7,8 +7,7 @@ import { Method } from '../../../src/worker/http/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { AWAY, Deployment, HERE } from '../deployment.ts'
-import { fresh } from '../whole.ts'
+import { AWAY, Deployment, fresh, HERE } from '../deployment.ts'
 
 useCheapHashing()
 useJumpingClock()

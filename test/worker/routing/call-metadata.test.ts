@@ -5,7 +5,10 @@ import { Method } from '../../../src/worker/http/contract.ts'
 import { Trace } from '../../../src/worker/http/trace.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { countLimited, countRequest } from '../../../src/worker/transport/edge-counts.ts'
-import { broken, fakeMembers, read, write } from './fake.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
+import { broken, fakeMembers, read, write } from '../fake.ts'
+
+useJumpingClock()
 
 let clusters = 0
 const newCluster = () => ({ cluster: `told${++clusters}`, member: null })
@@ -38,7 +41,7 @@ test('a call that another member had to answer has the name at both, and the tim
     ['m2', trace.id],
   ])
   const [, member] = /member;dur=(\d+);desc=m2, commit;dur=20$/.exec(trace.timing) ?? []
-  expect(Number(member)).toBeGreaterThanOrEqual(25)
+  expect(Number(member)).toBe(30)
 })
 
 test('what the edge has counted is not lost for names that anybody makes up', async () => {
@@ -58,31 +61,26 @@ test('what the edge has counted is not lost for names that anybody makes up', as
 })
 
 test('what the edge has counted rides with a list, at most once in a while, and whenever somebody looks', async () => {
-  vi.useFakeTimers({ toFake: ['Date'] })
-  try {
-    const { caller, told } = fakeMembers()
-    const target = newCluster()
-    const ask = (method: Method) => clusterClient(target, caller).call(read(method))
-    countRequest(target.cluster, '/v3/kv/put', 200)
-    countRequest(target.cluster, '/v3/kv/put', 200)
-    countRequest(`${target.cluster}x`, '/v3/kv/put', 200)
-    await ask(Method.RANGE)
-    expect(told).toEqual([{ counts: [{ path: '/v3/kv/put', status: 200, count: 2 }], limited: 0 }])
-    countLimited(target.cluster)
-    await ask(Method.RANGE)
-    expect(told).toHaveLength(1)
-    await ask(Method.METRICS)
-    expect(told.slice(1)).toEqual([{ counts: [], limited: 1 }])
-    countRequest(target.cluster, 'other', 404)
-    vi.setSystemTime(Date.now() + EDGE_COUNTS_MS)
-    await ask(Method.RANGE)
-    expect(told.slice(2)).toEqual([
-      { counts: [{ path: 'other', status: 404, count: 1 }], limited: 0 },
-    ])
-    vi.setSystemTime(Date.now() + EDGE_COUNTS_MS)
-    await ask(Method.RANGE)
-    expect(told).toHaveLength(3)
-  } finally {
-    vi.useRealTimers()
-  }
+  const { caller, told } = fakeMembers()
+  const target = newCluster()
+  const ask = (method: Method) => clusterClient(target, caller).call(read(method))
+  countRequest(target.cluster, '/v3/kv/put', 200)
+  countRequest(target.cluster, '/v3/kv/put', 200)
+  countRequest(`${target.cluster}x`, '/v3/kv/put', 200)
+  await ask(Method.RANGE)
+  expect(told).toEqual([{ counts: [{ path: '/v3/kv/put', status: 200, count: 2 }], limited: 0 }])
+  countLimited(target.cluster)
+  await ask(Method.RANGE)
+  expect(told).toHaveLength(1)
+  await ask(Method.METRICS)
+  expect(told.slice(1)).toEqual([{ counts: [], limited: 1 }])
+  countRequest(target.cluster, 'other', 404)
+  vi.setSystemTime(Date.now() + EDGE_COUNTS_MS)
+  await ask(Method.RANGE)
+  expect(told.slice(2)).toEqual([
+    { counts: [{ path: 'other', status: 404, count: 1 }], limited: 0 },
+  ])
+  vi.setSystemTime(Date.now() + EDGE_COUNTS_MS)
+  await ask(Method.RANGE)
+  expect(told).toHaveLength(3)
 })

@@ -10,7 +10,7 @@ import { distance, pointOf } from '../../../src/worker/routing/nearness.ts'
 import { LISTS_OUT, SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
 import { laneOf } from '../../../src/worker/transport/lanes.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { answering, broken, fakeMembers, read, recordOf, silent, write } from './fake.ts'
+import { answering, broken, fakeMembers, read, recordOf, silent, write } from '../fake.ts'
 
 useJumpingClock()
 

@@ -9,7 +9,13 @@ import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { get, put } from '../../harness/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { type Behaviour, type Fake, fakeMembers } from './fake.ts'
+import { type Behaviour, type Fake, fakeMembers } from '../fake.ts'
+
+// Every test fills the window, so a smaller one saves most of the time.
+vi.mock('../../../src/limits.ts', async (original) => ({
+  ...(await original<object>()),
+  REQUEST_WINDOW_ENTRIES: 1000,
+}))
 
 const HOUR_MS = 3_600_000
 

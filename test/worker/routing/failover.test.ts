@@ -16,7 +16,7 @@ import type { ClusterMember } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
 import { numberedId } from '../../harness/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { answering, type Behaviour, broken, type Fake, fakeMembers, silent } from './fake.ts'
+import { answering, type Behaviour, broken, type Fake, fakeMembers, silent } from '../fake.ts'
 
 const { Method } = quorate.member
 /** Nearest to m1, then m2, then m3. */

@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
-import { quorate } from '../../../src/proto/generated/member.js'
-import type { Caller, MembersEnv } from '../../../src/worker/routing/caller.ts'
+import { Method } from '../../../src/worker/http/contract.ts'
 import { membersWatch } from '../../../src/worker/routing/watch-client.ts'
-import { foundAt, recordOf } from './fake.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
+import { answering, broken, FakeSocket, fakeMembers, foundAt, recordOf } from '../fake.ts'
+
+useJumpingClock()
 
 type Kind = 'takes' | 'lost' | 'blank' | 'restoring' | 'leaderless' | 'full'
 
@@ -16,45 +18,24 @@ const REFUSALS = {
 
 /** Members of a cluster that behave as named, and the requests they got. */
 function members(cluster: string, kinds: Readonly<Record<string, Kind>>) {
-  const asked: Request[] = []
-  const namespace = {
-    idFromName: (name: string) => name,
-    get: (object: string) => ({
-      async fetch(url: string, init: RequestInit) {
-        if (object.startsWith('default/')) {
-          const { calls } = quorate.member.CallList.decode(init.body as Uint8Array)
-          const answers = calls.map(() => foundAt(recordOf(cluster, Object.keys(kinds))))
-          return new Response(
-            quorate.member.AnswerList.encode({ answers }).finish() as Uint8Array<ArrayBuffer>,
-          )
-        }
-        asked.push(new Request(url, init))
-        const kind = kinds[object.slice(cluster.length + 1)] ?? 'lost'
-        if (kind === 'lost') throw new Error('gone')
-        // A question beforehand, whether the caller is to have a socket at all.
-        if (init.body)
-          return new Response(
-            quorate.member.AnswerList.encode({ answers: [{}] }).finish() as Uint8Array<ArrayBuffer>,
-          )
-        if (kind === 'takes') return { webSocket: { member: object } }
-        return { webSocket: null, json: async () => REFUSALS[kind] }
-      },
-    }),
+  const fake = fakeMembers()
+  fake.members.set('default/m1', answering(foundAt(recordOf(cluster, Object.keys(kinds)))))
+  for (const [name, kind] of Object.entries(kinds))
+    if (kind === 'lost') fake.members.set(`${cluster}/${name}`, broken)
+  fake.accept = (object) => {
+    const kind = kinds[object.slice(cluster.length + 1)] ?? 'lost'
+    if (kind === 'lost') throw new Error('gone')
+    return kind === 'takes' ? Object.assign(new FakeSocket(), { member: object }) : REFUSALS[kind]
   }
-  const env = {
-    MEMBERS: namespace,
-    QUORATE_MEMBERS: Object.keys(kinds).join(','),
-  } as unknown as MembersEnv
-  const caller: Caller = { env, waitUntil: () => {}, cf: undefined, loopback: false }
   const open = (member: string | null = null, token: string | null = null) =>
-    membersWatch({ cluster, member }, caller, {
+    membersWatch({ cluster, member }, fake.caller, {
       requireLeader: true,
       acks: false,
       token,
       verified: null,
       closed: false,
     })
-  return { asked, open }
+  return { fake, open }
 }
 
 test.each<[Readonly<Record<string, Kind>>, string]>([
@@ -78,20 +59,24 @@ test.each<[string, Readonly<Record<string, Kind>>, string]>([
 })
 
 test('a named member is asked, and nobody else', async () => {
-  const { open, asked } = members('named', { a: 'takes', b: 'lost' })
+  const { open, fake } = members('named', { a: 'takes', b: 'lost' })
   await expect(open('b')).rejects.toThrow('etcdserver: request timed out')
   await expect(open('z')).rejects.toThrow('etcdserver: member not found')
   // Who the others are they may be asked, but not to watch.
-  const opened = asked.filter(({ url }) => url.includes('?watch'))
+  const opened = fake.upgrades
   expect(opened.length).toBeGreaterThan(0)
   expect(opened.every(({ url }) => url.includes('/named/b?'))).toBe(true)
 })
 
 test('nothing of the caller but leader and token goes with it, once the token is found to be good', async () => {
-  const { open, asked } = members('plain', { a: 'takes' })
+  const { open, fake } = members('plain', { a: 'takes' })
+  fake.members.set('plain/a', (calls) => {
+    expect(fake.upgrades).toEqual([])
+    return calls.map(() => ({}))
+  })
   await open(null, 'secret')
-  const [{ method }, { url, headers }] = asked as [Request, Request]
-  expect(method).toBe('POST')
+  expect(fake.sent.at(-1)?.calls).toMatchObject([{ method: Method.AUTH_ADMIT, token: 'secret' }])
+  const [{ url, headers }] = fake.upgrades as [Request]
   expect(url).toBe('http://door.quorate.internal/plain/a?watch&leader')
   expect(JSON.parse(decodeURIComponent(headers.get('quorate-who') ?? ''))).toEqual({
     token: 'secret',

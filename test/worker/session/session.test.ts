@@ -1,4 +1,4 @@
-/** Sessions over members that are not there: the protocol, and what is refused. */
+/** Sessions: the protocol and its errors. Members are scripted, except for locks. */
 import { readFileSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
@@ -19,23 +19,29 @@ import { quorate as internal } from '../../../src/proto/generated/member.js'
 import { requestFromJSON } from '../../../src/proto/json/protojson.ts'
 import { encodeAnswers, Method, readClientMessage } from '../../../src/proto/session.ts'
 import { addressOf } from '../../../src/worker/http/caller.ts'
-import type { Answer, ClientCall, RequestContext } from '../../../src/worker/http/contract.ts'
+import type {
+  Answer,
+  ClientCall,
+  EdgePorts,
+  RequestContext,
+} from '../../../src/worker/http/contract.ts'
 import { RequestHeaders } from '../../../src/worker/http/request-headers.ts'
 import { Trace } from '../../../src/worker/http/trace.ts'
 import { WAYS } from '../../../src/worker/session/methods.ts'
 import { Session } from '../../../src/worker/session/session.ts'
 import fc from '../../harness/fast-check.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { type Env, FakeSocket, header, healthy } from '../fake.ts'
-import { TinyMember } from '../tiny.ts'
+import { Deployment } from '../deployment.ts'
+import { type Env, Fake, FakeSocket, header, healthy } from '../fake.ts'
+import { LockQueue } from '../lock-queue.ts'
 
 const { ClientMessage, ServerMessage } = quorate.session
 const { Keepalives, Method: Member } = internal.member
 type ClientMessage = quorate.session.ClientMessage.$Properties
 
 /** A session, and what its client was sent. */
-class Fake {
-  readonly asked: ClientCall[] = []
+class Client {
+  readonly asked: readonly ClientCall[]
   /** The client address of each call. */
   readonly addresses: (string | null)[] = []
   readonly watch = new FakeSocket()
@@ -48,8 +54,8 @@ class Fake {
   lend: RequestContext<Env>['session']
 
   constructor(
-    answer: (call: ClientCall) => Answer | Promise<Answer> = healthy,
-    { closed = false, env = {} as Env, socket = () => this.watch } = {},
+    members: Deployment | ((call: ClientCall) => Answer | Promise<Answer>) = healthy,
+    { closed = false, env = {} as Env } = {},
   ) {
     const request = new Request('http://localhost:2379/v3/session')
     const context: RequestContext<Env> = {
@@ -63,22 +69,16 @@ class Fake {
       founds: false,
       trace: new Trace(null),
     }
-    const never = () => Promise.reject(new Error('not here'))
-    const ports = {
-      client: (_: unknown, { session, request }: RequestContext<Env>) => {
-        this.addresses.push(addressOf(request))
-        this.lend = session
-        return {
-          call: async (call: ClientCall) => {
-            this.asked.push(call)
-            return answer(call)
-          },
-        }
+    const backend = members instanceof Deployment ? members : new Fake(members)
+    if (backend instanceof Fake) backend.accept = () => this.watch
+    this.asked = backend instanceof Fake ? backend.asked : backend.calls
+    const ports: EdgePorts<Env> = {
+      ...backend.ports,
+      client: (target, context) => {
+        this.addresses.push(addressOf(context.request))
+        this.lend = context.session
+        return backend.ports.client(target, context)
       },
-      watch: async () => socket(),
-      create: never,
-      founder: () => ({ call: never }),
-      forget: () => {},
     }
     this.#session = new Session(
       this,
@@ -235,7 +235,7 @@ describe('the protocol', () => {
       requests: [{ call: 9, request: put('a') }],
     }).finish()
     for (let length = 1; length < whole.length; length++) {
-      const session = new Fake()
+      const session = new Client()
       session.bytes(whole.slice(0, length))
       await soon()
       // A message that ends between two of its parts is a shorter one.
@@ -248,7 +248,7 @@ describe('the protocol', () => {
 
 describe('calls', () => {
   it('of one message are asked together, and answered in one message', async () => {
-    const session = new Fake()
+    const session = new Client()
     session.say({
       calls: Array.from({ length: 50 }, (_, i) => ({
         id: i + 1,
@@ -270,7 +270,7 @@ describe('calls', () => {
   })
 
   it('say what headers say by HTTP', async () => {
-    const session = new Fake()
+    const session = new Client()
     const requestId = new Uint8Array(16).fill(7)
     session.say({
       logins: [{ login: 4, token: 'Bearer abcdefghijklmnop.3' }],
@@ -302,7 +302,7 @@ describe('calls', () => {
   })
 
   it('are refused where they are none, and the others are answered', async () => {
-    const session = new Fake()
+    const session = new Client()
     session.say({
       calls: [
         { id: 1, method: 999 as number },
@@ -328,7 +328,7 @@ describe('calls', () => {
 
   it('are answered once: a cancelled one by code 1, whatever its member says then', async () => {
     const { promise, resolve } = Promise.withResolvers<Answer>()
-    const session = new Fake(() => promise)
+    const session = new Client(() => promise)
     session.say({ calls: [{ id: 1, method: Method.KV_PUT, request: put('a') }] })
     session.say({ cancels: [1, 1, 7] })
     await soon()
@@ -338,19 +338,19 @@ describe('calls', () => {
   })
 
   it('that have got a lock keep it, if they are cancelled when the answer has left', async () => {
-    const member = new TinyMember()
-    const session = new Fake(member.answer)
+    const queue = new LockQueue()
+    const session = new Client(queue.d)
     const request = requestFromJSON('LockRequest', json({ name: btoa('l'), lease: 1 }))
     session.say({ calls: [{ id: 1, method: Method.LOCK_LOCK, request }] })
     await soon()
     session.say({ cancels: [1] })
     await soon()
     expect(session.refusals()).toEqual(['1: 0 '])
-    expect(member.order).toEqual(['l/1'])
+    expect(queue.order).toEqual(['l/1'])
   })
 
   it('in JSON are answered in JSON, with where their time went', async () => {
-    const session = new Fake()
+    const session = new Client()
     const ask = (id: number, json: string, method: number = Method.KV_PUT) =>
       session.say({ calls: [{ id, method, request: Buffer.from(json), json: true }] })
     ask(1, '{"key":"YQ=="}')
@@ -374,7 +374,7 @@ describe('calls', () => {
   })
 
   it('whose outcome is unknown say so', async () => {
-    const session = new Fake(() => ({
+    const session = new Client(() => ({
       code: Code.Unavailable,
       message: 'etcdserver: request timed out',
       unknown: true,
@@ -387,19 +387,19 @@ describe('calls', () => {
 
 describe('keepalives', () => {
   const alive = (ID: number) => requestFromJSON('LeaseKeepAliveRequest', json({ ID }))
-  const say = (session: Fake, ids: readonly number[]) => {
+  const say = (session: Client, ids: readonly number[]) => {
     session.say({
       calls: [{ id: 1, method: Method.LEASE_LEASE_KEEP_ALIVE }],
       requests: ids.map((id) => ({ call: 1, request: alive(id) })),
     })
   }
-  const renewed = (session: Fake) =>
+  const renewed = (session: Client) =>
     session.answers.map(({ code, message }) => code || decodeKeepAlive(message))
   const decodeKeepAlive = (message?: Uint8Array | null) =>
     Number(etcd.LeaseKeepAliveResponse.decode(message ?? new Uint8Array(0)).ID)
 
   it('of one message are asked together, and answered in one message', async () => {
-    const session = new Fake((call) => {
+    const session = new Client((call) => {
       if (call.method !== Member.LEASE_KEEP_ALIVES) return healthy(call)
       const { messages } = Keepalives.decode(call.body)
       const bodies = messages.map(
@@ -415,7 +415,7 @@ describe('keepalives', () => {
   })
 
   it('all get a response when many of them wait for the window', async () => {
-    const session = new Fake((call) =>
+    const session = new Client((call) =>
       call.method === Member.LEASE_KEEP_ALIVES ? { code: Code.Unimplemented } : healthy(call),
     )
     const ids = Array.from({ length: 50 }, (_, i) => i + 1)
@@ -429,7 +429,7 @@ describe('keepalives', () => {
   })
 
   it('are all renewed when a client sends 25,000 at once', async () => {
-    const session = new Fake(({ body }) => ({ body }))
+    const session = new Client(({ body }) => ({ body }))
     say(
       session,
       Array.from({ length: 25_000 }, (_, i) => i + 1),
@@ -440,7 +440,7 @@ describe('keepalives', () => {
 
   it('end their own stream when handling them throws', async () => {
     const torn = Uint8Array.of(0x0a, 0x7f)
-    const session = new Fake((call) =>
+    const session = new Client((call) =>
       call.method === Member.LEASE_KEEP_ALIVES ? { body: torn } : healthy(call),
     )
     say(session, [7, 8])
@@ -451,7 +451,7 @@ describe('keepalives', () => {
 
   it('are asked one by one where one is refused, or the member knows no better', async () => {
     for (const code of [Code.PermissionDenied, Code.Unimplemented]) {
-      const session = new Fake((call) => {
+      const session = new Client((call) => {
         if (call.method === Member.LEASE_KEEP_ALIVES) return { code, message: 'not all' }
         if (code === Code.PermissionDenied && convert.decodeLeaseKeepAlive(call.body) === 9n)
           return { code, message: 'not this one' }
@@ -466,7 +466,7 @@ describe('keepalives', () => {
 
 describe('watches', () => {
   const open = async (...request: number[]) => {
-    const session = new Fake()
+    const session = new Client()
     const call = { id: 1, method: Method.WATCH_WATCH, request: Uint8Array.from(request) }
     session.say({ calls: [call] })
     await soon()
@@ -503,7 +503,7 @@ describe('watches', () => {
 
 describe('limits', () => {
   it('SESSION_CALLS: as many are open, the next is refused; one message of more ends the session', async () => {
-    const session = new Fake(() => new Promise(() => {}))
+    const session = new Client(() => new Promise(() => {}))
     const calls = (from: number, n: number) =>
       Array.from({ length: n }, (_, i) => ({
         id: from + i,
@@ -522,7 +522,7 @@ describe('limits', () => {
     session.say({ calls: calls(SESSION_CALLS + 2, 1) })
     await soon()
     expect(session.refusals().slice(1)).toEqual(['5: 1 context canceled'])
-    const other = new Fake()
+    const other = new Client()
     other.say({ calls: calls(1, SESSION_CALLS + 1) })
     expect(other.closed?.[0]).toBe(1002)
   })
@@ -536,7 +536,7 @@ describe('limits', () => {
       message.set([((length >> 14) & 127) | 128, length >> 21], 3)
       return message
     }
-    const session = new Fake()
+    const session = new Client()
     session.bytes(large(SESSION_MESSAGE_BYTES))
     expect(session.closed).toBeNull()
     session.bytes(large(SESSION_MESSAGE_BYTES + 1))
@@ -544,7 +544,7 @@ describe('limits', () => {
   })
 
   it('SESSION_LOGINS: so many tokens have names, one more ends the session', () => {
-    const session = new Fake()
+    const session = new Client()
     const logins = Array.from({ length: SESSION_LOGINS }, (_, login) => ({ login, token: '' }))
     session.say({ logins })
     session.say({ logins })
@@ -561,11 +561,11 @@ describe('limits', () => {
         { id: 1, method: 1 },
       ],
     ]) {
-      const session = new Fake(() => new Promise(() => {}))
+      const session = new Client(() => new Promise(() => {}))
       session.say({ calls })
       expect(session.closed?.[0]).toBe(1002)
     }
-    const session = new Fake()
+    const session = new Client()
     session.bytes('ping')
     expect([session.texts, session.closed]).toEqual([['pong'], null])
     session.bytes('{}')
@@ -573,7 +573,7 @@ describe('limits', () => {
   })
 
   it('a client that takes nothing is waited for, and cut off after SESSION_STALL_MS', async () => {
-    const session = new Fake()
+    const session = new Client()
     session.say({ calls: [{ id: 1, method: Method.WATCH_WATCH, request: watchRequest('a') }] })
     await soon()
     session.bufferedAmount = SESSION_BUFFER_BYTES + 1
@@ -598,16 +598,16 @@ const watchRequest = (key: string) =>
 
 describe('the end', () => {
   it.each([
-    ['for long', (_: Fake) => vi.advanceTimersByTimeAsync(SESSION_MS + 100)],
+    ['for long', (_: Client) => vi.advanceTimersByTimeAsync(SESSION_MS + 100)],
     [
       'for very many lists',
-      async (session: Fake) => {
+      async (session: Client) => {
         for (let i = 0; i < SESSION_LISTS; i++) session.lend?.onList()
       },
     ],
   ])('open %s: it is drained, and then closed', async (_, age) => {
     let answered: (answer: Answer) => void = () => {}
-    const session = new Fake(
+    const session = new Client(
       () =>
         new Promise((resolve) => {
           answered = resolve
@@ -630,7 +630,7 @@ describe('the end', () => {
   })
 
   it('is no answer to a watch: its client goes on in the next session', async () => {
-    const session = new Fake()
+    const session = new Client()
     session.say({ calls: [{ id: 1, method: Method.WATCH_WATCH, request: watchRequest('a') }] })
     await vi.advanceTimersByTimeAsync(SESSION_MS + SESSION_DRAIN_MS + 200)
     expect(session.closed?.[0]).toBe(1001)
@@ -642,53 +642,53 @@ describe('the end', () => {
     ['LockRequest', Method.LOCK_LOCK],
     ['CampaignRequest', Method.ELECTION_CAMPAIGN],
   ] as const)('while a %s waits', (request, method) => {
-    const waiting = (member: TinyMember, lease: number) => {
-      const session = new Fake(member.answer, { socket: member.socket })
+    const waiting = (queue: LockQueue, lease: number) => {
+      const session = new Client(queue.d)
       const message = requestFromJSON(request, json({ name: btoa('l'), lease }))
       session.say({ calls: [{ id: 1, method, request: message }] })
       return session
     }
 
     it('comes after a drain: who asks again in another session has its place still', async () => {
-      const member = new TinyMember()
-      member.put('l/1')
-      const old = waiting(member, 2)
+      const queue = new LockQueue()
+      queue.put('l/1')
+      const old = waiting(queue, 2)
       await vi.advanceTimersByTimeAsync(SESSION_MS + SESSION_DRAIN_MS + 200)
       expect(old.closed?.[0]).toBe(1001)
-      member.put('l/3')
-      expect(member.order).toEqual(['l/1', 'l/2', 'l/3'])
-      const next = waiting(member, 2)
+      queue.put('l/3')
+      expect(queue.order).toEqual(['l/1', 'l/2', 'l/3'])
+      const next = waiting(queue, 2)
       await soon()
-      member.drop('l/1')
+      queue.drop('l/1')
       await soon()
       expect(next.answers).toMatchObject([{ call: 1, code: 0 }])
     })
 
     it('comes after a drain: a lease that the edge has granted is of use to nobody', async () => {
-      const member = new TinyMember()
-      member.put('l/1')
-      waiting(member, 0)
+      const queue = new LockQueue()
+      queue.put('l/1')
+      waiting(queue, 0)
       await vi.advanceTimersByTimeAsync(SESSION_MS + SESSION_DRAIN_MS + 200)
-      expect(member.order).toEqual(['l/1'])
+      expect(queue.order).toEqual(['l/1'])
     })
 
     it.each([
-      ['cancels', (session: Fake) => session.say({ cancels: [1] })],
-      ['hangs up', (session: Fake) => session.hangUp()],
+      ['cancels', (session: Client) => session.say({ cancels: [1] })],
+      ['hangs up', (session: Client) => session.hangUp()],
     ])('comes later: who %s before makes room at once', async (_, leave) => {
-      const member = new TinyMember()
-      member.put('l/1')
-      const session = waiting(member, 2)
+      const queue = new LockQueue()
+      queue.put('l/1')
+      const session = waiting(queue, 2)
       await vi.advanceTimersByTimeAsync(SESSION_MS + 100)
-      expect(member.order).toEqual(['l/1', 'l/2'])
+      expect(queue.order).toEqual(['l/1', 'l/2'])
       leave(session)
       await soon()
-      expect(member.order).toEqual(['l/1'])
+      expect(queue.order).toEqual(['l/1'])
     })
   })
 
   it('of a client that is gone ends its watches, and leaves no timer', async () => {
-    const session = new Fake()
+    const session = new Client()
     session.say({
       calls: [{ id: 1, method: Method.WATCH_WATCH, request: watchRequest('a'), timeoutMs: 9000 }],
     })
@@ -710,32 +710,32 @@ describe('assertions of a Node port', () => {
     request: range('a'),
   })
   /** Signatures are verified outside the fake clock. */
-  async function answered(fake: Fake, count: number): Promise<void> {
-    while (fake.answers.length < count) await vi.advanceTimersByTimeAsync(0)
+  async function answered(session: Client, count: number): Promise<void> {
+    while (session.answers.length < count) await vi.advanceTimersByTimeAsync(0)
   }
 
   it('give each call the address of its login, unless they are forged', async () => {
-    const fake = new Fake(healthy, { env })
+    const session = new Client(healthy, { env })
     for (const [i, secret] of [SECRET, 't'.repeat(32)].entries()) {
       const client = new Vouching(secret).address('192.0.2.1')
-      fake.say({ logins: [{ login: 1, client }], calls: [call(i + 1, 1)] })
-      await answered(fake, i + 1)
+      session.say({ logins: [{ login: 1, client }], calls: [call(i + 1, 1)] })
+      await answered(session, i + 1)
     }
-    expect(fake.addresses).toEqual(['192.0.2.1', null])
+    expect(session.addresses).toEqual(['192.0.2.1', null])
   })
 
   it('start no call for a certificate after their expiry, and end none that is running', async () => {
-    const fake = new Fake(healthy, { env })
-    fake.say({
+    const session = new Client(healthy, { env })
+    session.say({
       logins: [{ login: 1, token: new Vouching(SECRET).token('ann') }],
       calls: [call(1, 1)],
     })
-    await answered(fake, 1)
-    expect(fake.asked[0]?.verified).toMatchObject({ user: 'ann' })
-    expect(fake.asked[0]?.verified?.expires).toBeUndefined()
+    await answered(session, 1)
+    expect(session.asked[0]?.verified).toMatchObject({ user: 'ann' })
+    expect(session.asked[0]?.verified?.expires).toBeUndefined()
     await vi.advanceTimersByTimeAsync(601_000)
-    fake.say({ calls: [call(2, 1)] })
-    await answered(fake, 2)
-    expect(fake.refusals()[1]).toBe('2: 16 etcdserver: invalid auth token')
+    session.say({ calls: [call(2, 1)] })
+    await answered(session, 2)
+    expect(session.refusals()[1]).toBe('2: 16 etcdserver: invalid auth token')
   })
 })

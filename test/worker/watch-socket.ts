@@ -1,0 +1,55 @@
+import type { WatchOptions } from '../../src/member/index.ts'
+import type { ClusterMember } from '../harness/member.ts'
+import { FakeSocket } from './fake.ts'
+
+/** The edge's end of a WebSocket that carries a watch stream of a real member. */
+export class WatchSocket extends FakeSocket {
+  /** The member's messages so far. */
+  readonly received: string[] = []
+  readonly #member: ClusterMember
+  readonly #memberEnd
+  readonly #run: () => void
+  #isAccepted = false
+
+  /** `run` lets the members process what was sent to them. */
+  constructor(member: ClusterMember, options: WatchOptions, run: () => void) {
+    super()
+    this.#member = member
+    this.#memberEnd = member.watchWith(options)
+    this.#run = run
+  }
+
+  override accept(): void {
+    this.#isAccepted = true
+    this.#run()
+  }
+
+  override send(data: string | Uint8Array): void {
+    super.send(data)
+    this.#member.node.event('watch', (member) => member.onSocketMessage(this.#memberEnd, data))
+    this.#run()
+  }
+
+  override close(): void {
+    if (this.closed) return
+    super.close()
+    this.#memberEnd.close(1000, '')
+    this.#member.node.event('watch', (member) => member.onSocketClose(this.#memberEnd))
+  }
+
+  /** Breaks the connection for both ends. */
+  override hangUp(): void {
+    this.close()
+    super.hangUp()
+  }
+
+  /** Passes the member's pending messages to the edge. */
+  deliver(): void {
+    if (!this.#isAccepted || this.closed) return
+    for (const message of this.#memberEnd.taken.splice(0)) {
+      this.received.push(message)
+      this.say(message)
+    }
+    if (this.#memberEnd.closed !== null) this.hangUp()
+  }
+}
