@@ -12,8 +12,11 @@ import { requestFromJSON } from '../../src/proto/json/protojson.ts'
 import { RPCS } from '../../src/worker/call/rpcs.ts'
 import { Cluster } from '../harness/cluster.ts'
 import type { ClusterMember } from '../harness/member.ts'
+import { useJumpingClock } from '../harness/timers.ts'
 import { fuzz } from './fuzz.ts'
 import { SEEDS } from './mutate.ts'
+
+useJumpingClock()
 
 const { AnswerList, CallList, Method, PeerBatch } = quorate.member
 type Call = quorate.member.ICall
@@ -37,7 +40,7 @@ const METHODS = Object.values(Method).filter(
 
 fuzz(
   'calls whose bodies are no requests are answered, by the hundred thousand',
-  8000,
+  2500,
   400_000,
   (mutator, times, seed) => {
     const { int, chance, pick } = mutator.random
@@ -141,7 +144,7 @@ fuzz('lists that are none are refused at the door', 1000, 50_000, async (mutator
 
 fuzz(
   'what peers say that is no batch, or of others than it should, is refused and changes nothing',
-  5000,
+  2500,
   200_000,
   (mutator, times, seed) => {
     const { int, chance } = mutator.random

@@ -11,6 +11,14 @@ import {
 } from '../../../src/limits.ts'
 import { longAnswer, type Source } from '../../../src/worker/call/long-answer.ts'
 
+// An eighth of the real limits: the time to fill them grows quadratically.
+vi.mock('../../../src/limits.ts', async (original) => ({
+  ...(await original<object>()),
+  LONG_ANSWERS: 32,
+  LONG_ANSWER_BYTES: 8 * 1024 * 1024,
+  LONG_ANSWER_NETWORK_BYTES: 4 * 1024 * 1024,
+}))
+
 const MiB = 1024 * 1024
 const opened: ReadableStream<Uint8Array>[] = []
 

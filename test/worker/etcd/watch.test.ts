@@ -1,9 +1,12 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { MAX_JSON_BYTES, WATCH_ACK_BYTES, WATCH_EDGE_BYTES } from '../../../src/limits.ts'
 import { Documents } from '../../../src/proto/json/documents.ts'
 import { jsonTooLarge } from '../../../src/worker/http/body.ts'
+import { pause } from '../../../src/worker/transport/pause.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
 import { edge, FakeSocket } from '../fake.ts'
+
+useJumpingClock()
 
 const encoder = new TextEncoder()
 const CREATE = '{"create_request":{"key":"Zm9v"}}'
@@ -42,7 +45,7 @@ function chunksOf(answer: Response) {
   }
 }
 
-const settled = () => sleep(5)
+const settled = () => pause(5)
 
 describe('requests', () => {
   test('each document of the body is one message to the member, however the body comes in pieces', async () => {
@@ -106,7 +109,7 @@ describe('requests', () => {
     await settled()
     expect(socket.sent).toHaveLength(2)
     socket.bufferedAmount = 0
-    await sleep(30)
+    await pause(30)
     expect(socket.sent).toHaveLength(3)
   })
 

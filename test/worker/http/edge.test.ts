@@ -13,8 +13,14 @@ import { leaseId } from '../../../src/types.ts'
 import { KeepAliveSocket } from '../../../src/worker/etcd/keepalive.ts'
 import { type Answer, type ClientCall, Method } from '../../../src/worker/http/contract.ts'
 import { callOptions, socketToken } from '../../../src/worker/http/headers.ts'
+import { pause } from '../../../src/worker/transport/pause.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
 import { edge, HEADER_JSON, header, healthy } from '../fake.ts'
+
+useCheapHashing()
+useJumpingClock()
 
 const KEY = b64('k')
 
@@ -431,7 +437,7 @@ describe('size', () => {
       )
     const most = MAX_WAITING_BYTES / each
     const waiting = Array.from({ length: most }, stall)
-    await new Promise((r) => setTimeout(r, 50))
+    await pause(50)
     const beyond = await stall()
     expect([beyond.status, await beyond.json()]).toMatchObject([
       503,
@@ -515,12 +521,12 @@ describe('pages', () => {
   it('are asked for only as the caller reads, and no more once it is gone', async () => {
     const { post, asked } = edge(answer)
     const response = await post('/v3/kv/range', { key: KEY })
-    await new Promise((r) => setTimeout(r, 20))
+    await pause(20)
     expect(asked).toHaveLength(1)
     const reader = response.body?.getReader()
     await reader?.read()
     await reader?.cancel()
-    await new Promise((r) => setTimeout(r, 20))
+    await pause(20)
     expect(asked.length).toBeLessThanOrEqual(2)
   })
 
@@ -638,7 +644,7 @@ describe('keepalive by WebSocket', () => {
     let running = 0
     const { socket, said } = open(async (call) => {
       expect(++running).toBe(1)
-      await new Promise((r) => setTimeout(r, 2))
+      await pause(2)
       running--
       return healthy(call)
     })

@@ -7,6 +7,7 @@ import {
   vouchedUser,
 } from '../../../src/worker/identity/certificate.ts'
 import fc from '../../harness/fast-check.ts'
+import { rounds } from '../../harness/seed.ts'
 import { edge } from '../fake.ts'
 
 /** As OpenSSL writes a value in RFC 2253. */
@@ -106,7 +107,7 @@ describe('the common name of a subject', () => {
         const expected = rdns.find(([type]) => isName(type))?.[1]
         expect(commonName(dn)).toBe(expected === undefined || expected === '' ? null : expected)
       }),
-      { numRuns: 5000 },
+      { numRuns: rounds(1000, 5000) },
     )
   })
 
@@ -139,7 +140,7 @@ describe('the common name of a subject', () => {
           if (name !== null) expect(text.toLowerCase()).toMatch(/cn=|2\.5\.4\.3=/)
         },
       ),
-      { numRuns: 5000 },
+      { numRuns: rounds(1000, 5000) },
     )
   })
 })

@@ -5,7 +5,10 @@ import { REFUSALS_PER_CALLER } from '../../../src/limits.ts'
 import { addressOf, copyRequest } from '../../../src/worker/http/caller.ts'
 import { applyAddress, CLIENT_HEADER } from '../../../src/worker/identity/client-address.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
 import { AWAY, Deployment, HERE } from '../deployment.ts'
+
+useCheapHashing()
 
 const SECRET = 's'.repeat(32)
 const PASSWORD = 'a long password'

@@ -22,9 +22,10 @@ import { beginBackup, layOut } from '../../../src/worker/owner/backup.ts'
 import { restore } from '../../../src/worker/owner/restore.ts'
 import { notCreated } from '../../../src/worker/routing/cluster-creation.ts'
 import { Cluster } from '../../harness/cluster.ts'
+import type { ICall } from '../../harness/door.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { outcome } from '../../harness/refused.ts'
-import { bytes, call, Method } from '../../harness/requests.ts'
+import { bytes, call, Method, put } from '../../harness/requests.ts'
 import { versionsOn } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
@@ -53,13 +54,25 @@ const compact = ({ m1 }: Cluster, revision: number): void =>
 /** Whose objects are blank. */
 const blank = (size: number, seed: number): Cluster => new Cluster({ size, seed, created: false })
 
+/** Sends the writes in one batch, which is much faster than a round of consensus for each. */
+function writeAll(cluster: Cluster, count: number, write: (i: number) => ICall): void {
+  const calls = Array.from({ length: count }, (_, i) => ({
+    ...write(i),
+    requestId: cluster.mintId(),
+  }))
+  let succeeded = 0
+  cluster.m1.node.call(calls, (_, answer) => {
+    if (answer !== null && !answer.code) succeeded++
+  })
+  cluster.until(() => succeeded === count)
+}
+
 function filled(): Cluster {
   const cluster = new Cluster()
   for (let id = 1; id <= 5; id++) cluster.m1.grant(id, 600)
-  for (let i = 0; i < 120; i++) {
-    const leased = i % 3 === 0 ? { lease: 1 + (i % 5) } : {}
-    cluster.m1.put(`k${i % 30}`, `${i}`.repeat(1 + (i % 40)), leased)
-  }
+  writeAll(cluster, 120, (i) =>
+    put(`k${i % 30}`, `${i}`.repeat(1 + (i % 40)), i % 3 === 0 ? { lease: 1 + (i % 5) } : {}),
+  )
   for (let i = 0; i < 10; i++) cluster.m1.del(`k${i}`)
   compact(cluster, 60)
   // Everywhere.
@@ -133,7 +146,7 @@ describe('a snapshot', () => {
   test('is that of its revision, whatever is written, deleted, revoked and compacted while it is read', async () => {
     const cluster = filled()
     // More than one piece by its rows, and by its bytes.
-    for (let j = 0; j < 1200; j++) cluster.m1.put(`row${j}`, 'x')
+    writeAll(cluster, 1200, (j) => put(`row${j}`, 'x'))
     for (let j = 0; j < 30; j++) cluster.m1.put(`large${j}`, 'x'.repeat(100_000))
     cluster.run(1000)
     const begun = await beginBackup(clientOf(cluster.m2), OPTIONS)

@@ -6,7 +6,12 @@ import { describe, expect, test } from 'vitest'
 import { TOKEN_TTL_MS } from '../../../src/limits.ts'
 import '../../harness/digest.ts'
 import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
+import { useJumpingClock } from '../../harness/timers.ts'
 import { AWAY, Deployment, HERE, type Json } from '../deployment.ts'
+
+useCheapHashing()
+useJumpingClock()
 
 let n = 0
 const PASSWORD = 'the owner:s own pässword'

@@ -1,6 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
+import { useCheapHashing } from '../../harness/hashing.ts'
 import { Deployment, HERE } from '../deployment.ts'
+
+useCheapHashing()
 
 beforeEach(() => {
   vi.spyOn(console, 'log').mockImplementation(() => {})
