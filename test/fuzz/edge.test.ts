@@ -72,10 +72,10 @@ fuzz(
   1200,
   150_000,
   async (mutator, times, seed) => {
-    let w: { d: Deployment; root?: string } = { d: new Deployment() }
+    let w: { d: Deployment; root?: string } = { d: Deployment.single() }
     for (let i = 0; i < times; i++) {
       if (i > 0 && i % NEW_AFTER === 0)
-        w = i % (2 * NEW_AFTER) === 0 ? { d: new Deployment() } : await secured()
+        w = i % (2 * NEW_AFTER) === 0 ? { d: Deployment.single() } : await secured()
       const request = mutator.next()
       if (request.path === '/v3/watch') continue
       const what = `seed ${seed}, request ${i}: ${shown(request)}`

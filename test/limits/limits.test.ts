@@ -74,7 +74,7 @@ async function post(
 }
 
 async function member(path: string, body: object): Promise<readonly [number, string]> {
-  const answer = await new Deployment().post(path, body)
+  const answer = await Deployment.single().post(path, body)
   return [
     answer.status,
     ((await answer.json()) as { message?: string; TTL?: string }).message ?? '',
@@ -147,7 +147,7 @@ describe('at its edge', () => {
       [limits.MIN_LEASE_TTL + 1, limits.MIN_LEASE_TTL + 1],
     ]) {
       expect(
-        (await new Deployment().ok('/v3/lease/grant', { ID: '7', TTL: String(asked) })).TTL,
+        (await Deployment.single().ok('/v3/lease/grant', { ID: '7', TTL: String(asked) })).TTL,
       ).toBe(String(granted))
     }
   })

@@ -56,7 +56,7 @@ export interface Leaving {
 /** Guards the members, and what the edge has sent them. */
 export class Deployment {
   /** The default cluster, and the members of all others. */
-  readonly cluster = new Cluster()
+  readonly cluster: Cluster
   readonly sent: Leaving[] = []
   readonly env: EdgeEnv
   readonly host: string
@@ -77,7 +77,8 @@ export class Deployment {
   readonly #app
   readonly #callerOf: (request: Request) => Caller
 
-  constructor(env: EdgeEnv = {}, host = HERE) {
+  constructor(env: EdgeEnv = {}, host = HERE, cluster = new Cluster()) {
+    this.cluster = cluster
     this.env = env
     this.host = host
     const namespace = {
@@ -115,6 +116,12 @@ export class Deployment {
       forget: (cluster) => forgetLocation(cluster, null),
     }
     this.#app = createApp(this.ports)
+  }
+
+  /** A deployment whose clusters have one member, which is several times faster. */
+  static single(env: EdgeEnv = {}, host = HERE): Deployment {
+    const founder = { QUORATE_MEMBERS: 'm1', QUORATE_REGIONS: 'wnam' }
+    return new Deployment({ ...founder, ...env }, host, Cluster.single())
   }
 
   #intercepted(client: MemberClient): MemberClient {
@@ -255,9 +262,9 @@ export class Deployment {
   }
 }
 
-/** A deployment whose default cluster has auth enabled, and a token of root (password `rootpw`). */
+/** A one-member deployment with auth enabled, and a token of root (password `rootpw`). */
 export async function secured(env: EdgeEnv = {}, host = HERE) {
-  const d = new Deployment(env, host)
+  const d = Deployment.single(env, host)
   await d.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })
   await d.ok('/v3/auth/user/grant', { user: 'root', role: 'root' })
   await d.ok('/v3/auth/enable')

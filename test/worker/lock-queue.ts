@@ -9,7 +9,7 @@ import { Deployment } from './deployment.ts'
  * another client that does not use this edge.
  */
 export class LockQueue {
-  readonly d = new Deployment({ QUORATE_OPEN: 'true' })
+  readonly d = Deployment.single({ QUORATE_OPEN: 'true' })
   readonly m1 = this.d.cluster.m1
 
   constructor() {

@@ -30,7 +30,7 @@ it.each([
   { 'grpc-metadata-token': '' },
   { 'grpc-metadata-authorization': '' },
 ])('a token that is empty lets nobody into a closed deployment: %j', async (headers) => {
-  const d = new Deployment({ QUORATE_ROOT_PASSWORD: 'of the owner' }, AWAY)
+  const d = Deployment.single({ QUORATE_ROOT_PASSWORD: 'of the owner' }, AWAY)
   await d.ok('/clusters/default', {}, { authorization: `Basic ${b64('root:of the owner')}` })
   expect(await d.login('root', 'of the owner')).not.toBe('')
   const answer = await d.fetch('/v3/kv/range', { method: 'POST', headers, body: '{"key":"YQ=="}' })

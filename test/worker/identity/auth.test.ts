@@ -191,7 +191,7 @@ describe('passwords', () => {
   })
 
   it('that are too long are refused as by etcd', async () => {
-    const d = new Deployment()
+    const d = Deployment.single()
     const long = { code: 2, message: 'bcrypt: password length exceeds 72 bytes' }
     expect(
       await d.call('/v3/auth/user/add', { name: 'a', password: 'ä'.repeat(37) }),
@@ -372,7 +372,7 @@ describe('JSON Web Tokens', () => {
       expect(d.calls[0]).toMatchObject({ verified: { user: 'root', revision: 3 } })
       expect(d.calls[0]?.token).toBeUndefined()
       // One that has the public key alone takes it too, and makes none.
-      const other = new Deployment({
+      const other = Deployment.single({
         QUORATE_JWT_METHOD: method,
         QUORATE_JWT_KEY: pub ? '' : key,
         QUORATE_JWT_PUBLIC_KEY: pub,
@@ -392,7 +392,7 @@ describe('JSON Web Tokens', () => {
   it('of who can only verify are not made', async () => {
     const { pub } = (await pairs.ES256?.()) ?? { pub: '' }
     const env = { QUORATE_JWT_METHOD: 'ES256', QUORATE_JWT_PUBLIC_KEY: pub }
-    const d = new Deployment(env)
+    const d = Deployment.single(env)
     await d.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })
     await d.ok('/v3/auth/user/grant', { user: 'root', role: 'root' })
     await d.ok('/v3/auth/enable')
@@ -479,7 +479,7 @@ describe('JSON Web Tokens', () => {
     [{ QUORATE_JWT_METHOD: 'ES256', QUORATE_JWT_KEY: 'notakeyatallbutsecret' }],
     [{ QUORATE_JWT_METHOD: 'RS256' }],
   ])('%j is said to be wrong, without a word of the key', async (env) => {
-    const d = new Deployment(env)
+    const d = Deployment.single(env)
     const answer = await d.call('/v3/kv/put', { key: b64('a') }, withToken('a.b.c'))
     expect(answer).toMatchObject({ code: 13, message: expect.stringContaining('QUORATE_JWT') })
     expect(JSON.stringify(answer)).not.toMatch(/secret/)
@@ -496,7 +496,7 @@ describe('a deployment whose owner has set a password', () => {
   })
 
   it('makes a cluster for its owner, whose user is root from the first moment on', async () => {
-    const d = new Deployment(env, AWAY)
+    const d = Deployment.single(env, AWAY)
     expect((await d.post('/clusters/default', {}, basic('root', PASSWORD))).status).toBe(200)
     expect(d.sent.flatMap(({ methods }) => methods)).toEqual([Method.CREATE, Method.AUTH_BOOTSTRAP])
     const token = await d.login('root', PASSWORD)
@@ -529,7 +529,7 @@ describe('a deployment whose owner has set a password', () => {
     { 'quorate-root-password': PASSWORD },
   ]
   it.each(strangers)('is closed to %j', async (headers) => {
-    const d = new Deployment(env, AWAY)
+    const d = Deployment.single(env, AWAY)
     const tries: [string, string, number][] = [
       ['POST', '/clusters/default', 401],
       ['GET', '/health', 401],
@@ -565,24 +565,24 @@ describe('a deployment whose owner has set a password', () => {
   })
 
   it('tells everybody its version, and that a member lives', async () => {
-    const d = new Deployment(env, AWAY)
+    const d = Deployment.single(env, AWAY)
     for (const path of ['/version', '/livez', '/livez/serializable_read']) {
       expect((await d.fetch(path)).status).toBe(200)
     }
   })
 
   it('tells its owner the rest', async () => {
-    const d = new Deployment(env, AWAY)
+    const d = Deployment.single(env, AWAY)
     const headers = basic('root', PASSWORD)
     for (const path of ['/health', '/readyz', '/metrics'])
       expect((await d.fetch(path, { headers })).status).toBe(200)
   })
 
   it('is open where it says so, and nowhere else: not on loopback either', async () => {
-    const open = new Deployment({ ...env, QUORATE_OPEN: 'true' }, AWAY)
+    const open = Deployment.single({ ...env, QUORATE_OPEN: 'true' }, AWAY)
     await open.ok('/v3/kv/put', { key: b64('a') })
     expect(open.calls.map((call) => call.closed)).toEqual([undefined])
-    const near = new Deployment(env)
+    const near = Deployment.single(env)
     expect(await near.call('/v3/kv/put', { key: b64('a') })).toMatchObject({
       message: 'etcdserver: user name is empty',
     })
@@ -590,7 +590,7 @@ describe('a deployment whose owner has set a password', () => {
   })
 
   it('takes tokens by WebSocket as by header', async () => {
-    const d = new Deployment(env, AWAY)
+    const d = Deployment.single(env, AWAY)
     const answer = await d.fetch('/v3/lease/keepalive', { headers: { upgrade: 'websocket' } })
     expect(await answer.json()).toMatchObject({ message: 'etcdserver: user name is empty' })
     expect(d.sent).toEqual([])

@@ -87,7 +87,7 @@ test('a login waits at the member for the logins of other isolates', async () =>
 
 test("concurrent calls with the owner's password all succeed", async () => {
   const env = { QUORATE_ROOT_PASSWORD: 'the right one' }
-  const d = new Deployment(env, AWAY)
+  const d = Deployment.single(env, AWAY)
   const headers = { authorization: `Basic ${b64('root:the right one')}` }
   const count = TRIES_PER_USER + 30
   const call = async () => (await d.fetch('/metrics', { headers })).status

@@ -190,7 +190,7 @@ describe('guessing', () => {
 
   it("at the owner's password counts too, and the owner is not kept out of where the owner has been", async () => {
     const env: Env = { QUORATE_ROOT_PASSWORD: 'the right one' }
-    const d = new Deployment(env, AWAY)
+    const d = Deployment.single(env, AWAY)
     const ask = async (password: string, address: string, origin?: string) => {
       const headers = {
         authorization: `Basic ${b64(`root:${password}`)}`,
@@ -214,7 +214,7 @@ describe('guessing', () => {
 
   it("a browser's own word for the owner does not count in what another page has it get", async () => {
     const env: Env = { QUORATE_ROOT_PASSWORD: 'the right one' }
-    const d = new Deployment(env, AWAY)
+    const d = Deployment.single(env, AWAY)
     const ask = async (site: string | null, path = '/metrics') => {
       // Known from the test before.
       const known = from('203.0.113.1')
@@ -232,7 +232,7 @@ describe('guessing', () => {
   })
 
   it('nobody can have passwords hashed without end', async () => {
-    const d = new Deployment({ QUORATE_OPEN: 'true' }, AWAY)
+    const d = Deployment.single({ QUORATE_OPEN: 'true' }, AWAY)
     const statuses = []
     for (let i = 0; i < HASHES_PER_CALLER + 1; i++) {
       const headers = { 'cf-connecting-ip': '192.0.2.8' }
