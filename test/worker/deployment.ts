@@ -21,8 +21,9 @@ import { createCluster, founderClient } from '../../src/worker/routing/cluster-c
 import { forgetLocation } from '../../src/worker/routing/cluster-locations.ts'
 import { membersWatch } from '../../src/worker/routing/watch-client.ts'
 import { Cluster } from '../harness/cluster.ts'
-import type { IAnswer } from '../harness/door.ts'
+import type { IAnswer, ICall } from '../harness/door.ts'
 import { b64 } from '../harness/encoding.ts'
+import type { ClusterMember } from '../harness/member.ts'
 import type { Env as EdgeEnv } from './fake.ts'
 import { WatchSocket } from './watch-socket.ts'
 
@@ -64,6 +65,8 @@ export class Deployment {
   readonly lost = new Set<string>()
   /** 'before': it is not delivered; 'after': its answer is lost. */
   fault: (leaving: Leaving) => 'before' | 'after' | null = () => null
+  /** Replaces the delivery of a batch. By default, each call completes before the next starts. */
+  deliver: ((member: ClusterMember, calls: ICall[]) => Promise<(IAnswer | null)[]>) | null = null
   /** What Cloudflare says of who calls. */
   cf: object | undefined
   /** The edge's calls before routing, so without lookups and retries. */
@@ -168,8 +171,9 @@ export class Deployment {
       if (fault === 'before') throw new Error('it never arrived')
       const member = this.cluster.object(object)
       const answers: IAnswer[] = []
-      for (const call of calls) {
-        const answer = member.relay(call)
+      const delivered = this.deliver && (await this.deliver(member, calls))
+      for (const [i, call] of calls.entries()) {
+        const answer = delivered ? (delivered[i] ?? null) : member.relay(call)
         if (answer === null) throw new Error('the connection was cut')
         answers.push(answer)
       }

@@ -3,7 +3,9 @@
  * got wrong. All are made in this order at one server, so a call may have changed what the next one
  * finds. `table.ts` makes them; `calls.ndjson` has what etcd said.
  */
-import { ask, b64, logIn, secured } from './asking.ts'
+import type { Api } from '../../../harness/api.ts'
+import { b64 } from '../../../harness/encoding.ts'
+import { BAD_TOKEN, enableAuth, logIn } from '../../../harness/users.ts'
 
 export const WHO = ['none', 'bad', 'low', 'alice', 'all', 'root'] as const
 export type Who = (typeof WHO)[number]
@@ -238,18 +240,18 @@ export const CALLS: readonly Call[] = [
  * A server is made ready: keys within and without, leases with keys that alice may see (1), may not
  * (2), and none (3, 4, 5); auth on.
  */
-export async function ready(url: string): Promise<Readonly<Partial<Record<Who, string>>>> {
-  for (const ID of [1, 2, 3, 4, 5]) await ask(`${url}/v3/lease/grant`, { ID, TTL: 6000 })
+export async function ready(api: Api): Promise<Readonly<Partial<Record<Who, string>>>> {
+  for (const ID of [1, 2, 3, 4, 5]) await api.ok('/v3/lease/grant', { ID, TTL: 6000 })
   for (const key of ['a/1', 'a/2', 'b', 'c/1', 'w/1', 'z/1'])
-    await ask(`${url}/v3/kv/put`, { key: b64(key), value: b64('old') })
+    await api.ok('/v3/kv/put', { key: b64(key), value: b64('old') })
   for (const [key, id] of [
     ['a/leased', 1],
     ['z/leased', 2],
   ] as const) {
-    await ask(`${url}/v3/kv/put`, { key: b64(key), value: b64('old'), lease: id })
+    await api.ok('/v3/kv/put', { key: b64(key), value: b64('old'), lease: id })
   }
-  await secured(url)
-  const tokens: Partial<Record<Who, string>> = { bad: 'abcdefghijklmnop.3' }
-  for (const who of ['low', 'alice', 'all', 'root'] as const) tokens[who] = await logIn(url, who)
+  await enableAuth(api)
+  const tokens: Partial<Record<Who, string>> = { bad: BAD_TOKEN }
+  for (const who of ['low', 'alice', 'all', 'root'] as const) tokens[who] = await logIn(api, who)
   return tokens
 }

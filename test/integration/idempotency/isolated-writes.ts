@@ -2,7 +2,8 @@
  * Writes that touch nothing but what is their row's own, so that many rows can be tried at once;
  * and what is left of a row afterwards.
  */
-import { ask, b64, type Told } from './asking.ts'
+import type { Api, Reply } from '../../harness/api.ts'
+import { b64 } from '../../harness/encoding.ts'
 
 /** A row's number, and the id of a member that all rows may update. */
 export interface Row {
@@ -56,7 +57,7 @@ export const ALONE = {
 export const WRITES: Readonly<Record<string, Write>> = { ...PLAIN, ...ALONE }
 
 /** What an answer says beside where and when: revisions, members' names, the row's own number. */
-export function said({ status, body }: Told, { n }: Row): string {
+export function summarize({ status, body }: Reply, { n }: Row): string {
   const skip = /^(header|revision|create_revision|mod_revision|lease|count)$/
   const text = JSON.stringify({ status, body }, (name, value) => {
     if (skip.test(name)) return undefined
@@ -75,12 +76,8 @@ export function said({ status, body }: Told, { n }: Row): string {
  * What is there of each of these rows, as texts: keys with values and versions, leases, users,
  * roles.
  */
-export async function left(url: string, root: string, rows: readonly Row[]): Promise<string[]> {
-  const look = async (path: string, body: object): Promise<Record<string, unknown>> => {
-    const { status, body: told } = await ask(`${url}/v3/${path}`, body, root)
-    if (status !== 200) throw new Error(`${path}: ${JSON.stringify(told)}`)
-    return told
-  }
+export async function stateOf(api: Api, root: string, rows: readonly Row[]): Promise<string[]> {
+  const look = (path: string, body: object) => api.ok(`/v3/${path}`, body, root)
   const of = new Map<number, string[]>(rows.map(({ n }) => [n, []]))
   const add = (n: number, what: string): unknown => of.get(n)?.push(what)
   const { kvs = [] } = await look('kv/range', { key: b64('a/'), range_end: b64('a0') })

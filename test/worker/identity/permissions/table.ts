@@ -1,33 +1,29 @@
-/**
- * Makes the calls of `member/api/dispatch.ts` as everybody, and says what came of them in few
- * words.
- */
+/** Makes each call as every caller and summarizes the outcomes. */
+import type { Api } from '../../../harness/api.ts'
 import { type Call, ready, WHO, type Who } from './calls.ts'
 
 /** `200 …` and how much was seen or done; else `status code message`. */
 export type Row = readonly [call: string, ...told: string[]]
 
-const FIRST_MS = 1000
-
 /** How a call is made: the status and first line of its answer. */
-export type Door = (
+export type Transport = (
   path: string,
   body: string,
   token: string | undefined,
-) => Promise<{ readonly status: number; readonly text: string } | null>
+) => Promise<{ readonly status: number; readonly text: string }>
 
 /** Yields a row a call, in their order. */
 export async function* table(
-  url: string,
+  api: Api,
   calls: readonly Call[],
-  door: Door = byHTTP(url),
+  transport: Transport = byHTTP(api),
 ): AsyncGenerator<Row> {
-  const tokens = await ready(url)
+  const tokens = await ready(api)
   for (const [name, path, body] of calls) {
     const told: string[] = []
     for (const who of WHO) {
-      const answer = await door(path, filled(body, who), tokens[who])
-      told.push(answer === null ? 'no answer' : said(answer.status, answer.text))
+      const { status, text } = await transport(path, filled(body, who), tokens[who])
+      told.push(said(status, text))
     }
     yield [name, ...told]
   }
@@ -50,29 +46,17 @@ function filled(body: object, who: Who): string {
   })
 }
 
-/** Of a stream the first message, for as long as one can be waited for. */
-export function byHTTP(url: string): Door {
-  return (path, body, token) => outcome(url + path, body, token)
-}
-
-async function outcome(url: string, body: string, token?: string): ReturnType<Door> {
-  const stop = new AbortController()
-  const late = setTimeout(() => stop.abort(), FIRST_MS * 10)
-  try {
+/** Reads only the first message of a stream, then cancels it. */
+export function byHTTP(api: Api): Transport {
+  return async (path, body, token) => {
     const headers = token === undefined ? {} : { authorization: token }
-    const answer = await fetch(url, { method: 'POST', body, headers, signal: stop.signal })
+    const response = await api.fetch(path, { method: 'POST', body, headers })
     let text = ''
-    for await (const piece of answer.body?.pipeThrough(new TextDecoderStream()) ?? []) {
-      text += piece
+    for await (const chunk of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      text += chunk
       if (text.includes('\n')) break
     }
-    return { status: answer.status, text: text.split('\n')[0] ?? '' }
-  } catch (error) {
-    if (stop.signal.aborted) return null
-    throw error
-  } finally {
-    clearTimeout(late)
-    stop.abort()
+    return { status: response.status, text: text.split('\n')[0] ?? '' }
   }
 }
 

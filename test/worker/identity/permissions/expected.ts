@@ -1,0 +1,43 @@
+/** The expected outcome of each call: the one recorded from etcd 3.7.3, with few exceptions. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { CALLS, WHO, type Who } from './calls.ts'
+import type { Row } from './table.ts'
+
+export const RECORDED: ReadonlyMap<string, readonly string[]> = new Map(
+  readFileSync(join(import.meta.dirname, 'calls.ndjson'), 'utf8')
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Row)
+    .map(([call, ...outcomes]) => [call, outcomes]),
+)
+
+type Difference = readonly [call: string, who: Who, outcome: string]
+
+/** Where Quorate differs from etcd on purpose. */
+const DIFFERENCES: readonly Difference[] = [
+  // Quorate opens no stream for an invalid token. etcd opens one and cancels the watch in it.
+  ...CALLS.filter(([, path]) => path === '/v3/watch').map(
+    ([call]): Difference => [call, 'bad', '401 16 etcdserver: invalid auth token'],
+  ),
+  // etcd ends the stream without an error.
+  ['observe z', 'none', '200 2 etcdserver: user name is empty'],
+  ['observe z', 'bad', '200 2 etcdserver: invalid auth token'],
+  ['observe z', 'low', '200 2 etcdserver: permission denied'],
+  ['observe z', 'alice', '200 2 etcdserver: permission denied'],
+]
+
+/** Returns the expected outcomes of a call, in the order of WHO. */
+export function expectedOutcomes(call: string): string[] {
+  return WHO.map(
+    (who, i) =>
+      DIFFERENCES.find((row) => row[0] === call && row[1] === who)?.[2] ??
+      RECORDED.get(call)?.[i] ??
+      'not recorded',
+  )
+}
+
+/** Labels outcomes with their callers, for readable failures. */
+export function byCaller(outcomes: readonly string[] = []): Record<string, string | undefined> {
+  return Object.fromEntries(WHO.map((who, i) => [who, outcomes[i]]))
+}
