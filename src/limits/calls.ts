@@ -48,7 +48,7 @@ export const MAX_WAITING_CALLS = 10_000
 /**
  * Bytes: bodies that are being read in an isolate; the same of calls that wait at a member.
  * Beyond it: 503, 14 `quorate: too many requests`.
- * Test: `test/integration/workerd/load.test.ts`
+ * Test: `test/integration/workerd/memory-limits.test.ts`
  */
 export const MAX_WAITING_BYTES = 64 * MiB
 

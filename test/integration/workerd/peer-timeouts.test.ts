@@ -23,7 +23,7 @@ test('members that hang hold a call only until its time is over: then others are
     '--data-dir',
     dir,
     '--entry',
-    'test/integration/workerd/hung.worker.ts',
+    'test/integration/workerd/peer-timeouts.worker.ts',
   ]
   const url = await address(start(args, { direct: true }))
   const course = (await (await fetch(url)).json()) as Course

@@ -9,7 +9,7 @@ test('an object that is no member refuses a stream, and throws nothing', async (
     '--data-dir',
     dir,
     '--entry',
-    'test/integration/workerd/stranger.worker.ts',
+    'test/integration/workerd/uninitialized-member.worker.ts',
   ]
   const response = await fetch(await address(start(args, { direct: true })))
   expect(await response.json()).toBe(503)

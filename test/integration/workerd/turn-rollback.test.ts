@@ -9,7 +9,7 @@ test('a turn that throws leaves none of its rows, whichever of its statements it
     '--data-dir',
     dir,
     '--entry',
-    'test/integration/workerd/atomic.worker.ts',
+    'test/integration/workerd/turn-rollback.worker.ts',
   ]
   const url = await address(start(args, { direct: true }))
   const ask = async (path: string): Promise<unknown> => (await fetch(`${url}${path}`)).json()
