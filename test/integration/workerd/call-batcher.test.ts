@@ -1,53 +1,45 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { address, start, temporaryDir } from '../../harness/processes.ts'
-import { LONG } from '../../harness/seed.ts'
+import { rounds } from '../../harness/seed.ts'
 import { ask, inParallel, newAgent } from './clients.ts'
+import { startServer, WAIT_MS } from './server.ts'
 
-const SECONDS = LONG ? 60 : 8
+/** How often the object aborts or throws. The clients send requests until then. */
+const FAULTS = rounds(8, 600)
 const CLIENTS = 64
 
-test(`${CLIENTS} clients, some of which vanish, and an object that dies or throws: no 500, nothing lost, nothing done twice`, async () => {
-  const dir = temporaryDir(onTestFinished)
-  const url = await address(
-    start(
-      [
-        '--port',
-        '0',
-        '--data-dir',
-        dir,
-        '--members',
-        '1',
-        '--entry',
-        'test/integration/workerd/stub.worker.ts',
-      ],
-      { direct: true },
-    ),
+test(`${CLIENTS} clients, some of which vanish, and an object that dies or throws: no 500, nothing lost, nothing done twice`, {
+  timeout: rounds(120_000, 1_200_000),
+}, async () => {
+  const { url } = await startServer(
+    onTestFinished,
+    '--members',
+    '1',
+    '--entry',
+    'test/integration/workerd/stub.worker.ts',
   )
   const agent = newAgent(CLIENTS)
   onTestFinished(() => agent.destroy())
-  const end = performance.now() + SECONDS * 1000
+  let faults = 0
   const statuses = new Map<string, number>()
   const count = (status: string) => statuses.set(status, (statuses.get(status) ?? 0) + 1)
   const keys = { acknowledged: [] as string[], unknown: [] as string[] }
   await inParallel(
     CLIENTS,
-    () => performance.now() > end,
+    () => faults >= FAULTS,
     async (worker, turn) => {
       const key = `${worker}/${turn}`
       const vanish = Math.random() < 0.05
       const trouble =
-        worker !== 0 || turn % 25 !== 12 ? undefined : turn % 50 === 12 ? 'abort' : 'poison'
+        worker !== 0 || turn % 5 !== 4 ? undefined : turn % 10 === 4 ? 'abort' : 'poison'
       try {
         const body = trouble ? { [trouble]: true } : { key, value: 'x'.repeat(100) }
-        const answer = await ask(
-          agent,
-          url,
-          body,
-          vanish ? { vanishAfter: Math.random() * 20 } : {},
-        )
+        const answer = await ask(agent, url, body, {
+          timeout: WAIT_MS,
+          ...(vanish && { vanishAfter: Math.random() * 20 }),
+        })
         count(trouble === 'poison' ? 'poison' : `${answer.status}`)
-        if (trouble) return
-        if (answer.status === 200) keys.acknowledged.push(key)
+        if (trouble) faults++
+        else if (answer.status === 200) keys.acknowledged.push(key)
         else keys.unknown.push(key)
       } catch {
         count(vanish ? 'vanished' : 'cut')
@@ -56,7 +48,7 @@ test(`${CLIENTS} clients, some of which vanish, and an object that dies or throw
     },
   )
   const versions = async (key: string): Promise<number> => {
-    const { text } = await ask(agent, url, { key })
+    const { text } = await ask(agent, url, { key }, { timeout: WAIT_MS })
     const [row] = JSON.parse(text) as { version: number }[]
     return row?.version ?? 0
   }

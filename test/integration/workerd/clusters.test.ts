@@ -9,8 +9,9 @@ import {
   temporaryDir,
   waitFor,
 } from '../../harness/processes.ts'
-import { fallsAsleep } from './asleep.ts'
+import { untilAsleep } from './metrics.ts'
 import { create, eventsOf, postWatch, type RawWatch, socketWatch } from './raw.ts'
+import { WAIT_MS } from './server.ts'
 
 const NAMES = ['a', 'b', 'c'] as const
 const PUTS = 30
@@ -53,7 +54,7 @@ async function watching(opening: Promise<RawWatch>): Promise<RawWatch> {
   onTestFinished(() => {
     watch.socket.resetAndDestroy()
   })
-  expect(await waitFor(() => watch.received().length > 0, 5000), 'created').toBe(true)
+  expect(await waitFor(() => watch.received().length > 0, WAIT_MS), 'created').toBe(true)
   return watch
 }
 
@@ -85,7 +86,7 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
     expect(headers[i]?.at(-1)?.revision).toBe(String(PUTS + 1))
     const wanted = Array.from({ length: PUTS }, (_, n) => `${n + 2} k-${name}-${n}`)
     for (const watch of [watches[i], posted[i]] as RawWatch[]) {
-      expect(await waitFor(() => heard(watch).length >= PUTS, 10_000)).toBe(true)
+      expect(await waitFor(() => heard(watch).length >= PUTS, WAIT_MS)).toBe(true)
       expect(heard(watch)).toEqual(wanted)
     }
   }
@@ -107,7 +108,7 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
   expect((await ask(at('b'), 'DELETE')).body).toEqual({ name: 'b', state: 'deleted' })
   for (const watch of [watches[1], posted[1]] as RawWatch[]) {
     expect(
-      await waitFor(() => watch.received().some((text) => text.includes('b was deleted')), 5000),
+      await waitFor(() => watch.received().some((text) => text.includes('b was deleted')), WAIT_MS),
       'told why',
     ).toBe(true)
   }
@@ -121,7 +122,7 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
   expect(await count(at('b'))).toBe(0)
   const second = await watching(socketWatch(at('b'), request))
   expect((await put(at('b'), 'k')).revision).toBe('2')
-  expect(await waitFor(() => heard(second).length > 0, 5000)).toBe(true)
+  expect(await waitFor(() => heard(second).length > 0, WAIT_MS)).toBe(true)
   await others
   for (const name of ['a', 'c']) expect(await count(at(name))).toBe(PUTS)
 
@@ -129,24 +130,13 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
   const victim = find(dir, 'workerd')
   kill(victim, 'SIGKILL')
   const pids = () => processesOf(dir).map(({ pid }) => pid)
-  expect(await waitFor(() => !pids().includes(victim), 10_000)).toBe(true)
+  expect(await waitFor(() => !pids().includes(victim), WAIT_MS)).toBe(true)
   await waitFor(
     async () => (await fetch(`${url}/health`).catch(() => null))?.status === 200,
-    10_000,
+    WAIT_MS,
   )
   expect(await states(url)).toEqual(['default ready', 'a ready', 'b ready', 'c ready'])
   expect(await Promise.all(NAMES.map((name) => count(at(name))))).toEqual([PUTS, 1, PUTS])
 
-  const prefixes = [url, ...NAMES.map(at)]
-  await Promise.all(prefixes.map(fallsAsleep))
-  for (const prefix of prefixes) {
-    for (const member of ['m1', 'm2', 'm3']) {
-      const text = await (await fetch(`${prefix}/members/${member}/metrics`)).text()
-      expect([prefix, member, /^quorate_awake (\d)/m.exec(text)?.[1]]).toEqual([
-        prefix,
-        member,
-        '0',
-      ])
-    }
-  }
+  await Promise.all([url, ...NAMES.map(at)].map(untilAsleep))
 })

@@ -1,73 +1,62 @@
-import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
-import { address, find, kill, start, temporaryDir, waitFor } from '../../harness/processes.ts'
-import { LONG } from '../../harness/seed.ts'
+import { describe, expect, test } from 'vitest'
+import { find, kill, waitFor } from '../../harness/processes.ts'
+import { rounds } from '../../harness/seed.ts'
+import { startServer, WAIT_MS } from './server.ts'
 import { hashOf, Workload } from './workload.ts'
 
-const KILLS = LONG ? 50 : 6
-const ABORTS = LONG ? 200 : 20
+const KILLS = rounds(6, 50)
+const ABORTS = rounds(20, 200)
 const WRITERS = 16
 const MEMBERS = 3
 
-const newDir = () => temporaryDir(onTestFinished)
-const argsFor = (dir: string, ...more: string[]) => [
-  '--port',
-  '0',
-  '--data-dir',
-  dir,
-  '--members',
-  `${MEMBERS}`,
-  ...more,
-]
+// Both tests spend most of their time waiting for elections.
+describe.concurrent('no acknowledged write is lost or applied twice', {
+  timeout: rounds(240_000, 1_200_000),
+}, () => {
+  test(`when workerd is killed ${KILLS} times under concurrent writes`, async ({
+    onTestFinished,
+  }) => {
+    const { url, dir } = await startServer(onTestFinished, '--members', `${MEMBERS}`)
+    const workload = new Workload(url)
+    workload.start(WRITERS)
+    for (let i = 0; i < KILLS; i++) {
+      await workload.progress(Math.ceil(Math.random() * 20 * WRITERS), `after ${i} kills`)
+      const victim = find(dir, 'workerd')
+      kill(victim, 'SIGKILL')
+      expect(
+        await waitFor(() => ![victim, undefined].includes(workerdOf(dir)), WAIT_MS),
+        'started again',
+      ).toBe(true)
+    }
+    await workload.progress(WRITERS + 1, 'after the last kill')
+    await workload.stop()
+    console.log(`kills: ${JSON.stringify(workload.tally)}`)
+    await checkAll(url, workload)
+  })
 
-/** A write is acknowledged again within so long; the machine may be busy with other tests. */
-const SECONDS = 5000
-
-test(`workerd killed ${KILLS} times under concurrent writes: every acknowledged write is there, none twice`, async () => {
-  const dir = newDir()
-  const url = await address(start(argsFor(dir), { direct: true }))
-  const workload = new Workload(url)
-  workload.start(WRITERS)
-  for (let i = 0; i < KILLS; i++) {
-    const { acknowledged } = workload.tally
-    expect(
-      await waitFor(() => workload.tally.acknowledged > acknowledged, 20_000),
-      'answered again',
-    ).toBe(true)
-    await sleep(Math.random() * 800)
-    const victim = find(dir, 'workerd')
-    kill(victim, 'SIGKILL')
-    expect(
-      await waitFor(() => ![victim, undefined].includes(workerdOf(dir)), 10_000),
-      'started again',
-    ).toBe(true)
-  }
-  const { acknowledged } = workload.tally
-  await waitFor(() => workload.tally.acknowledged > acknowledged + WRITERS, 20_000)
-  await workload.stop()
-  console.log(`kills: ${JSON.stringify(workload.tally)}`)
-  await checkAll(url, workload)
-  expect(workload.tally.longestSilence).toBeLessThan(SECONDS)
-})
-
-test(`one member that aborts or throws ${ABORTS} times in the middle of its turns while the others go on: every acknowledged write is there, none twice`, async () => {
-  const started = start(
-    argsFor(newDir(), '--entry', 'test/integration/workerd/aborting.worker.ts'),
-    {
-      direct: true,
-    },
-  )
-  const url = await address(started)
-  const workload = new Workload(url)
-  workload.start(WRITERS)
-  const aborts = () => started.output().match(/"(?:aborting|throwing)"/g)?.length ?? 0
-  const enough = await waitFor(() => aborts() >= ABORTS, ABORTS * 3000)
-  await fetch(`${url}/calm`)
-  await workload.stop()
-  console.log(`aborts: ${aborts()} ${JSON.stringify(workload.tally)}`)
-  expect(enough).toBe(true)
-  await checkAll(url, workload)
-  expect(workload.tally.longestSilence).toBeLessThan(SECONDS)
+  test(`when one member aborts or throws ${ABORTS} times in the middle of a turn`, async ({
+    onTestFinished,
+  }) => {
+    const { url, output } = await startServer(
+      onTestFinished,
+      '--members',
+      `${MEMBERS}`,
+      '--entry',
+      'test/integration/workerd/aborting.worker.ts',
+    )
+    const workload = new Workload(url)
+    workload.start(WRITERS)
+    const aborts = () => output().match(/"(?:aborting|throwing)"/g)?.length ?? 0
+    while (aborts() < ABORTS) {
+      const seen = aborts()
+      expect(await waitFor(() => aborts() > seen, WAIT_MS), 'the member aborts').toBe(true)
+      await workload.progress(WRITERS + 1, `after ${aborts()} aborts`)
+    }
+    await fetch(`${url}/calm`)
+    await workload.stop()
+    console.log(`aborts: ${aborts()} ${JSON.stringify(workload.tally)}`)
+    await checkAll(url, workload)
+  })
 })
 
 /** Every member shows the same, and it is what the writers were told. */

@@ -1,40 +1,24 @@
 import { Miniflare } from 'miniflare'
-import { expect, onTestFinished, test } from 'vitest'
-import { bundle, compatibility } from '../../harness/cached-bundle.ts'
+import { expect, test } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
+import { withMembers } from '../../harness/miniflare.ts'
 import { post, waitFor } from '../../harness/processes.ts'
-import { LONG } from '../../harness/seed.ts'
+import { rounds } from '../../harness/seed.ts'
 import { create, eventsOf, type RawWatch, socketWatch } from './raw.ts'
+import { type OnFinished, WAIT_MS } from './server.ts'
 
-const EVICTIONS = LONG ? 100 : 12
+const EVICTIONS = rounds(12, 100)
 const WATCHES = 3
 
 /** One member, and how to put it out of memory. Its sockets stay open. */
-async function start(): Promise<{ readonly url: string; readonly evict: () => Promise<void> }> {
-  const { date, flags } = compatibility()
-  const script = bundle('./test/integration/workerd/forgetful.worker.ts', [])
+async function start(
+  onTestFinished: OnFinished,
+): Promise<{ readonly url: string; readonly evict: () => Promise<void> }> {
+  const entry = './test/integration/workerd/forgetful.worker.ts'
   const miniflare = new Miniflare({
     telemetry: { enabled: false },
-    workers: [
-      {
-        config: {
-          name: 'quorate',
-          compatibilityDate: date,
-          compatibilityFlags: [...flags],
-          manifest: {
-            mainModule: 'worker.mjs',
-            modulesRoot: '/',
-            modules: { 'worker.mjs': { type: 'esm', contents: script } },
-          },
-          env: {
-            QUORATE_MEMBERS: { type: 'text', value: 'm1' },
-            MEMBERS: { type: 'durable-object', worker: 'quorate', exportName: 'QuorateMember' },
-          },
-          exports: { QuorateMember: { type: 'durable-object', storage: 'sqlite' } },
-        },
-      },
-    ],
-  })
+    workers: [withMembers('quorate', entry, { QUORATE_MEMBERS: 'm1' })],
+  } as never)
   onTestFinished(() => miniflare.dispose())
   const url = (await miniflare.ready).origin
   const evict = async (): Promise<void> => {
@@ -47,15 +31,17 @@ async function start(): Promise<{ readonly url: string; readonly evict: () => Pr
   return { url, evict }
 }
 
-test(`a member that loses its memory ${EVICTIONS} times while events flow: no watch misses one or sees one twice`, async () => {
-  const { url, evict } = await start()
+test.concurrent(`a member that loses its memory ${EVICTIONS} times while events flow: no watch misses one or sees one twice`, {
+  timeout: rounds(120_000, 1_200_000),
+}, async ({ onTestFinished }) => {
+  const { url, evict } = await start(onTestFinished)
   const put = async (key: string): Promise<string | undefined> => {
-    const answer = await post(`${url}/v3/kv/put`, { key: b64(key), value: b64('v') }, 10_000)
+    const answer = await post(`${url}/v3/kv/put`, { key: b64(key), value: b64('v') }, WAIT_MS)
     return answer?.status === 200
       ? (answer.body as { header: { revision: string } }).header.revision
       : undefined
   }
-  expect(await waitFor(async () => (await put('first')) !== undefined, 20_000)).toBe(true)
+  expect(await waitFor(async () => (await put('first')) !== undefined, WAIT_MS)).toBe(true)
 
   const requests = Array.from({ length: WATCHES }, (_, i) =>
     create(`k${i}`, { range_end: b64('l') }),
@@ -65,7 +51,7 @@ test(`a member that loses its memory ${EVICTIONS} times while events flow: no wa
     for (const { socket } of streams) socket.destroy()
   })
   expect(
-    await waitFor(() => streams.every((stream) => stream.received().length === WATCHES), 10_000),
+    await waitFor(() => streams.every((stream) => stream.received().length === WATCHES), WAIT_MS),
     'created',
   ).toBe(true)
 
@@ -81,13 +67,15 @@ test(`a member that loses its memory ${EVICTIONS} times while events flow: no wa
     await evict()
     // Woken by a request of a client, by a put, or by both at once.
     const one = streams[evicted % streams.length]
+    const progress = () => one?.received().filter((text) => text.includes('"-1"')).length ?? 0
+    const before = progress()
     if (evicted % 3 !== 0) one?.send('{"progress_request":{}}')
     if (evicted % 3 === 1)
-      await waitFor(() => one?.received().at(-1)?.includes('"-1"') ?? false, 1000)
+      expect(await waitFor(() => progress() > before, WAIT_MS), 'progress').toBe(true)
   }
   const end = await waitFor(
     async () => (await put('l')) !== undefined && (await put('k2')) !== undefined,
-    10_000,
+    WAIT_MS,
   )
   expect(end).toBe(true)
   // Events come by other sockets than the answers to their puts. What stays out is named below.
@@ -95,7 +83,7 @@ test(`a member that loses its memory ${EVICTIONS} times while events flow: no wa
     const events = eventsOf(stream.received())
     return revisions.every((wanted, i) => events[i]?.includes(wanted.at(-1) ?? ''))
   }
-  await waitFor(() => streams.every(hasLast), 10_000)
+  await waitFor(() => streams.every(hasLast), WAIT_MS)
   console.log(`evictions: ${EVICTIONS}, events: ${revisions[0]?.length}`)
   expect(revisions[0]?.length).toBeGreaterThan(EVICTIONS)
   for (const stream of streams) {
@@ -113,20 +101,22 @@ test(`a member that loses its memory ${EVICTIONS} times while events flow: no wa
   }
 })
 
-test('a lease ends though its member has lost its memory, and then sets an alarm for something else', async () => {
-  const { url, evict } = await start()
-  const call = (path: string, body: object) => post(`${url}/v3/${path}`, body, 10_000)
+test.concurrent('a lease ends though its member has lost its memory, and then sets an alarm for something else', async ({
+  onTestFinished,
+}) => {
+  const { url, evict } = await start(onTestFinished)
+  const call = (path: string, body: object) => post(`${url}/v3/${path}`, body, WAIT_MS)
   const lock = (lease: number) => call('kv/put', { key: b64('lock'), lease })
-  expect(await waitFor(async () => (await lock(0))?.status === 200, 20_000)).toBe(true)
-  await call('lease/grant', { ID: 7, TTL: 4 })
-  expect((await lock(7))?.status).toBe(200)
+  expect(await waitFor(async () => (await lock(0))?.status === 200, WAIT_MS)).toBe(true)
   const watch = await socketWatch(url, create('lock'))
   onTestFinished(() => {
     watch.socket.destroy()
   })
-  expect(await waitFor(() => watch.received().length === 1, 10_000), 'created').toBe(true)
+  expect(await waitFor(() => watch.received().length === 1, WAIT_MS), 'created').toBe(true)
+  await call('lease/grant', { ID: 7, TTL: 4 })
+  expect((await lock(7))?.status).toBe(200)
   await evict()
   watch.send(create('other', { progress_notify: true }))
   const deleted = () => watch.received().some((text) => text.includes('DELETE'))
-  expect(await waitFor(deleted, 15_000)).toBe(true)
+  expect(await waitFor(deleted, WAIT_MS)).toBe(true)
 })

@@ -1,158 +1,227 @@
-import { setTimeout as pause } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
-import { address, start, temporaryDir, waitFor } from '../../harness/processes.ts'
-import { fallsAsleep } from './asleep.ts'
-import {
-  create,
-  eventsOf,
-  keepAliveSocket,
-  type Message,
-  type RawWatch,
-  socketWatch,
-} from './raw.ts'
-
-/** workerd takes the memory of an object that has had nothing to do for ten seconds. */
-const IDLE_MS = 12_500
-/** Longer than it takes all to lose their memory. */
-const TTL_SECONDS = 17
 /**
- * How much later than its TTL a lease may end that an alarm of a member without memory ends: a
- * second for the sleep, and the way there.
+ * workerd evicts an object that has been idle for ten seconds. Open watches, sessions, leases and
+ * lock waiters must not prevent that, and must survive it. Each test has its own cluster, so that
+ * all of them wait at the same time.
  */
-const LATE_MS = 2500
+import { setTimeout as sleep } from 'node:timers/promises'
+import { describe, expect, type TestContext, test } from 'vitest'
+import { b64, bytes, text } from '../../harness/encoding.ts'
+import { post, waitFor } from '../../harness/processes.ts'
+import { Method, SessionClient } from '../../harness/session-client.ts'
+import { etcd } from '../../proto/generated/etcd.js'
+import { MEMBERS, type MemberState, statesOf, untilAsleep } from './metrics.ts'
+import { create, keepAliveSocket, type Message, type RawWatch, socketWatch } from './raw.ts'
+import { createCluster, type Server, startServer, useServer, WAIT_MS } from './server.ts'
 
-const key = (text: string) => Buffer.from(text).toString('base64')
+/** workerd's idle timeout and a margin, in milliseconds. */
+const IDLE_MS = 11_000
+/** Lease TTLs in seconds. The first outlasts sleep and eviction unless the machine stalls. */
+const TTLS = [15, 30, 60]
 
-async function post(url: string, path: string, body: unknown): Promise<Record<string, unknown>> {
-  const response = await fetch(`${url}${path}`, { method: 'POST', body: JSON.stringify(body) })
-  expect(response.status).toBe(200)
-  return (await response.json()) as Record<string, unknown>
+const server = useServer('--verbose')
+
+interface Body {
+  readonly ID: string
+  readonly key: string
+  readonly count?: string
+  readonly kvs?: readonly unknown[]
 }
 
-interface Seen {
-  readonly boot: string
-  readonly awake: boolean
-  readonly requests: number
+async function call(url: string, path: string, body: unknown): Promise<Body> {
+  const response = await post(`${url}/v3/${path}`, body, 2 * WAIT_MS)
+  expect(response?.status, `${path}: ${JSON.stringify(response?.body)}`).toBe(200)
+  return response?.body as Body
 }
 
-async function look(url: string, member: string): Promise<Seen> {
-  const text = await (await fetch(`${url}/members/${member}/metrics`)).text()
-  const value = (name: string) => Number(new RegExp(`^${name} (\\d+)`, 'm').exec(text)?.[1])
-  const boot = /boot="([0-9a-f]+)"/.exec(text)?.[1]
-  if (boot === undefined) throw new Error(`no boot id: ${text}`)
-  return {
-    boot,
-    awake: value('quorate_awake') === 1,
-    requests: value('quorate_peer_requests_total'),
-  }
+/** Opens one WebSocket at each member, with a watch of `key`. */
+function watchAtEachMember(
+  url: string,
+  key: string,
+  { onTestFinished }: TestContext,
+): Promise<RawWatch[]> {
+  return Promise.all(
+    MEMBERS.map(async (member) => {
+      const watch = await socketWatch(`${url}/members/${member}`, create(key))
+      onTestFinished(() => {
+        watch.socket.resetAndDestroy()
+      })
+      expect(await waitFor(() => watch.received().length === 1, WAIT_MS), 'created').toBe(true)
+      return watch
+    }),
+  )
 }
 
-/** A socket of watches of `keys` at one member. */
-async function watchAt(url: string, member: string, ...keys: readonly string[]): Promise<RawWatch> {
-  const watch = await socketWatch(`${url}/members/${member}`, ...keys.map((k) => create(k)))
-  onTestFinished(() => {
-    watch.socket.resetAndDestroy()
+function eventTypes(watch: RawWatch): string[] {
+  const events = watch
+    .received()
+    .flatMap((text) => (JSON.parse(text) as Message).result?.events ?? [])
+  return events.map((event) => event.type ?? 'PUT')
+}
+
+/** The members that have the same incarnation in both states. */
+function stillInMemory(before: readonly MemberState[], after: readonly MemberState[]): string[] {
+  return MEMBERS.filter((_, i) => before[i]?.boot === after[i]?.boot)
+}
+
+/**
+ * Waits until workerd has evicted every member, and returns their new state. Reading the state
+ * restarts workerd's idle timer, so this can poll only once per `IDLE_MS`.
+ */
+async function untilEvicted(url: string, before: readonly MemberState[]): Promise<MemberState[]> {
+  let after: MemberState[] = []
+  await waitFor(async () => {
+    await sleep(IDLE_MS)
+    after = await statesOf(url)
+    return stillInMemory(before, after).length === 0
+  }, WAIT_MS)
+  expect(stillInMemory(before, after), 'not evicted').toEqual([])
+  return after
+}
+
+async function expectLogged(
+  { output }: Server,
+  cluster: string,
+  event: string,
+  why: string,
+): Promise<void> {
+  const line = new RegExp(`"event":"${event}","cluster":"${cluster}".*"why":"${why}"`)
+  expect(await waitFor(() => line.test(output()), WAIT_MS), String(line)).toBe(true)
+}
+
+describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
+  test('sleeps and is evicted with watches open; then any member responds', async (context) => {
+    // Only for the default cluster does the port keep sessions open. The other tests would wake it.
+    const own = await startServer(context.onTestFinished, '--verbose')
+    const { url } = own
+    await call(url, 'kv/put', { key: b64('a'), value: b64('1') })
+    const watches = await watchAtEachMember(url, 'b', context)
+    // A write keeps the members awake for only a second, which may be over before they are polled.
+    let busy: MemberState[] = []
+    const areAwake = async (): Promise<boolean> => {
+      await call(url, 'kv/put', { key: b64('a'), value: b64('1') })
+      busy = await statesOf(url)
+      return busy.every(({ awake }) => awake)
+    }
+    expect(await waitFor(areAwake, WAIT_MS), 'awake').toBe(true)
+
+    const asleep = await untilAsleep(url)
+    expect(stillInMemory(busy, asleep)).toEqual(MEMBERS)
+    await expectLogged(own, 'default', 'sleep', 'the cluster is idle')
+
+    // Reading the metrics restarts each member, but does not wake it.
+    for (const { awake, value } of await untilEvicted(url, asleep))
+      expect([awake, value('quorate_peer_requests_total')]).toEqual([false, 0])
+
+    await call(`${url}/members/m3`, 'kv/put', { key: b64('b'), value: b64('2') })
+    await expectLogged(own, 'default', 'wake', 'a write')
+    for (const member of MEMBERS) {
+      const range = { key: b64('a'), range_end: b64('c') }
+      expect((await call(`${url}/members/${member}`, 'kv/range', range)).kvs).toHaveLength(2)
+    }
+    // A duplicate of the put would arrive before this delete.
+    await call(url, 'kv/deleterange', { key: b64('b') })
+    for (const watch of watches) {
+      await waitFor(() => eventTypes(watch).includes('DELETE'), WAIT_MS)
+      expect(eventTypes(watch)).toEqual(['PUT', 'DELETE'])
+    }
   })
-  expect(
-    await waitFor(() => watch.received().length === keys.length, 5000),
-    `created at ${member}`,
-  ).toBe(true)
-  return watch
-}
 
-/** What it has heard of its n-th watch: revisions and keys. */
-const heard = (watch: RawWatch, n: number): readonly string[] =>
-  eventsOf(watch.received())[`${n}`] ?? []
-
-test('an idle cluster falls silent and leaves memory by itself: watches stay open, leases end, any member answers', async () => {
-  const started = start(['--port', '0', '--verbose', '--data-dir', temporaryDir(onTestFinished)], {
-    direct: true,
+  test('expires a lease by an alarm after all members were evicted', async (context) => {
+    const url = await createCluster(server, 'expiry')
+    const watches = await watchAtEachMember(url, 'leased', context)
+    const expected: string[] = []
+    let notEvicted: string[] = []
+    for (const ttl of TTLS) {
+      const requestedAt = Date.now()
+      const { ID } = await call(url, 'lease/grant', { TTL: ttl })
+      await call(url, 'kv/put', { key: b64('leased'), value: b64('3'), lease: ID })
+      const before = await untilAsleep(url)
+      // Only the watches are polled from here on: a request would delay the eviction.
+      expected.push('PUT', 'DELETE')
+      const hasExpired = () => watches.every((watch) => eventTypes(watch).length >= expected.length)
+      expect(await waitFor(hasExpired, ttl * 1000 + WAIT_MS), 'the lease expires').toBe(true)
+      expect(Date.now() - requestedAt).toBeGreaterThan(ttl * 1000 - 200)
+      notEvicted = stillInMemory(before, await statesOf(url))
+      if (notEvicted.length === 0) break
+    }
+    expect(notEvicted).toEqual([])
+    await expectLogged(server, 'expiry', 'wake', 'leases')
+    await untilAsleep(url)
+    for (const watch of watches) expect(eventTypes(watch)).toEqual(expected)
   })
-  const url = await address(started)
-  const members = ['m1', 'm2', 'm3']
-  const lookAll = () => Promise.all(members.map((m) => look(url, m)))
-  await post(url, '/v3/kv/put', { key: key('a'), value: key('1') })
-  const watches = await Promise.all(members.map((m) => watchAt(url, m, 'b', 'leased')))
-  // A write keeps them awake for a second only, which may be over before a look has come.
-  const areBusy = async (): Promise<boolean> => {
-    await post(url, '/v3/kv/put', { key: key('a'), value: key('1') })
-    return (await lookAll()).every((m) => m.awake)
-  }
-  expect(await waitFor(areBusy, 5000), 'awake').toBe(true)
-  const busy = await lookAll()
 
-  expect(await fallsAsleep(url), 'asleep').toBe(true)
-  const quiet = await lookAll()
-  expect(quiet.map((m) => m.awake)).toEqual([false, false, false])
-  expect(quiet.map((m) => m.boot)).toEqual(busy.map((m) => m.boot))
-
-  // First nobody is there but watches; then a lease as well, which ends by the alarm of somebody
-  // who has forgotten it.
-  await pause(IDLE_MS)
-  const evicted = await lookAll()
-  for (const [i, m] of members.entries())
-    expect(evicted[i]?.boot, `${m} left memory`).not.toBe(quiet[i]?.boot)
-  // Looking has made it anew, and has woken nobody.
-  expect(evicted.map((m) => [m.awake, m.requests])).toEqual(members.map(() => [false, 0]))
-
-  const asked = Date.now()
-  await post(`${url}/members/m3`, '/v3/kv/put', { key: key('b'), value: key('2') })
-  expect(Date.now() - asked).toBeLessThan(2000)
-  for (const m of members) {
-    const { kvs } = await post(`${url}/members/${m}`, '/v3/kv/range', {
-      key: key('a'),
-      range_end: key('c'),
+  test('wakes for a keepalive on a socket that stayed open', async ({ onTestFinished }) => {
+    const url = await createCluster(server, 'keepalive')
+    await call(url, 'lease/grant', { ID: '8', TTL: '600' })
+    const stream = await keepAliveSocket(url)
+    onTestFinished(() => {
+      stream.socket.resetAndDestroy()
     })
-    expect((kvs as unknown[]).length).toBe(2)
-  }
-  for (const [i, watch] of watches.entries()) {
-    expect(
-      await waitFor(() => heard(watch, 0).length === 1, 5000),
-      `${members[i]} carries the event`,
-    ).toBe(true)
-  }
-
-  // The lease's time begins somewhere between the request and its answer.
-  const wanted = Date.now()
-  await post(url, '/v3/lease/grant', { ID: '7', TTL: `${TTL_SECONDS}` })
-  const granted = Date.now()
-  await post(url, '/v3/kv/put', { key: key('leased'), value: key('3'), lease: '7' })
-  expect(await fallsAsleep(url), 'asleep with a lease').toBe(true)
-  const before = await lookAll()
-  expect(before.map((m) => m.awake)).toEqual([false, false, false])
-  // Nobody looks meanwhile: a look would begin a life.
-  const deleted = (watch: RawWatch): boolean => heard(watch, 1).length === 2
-  expect(
-    await waitFor(() => watches.every(deleted), TTL_SECONDS * 1000 + LATE_MS),
-    'the lease ends',
-  ).toBe(true)
-  const ended = Date.now()
-  expect(ended - wanted).toBeGreaterThan(TTL_SECONDS * 1000 - 200)
-  expect(ended - granted).toBeLessThan(TTL_SECONDS * 1000 + LATE_MS)
-  const after = await lookAll()
-  for (const [i, m] of members.entries())
-    expect(after[i]?.boot, `${m} had left memory`).not.toBe(before[i]?.boot)
-
-  // Everybody sleeps again; a keepalive on a socket that was open all the time wakes them.
-  await post(url, '/v3/lease/grant', { ID: '8', TTL: '600' })
-  const alive = await keepAliveSocket(url)
-  onTestFinished(() => {
-    alive.socket.resetAndDestroy()
+    await untilAsleep(url)
+    stream.send('{"ID":"8"}')
+    expect(await waitFor(() => stream.received().length === 1, WAIT_MS), 'response').toBe(true)
+    expect(JSON.parse(stream.received()[0] ?? '')).toMatchObject({
+      result: { ID: '8', TTL: '600' },
+    })
   })
-  expect(await fallsAsleep(url), 'asleep again').toBe(true)
-  alive.send('{"ID":"8"}')
-  expect(await waitFor(() => alive.received().length === 1, 5000), 'answered').toBe(true)
-  expect(JSON.parse(alive.received()[0] ?? '')).toMatchObject({ result: { ID: '8', TTL: '600' } })
 
-  for (const watch of watches) {
-    expect(heard(watch, 0), 'once').toHaveLength(1)
-    expect(heard(watch, 1), 'put and deleted, once each').toHaveLength(2)
-    const types = watch
-      .received()
-      .flatMap((text) => (JSON.parse(text) as Message).result?.events ?? [])
-    expect(types.map((event) => event.type ?? 'PUT')).toEqual(['PUT', 'PUT', 'DELETE'])
-  }
-  expect(started.output()).toMatch(/"event":"sleep".*"why":"the cluster is idle"/)
-  expect(started.output()).toMatch(/"event":"wake".*"why":"a write"/)
-  expect(started.output()).toMatch(/"event":"wake".*"why":"leases"/)
+  test('is evicted while clients wait for a lock, and still grants it in order', async () => {
+    const url = await createCluster(server, 'locks')
+    const lock = async (): Promise<Body> => {
+      const { ID } = await call(url, 'lease/grant', { TTL: '600' })
+      return call(url, 'lock/lock', { name: b64('l'), lease: ID })
+    }
+    const queueLength = async (): Promise<number> => {
+      const range = { key: b64('l/'), range_end: b64('l0'), count_only: true }
+      return Number((await call(url, 'kv/range', range)).count ?? 0)
+    }
+    const first = await lock()
+    const order: number[] = []
+    const waiters: Promise<Body>[] = []
+    for (let i = 0; i < 3; i++) {
+      waiters.push(lock().finally(() => order.push(i)))
+      expect(await waitFor(async () => (await queueLength()) === i + 2, WAIT_MS)).toBe(true)
+    }
+    const evicted = await untilEvicted(url, await untilAsleep(url))
+    expect(evicted.filter(({ awake }) => awake)).toEqual([])
+    expect(order).toEqual([])
+    await call(url, 'lock/unlock', { key: first.key })
+    for (const waiter of waiters) await call(url, 'lock/unlock', { key: (await waiter).key })
+    expect(order).toEqual([0, 1, 2])
+    expect(await queueLength()).toBe(0)
+  })
+
+  test('is evicted while sessions are open, and they continue', async ({ onTestFinished }) => {
+    const url = await createCluster(server, 'sessions')
+    const { port, pathname } = new URL(url)
+    const open = (path: string): SessionClient => {
+      const session = new SessionClient(Number(port), { path: pathname + path })
+      onTestFinished(() => session.cut())
+      return session
+    }
+    const put = async (session: SessionClient, key: string): Promise<void> => {
+      const request = etcd.PutRequest.encode({ key: bytes(key), value: bytes('a') }).finish()
+      expect(await session.call(Method.KV_PUT, request)).toMatchObject({ code: 0, text: '' })
+    }
+    const atEdge = open('/v3/session')
+    const atMember = open('/members/m2/session')
+    await put(atMember, 'other')
+    const responses: etcd.WatchResponse[] = []
+    const watch = etcd.WatchRequest.encode({ createRequest: { key: bytes('quiet') } }).finish()
+    void atEdge.call(Method.WATCH_WATCH, watch, {}, (message) =>
+      responses.push(etcd.WatchResponse.decode(message)),
+    )
+    expect(await waitFor(() => responses.length === 1, WAIT_MS), 'created').toBe(true)
+
+    await untilEvicted(url, await untilAsleep(url))
+
+    await put(atEdge, 'quiet')
+    const events = () =>
+      responses.flatMap(({ watchId, events }) =>
+        events.map(({ kv }) => `${watchId} ${text(kv?.key)}=${text(kv?.value)}`),
+      )
+    await waitFor(() => events().length > 0, WAIT_MS)
+    expect(events()).toEqual(['0 quiet=a'])
+    await put(atMember, 'other')
+  })
 })

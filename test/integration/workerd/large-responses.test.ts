@@ -5,81 +5,69 @@
 import { createHash } from 'node:crypto'
 import { connect, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { LONG_ANSWER_STALL_MS, PAGE_HOLD_MS } from '../../../src/limits.ts'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { LONG_ANSWER_STALL_MS } from '../../../src/limits.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { address, post, type Started, start, temporaryDir } from '../../harness/processes.ts'
+import { post } from '../../harness/processes.ts'
+import { rounds } from '../../harness/seed.ts'
+import { MEMBERS, statesOf, untilAsleep } from './metrics.ts'
+import { createCluster, useServer, WAIT_MS } from './server.ts'
 
 const KEYS = 45
 const SIZE = 300_000
 const VALUE = Buffer.alloc(SIZE, 'x').toString('base64')
 
-let started: Started
-let url: string
-const cleanUps: (() => Promise<void>)[] = []
+// The port serves ranges of the default cluster through a session, and relays those of named
+// clusters. Tests that need the default cluster and run at the same time need a server each.
+const mortal = useServer('--entry', 'test/integration/workerd/mortal.worker.ts')
+const regular = useServer()
+const crowded = useServer('--members', '1')
+const sockets: Socket[] = []
 
-beforeAll(async () => {
-  const dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
-  started = start(
-    ['--port', '0', '--data-dir', dir, '--entry', 'test/integration/workerd/mortal.worker.ts'],
-    {
-      direct: true,
-    },
-  )
-  url = await address(started)
-  return async () => {
-    for (const cleanUp of cleanUps) await cleanUp()
-  }
+afterAll(() => {
+  for (const socket of sockets) socket.destroy()
 })
 
 interface Header {
   readonly header: { readonly revision: string }
 }
 
-async function call(path: string, body: unknown): Promise<Header> {
-  const answer = await post(`${url}${path}`, body, 30_000)
+async function call(url: string, path: string, body: unknown): Promise<Header> {
+  const answer = await post(`${url}/v3/kv/${path}`, body, WAIT_MS)
   expect(answer?.status, JSON.stringify(answer?.body)).toBe(200)
   return answer?.body as Header
 }
 
-async function fill(prefix: string, path = ''): Promise<void> {
-  for (let i = 0; i < KEYS; i++) {
-    await call(`${path}/v3/kv/put`, {
-      key: b64(`${prefix}/${String(i).padStart(3, '0')}`),
-      value: VALUE,
-    })
-  }
+const keyOf = (i: number): string => b64(`k/${String(i).padStart(3, '0')}`)
+const ALL_KEYS = { key: b64('k/'), range_end: b64('k0') }
+
+/** Writes more than the socket buffers between workerd and a client can hold. */
+async function fill(url: string, keys = KEYS, value = VALUE): Promise<void> {
+  for (let i = 0; i < keys; i++) await call(url, 'put', { key: keyOf(i), value })
 }
 
 /** Overwrites half, deletes the rest, compacts. */
-async function ruin(prefix: string): Promise<void> {
-  for (let i = 0; i < KEYS; i += 2)
-    await call('/v3/kv/put', { key: b64(`${prefix}/${String(i).padStart(3, '0')}`), value: '' })
-  const { header } = await call('/v3/kv/deleterange', {
-    key: b64(`${prefix}/02`),
-    range_end: b64(`${prefix}/z`),
-  })
-  await call('/v3/kv/compaction', { revision: header.revision })
+async function ruin(url: string): Promise<void> {
+  for (let i = 0; i < KEYS; i += 2) await call(url, 'put', { key: keyOf(i), value: '' })
+  const { header } = await call(url, 'deleterange', { key: b64('k/02'), range_end: b64('k/z') })
+  await call(url, 'compaction', { revision: header.revision })
 }
 
 interface Slow {
-  readonly socket: Socket
   /** All the bytes of the body, and whether it ended as HTTP says. */
   rest(): Promise<{ readonly status: number; readonly body: Buffer; readonly whole: boolean }>
 }
 
 /** Takes the first bytes of an answer, and no more until `rest`. */
-async function slowly(head: string, body = ''): Promise<Slow> {
-  const { hostname, port } = new URL(url)
+async function slowly(method: string, url: string, version: string, body = ''): Promise<Slow> {
+  const { hostname, port, pathname } = new URL(url)
   const socket = connect(Number(port), hostname)
-  onTestFinished(() => {
-    socket.destroy()
-  })
+  sockets.push(socket)
   const pieces: Buffer[] = []
   const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()))
   socket.on('error', () => {})
   socket.write(
-    `${head}\r\nHost: ${hostname}\r\nConnection: close\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
+    `${method} ${pathname} HTTP/${version}\r\nHost: ${hostname}\r\nConnection: close\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
   )
   await new Promise<void>((resolve) =>
     socket.once('data', (piece) => {
@@ -89,7 +77,6 @@ async function slowly(head: string, body = ''): Promise<Slow> {
     }),
   )
   return {
-    socket,
     async rest() {
       socket.on('data', (piece) => pieces.push(piece))
       socket.resume()
@@ -118,71 +105,87 @@ function read(bytes: Buffer): { status: number; body: Buffer; whole: boolean } {
   }
 }
 
-function range(prefix: string, { path = '', version = '1.1' } = {}): Promise<Slow> {
-  const body = JSON.stringify({ key: b64(`${prefix}/`), range_end: b64(`${prefix}0`) })
-  return slowly(`POST ${path}/v3/kv/range HTTP/${version}`, body)
+function range(url: string, version = '1.1'): Promise<Slow> {
+  return slowly('POST', `${url}/v3/kv/range`, version, JSON.stringify(ALL_KEYS))
 }
 
-async function expectWhole(slow: Slow): Promise<void> {
+function snapshot(url: string): Promise<Slow> {
+  return slowly('GET', `${url}/snapshot`, '1.0')
+}
+
+async function expectWhole(slow: Slow, keys = KEYS, value = VALUE): Promise<void> {
   const { status, body, whole } = await slow.rest()
   expect([status, whole]).toEqual([200, true])
   const { kvs, count } = JSON.parse(body.toString()) as { kvs: { value: string }[]; count: string }
-  expect([kvs.length, count]).toEqual([KEYS, String(KEYS)])
-  expect(kvs.every(({ value }) => value === VALUE)).toBe(true)
+  expect([kvs.length, count]).toEqual([keys, String(keys)])
+  expect(kvs.every((kv) => kv.value === value)).toBe(true)
 }
 
 function uncaught(): string[] {
-  return started.output().match(/Uncaught exception.*/g) ?? []
+  return [mortal, regular, crowded].flatMap(
+    (server) => server.output().match(/Uncaught exception.*/g) ?? [],
+  )
 }
 
-describe('a range that its client takes slowly', () => {
-  test('ends whole, though all it reads is overwritten, deleted and compacted after its first byte', async () => {
-    await fill('a')
-    const slow = await range('a')
-    await ruin('a')
-    await sleep(1000)
-    await expectWhole(slow)
-  })
-
-  test('ends whole, though every member loses its memory before that and after', async () => {
-    await fill('b')
-    const slow = await range('b')
-    // Until the edge has told all members.
-    await sleep(500)
-    for (const member of ['m1', 'm2', 'm3']) await fetch(`${url}/die/${member}`, { method: 'POST' })
-    await ruin('b')
-    await sleep(PAGE_HOLD_MS + 1000)
-    for (const member of ['m3', 'm2', 'm1']) await fetch(`${url}/die/${member}`, { method: 'POST' })
-    await sleep(1000)
-    await expectWhole(slow)
-  })
-
-  test.each(['1.0', '1.1'])(
-    'HTTP/%s: is broken off where its cluster is deleted, so that nobody takes it for whole',
-    async (version) => {
-      const name = `gone${version.at(-1)}`
-      await fetch(`${url}/clusters/${name}`, { method: 'POST' })
-      const path = `/clusters/${name}`
-      await fill('c', path)
-      const slow = await range('c', { path, version })
-      await fetch(`${url}/clusters/${name}`, { method: 'DELETE' })
-      await sleep(1000)
-      const { status, body, whole } = await slow.rest()
-      expect(status).toBe(200)
-      // HTTP/1.0 has no sign for it: there the JSON must say it.
-      if (version === '1.1') expect(whole).toBe(false)
-      expect(() => JSON.parse(body.toString())).toThrow()
-      expect(uncaught()).toEqual([])
+/** Waits until every member has received a request from the edge to pin a range's revision. */
+function untilPinned(url: string): Promise<void> {
+  return vi.waitFor(
+    async () => {
+      for (const { value } of await statesOf(url))
+        expect(value('quorate_calls_total{method="hold"}')).toBeGreaterThan(0)
     },
+    { timeout: WAIT_MS, interval: 100 },
   )
-})
+}
 
-describe('a snapshot that its client takes slowly', () => {
-  test('ends whole and with its sum, though its history is deleted and compacted meanwhile, and says its length', async () => {
-    await fill('d')
-    const slow = await slowly('GET /snapshot HTTP/1.0')
-    await ruin('d')
-    await sleep(1000)
+describe.concurrent('after the client has read the first bytes', () => {
+  test('a range is complete although every member restarts before and after a compaction', async () => {
+    const { url } = mortal
+    const restart = async (members: readonly string[]): Promise<void> => {
+      for (const member of members) await fetch(`${url}/die/${member}`, { method: 'POST' })
+    }
+    await fill(url)
+    const slow = await range(url)
+    await untilPinned(url)
+    await restart(MEMBERS)
+    await ruin(url)
+    await untilPinned(url)
+    await restart(MEMBERS.toReversed())
+    await expectWhole(slow)
+  })
+
+  describe('the keys are overwritten, deleted and compacted', () => {
+    let slow: Record<'range' | 'txn', Slow>
+
+    beforeAll(async () => {
+      const { url } = regular
+      await fill(url)
+      const txn = JSON.stringify({ success: [{ request_range: ALL_KEYS }] })
+      slow = {
+        range: await range(url),
+        txn: await slowly('POST', `${url}/v3/kv/txn`, '1.0', txn),
+      }
+      await ruin(url)
+      // The members sleep only after they have removed all history that is not pinned.
+      await untilAsleep(url)
+    })
+
+    test('a range is complete', () => expectWhole(slow.range))
+
+    test('a large response that is not paged is complete, with its length', async () => {
+      const { status, body, whole } = await slow.txn.rest()
+      expect([status, whole]).toEqual([200, true])
+      expect(JSON.parse(body.toString()).responses[0].response_range.kvs).toHaveLength(KEYS)
+    })
+  })
+
+  test('a snapshot is complete, with its length and checksum, although its keys are compacted', async () => {
+    // It needs its own cluster: a range at the same revision would pin the history for it.
+    const url = await createCluster(regular, 'snapshot')
+    await fill(url)
+    const slow = await snapshot(url)
+    await ruin(url)
+    await untilAsleep(url)
     const { status, body, whole } = await slow.rest()
     expect([status, whole]).toEqual([200, true])
     const sum = createHash('sha256').update(body.subarray(0, -32)).digest()
@@ -190,42 +193,64 @@ describe('a snapshot that its client takes slowly', () => {
     expect(body.length).toBeGreaterThan(KEYS * SIZE)
   })
 
-  test('is broken off short of its length where its cluster is deleted', async () => {
-    await fetch(`${url}/clusters/lost`, { method: 'POST' })
-    await fill('e', '/clusters/lost')
-    const slow = await slowly('GET /clusters/lost/snapshot HTTP/1.0')
-    await fetch(`${url}/clusters/lost`, { method: 'DELETE' })
-    await sleep(1000)
-    expect((await slow.rest()).whole).toBe(false)
-    expect(uncaught()).toEqual([])
+  describe('the cluster is deleted', () => {
+    let slow: Record<'1.0' | '1.1' | 'snapshot', Slow>
+
+    beforeAll(async () => {
+      const url = await createCluster(regular, 'deleted')
+      await fill(url)
+      slow = {
+        '1.0': await range(url, '1.0'),
+        '1.1': await range(url, '1.1'),
+        snapshot: await snapshot(url),
+      }
+      const response = await fetch(url, { method: 'DELETE' })
+      expect(await response.json()).toMatchObject({ state: 'deleted' })
+    })
+
+    test.each(['1.0', '1.1'] as const)('HTTP/%s: a range is visibly truncated', async (version) => {
+      const { status, body, whole } = await slow[version].rest()
+      expect(status).toBe(200)
+      // HTTP/1.0 has no sign for it: there the JSON must say it.
+      if (version === '1.1') expect(whole).toBe(false)
+      expect(() => JSON.parse(body.toString())).toThrow()
+      expect(uncaught()).toEqual([])
+    })
+
+    test('a snapshot ends short of its length', async () => {
+      expect((await slow.snapshot.rest()).whole).toBe(false)
+      expect(uncaught()).toEqual([])
+    })
   })
 })
 
-test('an answer in one piece that is large says its length, and is whole', async () => {
-  await fill('f')
-  const ranges = [{ request_range: { key: b64('f/'), range_end: b64('f0') } }]
-  const slow = await slowly('POST /v3/kv/txn HTTP/1.0', JSON.stringify({ success: ranges }))
-  await ruin('f')
-  const { status, body, whole } = await slow.rest()
-  expect([status, whole]).toEqual([200, true])
-  expect(JSON.parse(body.toString()).responses[0].response_range.kvs).toHaveLength(KEYS)
-})
+/** With one page of 1.9 MB each, these clients exceed LONG_ANSWER_BYTES. */
+const STALLED = rounds(40, 60)
 
-test('sixty who take nothing leave room for who takes, and hear the whole or know that they do not', async () => {
-  await fill('g')
-  const slow = await Promise.all(Array.from({ length: 60 }, () => range('g')))
-  // They stall once all buffers on the way are full.
-  let one = await (await range('g')).rest()
-  for (const until = Date.now() + 60_000; one.status !== 200 && Date.now() < until; ) {
-    await sleep(LONG_ANSWER_STALL_MS / 5)
-    one = await (await range('g')).rest()
-  }
-  expect([one.status, one.whole]).toEqual([200, true])
+test.concurrent(`${STALLED} clients that read nothing do not block one that reads, and can tell if they were cut off`, {
+  timeout: rounds(240_000, 600_000),
+}, async () => {
+  const { url } = crowded
+  const [keys, value] = [7, b64('x'.repeat(1_400_000))]
+  await fill(url, keys, value)
+  const slow = await Promise.all(Array.from({ length: STALLED }, () => range(url)))
+  const readAll = (): Promise<void> =>
+    vi.waitFor(async () => expectWhole(await range(url), keys, value), {
+      timeout: WAIT_MS,
+      interval: 1000,
+    })
+  // Older responses are served first, so the others have stalled when this one is complete.
+  await readAll()
+  // The edge cuts off a stalled response only after this long.
+  await sleep(LONG_ANSWER_STALL_MS)
+  await readAll()
   const ends = await Promise.all(slow.map((one) => one.rest()))
   const refused = ends.filter(({ status }) => status !== 200)
   const whole = ends.filter((end) => end.status === 200 && end.whole)
   const cut = ends.filter((end) => end.status === 200 && !end.whole)
-  for (const { body } of whole) expect(JSON.parse(body.toString()).kvs).toHaveLength(KEYS)
+  console.log(`stalled: ${whole.length} complete, ${cut.length} cut, ${refused.length} rejected`)
+  expect(whole.length, 'the memory budget was exhausted').toBeLessThan(STALLED)
+  for (const { body } of whole) expect(JSON.parse(body.toString()).kvs).toHaveLength(keys)
   // Where the machine is busy, some have not been looked at when their time is up.
   for (const { body } of refused) expect(body.toString()).toMatch(/too many requests|timed out/)
   for (const { body } of cut) expect(() => JSON.parse(body.toString())).toThrow()

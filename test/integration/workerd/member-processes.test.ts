@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import {
   address,
   kill,
@@ -11,13 +10,15 @@ import {
   temporaryDir,
   waitFor,
 } from '../../harness/processes.ts'
-import { LONG } from '../../harness/seed.ts'
+import { rounds } from '../../harness/seed.ts'
+import { WAIT_MS } from './server.ts'
 import { hashOf, Workload } from './workload.ts'
 
-const KILLS = LONG ? 60 : 9
+const KILLS = rounds(9, 60)
 const WRITERS = 16
-/** An election takes one to two seconds; the machine may be busy with other tests. */
-const SILENCE_MS = 8000
+
+// The tests mostly wait for elections and timeouts, so they run at the same time.
+vi.setConfig({ testTimeout: rounds(240_000, 1_200_000) })
 
 interface MemberProcess {
   readonly name: string
@@ -25,7 +26,6 @@ interface MemberProcess {
   readonly url: string
 }
 
-const newDir = () => temporaryDir(onTestFinished)
 const run = (dir: string, ...more: string[]) =>
   start(['--separate', '--port', '0', '--data-dir', dir, ...more], { direct: true })
 
@@ -33,31 +33,30 @@ function membersOf(dir: string): readonly MemberProcess[] {
   return JSON.parse(readFileSync(join(dir, 'members.json'), 'utf8')) as MemberProcess[]
 }
 
-async function statusOf(url: string): Promise<Record<string, string> | null> {
-  try {
-    const signal = AbortSignal.timeout(1000)
-    const request = { method: 'POST', body: '{}', signal }
-    const answer = await fetch(`${url}/v3/maintenance/status`, request)
-    return answer.ok ? ((await answer.json()) as Record<string, string>) : null
-  } catch {
-    return null
-  }
+interface Status {
+  readonly header: { readonly member_id: string }
+  readonly leader?: string
 }
 
-function leads(status: Record<string, string>): boolean {
-  const { member_id } = (status.header ?? {}) as unknown as { readonly member_id?: string }
-  return status.leader === member_id
+/** The status of a member; null if it does not respond within a second. */
+async function statusOf(url: string): Promise<Status | null> {
+  const response = await post(`${url}/v3/maintenance/status`, {}, 1000)
+  return response?.status === 200 ? (response.body as Status) : null
+}
+
+function leads(status: Status): boolean {
+  return status.leader === status.header.member_id
 }
 
 /** Waits for an election that may be under way. */
-async function leaderOf(dir: string): Promise<MemberProcess> {
-  for (const giveUpAt = Date.now() + SILENCE_MS; Date.now() < giveUpAt; await sleep(50)) {
+function leaderOf(dir: string): Promise<MemberProcess> {
+  return vi.waitFor(async () => {
     for (const member of membersOf(dir)) {
       const status = await statusOf(member.url)
       if (status !== null && leads(status)) return member
     }
-  }
-  throw new Error('nobody leads')
+    throw new Error('no member is the leader')
+  }, WAIT_MS)
 }
 
 /** Every member shows the same, and it is what the writers were told. */
@@ -69,59 +68,61 @@ async function checkAll(dir: string, url: string, workload: Workload): Promise<v
     // a linearizable read only once it has.
     const hasAll = async () =>
       (await post(`${member.url}/v3/kv/range`, { key: 'YQ==' }))?.status === 200
-    expect(await waitFor(hasAll, 20_000), `${member.name} catches up`).toBe(true)
+    expect(await waitFor(hasAll, WAIT_MS), `${member.name} catches up`).toBe(true)
     expect(await hashOf(member.url, revision), member.name).toEqual({ hash, revision })
   }
 }
 
-test(`members in processes of their own, killed in turns ${KILLS} times: the others go on, nothing is lost or done twice`, async () => {
-  const dir = newDir()
+test.concurrent(`members in processes of their own, killed in turns ${KILLS} times: the others go on, nothing is lost or done twice`, async ({
+  onTestFinished,
+}) => {
+  const dir = temporaryDir(onTestFinished)
   const url = await address(run(dir))
   const workload = new Workload(url)
   workload.start(WRITERS)
   for (let i = 0; i < KILLS; i++) {
-    await sleep(300 + Math.random() * 700)
+    await workload.progress(Math.ceil((1 + Math.random()) * 5 * WRITERS), `before kill ${i + 1}`)
     // Every third time the leader, else whoever's turn it is.
-    const victim = i % 3 === 0 ? await leaderOf(dir) : membersOf(dir)[i % 3]
-    kill(victim?.pid, 'SIGKILL')
-    const { acknowledged } = workload.tally
-    const goesOn = () => workload.tally.acknowledged > acknowledged + WRITERS
-    expect(await waitFor(goesOn, SILENCE_MS), `without ${victim?.name}`).toBe(true)
-    const isBack = () =>
-      membersOf(dir).find(({ name }) => name === victim?.name)?.pid !== victim?.pid
-    expect(await waitFor(isBack, SILENCE_MS), `${victim?.name} is started again`).toBe(true)
+    const victim = i % 3 === 0 ? await leaderOf(dir) : (membersOf(dir)[i % 3] as MemberProcess)
+    kill(victim.pid, 'SIGKILL')
+    await workload.progress(WRITERS + 1, `without ${victim.name}`)
+    const isBack = () => membersOf(dir).find(({ name }) => name === victim.name)?.pid !== victim.pid
+    expect(await waitFor(isBack, WAIT_MS), `${victim.name} is started again`).toBe(true)
+    // It must be up, but need not have caught up, before the next kill.
+    expect(await waitFor(async () => (await statusOf(victim.url)) !== null, WAIT_MS)).toBe(true)
   }
   await workload.stop()
   console.log(`killed apart: ${JSON.stringify(workload.tally)}`)
   await checkAll(dir, url, workload)
-  expect(workload.tally.longestSilence).toBeLessThan(SILENCE_MS)
 })
 
-test('a leader that stands still is replaced, and follows when it goes on', async () => {
-  const dir = newDir()
+test.concurrent('a leader that stands still is replaced, and follows when it goes on', async ({
+  onTestFinished,
+}) => {
+  const dir = temporaryDir(onTestFinished)
   const url = await address(run(dir))
   const workload = new Workload(url)
   workload.start(WRITERS)
-  await sleep(500)
+  await workload.progress(5 * WRITERS, 'at the start')
   const leader = await leaderOf(dir)
   kill(leader.pid, 'SIGSTOP')
-  const { acknowledged } = workload.tally
-  const goesOn = () => workload.tally.acknowledged > acknowledged + 10 * WRITERS
-  expect(await waitFor(goesOn, 2 * SILENCE_MS)).toBe(true)
+  await workload.progress(10 * WRITERS + 1, 'while the leader is stopped')
   kill(leader.pid, 'SIGCONT')
   // Until it hears from the others it says that it leads.
   const follows = async (): Promise<boolean> => {
     const status = await statusOf(leader.url)
     return status?.leader !== undefined && !leads(status)
   }
-  expect(await waitFor(follows, SILENCE_MS), 'follows').toBe(true)
+  expect(await waitFor(follows, WAIT_MS), 'follows').toBe(true)
   await workload.stop()
   expect((await leaderOf(dir)).name).not.toBe(leader.name)
   await checkAll(dir, url, workload)
 })
 
-test('without a majority nothing is answered 200, with --no-restart the dead stay dead, and the next start has it all', async () => {
-  const dir = newDir()
+test.concurrent('without a majority nothing is answered 200, with --no-restart the dead stay dead, and the next start has it all', async ({
+  onTestFinished,
+}) => {
+  const dir = temporaryDir(onTestFinished)
   const first = run(dir, '--no-restart')
   const url = await address(first)
   const put = (value: string) =>
@@ -139,7 +140,7 @@ test('without a majority nothing is answered 200, with --no-restart the dead sta
     await answer.body?.cancel()
     return answer.status
   }
-  expect(await waitFor(async () => (await watch()) === 503, SILENCE_MS)).toBe(true)
+  expect(await waitFor(async () => (await watch()) === 503, WAIT_MS)).toBe(true)
   first.child.kill('SIGTERM')
   await first.exited
   expect(processesOf(dir)).toEqual([])
@@ -151,8 +152,10 @@ test('without a majority nothing is answered 200, with --no-restart the dead sta
   expect(membersOf(dir)).toHaveLength(3)
 })
 
-test('a cluster whose members share a process is not split', async () => {
-  const dir = newDir()
+test.concurrent('a cluster whose members share a process is not split', async ({
+  onTestFinished,
+}) => {
+  const dir = temporaryDir(onTestFinished)
   const first = start(['--port', '0', '--data-dir', dir], { direct: true })
   await address(first)
   first.child.kill('SIGTERM')

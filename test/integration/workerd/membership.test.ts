@@ -7,9 +7,12 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect, onTestFinished, test } from 'vitest'
 import { address, find, kill, post, start, temporaryDir, waitFor } from '../../harness/processes.ts'
+import { WAIT_MS } from './server.ts'
 import { hashOf, Workload } from './workload.ts'
 
 const WRITERS = 16
+/** Acknowledged writes that show that the cluster is available. */
+const WRITES = 10 * WRITERS
 
 interface Listed {
   readonly members: readonly {
@@ -20,17 +23,9 @@ interface Listed {
 }
 
 async function list(url: string): Promise<Listed['members']> {
-  const answer = await post(`${url}/v3/cluster/member/list`, { linearizable: true }, 10_000)
+  const answer = await post(`${url}/v3/cluster/member/list`, { linearizable: true }, WAIT_MS)
   if (answer?.status !== 200) throw new Error(`no list of members: ${JSON.stringify(answer)}`)
   return (answer.body as Listed).members
-}
-
-/** Puts go on: so many more are acknowledged. */
-async function goesOn(workload: Workload): Promise<void> {
-  const { acknowledged } = workload.tally
-  expect(
-    await waitFor(() => workload.tally.acknowledged > acknowledged + 10 * WRITERS, 20_000),
-  ).toBe(true)
 }
 
 test('a member is added and answers on its own port, the leader is removed, all is started anew: no acknowledged write is lost', async () => {
@@ -41,28 +36,28 @@ test('a member is added and answers on its own port, the leader is removed, all 
   const port = (i: number) => `http://127.0.0.1:${Number(new URL(url).port) + 1 + i}`
   const first = new Workload(url)
   first.start(WRITERS)
-  await goesOn(first)
+  await first.progress(WRITES, 'at the start')
 
   const added = await post(
     `${url}/v3/cluster/member/add`,
     { peerURLs: ['http://m4.enam:2380'] },
-    10_000,
+    WAIT_MS,
   )
   expect(added?.status).toBe(200)
   const up = async () =>
     (await list(url)).some((m) => m.name === 'm4' && m.clientURLs?.[0] === port(4))
-  expect(await waitFor(up, 20_000)).toBe(true)
-  expect((await post(`${port(4)}/v3/kv/range`, { key: 'AA==' }, 10_000))?.status).toBe(200)
-  await goesOn(first)
+  expect(await waitFor(up, WAIT_MS)).toBe(true)
+  expect((await post(`${port(4)}/v3/kv/range`, { key: 'AA==' }, WAIT_MS))?.status).toBe(200)
+  await first.progress(WRITES, 'after a member is added')
 
-  const leader = (await post(`${url}/v3/maintenance/status`, {}, 10_000))?.body as {
+  const leader = (await post(`${url}/v3/maintenance/status`, {}, WAIT_MS))?.body as {
     readonly leader: string
   }
   const gone = (await list(url)).find((m) => m.ID === leader.leader)
   expect(
-    (await post(`${url}/v3/cluster/member/remove`, { ID: leader.leader }, 10_000))?.status,
+    (await post(`${url}/v3/cluster/member/remove`, { ID: leader.leader }, WAIT_MS))?.status,
   ).toBe(200)
-  await goesOn(first)
+  await first.progress(WRITES, 'after the leader is removed')
   expect((await list(url)).map((m) => m.name)).not.toContain(gone?.name)
   await first.stop()
   expect(await first.check(url)).toEqual([])
@@ -81,14 +76,14 @@ test('a member is added and answers on its own port, the leader is removed, all 
   for (const member of left) expect(await hashOf(member, revision)).toEqual({ hash, revision })
 
   // As if the other two were lost: the cluster begins anew with the one that was added.
-  expect((await post(`${url}/members/m4/recover`, {}, 10_000))?.status).toBe(400)
-  const anew = await post(`${url}/members/m4/recover`, { force: true }, 10_000)
+  expect((await post(`${url}/members/m4/recover`, {}, WAIT_MS))?.status).toBe(400)
+  const anew = await post(`${url}/members/m4/recover`, { force: true }, WAIT_MS)
   expect(anew?.status).toBe(200)
   expect((await list(url)).map((m) => m.name)).toEqual(['m4'])
   expect(await first.check(url)).toEqual([])
   const second = new Workload(url)
   second.start(WRITERS)
-  await goesOn(second)
+  await second.progress(WRITES, 'after recovery')
   await second.stop()
   expect((await list(url)).map((m) => m.name)).toEqual(['m4'])
 })

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { MAX_CALLS_IN_FLIGHT, STREAM_OPEN_MS } from '../../../src/limits.ts'
 import { TIMED_OUT } from '../../../src/ports.ts'
-import { address, start, temporaryDir } from '../../harness/processes.ts'
+import { startServer } from './server.ts'
 
 interface Ended {
   readonly what: string
@@ -16,16 +16,11 @@ interface Course {
 }
 
 test('members that hang hold a call only until its time is over: then others are called', async () => {
-  const dir = temporaryDir(onTestFinished)
-  const args = [
-    '--port',
-    '0',
-    '--data-dir',
-    dir,
+  const { url } = await startServer(
+    onTestFinished,
     '--entry',
     'test/integration/workerd/peer-timeouts.worker.ts',
-  ]
-  const url = await address(start(args, { direct: true }))
+  )
   const course = (await (await fetch(url)).json()) as Course
   const given = new Array(MAX_CALLS_IN_FLIGHT).fill(TIMED_OUT)
   expect(course.requests.map(({ what }) => what)).toEqual(given)

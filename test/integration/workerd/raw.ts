@@ -5,6 +5,7 @@
 import { connect, type Socket } from 'node:net'
 import { b64 } from '../../harness/encoding.ts'
 import { waitFor } from '../../harness/processes.ts'
+import { WAIT_MS } from './server.ts'
 
 export interface Message {
   readonly result?: {
@@ -149,7 +150,7 @@ async function socketAt(url: string, path: string, requests: readonly string[]):
   ]
   const socket = await dial(url, `${head.join('\r\n')}\r\n\r\n`)
   const inbox = new Inbox(socket)
-  const upgraded = await waitFor(() => inbox.bytes.includes('\r\n\r\n'), 5000)
+  const upgraded = await waitFor(() => inbox.bytes.includes('\r\n\r\n'), WAIT_MS)
   const status = inbox.take(inbox.bytes.indexOf('\r\n\r\n') + 4).toString('latin1')
   if (!upgraded || !/^HTTP\/1.1 101 /.test(status)) throw new Error(`no upgrade: ${status}`)
   const next = (): string | null => {

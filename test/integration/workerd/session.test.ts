@@ -3,35 +3,21 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { Method } from '../../../src/proto/session.ts'
-import { bytes } from '../../harness/encoding.ts'
+import { bytes, text } from '../../harness/encoding.ts'
 import { address, post, start, temporaryDir, waitFor } from '../../harness/processes.ts'
 import { type Said, SessionClient, type SessionOptions } from '../../harness/session-client.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { fallsAsleep } from './asleep.ts'
+import { useServer, WAIT_MS } from './server.ts'
 
-const cleanUps: (() => Promise<void>)[] = []
-let url = ''
+const server = useServer('--entry', 'test/integration/workerd/counted.worker.ts')
 let port = 0
 
 beforeAll(async () => {
-  const dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
-  const args = [
-    '--port',
-    '0',
-    '--data-dir',
-    dir,
-    '--entry',
-    'test/integration/workerd/counted.worker.ts',
-  ]
-  url = await address(start(args, { direct: true }))
-  port = Number(new URL(url).port)
+  port = Number(new URL(server.url).port)
   // The first call makes the cluster.
   const first = new SessionClient(port)
   await ok(first.call(Method.KV_PUT, put('first')))
   first.cut()
-  return async () => {
-    for (const cleanUp of cleanUps) await cleanUp()
-  }
 })
 
 function session(options: SessionOptions = {}): SessionClient {
@@ -40,7 +26,6 @@ function session(options: SessionOptions = {}): SessionClient {
   return made
 }
 
-const text = (value: Uint8Array | null | undefined) => new TextDecoder().decode(value ?? undefined)
 const number = (value: unknown) => Number(String(value ?? 0))
 const put = (key: string, value: string | Uint8Array = 'v', lease = 0) =>
   etcd.PutRequest.encode({
@@ -91,10 +76,10 @@ describe('calls', () => {
     const future = { minRevision: 1_000_000 }
     const late = client.call(Method.KV_RANGE, range('a'), { ...future, timeoutMs: 100 })
     const given = client.call(Method.KV_RANGE, range('a'), future)
-    await pause(50)
+    expect(await late).toMatchObject({ code: 4, text: 'context deadline exceeded' })
+    // Both calls were sent together, so the second is waiting by now.
     client.send({ cancels: [given.id] })
     expect(await given).toMatchObject({ code: 1 })
-    expect(await late).toMatchObject({ code: 4, text: 'context deadline exceeded' })
   })
 
   test('at one member are answered by that very member', async () => {
@@ -176,20 +161,20 @@ describe('streams', () => {
     const heard = watching(client, watchFrom('w/1'))
     const request = watchFrom('w/', { rangeEnd: bytes('w0'), prevKv: true })
     client.send({ requests: [{ call: heard.call.id, request }] })
-    await waitFor(() => heard.responses.length === 2, 5000)
+    await waitFor(() => heard.responses.length === 2, WAIT_MS)
     await ok(client.call(Method.KV_PUT, put('w/1', 'a')))
     await ok(client.call(Method.KV_PUT, put('w/2', 'b')))
-    await waitFor(() => heard.events().length === 3, 5000)
+    await waitFor(() => heard.events().length === 3, WAIT_MS)
     expect(heard.events().sort()).toEqual(['0 w/1=a', '1 w/1=a', '1 w/2=b'])
     const cancel = etcd.WatchRequest.encode({ cancelRequest: { watchId: 1 } }).finish()
     client.send({ requests: [{ call: heard.call.id, request: cancel }] })
-    await waitFor(() => heard.responses.some(({ canceled }) => canceled), 5000)
+    await waitFor(() => heard.responses.some(({ canceled }) => canceled), WAIT_MS)
     await ok(client.call(Method.KV_PUT, put('w/1', 'c')))
-    await waitFor(() => heard.events().length === 4, 5000)
+    await waitFor(() => heard.events().length === 4, WAIT_MS)
     expect(heard.events()[3]).toBe('0 w/1=c')
     client.send({ cancels: [heard.call.id] })
     expect(await heard.call).toMatchObject({ code: 1 })
-    expect(await waitFor(async () => (await sockets()) === 0, 5000)).toBe(true)
+    expect(await waitFor(async () => (await sockets()) === 0, WAIT_MS)).toBe(true)
   })
 
   test('a watch whose reader takes nothing stops at its window; the others hear all', async () => {
@@ -201,18 +186,18 @@ describe('streams', () => {
     })
     const quick = watching(client, watchFrom('flow'))
     const take = (id: number, n: number) => client.send({ taken: [{ call: id, bytes: n }] })
-    await waitFor(() => quick.responses.length === 1 && slowBytes > 0, 5000)
+    await waitFor(() => quick.responses.length === 1 && slowBytes > 0, WAIT_MS)
     const value = 'x'.repeat(100_000)
     for (let i = 0; i < 20; i++) {
       await ok(client.call(Method.KV_PUT, put('flow', value)))
       take(quick.call.id, 100_100)
     }
-    await waitFor(() => quick.events().length === 20, 5000)
+    await waitFor(() => quick.events().length === 20, WAIT_MS)
     expect(quick.events()).toHaveLength(20)
     expect(slowBytes).toBeGreaterThan(window - 100_100)
     expect(slowBytes).toBeLessThan(window + 256 * 1024)
     for (let taken = 0; taken < 2_000_000; taken += 100_000) take(slow.id, 100_100)
-    await waitFor(() => slowBytes > 2_000_000, 5000)
+    await waitFor(() => slowBytes > 2_000_000, WAIT_MS)
     expect(slowBytes).toBeGreaterThan(2_000_000)
   })
 
@@ -244,7 +229,7 @@ describe('streams', () => {
       etcd.SnapshotResponse.decode(message),
     )
     const file = Buffer.concat(messages.map(({ blob }) => blob))
-    const same = Buffer.from(await (await fetch(`${url}/snapshot`)).arrayBuffer())
+    const same = Buffer.from(await (await fetch(`${server.url}/snapshot`)).arrayBuffer())
     expect(file.length).toBe(same.length)
     expect(file.subarray(-32).toString('hex')).toBe(same.subarray(-32).toString('hex'))
     expect(number(messages.at(-1)?.remainingBytes)).toBe(0)
@@ -265,16 +250,16 @@ describe('a lock', () => {
     const queue = async () => (await read(client, 'l/', 'l0')).kvs.length
     const other = session()
     const cut = ask(other, 1)
-    await waitFor(async () => (await queue()) === 2, 5000)
+    await waitFor(async () => (await queue()) === 2, WAIT_MS)
     const cancelled = ask(client, 2)
-    await waitFor(async () => (await queue()) === 3, 5000)
+    await waitFor(async () => (await queue()) === 3, WAIT_MS)
     const next = ask(client, 3)
-    await waitFor(async () => (await queue()) === 4, 5000)
+    await waitFor(async () => (await queue()) === 4, WAIT_MS)
     client.send({ cancels: [cancelled.id] })
     other.cut()
     expect(await cancelled).toMatchObject({ code: 1 })
     expect(await cut).toMatchObject({ code: -1 })
-    expect(await waitFor(async () => (await queue()) === 2, 5000)).toBe(true)
+    expect(await waitFor(async () => (await queue()) === 2, WAIT_MS)).toBe(true)
     const unlock = etcd.UnlockRequest.encode({ key: held.key }).finish()
     await ok(client.call(Method.LOCK_UNLOCK, unlock))
     expect(text(etcd.LockResponse.decode(await ok(next)).key)).toMatch(/^l\//)
@@ -283,7 +268,7 @@ describe('a lock', () => {
 })
 
 async function sockets(): Promise<number> {
-  return (await (await fetch(`${url}/sockets`)).json()) as number
+  return (await (await fetch(`${server.url}/sockets`)).json()) as number
 }
 
 describe('who asks', () => {
@@ -310,7 +295,7 @@ describe('who asks', () => {
     expect((await open({})).status).toBe(400)
     expect((await open({ Authorization: 'abcdefghijklmnop.3' })).status).toBe(401)
     const login = { name: 'root', password: 'long enough' }
-    const answer = await post(`${closed}/v3/auth/authenticate`, login, 10_000)
+    const answer = await post(`${closed}/v3/auth/authenticate`, login, WAIT_MS)
     const { token } = (answer?.body ?? {}) as { token: string }
     const { status, client } = await open({ Authorization: token })
     expect(status).toBe(101)
@@ -362,31 +347,4 @@ describe('a session at one member', () => {
     const headers = { Origin: 'http://evil.test' }
     expect((await session({ path: '/members/m1/session', headers }).opened).status).toBe(403)
   })
-})
-
-/** workerd takes the memory of an object that has had nothing to do for ten seconds. */
-const IDLE_MS = 13_000
-
-test('a session that is open, with a watch and nothing to do, lets every member leave memory; then it goes on', async () => {
-  const boots = async () =>
-    Promise.all(
-      ['m1', 'm2', 'm3'].map(async (member) => {
-        const text = await (await fetch(`${url}/members/${member}/metrics`)).text()
-        return /boot="([0-9a-f]+)"/.exec(text)?.[1]
-      }),
-    )
-  const client = session()
-  const member = session({ path: '/members/m2/session' })
-  await ok(member.call(Method.KV_PUT, put('quiet too')))
-  const heard = watching(client, watchFrom('quiet'))
-  await waitFor(() => heard.responses.length === 1, 5000)
-  const before = await boots()
-  expect(await fallsAsleep(url), 'asleep').toBe(true)
-  await pause(IDLE_MS)
-  const after = await boots()
-  expect(after.filter((boot, i) => boot === before[i])).toEqual([])
-  await ok(client.call(Method.KV_PUT, put('quiet', 'a')))
-  await waitFor(() => heard.events().length === 1, 5000)
-  expect(heard.events()).toEqual(['0 quiet=a'])
-  await ok(member.call(Method.KV_PUT, put('quiet too')))
 })

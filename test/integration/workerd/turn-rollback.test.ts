@@ -1,17 +1,12 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { address, start, temporaryDir } from '../../harness/processes.ts'
+import { startServer } from './server.ts'
 
 test('a turn that throws leaves none of its rows, whichever of its statements it was', async () => {
-  const dir = temporaryDir(onTestFinished)
-  const args = [
-    '--port',
-    '0',
-    '--data-dir',
-    dir,
+  const { url } = await startServer(
+    onTestFinished,
     '--entry',
     'test/integration/workerd/turn-rollback.worker.ts',
-  ]
-  const url = await address(start(args, { direct: true }))
+  )
   const ask = async (path: string): Promise<unknown> => (await fetch(`${url}${path}`)).json()
   const { statements } = (await ask('/turn')) as { readonly statements: number }
   expect(statements).toBe(12)

@@ -1,45 +1,37 @@
-import { readFileSync } from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
-import { address, find, post, start, temporaryDir, waitFor } from '../../harness/processes.ts'
+import { post, waitFor } from '../../harness/processes.ts'
+import { stateOf } from './metrics.ts'
 import { create, eventsOf, type Message, postWatch, type RawWatch, socketWatch } from './raw.ts'
+import { memoryGrowth, useServer, WAIT_MS } from './server.ts'
 
-const cleanUps: (() => Promise<void>)[] = []
+const server = useServer('--members', '1', '--entry', 'test/integration/workerd/counted.worker.ts')
 let url = ''
-let dir = ''
 
 beforeAll(async () => {
-  dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
-  url = await address(
-    start(
-      [
-        '--port',
-        '0',
-        '--data-dir',
-        dir,
-        '--members',
-        '1',
-        '--entry',
-        'test/integration/workerd/counted.worker.ts',
-      ],
-      { direct: true },
-    ),
-  )
+  url = server.url
   await put('first', 'put')
-  return async () => {
-    for (const cleanUp of cleanUps) await cleanUp()
-  }
 })
 
 async function put(key: string, value: string): Promise<string> {
-  const answer = await post(`${url}/v3/kv/put`, { key: b64(key), value: b64(value) }, 10_000)
+  const answer = await post(`${url}/v3/kv/put`, { key: b64(key), value: b64(value) }, WAIT_MS)
   if (answer?.status !== 200) throw new Error(`not put: ${JSON.stringify(answer)}`)
   return (answer.body as { header: { revision: string } }).header.revision
 }
 
 async function sockets(): Promise<number> {
   return (await (await fetch(`${url}/sockets`)).json()) as number
+}
+
+/** Waits until the member has sent no watch events between two polls. */
+async function untilSendingStops(): Promise<void> {
+  let sent = 0
+  const hasStopped = async (): Promise<boolean> => {
+    const before = sent
+    sent = (await stateOf(url, 'm1')).value('quorate_watch_sent_bytes_total')
+    return sent > 0 && sent === before
+  }
+  await vi.waitUntil(hasStopped, { timeout: WAIT_MS, interval: 200 })
 }
 
 const WAYS = {
@@ -54,7 +46,7 @@ async function open(way: keyof typeof WAYS, ...requests: string[]): Promise<RawW
   onTestFinished(() => {
     watch.socket.resetAndDestroy()
   })
-  expect(await waitFor(() => watch.received().length >= requests.length, 5000), 'created').toBe(
+  expect(await waitFor(() => watch.received().length >= requests.length, WAIT_MS), 'created').toBe(
     true,
   )
   return watch
@@ -69,7 +61,7 @@ describe.each(NAMES)('%s', (way) => {
       await put('c', '3'),
       await put('a', '4'),
     ]
-    await waitFor(() => watch.received().length >= 7, 5000)
+    await waitFor(() => watch.received().length >= 7, WAIT_MS)
     const received = watch.received()
     expect(received).toHaveLength(7)
     for (const text of received) {
@@ -85,26 +77,10 @@ describe.each(NAMES)('%s', (way) => {
   test('a message of megabytes is one message', async () => {
     const watch = await open(way, create('large'))
     await put('large', 'x'.repeat(1_400_000))
-    await waitFor(() => watch.received().length >= 2, 10_000)
+    await waitFor(() => watch.received().length >= 2, WAIT_MS)
     expect(watch.received()[1]?.length).toBeGreaterThan(1_800_000)
     expect(Object.values(eventsOf(watch.received()))).toHaveLength(1)
   })
-
-  test.skipIf(way === 'POST')(
-    'requests are taken as they come: a watch is cancelled, another created',
-    async () => {
-      const watch = await open(way, create('x'))
-      watch.send('{"cancel_request":{"watch_id":"0"}}')
-      expect(await waitFor(() => watch.received().length >= 2, 5000)).toBe(true)
-      expect((JSON.parse(watch.received()[1] ?? '') as Message).result?.canceled).toBe(true)
-      watch.send(create('y'))
-      expect(await waitFor(() => watch.received().length >= 3, 5000)).toBe(true)
-      await put('x', '1')
-      const revision = await put('y', '1')
-      expect(await waitFor(() => watch.received().length >= 4, 5000)).toBe(true)
-      expect(eventsOf(watch.received())).toEqual({ 1: [`${revision} y`] })
-    },
-  )
 
   test('what is no request is the last that is heard; the watch goes on', async () => {
     const junk = way === 'POST' ? ['xx'] : []
@@ -112,31 +88,32 @@ describe.each(NAMES)('%s', (way) => {
     onTestFinished(() => {
       watch.socket.resetAndDestroy()
     })
-    expect(await waitFor(() => watch.received().length >= 1, 5000), 'created').toBe(true)
+    expect(await waitFor(() => watch.received().length >= 1, WAIT_MS), 'created').toBe(true)
     if (way !== 'POST') for (const text of ['xx', create('off')]) watch.send(text)
-    await sleep(200)
+    // The first event is a round trip after those requests. The second follows any event of `off`.
+    const first = await put('on', '1')
+    expect(await waitFor(() => watch.received().length >= 2, WAIT_MS)).toBe(true)
     await put('off', '1')
-    const revision = await put('on', '1')
-    expect(await waitFor(() => watch.received().length >= 2, 5000)).toBe(true)
-    await sleep(100)
-    expect(eventsOf(watch.received())).toEqual({ 0: [`${revision} on`] })
-    expect(watch.received()).toHaveLength(2)
+    const second = await put('on', '2')
+    expect(await waitFor(() => watch.received().length >= 3, WAIT_MS)).toBe(true)
+    expect(eventsOf(watch.received())).toEqual({ 0: [`${first} on`, `${second} on`] })
+    expect(watch.received()).toHaveLength(3)
   })
 
   test('a client that is reset leaves nothing behind', async () => {
     expect(
-      await waitFor(async () => (await sockets()) === 0, 5000),
+      await waitFor(async () => (await sockets()) === 0, WAIT_MS),
       'those of earlier tests are gone',
     ).toBe(true)
     const watch = await open(way, create('gone'))
     expect(await sockets()).toBe(1)
     watch.socket.resetAndDestroy()
-    expect(await waitFor(async () => (await sockets()) === 0, 5000)).toBe(true)
+    expect(await waitFor(async () => (await sockets()) === 0, WAIT_MS)).toBe(true)
   })
 
   test('a client that goes away politely leaves nothing behind', async () => {
     expect(
-      await waitFor(async () => (await sockets()) === 0, 5000),
+      await waitFor(async () => (await sockets()) === 0, WAIT_MS),
       'those of earlier tests are gone',
     ).toBe(true)
     const watch = await open(way, create('gone'))
@@ -144,7 +121,7 @@ describe.each(NAMES)('%s', (way) => {
     // A POST that has all its body hears of it when it is next written to: its kernel says that
     // nobody is there.
     if (way === 'POST') for (let i = 0; i < 3; i++) await put('gone', `${i}`)
-    expect(await waitFor(async () => (await sockets()) === 0, 5000)).toBe(true)
+    expect(await waitFor(async () => (await sockets()) === 0, WAIT_MS)).toBe(true)
   })
 
   test('a client that reads nothing costs no memory; when it reads on, nothing is missing', async () => {
@@ -153,35 +130,47 @@ describe.each(NAMES)('%s', (way) => {
     watch.socket.pause()
     for (let i = 0; i < puts; i++) await put('other', `${i}`.padEnd(bytes, 'x'))
     await put('heavy', 'warm')
-    const before = residentBytes()
-    let most = before
     const revisions: string[] = []
-    for (let i = 0; i < puts; i++) {
-      revisions.push(await put('heavy', `${i}`.padEnd(bytes, 'x')))
-      await sleep(100)
-      most = Math.max(most, residentBytes())
-    }
-    // What it was sent and did not read would be 266 MB.
-    console.log(
-      `${way}: ${((most - before) / 1e6).toFixed(0)} MB more for a client that reads nothing`,
-    )
-    expect(most - before).toBeLessThan(100e6)
+    const growth = await memoryGrowth(server, async () => {
+      for (let i = 0; i < puts; i++) revisions.push(await put('heavy', `${i}`.padEnd(bytes, 'x')))
+      await untilSendingStops()
+    })
+    // Without backpressure, workerd would buffer 266 MB.
+    expect(growth).toBeLessThan(100e6)
     watch.socket.resume()
+    // Parse each message only once: they are large.
+    const byWatch: Record<string, string[]> = {}
     let parsed = 0
-    let seen = 0
-    const all = await waitFor(() => {
-      const received = watch.received()
-      for (; parsed < received.length; parsed++)
-        seen += received[parsed]?.match(/"mod_revision"/g)?.length ?? 0
-      return seen >= watches * (puts + 1)
-    }, 30_000)
-    expect(all).toBe(true)
-    const events = Object.values(eventsOf(watch.received()))
+    const hasAll = (): boolean => {
+      const fresh = watch.received().slice(parsed)
+      parsed += fresh.length
+      for (const [id, events] of Object.entries(eventsOf(fresh)))
+        byWatch[id] = [...(byWatch[id] ?? []), ...events]
+      return Object.values(byWatch).flat().length >= watches * (puts + 1)
+    }
+    expect(await waitFor(hasAll, WAIT_MS)).toBe(true)
+    const events = Object.values(byWatch)
     expect(events).toHaveLength(watches)
     for (const one of events)
       expect(one.slice(1)).toEqual(revisions.map((revision) => `${revision} heavy`))
   })
 })
+
+test.each(['POST, open body', 'WebSocket'] as const)(
+  '%s: requests are taken as they come: a watch is cancelled, another created',
+  async (way) => {
+    const watch = await open(way, create('x'))
+    watch.send('{"cancel_request":{"watch_id":"0"}}')
+    expect(await waitFor(() => watch.received().length >= 2, WAIT_MS)).toBe(true)
+    expect((JSON.parse(watch.received()[1] ?? '') as Message).result?.canceled).toBe(true)
+    watch.send(create('y'))
+    expect(await waitFor(() => watch.received().length >= 3, WAIT_MS)).toBe(true)
+    await put('x', '1')
+    const revision = await put('y', '1')
+    expect(await waitFor(() => watch.received().length >= 4, WAIT_MS)).toBe(true)
+    expect(eventsOf(watch.received())).toEqual({ 1: [`${revision} y`] })
+  },
+)
 
 test('a request may come in several messages of a WebSocket', async () => {
   const request = create('split')
@@ -190,14 +179,14 @@ test('a request may come in several messages of a WebSocket', async () => {
   onTestFinished(() => {
     watch.socket.resetAndDestroy()
   })
-  expect(await waitFor(() => watch.received().length >= 1, 5000), 'created').toBe(true)
+  expect(await waitFor(() => watch.received().length >= 1, WAIT_MS), 'created').toBe(true)
   const revision = await put('split', '1')
-  expect(await waitFor(() => watch.received().length >= 2, 5000)).toBe(true)
+  expect(await waitFor(() => watch.received().length >= 2, WAIT_MS)).toBe(true)
   expect(eventsOf(watch.received())).toEqual({ 0: [`${revision} split`] })
 })
 
 test('keepalives are answered as they come in one long body', async () => {
-  const granted = await post(`${url}/v3/lease/grant`, { TTL: 600 }, 10_000)
+  const granted = await post(`${url}/v3/lease/grant`, { TTL: 600 }, WAIT_MS)
   const { ID } = (granted?.body ?? {}) as { ID: string }
   const asked = `{"ID":"${ID}"}`
   const alive = await postWatch(url, asked, { open: true, path: '/v3/lease/keepalive' })
@@ -207,7 +196,7 @@ test('keepalives are answered as they come in one long body', async () => {
   for (const [n, text] of [asked, asked.slice(0, 5), asked.slice(5) + asked].entries()) {
     if (n > 0) alive.send(text)
     const want = [1, 1, 3][n] ?? 0
-    expect(await waitFor(() => alive.received().length >= want, 5000)).toBe(true)
+    expect(await waitFor(() => alive.received().length >= want, WAIT_MS)).toBe(true)
     expect(alive.received()).toHaveLength(want)
   }
   for (const line of alive.received())
@@ -224,7 +213,7 @@ test.each([
   socket.addEventListener('message', ({ data }) => messages.push(data as string))
   await new Promise((resolve) => socket.addEventListener('open', resolve, { once: true }))
   socket.send(new TextEncoder().encode(request))
-  expect(await waitFor(() => messages.length > 0, 5000), 'an answer').toBe(true)
+  expect(await waitFor(() => messages.length > 0, WAIT_MS), 'an answer').toBe(true)
   expect(JSON.parse(messages[0] ?? '')).toHaveProperty('result')
 })
 
@@ -252,9 +241,3 @@ test('a WebSocket that says what is no request is told why, and closed', async (
   expect((await closed).code).toBe(1008)
   expect(messages.map((text) => (JSON.parse(text) as Message).error?.code)).toEqual([3])
 })
-
-/** Memory that workerd holds. */
-function residentBytes(): number {
-  const status = readFileSync(`/proc/${find(dir, 'workerd')}/status`, 'latin1')
-  return Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1] ?? 0) * 1024
-}

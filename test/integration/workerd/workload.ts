@@ -11,8 +11,11 @@
  *   acknowledged: its version is their number.
  */
 import { randomBytes } from 'node:crypto'
-import { b64 } from '../../harness/encoding.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { b64, unb64 } from '../../harness/encoding.ts'
+import { waitFor } from '../../harness/processes.ts'
 import { type Answered, ask, newAgent } from './clients.ts'
+import { WAIT_MS } from './server.ts'
 
 export interface Tally {
   acknowledged: number
@@ -65,6 +68,13 @@ export class Workload {
     this.#running = Promise.all(Array.from({ length: writers }, (_, writer) => one(writer)))
   }
 
+  /** Waits until `count` more writes are acknowledged. `when` names the situation in the error. */
+  async progress(count: number, when: string): Promise<void> {
+    const goal = this.tally.acknowledged + count
+    if (!(await waitFor(() => this.tally.acknowledged >= goal, WAIT_MS)))
+      throw new Error(`writes are not acknowledged ${when}: ${JSON.stringify(this.tally)}`)
+  }
+
   async stop(): Promise<void> {
     this.#stopped = true
     await this.#running
@@ -115,7 +125,7 @@ export class Workload {
   async #tryUntilDone(writer: number, turn: number): Promise<void> {
     const key = `try/${writer}`
     const id = randomBytes(16).toString('hex')
-    const give = performance.now() + 30_000
+    const give = performance.now() + WAIT_MS
     for (;;) {
       const outcome = await this.#ask(
         PUT,
@@ -124,10 +134,10 @@ export class Workload {
       )
       if (outcome === 'done') return this.#expect(key, 1, 0)
       if (performance.now() > give) {
-        this.#wrong.push(`${key}: no answer for 30 s`)
+        this.#wrong.push(`${key}: no response for ${WAIT_MS} ms`)
         return this.#expect(key, 0, 1)
       }
-      await new Promise((resolve) => setTimeout(resolve, 20))
+      await sleep(20)
     }
   }
 
@@ -169,7 +179,7 @@ export class Workload {
     } catch {
       tally.cut++
       // Where nobody listens nothing was sent; which it was can't be told from here.
-      await new Promise((resolve) => setTimeout(resolve, 10))
+      await sleep(10)
       return 'unknown'
     }
   }
@@ -213,10 +223,9 @@ async function* allKeys(url: string): AsyncGenerator<{ key: string; version: num
       throw new Error(`${url} answered ${answer.status}: ${await answer.text()}`)
     const { header, kvs = [], more } = (await answer.json()) as RangeAnswer
     revision = header.revision
-    for (const { key, version } of kvs)
-      yield { key: Buffer.from(key, 'base64').toString(), version: Number(version) }
+    for (const { key, version } of kvs) yield { key: unb64(key), version: Number(version) }
     if (!more) return
-    from = `${Buffer.from(kvs.at(-1)?.key ?? '', 'base64').toString()}\0`
+    from = `${unb64(kvs.at(-1)?.key)}\0`
   }
 }
 
