@@ -1,50 +1,74 @@
+import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { defineConfig } from 'vitest/config'
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
+
+type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>
+
+const root = fileURLToPath(new URL('.', import.meta.url))
 
 const SMOKE = 'test/smoke/**/*.test.ts'
 const INTEGRATION = ['test/integration/**/*.test.ts', 'packages/*/test/integration/**/*.test.ts']
 /** These run inside workerd, in a Vitest process that one of the client's integration tests starts. */
 const IN_WORKERS = 'packages/client/test/workers/**'
+const unitFiles = globSync(['test/**/*.test.ts', 'packages/*/test/**/*.test.ts'], {
+  cwd: root,
+  exclude: [SMOKE, ...INTEGRATION, IN_WORKERS],
+})
 
-// Tests import the client's source, whether or not the package is built.
-const client = fileURLToPath(new URL('packages/client/src', import.meta.url))
+/** A unit test needs a process of its own if it mocks a module or measures memory. */
+function needsIsolation(file: string): boolean {
+  return /\bvi\.(mock|doMock)\(|harness\/memory\.ts/.test(readFileSync(root + file, 'utf8'))
+}
 
-/** For tests that start real processes. */
-const withProcesses = {
-  globalSetup: ['test/harness/global-setup.ts'],
-  testTimeout: 120_000,
+/**
+ * The folders of src/ whose modules hold no state. Node loads them once per process, which halves
+ * the time of the unit tests. All other modules are loaded again for each file (harness/setup.ts).
+ */
+const STATELESS = new RegExp(`${root.replace(/\W/g, '\\$&')}src/(?!worker|durable|testing)`)
+
+const inProcess: ProjectOptions = {
+  testTimeout: process.env.QUORATE_TEST_LONG ? 3_600_000 : 120_000,
   hookTimeout: 120_000,
+  // Simulated clusters make much short-lived garbage, so a larger young generation is faster.
+  execArgv: ['--max-semi-space-size=64'],
+}
+
+const withProcesses: ProjectOptions = {
+  globalSetup: ['test/harness/global-setup.ts'],
+  testTimeout: process.env.QUORATE_TEST_LONG ? 3_600_000 : 120_000,
+  hookTimeout: 120_000,
+}
+
+function project(name: string, options: ProjectOptions): TestProjectInlineConfiguration {
+  // Tests import the client's source, whether or not the package is built.
+  const alias = [
+    { find: /^@quorate\/client$/, replacement: `${root}packages/client/src/index.ts` },
+    { find: /^@quorate\/client\/rpc$/, replacement: `${root}packages/client/src/rpc.ts` },
+  ]
   // Polling ends as soon as the condition holds, so only a failing test waits this long.
-  expect: { poll: { timeout: 30_000 } },
+  const expect = { poll: { timeout: 30_000 } }
+  return {
+    resolve: { alias },
+    test: { name, setupFiles: ['test/harness/setup.ts'], expect, ...options },
+  }
 }
 
 export default defineConfig({
-  resolve: {
-    alias: [
-      { find: /^@quorate\/client$/, replacement: `${client}/index.ts` },
-      { find: /^@quorate\/client\/rpc$/, replacement: `${client}/rpc.ts` },
-    ],
-  },
   test: {
     // Show the logs of the edge and the members only for tests that fail.
     silent: 'passed-only',
-    setupFiles: ['test/harness/setup.ts'],
     // The default leaves one core idle, which is half of a small machine.
     maxWorkers: '100%',
     projects: [
-      {
-        extends: true,
-        test: {
-          name: 'unit',
-          include: ['test/**/*.test.ts', 'packages/*/test/**/*.test.ts'],
-          exclude: [SMOKE, ...INTEGRATION, IN_WORKERS],
-          testTimeout: process.env.QUORATE_TEST_LONG ? 3_600_000 : 60_000,
-          // Simulated clusters make much short-lived garbage; a larger young generation is faster.
-          execArgv: ['--max-semi-space-size=64'],
-        },
-      },
-      { extends: true, test: { name: 'smoke', include: [SMOKE], ...withProcesses } },
-      { extends: true, test: { name: 'integration', include: INTEGRATION, ...withProcesses } },
+      project('unit', {
+        ...inProcess,
+        include: unitFiles.filter((file) => !needsIsolation(file)),
+        isolate: false,
+        server: { deps: { external: [STATELESS] } },
+      }),
+      project('unit-isolated', { ...inProcess, include: unitFiles.filter(needsIsolation) }),
+      project('smoke', { ...withProcesses, include: [SMOKE] }),
+      project('integration', { ...withProcesses, include: INTEGRATION }),
     ],
   },
 })

@@ -29,7 +29,7 @@ const reports = mkdtempSync(join(tmpdir(), 'quorate-test-reports-'))
 process.once('exit', () => rmSync(reports, { recursive: true, force: true }))
 
 const cores = String(availableParallelism())
-const unit = vitest('unit')
+const unit = vitest('unit', '--project', 'unit-isolated')
 const smoke = vitest('smoke')
 const integration = vitest('integration')
 const bugs = sim('bugs', /^(found|MISSED) /, '--bugs', '--jobs', long ? cores : '1')
@@ -133,12 +133,12 @@ function simSeeds(count: number, ...args: string[]): Part {
   return sim('sim', /^\d+ seeds in /, '--from', seed, '--seeds', String(count), ...args)
 }
 
-function vitest(project: string): Part {
+function vitest(project: string, ...args: string[]): Part {
   const report = join(reports, `${project}.json`)
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile=${report}`]
   return {
     name: project,
-    command: ['vitest', 'run', '--project', project, ...reporters],
+    command: ['vitest', 'run', '--project', project, ...args, ...reporters],
     progress: /\.test\.ts \(\d+ tests?\b/,
     count: () =>
       existsSync(report) ? countOf(JSON.parse(readFileSync(report, 'utf8'))) : undefined,
