@@ -6,6 +6,10 @@ type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>
 
 const root = fileURLToPath(new URL('.', import.meta.url))
 
+// A developer's own settings for Quorate or etcd must not change what the tests do.
+for (const name of Object.keys(process.env))
+  if (/^(ETCD_|ETCDCTL_|QUORATE_(?!TEST_))/.test(name)) delete process.env[name]
+
 const SMOKE = 'test/smoke/**/*.test.ts'
 const INTEGRATION = ['test/integration/**/*.test.ts', 'packages/*/test/integration/**/*.test.ts']
 /** These run inside workerd, in a Vitest process that one of the client's integration tests starts. */

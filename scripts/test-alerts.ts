@@ -8,10 +8,11 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { type AddressInfo, createServer, connect as openSocket } from 'node:net'
+import { connect as openSocket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { freePorts } from '../test/harness/ports.ts'
 
 const WAIT_MS = 120_000
 const MEMBERS = ['m1', 'm2', 'm3'] as const
@@ -324,7 +325,7 @@ async function startPrometheus(): Promise<() => Promise<ReadonlySet<string>>> {
   }
   writeFileSync(join(dir, 'alerts.yml'), fastRules())
   writeFileSync(join(dir, 'prometheus.yml'), JSON.stringify(config))
-  const listen = `127.0.0.1:${await freePort()}`
+  const listen = `127.0.0.1:${(await freePorts(1))[0]}`
   const prometheus = run(
     process.env.PROMETHEUS ?? 'prometheus',
     `--config.file=${dir}/prometheus.yml`,
@@ -377,14 +378,6 @@ async function main(): Promise<void> {
     }
   console.log(`${count.passed} passed, ${count.failed} failed`)
   process.exitCode = count.failed === 0 ? 0 : 1
-}
-
-async function freePort(): Promise<number> {
-  const probe = createServer().listen(0, '127.0.0.1')
-  await once(probe, 'listening')
-  const { port } = probe.address() as AddressInfo
-  probe.close()
-  return port
 }
 
 try {

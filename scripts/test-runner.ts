@@ -13,6 +13,8 @@ export interface Count {
 export interface Part {
   readonly name: string
   readonly command: readonly [program: string, ...args: string[]]
+  /** Added to its environment. */
+  readonly env?: Readonly<Record<string, string>>
   /** The lines of output to show while it runs. All output is shown if it fails. */
   readonly progress?: RegExp
   /** Reads the results from its output. Without this, the whole part counts as one test. */
@@ -53,7 +55,7 @@ async function runPart(part: Part, { env, print }: RunOptions): Promise<Result> 
   const started = performance.now()
   const child = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, ...env },
+    env: { ...process.env, ...env, ...part.env },
   })
   const lines: string[] = []
   for (const input of [child.stdout, child.stderr])

@@ -8,7 +8,7 @@
  * The last line is "N passed, N failed".
  */
 import { randomInt } from 'node:crypto'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -29,9 +29,15 @@ const reports = mkdtempSync(join(tmpdir(), 'quorate-test-reports-'))
 process.once('exit', () => rmSync(reports, { recursive: true, force: true }))
 
 const cores = String(availableParallelism())
-const unit = vitest('unit', '--project', 'unit-isolated')
-const smoke = vitest('smoke')
-const integration = vitest('integration')
+const UNIT = ['--project', 'unit', '--project', 'unit-isolated']
+const unit = vitest('unit', ...UNIT)
+const smoke = vitest('smoke', '--project', 'smoke')
+const integration = vitest('integration', '--project', 'integration')
+/** The randomized unit tests, with five times as many rounds as in `npm test`. */
+const randomized: Part = {
+  ...vitest('randomized', ...UNIT, '--maxWorkers', '1', ...randomizedFiles()),
+  env: { QUORATE_TEST_FACTOR: '5' },
+}
 const bugs = sim('bugs', /^(found|MISSED) /, '--bugs', '--jobs', long ? cores : '1')
 /** Builds etcd's programs unless they are cached, so that no test has to wait for Go. */
 const etcdBuild: Part = {
@@ -65,7 +71,7 @@ const SUITES: Readonly<Record<string, readonly Stage[]>> = {
   // Tests with real processes often wait. Pure computation fills the gaps at a low priority.
   extended: [
     [[etcdBuild], [script('check:site')]],
-    [[integration, chaos, etcd], [simSeeds(200), bugs].map(lowPriority)],
+    [[integration, chaos, etcd], [simSeeds(200), bugs, randomized].map(lowPriority)],
   ],
   long: [
     [[etcdBuild, unit, smoke, integration, simSeeds(10_000, '--jobs', cores), bugs, chaos, etcd]],
@@ -133,12 +139,18 @@ function simSeeds(count: number, ...args: string[]): Part {
   return sim('sim', /^\d+ seeds in /, '--from', seed, '--seeds', String(count), ...args)
 }
 
-function vitest(project: string, ...args: string[]): Part {
-  const report = join(reports, `${project}.json`)
+function randomizedFiles(): string[] {
+  return globSync('{test,packages/*/test}/**/*.test.ts').filter((file) =>
+    /\b(rounds|seeds|fuzz)\(/.test(readFileSync(file, 'utf8')),
+  )
+}
+
+function vitest(name: string, ...args: string[]): Part {
+  const report = join(reports, `${name}.json`)
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile=${report}`]
   return {
-    name: project,
-    command: ['vitest', 'run', '--project', project, ...args, ...reporters],
+    name,
+    command: ['vitest', 'run', ...args, ...reporters],
     progress: /\.test\.ts \(\d+ tests?\b/,
     count: () =>
       existsSync(report) ? countOf(JSON.parse(readFileSync(report, 'utf8'))) : undefined,

@@ -344,7 +344,7 @@ describe('tokens', () => {
     expect(count()).toBeGreaterThan(MAX_TOKENS - TOKENS_SWEPT)
     expect(count()).toBeLessThanOrEqual(MAX_TOKENS)
     expect(readRows(f.sql).filter((row) => row.kind === 4)).toHaveLength(count())
-  }, 30_000)
+  })
 
   it('are few also where all have as many: those that end first go', () => {
     const names = Array.from({ length: 10 }, (_, i) => `u${i}`)
@@ -356,7 +356,7 @@ describe('tokens', () => {
     }
     const gone = tokens.flatMap((token, i) => (f.auth.token(token, 20_000) === null ? [i] : []))
     expect(gone).toEqual(Array.from({ length: TOKENS_SWEPT }, (_, i) => i))
-  }, 30_000)
+  })
 })
 
 /** Entries of auth among others. */

@@ -2,7 +2,7 @@
  * Servers for the judgements against a real etcd: started on ports that are free, ended together.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { createServer } from 'node:net'
+import { freePorts } from '../harness/ports.ts'
 import { PRELOAD } from '../harness/processes.ts'
 
 /** Guards the processes that were started. */
@@ -20,10 +20,11 @@ export class Servers {
    * `tls`: flags by which it speaks TLS.
    */
   async etcd(dir: string, peer?: string, tls: readonly string[] = []): Promise<string> {
-    const client = `${tls.length > 0 ? 'https' : 'http'}://127.0.0.1:${await freePort()}`
+    const [clientPort, metricsPort, peerPort] = await freePorts(3)
+    const client = `${tls.length > 0 ? 'https' : 'http'}://127.0.0.1:${clientPort}`
     // Tells whether it is ready, in clear.
-    const metrics = tls.length > 0 ? `http://127.0.0.1:${await freePort()}` : client
-    const peerURL = peer ?? `http://127.0.0.1:${await freePort()}`
+    const metrics = tls.length > 0 ? `http://127.0.0.1:${metricsPort}` : client
+    const peerURL = peer ?? `http://127.0.0.1:${peerPort}`
     const urls = [
       '--listen-client-urls',
       client,
@@ -99,30 +100,4 @@ export class Servers {
   end(): void {
     for (const child of this.#children.splice(0)) child.kill('SIGTERM')
   }
-}
-
-/** The system may name a port again as long as nobody listens on it. */
-const given = new Set<number>()
-
-/** One that was not given before. */
-export async function freePort(): Promise<number> {
-  let port = await unusedPort()
-  while (given.has(port)) port = await unusedPort()
-  given.add(port)
-  return port
-}
-
-function unusedPort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = createServer()
-    server.once('error', reject)
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address()
-      server.close(() =>
-        typeof address === 'object' && address
-          ? resolve(address.port)
-          : reject(new Error('no port')),
-      )
-    })
-  })
 }

@@ -11,8 +11,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { statusOf } from '../../src/backup/status.ts'
+import { freePorts } from '../harness/ports.ts'
 import { ask, canon, type Json, randomOf } from './compare.ts'
-import { freePort, Servers } from './servers.ts'
+import { Servers } from './servers.ts'
 
 const { values, positionals } = parseArgs({
   options: { steps: { type: 'string', default: '400' }, seed: { type: 'string', default: '1' } },
@@ -281,7 +282,7 @@ async function etcdOf(name: string, file: string, ...more: readonly string[]): P
   const expected = { ...status, totalSize: undefined }
   check(`${name}: we say the same of it`, canon(found) === canon(expected), canon([found, status]))
   const dir = join(work, name)
-  const peer = `http://127.0.0.1:${await freePort()}`
+  const peer = `http://127.0.0.1:${(await freePorts(1))[0]}`
   const cluster = [
     '--name',
     'default',

@@ -63,10 +63,7 @@ async function expectAnswer(answer: Response, what: string): Promise<void> {
     ).toBe(true)
 }
 
-/**
- * A member that ends its own life makes the simulated node throw, which the edge would log as its
- * mistake.
- */
+/** If a member crashes, `Deployment.fetch` rejects. */
 fuzz(
   'every request of the JSON API has an answer that etcd could give, and costs no member its life',
   1200,

@@ -10,8 +10,9 @@ export function unb64(encoded: string | undefined): string {
   return Buffer.from(encoded ?? '', 'base64').toString()
 }
 
-export function bytes(text: string): Uint8Array {
-  return new TextEncoder().encode(text)
+/** The bytes of text. Bytes are returned as they are. */
+export function bytes(data: string | Uint8Array): Uint8Array {
+  return typeof data === 'string' ? new TextEncoder().encode(data) : data
 }
 
 export function text(data: Uint8Array | null | undefined): string {

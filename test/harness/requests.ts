@@ -7,6 +7,7 @@ import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import type { ICall } from './door.ts'
+import { bytes } from './encoding.ts'
 
 export const { Keepalives, Method } = quorate.member
 export type Method = quorate.member.Method
@@ -17,10 +18,6 @@ export type About = Omit<ICall, 'method' | 'body'>
 
 interface Encodes {
   encode(message: object): { finish(): Uint8Array }
-}
-
-export function bytes(text: Text): Uint8Array {
-  return typeof text === 'string' ? new TextEncoder().encode(text) : text
 }
 
 export function call(method: Method, type: Encodes, message: object, about: About = {}): ICall {

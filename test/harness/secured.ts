@@ -5,8 +5,9 @@ import { quorate } from '../../src/proto/generated/member.js'
 import { etcd } from '../proto/generated/etcd.js'
 import { Cluster } from './cluster.ts'
 import type { IAnswer, ICall } from './door.ts'
+import { bytes } from './encoding.ts'
 import type { ClusterMember } from './member.ts'
-import { type About, bytes, call, Method } from './requests.ts'
+import { type About, call, Method } from './requests.ts'
 
 const { AuthenticateRequest, AuthRecord } = quorate.member
 /** What an edge makes of a password: these tests never look into it. */

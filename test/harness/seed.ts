@@ -1,4 +1,4 @@
-/** The seed and the size of randomized tests. Only `npm run test:long` changes either. */
+/** The seed and the size of randomized tests. Only `npm run test:long` picks another seed. */
 
 /** Whether this is `npm run test:long`. */
 export const LONG = Boolean(process.env.QUORATE_TEST_LONG)
@@ -8,9 +8,12 @@ export const SEED = Number(process.env.QUORATE_TEST_SEED ?? 1)
 if (!Number.isSafeInteger(SEED) || SEED < 0)
   throw new Error(`QUORATE_TEST_SEED is not a whole number: ${process.env.QUORATE_TEST_SEED}`)
 
-/** How often a randomized test repeats: `short` times, or `long` times in a long run. */
+/** `npm run test:extended` runs the randomized unit tests again, with more rounds. */
+const FACTOR = Number(process.env.QUORATE_TEST_FACTOR ?? 1)
+
+/** How often a randomized test repeats: `short` times in `npm test`, `long` times in a long run. */
 export function rounds(short: number, long: number): number {
-  return LONG ? long : short
+  return LONG ? long : Math.min(short * FACTOR, long)
 }
 
 /** The seeds of a test that runs once per seed: `rounds(short, long)` of them, from `SEED` on. */

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { leaseBytes, leaseOfBytes } from '../../src/lease/index.ts'
 import type { LeaseId } from '../../src/types.ts'
+import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import { finish, Replica } from '../mvcc/replica.ts'
-import { bytes, del, grant, put, range, revoke, txn } from '../mvcc/requests.ts'
+import { del, grant, put, range, revoke, txn } from '../mvcc/requests.ts'
 
 const A = 4611686018427387905n as LeaseId // not a double
 const B = -3n as LeaseId

@@ -10,6 +10,7 @@ import * as limits from '../../src/limits.ts'
 import { ranged } from '../../src/mvcc/index.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { Cluster } from '../harness/cluster.ts'
+import { b64 } from '../harness/encoding.ts'
 import type { ClusterMember } from '../harness/member.ts'
 import { Deployment } from '../worker/deployment.ts'
 import { edge } from '../worker/fake.ts'
@@ -49,7 +50,8 @@ describe('docs/limits.md', () => {
   })
 })
 
-const b64 = (bytes: number): string => Buffer.alloc(bytes, 'x').toString('base64')
+/** The base64 form of a value of so many bytes. */
+const filler = (length: number): string => b64(Buffer.alloc(length, 'x'))
 /** What one byte more or less of a value makes of the encoded put of key `a`. */
 const PUT_BYTES = 3 + 4
 const ENVELOPE = 18
@@ -85,12 +87,12 @@ const op = '{"request_range":{"key":"YQ=="}}'
 const EDGES: readonly Edge[] = [
   {
     limit: 'MAX_REQUEST_BYTES',
-    at: (n) => post('/v3/kv/put', `{"key":"YQ==","value":"${b64(n - ENVELOPE - PUT_BYTES)}"}`),
+    at: (n) => post('/v3/kv/put', `{"key":"YQ==","value":"${filler(n - ENVELOPE - PUT_BYTES)}"}`),
     beyond: [400, 'etcdserver: request is too large'],
   },
   {
     limit: 'MAX_BODY_BYTES',
-    at: (n) => post('/v3/kv/range', `{"key":"${b64(n - 4)}"}`),
+    at: (n) => post('/v3/kv/range', `{"key":"${filler(n - 4)}"}`),
     beyond: [
       429,
       `grpc: received message larger than max (${limits.MAX_BODY_BYTES + 1} vs. ${limits.MAX_BODY_BYTES})`,
@@ -261,7 +263,8 @@ describe('at its edge', () => {
     expect(at).toBe(0)
   })
 
-  const create = (bytes: number): string => JSON.stringify({ create_request: { key: b64(bytes) } })
+  const create = (bytes: number): string =>
+    JSON.stringify({ create_request: { key: filler(bytes) } })
   const last = (
     m1: ClusterMember,
     text: string,

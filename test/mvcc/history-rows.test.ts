@@ -17,7 +17,7 @@ vi.mock('../../src/mvcc/limits.ts', async (original) => ({
   INLINE_VALUE_BYTES: 0,
   DELETED_TOGETHER: 1,
 }))
-const RUNS = rounds(60, 300)
+const RUNS = rounds(60, 1500)
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']
 
 /** A revision: what it puts, by the length of the value; 0: it deletes the key. */

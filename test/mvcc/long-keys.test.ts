@@ -14,8 +14,9 @@ import type {
 import { CompareResult, CompareTarget } from '../../src/mvcc/types.ts'
 import type { SqlValue } from '../../src/ports.ts'
 import type { LeaseId } from '../../src/types.ts'
+import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import { NOW, Replica } from './replica.ts'
-import { bytes, del, grant, put, range, revoke, txn } from './requests.ts'
+import { del, grant, put, range, revoke, txn } from './requests.ts'
 
 // A sixteenth of the real sizes. Keys and values are sized by SLICE_BYTES, so they shrink too.
 vi.mock('../../src/limits.ts', async (original) => ({

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import type { AppliedBatch, Outcome, WriteRequest } from '../../src/mvcc/index.ts'
 import type { LogIndex } from '../../src/types.ts'
+import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import { versionsOn } from '../harness/versions.ts'
 import { hashOf } from './hash.ts'
 import { Model, plain } from './model.ts'
 import { finish, Replica, requestIdOf } from './replica.ts'
-import { bytes, compaction, del, grant, put, range, revoke, txn } from './requests.ts'
+import { compaction, del, grant, put, range, revoke, txn } from './requests.ts'
 
 /** More than LONG_CHANGES. */
 const KEYS = 1300

@@ -19,7 +19,7 @@ vi.mock('../../src/limits.ts', async (original) => ({
   LONG_KEY_BYTES: 2,
   SLICE_BYTES: 50,
 }))
-const RUNS = rounds(75, 150)
+const RUNS = rounds(75, 750)
 
 const steps = fc.array(
   fc.oneof(
@@ -72,9 +72,6 @@ const steps = fc.array(
   ),
   { minLength: 10, maxLength: 60, size: 'max' },
 )
-
-// A loaded machine is slow, not wrong.
-vi.setConfig({ testTimeout: 60_000 })
 
 describe('the store against a naive model of etcd', () => {
   it('applies, answers, reads, compacts and hashes the same, whatever is cut into slices and wherever it crashes', () => {

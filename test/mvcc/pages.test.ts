@@ -8,10 +8,11 @@ import {
   type WriteRequest,
 } from '../../src/mvcc/index.ts'
 import type { Revision } from '../../src/types.ts'
+import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
 import { rounds } from '../harness/seed.ts'
 import { finish, NOW, outcomeOf, Replica } from './replica.ts'
-import { anyWrite, bytes, compaction, del, put, range, txn } from './requests.ts'
+import { anyWrite, compaction, del, put, range, txn } from './requests.ts'
 
 const N = 3000
 const name = (i: number) => `k/${String(i).padStart(5, '0')}`

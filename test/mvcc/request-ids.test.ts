@@ -51,7 +51,7 @@ describe('the request window', () => {
       ),
       { numRuns: rounds(60, 600) },
     )
-  }, 120_000)
+  })
 
   it('says after which index it knows all requests', () => {
     const replica = new Replica(WINDOW)

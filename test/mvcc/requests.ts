@@ -11,26 +11,23 @@ import type {
   WriteRequest,
 } from '../../src/mvcc/types.ts'
 import type { LeaseId } from '../../src/types.ts'
+import { latin1Bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
-
-export function bytes(text: string): Uint8Array {
-  return new Uint8Array(Buffer.from(text, 'latin1'))
-}
 
 export function put(key: string, value: string, more: Partial<PutRequest> = {}): PutRequest {
   const none = { lease: 0n as LeaseId, prevKv: false, ignoreValue: false, ignoreLease: false }
-  return { kind: 'put', key: bytes(key), value: bytes(value), ...none, ...more }
+  return { kind: 'put', key: latin1Bytes(key), value: latin1Bytes(value), ...none, ...more }
 }
 
 export function del(key: string, rangeEnd = '', prevKv = false): DeleteRangeRequest {
-  return { kind: 'deleteRange', key: bytes(key), rangeEnd: bytes(rangeEnd), prevKv }
+  return { kind: 'deleteRange', key: latin1Bytes(key), rangeEnd: latin1Bytes(rangeEnd), prevKv }
 }
 
 export function range(key: string, rangeEnd = '', more: Partial<RangeRequest> = {}): RangeRequest {
   return {
     kind: 'range',
-    key: bytes(key),
-    rangeEnd: bytes(rangeEnd),
+    key: latin1Bytes(key),
+    rangeEnd: latin1Bytes(rangeEnd),
     limit: 0,
     revision: 0,
     sortOrder: 0,
@@ -76,13 +73,13 @@ export const KEYS = [
   '\xff',
   '\0',
   'c/long/kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk',
-].map(bytes)
+].map(latin1Bytes)
 
 const key = fc.constantFrom(...KEYS)
-const value = fc.constantFrom('', '\0\x01', '1', 'x'.repeat(40)).map(bytes)
+const value = fc.constantFrom('', '\0\x01', '1', 'x'.repeat(40)).map(latin1Bytes)
 const rangeEnd = fc.oneof(
-  { weight: 3, arbitrary: fc.constant(bytes('')) },
-  { weight: 2, arbitrary: fc.constant(bytes('\0')) },
+  { weight: 3, arbitrary: fc.constant(latin1Bytes('')) },
+  { weight: 2, arbitrary: fc.constant(latin1Bytes('\0')) },
   { weight: 3, arbitrary: key },
 )
 const lease = fc.oneof(
@@ -113,7 +110,7 @@ export const anyDelete: fc.Arbitrary<DeleteRangeRequest> = fc.record({
 })
 
 const wholeOften = fc.oneof(
-  { weight: 2, arbitrary: fc.constant({ key: bytes('\0'), rangeEnd: bytes('\0') }) },
+  { weight: 2, arbitrary: fc.constant({ key: latin1Bytes('\0'), rangeEnd: latin1Bytes('\0') }) },
   { weight: 3, arbitrary: fc.record({ key, rangeEnd }) },
 )
 

@@ -16,7 +16,7 @@ import { rounds } from '../harness/seed.ts'
 import { type Entry, finish, NOW, outcomeOf, Replica, requestIdOf } from './replica.ts'
 import { anyWrite, compaction, del, grant, LEASES, put, range, revoke, txn } from './requests.ts'
 
-const RUNS = rounds(30, 100)
+const RUNS = rounds(30, 500)
 const WINDOW = 6
 const { storage } = quorate
 const ID = new Uint8Array([1])

@@ -8,8 +8,9 @@ import {
   type WriteRequest,
 } from '../../src/mvcc/index.ts'
 import type { LeaseId } from '../../src/types.ts'
+import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
-import { bytes, del, put, range, txn } from './requests.ts'
+import { del, put, range, txn } from './requests.ts'
 
 const compare = (key: string) => ({
   result: 0,

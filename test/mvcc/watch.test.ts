@@ -8,8 +8,9 @@ import {
   type WriteRequest,
 } from '../../src/mvcc/index.ts'
 import type { Revision } from '../../src/types.ts'
+import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import { outcomeOf, Replica } from './replica.ts'
-import { bytes, compaction, del, grant, put, txn } from './requests.ts'
+import { compaction, del, grant, put, txn } from './requests.ts'
 
 const show = (events: readonly Event[]) =>
   events.map((e) => `${e.kv.modRevision}.${e.sub} ${e.deleted ? '-' : '+'}${Buffer.from(e.kv.key)}`)

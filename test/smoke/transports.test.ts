@@ -47,10 +47,25 @@ test('WebSocket: a watch receives a put', async () => {
 })
 
 test('WebSocket: the client writes and reads over a session', async () => {
-  const q = connect({ url: (await sharedCluster()).url, session: true })
+  const { url } = await sharedCluster()
+  let httpCalls = 0
+  const q = connect({
+    url,
+    session: true,
+    fetch: (to, init) => {
+      httpCalls++
+      return fetch(to, init)
+    },
+  })
   onTestFinished(() => q.close())
-  await q.put('flag', 'on')
-  expect(await q.get('flag').text()).toBe('on')
+  // The client falls back to HTTP while its session is not open yet.
+  const httpCallsOfOneRound = async () => {
+    httpCalls = 0
+    await q.put('flag', 'on')
+    expect(await q.get('flag').text()).toBe('on')
+    return httpCalls
+  }
+  await expect.poll(httpCallsOfOneRound).toBe(0)
 })
 
 test('gRPC: a put is read back and reaches a watch', async () => {

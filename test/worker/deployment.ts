@@ -23,6 +23,7 @@ import { membersWatch } from '../../src/worker/routing/watch-client.ts'
 import { Cluster } from '../harness/cluster.ts'
 import type { IAnswer, ICall } from '../harness/door.ts'
 import { b64 } from '../harness/encoding.ts'
+import { Violation } from '../harness/faults.ts'
 import type { ClusterMember } from '../harness/member.ts'
 import type { Env as EdgeEnv } from './fake.ts'
 import { WatchSocket } from './watch-socket.ts'
@@ -77,6 +78,7 @@ export class Deployment {
   /** Every watch stream that the edge has opened. */
   readonly sockets: WatchSocket[] = []
   readonly ports: EdgePorts<EdgeEnv>
+  #crash: Violation | null = null
   readonly #app
   readonly #callerOf: (request: Request) => Caller
 
@@ -163,7 +165,7 @@ export class Deployment {
   }
 
   #fetcher(object: string) {
-    return async (_: string, { body }: { body: Uint8Array }): Promise<Response> => {
+    const deliver = async (body: Uint8Array): Promise<Response> => {
       const { calls } = CallList.decode(body)
       const leaving = { object, methods: calls.map((c) => c.method ?? 0) }
       this.sent.push(leaving)
@@ -182,12 +184,20 @@ export class Deployment {
       const list = AnswerList.encode({ answers, boot: fromU64(1n) }).finish()
       return new Response(list as Uint8Array<ArrayBuffer>)
     }
+    return (_: string, { body }: { body: Uint8Array }) =>
+      deliver(body).catch((error: unknown) => {
+        if (error instanceof Violation) this.#crash ??= error
+        throw error
+      })
   }
 
-  fetch(path: string, init: RequestInit = {}): Promise<Response> {
+  /** Rejects if a member has crashed by itself, which the edge would take for a lost connection. */
+  async fetch(path: string, init: RequestInit = {}): Promise<Response> {
     const request = new Request(path.startsWith('http') ? path : `${this.host}${path}`, init)
     if (this.cf !== undefined) Object.defineProperty(request, 'cf', { value: this.cf })
-    return this.#app.fetch(request, this.env)
+    const response = await this.#app.fetch(request, this.env)
+    if (this.#crash !== null) throw this.#crash
+    return response
   }
 
   /** As what is scheduled has it: nobody asked. */

@@ -1,6 +1,6 @@
 /**
  * Writes docs/api.md from the declarations that the build makes: `npm run api`.
- * test/package.test.ts sees to it that it is fresh, and that each function has an example.
+ * test/integration/package.test.ts sees to it that it is fresh, and that each function has an example.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

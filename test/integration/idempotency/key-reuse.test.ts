@@ -532,13 +532,25 @@ describe('creating a cluster under a key', () => {
     expect(body).toMatchObject({ succeeded: true, responses: [{ response_range: { count: '1' } }] })
   })
 
-  test('concurrent requests create each cluster once', async () => {
+  test('requests that overlap at the edge create each cluster once', async () => {
     const id = newKey()
-    // These overlap only at the edge. While a founder is creating a cluster, it returns 503.
     const replies = await Promise.all(['p', 'q', 'p'].map((name) => create(name, id)))
     expect(replies.map(({ status, body }) => [status, body.name])).toEqual(
       ['p', 'q', 'p'].map((name) => [200, name]),
     )
     expect(replies[2]).toEqual(replies[0])
+  })
+
+  test('requests that overlap inside the members create each cluster once', async () => {
+    const id = newKey()
+    const names = ['r', 's', 'r']
+    const replies = await overlapping(() => Promise.all(names.map((name) => create(name, id))))
+    for (const [i, name] of names.entries()) {
+      const retry = await create(name, id)
+      expect([retry.status, retry.body.name]).toEqual([200, name])
+      // A request that arrives while the cluster is being created gets a retryable error.
+      if (replies[i]?.status !== 503) expect(replies[i]).toEqual(retry)
+    }
+    expect(replies.filter(({ status }) => status === 200).length).toBeGreaterThanOrEqual(2)
   })
 })

@@ -4,17 +4,20 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { freePorts } from '../../harness/ports.ts'
 import { launch, post, root, type Started, temporaryDir, waitFor } from '../../harness/processes.ts'
+import { copyOfRepository } from '../../harness/repository.ts'
 
 const [port] = await freePorts(1)
 const url = `http://localhost:${port}`
 const dir = temporaryDir((cleanUp) => afterAll(cleanUp))
+// wrangler runs the build and writes .wrangler/.
+const copy = copyOfRepository()
 let wrangler: Started
 
 beforeAll(async () => {
   const flags = ['--port', `${port}`, '--inspector-port', '0', '--persist-to', dir]
   wrangler = launch(
     join(root, 'node_modules/.bin/wrangler'),
-    ['dev', ...flags, '--show-interactive-dev-session=false'],
+    ['dev', '--cwd', copy, ...flags, '--show-interactive-dev-session=false'],
     { WRANGLER_SEND_METRICS: 'false', WRANGLER_LOG_PATH: join(dir, 'log'), NO_COLOR: '1' },
   )
   const { output } = wrangler

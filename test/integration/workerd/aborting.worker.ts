@@ -8,14 +8,18 @@
 import { QuorateMember as Member } from '../../../src/durable/index.ts'
 import type { Ports } from '../../../src/ports.ts'
 import worker, { type Env } from '../../../src/worker/index.ts'
+import { Prng } from '../../harness/prng.ts'
 
 let calm = false
+let prng: Prng | undefined
 
-/** `/calm`: no more of it. Otherwise the Worker as it is. */
+/** `/seed?N` starts the faults, and `/calm` ends them. All other paths are the Worker's. */
 export default {
   fetch(request, env, ctx) {
-    if (new URL(request.url).pathname !== '/calm') return worker.fetch(request, env, ctx)
-    calm = true
+    const { pathname, search } = new URL(request.url)
+    if (pathname === '/seed') prng = new Prng(BigInt(search.slice(1)), 'aborts')
+    else if (pathname === '/calm') calm = true
+    else return worker.fetch(request, env, ctx)
     return new Response()
   },
 } satisfies ExportedHandler<Env>
@@ -28,13 +32,14 @@ const CALLS = 400
 export class QuorateMember extends Member {
   protected override ports(object: string): Ports {
     const ports = super.ports(object)
-    if (object !== VICTIM) return ports
+    const random = prng
+    if (object !== VICTIM || random === undefined) return ports
     const born = Date.now()
-    let left = Math.ceil(Math.random() * CALLS)
+    let left = Math.ceil(random.float() * CALLS)
     let writing = false
     const die = (where: string): void => {
       if (calm || Date.now() - born < QUIET_MS || --left !== 0) return
-      const throws = writing && Math.random() < 0.5
+      const throws = writing && random.chance(0.5)
       console.log(JSON.stringify({ event: throws ? 'throwing' : 'aborting', where }))
       if (throws) throw new Error('the test says so')
       this.ctx.abort('the test says so')

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { find, kill, waitFor } from '../../harness/processes.ts'
-import { rounds } from '../../harness/seed.ts'
+import { rounds, SEED } from '../../harness/seed.ts'
 import { startServer, WAIT_MS } from './server.ts'
 import { hashOf, Workload } from './workload.ts'
 
@@ -44,6 +44,7 @@ describe.concurrent('no acknowledged write is lost or applied twice', {
       '--entry',
       'test/integration/workerd/aborting.worker.ts',
     )
+    await fetch(`${url}/seed?${SEED}`)
     const workload = new Workload(url)
     workload.start(WRITERS)
     const aborts = () => output().match(/"(?:aborting|throwing)"/g)?.length ?? 0

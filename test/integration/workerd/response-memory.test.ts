@@ -1,6 +1,7 @@
 /** Many concurrent large responses take no more of workerd's memory than a few. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { LONG_ANSWER_STALL_MS } from '../../../src/limits.ts'
 import { Api } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { address, find, start, temporaryDir } from '../../harness/processes.ts'
@@ -92,13 +93,18 @@ test.each([
 test('puts of one key with prev_kv', async () => {
   await api.ok('/v3/kv/put', { key: b64('one'), value: VALUE })
   const put = () => drain('put', { key: b64('one'), ignore_value: true, prev_kv: true })
-  // On a busy machine, some of the clients read nothing for LONG_ANSWER_STALL_MS. The edge then
-  // aborts their responses, possibly before the headers have left the port.
+  // On a busy machine a client may read nothing for LONG_ANSWER_STALL_MS, and the edge then aborts
+  // its response. No earlier abort is acceptable.
+  const putOrStall = async () => {
+    const started = performance.now()
+    const outcome = await put().catch(() => 'aborted')
+    const stalled = performance.now() - started >= LONG_ANSWER_STALL_MS
+    return stalled && /^(200 truncated|aborted)$/.test(outcome) ? 'stalled' : outcome
+  }
   const outcomes = await withBoundedMemory(() =>
-    Promise.all(Array.from({ length: 300 }, () => put().catch(() => 'aborted'))),
+    Promise.all(Array.from({ length: 300 }, putOrStall)),
   )
-  for (const outcome of outcomes)
-    expect(outcome).toMatch(/^((200|429|500|503) complete|200 truncated|aborted)$/)
+  for (const outcome of outcomes) expect(outcome).toMatch(/^((200|429|500|503) complete|stalled)$/)
   expect(outcomes).toContain('200 complete')
   await expect.poll(put).toBe('200 complete')
 })

@@ -22,6 +22,7 @@ import {
   requestId as requestIdOf,
 } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
+import { bytes } from '../../harness/encoding.ts'
 import type { Pending } from '../../harness/member.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
 import { accepted, outcome, refusal } from '../../harness/refused.ts'
@@ -47,7 +48,7 @@ import {
 } from '../../harness/secured.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
-const { bytes, call, get, grant, fixedId, Method, put } = requests
+const { call, get, grant, fixedId, Method, put } = requests
 const { AuthRecord } = quorate.member
 const DENIED = 'etcdserver: permission denied'
 const INVALID_TOKEN = 'etcdserver: invalid auth token'

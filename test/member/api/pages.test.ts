@@ -8,6 +8,7 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { revision } from '../../../src/types.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { IAnswer } from '../../harness/door.ts'
+import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
 import { outcome, refusal } from '../../harness/refused.ts'
@@ -15,7 +16,7 @@ import * as requests from '../../harness/requests.ts'
 import { versionsOn } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
-const { bytes, Method } = requests
+const { Method } = requests
 const KEYS = Array.from({ length: 12 }, (_, i) => `p/${String(i).padStart(2, '0')}`)
 const VALUE = 'v'.repeat(300_000)
 const open: Cluster[] = []

@@ -4,6 +4,7 @@ import { idOfNamed } from '../../../src/member/api/request-id.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { Cluster } from '../../harness/cluster.ts'
 import type { IAnswer, ICall } from '../../harness/door.ts'
+import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { refusal } from '../../harness/refused.ts'
 import * as requests from '../../harness/requests.ts'
@@ -23,7 +24,7 @@ import {
 import { versionsOn } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
-const { bytes, call, compact, del, grant, fixedId, Method, put, reads, txn, writes } = requests
+const { call, compact, del, grant, fixedId, Method, put, reads, txn, writes } = requests
 /** One name, used again and again on purpose. */
 const NAME = fixedId(0xab)
 const named = (asked: ICall, who: requests.About = {}): ICall => ({

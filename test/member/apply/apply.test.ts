@@ -9,10 +9,11 @@ import { permitsWrite } from '../../../src/member/access/permissions.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { authRevision, type LeaseId } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
+import { latin1Bytes as bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { call, deletes, manyPuts, writes } from '../../harness/requests.ts'
 import { Replica } from '../../mvcc/replica.ts'
-import { bytes, grant, put, txn } from '../../mvcc/requests.ts'
+import { grant, put, txn } from '../../mvcc/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 const { Method } = quorate.member

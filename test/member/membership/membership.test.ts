@@ -6,7 +6,7 @@ import type { ClusterMember } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
 import { accepted, outcome } from '../../harness/refused.ts'
 import { memberAdd, memberUpdate } from '../../harness/requests.ts'
-import { rounds, SEED, seeds } from '../../harness/seed.ts'
+import { LONG, SEED, seeds } from '../../harness/seed.ts'
 import { course } from './course.ts'
 import { describeCrashPoints } from './crash-points.ts'
 
@@ -315,10 +315,10 @@ describe('a founder that was away when the cluster was made', () => {
   })
 })
 
-describeCrashPoints(rounds(6, 1))
+describeCrashPoints(LONG ? 1 : 6)
 
 describe('everything at once', () => {
-  it.each(seeds(8, 100).map(BigInt))(
+  it.each(seeds(8, 500).map(BigInt))(
     'one leader a term, nothing acknowledged is lost, the same members everywhere, seed %s',
     (seed) => {
       course(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)

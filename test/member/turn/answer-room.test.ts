@@ -19,6 +19,7 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { toNumber } from '../../../src/proto/int64.ts'
 import { leaseId, NO_LEASE } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
+import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
@@ -45,7 +46,6 @@ const KEYS = 12
 const SIZE = 125_000
 const LARGE = Buffer.alloc(SIZE, 'x')
 const TIMEOUT_MS = 1000
-const bytes = (text: string): Uint8Array => Buffer.from(text)
 const ALL = ranged({ key: bytes('k'), rangeEnd: bytes('l') })
 const EMPTY = new Uint8Array(0)
 

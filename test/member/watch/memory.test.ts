@@ -5,8 +5,9 @@ import { GatheredResponse } from '../../../src/member/watch/response.ts'
 import { WatchHub, type WatchSpec } from '../../../src/mvcc/index.ts'
 import { VERSIONS_PER_ROW } from '../../../src/mvcc/limits.ts'
 import { Watcher, type WatchOutlet } from '../../../src/mvcc/watcher.ts'
+import { latin1Bytes as bytes } from '../../harness/encoding.ts'
 import { Replica } from '../../mvcc/replica.ts'
-import { bytes, del, put } from '../../mvcc/requests.ts'
+import { del, put } from '../../mvcc/requests.ts'
 
 // Small, so that few keys are much.
 vi.mock('../../../src/limits.ts', async (original: () => Promise<object>) => ({

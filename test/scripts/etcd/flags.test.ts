@@ -1,12 +1,12 @@
 /** Every etcd flag is honored, ignored with a warning, or rejected. */
-import { chmodSync, closeSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { chmodSync, closeSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { type Flags, readFlags } from '../../../scripts/etcd/flags.ts'
 import { settingsOf } from '../../../scripts/etcd/settings.ts'
 import { foundersIn, listenURLs, peerListenURLs } from '../../../scripts/etcd/urls.ts'
 import { lockDir } from '../../../scripts/start/data.ts'
+import { temporaryDir } from '../../harness/processes.ts'
 
 function read(line: string, env: Record<string, string> = {}) {
   const notes: string[] = []
@@ -16,14 +16,8 @@ function read(line: string, env: Record<string, string> = {}) {
   return { flags, notes: notes.join('\n'), machine: JSON.parse(vars.QUORATE_MACHINE ?? '') }
 }
 
-function temporaryDir(): string {
-  const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
-  onTestFinished(() => rmSync(dir, { recursive: true }))
-  return dir
-}
-
 function configFile(yaml: string): string {
-  const file = join(temporaryDir(), 'etcd.yml')
+  const file = join(temporaryDir(onTestFinished), 'etcd.yml')
   writeFileSync(file, yaml)
   return `--config-file ${file}`
 }
@@ -100,7 +94,7 @@ test('a single member without peer authentication listens for peers on loopback 
 })
 
 test('dotfiles may be in the data directory of a member, and keep their permissions', async () => {
-  const dir = temporaryDir()
+  const dir = temporaryDir(onTestFinished)
   const profile = join(dir, '.profile')
   writeFileSync(profile, '')
   chmodSync(profile, 0o644)

@@ -3,7 +3,6 @@ import { exportPKCS8, exportSPKI, generateKeyPair, SignJWT } from 'jose'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { Method } from '../../../src/worker/http/contract.ts'
 import { checkPassword, hashPassword } from '../../../src/worker/identity/password.ts'
-import { computedMs } from '../../harness/cpu.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { etcd } from '../../proto/generated/etcd.js'
@@ -273,10 +272,13 @@ describe('passwords as hashes', () => {
     '$pbkdf2-sha256$i=100000$AAAA$short',
     '$2a$31$5Od9SyC9Mx3tbRdjpZWUEerXzNnTZNRoXwhHXC1Yl2hyUbcuGmNhm',
   ])('a hash like %s fits nothing, at no more than the usual cost', async (hash) => {
-    const begin = computedMs()
+    // A bcrypt hash of cost 31 would take days, so for that one it is enough that this returns.
+    const derive = vi.spyOn(crypto.subtle, 'deriveBits')
+    derive.mockClear()
     for (const password of ['', 'x'])
       expect(await checkPassword(password, new TextEncoder().encode(hash), {})).toBe(false)
-    expect(computedMs() - begin).toBeLessThan(3000)
+    const iterations = derive.mock.calls.map(([how]) => Reflect.get(Object(how), 'iterations'))
+    expect(iterations).toEqual([100_000, 100_000])
   })
 
   it('are hashed differently each time, the empty one too', async () => {

@@ -34,7 +34,7 @@ class FixedLengthStream extends TransformStream<Uint8Array, Uint8Array> {
 }
 
 beforeAll(() => {
-  Object.assign(globalThis, { FixedLengthStream })
+  vi.stubGlobal('FixedLengthStream', FixedLengthStream)
 })
 
 /** A bucket in memory, as R2 has it. */

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { compatibility } from '../../../../scripts/start/bundle.ts'
 import { withMembers, workerOf } from '../../../../test/harness/miniflare.ts'
 import { temporaryDir } from '../../../../test/harness/processes.ts'
+import { copyOfRepository, npmBuild } from '../../../../test/harness/repository.ts'
 import { connect } from '../../src/index.ts'
 import {
   Authenticate,
@@ -15,7 +16,6 @@ import {
   UserAdd,
   UserGrantRole,
 } from '../../src/rpc.ts'
-import { copyOfRepository, npmBuild } from './repository.ts'
 import { wranglerDev } from './wrangler.ts'
 
 const cli = join(copyOfRepository(), 'packages/cli')

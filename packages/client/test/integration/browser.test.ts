@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { launchBrowser } from '../../../../test/harness/browser.ts'
+import { copyOfRepository, npmBuild } from '../../../../test/harness/repository.ts'
 import { testCluster } from '../../src/testing/index.ts'
-import { copyOfRepository, npmBuild } from './repository.ts'
 
 const root = copyOfRepository()
 

@@ -10,8 +10,8 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { createTestHarness } from 'wrangler'
 import { launchBrowser } from '../../../../test/harness/browser.ts'
 import { withMembers } from '../../../../test/harness/miniflare.ts'
+import { copyOfRepository, npmBuild } from '../../../../test/harness/repository.ts'
 import { connect } from '../../src/index.ts'
-import { copyOfRepository, npmBuild } from './repository.ts'
 
 const root = copyOfRepository()
 

@@ -20,8 +20,8 @@ import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/co
 import { build } from 'esbuild'
 import { publint } from 'publint'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { copyOfRepository } from '../../../../test/harness/repository.ts'
 import { examples, generate, PAGE, withoutExample } from '../../scripts/api.ts'
-import { copyOfRepository } from './repository.ts'
 
 const home = fileURLToPath(new URL('../..', import.meta.url))
 const root = fileURLToPath(new URL('../../../..', import.meta.url))

@@ -2,8 +2,8 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
+import { copyOfRepository, npmBuild } from '../../../../test/harness/repository.ts'
 import { testCluster } from '../../src/testing/index.ts'
-import { copyOfRepository, npmBuild } from './repository.ts'
 
 const root = copyOfRepository()
 

@@ -27,7 +27,7 @@ describe('every caller gets the same outcome as from etcd', () => {
   const outcomes = new Map<string, string[]>()
   beforeAll(async () => {
     for await (const [call, ...row] of table(api.cluster('other'), CALLS)) outcomes.set(call, row)
-  }, 60_000)
+  })
 
   test('the recording has a row for each call', () => {
     expect([...RECORDED.keys()]).toEqual(CALLS.map(([name]) => name))

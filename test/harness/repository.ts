@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync } f
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll } from 'vitest'
-import { root } from '../../../../test/harness/processes.ts'
+import { root } from './processes.ts'
 
 const GENERATED = /^(node_modules|dist|\.git|\.quorate|\.wrangler)$/
 
