@@ -101,7 +101,7 @@ async function afterLongWait(
 }
 
 describe.concurrent.each(WAITS)('%s', (kind, path) => {
-  test('whoever has left when its turn comes is passed over, however long it waited', async () => {
+  test('a caller that closes its connection is passed over, however long it waited', async () => {
     await Promise.all(
       [100, 700, 1900, 2100, 3300].map(async (waitedMs) => {
         const name = `${kind}-${waitedMs}`
@@ -114,9 +114,8 @@ describe.concurrent.each(WAITS)('%s', (kind, path) => {
         const next = ask(path, await wants(name))
         expect(await waitFor(async () => (await waiting(name)) === 4, WAIT_MS)).toBe(true)
         await pause(waitedMs)
-        await Promise.all(leavers.map((socket) => once(socket.destroy(), 'close')))
-        // A round trip, so that the server receives the disconnects before the release.
-        await waiting(name)
+        for (const socket of leavers) socket.destroy()
+        expect(await waitFor(async () => (await waiting(name)) === 2, WAIT_MS)).toBe(true)
         await giveBack(first.body)
         const { status, body } = await next
         expect(status).toBe(200)
