@@ -1,4 +1,15 @@
-/** Crashes a member at every point of a membership change. Runs in-process, on virtual time. */
+/** Membership changes under faults, at full counts. Runs in-process, on virtual time. */
+import { test } from 'vitest'
+import { Prng } from '../../harness/prng.ts'
+import { seeds } from '../../harness/seed.ts'
+import { course } from '../../member/membership/course.ts'
 import { describeCrashPoints } from '../../member/membership/crash-points.ts'
 
 describeCrashPoints(1)
+
+test.each(seeds(100, 500).map(BigInt))(
+  'a random history keeps every guarantee, seed %s',
+  (seed) => {
+    course(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)
+  },
+)

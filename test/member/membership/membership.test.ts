@@ -318,7 +318,8 @@ describe('a founder that was away when the cluster was made', () => {
 describeCrashPoints(LONG ? 1 : 6)
 
 describe('everything at once', () => {
-  it.each(seeds(8, 500).map(BigInt))(
+  // test/integration/large/membership.test.ts runs many more.
+  it.each(seeds(8, 8).map(BigInt))(
     'one leader a term, nothing acknowledged is lost, the same members everywhere, seed %s',
     (seed) => {
       course(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)
