@@ -13,6 +13,9 @@ import { type Header, writeHeader, writeKeyValue } from './responses.ts'
 /** The id in news of a watch that could not be made, and in news of all watches of a stream. */
 export const NO_WATCH_ID = -1n
 
+/** The encoding of a watch socket's requests and responses, chosen when it is opened. */
+export type WatchEncoding = 'json' | 'protobuf'
+
 /** A client's request on a stream. */
 export type WatchRequest =
   /** `spec.id` 0: the server picks one. */

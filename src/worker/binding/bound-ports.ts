@@ -66,9 +66,9 @@ export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
         },
       }
     },
-    async watch(_, context, { requireLeader, acks }) {
+    async watch(_, context, { requireLeader, encoding, acks }) {
       const who = { token: null, verified, closed }
-      const socket = await ports.watch(target, context, { requireLeader, acks, ...who })
+      const socket = await ports.watch(target, context, { requireLeader, encoding, acks, ...who })
       return reach === null ? socket : boundSocket(socket, reach)
     },
     create: () => Promise.reject(ownersOnly()),

@@ -197,7 +197,14 @@ export class Client<E> {
    */
   async #openWatch(): Promise<MemberSocket> {
     const { token, verified, closed = false } = this.#options
-    const call = { requireLeader: true, acks: true, token, verified, closed }
+    const call = {
+      requireLeader: true,
+      encoding: 'json',
+      acks: true,
+      token,
+      verified,
+      closed,
+    } as const
     for (let ms = WATCH_AGAIN_MS; ; ms = Math.min(2 * ms, LEADERLESS_PAUSE_MS)) {
       this.signal.throwIfAborted()
       try {

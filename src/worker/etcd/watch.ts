@@ -7,6 +7,7 @@
 
 import { streamError } from '../../base/status.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
+import type { WatchEncoding } from '../../etcd/watch.ts'
 import { WATCH_ACK_BYTES, WATCH_EDGE_BYTES, WATCH_REQUEST_BYTES } from '../../limits.ts'
 import { admission, errorOf } from '../call/unary.ts'
 import { rpcAnswer, streamAnswer, streamErrorAnswer } from '../http/answer.ts'
@@ -14,6 +15,7 @@ import { inTime } from '../http/body.ts'
 import type { EdgePorts, MemberSocket, RequestContext, WatchCall } from '../http/contract.ts'
 import { type CallOptions, socketToken, streamTimeout } from '../http/headers.ts'
 import { Requests, type StreamRequest } from '../http/requests.ts'
+import { queryOf } from '../http/target.ts'
 import { type IdentityEnv, optionsOf } from '../identity/identity.ts'
 import { logMistake } from '../logging/log.ts'
 import { ClientAcks } from '../transport/client-acks.ts'
@@ -31,7 +33,8 @@ export async function watchSocket<E extends IdentityEnv>(
   ports: EdgePorts<E>,
 ): Promise<Response> {
   const { protocol } = socketToken(context.headers, true)
-  const call = { ...whoOf(await optionsOf(context, true)), acks: false }
+  const encoding = encodingOf(context.request)
+  const call = { ...whoOf(await optionsOf(context, true)), encoding, acks: false }
   const webSocket = await ports.watch(context.target, context, call)
   return new Response(null, {
     status: 101,
@@ -40,7 +43,18 @@ export async function watchSocket<E extends IdentityEnv>(
   })
 }
 
-function whoOf({ requireLeader, token, verified, closed }: CallOptions): Omit<WatchCall, 'acks'> {
+function encodingOf({ url }: Request): WatchEncoding {
+  const encoding = queryOf(url).get('encoding') ?? 'json'
+  if (encoding === 'json' || encoding === 'protobuf') return encoding
+  throw new EtcdError(Code.InvalidArgument, 'quorate: encoding must be "json" or "protobuf"')
+}
+
+function whoOf({
+  requireLeader,
+  token,
+  verified,
+  closed,
+}: CallOptions): Omit<WatchCall, 'acks' | 'encoding'> {
   return { requireLeader, token, verified, closed: closed ?? false }
 }
 
@@ -69,7 +83,11 @@ export async function watchStream<E extends IdentityEnv>(
   }
   let socket: MemberSocket
   try {
-    socket = await ports.watch(context.target, context, { ...whoOf(options), acks: true })
+    socket = await ports.watch(context.target, context, {
+      ...whoOf(options),
+      encoding: 'json',
+      acks: true,
+    })
   } catch (e) {
     requests.cancel()
     if (e instanceof EtcdError) return streamErrorAnswer(e)

@@ -1,5 +1,6 @@
 /** The seam between the edge and a cluster's members: the calls of the API, and their answers. */
 import type { ClusterRecord } from '../../cluster/list.ts'
+import type { WatchEncoding } from '../../etcd/watch.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { AuthRevision } from '../../types.ts'
 import type { RequestHeaders } from './request-headers.ts'
@@ -99,9 +100,11 @@ export interface MemberClient {
 export interface WatchCall {
   /** The stream ends when no leader is known (etcd's `hasleader` metadata). */
   readonly requireLeader: boolean
+  /** JSON in text messages, or protobuf in binary messages (proto/frames.ts). */
+  readonly encoding: WatchEncoding
   /**
-   * The opener tells how much it has taken: in 8 bytes, big-endian, the bytes of all messages so
-   * far.
+   * The opener acknowledges what its own reader has consumed. On a protobuf socket it sends text
+   * messages with the decimal total of binary bytes; on a JSON socket, the total as 8 bytes.
    */
   readonly acks: boolean
   /** The caller's token, without `Bearer`. */

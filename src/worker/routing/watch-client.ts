@@ -148,7 +148,8 @@ async function open(
   const id = env.MEMBERS.idFromName(address.object)
   const options = { ...hintOf(address.region), retry: { maxRetries: 0 } }
   const kind = call.session ? 'session' : 'watch'
-  const query = `${kind}${call.requireLeader ? '&leader' : ''}${call.acks ? '&acks' : ''}`
+  const flags = `${call.requireLeader ? '&leader' : ''}${call.acks ? '&acks' : ''}`
+  const query = `${kind}${flags}${call.encoding === 'protobuf' ? '&protobuf' : ''}`
   const headers: Record<string, string> = { Upgrade: 'websocket' }
   const { token, verified, closed } = call
   const who = {

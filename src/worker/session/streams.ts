@@ -61,7 +61,11 @@ export async function watch<E>(
 ): Promise<void> {
   check('WatchRequest', first.message)
   const who = { requireLeader, token, verified, closed }
-  const socket = await ports.watch(context.target, context, { ...who, acks: true })
+  const socket = await ports.watch(context.target, context, {
+    ...who,
+    encoding: 'json',
+    acks: true,
+  })
   new SessionWatch(call, socket).begin(first)
 }
 

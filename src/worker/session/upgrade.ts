@@ -65,7 +65,15 @@ export async function memberSession<E extends SessionEnv>(
   if (context.target.member === null) throw new EtcdError(Code.InvalidArgument, WHICH_MEMBER)
   const { protocol } = socketToken(context.headers, true)
   const { token, verified, closed } = await optionsOf(context, true)
-  const who = { token, verified, closed, requireLeader: false, acks: false, session: true }
+  const who = {
+    token,
+    verified,
+    closed,
+    requireLeader: false,
+    encoding: 'json',
+    acks: false,
+    session: true,
+  } as const
   const webSocket = await ports.watch(context.target, context, who)
   return new Response(null, {
     status: 101,

@@ -196,6 +196,7 @@ describe('requests', () => {
       {
         target: { cluster: 'c', member: 'm2' },
         requireLeader: true,
+        encoding: 'json',
         acks: true,
         token: 't',
         verified: null,

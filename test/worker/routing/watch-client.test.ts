@@ -30,6 +30,7 @@ function members(cluster: string, kinds: Readonly<Record<string, Kind>>) {
   const open = (member: string | null = null, token: string | null = null) =>
     membersWatch({ cluster, member }, fake.caller, {
       requireLeader: true,
+      encoding: 'json',
       acks: false,
       token,
       verified: null,
