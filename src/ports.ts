@@ -55,7 +55,7 @@ export function firstRow(rows: Iterable<SqlValue[]>): SqlValue[] | null {
 
 /**
  * `name` is a constant of the code, never a caller's. It stands in the statement and is not bound,
- * since mvcc/spare.ts renames tables in the text of statements.
+ * since mvcc/store/spare-tables.ts renames tables in the text of statements.
  */
 export function hasTable(sql: Sql, name: string): boolean {
   const query = `SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = '${name}'`

@@ -1,5 +1,5 @@
 /**
- * Auth's reasons of refusal, as numbers that are stored beside those of src/mvcc/results.ts: never
+ * Auth's reasons of refusal, as numbers that are stored beside those of src/mvcc/model/results.ts: never
  * reuse one.
  */
 import { Errors, type EtcdError } from '../errors.ts'

@@ -1,12 +1,12 @@
 /**
- * What HashKV says of a database at its newest revision (src/mvcc/hash.ts), so that a snapshot can
+ * What HashKV says of a database at its newest revision (src/mvcc/read/hash.ts), so that a snapshot can
  * be compared with the cluster that has begun with it.
  */
 import { textOf } from '../base/bytes.ts'
 import { hexOf } from '../base/hex.ts'
 import { type ReadAt, Reader } from '../bbolt/index.ts'
 import { Fields } from '../etcd/fields.ts'
-import { crc32c } from '../mvcc/crc32c.ts'
+import { crc32c } from '../mvcc/read/crc32c.ts'
 
 const BUCKET = new TextEncoder().encode('key')
 const TOMBSTONE_BYTES = 18

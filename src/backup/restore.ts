@@ -1,6 +1,6 @@
 /**
  * etcd's database as the state that a cluster begins with: the chunks that a store takes as a
- * snapshot (src/mvcc/import.ts).
+ * snapshot (src/mvcc/snapshot/import.ts).
  */
 
 import { type AuthRow, rowOfState } from '../auth/index.ts'

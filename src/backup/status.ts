@@ -2,7 +2,7 @@
 import { hexOf } from '../base/hex.ts'
 import { type ReadAt, Reader } from '../bbolt/index.ts'
 import { Fields } from '../etcd/fields.ts'
-import { crc32c } from '../mvcc/crc32c.ts'
+import { crc32c } from '../mvcc/read/crc32c.ts'
 
 export interface SnapshotStatus {
   /** CRC32C of all that is in it. */

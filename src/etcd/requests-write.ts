@@ -9,7 +9,7 @@ import type {
   RangeRequest,
   RequestOp,
   TxnRequest,
-} from '../mvcc/types.ts'
+} from '../mvcc/model/types.ts'
 import { ReverseWriter } from '../proto/wire.ts'
 import { OPERAND_FIELD } from './requests.ts'
 

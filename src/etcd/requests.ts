@@ -3,7 +3,7 @@
  * copies. Unknown fields are skipped; of a field given twice the last counts. Throws `malformed()`
  * for bytes that are no message.
  */
-import { emptyRange } from '../mvcc/ranged.ts'
+import { emptyRange } from '../mvcc/model/range-defaults.ts'
 import type {
   CompactionRequest,
   Compare,
@@ -16,8 +16,8 @@ import type {
   SortOrder,
   SortTarget,
   TxnRequest,
-} from '../mvcc/types.ts'
-import { CompareTarget } from '../mvcc/types.ts'
+} from '../mvcc/model/types.ts'
+import { CompareTarget } from '../mvcc/model/types.ts'
 import { BYTES, malformed, VARINT, WireReader } from '../proto/wire.ts'
 import type { LeaseId } from '../types.ts'
 import { leaseId, NO_LEASE } from '../types.ts'

@@ -9,7 +9,7 @@ import type {
   PutAnswer,
   RangeAnswer,
   TxnAnswer,
-} from '../mvcc/types.ts'
+} from '../mvcc/model/types.ts'
 import { ReverseWriter } from '../proto/wire.ts'
 import {
   type ClusterId,

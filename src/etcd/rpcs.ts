@@ -4,7 +4,7 @@
  */
 import { Errors } from '../errors.ts'
 import { MAX_BODY_BYTES } from '../limits.ts'
-import { bounds, checkRequest, isReadOnly } from '../mvcc/validate.ts'
+import { bounds, checkRequest, isReadOnly } from '../mvcc/model/validate.ts'
 import { quorate } from '../proto/generated/member.js'
 import type { MessageName } from '../proto/json/protojson.ts'
 import { decodeDeleteRange, decodePut, decodeRange, decodeTxn } from './convert.ts'

@@ -4,7 +4,7 @@
  * once.
  */
 import { base64 } from '../base/base64.ts'
-import type { Event, KeyValue, WatchSpec } from '../mvcc/types.ts'
+import type { Event, KeyValue, WatchSpec } from '../mvcc/model/types.ts'
 import { writeJSON } from '../proto/json/write.ts'
 import { BYTES, ReverseWriter, VARINT, WireReader } from '../proto/wire.ts'
 import type { Revision } from '../types.ts'

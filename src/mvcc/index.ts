@@ -3,7 +3,15 @@
  * All of it is synchronous; writes happen in the caller's transaction.
  */
 export type { Lease } from '../lease/index.ts'
-export type { Answered } from './answer.ts'
+export { decodeCursor, encodeCursor } from './model/cursor.ts'
+export { HISTORY_ROW_BYTES } from './model/limits.ts'
+export { NO_LINKS } from './model/older.ts'
+export { ranged } from './model/range-defaults.ts'
+export { errorOf, Result } from './model/results.ts'
+export * from './model/types.ts'
+export { bounds, checkRequest, isReadOnly } from './model/validate.ts'
+export type { Events } from './read/past-events.ts'
+export { hasPages } from './read/range.ts'
 export {
   BACKUP_FORMAT,
   BACKUP_START,
@@ -12,43 +20,35 @@ export {
   type BackupHeader,
   decodeBackupCursor,
   encodeBackupCursor,
-} from './backup.ts'
-export type { Batch, WriteStep } from './batch.ts'
-export { decodeCursor, encodeCursor } from './cursor.ts'
-export { encodeEntries } from './entries.ts'
-export type { Export, ExportedChunk } from './export.ts'
-export type { Events } from './history.ts'
-export type { ImportState } from './import.ts'
-export { HISTORY_ROW_BYTES } from './limits.ts'
-export { NO_LINKS } from './older.ts'
-export { leavesOf } from './plan.ts'
-export { hasPages } from './range.ts'
-export { ranged } from './ranged.ts'
-export {
-  bucketKey,
-  KEY_BYTES,
-  RecordReader,
-  RecordWriter,
-  TOMBSTONE_KEY_BYTES,
-} from './record.ts'
-export { errorOf, Result } from './results.ts'
+} from './snapshot/backup.ts'
+export type { Export, ExportedChunk } from './snapshot/export.ts'
 export {
   decodeSnapshotHeader,
   encodeSnapshotHeader,
   SNAPSHOT_FORMAT,
   SnapshotFormatError,
   type SnapshotHeader,
-} from './snapshot.ts'
-export type { Pin } from './state.ts'
-export { openStore, type Store, type StoreOptions } from './store.ts'
-export { dropTables, StoreFormatError } from './tables.ts'
-export * from './types.ts'
-export { bounds, checkRequest, isReadOnly } from './validate.ts'
-export { WatchHub } from './watch-hub.ts'
+} from './snapshot/format.ts'
+export type { ImportState } from './snapshot/import.ts'
+export type { Pin } from './state/store-state.ts'
+export { openStore, type Store, type StoreOptions } from './store/store.ts'
+export { encodeEntries } from './tables/entries.ts'
+export {
+  bucketKey,
+  KEY_BYTES,
+  RecordReader,
+  RecordWriter,
+  TOMBSTONE_KEY_BYTES,
+} from './tables/record.ts'
+export { dropTables, StoreFormatError } from './tables/schema.ts'
+export { WatchHub } from './watch/watch-hub.ts'
 export {
   type ShownEvent,
   WatchEvent,
   Watcher,
   type WatchOutlet,
   type WatchResponse,
-} from './watcher.ts'
+} from './watch/watcher.ts'
+export type { Batch, WriteStep } from './write/batch.ts'
+export { leavesOf } from './write/plan.ts'
+export type { Answered } from './write/response.ts'

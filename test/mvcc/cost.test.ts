@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
 import { openStore, type WriteRequest } from '../../src/mvcc/index.ts'
-import { CompareResult, CompareTarget, SortOrder, SortTarget } from '../../src/mvcc/types.ts'
+import { CompareResult, CompareTarget, SortOrder, SortTarget } from '../../src/mvcc/model/types.ts'
 import type { LeaseId, Revision } from '../../src/types.ts'
 import { versionsOn } from '../harness/versions.ts'
 import { finish, NOW, Replica } from './replica.ts'

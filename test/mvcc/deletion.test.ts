@@ -1,7 +1,7 @@
 /** Many keys that one range deletes are read and written a page at a time. */
 
 import { expect, it } from 'vitest'
-import { DELETED_TOGETHER } from '../../src/mvcc/limits.ts'
+import { DELETED_TOGETHER } from '../../src/mvcc/model/limits.ts'
 import type { LeaseId } from '../../src/types.ts'
 import { latin1Text } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'

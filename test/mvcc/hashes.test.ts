@@ -8,8 +8,8 @@ import {
   decodePut,
   decodeTxn,
 } from '../../src/etcd/convert.ts'
-import { crc32c } from '../../src/mvcc/crc32c.ts'
 import type { WriteRequest } from '../../src/mvcc/index.ts'
+import { crc32c } from '../../src/mvcc/read/crc32c.ts'
 import { requestFromJSON } from '../../src/proto/json/protojson.ts'
 import { crc32c as plainly } from './hash.ts'
 import { finish, NOW, outcomeOf, Replica } from './replica.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { HistoryHold } from '../../src/mvcc/history-hold.ts'
 import type { Watcher } from '../../src/mvcc/index.ts'
+import { HistoryHold } from '../../src/mvcc/watch/history-hold.ts'
 import { revision } from '../../src/types.ts'
 import { NOW, Replica } from './replica.ts'
 import { compaction, put } from './requests.ts'

@@ -10,8 +10,8 @@ import { rounds } from '../harness/seed.ts'
 import { type Entry, finish, NOW, Replica, requestIdOf } from './replica.ts'
 import { compaction, del, put, range, txn } from './requests.ts'
 
-vi.mock('../../src/mvcc/limits.ts', async (original) => ({
-  ...(await original<typeof import('../../src/mvcc/limits.ts')>()),
+vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
+  ...(await original<typeof import('../../src/mvcc/model/limits.ts')>()),
   HISTORY_ROW_BYTES: 150,
   // So reads of present values need the history, too.
   INLINE_VALUE_BYTES: 0,

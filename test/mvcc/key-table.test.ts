@@ -2,7 +2,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import { expect, it, vi } from 'vitest'
 import { compareBytes } from '../../src/base/bytes.ts'
-import { readWholePage } from '../../src/mvcc/key-pages.ts'
+import { SpareSql } from '../../src/mvcc/store/spare-tables.ts'
+import { readWholePage } from '../../src/mvcc/tables/key-pages.ts'
 import {
   isInline,
   type Newest,
@@ -10,17 +11,16 @@ import {
   readKey,
   readKeys,
   writeNewest,
-} from '../../src/mvcc/key-table.ts'
-import { SpareSql } from '../../src/mvcc/spare.ts'
-import { openTables } from '../../src/mvcc/tables.ts'
+} from '../../src/mvcc/tables/key-table.ts'
+import { openTables } from '../../src/mvcc/tables/schema.ts'
 import { type LeaseId, NO_LEASE, revision } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { NodeSql } from '../harness/node-sql.ts'
 import { rounds } from '../harness/seed.ts'
 
 // More than one number can say of a row's value.
-vi.mock('../../src/mvcc/limits.ts', async (original) => ({
-  ...(await original<typeof import('../../src/mvcc/limits.ts')>()),
+vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
+  ...(await original<typeof import('../../src/mvcc/model/limits.ts')>()),
   INLINE_VALUE_BYTES: 1024,
 }))
 const NOTHING = new Uint8Array(0)

@@ -11,7 +11,7 @@ import type {
   RangeRequest,
   WriteRequest,
 } from '../../src/mvcc/index.ts'
-import { CompareResult, CompareTarget } from '../../src/mvcc/types.ts'
+import { CompareResult, CompareTarget } from '../../src/mvcc/model/types.ts'
 import type { SqlValue } from '../../src/ports.ts'
 import type { LeaseId } from '../../src/types.ts'
 import { latin1Bytes as bytes } from '../harness/encoding.ts'
@@ -23,8 +23,8 @@ vi.mock('../../src/limits.ts', async (original) => ({
   ...(await original<typeof import('../../src/limits.ts')>()),
   SLICE_BYTES: 64 * 1024,
 }))
-vi.mock('../../src/mvcc/limits.ts', async (original) => ({
-  ...(await original<typeof import('../../src/mvcc/limits.ts')>()),
+vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
+  ...(await original<typeof import('../../src/mvcc/model/limits.ts')>()),
   UNWRITTEN_BYTES: 64 * 1024,
 }))
 

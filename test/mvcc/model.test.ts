@@ -8,8 +8,8 @@ import { Model, plain } from './model.ts'
 import { errorShape, finish, NOW, outcomeOf, Replica, requestIdOf } from './replica.ts'
 import { anyRange, anyReadTxn, anyWrite, grant, LEASES, range } from './requests.ts'
 
-vi.mock('../../src/mvcc/limits.ts', async (original) => ({
-  ...(await original<typeof import('../../src/mvcc/limits.ts')>()),
+vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
+  ...(await original<typeof import('../../src/mvcc/model/limits.ts')>()),
   // So both ways to delete keys are taken.
   DELETED_TOGETHER: 2,
 }))

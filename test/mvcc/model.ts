@@ -16,7 +16,7 @@ import type {
   TxnRequest,
   WriteAnswer,
   WriteRequest,
-} from '../../src/mvcc/types.ts'
+} from '../../src/mvcc/model/types.ts'
 import type { LeaseId, Revision } from '../../src/types.ts'
 import { latin1Text } from '../harness/encoding.ts'
 

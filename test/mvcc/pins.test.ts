@@ -4,7 +4,6 @@
  */
 
 import { describe, expect, it } from 'vitest'
-import type { BackupPosition } from '../../src/mvcc/backup.ts'
 import {
   BACKUP_START,
   decodeCursor,
@@ -14,7 +13,8 @@ import {
   type RangeCursor,
   type RangeRequest,
 } from '../../src/mvcc/index.ts'
-import { recordsOf } from '../../src/mvcc/record.ts'
+import type { BackupPosition } from '../../src/mvcc/snapshot/backup.ts'
+import { recordsOf } from '../../src/mvcc/tables/record.ts'
 import { quorate } from '../../src/proto/generated/storage.js'
 import type { LogIndex, Revision } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'

@@ -9,7 +9,7 @@ import type {
   RequestOp,
   TxnRequest,
   WriteRequest,
-} from '../../src/mvcc/types.ts'
+} from '../../src/mvcc/model/types.ts'
 import type { LeaseId } from '../../src/types.ts'
 import { latin1Bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'

@@ -1,6 +1,6 @@
 /** A revision has room for 65,536 rows of history: no request, and no idleness, may need more. */
 import { expect, it } from 'vitest'
-import type { RequestOp } from '../../src/mvcc/types.ts'
+import type { RequestOp } from '../../src/mvcc/model/types.ts'
 import { finish, Replica, requestIdOf } from './replica.ts'
 import { del, grant, put, revoke, txn } from './requests.ts'
 

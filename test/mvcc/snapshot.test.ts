@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import type { BackupPosition } from '../../src/mvcc/backup.ts'
 import {
   BACKUP_START,
   type Backup,
@@ -8,7 +7,8 @@ import {
   encodeSnapshotHeader,
   type WriteRequest,
 } from '../../src/mvcc/index.ts'
-import { recordsOf, versionOfRecord } from '../../src/mvcc/record.ts'
+import type { BackupPosition } from '../../src/mvcc/snapshot/backup.ts'
+import { recordsOf, versionOfRecord } from '../../src/mvcc/tables/record.ts'
 import { quorate } from '../../src/proto/generated/storage.js'
 import type { LeaseId, LogIndex } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'

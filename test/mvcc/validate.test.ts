@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { MAX_NESTED_OPS } from '../../src/limits.ts'
-import { DeleteSet } from '../../src/mvcc/deletes.ts'
 import {
   checkRequest,
   type RequestOp,
   type TxnRequest,
   type WriteRequest,
 } from '../../src/mvcc/index.ts'
+import { DeleteSet } from '../../src/mvcc/model/delete-set.ts'
 import type { LeaseId } from '../../src/types.ts'
 import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { WatchIndex, type WatchSpan } from '../../src/mvcc/watch-index.ts'
+import { WatchIndex, type WatchSpan } from '../../src/mvcc/watch/watch-index.ts'
 import fc from '../harness/fast-check.ts'
 
 interface Item {

@@ -8,7 +8,7 @@ import type {
   RangeRequest,
   RequestOp,
   TxnRequest,
-} from '../../src/mvcc/types.ts'
+} from '../../src/mvcc/model/types.ts'
 import { clusterId, leaseId, logIndex, memberId, revision, term } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { etcd } from './generated/etcd.js'

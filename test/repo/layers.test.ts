@@ -30,8 +30,8 @@ test.each([
   ['src/member/watch/streams.ts', '../lease/leases.ts'],
   ['src/member/turn/jobs.ts', '../member.ts'],
   ['src/worker/logging/audit.ts', '../identity/gate.ts'],
-  ['src/mvcc/store.ts', '../etcd/convert.ts'],
-  ['src/mvcc/types.ts', '../member/turn/ids.ts'],
+  ['src/mvcc/store/store.ts', '../../etcd/convert.ts'],
+  ['src/mvcc/model/types.ts', '../../member/turn/ids.ts'],
   ['src/auth/store.ts', '../cluster/list.ts'],
   ['src/auth/store.ts', '../member/api/types.ts'],
   ['src/raft/core.ts', '../proto/wire.ts'],
@@ -111,6 +111,6 @@ test.each([
   ['const r = revision(n)', []],
   ['const all = message.revisions as Revisions', []],
 ])('%j casts to a brand: %j', (source, casts) => {
-  expect(brandCasts('src/mvcc/state.ts', source, BRANDS)).toEqual(casts)
+  expect(brandCasts('src/mvcc/index.ts', source, BRANDS)).toEqual(casts)
   expect(brandCasts('src/types.ts', source, BRANDS)).toEqual([])
 })

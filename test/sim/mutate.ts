@@ -57,7 +57,7 @@ export function mutated(file: string, source: string): string {
     pending.delete(mutation)
   }
   if (file === 'limits.ts') return settableBySubject(text)
-  return /(?:^|\/)limits\//.test(file) || file === 'mvcc/limits.ts' ? settable(text) : text
+  return /(?:^|\/)limits\//.test(file) || file === 'mvcc/model/limits.ts' ? settable(text) : text
 }
 
 function sourceText(source: unknown): string {

@@ -1,7 +1,7 @@
 /** The member of src/member/, with the limits of a run. Import it after mutateSource. */
 import * as limits from '../../src/limits.ts'
 import { Member } from '../../src/member/member.ts'
-import * as storeLimits from '../../src/mvcc/limits.ts'
+import * as storeLimits from '../../src/mvcc/model/limits.ts'
 import type { Ports } from '../../src/ports.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
 import type { SimMember } from '../harness/door.ts'

@@ -24,8 +24,8 @@ import {
   decodeDowngrade,
 } from '../../etcd/maintenance.ts'
 import type { Expired } from '../../lease/index.ts'
-import { requestIdOf } from '../../mvcc/bytes.ts'
-import type { WriteRequest } from '../../mvcc/types.ts'
+import { requestIdOf } from '../../mvcc/model/keys.ts'
+import type { WriteRequest } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { authRevision, type LogIndex, logIndex, type RequestId } from '../../types.ts'

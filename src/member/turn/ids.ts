@@ -2,7 +2,7 @@
 
 import { hexOf } from '../../base/hex.ts'
 import { Code, EtcdError } from '../../errors.ts'
-import { requestIdOf } from '../../mvcc/bytes.ts'
+import { requestIdOf } from '../../mvcc/model/keys.ts'
 import type { Random } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { REQUEST_ID_BYTES, type RequestId, requestId } from '../../types.ts'

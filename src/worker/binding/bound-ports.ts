@@ -16,7 +16,7 @@ import {
 } from '../../etcd/requests.ts'
 import { encodeLeaseRevokeRequest } from '../../etcd/requests-write.ts'
 import { decodeWatchRequest } from '../../etcd/watch.ts'
-import type { RequestOp } from '../../mvcc/types.ts'
+import type { RequestOp } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { readJSON } from '../../proto/json/protojson.ts'
 import { BYTES, decodeMessage, VARINT, WireReader } from '../../proto/wire.ts'

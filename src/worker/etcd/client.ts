@@ -8,7 +8,12 @@ import * as wire from '../../etcd/concurrency.ts'
 import * as convert from '../../etcd/convert.ts'
 import { checkDeleteRange, checkTxn } from '../../etcd/rpcs.ts'
 import { PLACE_LOOK_MS, PROPOSAL_TIMEOUT_MS, WATCH_AGAIN_MS } from '../../limits.ts'
-import type { DeleteRangeRequest, PutRequest, RangeRequest, TxnRequest } from '../../mvcc/types.ts'
+import type {
+  DeleteRangeRequest,
+  PutRequest,
+  RangeRequest,
+  TxnRequest,
+} from '../../mvcc/model/types.ts'
 import { type LeaseId, NO_LEASE } from '../../types.ts'
 import { ask, callOf, errorOf } from '../call/unary.ts'
 import { copyRequest } from '../http/caller.ts'

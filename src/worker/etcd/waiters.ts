@@ -16,7 +16,7 @@ import {
   SortOrder,
   SortTarget,
   type TxnRequest,
-} from '../../mvcc/types.ts'
+} from '../../mvcc/model/types.ts'
 import type { LeaseId } from '../../types.ts'
 import { type Client, deletion } from './client.ts'
 

@@ -39,7 +39,7 @@ export class QuorateMember extends DurableObject<Env> {
       run('DELETE FROM t WHERE k = (SELECT max(k) FROM t) - 1 AND k > 1')
       // As many as dirty several pages.
       for (let i = 0; i < 5; i++) run('UPDATE t SET v = v + ?', i)
-      // As where a snapshot takes the state's place (mvcc/spare.ts).
+      // As where a snapshot takes the state's place (mvcc/store/spare-tables.ts).
       run('ALTER TABLE t RENAME TO exchanged')
       run('ALTER TABLE spare RENAME TO t')
       run('ALTER TABLE exchanged RENAME TO spare')

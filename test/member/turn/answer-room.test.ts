@@ -14,7 +14,12 @@ import {
   SMALL_ANSWER_BYTES,
 } from '../../../src/limits.ts'
 import { BACKUP_FORMAT, ranged } from '../../../src/mvcc/index.ts'
-import type { PutRequest, RangeRequest, RequestOp, TxnRequest } from '../../../src/mvcc/types.ts'
+import type {
+  PutRequest,
+  RangeRequest,
+  RequestOp,
+  TxnRequest,
+} from '../../../src/mvcc/model/types.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { toNumber } from '../../../src/proto/int64.ts'
 import { leaseId, NO_LEASE } from '../../../src/types.ts'

@@ -5,7 +5,7 @@
  */
 
 import { expect, it, vi } from 'vitest'
-import type { RequestOp, WriteRequest } from '../../../src/mvcc/types.ts'
+import type { RequestOp, WriteRequest } from '../../../src/mvcc/model/types.ts'
 import fc from '../../harness/fast-check.ts'
 import { rounds } from '../../harness/seed.ts'
 import { del, put, txn } from '../../mvcc/requests.ts'
@@ -24,7 +24,7 @@ vi.mock('../../../src/limits.ts', async (original: () => Promise<object>) => ({
   WATCH_ROW_BYTES: 40,
   MAX_ATTACHMENT_BYTES: 160,
 }))
-vi.mock('../../../src/mvcc/limits.ts', async (original: () => Promise<object>) => ({
+vi.mock('../../../src/mvcc/model/limits.ts', async (original: () => Promise<object>) => ({
   ...(await original()),
   APPLIED_EVENTS: 8,
   HISTORY_ROW_BYTES: 100,

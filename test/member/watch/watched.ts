@@ -6,7 +6,7 @@
 
 import { Watches } from '../../../src/member/watch/streams.ts'
 import type { Batch } from '../../../src/mvcc/index.ts'
-import type { Event, WriteRequest } from '../../../src/mvcc/types.ts'
+import type { Event, WriteRequest } from '../../../src/mvcc/model/types.ts'
 import { clusterId, logIndex, memberId, type Revision, revision, term } from '../../../src/types.ts'
 import { b64, latin1Bytes } from '../../harness/encoding.ts'
 import { FakeSocket, FakeSockets } from '../../harness/sockets.ts'

@@ -8,7 +8,12 @@ import { CallServer } from '../../../src/durable/call-server.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import { MAX_HASHES, PIN_MS, PROPOSAL_TIMEOUT_MS } from '../../../src/limits.ts'
 import { ranged } from '../../../src/mvcc/index.ts'
-import { type PutRequest, SortOrder, SortTarget, type TxnRequest } from '../../../src/mvcc/types.ts'
+import {
+  type PutRequest,
+  SortOrder,
+  SortTarget,
+  type TxnRequest,
+} from '../../../src/mvcc/model/types.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64, toNumber } from '../../../src/proto/int64.ts'
 import { type LeaseId, leaseId, NO_LEASE } from '../../../src/types.ts'
@@ -39,8 +44,8 @@ vi.mock('../../../src/limits.ts', async (original) => {
     APPLY_SLICE_ROWS: limits.APPLY_SLICE_ROWS / 4,
   }
 })
-vi.mock('../../../src/mvcc/limits.ts', async (original) => ({
-  ...(await original<typeof import('../../../src/mvcc/limits.ts')>()),
+vi.mock('../../../src/mvcc/model/limits.ts', async (original) => ({
+  ...(await original<typeof import('../../../src/mvcc/model/limits.ts')>()),
   VERSIONS_PER_ROW: 1 / 4,
 }))
 

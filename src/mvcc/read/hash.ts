@@ -1,0 +1,96 @@
+/**
+ * etcd's HashKV (server/storage/mvcc/hash.go): the same number for the same history, however far
+ * physical compaction is.
+ */
+import { Errors } from '../../errors.ts'
+import { higher, MAX_REVISION, type Revision, revision } from '../../types.ts'
+import { Superseded } from '../compaction/superseded.ts'
+import { VERSIONS_PER_ROW } from '../model/limits.ts'
+import type { HashAnswer, Job } from '../model/types.ts'
+import type { StoreState } from '../state/store-state.ts'
+import { used, type Work, WorkJob } from '../state/work.ts'
+import { HistoryWalk } from '../tables/history-walk.ts'
+import { bucketKey } from '../tables/record.ts'
+import { type Budget, Scan } from '../tables/scan.ts'
+import { after } from '../tables/versions.ts'
+import { crc32c } from './crc32c.ts'
+
+const BUCKET = new TextEncoder().encode('key')
+
+/**
+ * `asked` 0: the current revision. Below 0, as in etcd, nothing is hashed. Throws EtcdError
+ * compacted or future.
+ */
+export function hashJob(store: StoreState, asked: number): Job<HashAnswer> {
+  store.checkReadable(MAX_REVISION)
+  const { compacted } = store.compact
+  const current = store.revision
+  if (asked > 0 && asked < compacted) throw Errors.compacted()
+  if (asked > current) throw Errors.futureRevision()
+  const hashed = asked === 0 ? current : revision(asked)
+  // All changes after the compacted revision are hashed, so none of them may go.
+  const pin = higher(revision(0), compacted)
+  const anyKey = hashed === current && store.keys !== null ? store.keys > 0 : null
+  return new WorkJob(
+    pin,
+    () => store.checkReadable(pin),
+    function* (budget): Work<HashAnswer> {
+      const hash = yield* hashUpTo(store, { upTo: hashed, compacted, anyKey }, budget)
+      return { hash, compactRevision: compacted, hashRevision: hashed, headerRevision: current }
+    },
+  )
+}
+
+interface Hashed {
+  readonly upTo: Revision
+  readonly compacted: Revision
+  /** Whether there was any key at `upTo`; null: to be looked up, past all that are deleted. */
+  readonly anyKey: boolean | null
+}
+
+function* hashUpTo(
+  store: StoreState,
+  { upTo, compacted, anyKey }: Hashed,
+  budget: Budget,
+): Work<number> {
+  // etcd compares with the versions that a compaction at `upTo` would keep, unless it would keep
+  // none: where no key is left, it hashes what the last compaction kept.
+  const keepsAny = compacted < 1 || upTo < 1 || (anyKey ?? (yield* anyLive(store, upTo, budget)))
+  const seenFrom = keepsAny ? upTo : compacted
+  const unseen = new Superseded(store, store.compact.purged, seenFrom, compacted)
+  while (!unseen.make(budget)) yield
+  const walk = new HistoryWalk(store, revision(0), upTo)
+  let hash = crc32c(0, BUCKET)
+  for (let records = walk.next(); records !== null; records = walk.next()) {
+    budget.rows -= 1 + records.length / VERSIONS_PER_ROW
+    for (const record of records) {
+      // After the compacted revision all are hashed. Up to it, only those that `seenFrom` sees, and
+      // no tombstones. (One of the compacted revision itself is kept but not hashed, so that older
+      // versions of etcd, which drop it, agree.)
+      if (record.rev <= compacted && (record.deleted || unseen.has(record))) continue
+      hash = crc32c(crc32c(hash, bucketKey(record)), record.message)
+      budget.bytes -= record.message.length
+    }
+    if (used(budget)) yield
+  }
+  return hash
+}
+
+function* anyLive(store: StoreState, at: Revision, budget: Budget): Work<boolean> {
+  const scan = new Scan(
+    store,
+    { start: new Uint8Array(0), end: null, single: false },
+    after(at),
+    'meta',
+  )
+  let found = false
+  const stopAtFirst = () => {
+    found = true
+    return false
+  }
+  while (!scan.run(budget, 1, stopAtFirst)) {
+    if (found) return true
+    yield
+  }
+  return false
+}

@@ -1,0 +1,94 @@
+/** Events of the past, for watches that catch up. */
+import { following, preceding, type Revision } from '../../types.ts'
+import { VERSIONS_PER_ROW } from '../model/limits.ts'
+import type { Place } from '../model/older.ts'
+import type { Event, Job, KeyValue } from '../model/types.ts'
+import type { StoreState } from '../state/store-state.ts'
+import { HistoryWalk } from '../tables/history-walk.ts'
+import { type StoredVersion, versionOfRecord } from '../tables/record.ts'
+import { after, keyValueOf } from '../tables/versions.ts'
+import { eventOf } from '../write/batch.ts'
+
+export interface Events {
+  /** In order; the last of them may be of revision `next`, which is then not whole yet. */
+  readonly events: readonly Event[]
+  /**
+   * All events of the revisions below this were handed out. The end is reached when it is above the
+   * revision that was current at the call.
+   */
+  readonly next: Revision
+}
+
+/**
+ * Guards one walk through the events of [from, current]. It holds none of them between its steps: a
+ * revision may have more than fit in memory.
+ */
+export class History implements Job<Events> {
+  readonly pinRevision: Revision
+  readonly bytes = 0
+  readonly #store: StoreState
+  readonly #to: Revision
+  readonly #walk: HistoryWalk
+  /** Versions of the present row; those before `place` are done. */
+  #records: readonly StoredVersion[] = []
+  #place = 0
+  #next: Revision
+
+  constructor(store: StoreState, from: Revision) {
+    store.checkReadable(from)
+    this.#store = store
+    this.pinRevision = from
+    this.#to = store.revision
+    this.#next = from
+    this.#walk = new HistoryWalk(store, from, this.#to)
+  }
+
+  step(rowBudget: number, byteBudget: number): Events {
+    this.#store.checkReadable(this.pinRevision)
+    const events: Event[] = []
+    let bytes = byteBudget
+    for (let rows = Math.max(1, rowBudget); rows > 0 && bytes > 0; rows -= 1 / VERSIONS_PER_ROW) {
+      const record = this.#read()
+      if (record === null) {
+        this.#next = following(this.#to)
+        break
+      }
+      const version = versionOfRecord(record)
+      bytes -= version.key.length + version.value.length + 100
+      events.push({ ...eventOf(version), before: record.prev })
+      this.#next = version.rev
+    }
+    return { events, next: this.#next }
+  }
+
+  #read(): StoredVersion | null {
+    while (this.#place >= this.#records.length) {
+      const records = this.#walk.next()
+      if (records === null) return null
+      this.#records = records
+      this.#place = 0
+    }
+    return this.#records[this.#place++] ?? null
+  }
+}
+
+/**
+ * The value of a key before `revision`, for a watch's prev_kv; null: there was none, or it is
+ * compacted away. `place`: where the version before the event's is, if the caller knows; it saves
+ * the way there, which is long for a key with very many versions.
+ */
+export function valueBefore(
+  { versions }: StoreState,
+  key: Uint8Array,
+  revision: Revision,
+  place?: Place | null,
+): KeyValue | null {
+  // Nested transactions may change a key twice: then that version is of the same revision.
+  const isKnown = place !== undefined && place?.rev !== revision
+  if (isKnown && (place === null || place.deleted)) return null
+  const version =
+    isKnown && place !== null
+      ? versions.of(place.rev, place.sub)
+      : versions.at(key, after(preceding(revision)), true)
+  return version === null || version.version === 0 ? null : keyValueOf(version)
+}

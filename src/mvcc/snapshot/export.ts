@@ -1,0 +1,301 @@
+import { type AuthRow, readRows } from '../../auth/index.ts'
+import { compareBytes, concat, equalBytes } from '../../base/bytes.ts'
+import { hexOf } from '../../base/hex.ts'
+import { Errors } from '../../errors.ts'
+import { type GrantedLease, leaseBytes, leaseOfBytes, listLeases } from '../../lease/index.ts'
+import { blob } from '../../ports.ts'
+import { quorate } from '../../proto/generated/storage.js'
+import {
+  higher,
+  type LogIndex,
+  logIndex,
+  lower,
+  MAX_REVISION,
+  preceding,
+  type Revision,
+  revision,
+} from '../../types.ts'
+import { Superseded } from '../compaction/superseded.ts'
+import { EXPORT_REVOKED_LEASES, VERSIONS_PER_ROW } from '../model/limits.ts'
+import type { ExportHold, Pin, StoreState } from '../state/store-state.ts'
+import { decodeEntries, encodeEntries, revisionBefore } from '../tables/entries.ts'
+import { BEFORE_ALL, LAST_PART, nextRow } from '../tables/history-table.ts'
+import { recordsOf, type StoredVersion } from '../tables/record.ts'
+import {
+  decodePosition,
+  type ExportPosition,
+  ExportStage,
+  encodePosition,
+  encodeSnapshotHeader,
+  SNAPSHOT_FORMAT,
+  type SnapshotHeader,
+} from './format.ts'
+import { keysBehind } from './sent-keys.ts'
+
+const wire = quorate.storage
+const NOTHING = new Uint8Array(0)
+const LEASE_PAGE = 1000
+const LEASE_BYTES = 24
+
+/**
+ * One snapshot that is being sent. It lives in memory: after a restart it is gone, and the receiver
+ * starts a new one.
+ */
+export interface Export {
+  readonly header: SnapshotHeader
+  /**
+   * The chunk that begins at `cursor` (empty: the first). The same cursor gives the same rows
+   * again. Throws EtcdError `compacted` where the export expired or was closed, or its history is
+   * gone: begin again.
+   */
+  chunk(cursor: Uint8Array, rowBudget: number, byteBudget: number): ExportedChunk
+  /** The receiver still asks for it. */
+  renew(expiresAt: number): void
+  /** Releases what it holds back. */
+  close(): void
+}
+
+export interface ExportedChunk {
+  readonly data: Uint8Array
+  /** Cursor of the next chunk; null after the last. */
+  readonly next: Uint8Array | null
+}
+
+/** A chunk, and what was asked for: of which state, from where, how much. */
+interface Answered {
+  readonly asked: string
+  readonly chunk: ExportedChunk
+}
+
+interface Chunk {
+  rows: number
+  bytes: number
+  readonly message: {
+    rows: quorate.storage.SnapshotRow.$Properties[]
+    leases: quorate.storage.SnapshotLease.$Properties[]
+    auth: quorate.storage.AuthRow.$Properties[]
+    keys?: quorate.storage.SnapshotKeys.$Properties
+  }
+}
+
+/**
+ * Guards the state of one snapshot while further entries are applied. A pin keeps its history.
+ * What was compacted before is known from the first chunk on, and never sent, however far physical
+ * compaction has come: a receiver that got a version, and not the tombstone behind it, would have
+ * the key back. Leases revoked meanwhile are remembered here, and so
+ * is all of auth, which is small.
+ */
+export class Exporter implements Export, ExportHold {
+  readonly header: SnapshotHeader
+  readonly #store: StoreState
+  readonly #pin: Pin
+  readonly #revoked: GrantedLease[] = []
+  readonly #authRows: readonly AuthRow[]
+  /** Compacted versions that are still on the disk. */
+  readonly #compacted: Superseded
+  /** How many keys the state has; null: not known. */
+  readonly #keys: number | null
+  #last: Answered | null = null
+
+  constructor(
+    store: StoreState,
+    from: { readonly revision: Revision; readonly index: LogIndex } | null,
+    expiresAt: number,
+  ) {
+    store.checkReadable(MAX_REVISION)
+    store.flush()
+    const { compacted, purged } = store.compact
+    const incremental = from !== null && from.revision >= Math.max(1, compacted)
+    this.#store = store
+    this.#keys = store.keys
+    this.#authRows = readRows(store.sql)
+    this.header = {
+      index: store.appliedIndex,
+      revision: store.revision,
+      compactRevision: compacted,
+      fromRevision: incremental ? from.revision : revision(0),
+      fromIndex: incremental ? from.index : logIndex(0),
+      unpurged: false,
+      withKeys: !incremental,
+    }
+    this.#pin = { revision: higher(revision(0), compacted), expiresAt }
+    this.#compacted = new Superseded(store, purged, this.#pin.revision)
+    store.pins.add(this.#pin)
+    store.exports.add(this)
+  }
+
+  get expiresAt(): number {
+    return this.#pin.expiresAt
+  }
+
+  /** An export that expired and was released stays so. */
+  renew(expiresAt: number): void {
+    this.#pin.expiresAt = expiresAt
+  }
+
+  leaseRevoked(lease: GrantedLease): void {
+    if (lease.index > this.header.index) return
+    this.#revoked.push(lease)
+    if (this.#revoked.length > EXPORT_REVOKED_LEASES) this.close()
+  }
+
+  close(): void {
+    this.#store.exports.delete(this)
+    this.#store.pins.delete(this.#pin)
+  }
+
+  chunk(cursor: Uint8Array, rowBudget: number, byteBudget: number): ExportedChunk {
+    if (!this.#store.exports.has(this)) throw Errors.compacted()
+    this.#store.checkReadable(this.#pin.revision)
+    const of = [encodeSnapshotHeader(this.header), cursor].map(hexOf)
+    const asked = [...of, rowBudget, byteBudget].join()
+    const chunk = this.#answered(asked) ?? this.#make(cursor, rowBudget, byteBudget)
+    // What was in memory alone is written on the way, and may have ended this.
+    if (!this.#store.exports.has(this)) throw Errors.compacted()
+    // One that leads nowhere was work on what is compacted: who asks again has it go on.
+    const leads = chunk.next === null || !equalBytes(chunk.next, cursor)
+    this.#last = leads ? { asked, chunk } : null
+    return chunk
+  }
+
+  /** The members of a new cluster are behind together, and ask for the same in turns. */
+  #answered(asked: string): ExportedChunk | null {
+    for (const hold of this.#store.exports)
+      if (hold instanceof Exporter && hold.#last?.asked === asked) return hold.#last.chunk
+    return null
+  }
+
+  #make(cursor: Uint8Array, rowBudget: number, byteBudget: number): ExportedChunk {
+    const chunk: Chunk = {
+      rows: Math.max(1, rowBudget),
+      bytes: Math.max(1, byteBudget),
+      message: { rows: [], leases: [], auth: [] },
+    }
+    let position: ExportPosition | null =
+      cursor.length === 0 ? this.#start() : decodePosition(cursor)
+    while (position !== null && chunk.rows > 0 && chunk.bytes > 0) {
+      if (position.stage === ExportStage.Auth) position = this.#auth(chunk, position)
+      else if (position.stage === ExportStage.Leases) position = this.#leases(chunk, position)
+      else if (position.stage === ExportStage.Keys) position = this.#page(chunk, position)
+      else position = this.#row(chunk, position)
+    }
+    const next = position === null ? null : encodePosition(position)
+    const data = wire.SnapshotChunk.encode({
+      format: SNAPSHOT_FORMAT,
+      cursor,
+      next: next ?? NOTHING,
+      ...chunk.message,
+    }).finish()
+    return { data, next }
+  }
+
+  #start(): ExportPosition {
+    const { fromRevision, fromIndex } = this.header
+    const row = fromRevision === 0 ? BEFORE_ALL : { rev: preceding(fromRevision), part: LAST_PART }
+    return {
+      stage: ExportStage.History,
+      row,
+      rev: fromRevision,
+      sub: Number.MAX_SAFE_INTEGER,
+      index: fromIndex,
+      key: NOTHING,
+      lease: NOTHING,
+      auth: 0,
+    }
+  }
+
+  /** Adds one row: of its versions and entries those that the receiver lacks. */
+  #row(chunk: Chunk, position: ExportPosition): ExportPosition {
+    const { index, revision } = this.header
+    if (!this.#compacted.make(chunk)) return position
+    const row = nextRow(this.#store.sql, position.row)
+    const all = row === null || row.versions === null ? [] : recordsOf(blob(row.versions))
+    // A row may have come to hold what was written after the snapshot began, too.
+    if (row === null || (all[0]?.rev ?? row.key.rev) > revision)
+      return { ...position, stage: this.header.withKeys ? ExportStage.Keys : ExportStage.Leases }
+    const records = all.filter(
+      ({ rev, sub }) =>
+        rev <= revision && (rev > position.rev || (rev === position.rev && sub > position.sub)),
+    )
+    const sent = records.filter((record) => this.#kept(record))
+    const entries = decodeEntries(row.entries).filter(
+      (e) => e.index > position.index && e.index <= index,
+    )
+    const first = entries[0]
+    if (sent.length > 0 || first !== undefined) {
+      const versions = concat(sent.map(({ whole }) => whole))
+      const keys = entries.at(-1)?.index === index ? this.#keys : null
+      const encoded =
+        first === undefined ? NOTHING : encodeEntries(revisionBefore(first), entries, keys)
+      const rev = lower(row.key.rev, revision)
+      const last = sent.at(-1)
+      chunk.message.rows.push({
+        rev,
+        sub: last?.rev === rev ? last.sub : 0,
+        idx: lower(row.idx, index),
+        entries: encoded,
+        versions,
+      })
+      chunk.bytes -= versions.length + encoded.length + 20
+    }
+    chunk.rows -= 1 + records.length / VERSIONS_PER_ROW
+    const { rev, sub } = records.at(-1) ?? position
+    return {
+      ...position,
+      row: row.key,
+      rev,
+      sub,
+      index: entries.at(-1)?.index ?? position.index,
+    }
+  }
+
+  /** Whether the version is there after the whole compaction (compact.ts). */
+  #kept(record: StoredVersion): boolean {
+    const { compactRevision } = this.header
+    if (record.rev > compactRevision) return true
+    return !this.#compacted.has(record) && (!record.deleted || record.rev === compactRevision)
+  }
+
+  /** A page of keys, as they were at the snapshot's revision. */
+  #page(chunk: Chunk, position: ExportPosition): ExportPosition {
+    const { keys, last } = keysBehind(this.#store, this.header, position.key, chunk)
+    chunk.message.keys = keys
+    // One page a chunk.
+    chunk.bytes = 0
+    return last === null ? { ...position, stage: ExportStage.Leases } : { ...position, key: last }
+  }
+
+  /** A page of leases: those granted up to the snapshot, even if they were revoked since. */
+  #leases(chunk: Chunk, position: ExportPosition): ExportPosition {
+    const last = position.lease.length === 0 ? null : leaseOfBytes(position.lease)
+    const page = listLeases(this.#store.sql, last, LEASE_PAGE)
+    const end =
+      page.length < LEASE_PAGE ? null : leaseBytes((page[page.length - 1] as GrantedLease).id)
+    const here = this.#revoked.filter((lease) => {
+      const id = leaseBytes(lease.id)
+      return compareBytes(id, position.lease) > 0 && (end === null || compareBytes(id, end) <= 0)
+    })
+    for (const lease of [...page.filter((l) => l.index <= this.header.index), ...here]) {
+      chunk.message.leases.push({
+        id: leaseBytes(lease.id),
+        ttl: lease.ttl,
+        index: lease.index,
+        due: lease.due,
+      })
+      chunk.rows--
+      chunk.bytes -= LEASE_BYTES
+    }
+    return end === null ? { ...position, stage: ExportStage.Auth } : { ...position, lease: end }
+  }
+
+  #auth(chunk: Chunk, position: ExportPosition): ExportPosition | null {
+    let i = position.auth
+    for (; i < this.#authRows.length && chunk.rows > 0 && chunk.bytes > 0; i++) {
+      const row = this.#authRows[i] as AuthRow
+      chunk.message.auth.push({ ...row })
+      chunk.rows--
+      chunk.bytes -= row.key.length + row.data.length + 10
+    }
+    return i < this.#authRows.length ? { ...position, auth: i } : null
+  }
+}

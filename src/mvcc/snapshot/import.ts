@@ -1,0 +1,304 @@
+/**
+ * Receives a snapshot. First the rows in its way are removed, then chunks come in, invisible until
+ * the last one.
+ */
+import { dropStagedAuth, showStagedAuth, stageAuth } from '../../auth/index.ts'
+import { equalBytes } from '../../base/bytes.ts'
+import { hexOf } from '../../base/hex.ts'
+import {
+  attach,
+  detach,
+  dropStagedLeases,
+  leaseOfBytes,
+  listUnstaged,
+  showStagedLeases,
+  stageLease,
+} from '../../lease/index.ts'
+import { blob, firstRow, type SqlValue } from '../../ports.ts'
+import { quorate } from '../../proto/generated/storage.js'
+import { toNumber } from '../../proto/int64.ts'
+import { higher, logIndex, MAX_REVISION, NO_LEASE, revision } from '../../types.ts'
+import { NO_OLDER } from '../model/older.ts'
+import type { StoreState } from '../state/store-state.ts'
+import { newestRow, removeRow, removeRows, rowAt, storedVersion } from '../tables/history-table.ts'
+import { removeKey, writeNewest } from '../tables/key-table.ts'
+import {
+  type ImportRow,
+  removeImport,
+  removeJob,
+  writeCompact,
+  writeImport,
+} from '../tables/meta.ts'
+import { recordsOf, type StoredVersion, versionOfRecord } from '../tables/record.ts'
+import { CameBefore, fill, type SentRow } from './fill.ts'
+import { decodeSent, headerOf, headerState, type SnapshotHeader } from './format.ts'
+import { takeKeys } from './sent-keys.ts'
+
+const wire = quorate.storage
+const NOTHING = new Uint8Array(0)
+
+/** A snapshot that is being received; it survives a restart. */
+export interface ImportState {
+  readonly header: SnapshotHeader
+  /** The caller's name for the snapshot and its sender, given to beginImport. */
+  readonly id: Uint8Array
+  /** Old rows are being removed: call importSlice until it answers true, then ask for chunks. */
+  readonly clearing: boolean
+  /** The import is being given up: call abortImport until it answers true. */
+  readonly aborting: boolean
+  /** The chunk to ask for. */
+  readonly cursor: Uint8Array
+}
+
+export function importState(store: StoreState): ImportState | null {
+  const { importing } = store
+  if (importing === null) return null
+  const { id, header, clearing, aborting, cursor } = importing
+  return { header: headerOf(header), id, clearing, aborting, cursor }
+}
+
+export function beginImport(store: StoreState, id: Uint8Array, header: SnapshotHeader): void {
+  const full = header.fromRevision === 0
+  if (!full && store.restoring)
+    throw new Error('only a full snapshot can follow a full one that was not finished')
+  if (
+    !full &&
+    (header.fromRevision !== store.revision || header.fromIndex !== store.appliedIndex)
+  ) {
+    const at = `revision ${store.revision}, index ${store.appliedIndex}`
+    throw new Error(
+      `the snapshot starts from revision ${header.fromRevision}, index ${header.fromIndex}; this store is at ${at}`,
+    )
+  }
+  store.flush()
+  // All that readers hold here goes.
+  if (full) for (const hold of store.exports) hold.close()
+  store.importing = {
+    id,
+    header: headerState(header),
+    clearing: true,
+    cursor: NOTHING,
+    aborting: false,
+    ...(full && !header.withKeys ? { came: new CameBefore() } : {}),
+  }
+  store.job = null
+  removeJob(store.sql)
+  writeImport(store.sql, store.importing)
+  store.reload()
+}
+
+/** Does one slice of clearing. True: ready for chunks. */
+export function importSlice(store: StoreState, rowBudget: number): boolean {
+  const state = current(store)
+  if (state.aborting) throw new Error('the import is being given up')
+  if (!state.clearing) return true
+  if (!clear(store, state, rowBudget)) return false
+  state.clearing = false
+  writeImport(store.sql, state)
+  return true
+}
+
+/**
+ * Gives up an import. True: the store is as it was; after a full import, which removed all that was
+ * there, it is empty.
+ */
+export function abortImport(store: StoreState, rowBudget: number): boolean {
+  const state = current(store)
+  if (!state.aborting) {
+    state.aborting = true
+    writeImport(store.sql, state)
+  }
+  if (!clear(store, state, rowBudget)) return false
+  removeImport(store.sql)
+  store.importing = null
+  store.reload()
+  return true
+}
+
+function current(store: StoreState): ImportRow {
+  if (store.importing === null) throw new Error('no snapshot is being received')
+  return store.importing
+}
+
+/** The chunk's cursor and the next chunk's, in hex. */
+export function chunkCursors(data: Uint8Array): { readonly cursor: string; readonly next: string } {
+  const { cursor, next } = wire.SnapshotChunk.decode(data)
+  return { cursor: hexOf(cursor), next: hexOf(next) }
+}
+
+/** Takes the next chunk. True: it was the last, and the state shows. */
+export function importChunk(store: StoreState, data: Uint8Array): boolean {
+  const state = current(store)
+  const chunk = decodeSent(wire.SnapshotChunk, data)
+  if (state.clearing || state.aborting) throw new Error('the store is not ready for chunks')
+  if (!equalBytes(chunk.cursor, state.cursor))
+    throw new Error('this is not the chunk that was asked for')
+  const rows = chunk.rows.map(sentRow)
+  if (state.header.withKeys) for (const row of rows) store.history.add(row.rev, row)
+  else if (state.header.fromRevision === 0) fill(store, rows, state.came ?? null)
+  else follow(store, rows)
+  if (chunk.keys) takeKeys(store.sql, chunk.keys)
+  for (const lease of chunk.leases) {
+    const index = logIndex(toNumber(lease.index))
+    const id = leaseOfBytes(lease.id ?? NOTHING)
+    stageLease(store.sql, { id, ttl: toNumber(lease.ttl), index, due: toNumber(lease.due) })
+  }
+  for (const { kind, key, data } of chunk.auth)
+    stageAuth(store.sql, { kind: kind ?? 0, key: key ?? NOTHING, data: data ?? NOTHING })
+  if (chunk.next.length > 0) {
+    state.cursor = chunk.next
+    writeImport(store.sql, state)
+    return false
+  }
+  finish(store, state)
+  return true
+}
+
+function sentRow(row: quorate.storage.SnapshotRow.$Properties): SentRow {
+  const entries = row.entries ?? NOTHING
+  return {
+    rev: revision(toNumber(row.rev)),
+    idx: logIndex(toNumber(row.idx)),
+    sub: toNumber(row.sub),
+    entries: entries.length === 0 ? null : entries,
+    versions: row.versions?.length ? row.versions : null,
+  }
+}
+
+/** Takes rows of the sender's history whose versions follow those that are here. */
+function follow({ versions, writer }: StoreState, rows: readonly SentRow[]): void {
+  const sent = rows.map((row) =>
+    recordsOf(row.versions ?? NOTHING).map((record) => versionOfRecord(record)),
+  )
+  versions.learn(sent.flat().map(({ key }) => key))
+  for (const [i, { rev, idx, entries }] of rows.entries()) {
+    for (const version of sent[i] ?? []) writer.write(version, versions.newest(version.key))
+    // Its revision stays, though its last versions may have been compacted: rows stay in order.
+    versions.flushHistory(rev, idx, entries, rev)
+  }
+  versions.flushKeys()
+}
+
+/** The last rows are in: they become visible, in the same transaction. */
+function finish(store: StoreState, state: ImportRow): void {
+  const { sql, compact, exports } = store
+  // The entries that revoked them come with the snapshot, and are never applied here.
+  if (exports.size > 0)
+    for (const lease of listUnstaged(sql)) for (const hold of exports) hold.leaseRevoked(lease)
+  showStagedLeases(sql)
+  showStagedAuth(sql)
+  const { compacted, fromRevision, unpurged, revision: current, index } = state.header
+  if (fromRevision === 0) {
+    store.compact = {
+      compacted,
+      purged: unpurged ? revision(0) : higher(revision(0), compacted),
+      target: revision(0),
+      // Nobody has read this state before, so what it has left to remove need not wait.
+      waiting: higher(revision(0), compacted),
+      waitingUntil: 0,
+    }
+  } else compact.compacted = higher(compact.compacted, compacted)
+  writeCompact(sql, store.compact)
+  // The newest row says where the state stands.
+  const newest = newestRow(sql, current)
+  if (newest === null || newest.key.rev < current || newest.idx < index)
+    store.history.add(current, { sub: 0, idx: index, entries: null, versions: null })
+  removeImport(sql)
+  store.importing = null
+  store.reload()
+}
+
+/** Removes the rows in the way of the chunks. True: nothing is left. */
+function clear(store: StoreState, state: ImportRow, rowBudget: number): boolean {
+  const done =
+    state.header.fromRevision === 0 ? wipe(store, rowBudget) : undo(store, state, rowBudget)
+  if (done) {
+    dropStagedLeases(store.sql)
+    dropStagedAuth(store.sql)
+  }
+  return done
+}
+
+/**
+ * Takes back the rows of an import, or of an unfinished entry, that are newer than the state from
+ * which the import starts: the newest first.
+ */
+function undo(store: StoreState, state: ImportRow, rowBudget: number): boolean {
+  const { sql } = store
+  const { fromRevision, fromIndex } = state.header
+  let rows = Math.max(1, rowBudget)
+  while (rows > 0) {
+    const newest = newestRow(sql, MAX_REVISION)
+    if (newest === null || newest.key.rev < fromRevision) return true
+    if (newest.key.rev === fromRevision && newest.idx <= fromIndex) return true
+    const row = rowAt(sql, newest.key)
+    const records = row.versions === null ? [] : recordsOf(blob(row.versions))
+    for (const record of records.reverse()) undoVersion(store, record)
+    removeRow(sql, newest.key)
+    rows -= 1 + 2 * records.length
+  }
+  return false
+}
+
+/** Makes the version before it the newest of its key again. */
+function undoVersion(store: StoreState, record: StoredVersion): void {
+  const { sql, versions } = store
+  const { key, lease } = versionOfRecord(record)
+  versions.forgetKey(key)
+  const before = record.prev === null ? null : storedVersion(sql, record.prev.rev, record.prev.sub)
+  if (before === null) removeKey(sql, key, record.rev, record.sub)
+  else {
+    const version = versionOfRecord(before)
+    // The roots that lead further back in few steps are gone; the history's own links are left.
+    const older = before.prev === null ? NO_OLDER : [{ ...before.prev, weight: 1 }]
+    writeNewest(sql, [{ ...version, size: version.value.length, older }])
+    if (version.lease !== NO_LEASE) attach(sql, version.lease, key)
+  }
+  if (lease !== NO_LEASE && lease !== (before === null ? NO_LEASE : versionOfRecord(before).lease))
+    detach(sql, lease, key)
+}
+
+interface Wipe {
+  /** Finds the row that is so many rows further on. */
+  readonly find: string
+  /** Deletes the rows before that row. */
+  readonly before: string
+  readonly bind: (row: SqlValue[]) => SqlValue[]
+  readonly all: string
+}
+
+const WIPES: readonly Wipe[] = [
+  {
+    find: 'SELECT key FROM key ORDER BY key LIMIT 1 OFFSET +?',
+    before: 'DELETE FROM key WHERE key <= +?',
+    bind: (row) => [blob(row[0])],
+    all: 'DELETE FROM key',
+  },
+  {
+    find: 'SELECT lease, key FROM lease_key ORDER BY lease, key LIMIT 1 OFFSET +?',
+    before: 'DELETE FROM lease_key WHERE (lease, key) <= (+?, +?)',
+    bind: (row) => [blob(row[0]), blob(row[1])],
+    all: 'DELETE FROM lease_key',
+  },
+  {
+    find: 'SELECT id FROM lease ORDER BY id LIMIT 1 OFFSET +?',
+    before: 'DELETE FROM lease WHERE id <= +?',
+    bind: (row) => [blob(row[0])],
+    all: 'DELETE FROM lease',
+  },
+]
+
+/** Removes everything, one table after the other. */
+function wipe(store: StoreState, rowBudget: number): boolean {
+  const { sql } = store
+  if (!removeRows(sql, Math.max(1, rowBudget))) return false
+  for (const table of WIPES) {
+    const row = firstRow(sql.query(table.find, Math.max(1, rowBudget)))
+    if (row !== null) {
+      sql.run(table.before, ...table.bind(row))
+      return false
+    }
+    sql.run(table.all)
+  }
+  return true
+}

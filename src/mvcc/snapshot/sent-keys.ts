@@ -1,0 +1,118 @@
+/**
+ * The keys of a full snapshot. They come in their order, so that the receiver writes its table from
+ * one end to the other: in the order of the history each would touch a page of its own.
+ */
+import { attach } from '../../lease/index.ts'
+import { blob, readKeyRows, rowsBehind, SHORT_KEY, type Sql } from '../../ports.ts'
+import type { quorate } from '../../proto/generated/storage.js'
+import { toNumber } from '../../proto/int64.ts'
+import { NO_LEASE } from '../../types.ts'
+import { NO_LINKS, NO_OLDER, numbersOf, olderOf } from '../model/older.ts'
+import type { StoreState } from '../state/store-state.ts'
+import { storedVersion } from '../tables/history-table.ts'
+import { MOST_WHOLE, readWholePage } from '../tables/key-pages.ts'
+import { isInline, type Newest, newestOf, writeNewest } from '../tables/key-table.ts'
+import { RecordWriter, recordsOf, versionOfRecord } from '../tables/record.ts'
+import { type At, after, visible } from '../tables/versions.ts'
+import type { SnapshotHeader } from './format.ts'
+
+type SentKeys = quorate.storage.SnapshotKeys.$Properties
+
+const NOTHING = new Uint8Array(0)
+const BEHIND = `SELECT ${SHORT_KEY}, rev, sub, create_rev, version, lease, size, value, older FROM key
+  WHERE key > +? ORDER BY key LIMIT +?`
+/** So many keys cost as much as a row of history. */
+const KEYS_PER_ROW = 4
+
+export interface KeysPage {
+  readonly keys: SentKeys
+  readonly bytes: number
+  /** The last key that was looked at; null: there are no more. */
+  readonly last: Uint8Array | null
+}
+
+/** The keys behind `from`, as the snapshot has them: as many as there is budget for. */
+export function keysBehind(
+  store: StoreState,
+  { revision, compactRevision }: SnapshotHeader,
+  from: Uint8Array,
+  budget: { readonly rows: number; readonly bytes: number },
+): KeysPage {
+  const limit = rowsBehind(from, Math.min(MOST_WHOLE, Math.ceil(budget.rows * KEYS_PER_ROW)))
+  const { page, ended } = readKeysBehind(store.sql, from, limit)
+  const then = asOf(store, page, after(revision))
+  const writer = new RecordWriter()
+  const sizes: number[] = []
+  const older: quorate.storage.OlderVersions.$Properties[] = []
+  let looked = 0
+  let read = 0
+  for (const there of page) {
+    if (Math.max(writer.length, read) >= budget.bytes) break
+    looked++
+    const newest = then(there)
+    read += there.key.length + (newest?.value.length ?? 0)
+    // Compaction removes a tombstone, and the key with it, but for those of its own revision.
+    const isGone = newest?.version === 0 && newest.rev < compactRevision
+    if (newest === null || isGone) continue
+    writer.add(isInline(newest) ? newest : { ...newest, value: NOTHING }, NO_LINKS)
+    sizes.push(newest.size)
+    older.push({ places: numbersOf(newest.older) })
+  }
+  const isEnd = looked === page.length && ended
+  const bytes = writer.length
+  return {
+    keys: { versions: writer.take(), sizes, older },
+    bytes,
+    last: isEnd ? null : (page[looked - 1]?.key ?? from),
+  }
+}
+
+function readKeysBehind(
+  sql: Sql,
+  from: Uint8Array,
+  limit: number,
+): { readonly page: readonly Newest[]; readonly ended: boolean } {
+  const page = readWholePage(sql, from, limit)
+  if (page !== null) return { page, ended: page.length < limit }
+  const { rows, ended } = readKeyRows(sql, limit, BEHIND, from)
+  return { page: rows.map((row) => newestOf(blob(row[0]), row, 1)), ended }
+}
+
+/**
+ * What the state had of these keys, to be asked one by one, since a value that is gone may be
+ * large; null: nothing.
+ */
+function asOf(
+  store: StoreState,
+  page: readonly Newest[],
+  at: At,
+): (newest: Newest) => Newest | null {
+  const changed = page.filter(({ rev, sub }) => !visible(rev, sub, at))
+  if (changed.length === 0) return (newest) => newest
+  const places = store.versions.placesSeen(changed, at)
+  const before = new Map(changed.map((newest, i) => [newest, places[i] ?? null]))
+  return (newest) => {
+    const place = before.get(newest)
+    if (place === undefined) return newest
+    const record = place === null ? null : storedVersion(store.sql, place.rev, place.sub)
+    if (record === null) return null
+    const version = versionOfRecord(record)
+    // From the one before, the history's own links lead on.
+    const older = record.prev === null ? NO_OLDER : [{ ...record.prev, weight: 1 }]
+    return { ...version, size: version.value.length, older }
+  }
+}
+
+/** Writes the rows of keys that came in their order. */
+export function takeKeys(sql: Sql, { versions, sizes, older }: SentKeys): void {
+  const keys = recordsOf(versions ?? NOTHING).map((record, i): Newest => {
+    const places = older?.[i]?.places ?? []
+    return {
+      ...versionOfRecord(record),
+      size: sizes?.[i] ?? 0,
+      older: places.length === 0 ? NO_OLDER : olderOf(places.map(toNumber)),
+    }
+  })
+  writeNewest(sql, keys)
+  for (const { key, lease } of keys) if (lease !== NO_LEASE) attach(sql, lease, key)
+}

@@ -1,0 +1,85 @@
+import { successor } from '../../base/bytes.ts'
+import { blob, firstRow, rowsBehind, rowsOf } from '../../ports.ts'
+import type { Span } from '../model/keys.ts'
+import { type Budget, NewestScan, type Scanned, SEEN } from '../tables/scan.ts'
+import type { At } from '../tables/versions.ts'
+
+const PAGE = `SELECT count(*), total(seen AND version > 0), total(NOT seen), max(key) FROM (
+    SELECT key, version, ${SEEN} AS seen FROM key WHERE key >= +?`
+const COUNT_BOUNDED = `${PAGE} AND key < +? ORDER BY key LIMIT +?)`
+const COUNT_UNBOUNDED = `${PAGE} ORDER BY key LIMIT +?)`
+
+/** A row that SQLite counts by itself costs about a quarter of a row that it hands out. */
+const ROWS_PER_ROW = 4
+const FEWEST_ROWS = 512
+const MOST_ROWS = 16_384
+
+/**
+ * Guards one count of the live keys of a span in one state. SQLite counts the keys that have not
+ * changed since; where some have, those around them are looked at one by one.
+ */
+export class Counter {
+  total = 0
+  #from: Uint8Array | null
+  /** What is left of a page in which keys have changed. */
+  #changed: NewestScan | null = null
+  #pageRows = FEWEST_ROWS
+  readonly #store: Scanned
+  readonly #span: Span
+  readonly #at: At
+
+  constructor(store: Scanned, span: Span, at: At) {
+    this.#store = store
+    this.#span = span
+    this.#at = at
+    this.#from = span.start
+  }
+
+  /** True: `total` is the count. */
+  run(budget: Budget): boolean {
+    while ((this.#from !== null || this.#changed !== null) && budget.rows > 0) {
+      if (this.#changed !== null) this.#runChanged(this.#changed, budget)
+      else if (this.#from !== null) this.#runPage(this.#from, budget)
+    }
+    return this.#from === null && this.#changed === null
+  }
+
+  #runPage(from: Uint8Array, budget: Budget): void {
+    const at = this.#at
+    const { end, single } = this.#span
+    const most = Math.min(this.#pageRows, Math.max(64, budget.rows * ROWS_PER_ROW))
+    const limit = rowsBehind(from, most)
+    this.#store.flush()
+    const { sql } = this.#store
+    const rows =
+      end === null
+        ? sql.query(COUNT_UNBOUNDED, at.main, at.main, at.sub, from, limit)
+        : sql.query(COUNT_BOUNDED, at.main, at.main, at.sub, from, end, limit)
+    const [keys, live, changed, last] = firstRow(rows) ?? []
+    const count = Number(keys ?? 0)
+    budget.rows--
+    if (count === 0) {
+      this.#from = null
+      return
+    }
+    const next = successor(blob(last))
+    budget.rows -= Math.ceil((count * rowsOf(next)) / ROWS_PER_ROW)
+    this.#from = count < limit || single ? null : next
+    if (Number(changed) === 0) {
+      this.total += Number(live)
+      this.#pageRows = Math.min(MOST_ROWS, this.#pageRows * 2)
+      return
+    }
+    this.#changed = new NewestScan(this.#store, { start: from, end: next, single: false })
+    this.#pageRows = FEWEST_ROWS
+  }
+
+  /** Where a key's version is says whether it is a tombstone: the version itself is not read. */
+  #runChanged(scan: NewestScan, budget: Budget): void {
+    const keys = scan.next(Math.min(FEWEST_ROWS, budget.rows))
+    for (const { key } of keys) budget.rows -= rowsOf(key)
+    for (const place of this.#store.versions.placesSeen(keys, this.#at))
+      if (place?.deleted === false) this.total++
+    if (scan.ended) this.#changed = null
+  }
+}

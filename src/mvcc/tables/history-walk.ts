@@ -1,0 +1,47 @@
+import { blob } from '../../ports.ts'
+import { preceding, type Revision, revision } from '../../types.ts'
+import { BEFORE_ALL, LAST_PART, nextRow, type RowKey } from './history-table.ts'
+import { recordsOf, type StoredVersion } from './record.ts'
+import type { Scanned } from './scan.ts'
+
+/**
+ * Guards a position in the history. It hands out versions in the order of their revisions, row by
+ * row, each once even if rows are put together meanwhile. Compaction may have removed some.
+ */
+export class HistoryWalk {
+  readonly #store: Scanned
+  readonly #to: Revision
+  #row: RowKey
+  #main: Revision
+  #sub = -1
+
+  /** From revision `from` to revision `to`, both included. */
+  constructor(store: Scanned, from: Revision, to: Revision) {
+    this.#store = store
+    this.#to = to
+    this.#row = from <= 0 ? BEFORE_ALL : { rev: preceding(from), part: LAST_PART }
+    this.#main = from <= 0 ? revision(0) : from
+  }
+
+  /** The versions of the next row, maybe none; null: the end. */
+  next(): StoredVersion[] | null {
+    this.#store.flush()
+    const row = nextRow(this.#store.sql, this.#row)
+    if (row === null) return null
+    this.#row = row.key
+    if (row.versions === null) return []
+    const records = recordsOf(blob(row.versions))
+    const first = records[0]
+    if (first !== undefined && first.rev > this.#to) return null
+    const fresh = records.filter(
+      (r) =>
+        r.rev <= this.#to && (r.rev > this.#main || (r.rev === this.#main && r.sub > this.#sub)),
+    )
+    const last = fresh.at(-1)
+    if (last !== undefined) {
+      this.#main = last.rev
+      this.#sub = last.sub
+    }
+    return fresh
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * Many rows of the table `key` as one row that is read, and as two values that are written. To hand
+ * out a row takes the platform some 3 µs, to bind a value 1 µs; SQLite itself reads a row in half a
+ * microsecond and writes it in two.
+ */
+import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
+import { NO_LEASE, revision } from '../../types.ts'
+import { NO_OLDER } from '../model/older.ts'
+import { type Newest, writeNewest } from './key-table.ts'
+import { mostOlderBytes, olderOfRecord, RecordWriter } from './record.ts'
+
+/** What the next version of a key has to know of its newest one. */
+export type KeyState = Pick<Newest, 'key' | 'rev' | 'sub' | 'version' | 'lease' | 'older'>
+
+/**
+ * Longer keys are read and written row by row: the platform's values have 2 MB at most, and a page
+ * is one.
+ */
+const LONGEST_KEY = 512
+/** So many small values are less than the platform's largest one. */
+export const MOST_WHOLE = 2048
+const NOTHING = new Uint8Array(0)
+
+const bytesOf = (column: string) => `CAST(group_concat(${column}, '') AS BLOB)`
+const lengthsOf = (column: string) => `group_concat(coalesce(length(${column}), 0))`
+
+/** Rows come in the order of the inner statement, so their columns go together. */
+function select(where: string, columns = '', more = ''): string {
+  return `SELECT ${lengthsOf('key')}, group_concat(rev), group_concat(sub),
+    group_concat(version), ${lengthsOf('older')},
+    ${bytesOf(`substr(key, 1, ${LONGEST_KEY})`)}, ${bytesOf('older')}, count(lease)${more}
+    FROM (SELECT key, rev, sub, version, lease, older${columns} FROM key
+      WHERE ${where} ORDER BY key LIMIT +?)`
+}
+const BOUNDED = select('key >= +? AND key < +?')
+const UNBOUNDED = select('key >= +?')
+const WHOLE = select(
+  'key > +?',
+  ', create_rev, size, value',
+  `, group_concat(create_rev), group_concat(size), ${lengthsOf('value')}, ${bytesOf('value')}`,
+)
+
+function numbers(column: SqlValue | undefined): number[] {
+  return JSON.parse(`[${column ?? ''}]`) as number[]
+}
+
+function bytes(column: SqlValue | undefined): Uint8Array {
+  return column === null || column === undefined ? NOTHING : blob(column)
+}
+
+/**
+ * The first keys from `start` on, deleted ones too, in their order; null: one of them is too long
+ * for this, or held by a lease.
+ */
+export function readPage(
+  sql: Sql,
+  start: Uint8Array,
+  end: Uint8Array | null,
+  limit: number,
+): KeyState[] | null {
+  return pageOf(
+    firstRow(
+      end === null ? sql.query(UNBOUNDED, start, limit) : sql.query(BOUNDED, start, end, limit),
+    ) ?? [],
+  )
+}
+
+/** The same of the first keys behind `from`, with all that their rows say: at most `MOST_WHOLE`. */
+export function readWholePage(sql: Sql, from: Uint8Array, limit: number): Newest[] | null {
+  const row = firstRow(sql.query(WHOLE, from, limit)) ?? []
+  const created = numbers(row[8])
+  const sizes = numbers(row[9])
+  const lengths = numbers(row[10])
+  const values = bytes(row[11])
+  let end = 0
+  return (
+    pageOf(row)?.map((state, i) => {
+      const value = values.subarray(end, end + (lengths[i] as number))
+      end += value.length
+      return {
+        ...state,
+        createRev: revision(created[i] as number),
+        size: sizes[i] as number,
+        value,
+      }
+    }) ?? null
+  )
+}
+
+function pageOf(row: SqlValue[]): KeyState[] | null {
+  const lengths = numbers(row[0])
+  const revs = numbers(row[1])
+  const subs = numbers(row[2])
+  const versions = numbers(row[3])
+  const olders = numbers(row[4])
+  const keys = bytes(row[5])
+  const older = bytes(row[6])
+  if (row[7] !== 0 || lengths.some((length) => length > LONGEST_KEY)) return null
+  const page: KeyState[] = []
+  let keysEnd = 0
+  let olderEnd = 0
+  for (let i = 0; i < lengths.length; i++) {
+    const length = lengths[i] as number
+    const olderLength = olders[i] as number
+    keysEnd += length
+    olderEnd += olderLength
+    page.push({
+      key: keys.subarray(keysEnd - length, keysEnd),
+      rev: revision(revs[i] as number),
+      sub: subs[i] as number,
+      version: versions[i] as number,
+      lease: NO_LEASE,
+      older:
+        olderLength === 0
+          ? NO_OLDER
+          : olderOfRecord(older.subarray(olderEnd - olderLength, olderEnd)),
+    })
+  }
+  return page
+}
+
+const writer = new RecordWriter()
+/**
+ * ?1 has a part of ?5 bytes for each row: a key, the way to its older versions, and what is left.
+ * ?4 says how long these two are, in one number a row.
+ */
+const LENGTHS = 2 ** 12
+const KEY_LENGTH = `(value / ${LENGTHS})`
+const WRITE = `INSERT OR REPLACE INTO key(key, rev, sub, create_rev, version, lease, size, value, older)
+  SELECT substr(?1, key * ?5 + 1, ${KEY_LENGTH}), ?2, ?3 + key, 0, 0, NULL, 0, NULL,
+    nullif(substr(?1, key * ?5 + ${KEY_LENGTH} + 1, value % ${LENGTHS}), x'')
+  FROM json_each(?4)`
+
+/** Writes the rows of keys that were deleted by changes which follow each other. */
+export function writeDeleted(sql: Sql, deleted: readonly Newest[]): void {
+  const [first] = deleted
+  if (first === undefined) return
+  if (deleted.some(({ key }) => key.length > LONGEST_KEY)) {
+    writeNewest(sql, deleted)
+    return
+  }
+  const part = Math.max(...deleted.map(({ key, older }) => key.length + mostOlderBytes(older)))
+  const lengths = deleted.map(({ key, older }, i) => {
+    writer.length = i * part
+    writer.copy(key)
+    writer.addOlder(older)
+    return key.length * LENGTHS + writer.length - i * part - key.length
+  })
+  sql.run(WRITE, writer.take(), first.rev, first.sub, `[${lengths}]`, part)
+}

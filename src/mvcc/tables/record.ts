@@ -1,0 +1,426 @@
+/**
+ * A version as a row of `history` holds it (storage.proto, HistoryVersion): etcd's own message of
+ * it, and the places of two older versions. Written and read here, without objects in between,
+ * because each write and each page of history goes through it.
+ */
+import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
+import { leaseId, NO_LEASE, revision } from '../../types.ts'
+import type { Links, Older, Place, Root } from '../model/older.ts'
+import type { Version } from './versions.ts'
+
+/**
+ * Lengths of the keys in etcd's bucket: main and sub revision with a separator; a tombstone's has
+ * one byte more.
+ */
+export const KEY_BYTES = 17
+export const TOMBSTONE_KEY_BYTES = 18
+
+const NOTHING = new Uint8Array(0)
+/** The tag of one version in a row. */
+const VERSION = (1 << 3) | BYTES
+
+/** Bytes of a number that `decimals` writes: it is a safe integer. */
+export const DECIMAL_BYTES = 16
+
+/** No root takes more than three numbers of ten bytes. */
+const ROOT_BYTES = 30
+/** No version has more in front of its message. */
+const NUMBERS_BYTES = 100
+
+const Field = {
+  Rev: 1,
+  Sub: 2,
+  Deleted: 3,
+  PrevBack: 4,
+  PrevSub: 5,
+  JumpBack: 6,
+  JumpSub: 7,
+  Message: 8,
+} as const
+
+export interface StoredVersion extends Place, Links {
+  /** etcd's KeyValue message; a tombstone's has the key alone. */
+  readonly message: Uint8Array
+  /** All of it, as it stands in its row. */
+  readonly whole: Uint8Array
+}
+
+function varintSize(n: number): number {
+  let size = 1
+  for (let rest = n; rest >= 128; rest /= 128) size++
+  return size
+}
+
+/** How many bytes `addOlder` writes at most. */
+export function mostOlderBytes(older: Older): number {
+  return older.length === 0 ? 0 : older.length * ROOT_BYTES + 4
+}
+
+/** Guards the versions of a row that is being written. */
+export class RecordWriter {
+  #bytes = new Uint8Array(4096)
+  length = 0
+
+  /** What was written, in a buffer of its own. */
+  take(): Uint8Array {
+    const all = this.#bytes.slice(0, this.length)
+    this.length = 0
+    return all
+  }
+
+  /** Bytes as they are: a version that another row held, or a key. */
+  copy(whole: Uint8Array): void {
+    this.#reserve(whole.length)
+    this.#bytes.set(whole, this.length)
+    this.length += whole.length
+  }
+
+  /** Decimal digits, with zeros in front: SQL can make numbers of no other bytes. */
+  decimals(...values: readonly number[]): void {
+    this.#reserve(values.length * DECIMAL_BYTES)
+    for (const value of values) {
+      this.length += DECIMAL_BYTES
+      this.#digits(value % 1e8, this.length)
+      this.#digits(Math.floor(value / 1e8), this.length - DECIMAL_BYTES / 2)
+    }
+  }
+
+  /** Eight digits that end before `end`: small integers, which are divided fast. */
+  #digits(value: number, end: number): void {
+    let rest = value | 0
+    for (let at = end - 1; at >= end - DECIMAL_BYTES / 2; at--) {
+      const next = (rest / 10) | 0
+      this.#bytes[at] = 0x30 + rest - next * 10
+      rest = next
+    }
+  }
+
+  /** The way to the older versions, as a key's row holds it (OlderVersions); nothing for none. */
+  addOlder(older: Older): void {
+    if (older.length === 0) return
+    this.#reserve(mostOlderBytes(older))
+    const places = this.#open((1 << 3) | BYTES)
+    for (const root of older) {
+      this.#varint(root.weight)
+      this.#varint(root.rev)
+      this.#varint(placed(root))
+    }
+    this.#close(places)
+  }
+
+  add(v: Version, { prev, jump }: Links): void {
+    this.#reserve(v.key.length + v.value.length + 160)
+    const outer = this.#open(VERSION)
+    this.#number(Field.Rev, v.rev)
+    this.#number(Field.Sub, v.sub)
+    if (v.version === 0) this.#number(Field.Deleted, 1)
+    if (prev !== null) {
+      this.#number(Field.PrevBack, v.rev - prev.rev + 1)
+      this.#number(Field.PrevSub, placed(prev))
+    }
+    if (jump !== null) {
+      this.#number(Field.JumpBack, v.rev - jump.rev + 1)
+      this.#number(Field.JumpSub, placed(jump))
+    }
+    const message = this.#open((Field.Message << 3) | BYTES)
+    this.#field(1, v.key)
+    if (v.version > 0) {
+      this.#number(2, v.createRev)
+      this.#number(3, v.rev)
+      this.#number(4, v.version)
+      this.#field(5, v.value)
+      if (v.lease !== NO_LEASE) {
+        this.#bytes[this.length++] = (6 << 3) | VARINT
+        this.#varint64(BigInt.asUintN(64, v.lease))
+      }
+    }
+    this.#close(message)
+    this.#close(outer)
+  }
+
+  #reserve(size: number): void {
+    if (this.#bytes.length >= this.length + size) return
+    const grown = new Uint8Array((this.length + size) * 2)
+    grown.set(this.#bytes.subarray(0, this.length))
+    this.#bytes = grown
+  }
+
+  /** Begins a part whose length is written by `#close`. */
+  #open(tag: number): number {
+    this.#bytes[this.length++] = tag
+    return this.length++
+  }
+
+  /** One byte was left for the length: a longer one moves the part. */
+  #close(at: number): void {
+    const length = this.length - at - 1
+    const more = varintSize(length) - 1
+    if (more > 0) this.#bytes.copyWithin(at + 1 + more, at + 1, this.length)
+    const end = this.length + more
+    this.length = at
+    this.#varint(length)
+    this.length = end
+  }
+
+  /** As in proto3, an empty field is left out. */
+  #field(number: number, value: Uint8Array): void {
+    if (value.length === 0) return
+    this.#bytes[this.length++] = (number << 3) | BYTES
+    this.#varint(value.length)
+    this.#bytes.set(value, this.length)
+    this.length += value.length
+  }
+
+  #number(number: number, value: number): void {
+    if (value === 0) return
+    this.#bytes[this.length++] = (number << 3) | VARINT
+    this.#varint(value)
+  }
+
+  #varint(value: number): void {
+    let n = value
+    while (n >= 128) {
+      this.#bytes[this.length++] = (n % 128) | 128
+      n = Math.floor(n / 128)
+    }
+    this.#bytes[this.length++] = n
+  }
+
+  #varint64(value: bigint): void {
+    let n = value
+    while (n >= 128n) {
+      this.#bytes[this.length++] = Number(n & 127n) | 128
+      n >>= 7n
+    }
+    this.#bytes[this.length++] = Number(n)
+  }
+}
+
+/** A place's number within its revision, and whether it is a tombstone, as one number. */
+function placed({ sub, deleted }: Place): number {
+  return sub * 2 + (deleted ? 1 : 0)
+}
+
+function placeOf(rev: number, back: number, sub: number): Place | null {
+  if (back === 0) return null
+  return { rev: revision(rev - back + 1), sub: Math.floor(sub / 2), deleted: sub % 2 === 1 }
+}
+
+/** What `addOlder` has written. */
+export function olderOfRecord(bytes: Uint8Array): Older {
+  const reader = new WireReader(bytes)
+  const older: Root[] = []
+  while (!reader.done) {
+    reader.tag()
+    const end = reader.submessage()
+    while (reader.pos < end) {
+      const weight = reader.int64Clamped()
+      const rev = revision(reader.int64Clamped())
+      const sub = reader.int64Clamped()
+      older.push({ weight, rev, sub: Math.floor(sub / 2), deleted: sub % 2 === 1 })
+    }
+  }
+  return older
+}
+
+/**
+ * Guards a position in the versions of a row. Who goes through very many takes of each what it
+ * needs, and there is no object for it.
+ */
+export class RecordReader implements Place {
+  rev = revision(0)
+  sub = 0
+  deleted = false
+  /** Where the version begins and ends, as it stands in its row. */
+  begin = 0
+  end = 0
+  /** etcd's KeyValue message within it, and how long that is. */
+  messageAt = 0
+  messageBytes = 0
+  #prevBack = 0
+  #prevSub = 0
+  #jumpBack = 0
+  #jumpSub = 0
+  readonly #reader: WireReader
+
+  /** `row` may be the beginning of a row that ends at `length`. */
+  constructor(row: Uint8Array, begin = 0, length = row.length) {
+    this.#reader = new WireReader(row, begin, length)
+  }
+
+  /** Goes on to the next version; false: there is none. */
+  next(): boolean {
+    const reader = this.#reader
+    while (!reader.done) {
+      this.begin = reader.pos
+      const tag = reader.tag()
+      if (tag === VERSION) {
+        this.#read(reader, reader.submessage())
+        return true
+      }
+      reader.skip(tag & 7)
+    }
+    return false
+  }
+
+  #read(reader: WireReader, end: number): void {
+    this.sub = 0
+    this.deleted = false
+    this.messageBytes = 0
+    this.#prevBack = 0
+    this.#prevSub = 0
+    this.#jumpBack = 0
+    this.#jumpSub = 0
+    while (reader.pos < end) {
+      const tag = reader.tag()
+      switch (tag >> 3) {
+        case Field.Rev:
+          this.rev = revision(reader.int64Clamped())
+          break
+        case Field.Sub:
+          this.sub = reader.int64Clamped()
+          break
+        case Field.Deleted:
+          this.deleted = reader.bool()
+          break
+        case Field.PrevBack:
+          this.#prevBack = reader.int64Clamped()
+          break
+        case Field.PrevSub:
+          this.#prevSub = reader.int64Clamped()
+          break
+        case Field.JumpBack:
+          this.#jumpBack = reader.int64Clamped()
+          break
+        case Field.JumpSub:
+          this.#jumpSub = reader.int64Clamped()
+          break
+        case Field.Message: {
+          const messageEnd = reader.submessage()
+          this.messageAt = reader.pos
+          this.messageBytes = messageEnd - reader.pos
+          reader.pos = messageEnd
+          break
+        }
+        default:
+          reader.skip(tag & 7)
+      }
+    }
+    this.end = end
+  }
+
+  /** The version as an object, which stays when the reader goes on. */
+  stored(): StoredVersion {
+    const { rev, sub, deleted, messageAt } = this
+    const { buf } = this.#reader
+    return {
+      rev,
+      sub,
+      deleted,
+      prev: placeOf(rev, this.#prevBack, this.#prevSub),
+      jump: placeOf(rev, this.#jumpBack, this.#jumpSub),
+      message: buf.subarray(messageAt, messageAt + this.messageBytes),
+      whole: buf.subarray(this.begin, this.end),
+    }
+  }
+}
+
+/** All versions of a row, in order. What they hold are views of the row. */
+export function recordsOf(row: Uint8Array): StoredVersion[] {
+  const records: StoredVersion[] = []
+  const record = new RecordReader(row)
+  while (record.next()) records.push(record.stored())
+  return records
+}
+
+/**
+ * The version of a row with this revision; null: it is not there. `row` may be the beginning of a
+ * row of `length` bytes: then the message that is found may be cut short, and null means nothing.
+ * It is looked for from position `begin` on.
+ */
+export function findRecord(
+  row: Uint8Array,
+  rev: number,
+  sub: number,
+  length = row.length,
+  begin = 0,
+): StoredVersion | null {
+  const reader = new WireReader(row, begin, length)
+  while (!reader.done) {
+    const from = reader.pos
+    if (length > row.length && from + NUMBERS_BYTES > row.length) return null
+    const tag = reader.tag()
+    if (tag !== VERSION) {
+      reader.skip(tag & 7)
+      continue
+    }
+    const end = reader.submessage()
+    // The revision comes first, so the others are only stepped over.
+    if (reader.tag() === Field.Rev << 3 && reader.int64Clamped() === rev) {
+      const record = new RecordReader(row, from, length)
+      if (record.next() && record.sub === sub) return record.stored()
+    }
+    reader.pos = end
+  }
+  return null
+}
+
+/** The version that etcd's message tells of. Key and value are views of it. */
+export function versionOfRecord({ rev, sub, deleted, message }: StoredVersion): Version {
+  const reader = new WireReader(message)
+  let key: Uint8Array = NOTHING
+  let value: Uint8Array = NOTHING
+  let lease = NO_LEASE
+  let [createRev, version] = [0, 0]
+  while (!reader.done) {
+    const tag = reader.tag()
+    switch (tag >> 3) {
+      case 1:
+        key = reader.bytes()
+        break
+      case 2:
+        createRev = reader.int64Clamped()
+        break
+      case 4:
+        version = reader.int64Clamped()
+        break
+      case 5:
+        value = reader.bytes()
+        break
+      case 6:
+        lease = leaseId(reader.int64())
+        break
+      default:
+        reader.skip(tag & 7)
+    }
+  }
+  return {
+    key,
+    rev,
+    sub,
+    createRev: revision(createRev),
+    version: deleted ? 0 : version,
+    lease,
+    value,
+  }
+}
+
+/** The key of the version in etcd's bucket `key`. */
+export function bucketKey({ rev, sub, deleted }: Place): Uint8Array {
+  const key = new Uint8Array(deleted ? TOMBSTONE_KEY_BYTES : KEY_BYTES)
+  writeUint64(key, 0, rev)
+  key[8] = 0x5f // '_'
+  writeUint64(key, 9, sub)
+  if (deleted) key[KEY_BYTES] = 0x74 // 't'
+  return key
+}
+
+/** Big-endian. A DataView and a BigInt would take ten times as long. */
+function writeUint64(bytes: Uint8Array, at: number, value: number): void {
+  const high = Math.floor(value / 2 ** 32)
+  for (let i = 0; i < 4; i++) {
+    const shift = 24 - 8 * i
+    bytes[at + i] = high >>> shift
+    bytes[at + 4 + i] = value >>> shift
+  }
+}

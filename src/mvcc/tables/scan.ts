@@ -1,0 +1,364 @@
+import { successor } from '../../base/bytes.ts'
+import { LONG_KEY_BYTES } from '../../limits.ts'
+import {
+  blob,
+  firstRow,
+  type KeyRows,
+  readKeyRows,
+  rowsBehind,
+  rowsOf,
+  SHORT_KEY,
+  type Sql,
+  type SqlValue,
+} from '../../ports.ts'
+import type { Span } from '../model/keys.ts'
+import {
+  SCAN_FIRST_ROWS,
+  SCAN_PAGE_ROWS,
+  SCAN_SKIPPED_ROWS,
+  SKIPPED_PER_ROW,
+} from '../model/limits.ts'
+import type { Place } from '../model/older.ts'
+import { type KeyState, readPage } from './key-pages.ts'
+import { isInline, type Newest, newestOf } from './key-table.ts'
+import { type At, type Version, type Versions, visible } from './versions.ts'
+
+const VERSION = `${SHORT_KEY}, rev, sub, create_rev, version, lease, size`
+/** The way to older versions is wanted only of keys that have changed since the state. */
+const OLDER = 'CASE WHEN rev >= ? THEN older END'
+/** Whether a state sees a key's newest version. */
+export const SEEN = '(rev < ? OR (rev = ? AND sub < ?))'
+const COLUMNS = {
+  value: `${VERSION}, value, ${OLDER}`,
+  meta: `${VERSION}, NULL, ${OLDER}`,
+  newest: `${VERSION}, NULL, older`,
+} as const
+
+type Mode = 'value' | 'meta'
+
+const NOTHING = new Uint8Array(0)
+
+/** After so many keys that are not live, those that surely are not are left out. */
+const BARREN_ROWS = 64
+
+/** A statement for a span with an end, and for one without. */
+interface Ranged {
+  readonly bounded: string
+  readonly unbounded: string
+}
+
+/** The statements of both directions, with the values and without. */
+function statements(order: string) {
+  const both = (select: (where: string) => string): Ranged => ({
+    bounded: select('key >= +? AND key < +?'),
+    unbounded: select('key >= +?'),
+  })
+  const select = (mode: keyof typeof COLUMNS) => (where: string) =>
+    `SELECT ${COLUMNS[mode]} FROM key WHERE ${where} ORDER BY key ${order} LIMIT +?`
+  /** Without keys that a state surely does not see: to hand them out costs most. */
+  const present = (mode: Mode) => (where: string) =>
+    select(mode)(`${where} AND CASE WHEN ${SEEN} THEN version > 0 ELSE older IS NOT NULL END`)
+  return {
+    value: both(select('value')),
+    meta: both(select('meta')),
+    newest: both(select('newest')),
+    present: { value: both(present('value')), meta: both(present('meta')) },
+    /** The next key that is not deleted now. */
+    live: both(
+      (where) => `SELECT key FROM key WHERE ${where} AND version > 0 ORDER BY key LIMIT 1`,
+    ),
+    /** The key behind so many. */
+    behind: both(
+      (where) => `SELECT key FROM key WHERE ${where} ORDER BY key ${order} LIMIT 1 OFFSET +?`,
+    ),
+  }
+}
+
+const FORWARD = statements('ASC')
+const BACKWARD = statements('DESC')
+
+/** Some keys, and what is left of the span behind them; null: nothing. */
+interface Page {
+  readonly page: readonly Newest[]
+  readonly behind: Span | null
+}
+
+/** What a slice may still use; it is counted down by the code that works. */
+export interface Budget {
+  rows: number
+  bytes: number
+}
+
+/** What the walks need of the store: its tables, with all that is in memory written to them. */
+export interface Scanned {
+  readonly sql: Sql
+  readonly versions: Versions
+  flush(): void
+}
+
+/**
+ * Guards the position of one walk over the live keys of a span in one state, in byte order or
+ * against it. Its cost grows with the keys that it meets. A key that was changed after the state
+ * costs a few rows of history more.
+ */
+export class Scan {
+  /** What is left of the span; null at the end. */
+  #rest: Span | null
+  readonly #store: Scanned
+  readonly #at: At
+  readonly #mode: Mode
+  readonly #backward: boolean
+  /** How many rows the next page asks for. */
+  #page = SCAN_FIRST_ROWS
+  /** How many keys it has met since the last live one. */
+  #barren = 0
+  /**
+   * Bytes of the last value that was read: no more large values are read than the budget has room
+   * for.
+   */
+  #size = 0
+  readonly #largest: number
+  /** The walk has met a value that is too large for it, and stands before it. */
+  metLarge = false
+
+  /**
+   * `largest`: bytes of a key's newest value; a walk in byte order ends before a larger one, and
+   * does not read it.
+   */
+  constructor(
+    store: Scanned,
+    span: Span,
+    at: At,
+    mode: Mode,
+    { backward = false, largest = Number.POSITIVE_INFINITY } = {},
+  ) {
+    this.#store = store
+    this.#rest = span
+    this.#at = at
+    this.#mode = mode
+    this.#backward = backward
+    this.#largest = largest
+  }
+
+  /** The key from which a walk in byte order goes on; null at the end. */
+  get from(): Uint8Array | null {
+    return this.#rest?.start ?? null
+  }
+
+  /**
+   * Emits live versions until the end, until the budget's rows are used, or until `emit` returns
+   * false (the version that it got then counts as taken). `wanted`: about how many keys are of use.
+   * True: the end was reached.
+   */
+  run(budget: Budget, wanted: number, emit: (version: Version) => boolean): boolean {
+    if (this.#rest?.single === true) return this.#runSingle(this.#rest.start, budget, emit)
+    let left = wanted
+    while (this.#rest !== null && budget.rows > 0) {
+      const goesOn = this.#runPage(this.#rest, budget, left, (version) => {
+        left--
+        return emit(version)
+      })
+      if (!goesOn) return false
+    }
+    return this.#rest === null
+  }
+
+  #runSingle(key: Uint8Array, budget: Budget, emit: (version: Version) => boolean): boolean {
+    this.#rest = null
+    budget.rows--
+    const version = this.#store.versions.at(key, this.#at, this.#mode === 'value')
+    if (version !== null && version.version > 0) emit(version)
+    return true
+  }
+
+  /** False: `emit` stopped the walk. */
+  #runPage(
+    rest: Span,
+    budget: Budget,
+    wanted: number,
+    emit: (version: Version) => boolean,
+  ): boolean {
+    const useful = Math.max(Math.ceil(wanted * 1.25), this.#barren)
+    const most = Math.max(1, Math.min(this.#page, budget.rows, useful))
+    const room = Math.ceil((2 * Math.max(0, budget.bytes)) / (this.#size + 1))
+    const from = (this.#backward ? rest.end : rest.start) ?? NOTHING
+    const limit = rowsBehind(from, Math.max(1, Math.min(most, room)))
+    this.#page = Math.min(SCAN_PAGE_ROWS, this.#page * 4)
+    const { page, behind } =
+      this.#barren >= BARREN_ROWS && from.length <= LONG_KEY_BYTES
+        ? this.#readPresent(rest, limit, budget)
+        : this.#read(rest, limit)
+    const large = this.#mode === 'meta' ? -1 : page.findIndex(({ size }) => size > this.#largest)
+    const keys = large < 0 ? page : page.slice(0, large)
+    const versions = this.#versionsOf(keys, budget)
+    for (const newest of keys) {
+      budget.rows -= rowsOf(newest.key)
+      this.#barren++
+      const version = versions(newest)
+      if (version === null) continue
+      this.#barren = 0
+      this.#size = version.value.length
+      if (emit(version)) continue
+      this.#rest = this.#restAfter(rest, newest.key)
+      return false
+    }
+    const before = page[large]
+    if (before !== undefined) {
+      this.#rest = { ...rest, start: before.key }
+      this.metLarge = true
+      return false
+    }
+    this.#rest = behind
+    return true
+  }
+
+  /**
+   * What the state sees of some keys, to be asked in their order; null: nothing, or that they are
+   * deleted. What has to come from the history is read at once, up to the budget's bytes.
+   */
+  #versionsOf(keys: readonly Newest[], budget: Budget): (newest: Newest) => Version | null {
+    const { versions } = this.#store
+    const isInRow = (newest: Newest): boolean =>
+      visible(newest.rev, newest.sub, this.#at) &&
+      (newest.version === 0 || this.#mode === 'meta' || isInline(newest))
+    const others = keys.filter((newest) => !isInRow(newest))
+    const places = others.length === 0 ? [] : versions.placesSeen(others, this.#at)
+    const stored = places.filter((place) => place?.deleted === false) as Place[]
+    const read = stored.length === 0 ? null : versions.some(stored, budget.bytes)
+    budget.rows -= stored.length
+    let next = 0
+    return (newest) => {
+      if (isInRow(newest)) return newest.version === 0 ? null : newest
+      const place = places[next++] as Place | null
+      return place === null || place.deleted
+        ? null
+        : (read?.get(place) ?? versions.of(place.rev, place.sub))
+    }
+  }
+
+  #restAfter(rest: Span, key: Uint8Array): Span {
+    return this.#backward ? { ...rest, end: key } : { ...rest, start: successor(key) }
+  }
+
+  #read(rest: Span, limit: number): Page {
+    this.#store.flush()
+    const { sql } = this.#store
+    const { main } = this.#at
+    const text = (this.#backward ? BACKWARD : FORWARD)[this.#mode]
+    return this.#pageOf(rest, readKeyRows(sql, limit, ...over(text, [main], rest, [])), null)
+  }
+
+  /** The same without keys that the state surely does not see, of the next rows only. */
+  #readPresent(rest: Span, limit: number, budget: Budget): Page {
+    this.#store.flush()
+    const { sql } = this.#store
+    const { main, sub } = this.#at
+    const { present, behind: next } = this.#backward ? BACKWARD : FORWARD
+    const key = firstKey(sql.query(...over(next, [], rest, [SCAN_SKIPPED_ROWS])))
+    budget.rows -= SCAN_SKIPPED_ROWS / SKIPPED_PER_ROW
+    const [near, behind] = key === null ? [rest, null] : this.#split(rest, key)
+    const asked = over(present[this.#mode], [main], near, [main, main, sub])
+    return this.#pageOf(rest, readKeyRows(sql, limit, ...asked), behind)
+  }
+
+  /** `next`: what follows when there are no more of these rows. */
+  #pageOf(rest: Span, { rows, ended }: KeyRows, next: Span | null): Page {
+    const page = newestIn(rows)
+    const last = page.at(-1)
+    return { page, behind: ended || last === undefined ? next : this.#restAfter(rest, last.key) }
+  }
+
+  /** What comes before a key in this walk, and what begins with it. */
+  #split(rest: Span, key: Uint8Array): [Span, Span] {
+    if (!this.#backward)
+      return [
+        { ...rest, end: key },
+        { ...rest, start: key },
+      ]
+    const after = successor(key)
+    return [
+      { ...rest, start: after },
+      { ...rest, end: after },
+    ]
+  }
+}
+
+/** The statement for a span, and its values. `before` and `after`: those around the span's. */
+function over(
+  { bounded, unbounded }: Ranged,
+  before: readonly SqlValue[],
+  { start, end }: Pick<Span, 'start' | 'end'>,
+  after: readonly SqlValue[],
+): [text: string, ...values: SqlValue[]] {
+  return end === null
+    ? [unbounded, ...before, start, ...after]
+    : [bounded, ...before, start, end, ...after]
+}
+
+function firstKey(rows: Iterable<SqlValue[]>): Uint8Array | null {
+  const row = firstRow(rows)
+  return row === null ? null : blob(row[0])
+}
+
+function newestIn(rows: readonly SqlValue[][]): Newest[] {
+  return rows.map((row) => newestOf(blob(row[0]), row, 1))
+}
+
+/**
+ * Guards the position of a walk over the keys of a span, as they are now. It says all that the
+ * next version of a key needs.
+ */
+export class NewestScan {
+  #from: Uint8Array | null
+  readonly #store: Scanned
+  readonly #span: Span
+
+  constructor(store: Scanned, span: Span) {
+    this.#store = store
+    this.#span = span
+    this.#from = span.start
+  }
+
+  /** The next keys, deleted ones too: up to `limit`, fewer at the end or where they are long. */
+  next(limit: number): readonly KeyState[] {
+    const { end } = this.#span
+    const from = this.#from
+    if (from === null) return []
+    this.#store.flush()
+    const { keys, ended } = this.#read(from, end, rowsBehind(from, limit))
+    const last = keys.at(-1)
+    this.#from = last === undefined || ended ? null : successor(last.key)
+    return keys
+  }
+
+  #read(
+    start: Uint8Array,
+    end: Uint8Array | null,
+    limit: number,
+  ): { readonly keys: readonly KeyState[]; readonly ended: boolean } {
+    const { sql } = this.#store
+    const keys = readPage(sql, start, end, limit)
+    if (keys !== null) return { keys, ended: keys.length < limit }
+    const { rows, ended } = readKeyRows(sql, limit, ...over(FORWARD.newest, [], { start, end }, []))
+    return { keys: newestIn(rows), ended }
+  }
+
+  /** Goes on from the next key that is not deleted, or from the end of the rows it looked at. */
+  skipDeleted(budget: Budget): void {
+    const from = this.#from
+    if (from === null || from.length > LONG_KEY_BYTES) return
+    this.#store.flush()
+    const { sql } = this.#store
+    const { end } = this.#span
+    const next = firstKey(
+      sql.query(...over(FORWARD.behind, [], { start: from, end }, [SCAN_SKIPPED_ROWS])),
+    )
+    budget.rows -= SCAN_SKIPPED_ROWS / SKIPPED_PER_ROW
+    const near = { start: from, end: next ?? end }
+    this.#from = firstKey(sql.query(...over(FORWARD.live, [], near, []))) ?? next
+  }
+
+  get ended(): boolean {
+    return this.#from === null
+  }
+}

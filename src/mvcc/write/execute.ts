@@ -1,0 +1,201 @@
+/** Executes the writes that change keys, in slices, as changes of one revision. */
+
+import { successor } from '../../base/bytes.ts'
+import { broken } from '../../base/invariant.ts'
+import { detachAll, findLease, listKeys } from '../../lease/index.ts'
+import { NO_LEASE, preceding } from '../../types.ts'
+import { type Span, spanOf } from '../model/keys.ts'
+import { Result } from '../model/results.ts'
+import type {
+  DeleteRangeRequest,
+  LeaseRevokeRequest,
+  OpOutcome,
+  PutRequest,
+  TxnRequest,
+} from '../model/types.ts'
+import type { StoreState } from '../state/store-state.ts'
+import { used, type Work } from '../state/work.ts'
+import type { ChangeSink } from '../state/writer.ts'
+import type { KeyState } from '../tables/key-pages.ts'
+import type { JobState } from '../tables/meta.ts'
+import { type Budget, NewestScan } from '../tables/scan.ts'
+import { after } from '../tables/versions.ts'
+import { branchesOf, checkLeaves, checkPut, leavesOf } from './plan.ts'
+
+/** A write that changes keys. */
+export type KeyRequest = PutRequest | DeleteRangeRequest | TxnRequest | LeaseRevokeRequest
+
+export interface Execution {
+  readonly store: StoreState
+  readonly sink: ChangeSink
+  /** How far the write has come, including what an earlier life wrote (`resumed`). */
+  readonly job: JobState
+  readonly resumed: boolean
+}
+
+export interface Executed {
+  readonly result: Result
+  readonly branches: readonly boolean[]
+  readonly ops: readonly OpOutcome[]
+}
+
+/** How many keys are deleted between two looks at the budget, at most. */
+const DELETE_PAGE = 1024
+/**
+ * How many of these cost as much as a row that is written by itself: tombstones written together,
+ * and rows read in sequence without their values.
+ */
+const TOMBSTONES_PER_ROW = 4
+const SCANNED_PER_ROW = 8
+const NO_BRANCH: readonly boolean[] = []
+const NO_KEY = new Uint8Array(0)
+
+function refused(result: Result): Executed {
+  return { result, branches: NO_BRANCH, ops: [] }
+}
+
+function done(branches: readonly boolean[], changed: readonly number[]): Executed {
+  let sub = 0
+  const ops = changed.map((n) => {
+    const op = { sub, changed: n }
+    sub += n
+    return op
+  })
+  return { result: Result.Ok, branches, ops }
+}
+
+/**
+ * Yields when its budget is used up; `job` then says where it goes on. The entries of one batch
+ * share their bytes: each may be small, and ask for a large value.
+ */
+export function* execute(x: Execution, request: KeyRequest, budget: Budget): Work<Executed> {
+  if (budget.bytes <= 0) yield
+  switch (request.kind) {
+    case 'put': {
+      const result = checkPut(x.store, request, after(preceding(x.job.revision)))
+      if (result !== Result.Ok) return refused(result)
+      put(x, request, 0, budget)
+      return done(NO_BRANCH, x.job.changed)
+    }
+    case 'deleteRange':
+      if (x.job.op === 0) yield* removeSpan(x, spanOf(request.key, request.rangeEnd), 0, budget)
+      return done(NO_BRANCH, x.job.changed)
+    case 'leaseRevoke':
+      return yield* revoke(x, request, budget)
+    case 'txn':
+      return yield* executeTxn(x, request, budget)
+  }
+}
+
+function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<Executed> {
+  const { store, job } = x
+  const current = preceding(job.revision)
+  const before = after(current)
+  const branches = yield* branchesOf(store, request, before, budget)
+  const leaves = leavesOf(request, branches)
+  if (!x.resumed) {
+    const result = checkLeaves(store, leaves, before, current)
+    if (result !== Result.Ok) return refused(result)
+  }
+  store.versions.learn(leaves.flatMap((op) => (op.kind === 'put' ? [op.key] : [])))
+  for (let i = job.op; i < leaves.length; i++) {
+    const op = leaves[i]
+    if (used(budget)) yield
+    if (op?.kind === 'put') put(x, op, i, budget)
+    else if (op?.kind === 'deleteRange')
+      yield* removeSpan(x, spanOf(op.key, op.rangeEnd), i, budget)
+    else {
+      begin(job, i)
+      end(job)
+    }
+  }
+  return done(branches, job.changed)
+}
+
+/** Makes room to count the changes of `op`. */
+function begin(job: JobState, op: number): void {
+  while (job.changed.length <= op) job.changed.push(0)
+}
+
+/** Goes on to the next op. After a crash, what is done must not be done again. */
+function end(job: JobState): void {
+  job.op++
+  job.lastKey = NO_KEY
+}
+
+function put(x: Execution, op: PutRequest, i: number, budget: Budget): void {
+  begin(x.job, i)
+  const { value } = x.store.writer.put(op, x.job.revision, x.job.sub++, x.sink)
+  budget.rows--
+  if (op.ignoreValue) budget.bytes -= value.length
+  x.job.changed[i] = 1
+  end(x.job)
+}
+
+function remove(x: Execution, keys: readonly KeyState[], i: number): void {
+  const { job } = x
+  x.store.writer.removeAll(keys, job.revision, job.sub, x.sink)
+  job.sub += keys.length
+  job.changed[i] = (job.changed[i] ?? 0) + keys.length
+  job.lastKey = keys.at(-1)?.key ?? job.lastKey
+}
+
+function* removeSpan(x: Execution, span: Span, i: number, budget: Budget): Work<void> {
+  const { store, job } = x
+  begin(job, i)
+  if (span.single) {
+    const newest = store.versions.newest(span.start)
+    budget.rows--
+    if (newest !== null && isLive(newest)) remove(x, [{ ...newest, key: span.start }], i)
+    end(job)
+    return
+  }
+  const { lastKey } = job
+  const rest = lastKey.length === 0 ? span : { ...span, start: successor(lastKey) }
+  const scan = new NewestScan(store, rest)
+  for (;;) {
+    const keys = scan.next(Math.max(1, Math.min(DELETE_PAGE, budget.rows * TOMBSTONES_PER_ROW)))
+    const live = keys.filter(isLive)
+    remove(x, live, i)
+    budget.rows -= Math.ceil(keys.length / SCANNED_PER_ROW + live.length / TOMBSTONES_PER_ROW)
+    for (const { key } of keys) budget.bytes -= key.length
+    if (live.length === 0) scan.skipDeleted(budget)
+    if (scan.ended) break
+    if (used(budget)) yield
+  }
+  end(job)
+}
+
+function isLive({ version }: KeyState): boolean {
+  return version > 0
+}
+
+function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Work<Executed> {
+  const { store, job } = x
+  const { sql } = store
+  const lease = findLease(sql, request.id)
+  if (lease === null || (request.granted ?? lease.index) !== lease.index)
+    return refused(Result.LeaseNotFound)
+  begin(job, 0)
+  for (;;) {
+    const last = job.lastKey.length === 0 ? null : job.lastKey
+    const limit = Math.min(DELETE_PAGE, Math.max(1, budget.rows))
+    const { keys } = listKeys(sql, request.id, last, limit)
+    const end = keys.at(-1)
+    if (end === undefined) break
+    store.versions.learn(keys)
+    const held = keys.map((key) => {
+      const newest = store.versions.newest(key)
+      if (newest === null || newest.version === 0) broken('a lease holds a key that is not there')
+      return { ...newest, key, lease: NO_LEASE }
+    })
+    detachAll(sql, request.id, last, end)
+    store.wroteRows = true
+    remove(x, held, 0)
+    budget.rows -= 3 * keys.length
+    for (const key of keys) budget.bytes -= key.length
+    if (used(budget)) yield
+  }
+  // The lease itself goes when the entry shows: until then a snapshot that still has it may begin.
+  return done(NO_BRANCH, job.changed)
+}
