@@ -54,6 +54,17 @@ export const ROOMS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['access', 'storage'],
     ['turn'],
   ],
+  mvcc: [
+    ['.'],
+    ['watch'],
+    ['store'],
+    ['write', 'snapshot'],
+    ['read'],
+    ['compaction'],
+    ['state'],
+    ['tables'],
+    ['model'],
+  ],
   proto: [['json'], ['generated'], ['.']],
 }
 

@@ -1,6 +1,6 @@
 /**
- * Auth's reasons of refusal, as numbers that are stored beside those of src/mvcc/model/results.ts: never
- * reuse one.
+ * Auth's reasons of refusal, as numbers that are stored beside those of src/mvcc/model/results.ts:
+ * never reuse one.
  */
 import { Errors, type EtcdError } from '../errors.ts'
 

@@ -1,6 +1,6 @@
 /**
- * What HashKV says of a database at its newest revision (src/mvcc/read/hash.ts), so that a snapshot can
- * be compared with the cluster that has begun with it.
+ * What HashKV says of a database at its newest revision (src/mvcc/read/hash.ts), so that a snapshot
+ * can be compared with the cluster that has begun with it.
  */
 import { textOf } from '../base/bytes.ts'
 import { hexOf } from '../base/hex.ts'

@@ -76,8 +76,8 @@ export const RESTORE_CHUNK_BYTES = 512 * KiB
 
 /**
  * Revisions: with which a cluster begins, of keys or of auth. As many more can follow: a revision
- * has 40 bits where versions are numbered (mvcc/compaction/superseded.ts), and 47 in the ids of rows.
- * Beyond it: 400, before anything is made of the file.
+ * has 40 bits where versions are numbered (mvcc/compaction/superseded.ts), and 47 in the ids of
+ * rows. Beyond it: 400, before anything is made of the file.
  */
 export const MAX_RESTORED_REVISION = 2 ** 39
 

@@ -1,7 +1,7 @@
 /** What a member's disk holds of its keys, for tests that look past the API. */
 import { equalBytes } from '../../src/base/bytes.ts'
+import type { Version } from '../../src/mvcc/model/version.ts'
 import { RecordWriter, recordsOf, versionOfRecord } from '../../src/mvcc/tables/record.ts'
-import type { Version } from '../../src/mvcc/tables/versions.ts'
 import { blob, type Sql } from '../../src/ports.ts'
 
 /** All versions in the history, in the order of their revisions. */

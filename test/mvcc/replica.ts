@@ -10,7 +10,7 @@ import {
   type WriteRequest,
   type WriteStep,
 } from '../../src/mvcc/index.ts'
-import type { Version } from '../../src/mvcc/tables/versions.ts'
+import type { Version } from '../../src/mvcc/model/version.ts'
 import { logIndex, type RequestId } from '../../src/types.ts'
 import { NodeSql } from '../harness/node-sql.ts'
 import { versionsOn } from '../harness/versions.ts'

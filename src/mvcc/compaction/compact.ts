@@ -12,7 +12,7 @@ import {
   PURGE_VERSIONS_FIRST,
   VERSIONS_PER_ROW,
 } from '../model/limits.ts'
-import type { StoreState } from '../state/store-state.ts'
+import type { PurgePass, StoreState } from '../state/store-state.ts'
 import {
   decodeEntries,
   type EntryRecord,
@@ -117,7 +117,7 @@ export function compactSlice(
  * The first pass of a life is small and takes one slice: a member whose lives are short gets on,
  * too. Later ones are larger, because each may write the same old rows again.
  */
-export class Purge {
+class Purge implements PurgePass {
   readonly #store: StoreState
   readonly #dead: Superseded
   readonly #purged: Revision

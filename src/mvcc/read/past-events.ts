@@ -3,11 +3,11 @@ import { following, preceding, type Revision } from '../../types.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'
 import type { Place } from '../model/older.ts'
 import type { Event, Job, KeyValue } from '../model/types.ts'
+import { eventOf, keyValueOf } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { HistoryWalk } from '../tables/history-walk.ts'
 import { type StoredVersion, versionOfRecord } from '../tables/record.ts'
-import { after, keyValueOf } from '../tables/versions.ts'
-import { eventOf } from '../write/batch.ts'
+import { after } from '../tables/versions.ts'
 
 export interface Events {
   /** In order; the last of them may be of revision `next`, which is then not whole yet. */

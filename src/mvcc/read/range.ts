@@ -11,10 +11,11 @@ import { NO_LEASE, type Revision } from '../../types.ts'
 import { type Span, spanOf } from '../model/keys.ts'
 import type { KeyValue, RangeAnswer, RangeCursor, RangePage, RangeRequest } from '../model/types.ts'
 import { SortOrder, SortTarget } from '../model/types.ts'
+import { keyValueOf } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
 import type { Gathered, Work } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
-import { type At, keyValueOf } from '../tables/versions.ts'
+import type { At } from '../tables/versions.ts'
 
 const NOTHING = new Uint8Array(0)
 /** Memory that one pair takes beside its bytes. */

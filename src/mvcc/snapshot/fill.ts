@@ -3,9 +3,11 @@
  * nobody has to look for an older version of those; the sender's rows of history are taken as they
  * are.
  */
+
 import { compareBytes } from '../../base/bytes.ts'
 import { attach, detach } from '../../lease/index.ts'
 import { NO_LEASE, type Revision } from '../../types.ts'
+import type { CameBefore } from '../model/key-filter.ts'
 import { byteString } from '../model/keys.ts'
 import { linksOf, NO_OLDER, replaced } from '../model/older.ts'
 import type { StoreState } from '../state/store-state.ts'
@@ -17,28 +19,6 @@ import { RecordWriter, recordsOf, type StoredVersion, versionOfRecord } from '..
 export interface SentRow extends RowContent {
   readonly rev: Revision
   readonly entries: Uint8Array | null
-}
-
-/** 4 MiB: of a million keys, one in 300 is looked up in vain; of ten million, one in five. */
-const FILTER_BITS = 25
-
-/** Guards which keys have come so far: a Bloom filter. */
-export class CameBefore {
-  readonly #words = new Uint32Array(2 ** (FILTER_BITS - 5))
-
-  /** Notes a key by its hash. False: it comes for the first time. */
-  add(hash: number): boolean {
-    const first = this.#set(hash >>> (32 - FILTER_BITS))
-    const second = this.#set(Math.imul(hash, 0x9e3779b1) >>> (32 - FILTER_BITS))
-    return first && second
-  }
-
-  #set(bit: number): boolean {
-    const word = this.#words[bit >>> 5] ?? 0
-    const mask = 1 << (bit & 31)
-    this.#words[bit >>> 5] = word | mask
-    return (word & mask) !== 0
-  }
 }
 
 function hashOf(key: Uint8Array): number {

@@ -18,6 +18,7 @@ import { blob, firstRow, type SqlValue } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { higher, logIndex, MAX_REVISION, NO_LEASE, revision } from '../../types.ts'
+import { CameBefore } from '../model/key-filter.ts'
 import { NO_OLDER } from '../model/older.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { newestRow, removeRow, removeRows, rowAt, storedVersion } from '../tables/history-table.ts'
@@ -30,7 +31,7 @@ import {
   writeImport,
 } from '../tables/meta.ts'
 import { recordsOf, type StoredVersion, versionOfRecord } from '../tables/record.ts'
-import { CameBefore, fill, type SentRow } from './fill.ts'
+import { fill, type SentRow } from './fill.ts'
 import { decodeSent, headerOf, headerState, type SnapshotHeader } from './format.ts'
 import { takeKeys } from './sent-keys.ts'
 

@@ -11,7 +11,6 @@ import {
   type Revision,
   revision,
 } from '../../types.ts'
-import type { Purge } from '../compaction/compact.ts'
 import type { Span } from '../model/keys.ts'
 import {
   COUNTED_SPAN_BYTES,
@@ -79,6 +78,14 @@ export interface ExportHold {
   close(): void
 }
 
+/** A pass of physical compaction (compaction/compact.ts). */
+export interface PurgePass {
+  /** The revision up to which the pass removes versions. */
+  readonly upTo: Revision
+  /** Runs one slice. Returns true when the pass is complete. */
+  run(rowBudget: number): boolean
+}
+
 /**
  * Guards what the store keeps in memory: a few numbers that are read from their rows at the start,
  * caches that may be lost, and the holds. The parts of the store share it.
@@ -117,7 +124,7 @@ export class StoreState implements Scanned {
   job: JobState | null
   importing: ImportRow | null
   /** The pass of physical compaction that is under way. */
-  purge: Purge | null = null
+  purge: PurgePass | null = null
   /** How many versions the next pass removes. */
   purgeVersions = PURGE_VERSIONS_FIRST
 
@@ -168,7 +175,11 @@ export class StoreState implements Scanned {
     const { versions, entries, revision, appliedIndex } = this
     if (!versions.unwritten && entries.none) return
     versions.flushHistory(revision, appliedIndex, entries.take(this.keys))
-    if (this.history.rows >= PACKED_FROM_ROWS) packEntries(this)
+    if (this.history.rows >= PACKED_FROM_ROWS) {
+      // An export continues after the last row it has read, so it would miss the repacked entries.
+      for (const hold of this.exports) hold.close()
+      packEntries(this.sql, this.history, this.revision, this.appliedIndex - this.window.size)
+    }
     if (versions.unwritten) {
       versions.flushHistory(MAX_REVISION, following(appliedIndex), null)
       // The rest of that entry belongs to the same transaction.

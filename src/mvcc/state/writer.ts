@@ -2,8 +2,9 @@ import { attach, detach } from '../../lease/index.ts'
 import type { Sql } from '../../ports.ts'
 import { NO_LEASE, type Revision } from '../../types.ts'
 import type { PutRequest } from '../model/types.ts'
+import type { Version } from '../model/version.ts'
 import type { KeyState } from '../tables/key-pages.ts'
-import { after, type Version, type Versions } from '../tables/versions.ts'
+import { after, type Versions } from '../tables/versions.ts'
 
 const NOTHING = new Uint8Array(0)
 

@@ -7,8 +7,8 @@ import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
 import { INLINE_VALUE_BYTES } from '../model/limits.ts'
 import { NO_OLDER, type Older } from '../model/older.ts'
+import type { Version } from '../model/version.ts'
 import { DECIMAL_BYTES, olderOfRecord, RecordWriter } from './record.ts'
-import type { Version } from './versions.ts'
 
 const NOTHING = new Uint8Array(0)
 

@@ -7,7 +7,7 @@ import { blob, firstRow, type Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { type LogIndex, logIndex, type Revision, revision } from '../../types.ts'
-import type { CameBefore } from '../snapshot/fill.ts'
+import type { CameBefore } from '../model/key-filter.ts'
 
 const wire = quorate.storage
 

@@ -6,7 +6,7 @@
 import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
 import { leaseId, NO_LEASE, revision } from '../../types.ts'
 import type { Links, Older, Place, Root } from '../model/older.ts'
-import type { Version } from './versions.ts'
+import type { Version } from '../model/version.ts'
 
 /**
  * Lengths of the keys in etcd's bucket: main and sub revision with a separator; a tombstone's has

@@ -19,9 +19,10 @@ import {
   SKIPPED_PER_ROW,
 } from '../model/limits.ts'
 import type { Place } from '../model/older.ts'
+import type { Version } from '../model/version.ts'
 import { type KeyState, readPage } from './key-pages.ts'
 import { isInline, type Newest, newestOf } from './key-table.ts'
-import { type At, type Version, type Versions, visible } from './versions.ts'
+import { type At, type Versions, visible } from './versions.ts'
 
 const VERSION = `${SHORT_KEY}, rev, sub, create_rev, version, lease, size`
 /** The way to older versions is wanted only of keys that have changed since the state. */

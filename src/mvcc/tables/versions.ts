@@ -1,9 +1,7 @@
-/** Versions of keys, and the state at a point of the history. */
 import { broken } from '../../base/invariant.ts'
 import type { Sql } from '../../ports.ts'
 import {
   following,
-  type LeaseId,
   type LogIndex,
   MAX_REVISION,
   NO_LEASE,
@@ -20,23 +18,12 @@ import {
   UNWRITTEN_VERSIONS,
 } from '../model/limits.ts'
 import { linksOf, NO_OLDER, type Older, type Place, type Root, replaced } from '../model/older.ts'
-import type { KeyValue } from '../model/types.ts'
+import type { Version } from '../model/version.ts'
 import type { HistoryEnd } from './history-end.ts'
 import { HistoryReader } from './history-table.ts'
 import { type KeyState, writeDeleted } from './key-pages.ts'
 import { isInline, type Newest, newestOf, readKey, readKeys, writeNewest } from './key-table.ts'
 import { RecordWriter, versionOfRecord } from './record.ts'
-
-/** One version of a key. `version` 0: a tombstone. `value` is empty if it was not asked for. */
-export interface Version {
-  readonly key: Uint8Array
-  readonly rev: Revision
-  readonly sub: number
-  readonly createRev: Revision
-  readonly version: number
-  readonly lease: LeaseId
-  readonly value: Uint8Array
-}
 
 /**
  * A state: everything written before revision `main`, and the changes of `main` with sub revisions
@@ -81,17 +68,6 @@ export function tombstone(
     value: NOTHING,
     size: 0,
     older,
-  }
-}
-
-export function keyValueOf(v: Version): KeyValue {
-  return {
-    key: v.key,
-    createRevision: v.createRev,
-    modRevision: v.rev,
-    version: v.version,
-    value: v.value,
-    lease: v.lease,
   }
 }
 

@@ -22,12 +22,13 @@ import type {
   PutRequest,
   WriteRequest,
 } from '../model/types.ts'
+import { eventOf, type Version } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
 import type { Work } from '../state/work.ts'
 import { trimEntries } from '../tables/history-table.ts'
 import { type JobState, removeJob, writeCompact, writeJob } from '../tables/meta.ts'
 import type { Budget } from '../tables/scan.ts'
-import { after, keyValueOf, type Version } from '../tables/versions.ts'
+import { after } from '../tables/versions.ts'
 import { type Executed, execute, type KeyRequest } from './execute.ts'
 import { checkPut } from './plan.ts'
 
@@ -452,9 +453,4 @@ class ApplyBatch implements Batch {
     })
     return Result.Ok
   }
-}
-
-/** A change, as etcd's watchers see it. */
-export function eventOf(version: Version): Event {
-  return { kv: keyValueOf(version), deleted: version.version === 0, sub: version.sub }
 }

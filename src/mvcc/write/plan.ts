@@ -17,10 +17,11 @@ import type {
   TxnRequest,
 } from '../model/types.ts'
 import { CompareResult, CompareTarget } from '../model/types.ts'
+import type { Version } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { used, type Work } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
-import type { At, Version } from '../tables/versions.ts'
+import type { At } from '../tables/versions.ts'
 
 /** An op that is executed itself: neither a transaction nor empty. */
 export type LeafOp = RangeRequest | PutRequest | DeleteRangeRequest

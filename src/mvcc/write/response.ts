@@ -22,11 +22,12 @@ import type {
   WriteAnswer,
   WriteRequest,
 } from '../model/types.ts'
+import { keyValueOf } from '../model/version.ts'
 import { gather, rangeWhole } from '../read/range.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { type Gathered, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
-import { type At, after, keyValueOf, within } from '../tables/versions.ts'
+import { type At, after, within } from '../tables/versions.ts'
 import { branchesOf, checkLeaves, type LeafOp, leavesOf } from './plan.ts'
 
 /** An answer and the revision of its header. */
