@@ -12,7 +12,6 @@ import { growth } from './parts/growth.ts'
 import { grpc } from './parts/grpc.ts'
 import { history } from './parts/history.ts'
 import { keepalive } from './parts/keepalive.ts'
-import { leader } from './parts/leader.ts'
 import { reconnect } from './parts/reconnect.ts'
 import { rows } from './parts/rows.ts'
 import { scale } from './parts/scale.ts'
@@ -32,7 +31,6 @@ function chosen({ parts }: Options): Part[] {
     ...(parts.has('session') ? [session] : []),
     ...(parts.has('client') ? [client] : []),
     ...(parts.has('grpc') ? [grpc] : []),
-    ...(parts.has('leader') ? [leader] : []),
     ...(parts.has('rows') ? [rows] : []),
     ...(parts.has('memory') || parts.has('size') ? [size] : []),
     ...(parts.has('watch') ? [watch] : []),

@@ -7,7 +7,6 @@ export const PARTS = [
   'session',
   'client',
   'grpc',
-  'leader',
   'rows',
   'memory',
   'size',
@@ -52,7 +51,6 @@ Parts (all, if none is named):
   session   gets and puts on one session against as many HTTP connections, and against the same etcd
   grpc      gets and puts by gRPC against the same etcd, by etcd's own benchmark (Go builds it, once)
   client    a call from a Worker by URL, by binding and embedded, against a plain JSON call
-  leader    processor time of the leader's process for a get and a put by session
   rows      rows written and read for a put, per member
   memory    resident memory and restarts, at few keys and at many
   size      times of a get and of a page of 1,000 keys, at few keys and at many

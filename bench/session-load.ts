@@ -16,8 +16,6 @@ export type SessionResult = Pick<Measured, 'rate' | 'answered' | 'p50' | 'p99' |
 
 export interface SessionLoad {
   readonly port: number
-  /** Where sessions are opened; absent: at the edge. */
-  readonly path?: string
   readonly operation: Operation
   /** Keys that there are, of which one is drawn for each call. */
   readonly keys: number
@@ -29,8 +27,8 @@ export interface SessionLoad {
 
 /** One socket, on which each of the outstanding calls is a closed loop. */
 export async function runSession(load: SessionLoad): Promise<SessionResult> {
-  const { port, path, operation, keys, outstanding, seconds, rampSeconds } = load
-  const client = new SessionClient(port, path === undefined ? {} : { path })
+  const { port, operation, keys, outstanding, seconds, rampSeconds } = load
+  const client = new SessionClient(port)
   const [method, requests] =
     operation === 'put' ? [Method.KV_PUT, putRequests(keys)] : [Method.KV_RANGE, getRequests(keys)]
   const latencies: number[] = []

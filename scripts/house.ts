@@ -47,7 +47,7 @@ export const ROOMS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['metrics'],
     ['replica'],
     ['sleep'],
-    ['leadership', 'background', 'membership', 'lease', 'watch', 'session', 'events'],
+    ['leadership', 'background', 'membership', 'lease', 'watch', 'events'],
     ['proposal'],
     ['peer'],
     ['apply'],

@@ -2,7 +2,8 @@
  * How long the deletion of very many keys holds up others' writes, where each member has a process
  * of its own, beside the same of etcd's.
  */
-import { resolve } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { call } from '../http.ts'
 import type { Options } from '../options.ts'
@@ -13,7 +14,6 @@ import { ratios, spread } from '../stats.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
 import { findEtcd, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
-import { rolesOf } from './leader.ts'
 import { fill } from './size.ts'
 
 const SETTLE_MS = 1000
@@ -88,9 +88,20 @@ export async function deletion(
   }
 }
 
+interface Status {
+  readonly leader?: string
+  readonly header?: { readonly member_id?: string }
+}
+
+/** Returns the port of the leader. */
 async function leaderOf(cluster: Cluster): Promise<number> {
-  const { leading } = await rolesOf(cluster)
-  return Number(new URL(leading.url).port)
+  const file = readFileSync(join(cluster.dir, 'members.json'), 'utf8')
+  for (const { url } of JSON.parse(file) as readonly { readonly url: string }[]) {
+    const port = Number(new URL(url).port)
+    const { leader, header } = await call<Status>(port, '/v3/maintenance/status', {})
+    if (leader === header?.member_id) return port
+  }
+  throw new Error('the cluster has no leader')
 }
 
 async function measure(one: Measured, keys: number): Promise<void> {

@@ -165,10 +165,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     return new Response(member.peer(new Uint8Array(await request.arrayBuffer())))
   }
 
-  /**
-   * A client's WebSocket for watches, or for a session; or why the client should rather ask another
-   * member.
-   */
+  /** Accepts a client's WebSocket for watches, or returns why it should try another member. */
   #acceptClient(member: Member, options: URLSearchParams, headers: Headers): Response {
     // The Worker made these headers; a caller's own headers of these names never come this far.
     const said = (name: string): string | null => {
@@ -182,10 +179,6 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     if (refusal !== null) return Response.json(refusal.fields, { status: 503 })
     const { socket, response } = this.#sockets.accept(network)
     const who = JSON.parse(said('quorate-who') ?? '{}') as WatchOptions['who']
-    if (options.has('session')) {
-      member.sessions.open(socket, who ?? {})
-      return response
-    }
     member.openWatch(socket, {
       requireLeader: options.has('leader'),
       acks: options.has('acks'),

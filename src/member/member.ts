@@ -25,7 +25,6 @@ import { answerPeer, type PeerRequestsOwner } from './peer-requests.ts'
 import { withDefaults } from './replica/options.ts'
 import { Replica } from './replica/replica.ts'
 import { proposeAndApply, serveAndSchedule } from './replica/turn-order.ts'
-import { Sessions } from './session/sessions.ts'
 import type { Living, MemberConfig, State } from './state.ts'
 import { isBlank, loadRemovedMember, NewerDataError } from './storage/member-table.ts'
 import { PeerAnswer, peerBatch, WIRE_VERSION } from './storage/peer-codec.ts'
@@ -61,8 +60,6 @@ export class Member {
   /** A turn has thrown: memory is void, and the code that holds this object must let go of it. */
   #ended = false
   readonly #openCalls: OpenCalls
-  /** Clients' sessions that end in this object, in all its states. */
-  readonly sessions: Sessions
 
   constructor(ports: Ports, config: MemberConfig) {
     this.#config = config
@@ -74,9 +71,7 @@ export class Member {
       onFlushed: () => this.#onFlushed(),
     })
     this.#openCalls = new OpenCalls(this.#turn)
-    this.sessions = new Sessions((list, reply) => this.calls(list, reply), this.room, ports)
-    const host = standing(ports.host, () => this.#standing())
-    this.#ports = { ...ports, host, sockets: this.sessions.othersOf(ports.sockets) }
+    this.#ports = { ...ports, host: standing(ports.host, () => this.#standing()) }
     const self = this
     this.#bootstrap = new Bootstrap(this.#ports, config, this.#knows, {
       get replica() {
@@ -186,7 +181,6 @@ export class Member {
   }
 
   #onFlushed(): void {
-    this.sessions.flush()
     this.replica?.flush()
     const end = this.#living?.ending
     if (end?.kind === 'removed') this.#finishRemoval()
@@ -305,12 +299,8 @@ export class Member {
     else this.#run(() => replica.watches.open(socket, options))
   }
 
-  /**
-   * Takes one message on a socket: of a session, or of watches, where it is requests in JSON, or
-   * the edge's word on how much its client has taken.
-   */
+  /** Handles one message on a watch socket: watch requests, or an acknowledgement. */
   onSocketMessage(socket: ClientSocket, data: string | Uint8Array): void {
-    if (!this.#ended && this.sessions.onMessage(socket, data)) return
     const watches = this.replica?.watches
     if (watches === undefined || this.#ended) return
     if (!watches.onAcknowledgement(socket, data, () => this.#run(() => {})))
@@ -319,7 +309,6 @@ export class Member {
 
   /** A socket is closed, or broken. */
   onSocketClose(socket: ClientSocket): void {
-    this.sessions.onClose(socket)
     const watches = this.replica?.watches
     if (watches !== undefined && !this.#ended) this.#run(() => watches.onClose(socket))
   }

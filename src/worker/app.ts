@@ -49,7 +49,7 @@ import { type OwnersCall, ownerOf } from './owner/proof.ts'
 import { recover } from './owner/recover.ts'
 import { restore } from './owner/restore.ts'
 import { snapshotFile, snapshotStream } from './owner/snapshot.ts'
-import { memberSession, sessionSocket } from './session/upgrade.ts'
+import { sessionSocket } from './session/upgrade.ts'
 import { countRequest } from './transport/edge-counts.ts'
 
 export interface App<E> {
@@ -181,11 +181,6 @@ function routes<E extends EdgeEnv>(ports: EdgePorts<E>, served: Set<string>): Ro
   stream(
     '/v3/session',
     (context) => sessionSocket(context, ports),
-    () => gatewayError(Code.Unimplemented),
-  )
-  stream(
-    '/session',
-    (context) => memberSession(context, ports),
     () => gatewayError(Code.Unimplemented),
   )
   post('/v3/maintenance/snapshot', (context) => snapshotStream(context, ports))

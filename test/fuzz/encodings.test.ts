@@ -15,7 +15,6 @@ import { Cluster } from '../harness/cluster.ts'
 import { bytes } from '../harness/encoding.ts'
 import { Prng } from '../harness/prng.ts'
 import { numberedId } from '../harness/requests.ts'
-import { FakeSocket } from '../harness/sockets.ts'
 import { fuzz } from './fuzz.ts'
 
 const { AnswerList, CallList } = quorate.member
@@ -111,10 +110,8 @@ test.each(['"', '\u0001', '€'])(
     const { token } = await identityOf(char.repeat(MAX_TOKEN_CHARS), { env: {}, closed: false })
     const cluster = new Cluster({ size: 1 })
     cluster.m1.put('a')
-    const session = new FakeSocket()
-    cluster.m1.life?.member.sessions.open(session, { token })
     const watch = cluster.m1.watchAs({ token }, { create_request: { key: 'YQ==' } })
     cluster.m1.put('a')
-    for (const socket of [session, watch]) expect(socket.attachment?.length).toBeLessThan(4000)
+    expect(watch.attachment?.length).toBeLessThan(4000)
   },
 )

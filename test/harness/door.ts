@@ -75,7 +75,6 @@ export interface SimMember {
   peer(body: Uint8Array): Uint8Array
   acceptStream(stream: PeerStream): StreamEvents
   openWatch(socket: ClientSocket, options: WatchOptions): void
-  openSession(socket: ClientSocket, who: NonNullable<WatchOptions['who']>): void
   onSocketMessage(socket: ClientSocket, data: string | Uint8Array): void
   onSocketClose(socket: ClientSocket): void
   alarm(): void

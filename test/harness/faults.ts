@@ -58,8 +58,6 @@ export const FAULTS = [
   'watch cut without a leader',
   'watch refused during a restore',
   'watch refused by a removed member',
-  'session cut',
-  'session call doubled',
   'members changed',
   'wiped member replaced',
   'newcomer wiped',

@@ -84,7 +84,6 @@ export function doorOf(member: Member, ports: Ports): SimMember {
     peer: (body) => member.peer(body),
     acceptStream: (stream) => member.acceptStream(stream),
     openWatch: (socket, options) => member.openWatch(socket, options),
-    openSession: (socket, who) => member.sessions.open(socket, who),
     onSocketMessage: (socket, data) => member.onSocketMessage(socket, data),
     onSocketClose: (socket) => member.onSocketClose(socket),
     alarm: () => member.alarm(),

@@ -657,46 +657,6 @@ export const BUGS: readonly Bug[] = [
     '',
   ),
   bug(
-    'forget the name of a write that comes by a session',
-    100,
-    'member/session/session.ts',
-    'return { requestId, named: true, retry: true, ageMs }',
-    'return { requestId: this.#host.random.bytes(REQUEST_ID_BYTES) }',
-  ),
-  bug(
-    'tell a session the answer to another of its calls',
-    100,
-    'member/session/session.ts',
-    'this.#onAnswer(askers[i] as OpenCall, answer))',
-    'this.#onAnswer(this.#open.values().next().value ?? (askers[i] as OpenCall), answer))',
-  ),
-  bug(
-    'keep a session whose answers went with memory',
-    900,
-    'member/session/sessions.ts',
-    'if (found.isBusy) session',
-    'if (found.isBusy && found.who === null) session',
-  ),
-  bug(
-    'lose the pages of a long answer to a session',
-    100,
-    'member/session/session.ts',
-    '      open.next = next\n      return\n',
-    '      this.#open.delete(open.id)\n      this.#say({ call: open.id })\n      return\n',
-  ),
-  bug(
-    'answer a session before its write is applied',
-    100,
-    'member/session/session.ts',
-    '    if (list.length > 0 && !this.#isOver)\n',
-    `    for (const [i, open] of askers.entries()) {
-      if (list[i]?.method !== quorate.member.Method.PUT) continue
-      this.#say({ call: open.id, message: new Uint8Array(0) })
-      this.#open.delete(open.id)
-    }
-    if (list.length > 0 && !this.#isOver)\n`,
-  ),
-  bug(
     'read at the leader’s commit index, though followers know of later ones',
     1500,
     'raft/reads.ts',

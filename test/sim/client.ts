@@ -3,7 +3,6 @@
  * writes down what it heard.
  */
 
-import { idOfNamed } from '../../src/member/api/request-id.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import type { IAnswer, ICall } from '../harness/door.ts'
 import type { FaultCounts } from '../harness/faults.ts'
@@ -17,7 +16,6 @@ import { decode, encode, methodOf } from './codec.ts'
 import type { DelayedWrites } from './delayed-writes.ts'
 import type { Op } from './history.ts'
 import { COMPACTED, FUTURE, isWrite, LEASE_EXISTS, type ModelOp, NO_LEASE } from './model.ts'
-import type { SessionCalls } from './sessions.ts'
 
 /** Refusals that tell something of the state; all others mean "not done". */
 const TELLING = new Set([COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS])
@@ -58,13 +56,10 @@ export class Client {
   /** Keys it read last, with the revision of their change: for compare-and-swap. */
   readonly known = new Map<string, { mod: number; value: string }>()
   private readonly world: ClientWorld
-  /** The way of its calls; null: each travels by itself, as through the edge. */
-  readonly sessions: SessionCalls | null
 
-  constructor(id: number, world: ClientWorld, sessions: SessionCalls | null = null) {
+  constructor(id: number, world: ClientWorld) {
     this.id = id
     this.world = world
-    this.sessions = sessions
   }
 
   /** Asks once, at `first`, and goes on elsewhere while `maxTries` last. */
@@ -83,7 +78,7 @@ export class Client {
     const op: Op = {
       client: this.id,
       request,
-      requestId: this.idInLog(methodOf(request), body, requestId),
+      requestId: Buffer.from(requestId).toString('hex'),
       serializable: asked.serializable,
       minRevision: asked.minRevision,
       invoked: ++world.order,
@@ -148,14 +143,7 @@ export class Client {
         finish()
       }
       world.loop.after(timeoutMs + 500, () => next('unknown', 'no answer'))
-      const { sessions } = this
-      const carry: typeof send =
-        sessions === null
-          ? send
-          : (_, to, one, heard) => {
-              if (sessions.call(to, one, heard)) doubt = true
-            }
-      carry(world, node, call, (answer) => {
+      send(world, node, call, (answer) => {
         if (over) return
         if (answer === null) return next('unknown', 'cut')
         const { code, message, unknown } = {
@@ -210,15 +198,6 @@ export class Client {
       })
     }
     attempt(first)
-  }
-
-  /** What the log knows a write by: who calls by a session has named it. */
-  private idInLog(method: number, body: Uint8Array, requestId: Uint8Array): string {
-    const isNamed = this.sessions !== null && requestId.length > 0
-    const id = isNamed
-      ? idOfNamed({ method, body, requestId }, this.world.secured ? 'root' : null)
-      : requestId
-    return Buffer.from(id).toString('hex')
   }
 
   private learn(op: Op): void {

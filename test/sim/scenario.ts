@@ -35,9 +35,6 @@ import { failureOf, type RunOptions, type RunResult } from './result.ts'
 import { Watching, WOKEN_KEY } from './watching.ts'
 import { drawMix, Workload } from './workload.ts'
 
-/** One seed in so many has clients who call by sessions. */
-const SESSIONS_EVERY = 5n
-
 /**
  * Virtual seconds. Many short lives find more than few long ones: the checks that look at all that
  * a life has seen cost less, and each life has limits and troubles of its own.
@@ -213,12 +210,7 @@ class World {
       },
       new Prng(seed, 'chaos'),
     )
-    this.workload = new Workload(
-      this.clientWorld,
-      drawMix(prng),
-      new Prng(seed, 'workload'),
-      seed % SESSIONS_EVERY === SESSIONS_EVERY - 1n ? new Prng(seed, 'sessions') : null,
-    )
+    this.workload = new Workload(this.clientWorld, drawMix(prng), new Prng(seed, 'workload'))
     this.authChanges = new AuthChanges(this.clientWorld, new Prng(seed, 'auth'))
     this.alarms = new Alarms(this.clientWorld, new Prng(seed, 'raising'))
     this.named = new NamedCalls(this.clientWorld, checker, new Prng(seed, 'named'))
@@ -282,7 +274,6 @@ class World {
     this.clientWorld.delayed?.stop()
     this.memberChanges?.stop()
     this.chaos.heal()
-    this.workload.calm()
     const calm = () => {
       this.workload.quietUntil = loop.now + 15_000
     }
@@ -536,9 +527,6 @@ class World {
     loop.run(loop.now + ANSWER_WITHIN, () => left().length === 0)
     for (const node of left())
       violated(`${node.object} left ${node.life?.unanswered} calls unanswered`)
-    loop.run(loop.now + ANSWER_WITHIN, () => workload.owing() === null)
-    const owed = workload.owing()
-    if (owed !== null) violated(owed)
   }
 
   /**

@@ -4,7 +4,6 @@
  * cuts them.
  */
 import { MAX_ATTACHMENT_BYTES } from '../../src/limits.ts'
-import type { WatchOptions } from '../../src/member/index.ts'
 import type { ClientSocket } from '../../src/ports.ts'
 import { violated } from '../harness/faults.ts'
 import type { SimNode } from '../harness/node.ts'
@@ -14,8 +13,6 @@ type NodeLife = NonNullable<SimNode['life']>
 export interface SocketOptions {
   readonly requireLeader: boolean
   readonly acks: boolean
-  /** It carries a session, opened by this caller. */
-  readonly session?: NonNullable<WatchOptions['who']>
 }
 
 /** The client's side of a socket. */
@@ -67,9 +64,7 @@ export class SimSocket {
         if (this.deaf) return
         this.state = 'open'
         node.sockets.add(this)
-        const socket = this.end(node.life as NodeLife)
-        if (options.session !== undefined) member.openSession(socket, options.session)
-        else member.openWatch(socket, options)
+        member.openWatch(this.end(node.life as NodeLife), options)
       },
       () => this.toClient({ over: 'refused' }),
     )

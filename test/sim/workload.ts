@@ -3,7 +3,6 @@
 import type { Prng } from '../harness/prng.ts'
 import { type Asked, Client, type ClientWorld } from './client.ts'
 import type { Compare, KvOp, ModelOp } from './model.ts'
-import { SessionCalls } from './sessions.ts'
 
 type Weight = readonly [weight: number, make: () => Asked]
 
@@ -39,7 +38,6 @@ export function drawMix(prng: Prng): Mix {
 
 export class Workload {
   readonly clients: Client[] = []
-  private readonly sessions: SessionCalls | null
   private readonly world: ClientWorld
   private readonly mix: Mix
   private readonly prng: Prng
@@ -51,24 +49,11 @@ export class Workload {
   running = 0
   finished = 0
 
-  /** `sessions`: who has some of the clients call by sessions draws from it; null: none does. */
-  constructor(world: ClientWorld, mix: Mix, prng: Prng, sessions: Prng | null) {
+  constructor(world: ClientWorld, mix: Mix, prng: Prng) {
     this.world = world
     this.mix = mix
     this.prng = prng
-    this.sessions = sessions === null ? null : new SessionCalls(world, sessions)
-    for (let i = 0; i < mix.clients; i++)
-      this.clients.push(new Client(i, world, sessions?.chance(0.8) ? this.sessions : null))
-  }
-
-  /** Everything works from now on. */
-  calm(): void {
-    if (this.sessions !== null) this.sessions.isCalm = true
-  }
-
-  /** Why an open session still waits; null: none does. */
-  owing(): string | null {
-    return this.sessions?.owing() ?? null
+    for (let i = 0; i < mix.clients; i++) this.clients.push(new Client(i, world))
   }
 
   start(): void {

@@ -113,8 +113,6 @@ export interface WatchCall {
   readonly verified: Verified | null
   /** Strangers may not call this deployment. */
   readonly closed: boolean
-  /** The socket is to carry a session, and no watches. */
-  readonly session?: boolean
 }
 
 /**

@@ -147,9 +147,8 @@ async function open(
 ): Promise<Opened> {
   const id = env.MEMBERS.idFromName(address.object)
   const options = { ...hintOf(address.region), retry: { maxRetries: 0 } }
-  const kind = call.session ? 'session' : 'watch'
   const flags = `${call.requireLeader ? '&leader' : ''}${call.acks ? '&acks' : ''}`
-  const query = `${kind}${flags}${call.encoding === 'protobuf' ? '&protobuf' : ''}`
+  const query = `watch${flags}${call.encoding === 'protobuf' ? '&protobuf' : ''}`
   const headers: Record<string, string> = { Upgrade: 'websocket' }
   const { token, verified, closed } = call
   const who = {

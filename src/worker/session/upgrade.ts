@@ -1,6 +1,6 @@
 /** `/v3/session`: the WebSocket of a session. It is opened as one for keepalives is. */
 import { OpenSockets } from '../../base/open-sockets.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Errors } from '../../errors.ts'
 import { MAX_NETWORK_SESSIONS, MAX_SESSIONS } from '../../limits.ts'
 import { holderOf } from '../etcd/keepalive.ts'
 import { errorAnswer } from '../http/answer.ts'
@@ -11,8 +11,6 @@ import { isFromPort } from '../identity/client-address.ts'
 import { optionsOf } from '../identity/identity.ts'
 import type { SessionEnv } from './carry-out.ts'
 import { Session } from './session.ts'
-
-const WHICH_MEMBER = 'quorate: /members/<member>/session is of one member, /v3/session of all'
 
 /** In this isolate. */
 const open = new OpenSockets(MAX_SESSIONS, MAX_NETWORK_SESSIONS)
@@ -50,34 +48,6 @@ export async function sessionSocket<E extends SessionEnv>(
   return new Response(null, {
     status: 101,
     webSocket: theirs,
-    headers: protocol === null ? {} : { 'sec-websocket-protocol': protocol },
-  })
-}
-
-/**
- * `/members/<member>/session`: a session that ends in the member, with nothing of it passing
- * through the edge once it is open. Throws an EtcdError for a caller who is not let in.
- */
-export async function memberSession<E extends SessionEnv>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-): Promise<Response> {
-  if (context.target.member === null) throw new EtcdError(Code.InvalidArgument, WHICH_MEMBER)
-  const { protocol } = socketToken(context.headers, true)
-  const { token, verified, closed } = await optionsOf(context, true)
-  const who = {
-    token,
-    verified,
-    closed,
-    requireLeader: false,
-    encoding: 'json',
-    acks: false,
-    session: true,
-  } as const
-  const webSocket = await ports.watch(context.target, context, who)
-  return new Response(null, {
-    status: 101,
-    webSocket: webSocket as WebSocket,
     headers: protocol === null ? {} : { 'sec-websocket-protocol': protocol },
   })
 }

@@ -191,37 +191,33 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
     expect(await queueLength()).toBe(0)
   })
 
-  test('is evicted while sessions are open, and they continue', async ({ onTestFinished }) => {
+  test('is evicted while a session is open, and the session continues', async ({
+    onTestFinished,
+  }) => {
     const url = await createCluster(server, 'sessions')
     const { port, pathname } = new URL(url)
-    const open = (path: string): SessionClient => {
-      const session = new SessionClient(Number(port), { path: pathname + path })
-      onTestFinished(() => session.cut())
-      return session
-    }
-    const put = async (session: SessionClient, key: string): Promise<void> => {
+    const session = new SessionClient(Number(port), { path: `${pathname}/v3/session` })
+    onTestFinished(() => session.cut())
+    const put = async (key: string): Promise<void> => {
       const request = etcd.PutRequest.encode({ key: bytes(key), value: bytes('a') }).finish()
       expect(await session.call(Method.KV_PUT, request)).toMatchObject({ code: 0, text: '' })
     }
-    const atEdge = open('/v3/session')
-    const atMember = open('/members/m2/session')
-    await put(atMember, 'other')
+    await put('other')
     const responses: etcd.WatchResponse[] = []
     const watch = etcd.WatchRequest.encode({ createRequest: { key: bytes('quiet') } }).finish()
-    void atEdge.call(Method.WATCH_WATCH, watch, {}, (message) =>
+    void session.call(Method.WATCH_WATCH, watch, {}, (message) =>
       responses.push(etcd.WatchResponse.decode(message)),
     )
     expect(await waitFor(() => responses.length === 1, WAIT_MS), 'created').toBe(true)
 
     await untilEvicted(url, await untilAsleep(url))
 
-    await put(atEdge, 'quiet')
+    await put('quiet')
     const events = () =>
       responses.flatMap(({ watchId, events }) =>
         events.map(({ kv }) => `${watchId} ${text(kv?.key)}=${text(kv?.value)}`),
       )
     await waitFor(() => events().length > 0, WAIT_MS)
     expect(events()).toEqual(['0 quiet=a'])
-    await put(atMember, 'other')
   })
 })

@@ -1,9 +1,7 @@
 /** The calls of the JSON API by a session: paths and JSON in, JSON out. */
 import { httpStatus, streamError } from '../../../src/base/status.ts'
 import { type Code, EtcdError } from '../../../src/errors.ts'
-import { MEMBER_CALLS } from '../../../src/member/session/methods.ts'
 import { type MessageName, requestFromJSON, writeJSON } from '../../../src/proto/json/protojson.ts'
-import { Method } from '../../../src/proto/session.ts'
 import { WAYS, type Way } from '../../../src/worker/session/methods.ts'
 import type { Said, SessionClient } from '../../harness/session-client.ts'
 
@@ -19,12 +17,6 @@ const BY_PATH = new Map([...WAYS].map(([method, way]) => [way.path, { method, wa
 
 /** Its older names. */
 const pathOf = (path: string): string => path.replace('/v3/kv/lease/', '/v3/lease/')
-
-/** Whether a session that ends in a member carries the call of this path. */
-export function isOfMember(path: string): boolean {
-  const method = BY_PATH.get(pathOf(path))?.method ?? 0
-  return MEMBER_CALLS.has(method) || method === Method.LEASE_LEASE_KEEP_ALIVE
-}
 
 /**
  * The answer in JSON, with the status that it would have by HTTP; of a stream the first message,

@@ -287,8 +287,8 @@ describe('who asks', () => {
       method: 'POST',
       headers: { authorization: basic },
     })
-    const open = async (headers: Record<string, string>, path = '/v3/session') => {
-      const client = new SessionClient(at, { headers, path })
+    const open = async (headers: Record<string, string>) => {
+      const client = new SessionClient(at, { headers })
       onTestFinished(() => client.cut())
       return { client, ...(await client.opened) }
     }
@@ -299,11 +299,6 @@ describe('who asks', () => {
     const { token } = (answer?.body ?? {}) as { token: string }
     const { status, client } = await open({ Authorization: token })
     expect(status).toBe(101)
-    const ofMember = '/members/m2/session'
-    expect((await open({}, ofMember)).status).toBe(400)
-    expect((await open({ Authorization: 'abcdefghijklmnop.3' }, ofMember)).status).toBe(401)
-    const { client: direct } = await open({ Authorization: token }, ofMember)
-    await ok(direct.call(Method.KV_PUT, put('a')))
     await ok(client.call(Method.KV_PUT, put('a')))
     client.send({ logins: [{ login: 1, token: '' }] })
     expect(await client.call(Method.KV_PUT, put('a'), { login: 1 })).toMatchObject({
@@ -314,37 +309,5 @@ describe('who asks', () => {
     const made = await ok(client.call(Method.AUTH_AUTHENTICATE, again))
     client.send({ logins: [{ login: 1, token: etcd.AuthenticateResponse.decode(made).token }] })
     await ok(client.call(Method.KV_PUT, put('a'), { login: 1 }))
-  })
-})
-
-describe('a session at one member', () => {
-  const at = (member: string) => session({ path: `/members/${member}/session` })
-
-  test('carries keys and leases, by whatever member', async () => {
-    for (const member of ['m1', 'm2', 'm3']) {
-      const client = at(member)
-      expect((await client.opened).status).toBe(101)
-      const value = randomBytes(900_000)
-      for (let i = 0; i < 3; i++) await ok(client.call(Method.KV_PUT, put(`${member}/${i}`, value)))
-      const { kvs } = await read(client, `${member}/`, `${member}0`)
-      expect(kvs.map((kv) => Buffer.compare(kv.value ?? Buffer.of(), value))).toEqual([0, 0, 0])
-      const { ID } = etcd.LeaseGrantResponse.decode(
-        await ok(client.call(Method.LEASE_LEASE_GRANT, grant())),
-      )
-      const request = etcd.LeaseKeepAliveRequest.encode({ ID }).finish()
-      const renewing = client.call(Method.LEASE_LEASE_KEEP_ALIVE, request)
-      client.send({ requests: [{ call: renewing.id, last: true }] })
-      const [renewed] = (await renewing).messages
-      expect(number(etcd.LeaseKeepAliveResponse.decode(renewed ?? Buffer.of()).TTL)).toBe(600)
-      expect(client.welcomes).toMatchObject([{ version: 1 }])
-      expect(await client.call(Method.LOCK_LOCK, lock('l', ID))).toMatchObject({ code: 12 })
-    }
-  })
-
-  test('is opened at a member alone, and not by a page from elsewhere', async () => {
-    expect((await session({ path: '/session' }).opened).status).toBe(400)
-    expect((await session({ path: '/members/m9/session' }).opened).status).toBe(404)
-    const headers = { Origin: 'http://evil.test' }
-    expect((await session({ path: '/members/m1/session', headers }).opened).status).toBe(403)
   })
 })
