@@ -54,6 +54,7 @@ export const ROOMS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['access', 'storage'],
     ['turn'],
   ],
+  etcd: [['.'], ['generated']],
   mvcc: [
     ['.'],
     ['watch'],

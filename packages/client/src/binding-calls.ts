@@ -24,9 +24,6 @@ interface Refusal {
   readonly unknown: boolean
 }
 
-/** Calls that wait for others, or are streams: `Method` of session.proto. */
-const IN_SESSIONS = [10, 30, 32, 35, 55]
-
 export async function callByBinding<Request, Response>(
   binding: Binding,
   near: Place | undefined,
@@ -36,7 +33,7 @@ export async function callByBinding<Request, Response>(
   context: CallContext,
 ): Promise<Response> {
   const { requestId, ageMs, minRevision } = context
-  if (IN_SESSIONS.includes(rpc.method)) {
+  if (rpc.waits) {
     const session = await openSession(binding, near, heartbeat)
     return session.call(rpc, request, context).finally(() => session.close())
   }

@@ -32,7 +32,7 @@ export type Input<T> = T extends Uint8Array | bigint | string | number | boolean
 
 /** One RPC of etcd's, with the messages it takes and answers. */
 export interface Rpc<Request, Response> {
-  /** Its number in a session: `Method` of session.proto. */
+  /** Its number in a session: `id` in services.proto. */
   readonly method: number
   /** Its path at etcd's JSON gateway, below `/v3/`. */
   readonly path: string
@@ -40,6 +40,8 @@ export interface Rpc<Request, Response> {
   readonly response: Message<Response>
   /** It may change something, so it must not be done twice. */
   readonly writes?: true
+  /** It is a stream, or may block until another client releases a lock or resigns. */
+  readonly waits?: true
 }
 
 /** The value of a field that a message does not have; undefined: it is not there. */

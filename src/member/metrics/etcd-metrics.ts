@@ -10,12 +10,12 @@ import {
   type Sample,
 } from '../../base/exposition.ts'
 import { Code } from '../../errors.ts'
+import { RPCS, type Rpc } from '../../etcd/generated/rpcs.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { Role } from '../../raft/index.ts'
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from '../../version.ts'
 import type { Replica } from '../replica/replica.ts'
 import { flag, hex, ofPeers, ofTransfers } from './etcd-network-metrics.ts'
-import { RPC_NAMES } from './rpc-names.ts'
 
 const { Method } = quorate.member
 
@@ -143,26 +143,32 @@ function ofProposals(replica: Replica): Family[] {
   ]
 }
 
+/** The RPCs that are counted as unary calls, by member method. */
+const COUNTED_RPCS = new Map<quorate.member.Method, Rpc>([
+  ...Object.values(RPCS).flatMap((rpc) =>
+    rpc.member === null ? [] : [[rpc.member, rpc] as const],
+  ),
+  [Method.AUTHENTICATE, RPCS.Authenticate],
+  [Method.SNAPSHOT, RPCS.Snapshot],
+])
+
+function labelsOf({ grpcPath, name, requestStream }: Rpc): Record<string, string> {
+  return {
+    grpc_service: grpcPath.slice(1, grpcPath.lastIndexOf('/')),
+    grpc_method: name,
+    grpc_type: requestStream ? 'bidi_stream' : 'unary',
+  }
+}
+
 function ofCalls({ counters, watches }: Replica): Family[] {
-  const labels = {
-    grpc_service: 'etcdserverpb.Watch',
-    grpc_method: 'Watch',
-    grpc_type: 'bidi_stream',
-  }
-  const keepAlive = {
-    grpc_service: 'etcdserverpb.Lease',
-    grpc_method: 'LeaseKeepAlive',
-    grpc_type: 'bidi_stream',
-  }
+  const labels = labelsOf(RPCS.Watch)
+  const keepAlive = labelsOf(RPCS.LeaseKeepAlive)
   const kept = counters.calls.get(Method.LEASE_KEEP_ALIVE)
-  const named = [...RPC_NAMES].map(([method, rpc]) => ({
-    method,
-    labels: { grpc_service: rpc.service, grpc_method: rpc.method, grpc_type: 'unary' },
-  }))
+  const named = [...COUNTED_RPCS].map(([method, rpc]) => ({ method, labels: labelsOf(rpc) }))
   const durations = new Map(
     [...counters.calls].flatMap(([method, { done, refused }]) => {
-      const name = RPC_NAMES.get(method)
-      return name === undefined ? [] : [[name.method, [done, refused] as const] as const]
+      const rpc = COUNTED_RPCS.get(method)
+      return rpc === undefined ? [] : [[rpc.name, [done, refused] as const] as const]
     }),
   )
   return [

@@ -1,4 +1,4 @@
-/** From etcd.proto by scripts/messages.ts: not to be edited. */
+// Generated from src/proto/etcd.proto by `npm run proto`. Do not edit.
 import type { Message } from '../wire.ts'
 
 export const AlarmType = ['NONE', 'NOSPACE', 'CORRUPT'] as const

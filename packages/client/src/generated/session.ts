@@ -1,4 +1,4 @@
-/** From session.proto by scripts/messages.ts: not to be edited. */
+// Generated from src/proto/session.proto by `npm run proto`. Do not edit.
 import type { Message } from '../wire.ts'
 
 export interface ClientMessage {

@@ -1,21 +1,6 @@
-/**
- * Writes src/generated/ from the .proto files: a type and a table of fields for each message. `node
- * packages/client/scripts/messages.ts`; test/messages.test.ts sees to it that they are fresh.
- */
-import { readFileSync, writeFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+/** Generates the client's messages: a type and a table of fields for each. */
 import protobuf from 'protobufjs'
-
-/** Each file that is made, the file that it is made from, and the package in that. */
-export const SOURCES: readonly Source[] = [
-  ['messages.ts', 'etcd.proto', 'etcd'],
-  ['session.ts', 'session.proto', 'quorate.session'],
-]
-type Source = readonly [made: string, source: string, space: string]
-
-export function fileOf([made]: Source): URL {
-  return new URL(`../src/generated/${made}`, import.meta.url)
-}
+import { enumsOf, typesOf } from './parse.ts'
 
 const SCALARS: Readonly<Record<string, string>> = {
   bytes: 'Uint8Array',
@@ -26,18 +11,10 @@ const SCALARS: Readonly<Record<string, string>> = {
   uint32: 'number',
 }
 
-export function generate([, source, name]: Source): string {
-  const proto = new URL(`../../../src/proto/${source}`, import.meta.url)
-  const { root } = protobuf.parse(readFileSync(proto, 'utf8'), { keepCase: true })
-  const space = root.lookup(name) as protobuf.Namespace
-  const types = space.nestedArray.filter((one) => one instanceof protobuf.Type)
-  const enums = [space, ...types].flatMap((one) =>
-    one.nestedArray.filter((nested) => nested instanceof protobuf.Enum && hasNames(nested)),
-  ) as protobuf.Enum[]
-  const head = `/** From ${source} by scripts/messages.ts: not to be edited. */
-import type { Message } from '../wire.ts'
-`
-  return [head, ...enums.map(enumOf), ...types.map(messageOf)].join('\n')
+export function clientMessages(space: protobuf.Namespace): string {
+  const enums = enumsOf(space).filter(hasNames)
+  const head = "import type { Message } from '../wire.ts'\n"
+  return [head, ...enums.map(enumOf), ...typesOf(space).map(messageOf)].join('\n')
 }
 
 /** One with gaps between its numbers is known by these. */
@@ -97,6 +74,3 @@ ${fields.map(({ entry }) => entry).join('\n')}
 }
 `
 }
-
-if (process.argv[1] === fileURLToPath(import.meta.url))
-  for (const source of SOURCES) writeFileSync(fileOf(source), generate(source))

@@ -1,0 +1,132 @@
+/** Generates the method tables and the schema of the JSON codec. */
+import { inspect } from 'node:util'
+import type protobuf from 'protobufjs'
+import { enumsOf, type RpcDefinition, typesOf } from './parse.ts'
+
+/** Returns a value as a TypeScript literal on one line. */
+function literal(value: unknown): string {
+  return inspect(value, { breakLength: Number.POSITIVE_INFINITY, compact: 3 })
+}
+
+/** Returns the properties of an object literal, one per line. Values are source code. */
+function properties(object: Readonly<Record<string, string | number>>, indent = '  '): string {
+  return Object.entries(object)
+    .map(([key, value]) => `${indent}${key}: ${value},`)
+    .join('\n')
+}
+
+function union(items: readonly { readonly name: string }[]): string {
+  return items.map(({ name }) => `\n  | '${name}'`).join('')
+}
+
+/** The fields that the tables of the edge and the port share, with their documentation. */
+const RPC_FIELDS = `  readonly name: RpcName
+  /** Its number in a session. */
+  readonly id: number
+  readonly grpcPath: string
+  /** Its HTTP paths, the canonical one first. */
+  readonly paths: readonly [string, ...string[]]
+  readonly requestStream: boolean
+  readonly responseStream: boolean
+  /** It is not idempotent, so it carries a request ID and is applied at most once. */
+  readonly write: boolean
+  /** It may block for as long as another client holds a lock or leads an election. */
+  readonly blocking: boolean`
+
+function rpcTable(
+  rpcs: readonly RpcDefinition[],
+  extraFields: string,
+  extraValues: (rpc: RpcDefinition) => Record<string, string>,
+): string {
+  const entries = rpcs.map((rpc) => {
+    const { name, id, grpcPath, paths, requestStream, responseStream, write, blocking } = rpc
+    const shared = { name, id, grpcPath, paths, requestStream, responseStream, write, blocking }
+    const values = Object.fromEntries(Object.entries(shared).map(([k, v]) => [k, literal(v)]))
+    return `  ${name}: {\n${properties({ ...values, ...extraValues(rpc) }, '    ')}\n  },`
+  })
+  return `export type RpcName =${union(rpcs)}
+
+/** An RPC of etcd's API. */
+export interface Rpc {
+${RPC_FIELDS}${extraFields}
+}
+
+export const RPCS = {
+${entries.join('\n')}
+} as const satisfies Record<RpcName, Rpc>
+`
+}
+
+export function edgeRpcs(rpcs: readonly RpcDefinition[]): string {
+  const fields = `
+  readonly request: MessageName
+  readonly response: MessageName
+  /** The member method that the edge forwards it to, or null if the edge implements it. */
+  readonly member: quorate.member.Method | null
+  /** The repeated field of the response that a member may return in pages. */
+  readonly pages: string | null`
+  return `import type { MessageName } from '../../proto/generated/etcd-schema.ts'
+import { quorate } from '../../proto/generated/member.js'
+
+${rpcTable(rpcs, fields, ({ request, response, member, pages }) => ({
+  request: literal(request),
+  response: literal(response),
+  member: member === null ? 'null' : `quorate.member.Method.${member}`,
+  pages: literal(pages),
+}))}`
+}
+
+export function portRpcs(rpcs: readonly RpcDefinition[]): string {
+  return rpcTable(rpcs, '', () => ({}))
+}
+
+/** One constant per RPC, so that an app's bundler can drop those that it does not use. */
+export function clientRpcs(rpcs: readonly RpcDefinition[]): string {
+  const constants = rpcs.map((rpc) => {
+    const [request, response] = [`etcd.${rpc.request}`, `etcd.${rpc.response}`]
+    const values = {
+      method: rpc.id,
+      path: literal(rpc.paths[0].slice('/v3/'.length)),
+      request,
+      response,
+      ...(rpc.write && { writes: 'true' }),
+      ...((rpc.blocking || rpc.responseStream) && { waits: 'true' }),
+    }
+    return `export const ${rpc.name}: Rpc<${request}, ${response}> = {\n${properties(values)}\n}\n`
+  })
+  return `import type { Rpc } from '../wire.ts'
+import * as etcd from './messages.ts'
+
+${constants.join('')}`
+}
+
+export function jsonSchema(space: protobuf.Namespace): string {
+  const messages = typesOf(space).map((message) => {
+    const fields = message.fieldsArray.map(({ name, id, type, repeated, partOf }) => {
+      const oneof = partOf && { oneof: partOf.name }
+      return `\n    ${literal({ name, number: id, type, ...(repeated && { repeated }), ...oneof })},`
+    })
+    return `  ${message.name}: [${fields.join('')}\n  ],`
+  })
+  const enums = enumsOf(space).map(({ name, values }) => [name, literal(Object.keys(values))])
+  return `/** The name of a message of etcd's API. */
+export type MessageName =${union(typesOf(space))}
+
+interface DeclaredField {
+  readonly name: string
+  readonly number: number
+  readonly type: string
+  readonly repeated?: boolean
+  readonly oneof?: string
+}
+
+export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> = {
+${messages.join('\n')}
+}
+
+/** The names of each enum's values, indexed by number. */
+export const ENUMS: Readonly<Record<string, readonly string[]>> = {
+${properties(Object.fromEntries(enums))}
+}
+`
+}
