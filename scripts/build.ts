@@ -6,8 +6,8 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
+import { asWorker, compatibility } from '../packages/server/src/runtime/bundle.ts'
 import { licenses } from './licenses.ts'
-import { asWorker, compatibility } from './start/bundle.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const dist = join(root, 'dist')

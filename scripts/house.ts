@@ -114,6 +114,7 @@ export function refusal(file: string, target: string): string | undefined {
     return PLATFORM.includes(from.folder)
       ? undefined
       : 'only src/worker and src/durable know the platform'
+  if (file === 'src/worker/main.ts' && target === '@quorate/ui/assets') return undefined
   if (/^@?quorate\b/.test(target)) return 'the house knows no package'
   if (!target.startsWith('.'))
     return PURE.includes(from.folder) ? `src/${from.folder} is pure` : undefined
@@ -153,6 +154,8 @@ export function packageRefusal(file: string, target: string): string | undefined
   const own = /^packages\/[^/]+\//.exec(file)?.[0] ?? ''
   if (!target.startsWith('.')) return undefined
   const path = relative('.', join(dirname(file), target))
+  // The server package runs the code in src/, so it may import all of it.
+  if (own === 'packages/server/' && /^(src|packages\/(grpc|ui))\//.test(path)) return undefined
   return path.startsWith(own) || SHARED.includes(path)
     ? undefined
     : "a package knows its own files, and of the root what that exports ('quorate/…')"

@@ -47,7 +47,7 @@ export async function startCluster({
   args: more = [],
 }: ClusterOptions): Promise<Cluster> {
   const dir = temporaryDir(name)
-  const main = join(root, 'scripts/start/main.ts')
+  const main = join(root, 'packages/server/src/cluster/main.ts')
   const args = [
     '--port',
     '0',

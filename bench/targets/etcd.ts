@@ -110,7 +110,9 @@ function guarded(command: readonly string[]): {
   readonly child: ChildProcess
   readonly gone: Promise<void>
 } {
-  const guard = fileURLToPath(new URL('../../scripts/start/guard.sh', import.meta.url))
+  const guard = fileURLToPath(
+    new URL('../../packages/server/src/runtime/guard.sh', import.meta.url),
+  )
   const child = spawn('/bin/sh', [guard, ...command], {
     stdio: ['pipe', 'pipe', 'pipe', 'ignore'],
     detached: true,

@@ -32,7 +32,7 @@ import {
 } from './http/answer.ts'
 import type { EdgePorts, RequestContext } from './http/contract.ts'
 import { isLoopback } from './http/loopback.ts'
-import { pageAnswer } from './http/pages.ts'
+import { type Pages, pageAnswer } from './http/pages.ts'
 import { RequestHeaders } from './http/request-headers.ts'
 import { cleanPath, resolve, splitURL } from './http/target.ts'
 import { Trace } from './http/trace.ts'
@@ -250,12 +250,14 @@ interface Counted {
 }
 
 /** The edge, over these ports. */
-export function createApp<E extends EdgeEnv>(ports: EdgePorts<E>): App<E> {
+export function createApp<E extends EdgeEnv>(ports: EdgePorts<E>, pages: Pages = {}): App<E> {
   const served = new Set<string>()
   const { app, calls } = routes(ports, served)
   app.notFound(({ env: context }) => {
     const outer = splitURL(context.request.url).path
-    return pageAnswer(context.request.method, context.path, outer) ?? unknownPath(context, outer)
+    return (
+      pageAnswer(pages, context.request.method, context.path, outer) ?? unknownPath(context, outer)
+    )
   })
   app.onError((e, c) => errorResponse(e, c.env.trace))
 

@@ -1,7 +1,9 @@
 /** The edge over its ways to members. */
+
 import { createApp, type EdgeEnv } from './app.ts'
 import { networkOfCaller } from './http/caller.ts'
 import type { EdgePorts, MemberClient, RequestContext, Target } from './http/contract.ts'
+import type { Pages } from './http/pages.ts'
 import { scheduledBackups } from './owner/backups.ts'
 import type { Caller, MembersEnv } from './routing/caller.ts'
 import { clusterClient } from './routing/cluster-client.ts'
@@ -72,19 +74,23 @@ export const ports: EdgePorts<Env> = {
   founder: (record, context) => founderClient(record, new RequestCaller(context)),
   forget: (cluster) => forgetLocation(cluster, null),
 }
-const app = createApp<Env>(ports)
 
-/** What the platform calls. */
-export const edge = {
-  fetch: app.fetch,
-  scheduled(controller, env, ctx) {
-    const caller = {
-      env,
-      waitUntil: (promise: Promise<unknown>) => ctx.waitUntil(promise),
-      cf: undefined,
-      loopback: false,
-    }
-    const clientOf = (target: Target): MemberClient => clusterClient(target, caller)
-    return scheduledBackups(env, clientOf, new Date(controller.scheduledTime))
-  },
-} satisfies ExportedHandler<Env>
+/** Creates the handlers that the platform calls. They serve `pages` beside the API. */
+export function createEdge(pages?: Pages) {
+  return {
+    fetch: createApp<Env>(ports, pages).fetch,
+    scheduled(controller, env, ctx) {
+      const caller = {
+        env,
+        waitUntil: (promise: Promise<unknown>) => ctx.waitUntil(promise),
+        cf: undefined,
+        loopback: false,
+      }
+      const clientOf = (target: Target): MemberClient => clusterClient(target, caller)
+      return scheduledBackups(env, clientOf, new Date(controller.scheduledTime))
+    },
+  } satisfies ExportedHandler<Env>
+}
+
+/** The edge without the dashboard. */
+export const edge = createEdge()

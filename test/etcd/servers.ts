@@ -72,7 +72,7 @@ export class Servers {
   ): Promise<string> {
     const args = [
       ...PRELOAD,
-      'scripts/start/main.ts',
+      'packages/server/src/cluster/main.ts',
       '--port',
       '0',
       '--members',

@@ -1,8 +1,8 @@
-/** scripts/start/bundle.ts, but each distinct Worker is bundled only once per test run. */
+/** packages/server/src/runtime/bundle.ts, but each distinct Worker is bundled only once per test run. */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import * as uncached from '../../scripts/start/bundle.ts'
+import * as uncached from '../../packages/server/src/runtime/bundle.ts'
 
 export const { compatibility } = uncached
 

@@ -1,7 +1,7 @@
 /** Preloaded into the servers that tests start, so that they use cached-bundle.ts. */
 import { enableCompileCache, registerHooks } from 'node:module'
 
-const UNCACHED = new URL('../../scripts/start/bundle.ts', import.meta.url).href
+const UNCACHED = new URL('../../packages/server/src/runtime/bundle.ts', import.meta.url).href
 const CACHED = new URL('cached-bundle.ts', import.meta.url).href
 
 enableCompileCache()

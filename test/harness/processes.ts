@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { portSocket } from '../../scripts/start/config.ts'
+import { portSocket } from '../../packages/server/src/runtime/config.ts'
 
 export const root = fileURLToPath(new URL('../..', import.meta.url).href)
 
@@ -48,7 +48,11 @@ export function start(
   { direct = false, env = {} }: { direct?: boolean; env?: Record<string, string> } = {},
 ): Started {
   return direct
-    ? launch('node', [...PRELOAD, ...RESERVE_PORTS, 'scripts/start/main.ts', ...args], env)
+    ? launch(
+        'node',
+        [...PRELOAD, ...RESERVE_PORTS, 'packages/server/src/cluster/main.ts', ...args],
+        env,
+      )
     : launch('npm', ['start', '--', ...args], env)
 }
 

@@ -1,8 +1,8 @@
 /**
- * Preloaded into scripts/start/main.ts. Replaces `--port 0` with reserved ports, because two servers
+ * Preloaded into packages/server/src/cluster/main.ts. Replaces `--port 0` with reserved ports, because two servers
  * that start at the same time could otherwise choose the same ones.
  */
-import { MAX_MEMBERS } from '../../scripts/start/options.ts'
+import { MAX_MEMBERS } from '../../packages/server/src/cluster/options.ts'
 import { freePorts } from './ports.ts'
 
 const at = process.argv.indexOf('--port') + 1

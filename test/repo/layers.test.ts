@@ -47,6 +47,8 @@ test.each([
   ['src/garden/tree.ts', '../types.ts'],
   ['src/worker/app.ts', '@quorate/client'],
   ['src/worker/app.ts', 'quorate'],
+  ['src/worker/index.ts', '@quorate/ui/assets'],
+  ['src/worker/main.ts', '@quorate/client'],
   ['src/worker/app.ts', '../../packages/client/src/index.ts'],
 ])('%s may not import %s', (file, target) =>
   expect(refusal(file, target)).toEqual(expect.any(String)),
@@ -57,6 +59,7 @@ test.each([
   ['src/member/watch/streams.ts', './stream.ts'],
   ['src/member/watch/streams.ts', '../turn/jobs.ts'],
   ['src/worker/index.ts', '../durable/index.ts'],
+  ['src/worker/main.ts', '@quorate/ui/assets'],
   ['src/bbolt/reader.ts', '../base/bytes.ts'],
   ['src/raft/core.ts', '../types.ts'],
   ['src/limits.ts', './limits/raft.ts'],
@@ -88,7 +91,7 @@ test('a drawing that leaves out a room, or has one more, is another house', () =
 test.each([
   ['../../../src/errors.ts', false],
   ['../../cli/src/index.ts', false],
-  ['../../../scripts/start/main.ts', false],
+  ['../../../packages/server/src/cluster/main.ts', false],
   ['../../../src/proto/etcd.proto', true],
   ['./other.ts', true],
   ['quorate/testing', true],

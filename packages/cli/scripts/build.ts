@@ -7,11 +7,11 @@ import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type BuildOptions, build, transform } from 'esbuild'
 import { licenses } from '../../../scripts/licenses.ts'
-import { asWorker, bundle, compatibility } from '../../../scripts/start/bundle.ts'
-import { MAX_MEMBERS } from '../../../scripts/start/options.ts'
+import { MAX_MEMBERS } from '../../server/src/cluster/options.ts'
+import { asWorker, bundle, compatibility } from '../../server/src/runtime/bundle.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
-const start = join(root, 'scripts/start')
+const server = join(root, 'packages/server/src')
 const dist = fileURLToPath(new URL('../dist', import.meta.url))
 const dev = join(dist, 'dev')
 const inNode: BuildOptions = {
@@ -44,7 +44,10 @@ const command = await build({
 })
 const starter = await build({
   ...inNode,
-  entryPoints: { start: join(start, 'main.ts'), etcd: join(root, 'scripts/etcd/main.ts') },
+  entryPoints: {
+    start: join(server, 'cluster/main.ts'),
+    etcd: join(root, 'packages/server/src/member/main.ts'),
+  },
   outdir: dev,
   banner: {
     js: `${inNode.banner?.js}
@@ -58,20 +61,20 @@ Promise.withResolvers ??= function () {
     {
       name: 'built',
       setup: ({ onResolve }) =>
-        onResolve({ filter: /^\.(\.\/start)?\/bundle\.ts$/ }, () => ({
-          path: join(start, 'built.ts'),
+        onResolve({ filter: /\/runtime\/bundle\.ts$/ }, () => ({
+          path: join(server, 'runtime/built.ts'),
         })),
     },
   ],
 })
-copyFileSync(join(start, 'guard.sh'), join(dev, 'guard.sh'))
+copyFileSync(join(server, 'runtime/guard.sh'), join(dev, 'guard.sh'))
 writeFileSync(join(dev, 'compatibility.json'), JSON.stringify(compatibility()))
 mkdirSync(join(dev, 'workers'))
 const members = Array.from({ length: MAX_MEMBERS }, (_, i) => `m${i + 1}`)
 const workers = [
-  bundleOf(join(root, 'src/worker/index.ts'), members, true),
-  bundleOf(join(start, 'far.worker.ts'), members, true),
-  bundleOf(join(root, 'scripts/etcd/own.worker.ts'), []),
+  bundleOf(join(root, 'src/worker/main.ts'), members, true),
+  bundleOf(join(server, 'cluster/far.worker.ts'), members, true),
+  bundleOf(join(root, 'packages/server/src/member/own.worker.ts'), []),
 ]
 for (const [name, text] of workers) {
   // Names stay as they are, for who reads a stack.
@@ -84,7 +87,7 @@ const worker = await build({
   ...asWorker,
   absWorkingDir: root,
   metafile: true,
-  entryPoints: { index: 'scripts/deployed.worker.ts' },
+  entryPoints: { index: 'src/worker/main.ts' },
   outdir: join(dist, 'worker'),
   minifySyntax: true,
   minifyWhitespace: true,

@@ -11,7 +11,10 @@ import { CommandError } from './errors.ts'
 /** `start` is `npm start`, `etcd` a member on a machine of its own. They read their `args`. */
 export async function runStarter(name: 'start' | 'etcd', args: readonly string[]): Promise<void> {
   const built = new URL(`dev/${name}.js`, import.meta.url)
-  const source = new URL(`../../../scripts/${name}/main.ts`, import.meta.url)
+  const source = new URL(
+    `../../server/src/${name === 'start' ? 'cluster' : 'member'}/main.ts`,
+    import.meta.url,
+  )
   const main = existsSync(built) ? built : source
   if (!isThere('workerd', main))
     throw new CommandError(

@@ -10,6 +10,7 @@ import { licenses } from '../../../scripts/licenses.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const own = join(root, 'packages/ui')
+const OPENAPI = 'docs/openapi.json'
 
 export interface Asset {
   readonly type: string
@@ -77,12 +78,18 @@ function makeAssets(): Record<string, Asset> {
   for (const [path, body] of pages) assets[path] = { type: 'text/html; charset=utf-8', body }
   const legal = licenses(Object.keys({ ...now.metafile.inputs, ...later.metafile.inputs }))
   assets['/ui/licenses.txt'] = { type: 'text/plain; charset=utf-8', body: legal }
+  const openapi = JSON.stringify(JSON.parse(readFileSync(join(root, OPENAPI), 'utf8')))
+  assets['/openapi.json'] = { type: 'application/json', body: openapi }
   return assets
 }
 
 const built = join(own, 'dist/assets.js')
 /** What the files are made of, as far as it changes. */
-const SOURCES = ['packages/{ui,client}/{src,scripts}/**', 'node_modules/.package-lock.json']
+const SOURCES = [
+  'packages/{ui,client}/{src,scripts}/**',
+  OPENAPI,
+  'node_modules/.package-lock.json',
+]
 
 /** Makes them only if something has changed since they were made. */
 export function updateAssets(): void {

@@ -1,6 +1,6 @@
 /**
- * Files for people's browsers beside the API. None is there unless the Worker that is deployed
- * brings it (scripts/dashboard.worker.ts), so an app with a cluster inside carries none.
+ * Serves static files beside the API. Only main.ts passes any, so an app that embeds Quorate does
+ * not bundle the dashboard.
  */
 import { getOnly, redirect } from './answer.ts'
 
@@ -9,8 +9,8 @@ export interface Page {
   readonly body: string
 }
 
-/** By path. */
-export const pages = new Map<string, Page>()
+/** Static files by path. */
+export type Pages = Readonly<Record<string, Page>>
 
 /**
  * What a page may do: run our files, call the cluster that has served it, and nothing else. Nobody
@@ -41,10 +41,17 @@ const HEADERS = {
 const LASTING = /-[A-Z0-9]{8}\.\w+$/
 
 /** The answer to a path of a page; null: there is none. `outer` is the path as it was asked for. */
-export function pageAnswer(method: string, path: string, outer: string): Response | null {
-  const page = pages.get(path)
+export function pageAnswer(
+  pages: Pages,
+  method: string,
+  path: string,
+  outer: string,
+): Response | null {
+  const page = Object.hasOwn(pages, path) ? pages[path] : undefined
   if (page === undefined)
-    return path.endsWith('/') && pages.has(path.slice(0, -1)) ? redirect(outer.slice(0, -1)) : null
+    return path.endsWith('/') && Object.hasOwn(pages, path.slice(0, -1))
+      ? redirect(outer.slice(0, -1))
+      : null
   if (method !== 'GET' && method !== 'HEAD') return getOnly()
   const cache = LASTING.test(path) ? 'public, max-age=31536000, immutable' : 'no-cache'
   const headers = { ...HEADERS, 'content-type': page.type, 'cache-control': cache }

@@ -19,7 +19,7 @@ export interface Machine {
   runOnDisk(megabytes: number, ...flags: string[]): Started
 }
 
-const MAIN = [...PRELOAD, 'scripts/etcd/main.ts']
+const MAIN = [...PRELOAD, 'packages/server/src/member/main.ts']
 const READY = 'ready to serve client requests'
 
 /** Machines on free ports, with their data below `dir`. */

@@ -5,8 +5,8 @@ import { closeSync, mkdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect } from 'vitest'
-import { lockDir } from '../../../scripts/start/data.ts'
-import { MAX_MEMBERS } from '../../../scripts/start/options.ts'
+import { MAX_MEMBERS } from '../../../packages/server/src/cluster/options.ts'
+import { lockDir } from '../../../packages/server/src/runtime/data.ts'
 import { freePorts } from '../../harness/ports.ts'
 import {
   address,
@@ -119,7 +119,7 @@ describe.concurrent('a start that fails founds nothing', () => {
     ['distances that are nowhere', ['--rtt', 'nowhere.json']],
     ['distances of nobody', ['--rtt', 'world:nowhere']],
     ['a main module that is nowhere', ['--entry', 'nowhere.ts']],
-    ['a main module without members', ['--entry', 'scripts/start/lines.ts']],
+    ['a main module without members', ['--entry', 'packages/server/src/cluster/lines.ts']],
     ['a leader that is none', ['--leaders', 'm1,M 1']],
   ] as const)('%s', async ([, flags], { dir }) => {
     await expectNothingFounded(dir, flags)
@@ -147,7 +147,7 @@ describe.concurrent('a start that fails founds nothing', () => {
     })
     kill(first.child.pid, 'SIGTERM')
     await first.exited
-    for (const entry of ['scripts/start/lines.ts', 'nowhere.ts']) {
+    for (const entry of ['packages/server/src/cluster/lines.ts', 'nowhere.ts']) {
       const failed = startStub(dir, '--entry', entry)
       expect(await failed.exited).not.toBe(0)
     }

@@ -1,11 +1,11 @@
 /**
  * The processes of `npm start` end together, and workerd is restarted when it dies. The exact delays
- * are tested on virtual time in test/scripts/start.
+ * are tested on virtual time in packages/server/test.
  */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect } from 'vitest'
-import { MAX_MEMBERS } from '../../../scripts/start/options.ts'
+import { MAX_MEMBERS } from '../../../packages/server/src/cluster/options.ts'
 import { freePorts } from '../../harness/ports.ts'
 import {
   address,

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { describe, expect } from 'vitest'
-import { MAX_MEMBERS } from '../../../scripts/start/options.ts'
+import { MAX_MEMBERS } from '../../../packages/server/src/cluster/options.ts'
 import { freePorts } from '../../harness/ports.ts'
 import { address } from '../../harness/processes.ts'
 import { startStub, test } from './fixtures.ts'

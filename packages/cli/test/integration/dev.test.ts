@@ -67,7 +67,14 @@ function build(): string {
   const own = ['bin', 'package.json', 'scripts', 'src'].map((name) => `packages/cli/${name}`)
   for (const path of ['package.json', 'tsconfig.json', 'wrangler.toml', 'scripts', ...own])
     cpSync(join(root, path), join(copy, path), { recursive: true })
-  for (const path of ['node_modules', 'src', 'docs', 'packages/grpc', 'packages/ui'])
+  for (const path of [
+    'node_modules',
+    'src',
+    'docs',
+    'packages/grpc',
+    'packages/server',
+    'packages/ui',
+  ])
     symlinkSync(join(root, path), join(copy, path))
   execFileSync('npm', ['run', '-s', 'build'], { cwd: cli })
   return cli

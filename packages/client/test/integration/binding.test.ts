@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Miniflare } from 'miniflare'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { compatibility } from '../../../../scripts/start/bundle.ts'
 import { withMembers, workerOf } from '../../../../test/harness/miniflare.ts'
 import { temporaryDir } from '../../../../test/harness/processes.ts'
 import { copyOfRepository, npmBuild } from '../../../../test/harness/repository.ts'
+import { compatibility } from '../../../server/src/runtime/bundle.ts'
 import { connect } from '../../src/index.ts'
 import {
   Authenticate,

@@ -1,0 +1,49 @@
+/**
+ * The ports of a cluster on this machine: each has gRPC and JSON, in front of the workerd that
+ * serves it (packages/grpc).
+ */
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { openPort, type Port, type PortOptions } from '../../../grpc/src/index.ts'
+import { portSocket } from '../runtime/config.ts'
+import type { DataDir } from '../runtime/data.ts'
+import { HOST, type Ports } from './ports.ts'
+
+/** The variable by which members trust the port's reports of client certificates and addresses. */
+export const GRPC_SECRET = 'QUORATE_GRPC_SECRET'
+
+/** By port number. None listens yet. */
+export type Servers = ReadonlyMap<number, Port>
+
+/** Throws where the files of TLS can't be used. */
+export function openPorts(ports: Ports, { path }: DataDir, options: PortOptions): Servers {
+  // Where the sockets of workerd lie: a path to one may have 107 bytes.
+  process.chdir(join(path, 'run'))
+  const all = [{ name: 'cluster', port: ports.common }, ...ports.members]
+  return new Map(
+    all.map(({ name, port }) => {
+      // Behind the port there is no TLS.
+      const url = new URL(`http://${HOST}:${port}`)
+      return [port, openPort({ url, socketPath: portSocket(name) }, options)]
+    }),
+  )
+}
+
+/** Resolves with false where a port is taken. */
+export async function listen(servers: Servers): Promise<boolean> {
+  try {
+    await Promise.all(
+      [...servers].map(([port, { server }]) =>
+        once(server.listen({ port, host: HOST, exclusive: true }), 'listening'),
+      ),
+    )
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Shuts the ports down gracefully. workerd must keep running until this resolves. */
+export async function shutDown(ports: Iterable<Pick<Port, 'shutdown'>>): Promise<void> {
+  await Promise.all([...ports].map((port) => port.shutdown()))
+}

@@ -1,0 +1,267 @@
+/** `npm start`: a cluster on this machine, from nothing to the first curl. */
+import { randomBytes } from 'node:crypto'
+import { dirname, join, relative } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { bundle, compatibility } from '../runtime/bundle.ts'
+import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../runtime/config.ts'
+import {
+  type DataDir,
+  DataDirError,
+  foundDataDir,
+  makeDir,
+  objectsDir,
+  openDataDir,
+  removeMembers,
+  unfoundDataDir,
+  writeMembers,
+  writeRunFile,
+} from '../runtime/data.ts'
+import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
+import { Runtime, type RuntimeOptions } from '../runtime/runtime.ts'
+import { tlsOptions } from '../runtime/tls.ts'
+import { watchNpm } from './ancestors.ts'
+import { offerFaults } from './faults.ts'
+import { GRPC_SECRET, listen, openPorts, type Servers, shutDown } from './front.ts'
+import { greeting } from './greeting.ts'
+import { EDGE } from './homes.ts'
+import { isEveryday } from './lines.ts'
+import { HELP, OptionError, type Options, parseOptions } from './options.ts'
+import { choosePorts, HOST, type Ports, PortTakenError, urlAt } from './ports.ts'
+import { DistancesError, readDistances } from './rtt.ts'
+
+try {
+  const options = parseOptions(process.argv.slice(2), process.env)
+  if (options === 'help') process.stdout.write(HELP)
+  else await start(options)
+} catch (error) {
+  if (!(error instanceof Error)) fail(String(error))
+  const known = [OptionError, DataDirError, PortTakenError, DistancesError].some(
+    (kind) => error instanceof kind,
+  )
+  // The system's own words, of a full disk say, are for a person too.
+  fail(known || 'syscall' in error ? error.message : (error.stack ?? error.message))
+}
+
+async function start(options: Options): Promise<void> {
+  // Of what is made from here on, by workerd too, nothing is for others (data.ts).
+  process.umask(0o077)
+  const data = await openDataDir(options.dataDir, options)
+  const ports = await choosePorts(
+    options.port,
+    data.founders.map((founder) => founder.name),
+    options.tls === undefined ? 'http' : 'https',
+  )
+  const env = authEnv(process.env)
+  const pids = new Map<string, number>()
+  const place = relative('', data.path) || '.'
+  const runtimes = prepare(options, data, ports, env, pids).map((one) => new Runtime(one))
+  const servers = options.front ? open(options, data, ports, env) : null
+  if (servers !== null) await serveProcessMetrics(() => pids.values())
+  let stopping = false
+  const stop = async () => {
+    if (stopping) return
+    stopping = true
+    await shutDown(servers?.values() ?? [])
+    await Promise.all(runtimes.map((runtime) => runtime.stop()))
+    removeMembers(data.path)
+    process.exit(0)
+  }
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, stop)
+  // Whoever read our output may be gone; that alone is no reason to stop.
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
+  watchNpm(stop)
+  const started = await Promise.all(runtimes.map((runtime) => runtime.start()))
+  const isServed = !started.includes(false) && (servers === null || (await listen(servers)))
+  if (!isServed) {
+    if (!stopping) {
+      await Promise.all(runtimes.map((runtime) => runtime.stop()))
+      unfoundDataDir(data)
+      await choosePorts(
+        ports.common,
+        data.founders.map((founder) => founder.name),
+      ) // says which port, should it be that
+      fail('workerd did not start; what it said is above.')
+    }
+    return
+  }
+  if (stopping) return
+  const isClosed = 'QUORATE_ROOT_PASSWORD' in env
+  process.stdout.write(greeting(data, ports, pids, place, { ...options, isClosed }))
+  if (data.separate) takeFaults(options, data, ports, pids, runtimes)
+}
+
+/** Members with processes of their own can be harmed from the terminal. */
+function takeFaults(
+  { front }: Options,
+  data: DataDir,
+  ports: Ports,
+  pids: ReadonlyMap<string, number>,
+  runtimes: readonly Runtime[],
+): void {
+  // Where the sockets lie.
+  process.chdir(join(data.path, 'run'))
+  const members = processesOf(data, ports, front).flatMap(({ member, sockets }, i) => {
+    const founder = data.founders.find(({ name }) => name === member)
+    const [address, runtime] = [sockets[0]?.address, runtimes[i]]
+    if (founder === undefined || address === undefined || runtime === undefined) return []
+    return [{ ...founder, address, runtime, pid: () => pids.get(founder.name) }]
+  })
+  offerFaults(members, [EDGE, ...members.map(({ name }) => name)])
+}
+
+/** The servers of the ports. */
+function open(
+  { tls }: Options,
+  data: DataDir,
+  ports: Ports,
+  { [GRPC_SECRET]: secret = '' }: Readonly<Record<string, string>>,
+): Servers {
+  if (tls === undefined) return openPorts(ports, data, { secret })
+  try {
+    return openPorts(ports, data, { tls: tlsOptions(data, tls), secret })
+  } catch (error) {
+    unfoundDataDir(data)
+    const why = error instanceof Error ? error.message : error
+    throw new OptionError(`the ports can't speak TLS: ${why}`)
+  }
+}
+
+/** What runs as one process: the sockets that it opens, and whose data it keeps. */
+interface Process {
+  readonly name: string
+  readonly sockets: readonly Socket[]
+  /** The member that it is for; null: all that have none of their own. */
+  readonly member: string | null
+}
+
+/** One process for all, or the common port's and one for each founder. */
+function processesOf(
+  { founders, separate }: DataDir,
+  ports: Ports,
+  front: boolean,
+): readonly Process[] {
+  const addressOf = (name: string, port: number): string =>
+    front ? `${UNIX}${portSocket(name)}` : `${HOST}:${port}`
+  const cluster: Socket = { name: 'cluster', address: addressOf('cluster', ports.common) }
+  const own = ports.members.map(({ name, port }): Socket => {
+    return { name, address: addressOf(name, port), entrypoint: name }
+  })
+  if (!separate) return [{ name: 'workerd', sockets: [cluster, ...own], member: null }]
+  const inside = (process: string): Socket => {
+    return { name: 'inside', address: `${UNIX}${insideSocket(process)}`, entrypoint: 'inside' }
+  }
+  const isFounder = (name: string): boolean => founders.some((founder) => founder.name === name)
+  const shared = own.filter(({ name }) => !isFounder(name))
+  return [
+    { name: EDGE, sockets: [cluster, ...shared, inside(EDGE)], member: null },
+    ...own
+      .filter(({ name }) => isFounder(name))
+      .map((socket) => {
+        const { name } = socket
+        return { name, sockets: [socket, inside(name)], member: name }
+      }),
+  ]
+}
+
+/** How each process is run. `pids` learns the process ids, by name. */
+function prepare(
+  options: Options,
+  data: DataDir,
+  ports: Ports,
+  env: Readonly<Record<string, string>>,
+  pids: Map<string, number>,
+): RuntimeOptions[] {
+  const regions = data.founders.map((founder) => founder.region)
+  const distances = options.rtt === undefined ? null : readDistances(options.rtt, regions)
+  const entry =
+    distances === null ? options.entry : fileURLToPath(new URL('far.worker.ts', import.meta.url))
+  const worker = bundle(
+    entry,
+    ports.members.map((member) => member.name),
+    data.separate,
+  )
+  const processes = processesOf(data, ports, options.front)
+  const configs = processes.map(({ name, sockets }) =>
+    workerdConfig({
+      compatibility: compatibility(),
+      sockets,
+      vars: {
+        QUORATE_MEMBERS: data.founders.map((founder) => founder.name).join(','),
+        QUORATE_REGIONS: data.founders.map((founder) => founder.region).join(','),
+        QUORATE_AUTO_COMPACTION_MODE: options.compaction.mode,
+        QUORATE_AUTO_COMPACTION_RETENTION: options.compaction.retention,
+        ...(distances === null ? {} : { QUORATE_RTT: JSON.stringify(distances) }),
+        ...(data.separate ? { QUORATE_PROCESS: name } : {}),
+        QUORATE_QUOTA_BACKEND_BYTES: String(options.quotaBytes),
+        QUORATE_CORRUPT_CHECK_TIME: options.corruptCheckTime,
+        QUORATE_LEADERS: options.leaders,
+        QUORATE_TRACE_URL: '', // there is no way out of this machine, and nothing to learn
+        QUORATE_CLIENT_URLS: ports.members
+          .map((member) => `${member.name}=${urlAt(ports, member.port)}`)
+          .join(','),
+      },
+      secrets: Object.keys(env),
+      others: [
+        ...processes.filter((other) => other.name !== name).map((other) => other.name),
+        ...(options.front ? [METRICS] : []),
+      ],
+    }),
+  )
+  // All that could be refused has been.
+  foundDataDir(data)
+  writeRunFile(data.path, 'worker.js', worker)
+  return processes.map(({ name, sockets, member }, i) => {
+    const configFile = writeRunFile(data.path, `${name}.capnp`, configs[i] ?? '')
+    return {
+      name,
+      keptAlive: options.restarts,
+      configFile,
+      socketFiles: sockets
+        .filter(({ address }) => address.startsWith(UNIX))
+        .map(({ address }) => join(dirname(configFile), address.slice(UNIX.length))),
+      dataPath: objectsDir(data, member),
+      backupsPath: makeDir(data.path, 'backups'),
+      lock: data.lock,
+      sockets: sockets.map((socket) => socket.name),
+      env,
+      log: (line) => {
+        if (options.verbose || !isEveryday(line)) process.stderr.write(`${line}\n`)
+      },
+      onBegin: (pid) => {
+        pids.set(name, pid)
+        if (data.separate) writeMembers(data.path, membersNow(data, ports, pids))
+      },
+    }
+  })
+}
+
+/** What `members.json` says of each founder. */
+function membersNow(data: DataDir, ports: Ports, pids: ReadonlyMap<string, number>): object[] {
+  return data.founders.map(({ name, region }) => ({
+    name,
+    region,
+    pid: pids.get(name) ?? null,
+    url: urlAt(ports, ports.members.find((member) => member.name === name)?.port),
+    directory: objectsDir(data, name),
+  }))
+}
+
+/**
+ * How passwords are hashed, which keys sign tokens, who gets in, how many backups stay
+ * (src/worker/identity/password.ts, jwt.ts, gate.ts, backups.ts), as in a deployment. Not
+ * Cloudflare's word for client certificates: it verifies none here. The ports do, and have a secret
+ * of their own with the members, another one at each start.
+ */
+function authEnv(all: Readonly<Record<string, string | undefined>>): Record<string, string> {
+  const env: Record<string, string> = { [GRPC_SECRET]: randomBytes(32).toString('hex') }
+  for (const [name, value] of Object.entries(all)) {
+    if (/^QUORATE_(OPEN|GRPC_SECRET|(JWT|PASSWORD|ROOT|BACKUP)_[A-Z0-9_]+)$/.test(name) && value)
+      env[name] = value
+  }
+  return env
+}
+
+function fail(message: string): never {
+  process.stderr.write(`quorate: ${message}\n`)
+  process.exit(1)
+}

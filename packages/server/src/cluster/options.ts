@@ -1,0 +1,306 @@
+/** What `npm start` may be told: flags, then environment, then defaults. */
+import { resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { parseArgs } from 'node:util'
+import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
+import {
+  parseDuration,
+  parseRetention,
+  RetentionError,
+} from '../../../../src/member/background/retention.ts'
+import { parsePreference } from '../../../../src/member/leadership/placement.ts'
+import { parseQuota } from '../../../../src/member/proposal/quota.ts'
+
+export interface Options {
+  /** The common port; 0 = any free one. */
+  readonly port: number
+  readonly dataDir: string
+  /** Undefined: as the data directory was made, or {@link DEFAULT_MEMBERS}. */
+  readonly members: number | undefined
+  readonly regions: readonly string[] | undefined
+  /** etcd's --auto-compaction-mode and --auto-compaction-retention, as the members read them. */
+  readonly compaction: { readonly mode: string; readonly retention: string }
+  /** etcd's --quota-backend-bytes. */
+  readonly quotaBytes: number
+  /** etcd's --corrupt-check-time, as the members read it. */
+  readonly corruptCheckTime: string
+  /**
+   * Who should lead, as the members read it (src/member/leadership/placement.ts); empty: whoever is
+   * asked for most writes.
+   */
+  readonly leaders: string
+  /** gRPC and JSON on each port, by a server of ours; else JSON alone, by workerd itself. */
+  readonly front: boolean
+  /** What etcd's flags of these names say of the ports' TLS; undefined: they have none. */
+  readonly tls: TlsFlags | undefined
+  /** The Worker's main module. */
+  readonly entry: string
+  /** Distances to emulate, as given; undefined: none. */
+  readonly rtt: string | undefined
+  /** Each member runs in a process of its own; undefined: as the data directory was made. */
+  readonly separate: boolean | undefined
+  /** A process that dies is started again. */
+  readonly restarts: boolean
+  /** Show what members log of their everyday too: elections, wakes, sleeps. */
+  readonly verbose: boolean
+}
+
+export interface TlsFlags {
+  /** Absolute paths; null: --auto-tls, a certificate of our own. */
+  readonly pair: { readonly cert: string; readonly key: string } | null
+  /** --self-signed-cert-validity, in years. */
+  readonly years: number
+  readonly trustedCa: string | undefined
+  readonly clientCertAuth: boolean
+  readonly crl: string | undefined
+}
+
+const WORKER = fileURLToPath(new URL('../../../../src/worker/main.ts', import.meta.url))
+const DEFAULT_PORT = 2379
+export const DEFAULT_MEMBERS = 3
+export const MAX_MEMBERS = 9
+/** Where members are placed when nobody says otherwise: far apart first. */
+export const DEFAULT_REGIONS = [
+  'wnam',
+  'weur',
+  'apac',
+  'enam',
+  'eeur',
+  'oc',
+  'apac-ne',
+  'apac-se',
+  'sam',
+] as const
+/** The common port and one for each member, from two above it on. */
+export const HIGHEST_PORT = 65535 - 1 - MAX_MEMBERS
+
+export const HELP = `npm start -- [options], or: quorate dev [options]
+
+Serves etcd's v3 API, gRPC and JSON, from a Raft group of Durable Objects on this machine.
+
+  --port N          port of the cluster on 127.0.0.1; members get N+2 to N+${MAX_MEMBERS + 1}     PORT      ${DEFAULT_PORT}
+                    (0: any that are free)
+  --data-dir DIR    where the data is kept                                        DATA_DIR  .quorate
+  --members N       members of a new cluster, 1 to ${MAX_MEMBERS}                              MEMBERS   ${DEFAULT_MEMBERS}
+  --regions A,B,..  region of each member, one of                                 REGIONS   wnam,weur,apac,...
+                    ${REGIONS.join(' ')}
+  --leaders A,B,..  members or regions where the leader belongs, the best first;  QUORATE_LEADERS
+                    off: it never moves (default: it goes to where most writes
+                    come from)
+  --auto-compaction-mode M       periodic or revision                             QUORATE_AUTO_COMPACTION_MODE
+  --auto-compaction-retention R  periodic: hours, or a duration such as 10m;      QUORATE_AUTO_COMPACTION_RETENTION
+                                 revision: how many stay; 0 = off, the default
+  --rtt FILE        emulates distance: {"caller":"weur","rtt":{"wnam":{"weur":140}}}, RTT
+                    round trips in milliseconds; or world:<region of the callers>,
+                    by the map
+  --separate        each member in a process of its own, with its own data: kill one,
+                    stop one, and see what the others do (DIR/members.json has the
+                    process ids, and in the terminal k m2 kills, p m2 pauses, c m2
+                    cuts off, r heals); for a new data directory
+  --no-restart      a process that dies stays dead until the next start
+  --verbose         shows all that members log, not warnings and errors alone
+  --quota-backend-bytes N        bytes of a member's database; above, writes are  QUORATE_QUOTA_BACKEND_BYTES
+                                 refused (default 8 GiB; negative: no limit)
+  --corrupt-check-time D         how long after a write the members' data is      QUORATE_CORRUPT_CHECK_TIME
+                                 compared, such as 1h (0 = never, the default)
+  --cert-file FILE, --key-file FILE   the ports speak TLS, and nothing else, by this certificate
+  --auto-tls        or by one that is made for localhost and kept in the data directory, for
+                    --self-signed-cert-validity N years (default 1)
+  --client-cert-auth                  who calls shows a certificate of --trusted-ca-file FILE,
+                    and by gRPC is the user that is its common name; --client-crl-file FILE has
+                    those that are revoked
+  --no-front        workerd alone: no gRPC, and so no etcdctl
+  --entry FILE      another main module of the Worker (for tests)
+  --help
+
+A flag wins over the environment variable named at its right. Members and regions are those of the
+cluster's birth: given for a directory that has a cluster, they must be the same.
+`
+
+/** A value nobody can start with; its message is for the person who gave it. */
+export class OptionError extends Error {}
+
+export function parseOptions(
+  argv: readonly string[],
+  env: Readonly<Record<string, string | undefined>>,
+): Options | 'help' {
+  const flags = readFlags(argv)
+  if (flags.help) return 'help'
+  const pick = (
+    flag: string | undefined,
+    flagName: string,
+    variable: string,
+  ): Given | undefined => {
+    if (flag !== undefined) return { text: flag, from: `--${flagName}` }
+    const text = env[variable]
+    return text === undefined || text === '' ? undefined : { text, from: variable }
+  }
+  const port = pick(flags.port, 'port', 'PORT')
+  const dataDir = pick(flags['data-dir'], 'data-dir', 'DATA_DIR')
+  if (dataDir?.text === '') throw new OptionError('--data-dir: a directory is needed')
+  const members = pick(flags.members, 'members', 'MEMBERS')
+  const count = members && integer(members, 1, MAX_MEMBERS)
+  const regions = pick(flags.regions, 'regions', 'REGIONS')
+  const mode = pick(
+    flags['auto-compaction-mode'],
+    'auto-compaction-mode',
+    'QUORATE_AUTO_COMPACTION_MODE',
+  )
+  const retention = pick(
+    flags['auto-compaction-retention'],
+    'auto-compaction-retention',
+    'QUORATE_AUTO_COMPACTION_RETENTION',
+  )
+  const quota = pick(
+    flags['quota-backend-bytes'],
+    'quota-backend-bytes',
+    'QUORATE_QUOTA_BACKEND_BYTES',
+  )
+  const quotaBytes = parseQuota(quota?.text)
+  if (quotaBytes === null)
+    throw new OptionError(`${quota?.from}: ${JSON.stringify(quota?.text)} is not a whole number`)
+  return {
+    compaction: compaction(mode, retention),
+    quotaBytes,
+    corruptCheckTime: duration(
+      pick(flags['corrupt-check-time'], 'corrupt-check-time', 'QUORATE_CORRUPT_CHECK_TIME'),
+    ),
+    leaders: leaderList(pick(flags.leaders, 'leaders', 'QUORATE_LEADERS')),
+    port: port ? integer(port, 0, HIGHEST_PORT) : DEFAULT_PORT,
+    dataDir: resolve(dataDir?.text ?? '.quorate'),
+    members: count,
+    regions: regions && regionList(regions, count),
+    front: !(flags['no-front'] ?? false),
+    tls: tlsFlags(flags),
+    entry: flags.entry === undefined ? WORKER : resolve(flags.entry),
+    rtt: pick(flags.rtt, 'rtt', 'RTT')?.text,
+    separate: flags.separate,
+    restarts: !(flags['no-restart'] ?? false),
+    verbose: flags.verbose ?? false,
+  }
+}
+
+interface Given {
+  readonly text: string
+  readonly from: string
+}
+
+function readFlags(argv: readonly string[]) {
+  const string = { type: 'string' } as const
+  try {
+    return parseArgs({
+      args: [...argv],
+      options: {
+        port: string,
+        'data-dir': string,
+        members: string,
+        regions: string,
+        'auto-compaction-mode': string,
+        'auto-compaction-retention': string,
+        'quota-backend-bytes': string,
+        leaders: string,
+        'corrupt-check-time': string,
+        'cert-file': string,
+        'key-file': string,
+        'trusted-ca-file': string,
+        'client-crl-file': string,
+        'self-signed-cert-validity': string,
+        'client-cert-auth': { type: 'boolean' },
+        'auto-tls': { type: 'boolean' },
+        'no-front': { type: 'boolean' },
+        entry: string,
+        separate: { type: 'boolean' },
+        'no-restart': { type: 'boolean' },
+        verbose: { type: 'boolean' },
+        rtt: string,
+        help: { type: 'boolean', short: 'h' },
+      },
+    }).values
+  } catch (error) {
+    throw new OptionError(error instanceof Error ? error.message : String(error))
+  }
+}
+
+function tlsFlags(flags: ReturnType<typeof readFlags>): TlsFlags | undefined {
+  const pathOf = (name: 'cert-file' | 'key-file' | 'trusted-ca-file' | 'client-crl-file') => {
+    if (flags[name] === '') throw new OptionError(`--${name}: a file is needed`)
+    return flags[name] && resolve(flags[name])
+  }
+  const [cert, key] = [pathOf('cert-file'), pathOf('key-file')]
+  const [trustedCa, crl] = [pathOf('trusted-ca-file'), pathOf('client-crl-file')]
+  const clientCertAuth = flags['client-cert-auth'] ?? false
+  const validity = flags['self-signed-cert-validity']
+  const years = integer({ text: validity ?? '1', from: '--self-signed-cert-validity' }, 1, 100)
+  if ((cert === undefined) !== (key === undefined))
+    throw new OptionError('--cert-file and --key-file: one needs the other')
+  const isAsked = clientCertAuth || trustedCa !== undefined
+  if (crl !== undefined && !isAsked)
+    throw new OptionError(
+      '--client-crl-file: nobody is asked for a certificate; see --client-cert-auth',
+    )
+  if (cert === undefined && !flags['auto-tls']) {
+    if (isAsked || validity !== undefined)
+      throw new OptionError(
+        'the ports speak no TLS: give them a certificate by --cert-file and --key-file, or --auto-tls',
+      )
+    return undefined
+  }
+  if (flags['no-front']) throw new OptionError('--no-front: workerd alone speaks no TLS here')
+  const pair = cert === undefined || key === undefined ? null : { cert, key }
+  return { pair, years, trustedCa, clientCertAuth, crl }
+}
+
+function compaction(mode: Given | undefined, retention: Given | undefined): Options['compaction'] {
+  const texts = { mode: mode?.text || 'periodic', retention: retention?.text || '0' }
+  try {
+    parseRetention(texts.mode, texts.retention)
+  } catch (error) {
+    if (!(error instanceof RetentionError)) throw error
+    const from = [mode?.from, retention?.from].filter((f) => f !== undefined).join(', ')
+    throw new OptionError(`${from}: ${error.message}`)
+  }
+  return texts
+}
+
+function integer({ text, from }: Given, lowest: number, highest: number): number {
+  const value = /^\d{1,9}$/.test(text) ? Number(text) : Number.NaN
+  if (!(value >= lowest && value <= highest)) {
+    throw new OptionError(
+      `${from}: ${JSON.stringify(text)} is not a whole number from ${lowest} to ${highest}`,
+    )
+  }
+  return value
+}
+
+function duration(given: Given | undefined): string {
+  if (parseDuration(given?.text) === null)
+    throw new OptionError(
+      `${given?.from}: ${JSON.stringify(given?.text)} is no duration such as "10m" or "1h30m"`,
+    )
+  return given?.text || '0'
+}
+
+function leaderList(given: Given | undefined): string {
+  const names = parsePreference(given?.text) ?? ['off']
+  for (const name of names) {
+    if (!/^[a-z0-9-]{1,63}$/.test(name))
+      throw new OptionError(
+        `${given?.from}: ${JSON.stringify(name)} is the name of neither a member nor a region`,
+      )
+  }
+  return names.join(',')
+}
+
+function regionList({ text, from }: Given, members: number | undefined): string[] {
+  const regions = text.split(',').map((name) => name.trim())
+  for (const region of regions) {
+    if (!isRegion(region))
+      throw new OptionError(`${from}: ${JSON.stringify(region)} is none of ${REGIONS.join(' ')}`)
+  }
+  if (members !== undefined && regions.length !== members) {
+    throw new OptionError(
+      `${from}: ${regions.length} regions for ${members} members; each member needs one`,
+    )
+  }
+  return regions
+}

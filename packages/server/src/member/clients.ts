@@ -1,0 +1,68 @@
+/** `--listen-client-urls`: ports with gRPC and JSON. */
+import type { Server } from 'node:net'
+import { parseDuration } from '../../../../src/member/background/retention.ts'
+import { createMixedPort, openPort, type Port, type PortOptions } from '../../../grpc/src/index.ts'
+import { FlagError, type Flags } from './flags.ts'
+import { listen } from './listen.ts'
+import type { Log } from './log.ts'
+import type { Address, ListenURL } from './urls.ts'
+
+/**
+ * `socketPath`: where the member's Worker answers. `options.tls` applies to URLs with TLS. An
+ * address that is named with TLS and without speaks both, as in etcd. Adds each port to `ports`,
+ * for the shutdown. Throws if one is taken.
+ */
+export async function serveClients(
+  urls: readonly ListenURL[],
+  socketPath: string,
+  options: PortOptions,
+  ports: Pick<Port, 'shutdown'>[],
+  log: Log,
+): Promise<void> {
+  const { tls, ...plain } = options
+  const serverFor = (address: Address, same: readonly ListenURL[]): Server => {
+    // Behind the port there is no TLS.
+    const url = new URL(`http://localhost${'port' in address ? `:${address.port}` : ''}`)
+    const open = (options: PortOptions): Server => {
+      const port = openPort({ url, socketPath }, options)
+      ports.push(port)
+      return port.server
+    }
+    if (same.every(({ isSecure }) => isSecure)) return open(options)
+    if (!same.some(({ isSecure }) => isSecure)) return open(plain)
+    const mixed = createMixedPort(open(options), open(plain))
+    ports.push({ shutdown: async () => void mixed.close() })
+    return mixed
+  }
+  const byAddress = new Map<string, ListenURL[]>()
+  for (const url of urls) {
+    const key = JSON.stringify(url.address)
+    byAddress.set(key, [...(byAddress.get(key) ?? []), url])
+  }
+  for (const same of byAddress.values())
+    if (same[0]) await listen(serverFor(same[0].address, same), same[0].address)
+  for (const { text: address, isSecure } of urls) {
+    log('info', `serving client traffic ${isSecure ? 'securely' : 'insecurely'}`, { address })
+    if (!isSecure && tls?.clientCertAuth)
+      log('warn', 'whoever calls without TLS is asked for no certificate', { address })
+  }
+}
+
+/** The flags for client connections. Throws a FlagError. */
+export function connectionOptions(flags: Flags): PortOptions {
+  const invalid = (name: keyof Flags): never => {
+    throw new FlagError(`invalid value "${flags[name]}" for flag -${name}: parse error`, 2)
+  }
+  const duration = (name: `grpc-keepalive-${'min-time' | 'interval' | 'timeout'}`): number =>
+    parseDuration(flags[name]) ?? invalid(name)
+  const streams = flags['max-concurrent-streams']
+  if (!/^\d+$/.test(streams) || Number(streams) >= 2 ** 32) invalid('max-concurrent-streams')
+  return {
+    keepalive: {
+      minTimeMs: duration('grpc-keepalive-min-time'),
+      intervalMs: duration('grpc-keepalive-interval'),
+      timeoutMs: duration('grpc-keepalive-timeout'),
+    },
+    maxConcurrentStreams: Number(streams),
+  }
+}

@@ -1,0 +1,396 @@
+/**
+ * etcd's flags, as `quorate etcd` takes them: from the command line, from `ETCD_*` variables, or
+ * from the file that `--config-file` names, which then counts alone, as in etcd.
+ */
+import { readFileSync } from 'node:fs'
+import { parse as parseYAML } from 'yaml'
+import { MAX_REQUEST_BYTES } from '../../../../src/limits.ts'
+
+/** What an etcd would not start with either; or what would not be as it was asked for. */
+export class FlagError extends Error {
+  readonly exitCode: number
+
+  /** etcd ends with 2 where a flag can't be read, and with 1 where its value is no good. */
+  constructor(message: string, exitCode = 1) {
+    super(message)
+    this.exitCode = exitCode
+  }
+}
+
+/** Flags that have a meaning here, with etcd's defaults. */
+const TAKEN = {
+  name: 'default',
+  'data-dir': '',
+  'listen-client-urls': 'http://localhost:2379',
+  'listen-client-http-urls': '',
+  'advertise-client-urls': 'http://localhost:2379',
+  'listen-peer-urls': 'http://localhost:2380',
+  'initial-advertise-peer-urls': 'http://localhost:2380',
+  'listen-metrics-urls': '',
+  'initial-cluster': '',
+  'initial-cluster-state': 'new',
+  'initial-cluster-token': 'etcd-cluster',
+  'force-new-cluster': false,
+  'cert-file': '',
+  'key-file': '',
+  'client-cert-auth': false,
+  'trusted-ca-file': '',
+  'client-crl-file': '',
+  'auto-tls': false,
+  'self-signed-cert-validity': '1',
+  'peer-cert-file': '',
+  'peer-key-file': '',
+  'peer-client-cert-file': '',
+  'peer-client-key-file': '',
+  'peer-client-cert-auth': false,
+  'peer-trusted-ca-file': '',
+  'peer-crl-file': '',
+  'peer-cert-allowed-cn': '',
+  'peer-cert-allowed-hostname': '',
+  'peer-skip-client-san-verification': false,
+  'peer-auto-tls': false,
+  'tls-min-version': 'TLS1.2',
+  'cipher-suites': '',
+  'grpc-keepalive-min-time': '5s',
+  'grpc-keepalive-interval': '2h',
+  'grpc-keepalive-timeout': '20s',
+  'max-concurrent-streams': '4294967295',
+  'auth-token': 'simple',
+  'auth-token-ttl': '300',
+  'quota-backend-bytes': '0',
+  'auto-compaction-mode': 'periodic',
+  'auto-compaction-retention': '0',
+  'corrupt-check-time': '0s',
+  'max-txn-ops': '128',
+  'max-request-bytes': '1572864',
+  'heartbeat-interval': '100',
+  'election-timeout': '1000',
+  'watch-progress-notify-interval': '10m',
+  'strict-reconfig-check': true,
+  'log-level': 'info',
+  'log-format': 'json',
+  'log-outputs': 'default',
+  // Quorate's own.
+  'peer-secret-file': '',
+  'insecure-peers': false,
+  'initial-snapshot': '',
+  sleep: false,
+} as const
+
+type Defaults = typeof TAKEN
+export type Flags = {
+  readonly [K in keyof Defaults]: Defaults[K] extends boolean ? boolean : string
+}
+
+/**
+ * Flags that only say how an etcd goes about its work: speed, memory, files. A member has its own
+ * ways, so they are taken, and the log says that they change nothing.
+ */
+const WITHOUT_EFFECT = `snapshot-count max-snapshots max-wals snapshot-catchup-entries memory-mlock
+backend-bbolt-freelist-type backend-batch-interval backend-batch-limit raft-read-timeout
+raft-write-timeout initial-election-tick-advance compaction-batch-limit compaction-sleep-interval
+bootstrap-defrag-threshold-megabytes warning-apply-duration warning-unary-request-duration
+compact-hash-check-time downgrade-check-time logger v2-deprecation socket-reuse-port
+socket-reuse-address feature-gates metrics enable-log-rotation log-rotation-config-json
+discovery-fallback discovery-dial-timeout discovery-request-timeout discovery-keepalive-time
+discovery-keepalive-timeout discovery-insecure-transport discovery-insecure-skip-tls-verify
+distributed-tracing-address distributed-tracing-service-name distributed-tracing-instance-id
+distributed-tracing-sampling-rate enable-pprof`.split(/\s+/)
+
+/** Switches of etcd 3.3 to 3.5, and those that etcd itself ignores. None has an effect here. */
+const OLD_SWITCHES = `initial-corrupt-check compact-hash-check-enabled enable-lease-checkpoint
+enable-lease-checkpoint-persist txn-mode-write-with-shared-buffer stop-grpc-service-on-defrag debug
+cluster-active-size cluster-remove-delay cluster-sync-interval config force max-result-buffer
+max-retry-attempts peer-heartbeat-interval peer-election-timeout retry-interval snapshot v
+vv`.split(/\s+/)
+/** Flags with a value that are old, or that matter only together with a flag that is rejected. */
+const UNUSED = `enable-v2v3 wait-cluster-ready-timeout log-output log-package-levels
+proxy-failure-wait proxy-refresh-interval proxy-dial-timeout proxy-write-timeout proxy-read-timeout
+discovery-srv-name discovery-proxy discovery-cert discovery-key discovery-cacert discovery-user
+discovery-password`.split(/\s+/)
+
+/** Flags with only one supported value. `why` is shown for any other. */
+type Fixed = Readonly<Record<string, { readonly value: string; readonly why: string }>>
+
+const NO_OWN_CALLS = 'a member never connects to its own client port'
+/** Another value is ignored with a warning: the member is at least as safe without it. */
+const IGNORED: Fixed = {
+  'wal-dir': { value: '', why: 'the log and the keys are in one database in --data-dir' },
+  'unsafe-no-fsync': { value: 'false', why: 'acknowledged writes are always on disk' },
+  'pre-vote': { value: 'true', why: 'elections always start with a pre-vote' },
+  'max-learners': { value: '1', why: 'a cluster has one learner at a time' },
+  'enable-v2': { value: 'false', why: 'there is no v2 API' },
+  'enable-distributed-tracing': {
+    value: 'false',
+    why: 'responses report their timing in the Server-Timing header instead',
+  },
+  'client-cert-file': { value: '', why: NO_OWN_CALLS },
+  'client-key-file': { value: '', why: NO_OWN_CALLS },
+  'bcrypt-cost': {
+    value: '10',
+    why: 'passwords are hashed with PBKDF2, or with bcrypt at cost 10 (QUORATE_PASSWORD_SCHEME)',
+  },
+}
+
+const ALL_CLIENTS = 'any certificate signed by --trusted-ca-file may connect. Use users and roles'
+const DISCOVERY = 'list the members in --initial-cluster instead'
+/** Another value is rejected: ignoring it would weaken security or start the wrong cluster. */
+const FIXED: Fixed = {
+  'enable-grpc-gateway': { value: 'true', why: 'the JSON API cannot be turned off' },
+  cors: { value: '*', why: 'origins cannot be restricted. Enable auth, or use a proxy' },
+  'host-whitelist': { value: '*', why: 'host names cannot be restricted. Use TLS or a proxy' },
+  'client-cert-allowed-cn': { value: '', why: ALL_CLIENTS },
+  'client-cert-allowed-hostname': { value: '', why: ALL_CLIENTS },
+  'tls-max-version': { value: 'TLS1.3', why: 'TLS 1.3 cannot be turned off' },
+  'ca-file': { value: '', why: 'use --trusted-ca-file and --client-cert-auth' },
+  'peer-ca-file': { value: '', why: 'use --peer-trusted-ca-file and --peer-client-cert-auth' },
+  proxy: { value: 'off', why: "run etcd's own gateway or grpc-proxy in front of a member" },
+  discovery: { value: '', why: DISCOVERY },
+  'discovery-token': { value: '', why: DISCOVERY },
+  'discovery-endpoints': { value: '', why: DISCOVERY },
+  'discovery-srv': { value: '', why: DISCOVERY },
+}
+
+/** Go's flags: these need no value. */
+const SWITCHES: ReadonlySet<string> = new Set([
+  ...Object.entries(TAKEN).flatMap(([name, value]) => (typeof value === 'boolean' ? [name] : [])),
+  ...Object.entries({ ...FIXED, ...IGNORED }).flatMap(([name, { value }]) =>
+    /^(true|false)$/.test(value) ? [name] : [],
+  ),
+  ...OLD_SWITCHES,
+  ...'enable-pprof memory-mlock socket-reuse-port socket-reuse-address initial-election-tick-advance'.split(
+    ' ',
+  ),
+  ...'enable-log-rotation discovery-insecure-transport discovery-insecure-skip-tls-verify'.split(
+    ' ',
+  ),
+])
+
+type Texts = ReadonlyMap<string, string>
+
+/** What to do instead of starting a member. */
+export type Other = 'help' | 'version'
+
+/** `note` hears what changes nothing. Throws a FlagError. */
+export function readFlags(
+  argv: readonly string[],
+  env: Readonly<Record<string, string | undefined>>,
+  note: (text: string) => void,
+): Flags | Other {
+  const said = fromArguments(argv)
+  if (said === 'help' || said === 'version') return said
+  const file = said.get('config-file') ?? env.ETCD_CONFIG_FILE ?? ''
+  const given = new Map([...fromVariables(env, note), ...said])
+  given.delete('config-file')
+  if (file !== '')
+    for (const name of given.keys()) note(`--${name} is ignored because --config-file is set`)
+  const texts = file === '' ? given : fromFile(file, note)
+  if (file === '' && texts.has('listen-client-urls') && !texts.has('advertise-client-urls'))
+    throw new FlagError(
+      '--advertise-client-urls is required when --listen-client-urls is set explicitly',
+    )
+  const flags: Record<string, string | boolean> = { ...TAKEN }
+  for (const [name, text] of texts) {
+    if (text === '' && EMPTY_IS_DEFAULT.includes(name)) continue
+    if (Object.hasOwn(TAKEN, name)) flags[name] = SWITCHES.has(name) ? truth(name, text) : text
+    else checkUnsupported(name, text, note)
+  }
+  checkCombinations(flags as unknown as Flags, note)
+  return flags as unknown as Flags
+}
+
+const EMPTY_IS_DEFAULT = ['tls-min-version', 'log-format', 'auto-compaction-retention']
+
+/** Warns about a flag that has no effect, or throws if ignoring it would be unsafe. */
+function checkUnsupported(name: string, text: string, note: (text: string) => void): void {
+  const fixed = FIXED[name] ?? IGNORED[name]
+  if (fixed === undefined) {
+    note(`--${name} changes nothing here`)
+    return
+  }
+  const { value, why } = fixed
+  const given = SWITCHES.has(name) ? String(truth(name, text)) : text
+  if (given === value || given === '') return
+  // A cost above the default asks for stronger hashes than the member makes.
+  if (name in FIXED || (name === 'bcrypt-cost' && Number(given) > Number(value)))
+    throw new FlagError(`--${name} ${JSON.stringify(text)} is not supported: ${why}`)
+  note(`--${name} is ignored: ${why}`)
+}
+
+const CLIENT_TLS = [
+  'cert-file',
+  'auto-tls',
+  'client-cert-auth',
+  'trusted-ca-file',
+  'client-crl-file',
+] as const
+
+const KEY_PAIRS = [
+  ['cert-file', 'key-file'],
+  ['peer-client-cert-file', 'peer-client-key-file'],
+] as const
+
+/** Reports supported flags that would do less than they say in this combination. */
+function checkCombinations(flags: Flags, note: (text: string) => void): void {
+  for (const [cert, key] of KEY_PAIRS)
+    if ((flags[cert] === '') !== (flags[key] === ''))
+      throw new FlagError(`--${cert} and --${key} must be set together`)
+  const clients = `${flags['listen-client-urls']},${flags['listen-client-http-urls']}`
+  if (!/(^|,)\s*(https|unixs):/i.test(clients))
+    for (const name of CLIENT_TLS.filter((one) => flags[one]))
+      note(`--${name} does not protect clients: no URL in --listen-client-urls is https`)
+  if (flags['client-crl-file'] !== '' && !flags['client-cert-auth'] && !flags['trusted-ca-file'])
+    note('--client-crl-file has no effect without --client-cert-auth or --trusted-ca-file')
+  if (flags['auth-token-ttl'] !== TAKEN['auth-token-ttl'] && flags['auth-token'].startsWith('jwt'))
+    note('--auth-token-ttl applies to simple tokens only: set ttl= in --auth-token instead')
+  if (flags['listen-client-http-urls'] !== '')
+    note(
+      '--listen-client-http-urls does not separate protocols: all client URLs serve gRPC and HTTP',
+    )
+  if (Number(flags['max-request-bytes']) > MAX_REQUEST_BYTES)
+    note(
+      `--max-request-bytes is capped at ${MAX_REQUEST_BYTES}: larger requests fail with "request is too large"`,
+    )
+}
+
+function isKnown(name: string): boolean {
+  const isListed = ['config-file', ...WITHOUT_EFFECT, ...OLD_SWITCHES, ...UNUSED].includes(name)
+  return isListed || [TAKEN, FIXED, IGNORED].some((flags) => Object.hasOwn(flags, name))
+}
+
+function truth(name: string, text: string): boolean {
+  if (/^(1|t|T|true|True|TRUE)$/.test(text)) return true
+  if (/^(0|f|F|false|False|FALSE)$/.test(text)) return false
+  throw new FlagError(`invalid boolean value ${JSON.stringify(text)} for -${name}: parse error`, 2)
+}
+
+/** Until etcd 3.6 some flags began so. */
+function nameOf(text: string): string {
+  return text.replace(/^experimental-/, '')
+}
+
+/** With one dash or two, and the value behind `=` or a space, as Go has it. */
+function fromArguments(argv: readonly string[]): Texts | Other {
+  const texts = new Map<string, string>()
+  const rest = [...argv]
+  if (rest[0] === 'gateway' || rest[0] === 'grpc-proxy')
+    throw new FlagError(`there is no ${rest[0]} here: etcd's own works in front of a member`)
+  for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
+    const [, written, value] = /^--?([a-z][\w-]*)(?:=(.*))?$/s.exec(arg) ?? []
+    if (written === undefined)
+      throw new FlagError(`${JSON.stringify(arg)} is not a valid flag`, arg.startsWith('-') ? 2 : 1)
+    if (written === 'help' || written === 'h') return 'help'
+    if (written === 'version') return 'version'
+    const name = nameOf(written)
+    if (!isKnown(name)) throw new FlagError(`flag provided but not defined: -${written}`, 2)
+    const text = value ?? (SWITCHES.has(name) ? 'true' : rest.shift())
+    if (text === undefined) throw new FlagError(`flag needs an argument: -${written}`, 2)
+    texts.set(name, text)
+  }
+  return texts
+}
+
+function fromVariables(
+  env: Readonly<Record<string, string | undefined>>,
+  note: (text: string) => void,
+): Texts {
+  const texts = new Map<string, string>()
+  for (const [variable, text] of Object.entries(env)) {
+    if (!variable.startsWith('ETCD_') || text === undefined || text === '') continue
+    const name = nameOf(variable.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'))
+    if (isKnown(name)) texts.set(name, text)
+    else note(`unrecognized environment variable ${variable}`)
+  }
+  return texts
+}
+
+/** Sections of the file, and how its keys begin as flags. */
+const SECTIONS: Readonly<Record<string, string>> = {
+  'client-transport-security': '',
+  'peer-transport-security': 'peer-',
+  'discovery-config': 'discovery-',
+}
+/** Keys of these sections that are not called as their flags are. */
+const IN_SECTION: Readonly<Record<string, string>> = {
+  'peer-allowed-cn': 'peer-cert-allowed-cn',
+  'peer-allowed-hostname': 'peer-cert-allowed-hostname',
+  'crl-file': 'client-crl-file',
+  'allowed-cn': 'client-cert-allowed-cn',
+  'allowed-hostname': 'client-cert-allowed-hostname',
+}
+/** Keys of the file that are nanoseconds, where their flags are durations. */
+const NANOSECONDS = /^(watch-progress-notify-interval|corrupt-check-time|grpc-keepalive-.*)$/
+
+function fromFile(file: string, note: (text: string) => void): Texts {
+  let root: unknown
+  try {
+    root = parseYAML(readFileSync(file, 'utf8'), { merge: true })
+  } catch (error) {
+    throw new FlagError(`${file}: ${error instanceof Error ? error.message : error}`)
+  }
+  const texts = new Map<string, string>()
+  const read = (table: unknown, prefix: string, where: string): void => {
+    if (table !== null && (typeof table !== 'object' || Array.isArray(table)))
+      throw new FlagError(`${file}: ${where} must be a map of keys and values`)
+    for (const [spelled, value] of Object.entries(table ?? {})) {
+      // etcd matches keys without regard to case.
+      const key = spelled.toLowerCase()
+      const section = table === root && Object.hasOwn(SECTIONS, key) ? SECTIONS[key] : undefined
+      if (section !== undefined) read(value, section, key)
+      else if (value !== null && value !== '') {
+        const written = nameOf(`${prefix}${key}`)
+        const name = IN_SECTION[written] ?? written
+        // As in etcd, whose own example has keys of versions that are long gone.
+        if (!isKnown(name)) {
+          note(`${file}: there is no flag --${name}`)
+          continue
+        }
+        texts.set(name, flagText(name, Array.isArray(value) ? value.join(',') : String(value)))
+      }
+    }
+  }
+  read(root, '', 'the top level')
+  return texts
+}
+
+/** Converts a value of the file to the syntax of its flag. */
+function flagText(name: string, text: string): string {
+  if (NANOSECONDS.test(name) && /^\d+$/.test(text)) return `${Number(text) / 1e6}ms`
+  if (name === 'self-signed-cert-validity' && text === '0') return TAKEN[name]
+  // etcd reads YAML 1.1, which has more words for booleans.
+  if (SWITCHES.has(name) && /^(y|yes|on|n|no|off)$/i.test(text))
+    return String(/^(y|on)/i.test(text))
+  return text
+}
+
+export const HELP = `quorate etcd [flags]
+
+Runs one member of a cluster, as etcd does: with etcd's flags, its ETCD_* variables and its
+--config-file, on 127.0.0.1:2379 if you say nothing. docs/own-machines.md has whole clusters.
+
+Flags as in etcd:
+
+${listed(Object.keys(TAKEN).slice(0, -4))}
+
+And its own:
+
+  --peer-secret-file FILE   32 characters or more that all members share: peers prove by it who they
+                            are, and what they say is encrypted
+  --insecure-peers          lets members talk to each other across a network without that, or
+                            certificates: whoever reaches the port is then a member
+  --initial-snapshot FILE   a new cluster begins with what this snapshot holds, of etcd or Quorate;
+                            of its members the first by name reads it
+  --sleep                   with nothing to do the cluster falls silent, as on Cloudflare
+
+QUORATE_ROOT_PASSWORD closes a new cluster: it has a user root, and auth is on.
+`
+
+function listed(names: readonly string[]): string {
+  const lines: string[] = []
+  for (const name of names) {
+    const last = lines.at(-1)
+    if (last === undefined || last.length + name.length > 94) lines.push(`  --${name}`)
+    else lines[lines.length - 1] = `${last} --${name}`
+  }
+  return lines.join('\n')
+}

@@ -1,0 +1,254 @@
+/**
+ * `quorate etcd`: one member of a cluster on a machine of its own, as etcd's own binary runs one.
+ * This process has the ports; the member's Worker runs in workerd, in a process beside it.
+ */
+import { createHash } from 'node:crypto'
+import { chmodSync, rmSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { ETCD_VERSION } from '../../../../src/version.ts'
+import { type Port, TlsFileError, type TlsFiles } from '../../../grpc/src/index.ts'
+import { GRPC_SECRET, shutDown } from '../cluster/front.ts'
+import { bundle, compatibility } from '../runtime/bundle.ts'
+import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../runtime/config.ts'
+import { DataDirError, lockDir, makeDir, writeRunFile } from '../runtime/data.ts'
+import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
+import { Runtime } from '../runtime/runtime.ts'
+import { tlsOptions } from '../runtime/tls.ts'
+import { connectionOptions, serveClients } from './clients.ts'
+import { type Birth, type Home, MEMBER_DIR, openHome } from './data.ts'
+import { FlagError, type Flags, HELP, readFlags } from './flags.ts'
+import { type Log, openLog } from './log.ts'
+import { serveMetrics } from './metrics.ts'
+import { acceptPeers, callPeers } from './peers.ts'
+import { peerSecurity, tlsBounds } from './security.ts'
+import { type Settings, settingsOf } from './settings.ts'
+import { StorageGuard } from './storage-guard.ts'
+import { addressOf, foundersIn, listenURLs, peerListenURLs, urlsIn } from './urls.ts'
+import { closeStorage, forceNewCluster, handOver, tend } from './watch-over.ts'
+
+/** Names of the sockets between this process and workerd. */
+const [CLIENT, INSIDE, STARTER, PEERS] = ['client', 'inside', 'starter', 'peers'] as const
+
+/** The process ID of workerd, once it runs. */
+const workerd: number[] = []
+/** The client ports that are open. */
+const ports: Pick<Port, 'shutdown'>[] = []
+const notes: string[] = []
+try {
+  const flags = readFlags(process.argv.slice(2), process.env, (text) => notes.push(text))
+  if (flags === 'help') process.stdout.write(HELP)
+  else if (flags === 'version') process.stdout.write(`etcd Version: ${ETCD_VERSION}\nQuorate\n`)
+  else await run(flags)
+} catch (error) {
+  // A port that is taken, a file that is not there: where it happened in this code helps nobody.
+  const isOfSystem = error instanceof Error && 'syscall' in error
+  const isKnown =
+    isOfSystem || [FlagError, DataDirError, TlsFileError].some((one) => error instanceof one)
+  const text = error instanceof Error ? (isKnown ? error.message : error.stack) : error
+  process.stderr.write(`quorate etcd: ${text}\n`)
+  process.exit(error instanceof FlagError ? error.exitCode : 1)
+}
+
+async function run(flags: Flags): Promise<void> {
+  // Of what is made from here on, by workerd too, nothing is for others.
+  const umask = process.umask(0o077)
+  const log = openLog(flags)
+  for (const note of notes) log('warn', note)
+  // All of them have gRPC and JSON.
+  const clients = (['listen-client-urls', 'listen-client-http-urls'] as const).flatMap((name) =>
+    listenURLs(flags[name], name),
+  )
+  const metrics = listenURLs(flags['listen-metrics-urls'], 'listen-metrics-urls')
+  const listed = listenURLs(flags['listen-peer-urls'], 'listen-peer-urls')
+  const path = resolve(flags['data-dir'] || `${flags.name}.etcd`)
+  const snapshot = flags['initial-snapshot'] && resolve(flags['initial-snapshot'])
+  const lock = await lockDir(path, 'quorate etcd')
+  const storage = new StorageGuard(path, log, (message) => fatal(log, message))
+  // Check first: `openHome` could otherwise create a new member in place of a lost one.
+  storage.checkBeforeStart()
+  const home = openHome(path, lock, () => birthOf(flags))
+  const tls = tlsOf(flags, home, log)
+  const peers = peerListenURLs(listed, flags, home.birth.founders, (text) => log('warn', text))
+  const security = peerSecurity(flags, peers, () => pairOf(tls().files), {
+    env: process.env,
+    birth: home.birth,
+  })
+  if (security.warning !== undefined) log('warn', security.warning)
+  const settings = settingsOf(flags, home.birth, clients, process.env)
+  const options = {
+    ...connectionOptions(flags),
+    secret: settings.secrets[GRPC_SECRET] ?? '',
+    ...(clients.some(({ isSecure }) => isSecure) && { tls: tls() }),
+  }
+  const runtime = prepare(home, settings, storage, log)
+  stopBySignal(runtime, storage, log)
+  // A path to a socket's file may have 107 bytes.
+  process.chdir(join(path, 'run'))
+  await serveProcessMetrics(() => workerd)
+  rmSync(insideSocket(PEERS), { force: true })
+  await callPeers(insideSocket(PEERS), security, log)
+  const charge = {
+    socket: insideSocket(STARTER),
+    // One of them makes the cluster.
+    makes: home.birth.key !== null && home.birth.founders[0]?.key === home.birth.key,
+    snapshot,
+    storage,
+    password: settings.secrets.QUORATE_ROOT_PASSWORD,
+    log,
+  }
+  let started: Promise<boolean> | undefined
+  const start = async (): Promise<void> => {
+    started ??= runtime.start()
+    if (!(await started)) fatal(log, 'workerd did not start; what it said is above')
+  }
+  if (flags['force-new-cluster']) await forceNewCluster(charge, path, start)
+  await acceptPeers(peers, insideSocket(INSIDE), security, log)
+  await serveClients(clients, portSocket(CLIENT), options, ports, log)
+  await serveMetrics(metrics, portSocket(CLIENT), tls, log)
+  // As in etcd, the operator's umask decides who may connect to a Unix socket.
+  for (const { address } of [...clients, ...metrics])
+    if ('path' in address) chmodSync(address.path, 0o777 & ~umask)
+  await start()
+  await tend(charge)
+  await shutDown(ports)
+  await runtime.stop()
+  process.exit(0)
+}
+
+function fatal(log: Log, message: string): never {
+  log('fatal', message)
+  process.exit(1)
+}
+
+/** What the flags say of a member that is not there yet. */
+function birthOf(flags: Flags): Birth {
+  const own = urlsIn(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls')
+  const state = flags['initial-cluster-state']
+  if (state === 'existing') return { key: null, founders: [] }
+  if (state !== 'new')
+    throw new FlagError(
+      `--initial-cluster-state: ${JSON.stringify(state)} is neither new nor existing`,
+    )
+  const cluster = flags['initial-cluster'] || own.map((url) => `${flags.name}=${url}`).join()
+  const founders = foundersIn(cluster)
+  const self = founders.find(({ name }) => name === flags.name)
+  if (self === undefined)
+    throw new FlagError(
+      `couldn't find local name ${JSON.stringify(flags.name)} in the initial cluster configuration`,
+    )
+  if (self.peerURLs.join() !== own.toSorted().join())
+    throw new FlagError(
+      `--initial-cluster has ${flags.name}=${self.peerURLs.join()} but --initial-advertise-peer-urls=${own.join()}`,
+    )
+  const token = createHash('sha256').update(flags['initial-cluster-token']).digest('hex')
+  return { key: self.key, founders, token }
+}
+
+/** TLS of the clients' ports; made once it is asked for. */
+function tlsOf(flags: Flags, home: Home, log: Log) {
+  const fileOf = (name: 'cert-file' | 'key-file' | 'trusted-ca-file' | 'client-crl-file') =>
+    flags[name] === '' ? undefined : resolve(flags[name])
+  // At once: by the time that somebody asks, the process is in another directory.
+  const [cert, key] = [fileOf('cert-file'), fileOf('key-file')]
+  const [trustedCa, crl] = [fileOf('trusted-ca-file'), fileOf('client-crl-file')]
+  return () => {
+    const pair = cert !== undefined && key !== undefined ? { cert, key } : null
+    if (pair === null && !flags['auto-tls'] && !flags['peer-auto-tls'])
+      throw new FlagError('https URLs need --cert-file and --key-file, or --auto-tls')
+    const years = flags['self-signed-cert-validity']
+    if (pair === null && !/^[1-9]\d{0,2}$/.test(years))
+      throw new FlagError(
+        `--self-signed-cert-validity: ${JSON.stringify(years)} is no number of years`,
+      )
+    const clientCertAuth = flags['client-cert-auth']
+    const options = tlsOptions(
+      home,
+      { pair, years: Number(years), trustedCa, clientCertAuth, crl },
+      hostsOf(flags),
+    )
+    return {
+      ...options,
+      bounds: tlsBounds(flags),
+      log: (line: string) => log('warn', line),
+      onRefused: (why: string) => log('warn', 'rejected connection on client endpoint', { why }),
+    }
+  }
+}
+
+/** The certificate and key alone: the CA and the CRL of clients do not apply to peers. */
+function pairOf({ cert, key }: TlsFiles): TlsFiles {
+  return { cert, key }
+}
+
+/** By which clients call this member. */
+function hostsOf(flags: Flags): readonly string[] {
+  const names = ['listen-client-urls', 'listen-client-http-urls', 'advertise-client-urls'] as const
+  const urls = names.flatMap((name) => urlsIn(flags[name], name))
+  return urls.map(addressOf).flatMap((address) => ('host' in address ? [address.host] : []))
+}
+
+/** The Worker, and how workerd runs it. */
+function prepare(
+  { path, lock }: Home,
+  { vars, secrets }: Settings,
+  storage: StorageGuard,
+  log: Log,
+): Runtime {
+  const sockets: Socket[] = [
+    { name: CLIENT, address: `${UNIX}${portSocket(CLIENT)}` },
+    { name: INSIDE, address: `${UNIX}${insideSocket(INSIDE)}`, entrypoint: INSIDE },
+    { name: STARTER, address: `${UNIX}${insideSocket(STARTER)}`, entrypoint: STARTER },
+  ]
+  const config = workerdConfig({
+    compatibility: compatibility(),
+    sockets,
+    vars,
+    secrets: [...Object.keys(secrets), 'QUORATE_POSITION'],
+    others: [PEERS, METRICS],
+    pinned: true,
+  })
+  const worker = fileURLToPath(new URL('own.worker.ts', import.meta.url))
+  writeRunFile(path, 'worker.js', bundle(worker, []))
+  const configFile = writeRunFile(path, 'member.capnp', config)
+  return new Runtime({
+    name: 'the member',
+    keptAlive: true,
+    configFile,
+    socketFiles: sockets.map(({ address }) =>
+      join(dirname(configFile), address.slice(UNIX.length)),
+    ),
+    dataPath: makeDir(path, MEMBER_DIR),
+    backupsPath: makeDir(path, 'backups'),
+    lock,
+    sockets: sockets.map(({ name }) => name),
+    env: secrets,
+    beforeStart: (exitCode) => {
+      if (exitCode) storage.onFailure(`workerd exited with code ${exitCode}`)
+      storage.checkBeforeStart()
+      return { QUORATE_POSITION: JSON.stringify(storage.position) }
+    },
+    log: log.line,
+    onBegin: (pid) => {
+      workerd[0] = pid
+    },
+  })
+}
+
+/** etcd ends by the signal itself, once all is in order. */
+function stopBySignal(runtime: Runtime, storage: StorageGuard, log: Log): void {
+  let isStopping = false
+  const stop = async (signal: NodeJS.Signals): Promise<void> => {
+    if (isStopping) return
+    isStopping = true
+    log('info', 'received signal; shutting down', { signal })
+    await handOver(insideSocket(STARTER))
+    await shutDown(ports)
+    await closeStorage(insideSocket(STARTER), storage)
+    await runtime.stop()
+    process.off(signal, stop)
+    if (process.pid === 1) process.exit(0)
+    process.kill(process.pid, signal)
+  }
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, stop)
+}

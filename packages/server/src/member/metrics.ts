@@ -1,0 +1,67 @@
+/** `--listen-metrics-urls`: ports that say how the member is, and nothing else. */
+import { Agent, createServer, type RequestListener, request } from 'node:http'
+import { createServer as createPort, type Socket } from 'node:net'
+import { buffer } from 'node:stream/consumers'
+import { SecurePort, type TlsOptions } from '../../../grpc/src/index.ts'
+import { listen } from './listen.ts'
+import type { Log } from './log.ts'
+import type { ListenURL } from './urls.ts'
+
+const PATHS = /^\/(metrics|health|(livez|readyz)(\/[\w-]+)?)(\?.*)?$/
+/** Bounds the connections to workerd. */
+const agent = new Agent({ maxSockets: 32 })
+/** Node parses pipelined requests without backpressure. Beyond this the connection is closed. */
+const MAX_PIPELINED = 1024
+
+/**
+ * `socketPath`: where the member's Worker answers. `tls`: of the clients' ports, for https URLs;
+ * who has to show a certificate there has to here.
+ */
+export async function serveMetrics(
+  urls: readonly ListenURL[],
+  socketPath: string,
+  tls: () => TlsOptions,
+  log: Log,
+): Promise<void> {
+  const listener: RequestListener = ({ method, url: path = '', headers }, answer) => {
+    if (method !== 'GET' || !PATHS.test(path)) return void answer.writeHead(404).end()
+    const { authorization } = headers
+    const own = { host: 'localhost', ...(authorization !== undefined && { authorization }) }
+    const fail = (): void => void (answer.headersSent || answer.writeHead(503).end())
+    request({ agent, socketPath, path, headers: own }, (response) => {
+      // Read in full, so that a client that does not read holds no connection of the pool.
+      buffer(response)
+        .then((body) => answer.writeHead(response.statusCode ?? 502, response.headers).end(body))
+        .catch(fail)
+    })
+      .on('error', fail)
+      .end()
+  }
+  for (const { text, address, isSecure } of urls) {
+    const plain = createServer(inTurn(listener))
+    const server = isSecure ? secured(tls(), (socket) => plain.emit('connection', socket)) : plain
+    await listen(server, address)
+    log('info', 'serving metrics', { address: text })
+  }
+}
+
+/**
+ * Serves one request per connection at a time, so that one client cannot fill the agent's queue.
+ */
+function inTurn(listener: RequestListener): RequestListener {
+  const pending = new WeakMap<Socket, number>()
+  return (request, response) => {
+    const { socket } = request
+    const count = (change: number) => pending.set(socket, (pending.get(socket) ?? 0) + change)
+    if (pending.get(socket) === MAX_PIPELINED) return void socket.destroy()
+    count(1)
+    response.once('close', () => count(-1))
+    if (response.socket === null) response.once('socket', () => listener(request, response))
+    else listener(request, response)
+  }
+}
+
+function secured(tls: TlsOptions, serve: (socket: Socket) => void) {
+  const secure = new SecurePort(tls, serve, ['http/1.1'])
+  return createPort((socket) => secure.accept(socket))
+}

@@ -1,0 +1,197 @@
+/**
+ * Carries what members on machines of their own say to each other. Their Workers speak HTTP and
+ * WebSockets; here it goes from one machine to another, between ends that know each other
+ * (security.ts).
+ */
+import { once } from 'node:events'
+import {
+  Agent,
+  type ClientRequest,
+  type ClientRequestArgs,
+  createServer,
+  type IncomingMessage,
+  request,
+} from 'node:http'
+import {
+  connect,
+  createServer as createPort,
+  isIP,
+  type NetConnectOpts,
+  type Socket,
+} from 'node:net'
+import type { Duplex } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { connect as connectTls } from 'node:tls'
+import { listen } from './listen.ts'
+import type { Log } from './log.ts'
+import { peerLookup } from './lookup.ts'
+import type { PeerSecurity } from './security.ts'
+import { addressOf, isFar, isSecureURL, type ListenURL } from './urls.ts'
+import { PEER_URLS_HEADER } from './wire.ts'
+
+/** How long a machine that does not answer is tried before its next URL is. */
+const CONNECT_MS = 5000
+/** How long a peer may take to respond: at least the longest timeout of a member. */
+const ANSWER_MS = 60_000
+/** How often the log says that a peer is a stranger: it is tried again all the time. */
+const WARN_MS = 10_000
+/** A request option that the agent passes on to `dial`: the peer's URL is https or unixs. */
+const WANTS_TLS = 'wantsTls'
+
+/** Takes what other members say on to the Worker, at a socket's file. Throws if a port is taken. */
+export async function acceptPeers(
+  urls: readonly ListenURL[],
+  path: string,
+  security: PeerSecurity,
+  log: Log,
+): Promise<void> {
+  for (const { address, text } of urls) {
+    const serve = (socket: Socket): void => join(socket.setNoDelay(), connect(path))
+    const refused = (why: string) => log('warn', 'rejected connection on peer endpoint', { why })
+    const server = createPort({ noDelay: true }, security.guard(serve, refused))
+    await listen(server, address)
+    log('info', 'serving peer traffic', { address: text })
+  }
+}
+
+/** Joins two connections: what ends or breaks one does the same to the other. */
+function join(a: Duplex, b: Duplex): void {
+  const carry = (from: Duplex, to: Duplex): void => {
+    from.pipe(to)
+    from.on('error', () => to.destroy())
+    from.on('close', () => to.destroy())
+  }
+  carry(a, b)
+  carry(b, a)
+}
+
+/** Takes what the Worker has to say to the machines of the others. Listens on a socket's file. */
+export async function callPeers(path: string, security: PeerSecurity, log: Log): Promise<void> {
+  let warnAt = 0
+  const warn = (text: string, fields: object): void => {
+    if (Date.now() < warnAt) return
+    warnAt = Date.now() + WARN_MS
+    log('warn', text, fields)
+  }
+  const agent = new Agent({ keepAlive: true, lookup: peerLookup() })
+  // The agent gets a socket only after the peer is authenticated, so it cannot write earlier.
+  agent.createConnection = (options, done) => {
+    dial(options, security).then(
+      (socket) => done?.(null, socket),
+      (error: NodeJS.ErrnoException) => {
+        // Peers that are down are reported by the member.
+        if (error.syscall !== 'connect' && error.syscall !== 'getaddrinfo')
+          warn('cannot connect to peer', { url: calledBy(options), why: error.message.trim() })
+        done?.(error, null as never)
+      },
+    )
+    return undefined
+  }
+  const server = createServer((from, answer) => {
+    const answered = (response: IncomingMessage): void => {
+      answer.writeHead(response.statusCode ?? 502, response.headers)
+      response.on('error', () => answer.destroy())
+      response.pipe(answer)
+    }
+    const failed = (why: string): void => {
+      if (answer.headersSent) answer.destroy()
+      else answer.writeHead(502).end(why)
+    }
+    buffer(from).then(
+      (body) =>
+        reach(agent, from, body, urlsOf(from), failed, (asked) => {
+          asked.setTimeout(ANSWER_MS, () => asked.destroy())
+          asked.once('response', answered)
+          answer.once('close', () => asked.destroy())
+        }),
+      () => answer.destroy(),
+    )
+  })
+  server.on('upgrade', (from: IncomingMessage, socket: Socket) => {
+    socket.on('error', () => socket.destroy())
+    const failed = (): void => {
+      socket.end('HTTP/1.1 502 Bad Gateway\r\nConnection: close\r\nContent-Length: 0\r\n\r\n')
+    }
+    reach(agent, from, Buffer.alloc(0), urlsOf(from), failed, (asked) => {
+      asked.once('response', () => asked.destroy(new Error('no WebSocket')))
+      asked.once('upgrade', ({ rawHeaders }, peer, first) => {
+        const headers = rawHeaders.map((text, i) => (i % 2 === 0 ? `${text}: ` : `${text}\r\n`))
+        socket.write(`HTTP/1.1 101 Switching Protocols\r\n${headers.join('')}\r\n`)
+        socket.write(first)
+        join(socket, peer)
+      })
+    })
+  })
+  await once(server.listen(path), 'listening')
+}
+
+/** Connects to a peer and authenticates it. Sends no application data. */
+async function dial(options: ClientRequestArgs, security: PeerSecurity): Promise<Socket> {
+  const tls = security.call()
+  if (tls === null && WANTS_TLS in options)
+    throw new Error('its URL requires TLS, but --listen-peer-urls of this member is not https')
+  // Node would take it from the Host header, which is the Worker's.
+  const servername = isIP(options.host ?? '') === 0 ? (options.host ?? '') : ''
+  const socket =
+    tls === null
+      ? connect(options as NetConnectOpts)
+      : connectTls({ ...(options as object), ...tls, servername })
+  const timer = setTimeout(
+    () => socket.destroy(new Error(`no connection after ${CONNECT_MS / 1000} s`)),
+    CONNECT_MS,
+  )
+  // Covers the time until the agent has added its own listener.
+  socket.on('error', () => {})
+  await once(socket, tls === null ? 'connect' : 'secureConnect').finally(() => clearTimeout(timer))
+  const { remoteAddress: host = '', remotePort: port = 0 } = socket
+  if (security.isLocalOnly && !options.socketPath && isFar({ address: { host, port } })) {
+    socket.destroy()
+    throw new Error(
+      'it is not on loopback and peers are not authenticated: ' +
+        'use --peer-secret-file or peer certificates on all members, or --insecure-peers',
+    )
+  }
+  return socket.setNoDelay()
+}
+
+function calledBy({ socketPath, host, port }: ClientRequestArgs): string {
+  return socketPath ?? `${host}:${port}`
+}
+
+function urlsOf({ headers }: IncomingMessage): readonly string[] {
+  return String(headers[PEER_URLS_HEADER] ?? '')
+    .split(',')
+    .filter((url) => url !== '')
+}
+
+/**
+ * Asks at the first URL at which a machine can be reached. `asking` hears of each try, `failed`
+ * that there is no answer, or no more of one.
+ */
+function reach(
+  agent: Agent,
+  from: IncomingMessage,
+  body: Buffer,
+  [url, ...others]: readonly string[],
+  failed: (why: string) => void,
+  asking: (asked: ClientRequest) => void,
+): void {
+  if (url === undefined) {
+    failed('this member has no peer URL')
+    return
+  }
+  const address = addressOf(url)
+  const where = 'path' in address ? { socketPath: address.path } : address
+  const { method, url: path } = from
+  const { [PEER_URLS_HEADER]: _, ...headers } = from.headers
+  const scheme = isSecureURL(url) && { [WANTS_TLS]: true }
+  const asked = request({ agent, method, path, headers, ...where, ...scheme })
+  let isReached = false
+  asked.once('socket', () => (isReached = true))
+  asked.on('error', ({ message }) => {
+    if (isReached || others.length === 0) failed(message.trim())
+    else reach(agent, from, body, others, failed, asking)
+  })
+  asking(asked)
+  asked.end(body)
+}

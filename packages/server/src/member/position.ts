@@ -1,0 +1,69 @@
+/**
+ * A member's identity and progress, as recorded outside its database, and the comparison of a
+ * database with that record. The comparison runs in workerd; storage-guard.ts keeps the file.
+ */
+import type { Replica } from '../../../../src/member/replica/replica.ts'
+import { LogSlots } from '../../../../src/member/storage/log-slots.ts'
+import {
+  isBlank,
+  loadHardState,
+  loadIdentity,
+  loadRemovedMember,
+} from '../../../../src/member/storage/member-table.ts'
+import { firstRow, type Sql } from '../../../../src/ports.ts'
+import { toU64 } from '../../../../src/proto/int64.ts'
+import { NO_MEMBER } from '../../../../src/types.ts'
+
+/** Holds only values that an intact database never falls behind. IDs are hexadecimal. */
+export interface Position {
+  readonly member: string
+  /** The cluster's first ID, which `--force-new-cluster` does not change. */
+  readonly origin: string
+  readonly term: number
+  /** The vote in that term; empty if there was none yet. */
+  readonly vote: string
+  /** A committed log index. Entries after it may be truncated by a new leader. */
+  readonly commit: number
+}
+
+/**
+ * Returns a member's current position. The commit index is not stored with every write and may be
+ * lower after a restart, so the `previous` one is kept if it is higher.
+ */
+export function positionOf(replica: Replica, previous: Position | null): Position {
+  const { identity, term, vote, commit } = replica
+  return {
+    member: identity.id.toString(16),
+    origin: identity.origin.toString(16),
+    term,
+    vote: vote === NO_MEMBER ? '' : vote.toString(16),
+    commit: Math.max(commit, previous?.commit ?? 0),
+  }
+}
+
+/** Returns the first defect in the database's structure, or null. Reads the whole file. */
+export function corruptionOf(sql: Sql): string | null {
+  const result = String(firstRow(sql.query('PRAGMA quick_check(1)'))?.[0])
+  return result === 'ok' ? null : `the database is corrupt (${result.replaceAll('\n', ' ')})`
+}
+
+/** Returns what the database has lost since `recorded`, or null if it has lost nothing. */
+export function lossOf(sql: Sql, recorded: Position): string | null {
+  if (isBlank(sql)) return `the database is empty, but held member ${recorded.member}`
+  const removed = loadRemovedMember(sql)
+  const member = (removed === null ? loadIdentity(sql).id : toU64(removed.id)).toString(16)
+  if (member !== recorded.member)
+    return `the database belongs to member ${member}, not to member ${recorded.member}`
+  // A removed member erases its log.
+  if (removed !== null) return null
+  const older = 'the database is older than position.json'
+  const { term, vote } = loadHardState(sql)
+  if (term < recorded.term) return `${older}: it is at term ${term}, not ${recorded.term}`
+  if (term === recorded.term && recorded.vote !== '' && recorded.vote !== vote.toString(16))
+    return `${older}: it lacks the vote of term ${term}`
+  // The limits apply only to writing.
+  const { last } = new LogSlots(sql, { tailRows: 0, tailBytes: 0 })
+  return last < recorded.commit
+    ? `${older}: its log ends at index ${last}, but index ${recorded.commit} was committed`
+    : null
+}

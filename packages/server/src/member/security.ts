@@ -1,0 +1,351 @@
+/**
+ * How members on machines of their own know each other: by a secret that all share, which is a
+ * pre-shared key of TLS 1.3; or by certificates, with etcd's flags. Who knows neither gets no
+ * further than the handshake.
+ */
+import { hkdfSync, randomBytes } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import type { Socket } from 'node:net'
+import { resolve } from 'node:path'
+import {
+  type ConnectionOptions,
+  checkServerIdentity,
+  createServer,
+  type DetailedPeerCertificate,
+  getCiphers,
+  type PeerCertificate,
+  type TLSSocket,
+} from 'node:tls'
+import { MIN_SECRET_CHARS } from '../../../../src/limits.ts'
+import { SecurePort, type TlsFiles, type TlsOptions } from '../../../grpc/src/index.ts'
+import { createSecurePort } from '../../../grpc/src/port.ts'
+import { revokedSerials, serialOf } from '../../../grpc/src/revoked.ts'
+import type { Birth } from './data.ts'
+import { FlagError, type Flags } from './flags.ts'
+import { localSecret } from './local-secret.ts'
+import { addressRefusal } from './peer-address.ts'
+import { addressOf, isFar, type ListenURL, urlsIn } from './urls.ts'
+
+type Serve = (socket: Socket) => void
+type Warn = (why: string) => void
+
+export interface PeerSecurity {
+  /** What takes a peer's connection, and gives it to `serve` once it is known whose it is. */
+  guard(serve: Serve, refused: Warn): Serve
+  /** What a new connection to a peer says of us, and asks of the peer; null: no TLS. */
+  call(): ConnectionOptions | null
+  /** Peers are not authenticated, so only those on this machine may be dialed. */
+  readonly isLocalOnly?: boolean
+  /** A warning for the log: the settings do not do what the operator may expect. */
+  readonly warning?: string
+}
+
+/** Settings other than flags that affect peer authentication. */
+export interface PeerContext {
+  readonly env: Readonly<Record<string, string | undefined>>
+  readonly birth: Birth
+}
+
+const HANDSHAKE_MS = 10_000
+const IDENTITY = 'quorate'
+
+const CERTIFICATE_FLAGS = [
+  'peer-cert-file',
+  'peer-key-file',
+  'peer-client-cert-file',
+  'peer-client-key-file',
+  'peer-client-cert-auth',
+  'peer-trusted-ca-file',
+  'peer-crl-file',
+  'peer-cert-allowed-cn',
+  'peer-cert-allowed-hostname',
+  'peer-skip-client-san-verification',
+  'peer-auto-tls',
+] as const
+
+/** Flags that restrict which certificates a peer may present. */
+const VERIFYING_FLAGS = [
+  'peer-client-cert-auth',
+  'peer-trusted-ca-file',
+  'peer-crl-file',
+  'peer-cert-allowed-cn',
+  'peer-cert-allowed-hostname',
+] as const
+
+const HOW_TO_AUTHENTICATE =
+  'give all members a secret by --peer-secret-file, ' +
+  'or certificates by --peer-cert-file, --peer-key-file and --peer-trusted-ca-file with https URLs'
+
+const OPEN: PeerSecurity = { guard: (serve) => serve, call: () => null }
+
+/** `pair`: makes a certificate of our own. Throws a FlagError where a network could listen in. */
+export function peerSecurity(
+  flags: Flags,
+  urls: readonly ListenURL[],
+  pair: () => TlsFiles,
+  context?: PeerContext,
+): PeerSecurity {
+  const isSet = (flag: keyof Flags): boolean => flags[flag] !== '' && flags[flag] !== false
+  if (flags['peer-secret-file'] !== '') {
+    const unused = CERTIFICATE_FLAGS.find(isSet)
+    if (unused !== undefined)
+      throw new FlagError(
+        `--${unused}: peers know each other by --peer-secret-file or by certificates, not by both`,
+      )
+    return bySecret(secretIn(flags['peer-secret-file']))
+  }
+  const [isSecure = false, ...others] = urls.map((url) => url.isSecure)
+  if (others.some((other) => other !== isSecure))
+    throw new FlagError('--listen-peer-urls: some are https and some are http')
+  const cert = flags['peer-cert-file']
+  if (isSecure && cert !== '' && verifiesPeers(flags)) return byCertificate(flags, filesOf(flags))
+  const far = urls.find(isFar)
+  if (far !== undefined && !flags['insecure-peers'])
+    throw new FlagError(
+      `whoever reaches ${far.text} could be a member of the cluster: ${HOW_TO_AUTHENTICATE}; ` +
+        'or say --insecure-peers where the network itself lets nobody else in',
+    )
+  if (isSecure && cert === '' && !flags['peer-auto-tls'])
+    throw new FlagError('--listen-peer-urls: https needs --peer-cert-file and --peer-key-file')
+  const verifying = VERIFYING_FLAGS.find(isSet)
+  if (isSecure && cert === '' && verifying !== undefined)
+    throw new FlagError(
+      `--${verifying} cannot be enforced with --peer-auto-tls, whose certificates are self-signed: ` +
+        'set --peer-cert-file and --peer-key-file, or use --peer-secret-file',
+    )
+  if (context?.env.QUORATE_ROOT_PASSWORD) return byLocalSecret(flags, context)
+  const isLocalOnly = !flags['insecure-peers']
+  if (isSecure)
+    return { ...byCertificate(flags, cert === '' ? pair() : filesOf(flags)), isLocalOnly }
+  const ignored = CERTIFICATE_FLAGS.find(isSet)
+  const warning = `--${ignored} is ignored and peers are not authenticated: --listen-peer-urls is not https`
+  return { ...OPEN, isLocalOnly, ...(ignored !== undefined && { warning }) }
+}
+
+/** Whether the flags admit only certificates that the operator has chosen. */
+function verifiesPeers(flags: Flags): boolean {
+  // Without a CA file the public CAs are trusted, and anyone can get a certificate from them.
+  const { names, hosts } = allowedOf(flags)
+  const isNamed = names.length + hosts.length > 0
+  return flags['peer-trusted-ca-file'] !== '' || (flags['peer-client-cert-auth'] && isNamed)
+}
+
+/**
+ * Peer authentication for a member with a root password and none configured: an open peer port
+ * would bypass the password. Throws a FlagError if the member has peers that this cannot cover.
+ */
+function byLocalSecret(flags: Flags, { env, birth }: PeerContext): PeerSecurity {
+  const isAlone = birth.founders.length === 1
+  const fail = (why: string): never => {
+    throw new FlagError(
+      `QUORATE_ROOT_PASSWORD requires authenticated peers, but ${why}: ${HOW_TO_AUTHENTICATE}`,
+    )
+  }
+  if (flags['insecure-peers']) fail('--insecure-peers is set')
+  const remote = [
+    ...urlsIn(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls'),
+    ...birth.founders.flatMap(({ peerURLs }) => peerURLs),
+  ].find((url) => isFar({ address: addressOf(url) }))
+  if (!isAlone && remote !== undefined) fail(`${remote} is not a loopback address`)
+  try {
+    // Including the password keeps different clusters of the same user apart.
+    return withHttpError(bySecret(`${localSecret(env)} ${env.QUORATE_ROOT_PASSWORD}`))
+  } catch (error) {
+    const why = `the local peer secret is unavailable (${error instanceof Error ? error.message : error})`
+    if (!isAlone) fail(why)
+    const warning = `no member can join, because ${why}: to add one, ${HOW_TO_AUTHENTICATE}`
+    return { ...withHttpError(bySecret(randomBytes(32).toString('hex'))), warning }
+  }
+}
+
+/** Responds to plain HTTP with an error, since the operator has not asked for TLS on this port. */
+function withHttpError({ guard, call }: PeerSecurity): PeerSecurity {
+  return {
+    call,
+    guard: (serve, refused) => {
+      const port = createSecurePort(guard(serve, refused))
+      return (socket) => {
+        // The handshake's own timeout starts with the first byte.
+        setTimeout(() => socket.bytesRead === 0 && socket.destroy(), HANDSHAKE_MS).unref()
+        port.emit('connection', socket)
+      }
+    },
+  }
+}
+
+function secretIn(file: string): string {
+  let secret: string
+  try {
+    secret = readFileSync(file, 'utf8').trim()
+  } catch (error) {
+    throw new FlagError(`--peer-secret-file: ${error instanceof Error ? error.message : error}`)
+  }
+  if (secret.length < MIN_SECRET_CHARS)
+    throw new FlagError(
+      `--peer-secret-file: ${file} has less than ${MIN_SECRET_CHARS} characters: openssl rand -hex 32 makes a good one`,
+    )
+  return secret
+}
+
+function bySecret(secret: string): PeerSecurity {
+  const psk = Buffer.from(hkdfSync('sha256', secret, '', 'quorate peers', 32))
+  const version = { minVersion: 'TLSv1.3', ciphers: 'PSK' } as const
+  return {
+    guard: (serve, refused) => {
+      const server = createServer({
+        ...version,
+        handshakeTimeout: HANDSHAKE_MS,
+        pskCallback: (_socket, identity) => (identity === IDENTITY ? psk : null),
+      })
+      server.on('secureConnection', serve)
+      server.on('tlsClientError', (_, socket) => {
+        refused('the peer has a different peer secret, or none')
+        // Node leaves that to whoever hears of it, where the handshake took too long.
+        socket.destroy()
+      })
+      return (socket) => server.emit('connection', socket)
+    },
+    call: () => ({
+      ...version,
+      pskCallback: () => ({ psk, identity: IDENTITY }),
+      // A server may ignore the offered key and present a certificate. Node runs this check only
+      // in that case. It is explicit so that NODE_TLS_REJECT_UNAUTHORIZED cannot disable it.
+      rejectUnauthorized: true,
+      checkServerIdentity: () => new Error('it presented a certificate instead of the peer secret'),
+    }),
+  }
+}
+
+/** Whole paths: the files are read again and again, and the process goes to another directory. */
+function pathIn(flag: string): string {
+  return flag === '' ? '' : resolve(flag)
+}
+
+function filesOf(flags: Flags): TlsFiles {
+  const [trustedCa, crl] = [pathIn(flags['peer-trusted-ca-file']), pathIn(flags['peer-crl-file'])]
+  return {
+    cert: pathIn(flags['peer-cert-file']),
+    key: pathIn(flags['peer-key-file']),
+    ...(trustedCa !== '' && { trustedCa }),
+    ...(crl !== '' && { crl }),
+  }
+}
+
+/** What `--tls-min-version` and `--cipher-suites` ask of all ports. Throws a FlagError. */
+export function tlsBounds(
+  flags: Pick<Flags, 'tls-min-version' | 'cipher-suites'>,
+): NonNullable<TlsOptions['bounds']> {
+  const version = flags['tls-min-version']
+  if (version !== 'TLS1.2' && version !== 'TLS1.3')
+    throw new FlagError(`--tls-min-version ${JSON.stringify(version)} is not to be had`)
+  const suites = flags['cipher-suites'].split(',').filter((name) => name !== '')
+  return {
+    minVersion: version === 'TLS1.2' ? 'TLSv1.2' : 'TLSv1.3',
+    // As in Go, those of TLS 1.3 are not chosen.
+    ...(suites.length > 0 && { ciphers: [...TLS13, ...suites.map(cipher)].join(':') }),
+  }
+}
+
+const TLS13 = ['TLS_AES_128_GCM_SHA256', 'TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256']
+
+/** OpenSSL's name of a cipher suite, of which etcd's flag has the standard's. */
+function cipher(name: string): string {
+  if (TLS13.includes(name)) return name
+  const own = name
+    .replace(/^TLS_(RSA_WITH_)?/, '')
+    .replace(/_WITH|_CBC/g, '')
+    .replace('AES_', 'AES')
+    .replace('POLY1305_SHA256', 'POLY1305')
+    .replaceAll('_', '-')
+  if (!getCiphers().includes(own.toLowerCase()))
+    throw new FlagError(`--cipher-suites: ${JSON.stringify(name)} is not to be had`)
+  return own
+}
+
+function byCertificate(flags: Flags, files: TlsFiles): PeerSecurity {
+  const clientCertAuth = flags['peer-client-cert-auth']
+  const bounds = tlsBounds(flags)
+  const allowed = allowedOf(flags)
+  const own = [pathIn(flags['peer-client-cert-file']), pathIn(flags['peer-client-key-file'])]
+  const [cert = '', key = ''] = own.includes('') ? [files.cert, files.key] : own
+  return {
+    guard: (serve, refused) => {
+      const look = async (socket: TLSSocket): Promise<void> => {
+        const skips = flags['peer-skip-client-san-verification']
+        const why =
+          nameRefusal(socket.getPeerCertificate(), allowed) ??
+          (skips ? null : await addressRefusal(socket))
+        if (socket.destroyed) return
+        if (why === null) return serve(socket)
+        refused(why)
+        socket.destroy()
+      }
+      const port = new SecurePort({ files, clientCertAuth, bounds, log: refused }, look)
+      return (socket) => port.accept(socket)
+    },
+    // Read for each connection: they may be renewed.
+    call: () => ({
+      ...bounds,
+      cert: readFileSync(cert),
+      key: readFileSync(key),
+      ...(files.trustedCa !== undefined && { ca: readFileSync(files.trustedCa) }),
+      rejectUnauthorized: flags['peer-cert-file'] !== '',
+      // A server must pass the same checks as a caller. Node skips this check on a resumed session,
+      // so sessions are never offered.
+      checkServerIdentity: (host, certificate) => {
+        const why = nameRefusal(certificate, allowed) ?? revocationOf(certificate, files.crl)
+        return why === null ? hostError(host, certificate) : new Error(why)
+      },
+    }),
+  }
+}
+
+/** Why the CRL rejects a certificate or one of its issuers; null if it does not. */
+function revocationOf(leaf: PeerCertificate, crl: string | undefined): string | null {
+  if (crl === undefined) return null
+  let revoked: ReadonlySet<string>
+  try {
+    revoked = revokedSerials(readFileSync(crl))
+  } catch (error) {
+    return `--peer-crl-file cannot be read: ${error instanceof Error ? error.message : error}`
+  }
+  // A root is its own issuer. Iterating a set visits what is added, once.
+  const chain = new Set([leaf as DetailedPeerCertificate])
+  for (const { serialNumber, issuerCertificate } of chain) {
+    if (revoked.has(serialOf(serialNumber))) return `its certificate ${serialNumber} is revoked`
+    if (issuerCertificate) chain.add(issuerCertificate)
+  }
+  return null
+}
+
+/** As in etcd, only alternative names identify a host. Node would fall back to the common name. */
+function hostError(host: string, certificate: PeerCertificate): Error | undefined {
+  return checkServerIdentity(host, { ...certificate, subject: {} as PeerCertificate['subject'] })
+}
+
+interface Allowed {
+  readonly names: readonly string[]
+  readonly hosts: readonly string[]
+}
+
+/** The common names or the hosts that a peer's certificate must have. Throws a FlagError. */
+function allowedOf(flags: Flags): Allowed {
+  const [names = [], hosts = []] = [
+    flags['peer-cert-allowed-cn'],
+    flags['peer-cert-allowed-hostname'],
+  ].map((list) => list.split(',').filter((name) => name !== ''))
+  if (names.length > 0 && hosts.length > 0)
+    throw new FlagError(
+      '--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive: set only one',
+    )
+  return { names, hosts }
+}
+
+/** Why an authority's word for a peer is not enough; null: it is. */
+function nameRefusal(certificate: PeerCertificate, { names, hosts }: Allowed): string | null {
+  if (names.length + hosts.length === 0) return null
+  // If there are several common names, the last one is used, as in etcd.
+  const own = [certificate.subject?.CN ?? ''].flat().at(-1) ?? ''
+  const isHost = hosts.some((host) => hostError(host, certificate) === undefined)
+  return names.includes(own) || isHost ? null : `its certificate name ${own} is not allowed`
+}

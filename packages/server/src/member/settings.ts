@@ -1,0 +1,225 @@
+/** What flags mean to the Worker: its variables, and those of them that are secret. */
+import { createPrivateKey, createPublicKey, randomBytes } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import type { Machine } from '../../../../src/cluster/machine.ts'
+import {
+  MAX_REQUEST_BYTES,
+  MIN_ROOT_PASSWORD_CHARS,
+  MIN_SECRET_CHARS,
+  TOKEN_TTL_MS,
+} from '../../../../src/limits.ts'
+import {
+  parseDuration,
+  parseRetention,
+  RetentionError,
+} from '../../../../src/member/background/retention.ts'
+import { parseQuota } from '../../../../src/member/proposal/quota.ts'
+import { GRPC_SECRET } from '../cluster/front.ts'
+import type { Birth } from './data.ts'
+import { FlagError, type Flags } from './flags.ts'
+import { isFar, type ListenURL, urlsIn } from './urls.ts'
+import { ADDED } from './wire.ts'
+
+/** Raft waits for a silent leader ten ticks and more. */
+const ELECTION_TICKS = 10
+const MAX_ELECTION_MS = 50_000
+/** As long as etcd waits until it calls a cluster healthy (its HealthInterval). */
+const HEALTH_MS = 5000
+
+export interface Settings {
+  readonly vars: Readonly<Record<string, string>>
+  readonly secrets: Readonly<Record<string, string>>
+}
+
+/** Throws a FlagError. */
+export function settingsOf(
+  flags: Flags,
+  { key, founders, token = '' }: Birth,
+  clients: readonly ListenURL[],
+  env: Readonly<Record<string, string | undefined>>,
+): Settings {
+  const members = key === null ? [ADDED] : founders.map((founder) => founder.key)
+  const machine: Machine = {
+    name: flags.name,
+    clientURLs: urlsIn(flags['advertise-client-urls'], 'advertise-client-urls'),
+    peerURLs: Object.fromEntries(founders.map(({ key, peerURLs }) => [key, peerURLs])),
+    tickMs: tickOf(flags),
+    watchProgressMs: duration(flags, 'watch-progress-notify-interval'),
+    maxTxnOps: numberOf(flags, 'max-txn-ops'),
+    // As in etcd, a TTL of 0 means the default.
+    tokenTtlMs: numberOf(flags, 'auth-token-ttl') * 1000 || TOKEN_TTL_MS,
+    maxRequestBytes: Math.min(
+      numberOf(flags, 'max-request-bytes') || MAX_REQUEST_BYTES,
+      MAX_REQUEST_BYTES,
+    ),
+    steadyMs: flags['strict-reconfig-check'] ? HEALTH_MS : 0,
+    sleeps: flags.sleep,
+  }
+  const quota = flags['quota-backend-bytes']
+  if (parseQuota(quota) === null)
+    throw new FlagError(`--quota-backend-bytes: ${JSON.stringify(quota)} is not a whole number`)
+  duration(flags, 'corrupt-check-time')
+  checkCompaction(flags)
+  const secrets = secretsOf(flags, env)
+  // Whoever comes from elsewhere may call, as with etcd, unless there is a password. On this
+  // machine alone that is not needed, and a browser's pages stay out.
+  const isOpen = clients.some(isFar) && secrets.QUORATE_ROOT_PASSWORD === undefined
+  return {
+    vars: {
+      QUORATE_MEMBERS: members.join(),
+      QUORATE_REGIONS: members.map(() => 'auto').join(),
+      QUORATE_SELF: `default/${key ?? ADDED}`,
+      QUORATE_CLUSTER_TOKEN: token,
+      // Other letters than these can't stand in workerd's configuration as they are.
+      QUORATE_MACHINE: JSON.stringify(machine).replace(
+        /[^\x20-\x7e]/g,
+        (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`,
+      ),
+      QUORATE_AUTO_COMPACTION_MODE: flags['auto-compaction-mode'],
+      QUORATE_AUTO_COMPACTION_RETENTION: flags['auto-compaction-retention'],
+      QUORATE_QUOTA_BACKEND_BYTES: quota,
+      QUORATE_CORRUPT_CHECK_TIME: flags['corrupt-check-time'],
+      QUORATE_LEADERS: env.QUORATE_LEADERS || 'off',
+      QUORATE_TRACE_URL: '', // nobody here is in a data centre of Cloudflare's
+      ...(isOpen && { QUORATE_OPEN: 'true' }),
+    },
+    secrets,
+  }
+}
+
+function numberOf(
+  flags: Flags,
+  name:
+    | 'heartbeat-interval'
+    | 'election-timeout'
+    | 'max-txn-ops'
+    | 'max-request-bytes'
+    | 'auth-token-ttl',
+): number {
+  if (!/^\d{1,12}$/.test(flags[name]))
+    throw new FlagError(`invalid value "${flags[name]}" for flag -${name}: parse error`, 2)
+  return Number(flags[name])
+}
+
+function tickOf(flags: Flags): number {
+  const heartbeat = numberOf(flags, 'heartbeat-interval')
+  const election = numberOf(flags, 'election-timeout')
+  if (heartbeat < 10)
+    throw new FlagError(`--heartbeat-interval must be >=10ms (set to ${heartbeat}ms)`)
+  if (5 * heartbeat > election)
+    throw new FlagError(
+      `--election-timeout[${election}ms] should be at least as 5 times as --heartbeat-interval[${heartbeat}ms]`,
+    )
+  if (election > MAX_ELECTION_MS)
+    throw new FlagError(
+      `--election-timeout[${election}ms] is too long, and should be set less than ${MAX_ELECTION_MS}ms`,
+    )
+  return Math.ceil(election / ELECTION_TICKS)
+}
+
+function duration(flags: Flags, name: 'corrupt-check-time' | 'watch-progress-notify-interval') {
+  const ms = parseDuration(flags[name])
+  if (ms === null)
+    throw new FlagError(`invalid value "${flags[name]}" for flag -${name}: parse error`, 2)
+  return ms
+}
+
+function checkCompaction(flags: Flags): void {
+  try {
+    parseRetention(flags['auto-compaction-mode'], flags['auto-compaction-retention'])
+  } catch (error) {
+    if (!(error instanceof RetentionError)) throw error
+    throw new FlagError(`--auto-compaction-…: ${error.message}`)
+  }
+}
+
+function secretsOf(
+  flags: Flags,
+  env: Readonly<Record<string, string | undefined>>,
+): Record<string, string> {
+  const secrets: Record<string, string> = { [GRPC_SECRET]: randomBytes(32).toString('hex') }
+  for (const [name, value] of Object.entries(env))
+    if (/^QUORATE_(OPEN|(PASSWORD|ROOT|BACKUP|JWT)_[A-Z0-9_]+)$/.test(name) && value)
+      secrets[name] = value
+  const { QUORATE_ROOT_PASSWORD: password = '', QUORATE_OPEN } = secrets
+  // By such a one nobody would be let in, and the cluster not be made.
+  if (password !== '' && password.length < MIN_ROOT_PASSWORD_CHARS && QUORATE_OPEN !== 'true')
+    throw new FlagError(`QUORATE_ROOT_PASSWORD has less than ${MIN_ROOT_PASSWORD_CHARS} characters`)
+  // Bitnami's image enables auth with these. Ignoring them would leave the cluster open.
+  const foreign = ['ETCD_ROOT_PASSWORD', 'ETCD_ROOT_PASSWORD_FILE'].find((name) => env[name])
+  if (foreign !== undefined && password === '')
+    throw new FlagError(`${foreign} is not supported: set QUORATE_ROOT_PASSWORD instead`)
+  const [kind, ...options] = flags['auth-token'].split(',')
+  if (kind === 'simple') return secrets
+  if (kind !== 'jwt') throw new FlagError(`--auth-token: unknown token type ${kind}`)
+  return { ...secrets, ...jwt(new Map(options.map((option) => split(option)))) }
+}
+
+function split(option: string): [string, string] {
+  const at = option.indexOf('=')
+  return [option.slice(0, at), option.slice(at + 1)]
+}
+
+const JWT_OPTIONS = ['sign-method', 'pub-key', 'priv-key', 'ttl']
+
+/** What the Worker signs and verifies with, and the keys that each takes. */
+const JWT_KEYS: Readonly<Record<string, string>> = {
+  HS256: 'secret',
+  RS256: 'rsa',
+  ES256: 'ec',
+  EdDSA: 'ed25519',
+}
+
+/**
+ * etcd takes keys of more kinds of files than the Worker does. What that could not use is refused
+ * here: it would let nobody log in.
+ */
+function jwt(options: ReadonlyMap<string, string>): Record<string, string> {
+  const method = options.get('sign-method') ?? ''
+  const kind = JWT_KEYS[method]
+  if (kind === undefined)
+    throw new FlagError(
+      `--auth-token: sign-method ${JSON.stringify(method)} is none of ${Object.keys(JWT_KEYS).join(', ')}`,
+    )
+  const unknown = [...options.keys()].find((name) => !JWT_OPTIONS.includes(name))
+  if (unknown !== undefined)
+    throw new FlagError(
+      `--auth-token: unknown option ${JSON.stringify(unknown)}. Valid options: ${JWT_OPTIONS.join(', ')}`,
+    )
+  const ttl = parseDuration(options.get('ttl') || '5m')
+  if (!ttl) throw new FlagError(`--auth-token: ttl ${options.get('ttl')} is no time`)
+  const [publicKey, privateKey] = [options.get('pub-key'), options.get('priv-key')]
+  const vars = { QUORATE_JWT_METHOD: method, QUORATE_JWT_TTL: String(ttl / 1000) }
+  try {
+    if (kind === 'secret') return { ...vars, QUORATE_JWT_KEY: jwtSecret(privateKey) }
+    const [sign, verify] = [
+      privateKey === undefined ? null : createPrivateKey(readFileSync(privateKey)),
+      publicKey === undefined ? null : createPublicKey(readFileSync(publicKey)),
+    ]
+    const own = sign === null ? verify : createPublicKey(sign)
+    if (own === null) throw new FlagError('it needs priv-key or pub-key')
+    const { namedCurve = 'prime256v1' } = own.asymmetricKeyDetails ?? {}
+    if (own.asymmetricKeyType !== kind || namedCurve !== 'prime256v1')
+      throw new FlagError(`${method} needs another key, of ${kind}`)
+    if (verify !== null && !own.equals(verify)) throw new FlagError('the keys are not of one pair')
+    return {
+      ...vars,
+      QUORATE_JWT_PUBLIC_KEY: String(own.export({ type: 'spki', format: 'pem' })),
+      ...(sign !== null && {
+        QUORATE_JWT_KEY: String(sign.export({ type: 'pkcs8', format: 'pem' })),
+      }),
+    }
+  } catch (error) {
+    throw new FlagError(`--auth-token: ${error instanceof Error ? error.message : error}`)
+  }
+}
+
+/** A variable carries text. */
+function jwtSecret(file = ''): string {
+  const secret = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(
+    readFileSync(file),
+  )
+  if (secret.length < MIN_SECRET_CHARS || secret.includes('\0'))
+    throw new FlagError(`${file} is no text of ${MIN_SECRET_CHARS} characters or more`)
+  return secret
+}

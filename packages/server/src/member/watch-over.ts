@@ -1,0 +1,222 @@
+/** Has the cluster made, says when the member serves, and when it is no member any more. */
+import { spawn } from 'node:child_process'
+import { createReadStream, existsSync } from 'node:fs'
+import { request } from 'node:http'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { replaceFile } from './data.ts'
+import type { Log } from './log.ts'
+import type { Position } from './position.ts'
+import type { StorageGuard } from './storage-guard.ts'
+import type { Status } from './wire.ts'
+
+/** How often a member is looked at that does not serve yet, and one that does. */
+const SOON_MS = 50
+const LATER_MS = 1000
+/** How long a member that stops waits for another to lead. */
+const HAND_OVER_MS = 3000
+/** How long a member that stops waits for its database to be checkpointed, in milliseconds. */
+const CLOSE_MS = 10_000
+/** The pause after the member has failed to report its status, in milliseconds. */
+const RETRY_MS = 500
+/** How often the log says what a start waits for. */
+const REMIND_MS = 10_000
+
+export interface Charge {
+  /** Where the Worker answers its starter. */
+  readonly socket: string
+  /** This member makes the cluster. */
+  readonly makes: boolean
+  /** A file that a new cluster begins with; empty: with nothing. */
+  readonly snapshot: string
+  readonly storage: StorageGuard
+  /** The owner's; undefined: there is none. */
+  readonly password: string | undefined
+  readonly log: Log
+}
+
+/** Resolves when the member is none any more. */
+export async function tend(charge: Charge): Promise<void> {
+  const { makes, log } = charge
+  let hasServed = false
+  let isMaking = false
+  let remindAt = Date.now() + REMIND_MS
+  for (;;) {
+    const mayMake = makes && !isMaking
+    const status = await poll(charge)
+    if (status?.state === 'removed') {
+      log('warn', 'the member has been permanently removed from the cluster')
+      log('warn', 'the data-dir used by this member must be removed')
+      return
+    }
+    if (status?.state === 'blank' && mayMake) {
+      // Not awaited: it waits for absent members, and this one's position must be recorded
+      // meanwhile.
+      isMaking = true
+      void make(charge).then(() => (isMaking = false))
+    }
+    const isReady = status?.state === 'ready' && !hasServed
+    // Any member does this: the one that made the cluster may have stopped halfway.
+    if (isReady && status.needsAuth) await enableAuth(charge)
+    else if (isReady) {
+      hasServed = true
+      log('info', 'ready to serve client requests', {
+        'cluster-id': status.cluster,
+        'local-member-id': status.member,
+      })
+      notify()
+    }
+    if (!hasServed && Date.now() > remindAt) {
+      remindAt = Date.now() + REMIND_MS
+      log('warn', WAITING[status?.state ?? 'starting'])
+    }
+    await sleep(hasServed && status !== null ? LATER_MS : SOON_MS)
+  }
+}
+
+/**
+ * Returns the member's status after recording its position, or null if there is none right now.
+ * Exits the process if the storage is damaged.
+ */
+async function poll({ socket, storage }: Charge): Promise<Status | null> {
+  storage.checkDatabaseExists()
+  // No response: workerd is being restarted. 503: the member is shutting down.
+  const response = await ask(socket, 'GET', '/status').catch(() => null)
+  if (response === null || response.status === 503) return null
+  if (response.status !== 200) {
+    storage.onFailure(response.body)
+    return sleep(RETRY_MS, null)
+  }
+  const status = JSON.parse(response.body) as Status
+  if (status.state === 'damaged') storage.fail(status.failure ?? '')
+  if (status.state === 'ready') storage.onHealthy()
+  else if (status.failure !== undefined) storage.onFailure(status.failure)
+  if (status.position !== undefined) await storage.record(status.position)
+  return status
+}
+
+const WAITING: Readonly<Record<Status['state'], string>> = {
+  blank:
+    'waiting to be made a member: a new cluster needs all members of --initial-cluster, ' +
+    'an existing one has to know this member by its peer URL (etcdctl member add)',
+  starting: 'waiting for a leader: are most of the members there?',
+  ready: 'waiting for auth to be enabled',
+  removed: '',
+  damaged: '',
+}
+
+/** Another member leads from here on, if this one did. */
+export async function handOver(socket: string): Promise<void> {
+  const late = sleep(HAND_OVER_MS, undefined, { ref: false })
+  await Promise.race([ask(socket, 'POST', '/hand-over').catch(() => {}), late])
+}
+
+/** Checkpoints and closes the database, and records its final position. The member stays down. */
+export async function closeStorage(socket: string, storage: StorageGuard): Promise<void> {
+  let isLate = false
+  const close = async (): Promise<void> => {
+    // A service manager may signal workerd too. The request is repeated until it has restarted.
+    for (; !isLate; await sleep(SOON_MS)) {
+      const response = await ask(socket, 'POST', '/close').catch(() => null)
+      const position: Position | null = response?.status === 200 ? JSON.parse(response.body) : null
+      if (position !== null) await storage.record(position)
+      // On a full disk the checkpoint fails and the log stays.
+      if (!storage.hasWal || storage.isDiskFull) return
+    }
+  }
+  await Promise.race([close().catch(() => {}), sleep(CLOSE_MS, undefined, { ref: false })])
+  isLate = true
+}
+
+async function make({ socket, snapshot, password, log }: Charge): Promise<void> {
+  const path = snapshot === '' ? '/make' : '/clusters/default/restore'
+  const { status, body } = await ask(socket, 'POST', path, { password, file: snapshot }).catch(
+    ({ message }: Error) => ({ status: 503, body: message }),
+  )
+  if (status < 300) log('info', 'the cluster is made', snapshot === '' ? {} : { from: snapshot })
+  else if (snapshot !== '' && status < 500) {
+    log('fatal', `--initial-snapshot: ${body.trim()}`)
+    process.exit(1)
+  } else {
+    log('debug', 'the cluster is not made yet', { why: body.trim() })
+    await sleep(SOON_MS)
+  }
+}
+
+async function enableAuth({ socket, log }: Charge): Promise<void> {
+  const { status, body } = await ask(socket, 'POST', '/enable-auth').catch(
+    ({ message }: Error) => ({ status: 503, body: message }),
+  )
+  if (status < 300) log('info', 'auth is enabled, because QUORATE_ROOT_PASSWORD is set')
+  else log('debug', 'auth is not enabled yet', { why: body.trim() })
+}
+
+/**
+ * Carries out `--force-new-cluster`, once per data directory: a flag that stays in a unit file
+ * would otherwise remove members that were added since. A start with nothing to remove also uses
+ * the flag up. Call this before the ports are open, so that no member can be added in between.
+ * `start` starts workerd.
+ */
+export async function forceNewCluster(
+  charge: Charge,
+  path: string,
+  start: () => Promise<void>,
+): Promise<void> {
+  const { socket, log } = charge
+  const note = join(path, 'began-anew')
+  if (existsSync(note))
+    return log('warn', `--force-new-cluster was already applied and is ignored: remove it`, {
+      'to-use-it-again': `remove ${note}`,
+    })
+  await start()
+  let member = await poll(charge)
+  while (member === null) member = await sleep(SOON_MS).then(() => poll(charge))
+  if ((member.members ?? 0) > 1) {
+    const json = { force: true }
+    const { status, body } = await ask(socket, 'POST', `/members/${member.name}/recover`, { json })
+    if (status >= 300) {
+      log('fatal', `--force-new-cluster: ${body.trim()}`)
+      process.exit(1)
+    }
+    log('warn', 'the cluster begins anew with this member alone')
+  } else log('warn', '--force-new-cluster found no other members, and is ignored from now on')
+  await replaceFile(note, '')
+}
+
+interface Body {
+  readonly password?: string | undefined
+  readonly file?: string
+  readonly json?: object
+}
+
+function ask(
+  socketPath: string,
+  method: string,
+  path: string,
+  { password, file = '', json }: Body = {},
+): Promise<{ readonly status: number; readonly body: string }> {
+  const auth = password === undefined ? {} : { auth: `root:${password}` }
+  return new Promise((resolve, reject) => {
+    const headers = { host: 'localhost' }
+    const asked = request({ socketPath, method, path, headers, ...auth }, (response) =>
+      text(response).then((body) => resolve({ status: response.statusCode ?? 0, body }), reject),
+    )
+    asked.on('error', reject)
+    if (file === '') asked.end(json && JSON.stringify(json))
+    else
+      createReadStream(file)
+        .on('error', ({ message }) => {
+          // As if it had been refused: another try would not find it either.
+          resolve({ status: 400, body: message })
+          asked.destroy()
+        })
+        .pipe(asked)
+  })
+}
+
+/** systemd knows the start to be over. Its own program says so: Node has no such sockets. */
+function notify(): void {
+  if (process.env.NOTIFY_SOCKET === undefined) return
+  spawn('systemd-notify', ['--ready'], { stdio: 'ignore' }).on('error', () => {})
+}

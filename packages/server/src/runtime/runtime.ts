@@ -1,0 +1,240 @@
+/** Runs workerd under its guard, and again whenever it dies. */
+import { type ChildProcess, spawn } from 'node:child_process'
+import { rmSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { dirname } from 'node:path'
+import { createInterface } from 'node:readline'
+import type { Readable } from 'node:stream'
+import { fileURLToPath } from 'node:url'
+import { BACKUPS_SERVICE, DATA_SERVICE } from './config.ts'
+
+export interface RuntimeOptions {
+  /** What it is called in what is logged of it. */
+  readonly name: string
+  /** Started again whenever it dies. */
+  readonly keptAlive: boolean
+  readonly configFile: string
+  /** Its sockets that are files: an earlier life leaves them, in the way of the next. */
+  readonly socketFiles: readonly string[]
+  readonly dataPath: string
+  /** Where backups are kept. */
+  readonly backupsPath: string
+  readonly lock: number
+  readonly sockets: readonly string[]
+  /** Of the environment, what workerd may see. */
+  readonly env: Readonly<Record<string, string>>
+  /**
+   * Called before each start of workerd; returns more environment variables. `exitCode` is that of
+   * the previous workerd, or null if there was none or it was killed.
+   */
+  readonly beforeStart?: (exitCode: number | null) => Readonly<Record<string, string>>
+  /** A line of workerd's output, or of ours about it. */
+  readonly log: (line: string) => void
+  /** It lives, or lives again, with this process id. */
+  readonly onBegin: (pid: number) => void
+}
+
+/** How long a start may take before it counts as failed. */
+const START_MS = 30_000
+/**
+ * A workerd that served for so long is started again at once. One that dies sooner is too, twice;
+ * then it waits, each time twice as long, up to a second: whoever kills it for sport is served
+ * soon, and one that can't live does not eat the machine.
+ */
+const SETTLED_MS = 1000
+const FREE_DEATHS = 2
+const FIRST_WAIT_MS = 50
+const LONGEST_WAIT_MS = 1000
+/** The exit code that a shell reports for a process that got SIGKILL. */
+const KILLED = 137
+
+/** One life of workerd. */
+interface Life {
+  readonly guard: ChildProcess
+  /** Settles once workerd serves, or with false once it is clear that it never will. */
+  readonly ready: Promise<boolean>
+  /** Settles when guard and workerd are both gone. */
+  readonly gone: Promise<void>
+}
+
+/** Guards the one workerd that serves a data directory. */
+export class Runtime {
+  readonly #options: RuntimeOptions
+  #life: Life | undefined
+  #stopping = false
+  /** Settles when a workerd that was killed on purpose may live again. */
+  #held: PromiseWithResolvers<void> | undefined
+  #finished: Promise<void> = Promise.resolve()
+
+  constructor(options: RuntimeOptions) {
+    this.#options = options
+  }
+
+  /** Starts workerd; false if it never came to serve. From then on it is kept alive. */
+  async start(): Promise<boolean> {
+    const life = this.#begin()
+    if (!(await life.ready)) {
+      await life.gone
+      return false
+    }
+    this.#finished = this.#keepAlive(life)
+    return true
+  }
+
+  /** Kills workerd, which stays dead until {@link revive}. */
+  kill(): void {
+    this.#held ??= Promise.withResolvers()
+    if (this.#life) end(this.#life)
+  }
+
+  revive(): void {
+    this.#held?.resolve()
+    this.#held = undefined
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping = true
+    this.revive()
+    if (this.#life) end(this.#life)
+    await this.#life?.gone
+    await this.#finished
+  }
+
+  #begin(): Life {
+    const { env, beforeStart } = this.#options
+    // The guard exits with workerd's code.
+    const code = this.#life?.guard.exitCode ?? null
+    const more = beforeStart?.(code === KILLED ? null : code)
+    const life = begin({ ...this.#options, env: { ...env, ...more } })
+    this.#life = life
+    return life
+  }
+
+  async #keepAlive(first: Life): Promise<void> {
+    let life = first
+    let early = 0
+    for (;;) {
+      const startedAt = performance.now()
+      const served = await life.ready
+      await life.gone
+      const isHeld = this.#held !== undefined
+      await this.#held?.promise
+      if (this.#stopping) return
+      const { name, keptAlive, log } = this.#options
+      if (isHeld) {
+        life = this.#begin()
+        continue
+      }
+      if (!keptAlive) {
+        log(`${name} is gone, and stays so until the next start`)
+        return
+      }
+      const lived = performance.now() - startedAt
+      early = served && lived >= SETTLED_MS ? 0 : early + 1
+      const wait =
+        early <= FREE_DEATHS
+          ? 0
+          : Math.min(FIRST_WAIT_MS * 2 ** (early - FREE_DEATHS - 1), LONGEST_WAIT_MS)
+      const after = `after ${(lived / 1000).toFixed(1)} s`
+      log(
+        `${name} is gone ${after}: starting it again ${wait === 0 ? 'now' : `in ${wait / 1000} s`}`,
+      )
+      if (wait > 0) await new Promise((resolve) => setTimeout(resolve, wait))
+      if (this.#stopping) return
+      const again = performance.now()
+      life = this.#begin()
+      if (await life.ready)
+        log(`${name} serves again (${Math.round(performance.now() - again)} ms)`)
+    }
+  }
+}
+
+function end(life: Life): void {
+  life.guard.stdin?.end()
+}
+
+function begin({
+  name,
+  configFile,
+  socketFiles,
+  dataPath,
+  backupsPath,
+  lock,
+  sockets,
+  env,
+  log,
+  onBegin,
+}: RuntimeOptions): Life {
+  for (const file of socketFiles) rmSync(file, { force: true })
+  const require = createRequire(import.meta.url)
+  const workerd = require('workerd').default as string
+  const args = ['serve', '--control-fd=3', `--directory-path=${DATA_SERVICE}=${dataPath}`]
+  args.push(`--directory-path=${BACKUPS_SERVICE}=${backupsPath}`, configFile)
+  // A session of its own: Ctrl-C in a terminal is for the starter, which ends the rest in order.
+  const guard = spawn(
+    '/bin/sh',
+    [fileURLToPath(new URL('guard.sh', import.meta.url)), workerd, ...args],
+    {
+      stdio: ['pipe', 'pipe', 'pipe', 'pipe', lock],
+      detached: true,
+      // Where the sockets of processes lie: a path to one may have 107 bytes.
+      cwd: dirname(configFile),
+      env: { PATH: process.env.PATH, TZ: 'UTC', ...env },
+    },
+  )
+  let child: number | undefined
+  const waiting = new Set(sockets)
+  const ready = Promise.withResolvers<boolean>()
+  const control = createInterface({ input: guard.stdio[3] as Readable })
+  control.on('line', (line) => {
+    const event: { event?: string; pid?: number; socket?: string } = JSON.parse(line)
+    if (event.event === 'child' && event.pid !== undefined) {
+      child = event.pid
+      onBegin(child)
+    }
+    if (event.event === 'listen' && event.socket !== undefined) waiting.delete(event.socket)
+    if (waiting.size === 0) ready.resolve(true)
+  })
+  const gone = Promise.all([
+    ended(guard.stdout, log),
+    ended(guard.stderr, log),
+    exited(guard),
+  ]).then(() => undefined)
+  // Either end of the pair may be gone first; each takes the other with it.
+  guard.stdin?.on('error', () => {})
+  guard.stdout?.once('end', () => guard.stdin?.end())
+  guard.once('exit', () => {
+    if (child !== undefined && !guard.stdout?.readableEnded) kill(child)
+  })
+  guard.once('error', (error) => log(`the guard of ${name} can't be started: ${error.message}`))
+  const timeout = setTimeout(() => {
+    log(`${name} does not serve after ${START_MS / 1000} s`)
+    guard.stdin?.end()
+  }, START_MS)
+  void gone.then(() => ready.resolve(false))
+  void ready.promise.then(() => clearTimeout(timeout))
+  return { guard, ready: ready.promise, gone }
+}
+
+function ended(stream: Readable | null, log: (line: string) => void): Promise<void> {
+  return new Promise((resolve) => {
+    if (!stream) return resolve()
+    createInterface({ input: stream }).on('line', log)
+    stream.once('close', () => resolve())
+  })
+}
+
+function exited(child: ChildProcess): Promise<void> {
+  return new Promise((resolve) => {
+    child.once('exit', () => resolve())
+    child.once('error', () => resolve())
+  })
+}
+
+function kill(pid: number): void {
+  try {
+    process.kill(pid, 'SIGKILL')
+  } catch {
+    // It is gone already.
+  }
+}

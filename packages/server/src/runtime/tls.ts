@@ -1,0 +1,51 @@
+/** The certificate of the cluster's ports. */
+import { X509Certificate } from 'node:crypto'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { isIP } from 'node:net'
+import { join } from 'node:path'
+import { selfSigned, type TlsOptions } from '../../../grpc/src/index.ts'
+import type { TlsFlags } from '../cluster/options.ts'
+import { type DataDir, makeDir, TLS_DIR } from './data.ts'
+
+const DAY_MS = 86_400_000
+
+/**
+ * What the server of the ports is told. `--auto-tls` makes the certificate, where none is good;
+ * `hosts` are the names and addresses by which others call this machine.
+ */
+export function tlsOptions(
+  data: Pick<DataDir, 'path'>,
+  { pair, years, trustedCa, clientCertAuth, crl }: TlsFlags,
+  hosts: readonly string[] = [],
+): TlsOptions {
+  return {
+    files: {
+      ...(pair ?? ownPair(data, years, hosts)),
+      ...(trustedCa !== undefined && { trustedCa }),
+      ...(crl !== undefined && { crl }),
+    },
+    clientCertAuth,
+    log: (line) => process.stderr.write(`quorate: ${line}\n`),
+  }
+}
+
+/** It stays the same until its last day, so that clients may keep it. */
+function ownPair(data: Pick<DataDir, 'path'>, years: number, hosts: readonly string[]) {
+  const dir = makeDir(data.path, TLS_DIR)
+  const [cert, key] = [join(dir, 'cert.pem'), join(dir, 'key.pem')]
+  if (!existsSync(cert) || !existsSync(key) || !isGood(readFileSync(cert), hosts)) {
+    const made = selfSigned(years, hosts)
+    writeFileSync(key, made.key, { mode: 0o600 })
+    writeFileSync(cert, made.cert, { mode: 0o600 })
+  }
+  return { cert, key }
+}
+
+function isGood(file: Buffer, hosts: readonly string[]): boolean {
+  // A start on a full disk leaves an empty one.
+  if (file.length === 0) return false
+  const certificate = new X509Certificate(file)
+  const names = (host: string): boolean =>
+    (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined
+  return Date.parse(certificate.validTo) > Date.now() + DAY_MS && hosts.every(names)
+}

@@ -1,0 +1,137 @@
+import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { expect, test } from 'vitest'
+import { MAX_FOUNDERS } from '../../../../src/limits.ts'
+import { HELP, MAX_MEMBERS, OptionError, parseOptions } from '../../src/cluster/options.ts'
+
+const entry = resolve('src/worker/main.ts')
+const plain = {
+  port: 2379,
+  dataDir: resolve('.quorate'),
+  members: undefined,
+  regions: undefined,
+  front: true,
+  entry,
+  compaction: { mode: 'periodic', retention: '0' },
+  verbose: false,
+  rtt: undefined,
+  quotaBytes: 8 * 1024 ** 3,
+  leaders: '',
+  corruptCheckTime: '0',
+  separate: undefined,
+  restarts: true,
+}
+const tls = { pair: null, years: 1, trustedCa: undefined, clientCertAuth: false, crl: undefined }
+
+test.each([
+  ['nothing', [], {}, plain],
+  ['flags', ['--port', '3000', '--members=5'], {}, { ...plain, port: 3000, members: 5 }],
+  [
+    'the environment',
+    [],
+    { PORT: '3000', DATA_DIR: '/d', MEMBERS: '1', REGIONS: 'weur' },
+    { ...plain, port: 3000, dataDir: '/d', members: 1, regions: ['weur'] },
+  ],
+  ['both: the flag wins', ['--port', '3000'], { PORT: '4000' }, { ...plain, port: 3000 }],
+  [
+    'compaction',
+    ['--auto-compaction-retention', '10m'],
+    { QUORATE_AUTO_COMPACTION_RETENTION: '5' },
+    { ...plain, compaction: { mode: 'periodic', retention: '10m' } },
+  ],
+  [
+    'compaction by the environment',
+    [],
+    { QUORATE_AUTO_COMPACTION_MODE: 'revision', QUORATE_AUTO_COMPACTION_RETENTION: '5' },
+    { ...plain, compaction: { mode: 'revision', retention: '5' } },
+  ],
+  ['where the leader belongs', ['--leaders', 'm2, weur'], {}, { ...plain, leaders: 'm2,weur' }],
+  ['that it stays', [], { QUORATE_LEADERS: 'off' }, { ...plain, leaders: 'off' }],
+  [
+    'when data is compared',
+    ['--corrupt-check-time', '1h30m'],
+    {},
+    { ...plain, corruptCheckTime: '1h30m' },
+  ],
+  ['distances', ['--rtt', 'world:weur'], {}, { ...plain, rtt: 'world:weur' }],
+  ['processes', ['--separate', '--no-restart'], {}, { ...plain, separate: true, restarts: false }],
+  ['workerd alone', ['--no-front'], {}, { ...plain, front: false }],
+  [
+    'TLS',
+    ['--cert-file=/c', '--key-file', '/k', '--trusted-ca-file', '/ca', '--client-cert-auth'],
+    {},
+    {
+      ...plain,
+      tls: { ...tls, pair: { cert: '/c', key: '/k' }, trustedCa: '/ca', clientCertAuth: true },
+    },
+  ],
+  [
+    'TLS without a certificate',
+    ['--auto-tls', '--self-signed-cert-validity', '5'],
+    {},
+    { ...plain, tls: { ...tls, years: 5 } },
+  ],
+  ['all lines', ['--verbose'], {}, { ...plain, verbose: true }],
+  ['an empty variable: as if it were not there', [], { PORT: '' }, plain],
+  ['regions with spaces', ['--regions', 'wnam, weur'], {}, { ...plain, regions: ['wnam', 'weur'] }],
+])('%s', (_, argv, env, expected) => {
+  expect(parseOptions(argv, env)).toEqual(expected)
+})
+
+test.each([
+  [['--port', 'x'], {}, '--port: "x" is not a whole number from 0 to 65525'],
+  [['--port', '65535'], {}, '--port: "65535" is not'],
+  [[], { PORT: '-1' }, 'PORT: "-1" is not'],
+  [['--members', '0'], {}, '--members: "0" is not a whole number from 1 to 9'],
+  [['--members', '3.5'], {}, '--members: "3.5" is not'],
+  [['--regions', 'mars'], {}, '--regions: "mars" is none of wnam enam'],
+  [['--regions', 'wnam', '--members', '3'], {}, '--regions: 1 regions for 3 members'],
+  [['--leaders', 'm1,M 2'], {}, '--leaders: "M 2" is the name of neither'],
+  [['--corrupt-check-time', '5'], {}, '--corrupt-check-time: "5" is no duration'],
+  [['--data-dir', ''], {}, '--data-dir: a directory is needed'],
+  [
+    ['--auto-compaction-mode', 'never'],
+    {},
+    '--auto-compaction-mode: auto compaction mode "never" is neither',
+  ],
+  [
+    [],
+    { QUORATE_AUTO_COMPACTION_RETENTION: '10' + 'x' },
+    'QUORATE_AUTO_COMPACTION_RETENTION: auto compaction retention "10x" is neither',
+  ],
+  [['--cert-file', 'x'], {}, '--cert-file and --key-file: one needs the other'],
+  [['--client-cert-auth'], {}, 'the ports speak no TLS: give them a certificate'],
+  [['--auto-tls', '--client-crl-file', 'x'], {}, '--client-crl-file: nobody is asked'],
+  [['--auto-tls', '--no-front'], {}, '--no-front: workerd alone speaks no TLS'],
+  [['--auto-tls', '--self-signed-cert-validity', '0'], {}, '"0" is not a whole number from 1 to'],
+  [['--prot', '1'], {}, '--prot'],
+  [['word'], {}, 'word'],
+])('%j %j is refused: %s', (argv, env, message) => {
+  expect(() => parseOptions(argv, env)).toThrow(OptionError)
+  expect(() => parseOptions(argv, env)).toThrow(message)
+})
+
+test('code, help and manual agree on how many members and ports there may be', () => {
+  const words = [
+    'No',
+    'One',
+    'Two',
+    'Three',
+    'Four',
+    'Five',
+    'Six',
+    'Seven',
+    'Eight',
+    'Nine',
+    'Ten',
+  ]
+  const manual = readFileSync(
+    new URL('../../../../docs/local.md', import.meta.url),
+    'utf8',
+  ).replaceAll('\n', ' ')
+  expect(manual).toContain(`One to ${words[MAX_MEMBERS]?.toLowerCase()} members.`)
+  expect(manual).toContain(`on port N, its members on N+2 to N+${MAX_MEMBERS + 1} `)
+  expect(HELP).toContain(`members of a new cluster, 1 to ${MAX_MEMBERS} `)
+  expect(HELP).toContain(`members get N+2 to N+${MAX_MEMBERS + 1} `)
+  expect(MAX_MEMBERS).toBe(MAX_FOUNDERS)
+})

@@ -1,0 +1,37 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { DistancesError, readDistances } from '../../src/cluster/rtt.ts'
+
+const REGIONS = ['wnam', 'weur', 'apac']
+const dir = mkdtempSync(join(tmpdir(), 'quorate-rtt-'))
+afterAll(() => rmSync(dir, { recursive: true }))
+let files = 0
+
+function file(json: unknown): string {
+  const path = join(dir, `${++files}.json`)
+  writeFileSync(path, typeof json === 'string' ? json : JSON.stringify(json))
+  return path
+}
+
+test('by the map, the far are further away than the near, and both ways are as long', () => {
+  const { caller, rtt } = readDistances('world:weur', REGIONS)
+  expect(caller).toBe('weur')
+  expect(rtt.weur?.wnam).toBe(rtt.wnam?.weur)
+  expect(rtt.weur?.wnam).toBeGreaterThan(60)
+  expect(rtt.wnam?.apac).toBeGreaterThan(rtt.weur?.wnam ?? Number.POSITIVE_INFINITY)
+})
+
+test.each([
+  ['world:mars', 'there is no such region'],
+  ['/nowhere/rtt.json', 'no such file'],
+  [file('{'), 'JSON'],
+  [file({ rtt: {} }), '"caller" must name a region'],
+  [file({ caller: 'weur' }), '"rtt" must be an object'],
+  [file({ caller: 'weur', rtt: { wnam: { oc: 5 } } }), 'nothing is in oc'],
+  [file({ caller: 'weur', rtt: { wnam: { weur: -1 } } }), 'wnam to weur: -1 is no number'],
+])('invalid distances %# are rejected', (text, message) => {
+  expect(() => readDistances(text, REGIONS)).toThrow(DistancesError)
+  expect(() => readDistances(text, REGIONS)).toThrow(message)
+})

@@ -1,0 +1,22 @@
+/** The flags of `quorate etcd` for client connections. */
+import { expect, test } from 'vitest'
+import { connectionOptions } from '../../src/member/clients.ts'
+import { type Flags, readFlags } from '../../src/member/flags.ts'
+
+const optionsOf = (...argv: string[]) => connectionOptions(readFlags(argv, {}, () => {}) as Flags)
+
+test('they reach the port, with the defaults of etcd', () => {
+  expect(optionsOf('--grpc-keepalive-min-time=1s', '--max-concurrent-streams=7')).toEqual({
+    keepalive: { minTimeMs: 1000, intervalMs: 7_200_000, timeoutMs: 20_000 },
+    maxConcurrentStreams: 7,
+  })
+})
+
+test.each([
+  '--grpc-keepalive-interval=5',
+  '--grpc-keepalive-timeout=soon',
+  '--max-concurrent-streams=-1',
+  '--max-concurrent-streams=4294967296',
+])('%s is rejected', (flag) => {
+  expect(() => optionsOf(flag)).toThrow('parse error')
+})

@@ -1,0 +1,324 @@
+import { generateKeyPairSync, X509Certificate } from 'node:crypto'
+import type { LookupAddress } from 'node:dns'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { request } from 'node:http'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { connect, type PeerCertificate } from 'node:tls'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { extension, Id, issue } from '../../../grpc/src/certificates.ts'
+import { der, SEQUENCE } from '../../../grpc/src/der.ts'
+import { type Flags, readFlags } from '../../src/member/flags.ts'
+import { peerLookup } from '../../src/member/lookup.ts'
+import { callPeers } from '../../src/member/peers.ts'
+import { type PeerSecurity, peerSecurity, tlsBounds } from '../../src/member/security.ts'
+import { settingsOf } from '../../src/member/settings.ts'
+import { foundersIn, listenURLs } from '../../src/member/urls.ts'
+import { lockDir } from '../../src/runtime/data.ts'
+import { tlsOptions } from '../../src/runtime/tls.ts'
+
+// `peerLookup` waits for a slow name server. Here the wait lasts one turn of the event loop.
+vi.mock('node:timers/promises', () => ({
+  setTimeout: (_: number, value: unknown) => new Promise((done) => setImmediate(done, value)),
+}))
+
+function flagsOf(argv: readonly string[], env: Record<string, string> = {}): Flags {
+  const flags = readFlags(argv, env, () => {})
+  if (typeof flags === 'string') throw new Error(`${flags} was not asked for`)
+  return flags
+}
+
+function file(name: string, text: string): string {
+  const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
+  onTestFinished(() => rmSync(dir, { recursive: true }))
+  writeFileSync(join(dir, name), text)
+  return join(dir, name)
+}
+
+test('flags are read as Go reads them, and win over variables; a file counts alone', () => {
+  const argv = ['-name', 'm1', '--data-dir=d', '--auto-tls', '--client-cert-auth=false']
+  const env = { ETCD_NAME: 'other', ETCD_LOG_LEVEL: 'warn' }
+  expect(flagsOf(argv, env)).toMatchObject({
+    name: 'm1',
+    'data-dir': 'd',
+    'auto-tls': true,
+    'client-cert-auth': false,
+    'log-level': 'warn',
+  })
+  const config = file(
+    'etcd.yml',
+    'name: m2\nwatch-progress-notify-interval: 5000000000\npeer-transport-security:\n  client-cert-auth: true\n',
+  )
+  expect(flagsOf(['--config-file', config, '--name', 'm1'], env)).toMatchObject({
+    name: 'm2',
+    'log-level': 'info',
+    'watch-progress-notify-interval': '5000ms',
+    'peer-client-cert-auth': true,
+  })
+})
+
+test("a file may say what etcd's own example says, and nothing that guards is lost on its way", () => {
+  const notes: string[] = []
+  const read = (text: string) =>
+    readFlags(['--config-file', file('etcd.yml', text)], {}, (note) => notes.push(note)) as Flags
+  const example = read(`
+    listen-client-urls: http://localhost:2379
+    enable-pprof: true
+    proxy: 'off'
+    retired: true
+    cipher-suites: [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256, TLS_RSA_WITH_AES_256_CBC_SHA]
+    tls-min-version: 'TLS1.2'
+    tls-max-version: 'TLS1.3'
+    peer-transport-security: { allowed-cn: [m1, m2], allowed-hostname: [m3] }
+  `)
+  expect(notes.some((note) => note.endsWith('there is no flag --retired'))).toBe(true)
+  expect(example).toMatchObject({
+    'peer-cert-allowed-cn': 'm1,m2',
+    'peer-cert-allowed-hostname': 'm3',
+  })
+  expect(tlsBounds(example)).toEqual({
+    minVersion: 'TLSv1.2',
+    ciphers: expect.stringMatching(/^TLS_.*:ECDHE-RSA-AES128-GCM-SHA256:AES256-SHA$/),
+  })
+  expect(read('experimental-watch-progress-notify-interval: 5000000000')).toMatchObject({
+    'watch-progress-notify-interval': '5000ms',
+  })
+  for (const key of ['allowed-cn', 'allowed-hostname'])
+    expect(() => read(`client-transport-security: { ${key}: [ann] }`)).toThrow('not supported')
+  expect(() => tlsBounds({ ...example, 'cipher-suites': 'TLS_NONE' })).toThrow('not to be had')
+  expect(() => flagsOf(['--listen-client-urls', 'http://localhost:1'])).toThrow('is required')
+})
+
+test('what changes only how an etcd works is noted, what asks for something else is refused', () => {
+  const notes: string[] = []
+  readFlags(['--snapshot-count', '5', '--max-learners=1'], {}, (note) => notes.push(note))
+  expect(notes).toEqual(['--snapshot-count changes nothing here'])
+  const refused: readonly (readonly [string, string, number])[] = [
+    ['--nonsense', 'flag provided but not defined: -nonsense', 2],
+    ['--name', 'flag needs an argument: -name', 2],
+    ['--auto-tls=perhaps', 'invalid boolean value "perhaps"', 2],
+    ['--discovery-srv=x', 'list the members in --initial-cluster', 1],
+    ['grpc-proxy', "etcd's own works in front of a member", 1],
+  ]
+  for (const [flag, message, exitCode] of refused)
+    expect(() => flagsOf([flag]), flag).toThrow(
+      expect.objectContaining({ message: expect.stringContaining(message), exitCode }),
+    )
+})
+
+test('members across a network have to know each other, unless told otherwise', () => {
+  const securityOf = (...argv: string[]) => {
+    const flags = flagsOf(argv)
+    const pair = () => ({ cert: '', key: '' })
+    return peerSecurity(flags, listenURLs(flags['listen-peer-urls'], 'listen-peer-urls'), pair)
+  }
+  const far = ['--listen-peer-urls', 'http://10.0.0.1:2380']
+  expect(() => securityOf(...far)).toThrow('could be a member')
+  expect(() =>
+    securityOf('--listen-peer-urls', 'https://10.0.0.1:2380', '--peer-auto-tls'),
+  ).toThrow('could be a member')
+  const secure = ['--listen-peer-urls', 'https://10.0.0.1:2380', '--peer-cert-file', 'cert']
+  const ofAnyAuthority = [...secure, '--peer-client-cert-auth']
+  expect(() => securityOf(...ofAnyAuthority)).toThrow('could be a member')
+  expect(() => securityOf(...ofAnyAuthority, '--peer-cert-allowed-cn', 'm1')).not.toThrow()
+  expect(() => securityOf(...secure, '--peer-trusted-ca-file', 'ca')).not.toThrow()
+  expect(securityOf(...far, '--insecure-peers').call()).toBeNull()
+  expect(securityOf().call()).toBeNull()
+  const secret = file('secret', 'a secret of thirty-two characters, or more')
+  expect(securityOf(...far, '--peer-secret-file', secret).call()).not.toBeNull()
+  for (const flag of [['--peer-client-cert-auth'], ['--peer-trusted-ca-file', 'ca']])
+    expect(() => securityOf(...far, '--peer-secret-file', secret, ...flag)).toThrow('not by both')
+  const short = file('secret', 'short')
+  expect(() => securityOf(...far, '--peer-secret-file', short)).toThrow('less than 32 characters')
+})
+
+test('a certificate that names machines counts for a peer on one of them, as in etcd', async () => {
+  const authority = issue([[Id.commonName, 'tests']], 1, [
+    extension(Id.basicConstraints, der(SEQUENCE, Buffer.of(1, 1, 0xff))),
+  ])
+  const certificateOf = (...names: Buffer[]) =>
+    issue(
+      [[Id.commonName, 'm1']],
+      1,
+      names.length === 0 ? [] : [extension(Id.alternativeNames, der(SEQUENCE, ...names))],
+      authority.issuer,
+    )
+  const own = certificateOf()
+  const flags = [
+    ...['--listen-peer-urls', 'https://127.0.0.1:2380', '--peer-client-cert-auth'],
+    ...['--peer-cert-file', file('cert', own.cert), '--peer-key-file', file('key', own.key)],
+    ...['--peer-trusted-ca-file', file('ca', authority.cert)],
+  ]
+  const isServed = async (by: { cert: string; key: string }, ...more: string[]) => {
+    const all = flagsOf([...flags, ...more])
+    const urls = listenURLs(all['listen-peer-urls'], 'listen-peer-urls')
+    const pair = () => ({ cert: '', key: '' })
+    const serve = (socket: Socket): void => void socket.end('served')
+    const server = createServer(peerSecurity(all, urls, pair).guard(serve, () => {}))
+    onTestFinished(() => void server.close())
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const { port } = server.address() as AddressInfo
+    const { cert, key } = by
+    const peer = connect({ port, host: '127.0.0.1', cert, key, rejectUnauthorized: false })
+    return (await text(peer).catch(() => '')) === 'served'
+  }
+  const [here, elsewhere] = [Buffer.of(127, 0, 0, 1), Buffer.of(192, 0, 2, 1)]
+  expect(await isServed(own)).toBe(true)
+  expect(await isServed(certificateOf(der(0x87, elsewhere), der(0x87, here)))).toBe(true)
+  expect(await isServed(certificateOf(der(0x82, Buffer.from('localhost'))))).toBe(true)
+  const stolen = certificateOf(der(0x87, elsewhere))
+  expect(await isServed(stolen)).toBe(false)
+  expect(await isServed(stolen, '--peer-skip-client-san-verification')).toBe(true)
+
+  // The same names count of those who are called.
+  const isCalled = (allowed: string) => {
+    const all = flagsOf([...flags, '--peer-cert-allowed-cn', allowed])
+    const urls = listenURLs(all['listen-peer-urls'], 'listen-peer-urls')
+    const { checkServerIdentity: check } =
+      peerSecurity(all, urls, () => ({ cert: '', key: '' })).call() ?? {}
+    const certificate = { subject: { CN: 'm1' }, subjectaltname: 'DNS:m1.example' }
+    return check?.('m1.example', certificate as PeerCertificate) === undefined
+  }
+  expect([isCalled('m1'), isCalled('m2')]).toEqual([true, false])
+})
+
+test('a peer that can never be called is one that does not answer, and ends nobody', async () => {
+  const open: PeerSecurity = { guard: (serve) => serve, call: () => null }
+  const torn = (): null => {
+    throw new Error('key values mismatch')
+  }
+  const cases: readonly (readonly [PeerSecurity, url: string])[] = [
+    [open, 'http://127.0.0.1:99999'],
+    [open, `unix:///${'long'.repeat(100)}`],
+    [{ ...open, call: torn }, 'https://127.0.0.1:2380'],
+  ]
+  for (const [security, url] of cases) {
+    const socketPath = file('peers', '')
+    rmSync(socketPath)
+    await callPeers(
+      socketPath,
+      security,
+      Object.assign(() => {}, { line: () => {} }),
+    )
+    const status = await new Promise((resolve, reject) => {
+      request({ socketPath, headers: { 'quorate-peer-urls': url } }, (answer) =>
+        resolve(answer.resume().statusCode),
+      )
+        .on('error', reject)
+        .end()
+    })
+    expect(status, url).toBe(502)
+  }
+})
+
+test("a peer's name is looked up once at a time, and a silent name server loses no peer", async () => {
+  const asked: PromiseWithResolvers<LookupAddress[]>[] = []
+  const lookup = peerLookup(() => {
+    const one = Promise.withResolvers<LookupAddress[]>()
+    asked.push(one)
+    return one.promise
+  })
+  const find = () =>
+    new Promise((resolve) => lookup('m1', {}, (error, address) => resolve(error ?? address)))
+  const unknown = [find(), find()]
+  expect(asked.length).toBe(1)
+  asked[0]?.reject('no such name')
+  expect(await Promise.all(unknown)).toEqual(['no such name', 'no such name'])
+  for (const address of ['10.0.0.1', '10.0.0.2']) {
+    const found = find()
+    asked.at(-1)?.resolve([{ address, family: 4 }])
+    expect(await found).toBe(address)
+  }
+  expect([await find(), await find(), asked.length]).toEqual(['10.0.0.2', '10.0.0.2', 4])
+})
+
+test("who names an etcd's data directory hears how its keys can move", async () => {
+  const dir = dirname(file('lock', ''))
+  mkdirSync(join(dir, 'member/snap'), { recursive: true })
+  writeFileSync(join(dir, 'member/snap/db'), '')
+  await expect(lockDir(dir, 'test')).rejects.toThrow('--initial-snapshot')
+})
+
+test('a URL to listen on names an address, or a path that a socket can have', () => {
+  const urls = 'http://localhost:1,https://[::1]:2,unixs:///run/q.sock,unix://localhost:3'
+  expect(listenURLs(urls, 'flag')).toMatchObject([
+    { isSecure: false, address: { host: '127.0.0.1', port: 1 } },
+    { isSecure: true, address: { host: '::1', port: 2 } },
+    { isSecure: true, address: { path: '/run/q.sock' } },
+    { isSecure: false, address: { path: join(process.cwd(), 'localhost:3') } },
+  ])
+  expect(() => listenURLs('http://127.example:1', 'flag')).toThrow('expected IP')
+  expect(() => listenURLs(`unix:///${'x'.repeat(107)}`, 'flag')).toThrow('too long for a socket')
+})
+
+test('founders come in one order, whatever they are called and however they are listed', () => {
+  const [one, other] = ['Node_B=http://b:1,a=http://a:1', 'a=http://a:1,Node_B=http://b:1']
+  expect(foundersIn(one ?? '')).toEqual(foundersIn(other ?? ''))
+  for (const { key } of foundersIn(one ?? '')) expect(key).toMatch(/^[a-z0-9-]{1,63}$/)
+})
+
+test('a certificate of --auto-tls names what clients call, and stays until that changes', () => {
+  const path = dirname(file('lock', ''))
+  const flags = {
+    pair: null,
+    years: 1,
+    trustedCa: undefined,
+    clientCertAuth: false,
+    crl: undefined,
+  }
+  const certificateFor = (...hosts: string[]) => {
+    const { cert } = tlsOptions({ path }, flags, hosts).files
+    return { cert, made: new X509Certificate(readFileSync(cert)) }
+  }
+  const hosts = ['10.1.0.1', '2001:db8::1:0:2', 'm1.example']
+  const { cert, made } = certificateFor(...hosts)
+  for (const address of ['127.0.0.1', '10.1.0.1', '2001:db8::1:0:2'])
+    expect(made.checkIP(address)).toBe(address)
+  for (const name of ['localhost', 'm1.example']) expect(made.checkHost(name)).toBe(name)
+  expect(certificateFor(...hosts).made.raw).toEqual(made.raw)
+  expect(certificateFor('10.1.0.2').made.checkIP('10.1.0.2')).toBe('10.1.0.2')
+  writeFileSync(cert, '')
+  expect(certificateFor('10.1.0.2').made.checkIP('10.1.0.2')).toBe('10.1.0.2')
+})
+
+test('tokens are signed as --auth-token says, or the member does not start', () => {
+  const birth = { key: 'a', founders: foundersIn('a=http://a:1') }
+  const secretsFor = (options: string) =>
+    settingsOf(flagsOf(['--auth-token', `jwt,${options}`]), birth, [], {}).secrets
+  const secret = file('secret', 'a secret of thirty-two characters, or more')
+  const pem = { type: 'pkcs8', format: 'pem' } as const
+  const keys = () => generateKeyPairSync('ec', { namedCurve: 'P-256' })
+  const [one, other] = [keys(), keys()]
+  const key = file('key', String(one.privateKey.export(pem)))
+  const foreign = file('pub', String(other.publicKey.export({ type: 'spki', format: 'pem' })))
+  expect(secretsFor(`sign-method=HS256,priv-key=${secret},ttl=20m`)).toMatchObject({
+    QUORATE_JWT_METHOD: 'HS256',
+    QUORATE_JWT_TTL: '1200',
+  })
+  expect(secretsFor(`sign-method=ES256,priv-key=${key}`)).toMatchObject({ QUORATE_JWT_TTL: '300' })
+  const refused: readonly (readonly [options: string, why: string])[] = [
+    [`priv-key=${key}`, 'sign-method'],
+    [`sign-method=ES512,priv-key=${key}`, 'sign-method'],
+    [`sign-method=RS256,priv-key=${key}`, 'needs another key, of rsa'],
+    [`sign-method=ES256,priv-key=${key},pub-key=${foreign}`, 'not of one pair'],
+    ['sign-method=ES256', 'needs priv-key or pub-key'],
+    [`sign-method=ES256,priv-key=${key},ttl=soon`, 'ttl'],
+    [`sign-method=HS256,priv-key=${file('secret', 'short')}`, '32 characters'],
+  ]
+  for (const [options, why] of refused) expect(() => secretsFor(options), options).toThrow(why)
+})
+
+test('clients from elsewhere are let in as by etcd, unless there is a password', () => {
+  const birth = { key: 'a', founders: foundersIn('a=http://a:1') }
+  const openTo = (urls: string, env: Record<string, string> = {}) =>
+    settingsOf(flagsOf([]), birth, listenURLs(urls, 'listen-client-urls'), env).vars.QUORATE_OPEN
+  expect(openTo('http://0.0.0.0:2379')).toBe('true')
+  expect(openTo('http://0.0.0.0:2379', { QUORATE_ROOT_PASSWORD: 'a good one' })).toBeUndefined()
+  expect(openTo('http://127.0.0.1:2379')).toBeUndefined()
+  expect(() => openTo('http://0.0.0.0:2379', { QUORATE_ROOT_PASSWORD: 'short' })).toThrow(
+    'less than 8 characters',
+  )
+})

@@ -1,0 +1,7 @@
+/** Wrangler's `main`: the Worker of index.ts, with the dashboard and the API reference. */
+import { assets } from '@quorate/ui/assets'
+import { createEdge } from './edge.ts'
+
+export * from './index.ts'
+
+export default createEdge(assets)
