@@ -1,8 +1,8 @@
 /** The HTTP API as OpenAPI 3.1, made from the tables by which the edge itself serves it. */
 import { type Field, Kind, type MessageName, message } from '../../src/proto/json/schema.ts'
 import { QUORATE_VERSION } from '../../src/version.ts'
-import { RPCS } from '../../src/worker/call/rpcs.ts'
-import { WAITED } from '../../src/worker/etcd/blocking.ts'
+import { WAITED } from '../../src/worker/gateway/blocking.ts'
+import { RPCS } from '../../src/worker/service/rpcs.ts'
 import { FIELDS, PATHS, TAGS } from './paths.ts'
 
 /** What was really asked and answered, by path; of a stream its first line. */

@@ -79,7 +79,7 @@ export const PAGE_TURN_MS = 1000
 /**
  * Milliseconds: until the client has taken an answer in pages, or a snapshot's MiB.
  * Beyond it: broken off.
- * Test: `test/worker/call/long-answer.test.ts`
+ * Test: `test/worker/service/long-answer.test.ts`
  */
 export const LONG_ANSWER_MS = 900_000
 
@@ -96,14 +96,14 @@ export const LONG_ANSWER_PIECE_BYTES = 64 * KiB
  * Bytes: large answers that come, or that clients have not taken, in an isolate.
  * Beyond it: who takes nothing for `LONG_ANSWER_STALL_MS` is broken off; else the next waits, and
  * in the end 503, 14 `quorate: too many requests`.
- * Test: `test/worker/call/long-answer.test.ts`
+ * Test: `test/worker/service/long-answer.test.ts`
  */
 export const LONG_ANSWER_BYTES = 64 * MiB
 
 /**
  * Bytes: those of one network.
  * Beyond it: as of LONG_ANSWER_BYTES.
- * Test: `test/worker/call/long-answer.test.ts`
+ * Test: `test/worker/service/long-answer.test.ts`
  */
 export const LONG_ANSWER_NETWORK_BYTES = 32 * MiB
 
@@ -111,7 +111,7 @@ export const LONG_ANSWER_NETWORK_BYTES = 32 * MiB
  * Answers: large ones that come, or that clients have not taken whole, in an isolate. One network
  * has half of them.
  * Beyond it: as of LONG_ANSWER_BYTES.
- * Test: `test/worker/call/long-answer.test.ts`
+ * Test: `test/worker/service/long-answer.test.ts`
  */
 export const LONG_ANSWERS = 256
 
@@ -131,6 +131,6 @@ export const ARRIVAL_WAIT_MS = 6000
 /**
  * Milliseconds: that the client of a large answer takes nothing, where others need the room.
  * Beyond it: broken off.
- * Test: `test/worker/call/long-answer.test.ts`
+ * Test: `test/worker/service/long-answer.test.ts`
  */
 export const LONG_ANSWER_STALL_MS = 5000

@@ -19,7 +19,7 @@ export const WORKING_MS = 500
  * Revisions: whose hashes callers of HashKV wait for, at one member; those who ask for the same
  * share it.
  * Beyond it: 503, 14 `quorate: too many requests`.
- * Test: `test/worker/call/long-running.test.ts`
+ * Test: `test/worker/service/long-running.test.ts`
  */
 export const MAX_HASHES = 8
 

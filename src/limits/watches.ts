@@ -169,7 +169,7 @@ export const GIVE_UP_MS = 3 * PROPOSAL_TIMEOUT_MS
 /**
  * Calls: with one lease that wait for one lock, in an isolate. Beyond it: the oldest, whose caller
  * is thought gone, hears 500, 2 `etcdserver: too many requests`. Test:
- * `test/worker/etcd/lock.test.ts`
+ * `test/worker/service/lock.test.ts`
  */
 export const CALLS_AT_PLACE = 100
 

@@ -12,14 +12,11 @@ import {
   ETCD_VERSION,
   QUORATE_VERSION,
 } from '../version.ts'
-import { type AuthEnv, authenticate, guessable } from './call/authenticate.ts'
-import { RPCS } from './call/rpcs.ts'
-import { unary } from './call/unary.ts'
-import { observeStream, runBlocking, WAITED } from './etcd/blocking.ts'
-import { CHECKS, checks, health } from './etcd/health.ts'
-import { keepAlive, keepAliveSocket } from './etcd/keepalive.ts'
-import { metrics } from './etcd/metrics.ts'
-import { watchSocket, watchStream } from './etcd/watch.ts'
+import type { EdgePorts, RequestContext } from './context/contract.ts'
+import { Trace } from './context/trace.ts'
+import { observeStream, runBlocking, WAITED } from './gateway/blocking.ts'
+import { keepAlive, keepAliveSocket } from './gateway/keepalive.ts'
+import { watchSocket, watchStream } from './gateway/watch.ts'
 import {
   errorAnswer,
   forPage,
@@ -30,12 +27,10 @@ import {
   preflight,
   redirect,
 } from './http/answer.ts'
-import type { EdgePorts, RequestContext } from './http/contract.ts'
 import { isLoopback } from './http/loopback.ts'
 import { type Pages, pageAnswer } from './http/pages.ts'
 import { RequestHeaders } from './http/request-headers.ts'
 import { cleanPath, resolve, splitURL } from './http/target.ts'
-import { Trace } from './http/trace.ts'
 import { applyAddress, CLIENT_HEADER } from './identity/client-address.ts'
 import { closedToStrangers, type GateEnv, isDoubtful, refusalOf } from './identity/gate.ts'
 import type { IdentityEnv } from './identity/identity.ts'
@@ -45,10 +40,15 @@ import { type BackupsEnv, backupNow, listBackups } from './owner/backups.ts'
 import type { ClustersEnv } from './owner/cluster-making.ts'
 import { badName, cluster, clusters } from './owner/clusters.ts'
 import { events } from './owner/events.ts'
+import { CHECKS, checks, health } from './owner/health.ts'
+import { metrics } from './owner/metrics.ts'
 import { type OwnersCall, ownerOf } from './owner/proof.ts'
 import { recover } from './owner/recover.ts'
 import { restore } from './owner/restore.ts'
 import { snapshotFile, snapshotStream } from './owner/snapshot.ts'
+import { type AuthEnv, authenticate, guessable } from './service/authenticate.ts'
+import { RPCS } from './service/rpcs.ts'
+import { unary } from './service/unary.ts'
 import { sessionSocket } from './session/upgrade.ts'
 import { countRequest } from './transport/edge-counts.ts'
 

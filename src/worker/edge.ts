@@ -1,8 +1,8 @@
 /** The edge over its ways to members. */
 
 import { createApp, type EdgeEnv } from './app.ts'
+import type { EdgePorts, MemberClient, RequestContext, Target } from './context/contract.ts'
 import { networkOfCaller } from './http/caller.ts'
-import type { EdgePorts, MemberClient, RequestContext, Target } from './http/contract.ts'
 import type { Pages } from './http/pages.ts'
 import { scheduledBackups } from './owner/backups.ts'
 import type { Caller, MembersEnv } from './routing/caller.ts'

@@ -1,7 +1,7 @@
 /** Whatever comes in at the client's door is answered, and the member behind it lives on. */
 import { afterEach, beforeEach, expect, vi } from 'vitest'
 import { httpStatus } from '../../src/base/status.ts'
-import { KeepAliveSocket } from '../../src/worker/etcd/keepalive.ts'
+import { KeepAliveSocket } from '../../src/worker/gateway/keepalive.ts'
 import { Cluster } from '../harness/cluster.ts'
 import '../harness/digest.ts'
 import { useCheapHashing } from '../harness/hashing.ts'

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest'
 
 /** Where a text means something, because nothing else is said. */
 const EXEMPT: Readonly<Record<string, string>> = {
-  'src/worker/http/reason.ts': 'members of an earlier version say no reason',
+  'src/worker/context/reason.ts': 'members of an earlier version say no reason',
   'src/errors.ts': "etcd's client knows its own errors by the beginning of their text",
 }
 

@@ -7,14 +7,14 @@ import { REGIONS } from '../../src/cluster/regions.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
 import { createApp } from '../../src/worker/app.ts'
-import { networkOfCaller } from '../../src/worker/http/caller.ts'
 import type {
   Answer,
   ClientCall,
   EdgePorts,
   MemberClient,
   Target,
-} from '../../src/worker/http/contract.ts'
+} from '../../src/worker/context/contract.ts'
+import { networkOfCaller } from '../../src/worker/http/caller.ts'
 import type { Caller } from '../../src/worker/routing/caller.ts'
 import { clusterClient } from '../../src/worker/routing/cluster-client.ts'
 import { createCluster, founderClient } from '../../src/worker/routing/cluster-creation.ts'

@@ -17,8 +17,8 @@ import {
   Method,
   type Target,
   type WatchCall,
-} from '../../src/worker/http/contract.ts'
-import { errorOfRefusal } from '../../src/worker/http/reason.ts'
+} from '../../src/worker/context/contract.ts'
+import { errorOfRefusal } from '../../src/worker/context/reason.ts'
 import type { Caller } from '../../src/worker/routing/caller.ts'
 import type { Call } from '../../src/worker/transport/call-batcher.ts'
 import { text } from '../harness/encoding.ts'

@@ -29,7 +29,7 @@ import {
   type MemberSocket,
   Method,
   type Target,
-} from '../http/contract.ts'
+} from '../context/contract.ts'
 import type { CallOptions } from '../http/headers.ts'
 
 /** Whom calls are made for, and what they may reach. */

@@ -4,7 +4,7 @@
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { MAX_STREAM_TIMEOUT_MS, MAX_TOKEN_CHARS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { authRevision } from '../../types.ts'
-import type { Verified } from './contract.ts'
+import type { Verified } from '../context/contract.ts'
 import { metadata } from './gateway.ts'
 import { firstOf, type HeaderLookup } from './request-headers.ts'
 

@@ -1,7 +1,7 @@
 /** Reads a URL: the cluster, the member and the call. Nothing else of the URL is handed on. */
 import { DEFAULT_CLUSTER, isName } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
-import type { Target } from './contract.ts'
+import type { Target } from '../context/contract.ts'
 
 const NEAREST: Target = { cluster: DEFAULT_CLUSTER, member: null }
 

@@ -3,8 +3,8 @@
  * QUORATE_GRPC_SECRET, so a client cannot choose its own, through the port or past it.
  */
 import { MAX_TOKEN_CHARS, MIN_SECRET_CHARS } from '../../limits.ts'
+import type { RequestContext } from '../context/contract.ts'
 import { setAddress } from '../http/caller.ts'
-import type { RequestContext } from '../http/contract.ts'
 import { type CertificateEnv, verifyAssertion } from './certificate.ts'
 import { closedToStrangers, type GateEnv } from './gate.ts'
 

@@ -2,7 +2,7 @@
 import { Errors } from '../../errors.ts'
 import { MAX_TOKEN_CHARS, MAX_USER_NAME_BYTES } from '../../limits.ts'
 import { authRevision } from '../../types.ts'
-import type { RequestContext } from '../http/contract.ts'
+import type { RequestContext } from '../context/contract.ts'
 import { checkBinary } from '../http/gateway.ts'
 import { type CallOptions, callOptions, socketToken } from '../http/headers.ts'
 import { isLoopback } from '../http/loopback.ts'

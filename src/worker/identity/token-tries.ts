@@ -13,8 +13,8 @@ import {
   REFUSALS_PER_CALLER,
   REFUSALS_PER_CALLER_AND_SECOND,
 } from '../../limits.ts'
-import type { Answer } from '../http/contract.ts'
-import { reasonOf } from '../http/reason.ts'
+import type { Answer } from '../context/contract.ts'
+import { reasonOf } from '../context/reason.ts'
 import { whenNotBusy } from './auth-queue.ts'
 
 /** In this isolate. */

@@ -11,14 +11,14 @@ import {
   DEFAULT_BACKUPS_KEPT,
 } from '../../limits.ts'
 import { logIndex } from '../../types.ts'
-import { isOwner } from '../call/authenticate.ts'
+import type { EdgePorts, MemberClient, RequestContext, Target } from '../context/contract.ts'
 import { errorAnswer, jsonAnswer } from '../http/answer.ts'
-import type { EdgePorts, MemberClient, RequestContext, Target } from '../http/contract.ts'
 import { AS_OWNER, type CallOptions } from '../http/headers.ts'
 import type { GateEnv } from '../identity/gate.ts'
 import { optionsOf } from '../identity/identity.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { log } from '../logging/log.ts'
+import { isOwner } from '../service/authenticate.ts'
 import {
   type Begun,
   beginBackup,
@@ -27,7 +27,7 @@ import {
   isUnchanged,
   layOut,
   SHA_BYTES,
-} from './backup.ts'
+} from '../service/backup.ts'
 import { type Bucket, type BucketEnv, bucketOf } from './bucket.ts'
 import { hasSum } from './source.ts'
 

@@ -4,16 +4,16 @@ import { decodeList, encodeListChange } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { UnknownOutcome } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { ask, errorOf } from '../call/unary.ts'
 import {
   type Answer,
   type ClientCall,
   type EdgePorts,
   Method,
   type RequestContext,
-} from '../http/contract.ts'
+} from '../context/contract.ts'
+import { mintRequestId } from '../context/ids.ts'
 import { callOptions } from '../http/headers.ts'
-import { mintRequestId } from '../http/ids.ts'
+import { ask, errorOf } from '../service/members.ts'
 
 const HOME = { cluster: DEFAULT_CLUSTER, member: null }
 const NOTHING = new Uint8Array(0)

@@ -5,10 +5,10 @@
 import { EtcdError } from '../../errors.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { ask, callOf, errorOf } from '../call/unary.ts'
+import { type EdgePorts, Method, type RequestContext } from '../context/contract.ts'
 import { errorAnswer, jsonAnswer } from '../http/answer.ts'
-import { type EdgePorts, Method, type RequestContext } from '../http/contract.ts'
 import { type IdentityEnv, optionsOf } from '../identity/identity.ts'
+import { ask, callOf, errorOf } from '../service/members.ts'
 
 const { Events, LeaderEvent } = quorate.member
 const NOTHING = new Uint8Array(0)

@@ -1,8 +1,8 @@
 /** An answer that tells how far its work is, for who waits long and wants to see it. */
 import { streamError } from '../../base/status.ts'
 import { EtcdError } from '../../errors.ts'
-import { brokenOff } from '../call/broken.ts'
 import { streamAnswer } from '../http/answer.ts'
+import { brokenOff } from '../service/broken.ts'
 
 /** What is told: a line of JSON. */
 export type Report = (progress: Readonly<Record<string, string>>) => void

@@ -7,14 +7,14 @@
 import { textOf } from '../../base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
-import { authIsOn, isOwner } from '../call/authenticate.ts'
-import { admission, errorOf } from '../call/unary.ts'
+import type { Asker, EdgePorts, RequestContext } from '../context/contract.ts'
 import { errorAnswer, ownersOnly } from '../http/answer.ts'
-import type { Asker, EdgePorts, RequestContext } from '../http/contract.ts'
 import type { CallOptions } from '../http/headers.ts'
 import type { GateEnv } from '../identity/gate.ts'
 import { type IdentityEnv, optionsOf } from '../identity/identity.ts'
 import { type Proof, proofOf } from '../logging/audit.ts'
+import { authIsOn, isOwner } from '../service/authenticate.ts'
+import { admission, errorOf } from '../service/members.ts'
 
 /** The cluster whose root may make the call, where no password tells who the owner is. */
 type Root =

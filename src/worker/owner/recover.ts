@@ -6,15 +6,15 @@
  */
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { quorate } from '../../proto/generated/member.js'
-import type { AuthEnv } from '../call/authenticate.ts'
-import { ask, callOf, errorOf } from '../call/unary.ts'
+import { type EdgePorts, Method, type RequestContext } from '../context/contract.ts'
 import { errorAnswer, jsonAnswer, pageNotFound } from '../http/answer.ts'
 import { readBody } from '../http/body.ts'
-import { type EdgePorts, Method, type RequestContext } from '../http/contract.ts'
 import { callOptions } from '../http/headers.ts'
 import type { GateEnv } from '../identity/gate.ts'
 import { optionsOf } from '../identity/identity.ts'
 import { audit, changeOf, proofOf } from '../logging/audit.ts'
+import type { AuthEnv } from '../service/authenticate.ts'
+import { ask, callOf, errorOf } from '../service/members.ts'
 import { ownerOf } from './proof.ts'
 
 /** Milliseconds within which a member that lives says so. */

@@ -8,13 +8,13 @@ import { EtcdError } from '../../errors.ts'
 import { SNAPSHOT_BLOB_BYTES } from '../../limits.ts'
 import { requestFromJSON } from '../../proto/json/protojson.ts'
 import { ETCD_STORAGE_VERSION } from '../../version.ts'
-import { brokenOff, withLength } from '../call/broken.ts'
+import type { EdgePorts, RequestContext } from '../context/contract.ts'
 import { errorAnswer, fileAnswer, streamAnswer, streamErrorAnswer } from '../http/answer.ts'
 import { readBody } from '../http/body.ts'
-import type { EdgePorts, RequestContext } from '../http/contract.ts'
 import { optionsOf } from '../identity/identity.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
-import { type Backup, FILE_PIECE_BYTES, openBackup, SHA_BYTES } from './backup.ts'
+import { type Backup, FILE_PIECE_BYTES, openBackup, SHA_BYTES } from '../service/backup.ts'
+import { brokenOff, withLength } from '../service/broken.ts'
 
 const encoder = new TextEncoder()
 

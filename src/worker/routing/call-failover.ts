@@ -4,7 +4,7 @@
  */
 import { Code, Errors } from '../../errors.ts'
 import { MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { reasonOf } from '../http/reason.ts'
+import { reasonOf } from '../context/reason.ts'
 import type { Answer, Call, Outcome } from '../transport/call-batcher.ts'
 import type { Caller } from './caller.ts'
 import type { ClusterLocation } from './cluster-locations.ts'

@@ -1,6 +1,6 @@
 /** A request, as its calls to members see it. */
-import type { SharedTimers } from '../http/shared-timers.ts'
-import type { Trace } from '../http/trace.ts'
+import type { SharedTimers } from '../context/shared-timers.ts'
+import type { Trace } from '../context/trace.ts'
 import type { FoundersEnv } from './cluster-locations.ts'
 
 /** The Worker's configuration. */

@@ -11,8 +11,8 @@ import {
   Method,
   type Target,
   type WatchCall,
-} from '../http/contract.ts'
-import { errorOfRefusal } from '../http/reason.ts'
+} from '../context/contract.ts'
+import { errorOfRefusal } from '../context/reason.ts'
 import type { Caller } from './caller.ts'
 import {
   askableMembers,

@@ -2,8 +2,8 @@
 import { SESSION_PATHS } from '../../etcd/session-paths.ts'
 import type { MessageName } from '../../proto/json/protojson.ts'
 import { Method } from '../../proto/session.ts'
-import { RPCS, type Rpc } from '../call/rpcs.ts'
-import { WAITED, type Waited } from '../etcd/blocking.ts'
+import { WAITED, type Waited } from '../gateway/blocking.ts'
+import { RPCS, type Rpc } from '../service/rpcs.ts'
 
 /** How a method is carried out. `path`: the same call by HTTP, under which it is counted. */
 export type Way =

@@ -2,7 +2,7 @@
 import { Code, Errors, EtcdError, UnknownOutcome } from '../../errors.ts'
 import { SESSION_PIECE_BYTES, SESSION_REQUEST_BYTES } from '../../limits.ts'
 import type { Answer } from '../../proto/session.ts'
-import type { SharedTimers } from '../http/shared-timers.ts'
+import type { SharedTimers } from '../context/shared-timers.ts'
 import type { Outbox } from './outbox.ts'
 
 /** One more request on a stream. */

@@ -15,18 +15,18 @@ import { type MessageName, readJSON } from '../../proto/json/protojson.ts'
 import { ReverseWriter } from '../../proto/wire.ts'
 import type { LeaseId } from '../../types.ts'
 import { ETCD_STORAGE_VERSION } from '../../version.ts'
-import { ask, callOf, errorOf } from '../call/unary.ts'
-import type { Client } from '../etcd/client.ts'
-import { observe } from '../etcd/election.ts'
 import {
   type EdgePorts,
   type MemberClient,
   type MemberSocket,
   Method,
   type RequestContext,
-} from '../http/contract.ts'
+} from '../context/contract.ts'
 import type { CallOptions } from '../http/headers.ts'
-import { openBackup } from '../owner/backup.ts'
+import { openBackup } from '../service/backup.ts'
+import type { Client } from '../service/concurrency/client.ts'
+import { observe } from '../service/concurrency/election.ts'
+import { ask, callOf, errorOf } from '../service/members.ts'
 import { ClientAcks } from '../transport/client-acks.ts'
 import type { OpenCall, StreamRequest } from './open-call.ts'
 

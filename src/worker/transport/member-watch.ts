@@ -1,7 +1,7 @@
 /** A watch at a member that the edge opens for itself. */
 import { base64 } from '../../base/base64.ts'
 import { WATCH_ACK_BYTES } from '../../limits.ts'
-import type { MemberSocket } from '../http/contract.ts'
+import type { MemberSocket } from '../context/contract.ts'
 import { ClientAcks } from './client-acks.ts'
 
 /** The header of an answer, as JSON. */

@@ -10,8 +10,8 @@ import {
   PROPOSAL_TIMEOUT_MS,
 } from '../../../src/limits.ts'
 import { leaseId } from '../../../src/types.ts'
-import { KeepAliveSocket } from '../../../src/worker/etcd/keepalive.ts'
-import { type Answer, type ClientCall, Method } from '../../../src/worker/http/contract.ts'
+import { type Answer, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
+import { KeepAliveSocket } from '../../../src/worker/gateway/keepalive.ts'
 import { callOptions, socketToken } from '../../../src/worker/http/headers.ts'
 import { pause } from '../../../src/worker/transport/pause.ts'
 import { b64 } from '../../harness/encoding.ts'

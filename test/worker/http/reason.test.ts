@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { Errors, type EtcdError } from '../../../src/errors.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
-import { errorOfRefusal, reasonOf } from '../../../src/worker/http/reason.ts'
+import { errorOfRefusal, reasonOf } from '../../../src/worker/context/reason.ts'
 
 /** What the edge tells apart in the answers of members. */
 const TOLD_APART: readonly EtcdError[] = [

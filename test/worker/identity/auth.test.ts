@@ -1,7 +1,7 @@
 import bcrypt from 'bcryptjs'
 import { exportPKCS8, exportSPKI, generateKeyPair, SignJWT } from 'jose'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { Method } from '../../../src/worker/http/contract.ts'
+import { Method } from '../../../src/worker/context/contract.ts'
 import { checkPassword, hashPassword } from '../../../src/worker/identity/password.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'

@@ -8,7 +8,7 @@ import {
   TRIES_PER_CALLER,
   TRIES_PER_USER,
 } from '../../../src/limits.ts'
-import { Method } from '../../../src/worker/http/contract.ts'
+import { Method } from '../../../src/worker/context/contract.ts'
 import { whenNotBusy } from '../../../src/worker/identity/auth-queue.ts'
 import { askStranger } from '../../../src/worker/identity/token-tries.ts'
 import { b64 } from '../../harness/encoding.ts'

@@ -6,7 +6,7 @@ import {
   TRIES_PER_CALLER,
   TRIES_PER_USER,
 } from '../../../src/limits.ts'
-import { Method } from '../../../src/worker/http/contract.ts'
+import { Method } from '../../../src/worker/context/contract.ts'
 import { rememberWrong, wasWrong } from '../../../src/worker/identity/wrong-passwords.ts'
 import { b64, bytes } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'

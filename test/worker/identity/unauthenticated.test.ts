@@ -16,7 +16,7 @@ import {
   TRIES_PER_SITE_FACTOR,
   TRIES_PER_USER,
 } from '../../../src/limits.ts'
-import { Method } from '../../../src/worker/http/contract.ts'
+import { Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { defaultMembers } from '../../member/api/clusters.ts'

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { createApp } from '../../../src/worker/app.ts'
-import { type Answer, type ClientCall, Method } from '../../../src/worker/http/contract.ts'
+import { type Answer, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { type Env, edge, foundAt, healthy, recordOf } from '../fake.ts'

@@ -14,13 +14,13 @@ import type {
   EdgePorts,
   MemberClient,
   RequestContext,
-} from '../../../src/worker/http/contract.ts'
+} from '../../../src/worker/context/contract.ts'
+import { Trace } from '../../../src/worker/context/trace.ts'
 import { callOptions } from '../../../src/worker/http/headers.ts'
 import { RequestHeaders } from '../../../src/worker/http/request-headers.ts'
-import { Trace } from '../../../src/worker/http/trace.ts'
-import { beginBackup, layOut } from '../../../src/worker/owner/backup.ts'
 import { restore } from '../../../src/worker/owner/restore.ts'
 import { notCreated } from '../../../src/worker/routing/cluster-creation.ts'
+import { beginBackup, layOut } from '../../../src/worker/service/backup.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ICall } from '../../harness/door.ts'
 import { bytes } from '../../harness/encoding.ts'

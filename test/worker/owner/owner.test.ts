@@ -3,7 +3,7 @@
  * of a cluster what is its own.
  */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { Method } from '../../../src/worker/http/contract.ts'
+import { Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { useJumpingClock } from '../../harness/timers.ts'

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64 } from '../../../src/proto/int64.ts'
-import { type Answer, type ClientCall, Method } from '../../../src/worker/http/contract.ts'
+import { type Answer, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { secured } from '../../harness/secured.ts'
 import { edge } from '../fake.ts'
 

@@ -4,7 +4,7 @@
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
-import { Method } from '../../../src/worker/http/contract.ts'
+import { Method } from '../../../src/worker/context/contract.ts'
 import { withReports } from '../../../src/worker/owner/progress.ts'
 import '../../harness/digest.ts'
 import { b64, bytes } from '../../harness/encoding.ts'

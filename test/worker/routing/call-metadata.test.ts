@@ -1,8 +1,8 @@
 /** What the edge tells members beside the calls, and what it finds out about their time. */
 import { expect, test, vi } from 'vitest'
 import { EDGE_COUNTS_MS } from '../../../src/limits.ts'
-import { Method } from '../../../src/worker/http/contract.ts'
-import { Trace } from '../../../src/worker/http/trace.ts'
+import { Method } from '../../../src/worker/context/contract.ts'
+import { Trace } from '../../../src/worker/context/trace.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { countLimited, countRequest } from '../../../src/worker/transport/edge-counts.ts'
 import { useJumpingClock } from '../../harness/timers.ts'

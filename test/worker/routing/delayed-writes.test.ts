@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { REQUEST_WINDOW_ENTRIES } from '../../../src/limits.ts'
 import { toNumber } from '../../../src/proto/int64.ts'
-import type { ClientCall } from '../../../src/worker/http/contract.ts'
+import type { ClientCall } from '../../../src/worker/context/contract.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import type { Answer, Call } from '../../../src/worker/transport/call-batcher.ts'
 import { Cluster } from '../../harness/cluster.ts'

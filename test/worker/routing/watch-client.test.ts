@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
-import { Method } from '../../../src/worker/http/contract.ts'
+import { Method } from '../../../src/worker/context/contract.ts'
 import { membersWatch } from '../../../src/worker/routing/watch-client.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { answering, broken, FakeSocket, fakeMembers, foundAt, recordOf } from '../fake.ts'

@@ -18,15 +18,15 @@ import {
 import { quorate as internal } from '../../../src/proto/generated/member.js'
 import { requestFromJSON } from '../../../src/proto/json/protojson.ts'
 import { encodeAnswers, Method, readClientMessage } from '../../../src/proto/session.ts'
-import { addressOf } from '../../../src/worker/http/caller.ts'
 import type {
   Answer,
   ClientCall,
   EdgePorts,
   RequestContext,
-} from '../../../src/worker/http/contract.ts'
+} from '../../../src/worker/context/contract.ts'
+import { Trace } from '../../../src/worker/context/trace.ts'
+import { addressOf } from '../../../src/worker/http/caller.ts'
 import { RequestHeaders } from '../../../src/worker/http/request-headers.ts'
-import { Trace } from '../../../src/worker/http/trace.ts'
 import { WAYS } from '../../../src/worker/session/methods.ts'
 import { Session } from '../../../src/worker/session/session.ts'
 import fc from '../../harness/fast-check.ts'

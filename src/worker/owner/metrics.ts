@@ -1,8 +1,8 @@
 /** `/metrics` of the member that the caller names, or of the nearest. */
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { ask, errorOf } from '../call/unary.ts'
+import { type EdgePorts, Method, type RequestContext } from '../context/contract.ts'
 import { errorAnswer, textAnswer } from '../http/answer.ts'
-import { type EdgePorts, Method, type RequestContext } from '../http/contract.ts'
+import { ask, errorOf } from '../service/members.ts'
 
 export async function metrics<E>(
   context: RequestContext<E>,

@@ -6,8 +6,6 @@ import { Code, type EtcdError } from '../../errors.ts'
 import { nameOfAlarm } from '../../etcd/maintenance.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { ask, errorOf } from '../call/unary.ts'
-import { healthAnswer, textAnswer } from '../http/answer.ts'
 import {
   type Answer,
   type ClientCall,
@@ -15,8 +13,10 @@ import {
   type MemberClient,
   Method,
   type RequestContext,
-} from '../http/contract.ts'
+} from '../context/contract.ts'
+import { healthAnswer, textAnswer } from '../http/answer.ts'
 import { queryOf } from '../http/target.ts'
+import { ask, errorOf } from '../service/members.ts'
 
 /** The checks of each kind, in the order of the answer. */
 export const CHECKS = {

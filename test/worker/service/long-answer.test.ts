@@ -9,7 +9,7 @@ import {
   PAGE_FIRST_HOLD_MS,
   PAGE_HOLD_MS,
 } from '../../../src/limits.ts'
-import { longAnswer, type Source } from '../../../src/worker/call/long-answer.ts'
+import { longAnswer, type Source } from '../../../src/worker/service/long-answer.ts'
 
 // An eighth of the real limits: the time to fill them grows quadratically.
 vi.mock('../../../src/limits.ts', async (original) => ({

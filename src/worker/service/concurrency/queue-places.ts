@@ -5,9 +5,9 @@
  * its callers has gone, and never once any of them was told that it is theirs. No call comes to a
  * key that is being given up.
  */
-import { hexOf } from '../../base/hex.ts'
-import { CALLS_AT_PLACE, GIVE_UP_MS, WATCH_AGAIN_MS } from '../../limits.ts'
-import { pause } from '../transport/pause.ts'
+import { hexOf } from '../../../base/hex.ts'
+import { CALLS_AT_PLACE, GIVE_UP_MS, WATCH_AGAIN_MS } from '../../../limits.ts'
+import { pause } from '../../transport/pause.ts'
 
 interface Standing {
   calls: number

@@ -13,9 +13,10 @@ import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import { type LogIndex, logIndex, memberId, type Revision, revision, term } from '../../types.ts'
 import { ETCD_CLUSTER_VERSION, ETCD_STORAGE_VERSION } from '../../version.ts'
-import { ask, askForRest, callOf, errorOf } from '../call/unary.ts'
-import { type MemberClient, Method } from '../http/contract.ts'
+import { type MemberClient, Method } from '../context/contract.ts'
 import type { CallOptions } from '../http/headers.ts'
+import { ask, callOf, errorOf } from './members.ts'
+import { askForRest } from './paging.ts'
 import { Sha256 } from './sha256.ts'
 
 const NOTHING = new Uint8Array(0)

@@ -3,7 +3,7 @@
  * Auth, whose passwords the edge hashes.
  */
 import { proposable, READ, UNARY_CALLS, type UnaryCall, WRITE } from '../../etcd/rpcs.ts'
-import { Method } from '../http/contract.ts'
+import { Method } from '../context/contract.ts'
 import {
   checkChangePassword,
   checkUserAdd,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Code } from '../../../src/errors.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
-import { type ClientCall, Method } from '../../../src/worker/http/contract.ts'
+import { type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { edge } from '../fake.ts'
 
 /** A member whose cluster has these alarms, and nothing else wrong. */

@@ -14,14 +14,19 @@ import {
 } from '../../limits.ts'
 import { Joined } from '../../proto/json/joined.ts'
 import { readJSON, writeJSON } from '../../proto/json/protojson.ts'
-import { ask, callOf, errorOf, refusalTo } from '../call/unary.ts'
+import {
+  type EdgePorts,
+  type MemberClient,
+  Method,
+  type RequestContext,
+} from '../context/contract.ts'
 import { rpcAnswer, streamAnswer, streamErrorAnswer } from '../http/answer.ts'
 import { type BodyShare, inTime, openShare, readBody } from '../http/body.ts'
 import { networkOfCaller } from '../http/caller.ts'
-import { type EdgePorts, type MemberClient, Method, type RequestContext } from '../http/contract.ts'
 import { type CallOptions, socketToken } from '../http/headers.ts'
 import { Requests } from '../http/requests.ts'
 import { type IdentityEnv, optionsOf } from '../identity/identity.ts'
+import { ask, callOf, errorOf, refusalTo } from '../service/members.ts'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()

@@ -3,9 +3,9 @@
  * election's name leads.
  */
 
-import { bytesOfBase64 } from '../../base/base64.ts'
-import { equalBytes } from '../../base/bytes.ts'
-import { Code, EtcdError } from '../../errors.ts'
+import { bytesOfBase64 } from '../../../base/base64.ts'
+import { equalBytes } from '../../../base/bytes.ts'
+import { Code, EtcdError } from '../../../errors.ts'
 import {
   decodeCampaign,
   decodeFound,
@@ -15,10 +15,10 @@ import {
   encodeHeaderAlone,
   encodeLeaderResponse,
   type LeaderKey,
-} from '../../etcd/concurrency.ts'
-import { writeJSON } from '../../proto/json/protojson.ts'
-import type { LeaseId } from '../../types.ts'
-import type { WatchEvent, WatchHeader } from '../transport/member-watch.ts'
+} from '../../../etcd/concurrency.ts'
+import { writeJSON } from '../../../proto/json/protojson.ts'
+import type { LeaseId } from '../../../types.ts'
+import type { WatchEvent, WatchHeader } from '../../transport/member-watch.ts'
 import { type Client, deletion, putting, type WatchedEvent } from './client.ts'
 import {
   enter,

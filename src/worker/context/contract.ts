@@ -3,7 +3,7 @@ import type { ClusterRecord } from '../../cluster/list.ts'
 import type { WatchEncoding } from '../../etcd/watch.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { AuthRevision } from '../../types.ts'
-import type { RequestHeaders } from './request-headers.ts'
+import type { RequestHeaders } from '../http/request-headers.ts'
 import type { SharedTimers } from './shared-timers.ts'
 import type { Trace } from './trace.ts'
 

@@ -4,8 +4,8 @@
  * wakes one waiter.
  */
 
-import type { Found } from '../../etcd/concurrency.ts'
-import { ranged } from '../../mvcc/index.ts'
+import type { Found } from '../../../etcd/concurrency.ts'
+import { ranged } from '../../../mvcc/index.ts'
 import {
   type Compare,
   CompareResult,
@@ -16,8 +16,8 @@ import {
   SortOrder,
   SortTarget,
   type TxnRequest,
-} from '../../mvcc/model/types.ts'
-import type { LeaseId } from '../../types.ts'
+} from '../../../mvcc/model/types.ts'
+import type { LeaseId } from '../../../types.ts'
 import { type Client, deletion } from './client.ts'
 
 const encoder = new TextEncoder()

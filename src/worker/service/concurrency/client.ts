@@ -3,20 +3,18 @@
  * by other calls. They wait on a watch at a member, over a socket for which the member need not
  * stay in memory.
  */
-import { Code, Errors, EtcdError } from '../../errors.ts'
-import * as wire from '../../etcd/concurrency.ts'
-import * as convert from '../../etcd/convert.ts'
-import { checkDeleteRange, checkTxn } from '../../etcd/rpcs.ts'
-import { PLACE_LOOK_MS, PROPOSAL_TIMEOUT_MS, WATCH_AGAIN_MS } from '../../limits.ts'
+import { Code, Errors, EtcdError } from '../../../errors.ts'
+import * as wire from '../../../etcd/concurrency.ts'
+import * as convert from '../../../etcd/convert.ts'
+import { checkDeleteRange, checkTxn } from '../../../etcd/rpcs.ts'
+import { PLACE_LOOK_MS, PROPOSAL_TIMEOUT_MS, WATCH_AGAIN_MS } from '../../../limits.ts'
 import type {
   DeleteRangeRequest,
   PutRequest,
   RangeRequest,
   TxnRequest,
-} from '../../mvcc/model/types.ts'
-import { type LeaseId, NO_LEASE } from '../../types.ts'
-import { ask, callOf, errorOf } from '../call/unary.ts'
-import { copyRequest } from '../http/caller.ts'
+} from '../../../mvcc/model/types.ts'
+import { type LeaseId, NO_LEASE } from '../../../types.ts'
 import {
   type Answer,
   type ClientCall,
@@ -25,10 +23,12 @@ import {
   type MemberSocket,
   Method,
   type RequestContext,
-} from '../http/contract.ts'
-import { type CallOptions, streamTimeout } from '../http/headers.ts'
-import { MemberWatch, type WatchEvent, type WatchHeader } from '../transport/member-watch.ts'
-import { pause } from '../transport/pause.ts'
+} from '../../context/contract.ts'
+import { copyRequest } from '../../http/caller.ts'
+import { type CallOptions, streamTimeout } from '../../http/headers.ts'
+import { MemberWatch, type WatchEvent, type WatchHeader } from '../../transport/member-watch.ts'
+import { pause } from '../../transport/pause.ts'
+import { ask, callOf, errorOf } from '../members.ts'
 import { Place } from './queue-places.ts'
 import { giveUp } from './waiters.ts'
 

@@ -3,13 +3,13 @@
  * has the lock.
  */
 
-import { Code, EtcdError } from '../../errors.ts'
+import { Code, EtcdError } from '../../../errors.ts'
 import {
   decodeLock,
   decodeUnlock,
   encodeHeaderAlone,
   encodeLockResponse,
-} from '../../etcd/concurrency.ts'
+} from '../../../etcd/concurrency.ts'
 import { type Client, putting } from './client.ts'
 import { enter, keysBelow, placeOfLease, untilFirst } from './waiters.ts'
 

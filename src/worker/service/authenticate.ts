@@ -21,18 +21,18 @@ import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { requestFromJSON, writeJSON } from '../../proto/json/protojson.ts'
 import { authRevision } from '../../types.ts'
-import { errorAnswer, rpcAnswer } from '../http/answer.ts'
-import { readBody } from '../http/body.ts'
-import { networkOfCaller } from '../http/caller.ts'
 import {
   type Answer,
   type EdgePorts,
   type MemberClient,
   Method,
   type RequestContext,
-} from '../http/contract.ts'
+} from '../context/contract.ts'
+import { mintRequestId } from '../context/ids.ts'
+import { errorAnswer, rpcAnswer } from '../http/answer.ts'
+import { readBody } from '../http/body.ts'
+import { networkOfCaller } from '../http/caller.ts'
 import { AS_OWNER, type CallOptions } from '../http/headers.ts'
-import { mintRequestId } from '../http/ids.ts'
 import { whenNotBusy } from '../identity/auth-queue.ts'
 import { type GateEnv, hasOwner, isForeign } from '../identity/gate.ts'
 import { optionsOf } from '../identity/identity.ts'
@@ -40,7 +40,7 @@ import { type JwtEnv, signJwt, usesJwt } from '../identity/jwt.ts'
 import { checkPassword, hashPassword, type PasswordEnv, sameBytes } from '../identity/password.ts'
 import { digestOf, rememberWrong, wasWrong } from '../identity/wrong-passwords.ts'
 import { audit, changeOf } from '../logging/audit.ts'
-import { ask, callOf, errorOf } from './unary.ts'
+import { ask, callOf, errorOf } from './members.ts'
 
 export type AuthEnv = JwtEnv & PasswordEnv & GateEnv
 
