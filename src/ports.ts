@@ -239,6 +239,50 @@ export interface Host {
   ): void
 }
 
+/** Who is charged for a reservation. */
+export interface Owner {
+  /** Empty if the caller has not yet proved access to a cluster: anyone can invent names. */
+  readonly cluster: string
+  /** A user or a network. Compared only within the cluster. */
+  readonly principal: string
+}
+
+/** A number of bytes charged to one owner. It starts empty and can be reused after `release`. */
+export interface Reservation {
+  readonly bytes: number
+  /** Sets the size if the owner's share allows it. Shrinking always succeeds. */
+  tryResize(bytes: number): boolean
+  /**
+   * Retries `tryResize` until `deadline` (epoch milliseconds) or until `signal` aborts. Meanwhile,
+   * owners that hold more than this one cannot overtake it.
+   */
+  waitResize(bytes: number, deadline: number, signal?: AbortSignal): Promise<boolean>
+  /** Sets the size unconditionally, for bytes that are in memory already and otherwise bounded. */
+  resize(bytes: number): void
+  /** Records progress, which protects the reservation from eviction for a while. */
+  touch(): void
+  release(): void
+}
+
+/** The isolate's memory budget (base/memory-budget.ts), as the code that allocates sees it. */
+export interface Memory {
+  /** The size of the whole budget in bytes. */
+  readonly limit: number
+  /**
+   * With `onEvict`, the reservation is evicted if memory is short and it has held bytes for
+   * STALLED_MS without a `touch`. It is released first. `onEvict` runs inside another
+   * holder's call, possibly in another request or in the middle of a turn. It may only drop
+   * references and set flags: the holder's own timer must do any I/O.
+   */
+  open(owner: Owner, onEvict?: () => void): Reservation
+}
+
+/** The budget as one incarnation of a member sees it. */
+export interface MemberMemory extends Memory {
+  /** The member's cluster, for {@link Owner.cluster}. */
+  readonly cluster: string
+}
+
 export interface Ports {
   readonly sql: Sql
   readonly clock: Clock
@@ -248,4 +292,5 @@ export interface Ports {
   readonly sockets: Sockets
   readonly place: Place
   readonly host: Host
+  readonly memory: MemberMemory
 }

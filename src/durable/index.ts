@@ -22,6 +22,7 @@ import {
 } from '../member/index.ts'
 import type { Ports } from '../ports.ts'
 import { CallServer } from './call-server.ts'
+import { isolateMemory, type MemoryEnv } from './memory.ts'
 import { durablePlace, TRACE_URL } from './place.ts'
 import {
   type Counter,
@@ -35,7 +36,7 @@ import { Slots } from './slots.ts'
 import { ClientSockets } from './sockets.ts'
 import { acceptStream, DOOR_ORIGIN, durableTransport, PEER_ORIGIN } from './transport.ts'
 
-export interface MemberEnv {
+export interface MemberEnv extends MemoryEnv {
   readonly MEMBERS: DurableObjectNamespace
   /** etcd's --auto-compaction-mode and --auto-compaction-retention. */
   readonly QUORATE_AUTO_COMPACTION_MODE?: string
@@ -91,6 +92,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       sockets: this.#sockets,
       place: durablePlace(this.env.QUORATE_TRACE_URL ?? TRACE_URL, slots),
       host: durableHost(this.ctx, () => object),
+      memory: isolateMemory(this.env).forMember(object),
     }
   }
 

@@ -3,7 +3,8 @@
  * as a life lasts.
  */
 
-import { LEASE_CLOCK_STEP_MS } from '../../src/limits.ts'
+import { MemoryBudget } from '../../src/base/memory-budget.ts'
+import { LEASE_CLOCK_STEP_MS, MEMORY_BUDGET_BYTES } from '../../src/limits.ts'
 import type { ClientSocket, Host, Ports, Timer } from '../../src/ports.ts'
 import { Disk } from './disk.ts'
 import type { IAnswer, ICall, SimMember } from './door.ts'
@@ -68,6 +69,10 @@ export interface NodeEnvironment {
 export class SimNode {
   readonly object: string
   readonly disk = new Disk()
+  /** The size of the memory budget that the next incarnation gets. */
+  memoryBytes = MEMORY_BUDGET_BYTES
+  /** The budget of the latest incarnation, which has an isolate to itself. */
+  memory: MemoryBudget | null = null
   /** Clients' sockets that are open: they outlive an eviction. */
   readonly sockets = new Set<NodeSocket>()
   life: Life | null = null
@@ -309,28 +314,31 @@ export class SimNode {
 
   private ports(life: Life): Ports {
     const { loop, prng } = this.env
+    const clock: Ports['clock'] = {
+      now: () => this.now(),
+      setTimer: (ms, fn): Timer => {
+        const late = prng.chance(0.05) ? prng.exponential(20) : prng.float()
+        const planned = loop.after(Math.max(ms, 0) + (this.exact ? 0 : late), () => {
+          life.timers.delete(planned)
+          if (this.life !== life) return
+          this.eventOf(life, 'timer', () => {
+            if (planned.fn !== null) fn()
+          })
+        })
+        life.timers.add(planned)
+        return planned
+      },
+      clearTimer: (timer) => {
+        const planned = timer as Planned
+        life.timers.delete(planned)
+        loop.cancel(planned)
+      },
+    }
+    this.memory = new MemoryBudget(this.memoryBytes, clock)
     return {
       sql: this.disk,
-      clock: {
-        now: () => this.now(),
-        setTimer: (ms, fn): Timer => {
-          const late = prng.chance(0.05) ? prng.exponential(20) : prng.float()
-          const planned = loop.after(Math.max(ms, 0) + (this.exact ? 0 : late), () => {
-            life.timers.delete(planned)
-            if (this.life !== life) return
-            this.eventOf(life, 'timer', () => {
-              if (planned.fn !== null) fn()
-            })
-          })
-          life.timers.add(planned)
-          return planned
-        },
-        clearTimer: (timer) => {
-          const planned = timer as Planned
-          life.timers.delete(planned)
-          loop.cancel(planned)
-        },
-      },
+      clock,
+      memory: this.memory.forMember(this.object),
       random: { bytes: (n) => prng.bytes(n), int: (n) => prng.int(n) },
       transport: this.env.transportOf(this),
       alarm: {

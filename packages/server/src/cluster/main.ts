@@ -193,6 +193,7 @@ function prepare(
         ...(distances === null ? {} : { QUORATE_RTT: JSON.stringify(distances) }),
         ...(data.separate ? { QUORATE_PROCESS: name } : {}),
         QUORATE_QUOTA_BACKEND_BYTES: String(options.quotaBytes),
+        QUORATE_MEMORY_BUDGET_BYTES: String(options.memoryBytes),
         QUORATE_CORRUPT_CHECK_TIME: options.corruptCheckTime,
         QUORATE_LEADERS: options.leaders,
         QUORATE_TRACE_URL: '', // there is no way out of this machine, and nothing to learn

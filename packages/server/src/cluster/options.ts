@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
+import { MIN_MEMORY_BUDGET_BYTES, SELF_HOSTED_MEMORY_BUDGET_BYTES } from '../../../../src/limits.ts'
 import {
   parseDuration,
   parseRetention,
@@ -22,6 +23,8 @@ export interface Options {
   readonly compaction: { readonly mode: string; readonly retention: string }
   /** etcd's --quota-backend-bytes. */
   readonly quotaBytes: number
+  /** The memory budget of each workerd process. */
+  readonly memoryBytes: number
   /** etcd's --corrupt-check-time, as the members read it. */
   readonly corruptCheckTime: string
   /**
@@ -101,6 +104,8 @@ Serves etcd's v3 API, gRPC and JSON, from a Raft group of Durable Objects on thi
   --verbose         shows all that members log, not warnings and errors alone
   --quota-backend-bytes N        bytes of a member's database; above, writes are  QUORATE_QUOTA_BACKEND_BYTES
                                  refused (default 8 GiB; negative: no limit)
+  --memory-budget-bytes N        memory for requests, responses, watches and      QUORATE_MEMORY_BUDGET_BYTES
+                                 caches (default 256 MiB; Cloudflare has 80 MiB)
   --corrupt-check-time D         how long after a write the members' data is      QUORATE_CORRUPT_CHECK_TIME
                                  compared, such as 1h (0 = never, the default)
   --cert-file FILE, --key-file FILE   the ports speak TLS, and nothing else, by this certificate
@@ -159,7 +164,15 @@ export function parseOptions(
   const quotaBytes = parseQuota(quota?.text)
   if (quotaBytes === null)
     throw new OptionError(`${quota?.from}: ${JSON.stringify(quota?.text)} is not a whole number`)
+  const memory = pick(
+    flags['memory-budget-bytes'],
+    'memory-budget-bytes',
+    'QUORATE_MEMORY_BUDGET_BYTES',
+  )
   return {
+    memoryBytes: memory
+      ? integer(memory, MIN_MEMORY_BUDGET_BYTES, Number.MAX_SAFE_INTEGER)
+      : SELF_HOSTED_MEMORY_BUDGET_BYTES,
     compaction: compaction(mode, retention),
     quotaBytes,
     corruptCheckTime: duration(
@@ -198,6 +211,7 @@ function readFlags(argv: readonly string[]) {
         'auto-compaction-mode': string,
         'auto-compaction-retention': string,
         'quota-backend-bytes': string,
+        'memory-budget-bytes': string,
         leaders: string,
         'corrupt-check-time': string,
         'cert-file': string,
@@ -263,7 +277,7 @@ function compaction(mode: Given | undefined, retention: Given | undefined): Opti
 }
 
 function integer({ text, from }: Given, lowest: number, highest: number): number {
-  const value = /^\d{1,9}$/.test(text) ? Number(text) : Number.NaN
+  const value = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
   if (!(value >= lowest && value <= highest)) {
     throw new OptionError(
       `${from}: ${JSON.stringify(text)} is not a whole number from ${lowest} to ${highest}`,

@@ -6,6 +6,7 @@ import {
   MAX_REQUEST_BYTES,
   MIN_ROOT_PASSWORD_CHARS,
   MIN_SECRET_CHARS,
+  SELF_HOSTED_MEMORY_BUDGET_BYTES,
   TOKEN_TTL_MS,
 } from '../../../../src/limits.ts'
 import {
@@ -78,6 +79,8 @@ export function settingsOf(
       QUORATE_AUTO_COMPACTION_MODE: flags['auto-compaction-mode'],
       QUORATE_AUTO_COMPACTION_RETENTION: flags['auto-compaction-retention'],
       QUORATE_QUOTA_BACKEND_BYTES: quota,
+      QUORATE_MEMORY_BUDGET_BYTES:
+        env.QUORATE_MEMORY_BUDGET_BYTES || String(SELF_HOSTED_MEMORY_BUDGET_BYTES),
       QUORATE_CORRUPT_CHECK_TIME: flags['corrupt-check-time'],
       QUORATE_LEADERS: env.QUORATE_LEADERS || 'off',
       QUORATE_TRACE_URL: '', // nobody here is in a data centre of Cloudflare's

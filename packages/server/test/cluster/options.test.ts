@@ -18,6 +18,7 @@ const plain = {
   quotaBytes: 8 * 1024 ** 3,
   leaders: '',
   corruptCheckTime: '0',
+  memoryBytes: 256 * 2 ** 20,
   separate: undefined,
   restarts: true,
 }

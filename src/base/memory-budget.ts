@@ -1,0 +1,250 @@
+/**
+ * The memory budget of one isolate. Everything that grows with input holds a reservation in it.
+ *
+ * Shares are dynamic thresholds (Choudhury and Hahne, 1998): a principal or a cluster may grow only
+ * while it holds at most a multiple of what is still free. A lone caller can use most of the
+ * budget, competing callers converge to equal shares, and some memory is left for a newcomer.
+ * The interfaces are in ports.ts.
+ */
+
+import type { Clock, MemberMemory, Memory, Owner, Reservation } from '../ports.ts'
+
+type BudgetClock = Pick<Clock, 'now' | 'setTimer'>
+
+/** Milliseconds without progress after which a reservation with `onEvict` may be evicted. */
+export const STALLED_MS = 5000
+
+/**
+ * Milliseconds without a `touch` after which a reservation of the edge may be reclaimed. The
+ * platform can cancel a request at any `await`, without running its `finally` blocks. A holder that
+ * lives longer must call `touch` from a timer, which stops when the request does.
+ */
+export const ABANDONED_MS = 90_000
+
+/** Reservations up to this size get a larger share, so bulk transfers never block small calls. */
+const SMALL_BYTES = 64 * 1024
+
+/** How many times the free memory a principal and a cluster may hold. */
+const LARGE_SHARE = { principal: 4, cluster: 8 }
+const SMALL_SHARE = { principal: 8, cluster: 16 }
+/** For a principal that holds almost nothing, even if others have used up its cluster's share. */
+const NEWCOMER_SHARE = { principal: 8, cluster: 64 }
+
+/** A waiter polls, because one request cannot reliably wake another. The interval doubles. */
+const FIRST_POLL_MS = 5
+const LONGEST_POLL_MS = 80
+/** A waiter that has not polled for this long was cancelled, and loses its priority. */
+const WAITER_LOST_MS = 250
+/** Minimum time between two searches that find too little to evict. A search is O(n). */
+const SEARCH_INTERVAL_MS = 100
+
+/** The eviction callbacks of one holder. */
+type Callbacks = WeakMap<Reservation, () => void>
+
+/** The edge, or one incarnation of a member. */
+interface Holder {
+  /** The member's object; null for the edge. */
+  readonly object: string | null
+  /**
+   * Weak, because the platform discards an idle object without notice. The budget must not keep it
+   * alive, and reclaims its reservations after it has been garbage collected.
+   */
+  readonly callbacks: WeakRef<Callbacks>
+}
+
+interface ClusterUsage {
+  bytes: number
+  readonly principals: Map<string, number>
+}
+
+export class MemoryBudget implements Memory {
+  readonly limit: number
+  readonly #ledger: Ledger
+  readonly #edge: Memory
+
+  constructor(limit: number, clock: BudgetClock) {
+    this.limit = limit
+    this.#ledger = new Ledger(limit, clock)
+    this.#edge = this.#memoryOf(null)
+  }
+
+  /** Bytes that are reserved now. */
+  get used(): number {
+    return this.#ledger.used
+  }
+
+  /** Opens a reservation of the edge. See {@link ABANDONED_MS}. */
+  open(owner: Owner, onEvict?: () => void): Reservation {
+    return this.#edge.open(owner, onEvict)
+  }
+
+  /** Starts a new incarnation of a member, and releases what its previous one still holds. */
+  forMember(object: string): MemberMemory {
+    for (const entry of this.#ledger.entries) if (entry.holder.object === object) entry.release()
+    // An object's name is `<cluster>[.<generation>]/<member>`.
+    return { ...this.#memoryOf(object), cluster: object.split(/[./]/, 1)[0] ?? '' }
+  }
+
+  #memoryOf(object: string | null): Memory {
+    const ledger = this.#ledger
+    const callbacks: Callbacks = new WeakMap()
+    const holder = { object, callbacks: new WeakRef(callbacks) }
+    return {
+      limit: this.limit,
+      open(owner, onEvict) {
+        const entry = new Entry(ledger, holder, owner)
+        if (onEvict !== undefined) callbacks.set(entry, onEvict)
+        return entry
+      },
+    }
+  }
+}
+
+class Entry implements Reservation {
+  readonly #ledger: Ledger
+  readonly holder: Holder
+  readonly owner: Owner
+  bytes = 0
+  touchedAt = 0
+
+  constructor(ledger: Ledger, holder: Holder, owner: Owner) {
+    this.#ledger = ledger
+    this.holder = holder
+    this.owner = owner
+  }
+
+  tryResize(bytes: number): boolean {
+    if (bytes > this.bytes && !this.#ledger.admits(this, bytes)) return false
+    this.resize(bytes)
+    return true
+  }
+
+  async waitResize(bytes: number, deadline: number, signal?: AbortSignal): Promise<boolean> {
+    const { clock } = this.#ledger
+    try {
+      for (let ms = FIRST_POLL_MS; !this.tryResize(bytes); ms = Math.min(2 * ms, LONGEST_POLL_MS)) {
+        const left = deadline - clock.now()
+        if (left <= 0) return false
+        this.#ledger.startWaiting(this, bytes)
+        await new Promise<void>((resolve) => clock.setTimer(Math.min(ms, left), resolve))
+        if (signal?.aborted) return false
+      }
+      return true
+    } finally {
+      this.#ledger.stopWaiting(this)
+    }
+  }
+
+  resize(bytes: number): void {
+    if (bytes === this.bytes) return
+    if (this.bytes === 0) this.touch()
+    this.#ledger.charge(this, bytes)
+  }
+
+  touch(): void {
+    this.touchedAt = this.#ledger.clock.now()
+  }
+
+  release(): void {
+    this.resize(0)
+  }
+}
+
+/** The totals by cluster and principal, and the rules for admission and eviction. */
+class Ledger {
+  readonly clock: BudgetClock
+  /** The reservations that hold any bytes. */
+  readonly entries = new Set<Entry>()
+  used = 0
+  readonly #limit: number
+  readonly #clusters = new Map<string, ClusterUsage>()
+  /** The waiter that is served next: the one whose owner would hold the least. */
+  #waiter: { readonly entry: Entry; readonly bytes: number; readonly seenAt: number } | null = null
+  #searchedAt = Number.NEGATIVE_INFINITY
+
+  constructor(limit: number, clock: BudgetClock) {
+    this.#limit = limit
+    this.clock = clock
+  }
+
+  charge(entry: Entry, bytes: number): void {
+    const { cluster, principal } = entry.owner
+    const added = bytes - entry.bytes
+    const usage = this.#clusters.get(cluster) ?? { bytes: 0, principals: new Map<string, number>() }
+    if (usage.bytes === 0) this.#clusters.set(cluster, usage)
+    const held = (usage.principals.get(principal) ?? 0) + added
+    if (held > 0) usage.principals.set(principal, held)
+    else usage.principals.delete(principal)
+    usage.bytes += added
+    if (usage.bytes === 0) this.#clusters.delete(cluster)
+    this.used += added
+    entry.bytes = bytes
+    if (bytes > 0) this.entries.add(entry)
+    else this.entries.delete(entry)
+  }
+
+  /** Whether `entry` may grow to `bytes`. Evicts other reservations if that is necessary. */
+  admits(entry: Entry, bytes: number): boolean {
+    if (bytes > SMALL_BYTES && this.#mustYield(entry, bytes)) return false
+    return this.#fits(entry, bytes) || this.#evictFor(entry, bytes)
+  }
+
+  startWaiting(entry: Entry, bytes: number): void {
+    if (!this.#mustYield(entry, bytes)) this.#waiter = { entry, bytes, seenAt: this.clock.now() }
+  }
+
+  stopWaiting(entry: Entry): void {
+    if (this.#waiter?.entry === entry) this.#waiter = null
+  }
+
+  /** What the entry's cluster and principal would hold if the entry had `bytes`. */
+  #totals({ owner, bytes: before }: Entry, bytes: number): { cluster: number; principal: number } {
+    const usage = this.#clusters.get(owner.cluster)
+    return {
+      cluster: (usage?.bytes ?? 0) + bytes - before,
+      principal: (usage?.principals.get(owner.principal) ?? 0) + bytes - before,
+    }
+  }
+
+  #fits(entry: Entry, bytes: number): boolean {
+    const free = this.#limit - (this.used + bytes - entry.bytes)
+    const { cluster, principal } = this.#totals(entry, bytes)
+    const share =
+      bytes > SMALL_BYTES ? LARGE_SHARE : principal > SMALL_BYTES ? SMALL_SHARE : NEWCOMER_SHARE
+    return principal <= share.principal * free && cluster <= share.cluster * free
+  }
+
+  /** Whether another reservation is waiting whose owner would hold no more than this one's. */
+  #mustYield(entry: Entry, bytes: number): boolean {
+    const waiter = this.#waiter
+    if (waiter === null || waiter.entry === entry) return false
+    if (Math.abs(this.clock.now() - waiter.seenAt) > WAITER_LOST_MS) return false
+    const level = waiter.entry.owner.cluster === entry.owner.cluster ? 'principal' : 'cluster'
+    return this.#totals(entry, bytes)[level] >= this.#totals(waiter.entry, waiter.bytes)[level]
+  }
+
+  /** Reclaims what was abandoned, then evicts the longest stalled until `entry` fits. */
+  #evictFor(entry: Entry, bytes: number): boolean {
+    const now = this.clock.now()
+    if (Math.abs(now - this.#searchedAt) < SEARCH_INTERVAL_MS) return false
+    const stalled: { readonly other: Entry; readonly onEvict: () => void }[] = []
+    for (const other of this.entries) {
+      const idleMs = now - other.touchedAt
+      if (other === entry || idleMs < STALLED_MS) continue
+      const callbacks = other.holder.callbacks.deref()
+      const onEvict = callbacks?.get(other)
+      if (onEvict !== undefined) stalled.push({ other, onEvict })
+      else if (other.holder.object === null ? idleMs >= ABANDONED_MS : callbacks === undefined)
+        other.release()
+    }
+    stalled.sort((a, b) => a.other.touchedAt - b.other.touchedAt)
+    for (const { other, onEvict } of stalled) {
+      if (this.#fits(entry, bytes)) return true
+      other.release()
+      onEvict()
+    }
+    if (this.#fits(entry, bytes)) return true
+    this.#searchedAt = now
+    return false
+  }
+}

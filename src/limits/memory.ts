@@ -1,0 +1,23 @@
+/** The memory of one isolate. docs/design.md explains how it adds up. */
+import { KiB, MiB } from './units.ts'
+
+/**
+ * Bytes: everything in one isolate that grows with input, at the edge and in all its members,
+ * unless `QUORATE_MEMORY_BUDGET_BYTES` sets another size.
+ * Beyond it: stalled readers are evicted, and callers wait or get 503, 14 `quorate: too many
+ * requests`.
+ * Test: `test/base/memory-budget.test.ts: shares`
+ */
+export const MEMORY_BUDGET_BYTES = 80 * MiB
+
+/**
+ * Bytes: the default budget of `npm start` and `quorate etcd`. They have no limit of 128 MB, and
+ * `npm start` runs three members in one isolate.
+ */
+export const SELF_HOSTED_MEMORY_BUDGET_BYTES = 256 * MiB
+
+/** Bytes: the smallest valid `QUORATE_MEMORY_BUDGET_BYTES`. */
+export const MIN_MEMORY_BUDGET_BYTES = 32 * MiB
+
+/** Bytes: what a waiting call is charged in addition to its request. */
+export const CALL_OVERHEAD_BYTES = 2 * KiB
