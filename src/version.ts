@@ -11,16 +11,4 @@ export const ETCD_STORAGE_VERSION = '3.7.0'
  * together with what is new in either, and only then.
  */
 export const CLUSTER_FORMAT = 4
-/**
- * From this format on, a login beyond MAX_TOKENS ends tokens of the user with most of them. A
- * refusal because auth has changed meanwhile is noted under no request id.
- */
-export const FORMAT_2 = 2
-/** From this format on, a grant that makes a user or a role too large for a row is refused. */
-export const FORMAT_3 = 3
-/**
- * From this format on, a second try is not carried out where the first may have left the request
- * window.
- */
-export const FORMAT_4 = 4
 export const QUORATE_VERSION = '0.1.0'

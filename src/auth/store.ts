@@ -288,13 +288,13 @@ export class Auth {
     return this.#changed()
   }
 
-  #userGrantRole({ name, role, isBounded }: AuthOp & { kind: 'userGrantRole' }): AuthResult {
+  #userGrantRole({ name, role }: AuthOp & { kind: 'userGrantRole' }): AuthResult {
     const user = this.user(name)
     if (user === null) return AuthResult.UserNotFound
     if (role !== ROOT && readRole(this.#sql, role) === null) return AuthResult.RoleNotFound
     if (user.roles.includes(role)) return AuthResult.Ok
     const granted = { ...user, roles: sortedNames([...user.roles, role]) }
-    if (isBounded && !fits(rowOfUser(granted))) return AuthResult.TooLarge
+    if (!fits(rowOfUser(granted))) return AuthResult.TooLarge
     writeUser(this.#sql, granted)
     return this.#changed()
   }
@@ -328,11 +328,7 @@ export class Auth {
     return this.#changed()
   }
 
-  #roleGrantPermission({
-    role,
-    permission,
-    isBounded,
-  }: AuthOp & { kind: 'roleGrantPermission' }): AuthResult {
+  #roleGrantPermission({ role, permission }: AuthOp & { kind: 'roleGrantPermission' }): AuthResult {
     if (permission === null) return AuthResult.PermissionNotGiven
     if (!isValidPermissionRange(permission.key, permission.rangeEnd))
       return AuthResult.InvalidManagement
@@ -351,7 +347,7 @@ export class Auth {
       permissions.push(permission)
       permissions.sort((a, b) => compareBytes(a.key, b.key))
     }
-    if (isBounded && !fits(rowOfRole(role, permissions))) return AuthResult.TooLarge
+    if (!fits(rowOfRole(role, permissions))) return AuthResult.TooLarge
     writeRole(this.#sql, role, permissions)
     return this.#changed()
   }

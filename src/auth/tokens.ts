@@ -41,14 +41,14 @@ export class Tokens {
   }
 
   make(op: AuthOp & { kind: 'authenticate' }, index: LogIndex): void {
-    this.#sweep(op)
+    this.#sweep(op.now)
     writeToken(this.#sql, index, { user: op.name, secret: op.secret, expires: op.expires }, null)
     if (this.#count !== null) this.#count++
   }
 
   /** Several members may propose the same use of a token; the first proposal counts. */
   use(op: AuthOp & { kind: 'use' }): void {
-    this.#sweep(op)
+    this.#sweep(op.now)
     const token = readToken(this.#sql, op.index)
     if (token === null || !this.#isValidFor(op.index, token.user)) return
     if (op.expires - token.expires < (op.expires - op.now) / 2) return
@@ -56,16 +56,13 @@ export class Tokens {
   }
 
   /**
-   * Removes a few tokens that have ended. Where there are too many tokens, it also removes some
-   * that have not ended.
+   * Removes a few expired tokens. At MAX_TOKENS it also removes valid tokens of the user who has
+   * the most.
    */
-  #sweep({ now, ofMost = false }: { readonly now: number; readonly ofMost?: boolean }): void {
+  #sweep(now: number): void {
     this.#count ??= countTokens(this.#sql)
     this.#count -= removeTokens(this.#sql, Math.max(0, now - TOKEN_SKEW_MS), TOKENS_SWEPT)
-    if (this.#count < MAX_TOKENS) return
-    this.#count -= ofMost
-      ? removeTokensOfMost(this.#sql, TOKENS_SWEPT)
-      : removeTokens(this.#sql, Number.MAX_SAFE_INTEGER, TOKENS_SWEPT)
+    if (this.#count >= MAX_TOKENS) this.#count -= removeTokensOfMost(this.#sql, TOKENS_SWEPT)
   }
 }
 

@@ -65,18 +65,13 @@ export type AuthOp =
       readonly secret: string
       readonly now: number
       readonly expires: number
-      readonly ofMost?: boolean
     }
-  /**
-   * A token was used, so its end moves on. `ofMost`, here and above: if there are too many tokens,
-   * those of the user with most go first.
-   */
+  /** Extends the lifetime of a token that was used. */
   | {
       readonly kind: 'use'
       readonly index: LogIndex
       readonly now: number
       readonly expires: number
-      readonly ofMost?: boolean
     }
   /** For the owner: creates user and role root, and enables auth. */
   | { readonly kind: 'bootstrap'; readonly password: Uint8Array }
@@ -93,13 +88,7 @@ export type AuthOp =
       readonly name: string
       readonly password: Uint8Array | null
     }
-  /** `isBounded`, here and below: refused where the record would be too large for a row. */
-  | {
-      readonly kind: 'userGrantRole'
-      readonly name: string
-      readonly role: string
-      readonly isBounded?: boolean
-    }
+  | { readonly kind: 'userGrantRole'; readonly name: string; readonly role: string }
   | { readonly kind: 'userRevokeRole'; readonly name: string; readonly role: string }
   | { readonly kind: 'roleAdd'; readonly role: string }
   | { readonly kind: 'roleDelete'; readonly role: string }
@@ -107,7 +96,6 @@ export type AuthOp =
       readonly kind: 'roleGrantPermission'
       readonly role: string
       readonly permission: Permission | null
-      readonly isBounded?: boolean
     }
   | {
       readonly kind: 'roleRevokePermission'

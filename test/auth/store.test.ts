@@ -330,7 +330,7 @@ describe('tokens', () => {
   it('are few: those of the user who has most go, who logs in again and again ends none of others', () => {
     const f = new Fixture([...ENABLED, add('ann'), add('low'), add('mid')])
     const logIn = (name: string, now: number): string => {
-      f.do({ ...login(name, f.auth.revision, now), ofMost: true } as AuthOp)
+      f.do(login(name, f.auth.revision, now))
       return `secret.${f.index}`
     }
     const theirs = ['root', 'ann'].map((name) => logIn(name, 0))
@@ -351,7 +351,7 @@ describe('tokens', () => {
     const f = new Fixture([...ENABLED, ...names.map(add)])
     const tokens: string[] = []
     for (let i = 0; i < MAX_TOKENS + 1; i++) {
-      f.do({ ...login(names[i % 10] as string, f.auth.revision, i), ofMost: true } as AuthOp)
+      f.do(login(names[i % 10] as string, f.auth.revision, i))
       tokens.push(`secret.${f.index}`)
     }
     const gone = tokens.flatMap((token, i) => (f.auth.token(token, 20_000) === null ? [i] : []))

@@ -491,7 +491,7 @@ export const BUGS: readonly Bug[] = [
     'note a refusal under its id that says nothing against the write',
     100,
     'member/apply/applier.ts',
-    'may === AuthResult.OldRevision && flags.format >= FORMAT_2 ? null : id',
+    'may === AuthResult.OldRevision ? null : id',
     'id',
   ),
   bug(

@@ -83,7 +83,6 @@ export function drawLimits(prng: Prng, seed: bigint): Limits {
     backupLeases: backup.pick([1, 3, 1000]),
     restoreBlockBytes: backup.pick([8_192, 524_288]),
     oneRound: seed % 2n === 1n ? 'none' : new Prng(seed, 'one round').pick(['all', 'all', 'm1']),
-    // Older code does a second try again that comes after the window.
     oldLives: requestWindow < 10_000 ? 0 : new Prng(seed, 'old code').pick([0, 1, 2, 4]),
     twoStatesBytes: seed % ROOM_FOR_ONE === 0n ? 0 : 1e9,
   }

@@ -311,7 +311,7 @@ class World {
     loop.clear()
     const files: { readonly taken: Taken; readonly state: State; readonly file: Uint8Array }[] = []
     for (const taken of this.backups.taken) {
-      const state = stateAt(checker.committed, taken.index, checker.firstFormat)
+      const state = stateAt(checker.committed, taken.index)
       files.push({ taken, state, file: await fileOf(taken, state) })
     }
     if (!this.restores) return
@@ -679,7 +679,7 @@ class World {
   /** What the log makes in the end. */
   private judge(): Model {
     const { checker, history, healthy } = this
-    const replayed = replay(checker.committed, checker.lastCommit, checker.firstFormat)
+    const replayed = replay(checker.committed, checker.lastCommit)
     const witness = witnessOf(replayed)
     // The end of a lease is asked by nobody, and may come any time after its grant.
     const ends = witness

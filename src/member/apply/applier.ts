@@ -22,7 +22,6 @@ import {
   preceding,
   type RequestId,
 } from '../../types.ts'
-import { FORMAT_2 } from '../../version.ts'
 import { permitsWrite } from '../access/permissions.ts'
 import { changeFromEntry } from '../storage/conf-entry.ts'
 import {
@@ -237,14 +236,11 @@ export class Applier {
     const may = goesOn ? AuthResult.Ok : permitsWrite(this.#store, who, request)
     // To cut a small transaction in two would cost more than to end it here.
     const rows = Math.max(this.#rows, APPLY_SLICE_ROWS / 2)
+    // A stale auth revision is not recorded under the request ID, so that a retry can succeed.
     const step =
       may === AuthResult.Ok
         ? batch.write(index, id, request, rows, this.#finishes.has(index))
-        : batch.refuse(
-            index,
-            may === AuthResult.OldRevision && flags.format >= FORMAT_2 ? null : id,
-            may,
-          )
+        : batch.refuse(index, may === AuthResult.OldRevision ? null : id, may)
     this.#held = !step.done && step.held
     this.#current = step.done ? null : { ...logged, index }
     if (!step.done) return null

@@ -257,8 +257,7 @@ export class Bootstrap {
   /**
    * Introduces a founder with one storage only, whose id is asked for and written down first: an
    * answer can be lost, and then nothing else tells a founder that never was a member from one that
-   * has voted and lost its data. Tries for a while, but not once the founder has been heard of:
-   * older code takes an introduction for any storage.
+   * has voted and lost its data. Tries for a while, but not once the founder has been heard of.
    */
   #introduce(
     replica: Replica,
@@ -322,13 +321,12 @@ export class Bootstrap {
         replica.identity.cluster === identity.cluster && replica.identity.id === identity.id
       return same ? {} : { refused: 'already belongs to a cluster' }
     }
-    if (identity.incarnation !== 0n && identity.incarnation !== this.#incarnation)
-      return { refused: 'another life' }
-    if (wire.storage !== undefined && wire.storage !== null) {
+    // An added member is addressed by its incarnation, an initial member by its storage.
+    if (identity.incarnation === 0n) {
       const named = toU64(wire.storage)
       const own = this.#storageId(named === 0n)
       if (named !== own) return { refused: 'another storage', storage: fromU64(own) }
-    }
+    } else if (identity.incarnation !== this.#incarnation) return { refused: 'another life' }
     if (isStaged(this.#ports.sql)) {
       this.#staging.remove(() => {})
       if (isStaged(this.#ports.sql)) return { refused: 'removes what a restore left' }

@@ -3,7 +3,7 @@
  * else.
  */
 
-import { type AuthOp, NOBODY, type Principal } from '../../auth/index.ts'
+import { NOBODY, type Principal } from '../../auth/index.ts'
 import { bytesOfHex } from '../../base/hex.ts'
 import { invariant } from '../../base/invariant.ts'
 import type { ListChange } from '../../cluster/list.ts'
@@ -29,7 +29,6 @@ import type { WriteRequest } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { authRevision, type LogIndex, logIndex, type RequestId } from '../../types.ts'
-import { FORMAT_2, FORMAT_3, FORMAT_4 } from '../../version.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -150,8 +149,8 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
       wire.user === ''
         ? NOBODY
         : { user: wire.user, revision: authRevision(toNumber(wire.authRevision)) },
-    request: requestOf(wire, format),
-    since: logIndex(format < FORMAT_4 ? 0 : toNumber(wire.since)),
+    request: requestOf(wire),
+    since: logIndex(toNumber(wire.since)),
   }
 }
 
@@ -162,7 +161,7 @@ export function expiredLeaseOf(data: Uint8Array): Expired | null {
   return leaseRevoke && index > 0 ? { id: decodeLeaseRevoke(leaseRevoke).id, index } : null
 }
 
-function requestOf(e: quorate.member.LogEntry, format: number): EntryRequest {
+function requestOf(e: quorate.member.LogEntry): EntryRequest {
   switch (e.request) {
     case 'put':
       return decodePut(e.put ?? NOTHING)
@@ -179,13 +178,8 @@ function requestOf(e: quorate.member.LogEntry, format: number): EntryRequest {
       const granted = toNumber(e.granted)
       return granted === 0 ? request : { ...request, granted: logIndex(granted) }
     }
-    case 'auth': {
-      const request = decodeWrite(
-        e.auth?.method ?? Method.METHOD_UNSPECIFIED,
-        e.auth?.body ?? NOTHING,
-      )
-      return request.kind === 'auth' ? { kind: 'auth', op: inFormat(request.op, format) } : request
-    }
+    case 'auth':
+      return decodeWrite(e.auth?.method ?? Method.METHOD_UNSPECIFIED, e.auth?.body ?? NOTHING)
     case 'alarm':
       return decodeAlarm(e.alarm ?? NOTHING)
     case 'downgrade':
@@ -196,20 +190,6 @@ function requestOf(e: quorate.member.LogEntry, format: number): EntryRequest {
       return { kind: 'clusters', change: decodeListChange(e.clusters ?? NOTHING) }
     default:
       invariant(false, 'an entry holds a request this code knows')
-  }
-}
-
-/** What an operation does in a format of the cluster. */
-function inFormat(op: AuthOp, format: number): AuthOp {
-  switch (op.kind) {
-    case 'authenticate':
-    case 'use':
-      return format < FORMAT_2 ? op : { ...op, ofMost: true }
-    case 'userGrantRole':
-    case 'roleGrantPermission':
-      return format < FORMAT_3 ? op : { ...op, isBounded: true }
-    default:
-      return op
   }
 }
 

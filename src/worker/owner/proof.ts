@@ -140,8 +140,7 @@ async function verdictOf<E>(
   try {
     if (!(await authIsOn(asked, ports))) return 'auth is off'
     const answer = await admission('root', ports.client(asked.target, asked), options)
-    // A member of an earlier version says only that the caller is root.
-    const key = textOf(answer.body ?? new Uint8Array(0)) || cluster
+    const key = textOf(answer.body ?? new Uint8Array(0))
     return errorOf(answer) ?? { cluster: key, user: answer.user ?? '' }
   } catch (e) {
     if (!(e instanceof EtcdError)) throw e

@@ -99,8 +99,7 @@ async function checkAdmission(
     ...(token === null ? {} : { token }),
     ...(verified === null ? {} : { verified }),
   })
-  // A member of an earlier version does not know this call; it refuses after the socket is open.
-  if (answer.code && answer.code !== Code.Unimplemented) throw errorOfRefusal(answer)
+  if (answer.code) throw errorOfRefusal(answer)
 }
 
 /**

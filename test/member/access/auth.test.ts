@@ -587,7 +587,7 @@ it('leases end while auth is on', () => {
   expect(m1.get('b', own)).toBe(null)
 })
 
-it('a role that no row has room for is refused, and old code’s entries are applied as they were', () => {
+it('rejects a permission that would make its role too large for a row', () => {
   const { cluster, root } = secured()
   const m1 = cluster.m1.as(root)
   m1.ask(permit('a'.repeat(AUTH_ROW_BYTES * 0.6)))
@@ -596,15 +596,4 @@ it('a role that no row has room for is refused, and old code’s entries are app
   )
   m1.ask(permit('c'))
   equalTables(cluster)
-
-  const { body } = permit('b')
-  const proposal = {
-    method: Method.ROLE_GRANT_PERMISSION,
-    body: body ?? bytes(''),
-    who: null,
-    id: requestIdOf('0'.repeat(32)),
-  }
-  const entry = encodeEntry(proposal, FIRST, 1)
-  expect(decodeEntry(entry, 2).request).not.toHaveProperty('op.isBounded')
-  expect(decodeEntry(entry, 3).request).toHaveProperty('op.isBounded', true)
 })

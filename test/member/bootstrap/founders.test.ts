@@ -1,7 +1,6 @@
 /** A founder is a member with one storage only: with a second it would forget what it promised. */
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { PIPELINE_TIMEOUT_MS } from '../../../src/limits.ts'
-import { Bootstrap } from '../../../src/member/bootstrap/bootstrap.ts'
 import { Member } from '../../../src/member/member.ts'
 import { PeerBatch, peerBatch, WIRE_VERSION } from '../../../src/member/storage/peer-codec.ts'
 import { fromU64 } from '../../../src/proto/int64.ts'
@@ -14,16 +13,6 @@ function beingMade(ms: number): Cluster {
   cluster.m1.begin(cluster.createCall())
   cluster.run(ms)
   return cluster
-}
-
-/** Founders take an introduction for any storage, as older code does. */
-function knowNoStorages(): void {
-  const { onIntroduction } = Bootstrap.prototype
-  const spy = vi.spyOn(Bootstrap.prototype, 'onIntroduction')
-  spy.mockImplementation(function (this: Bootstrap, wire) {
-    return onIntroduction.call(this, { ...wire, storage: null })
-  })
-  onTestFinished(() => spy.mockRestore())
 }
 
 /** Between any two messages of a creation, each of which takes 10 ms. */
@@ -67,25 +56,21 @@ describe.each(MOMENTS)('%i ms after a cluster was asked for', (ms) => {
   })
 })
 
-it.each(['this', 'older'])(
-  'a founder of %s code that lost its data is not introduced again because its answer was lost',
-  (code) => {
-    if (code === 'older') knowNoStorages()
-    const cluster = beingMade(0)
-    const { m1, m3 } = cluster
-    cluster.until(() => m3.replica !== null)
-    m3.cut()
-    cluster.run(50)
-    m3.heal()
-    const from = cluster.now
-    m3.begin(put('a'))
-    cluster.until(() => m1.liveReplica.roster.unmet.length === 0)
-    expect(cluster.now - from).toBeLessThan(PIPELINE_TIMEOUT_MS - 100)
-    m3.wipe()
-    cluster.run(10_000)
-    expect(m3.replica).toBeNull()
-  },
-)
+it('a founder that lost its data is not introduced again because its answer was lost', () => {
+  const cluster = beingMade(0)
+  const { m1, m3 } = cluster
+  cluster.until(() => m3.replica !== null)
+  m3.cut()
+  cluster.run(50)
+  m3.heal()
+  const from = cluster.now
+  m3.begin(put('a'))
+  cluster.until(() => m1.liveReplica.roster.unmet.length === 0)
+  expect(cluster.now - from).toBeLessThan(PIPELINE_TIMEOUT_MS - 100)
+  m3.wipe()
+  cluster.run(10_000)
+  expect(m3.replica).toBeNull()
+})
 
 it('a founder that lost its data is not introduced again by the one that made the cluster and was away since', () => {
   const cluster = beingMade(0)

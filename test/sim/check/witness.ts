@@ -5,7 +5,6 @@
  */
 import { REQUEST_WINDOW_ENTRIES } from '../../../src/limits.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
-import { FORMAT_2, FORMAT_4 } from '../../../src/version.ts'
 import { violated } from '../../harness/faults.ts'
 import { SECURING } from '../auth.ts'
 import { decodeRequest, num } from '../codec.ts'
@@ -49,12 +48,8 @@ export interface Replayed {
   readonly authStates: readonly { readonly index: number; readonly auth: AuthModel }[]
 }
 
-/** The log up to an entry. It begins in `firstFormat`. */
-export function replay(
-  committed: readonly Committed[],
-  upTo: number,
-  firstFormat: number,
-): Replayed {
+/** Replays the log up to an entry. */
+export function replay(committed: readonly Committed[], upTo: number): Replayed {
   const logged: Logged[] = []
   const auth = new AuthModel()
   const authStates = [{ index: 0, auth: auth.copy() }]
@@ -62,19 +57,17 @@ export function replay(
   const seen = new Map<string, string>()
   /** The index of the entry that counts, by request id. */
   const counted = new Map<string, number>()
-  let format = firstFormat
   for (let index = 1; index <= upTo; index++) {
     const entry = committed[index]
     if (entry === undefined || entry.type !== 0 || entry.data.length === 0) continue
     if (entry.data[0] === 0) continue // the finish of a long entry: it asks for nothing
     const wire = quorate.member.LogEntry.decode(entry.data)
-    format = Math.max(format, wire.raiseFormat ?? 0)
     const requestId = Buffer.from(wire.requestId).toString('hex')
     // Unless an earlier try is remembered, one may be forgotten: then this one is not applied.
     const forgotten = index - 1 - REQUEST_WINDOW_ENTRIES
     const isRemembered = (counted.get(requestId) ?? forgotten) > forgotten
     const since = num(wire.since)
-    const late = format >= FORMAT_4 && since > 0 && since < forgotten && !isRemembered
+    const late = since > 0 && since < forgotten && !isRemembered
     if (wire.request === 'alarm') {
       if (late || counted.has(requestId)) continue
       alarms.apply(wire.alarm ?? NOTHING)
@@ -103,7 +96,7 @@ export function replay(
         request.kind === 'auth' && next ? auth.apply(who, request) : auth.refuses(who, request)
     if (auth.revision !== authStates.at(-1)?.auth.revision)
       authStates.push({ index, auth: auth.copy() })
-    const first = next && (refused !== OLD_REVISION || format < FORMAT_2)
+    const first = next && refused !== OLD_REVISION
     if (first) counted.set(requestId, index)
     logged.push({ index, requestId, who, request, own, first, refused })
   }

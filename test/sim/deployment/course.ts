@@ -284,8 +284,7 @@ class Deployment {
   /** It holds what its cluster had made by then, and nothing else. */
   private async checkBackup(key: string, file: Uint8Array): Promise<void> {
     const { index, cluster } = this.ledger.named(key)
-    const { committed, firstFormat } = cluster.checker
-    const state = stateAt(committed, index, firstFormat)
+    const state = stateAt(cluster.checker.committed, index)
     if (cluster.restoredFrom === '') return checkFile(key, file, state)
     const right = new Set(await this.ledger.restored(cluster))
     for (const change of state.model.changes) right.add(change.key)

@@ -44,7 +44,7 @@ export class StorageGuard {
     this.#position = this.#read()
   }
 
-  /** Null if there was no member yet, or if only earlier releases have used the directory. */
+  /** Null until the first position has been recorded. */
   get position(): Position | null {
     return this.#position
   }
