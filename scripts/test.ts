@@ -88,7 +88,13 @@ const chosen = stages.map((stage) =>
 )
 
 if (long) console.log(`seed ${seed}`)
-const env = { QUORATE_TEST_SEED: seed, QUORATE_TEST_LONG: long ? '1' : '', NO_COLOR: '1' }
+// Overrides the caller's environment, so that a suite runs the same tests in every shell.
+const env = {
+  QUORATE_TEST_SEED: seed,
+  QUORATE_TEST_FACTOR: '1',
+  QUORATE_TEST_LONG: long ? '1' : '',
+  NO_COLOR: '1',
+}
 const results = await runStages(chosen, { env, print: console.log })
 console.log(['', ...summaryOf(results)].join('\n'))
 const failing = results.filter(({ failed }) => failed > 0)

@@ -10,6 +10,10 @@ if (!Number.isSafeInteger(SEED) || SEED < 0)
 
 /** `npm run test:extended` runs the randomized unit tests again, with more rounds. */
 const FACTOR = Number(process.env.QUORATE_TEST_FACTOR ?? 1)
+if (!Number.isSafeInteger(FACTOR) || FACTOR < 1)
+  throw new Error(
+    `QUORATE_TEST_FACTOR is not a positive integer: ${process.env.QUORATE_TEST_FACTOR}`,
+  )
 
 /** How often a randomized test repeats: `short` times in `npm test`, `long` times in a long run. */
 export function rounds(short: number, long: number): number {

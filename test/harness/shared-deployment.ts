@@ -17,10 +17,15 @@ export interface SharedCluster {
 export async function sharedCluster(): Promise<SharedCluster> {
   const origin = inject('deployment')
   const name = `test-${randomUUID().slice(0, 8)}`
+  return { origin, name, url: await createCluster(origin, name) }
+}
+
+/** Creates a cluster of three members in the deployment at `origin`, and returns its base URL. */
+export async function createCluster(origin: string, name: string): Promise<string> {
   const url = `${origin}/clusters/${name}`
   const body = JSON.stringify({ regions: ['weur', 'eeur', 'apac'] })
   const response = await fetch(url, { method: 'POST', body })
   const text = await response.text()
   if (!response.ok) throw new Error(`cannot create cluster ${name}: ${response.status} ${text}`)
-  return { origin, name, url }
+  return url
 }

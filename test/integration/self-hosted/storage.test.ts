@@ -38,7 +38,7 @@ test.concurrent('a clean shutdown checkpoints, and an older or corrupt database 
   expect(fs.existsSync(`${database}-wal`)).toBe(false)
   const older = fs.readFileSync(database)
 
-  // A directory of an earlier release has no record.
+  // A directory without a record gets a new one.
   fs.rmSync(join(m1.dir, 'position.json'))
   const second = m1.run()
   await ready(second)

@@ -201,7 +201,7 @@ function others(dir: string): string[] {
   return (statSync(dir).mode & 0o077) === 0 ? found : [dir, ...found]
 }
 
-it('what it keeps is for its user alone, also in a directory that an earlier version left open', async () => {
+it('what it keeps is for its user alone, also in a directory that was open to others', async () => {
   const dir = aDir()
   const fresh = join(dir, 'fresh')
   const one = await started(fresh)

@@ -8,10 +8,11 @@ import { describe, expect, type TestContext, test } from 'vitest'
 import { b64, bytes, text } from '../../harness/encoding.ts'
 import { post, waitFor } from '../../harness/processes.ts'
 import { Method, SessionClient } from '../../harness/session-client.ts'
+import { createCluster } from '../../harness/shared-deployment.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import { MEMBERS, type MemberState, statesOf, untilAsleep } from './metrics.ts'
 import { create, keepAliveSocket, type Message, type RawWatch, socketWatch } from './raw.ts'
-import { createCluster, type Server, startServer, useServer, WAIT_MS } from './server.ts'
+import { type Server, startServer, useServer, WAIT_MS } from './server.ts'
 
 /** workerd's idle timeout and a margin, in milliseconds. */
 const IDLE_MS = 11_000
@@ -127,7 +128,7 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
   })
 
   test('expires a lease by an alarm after all members were evicted', async (context) => {
-    const url = await createCluster(server, 'expiry')
+    const url = await createCluster(server.url, 'expiry')
     const watches = await watchAtEachMember(url, 'leased', context)
     const expected: string[] = []
     let notEvicted: string[] = []
@@ -151,7 +152,7 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
   })
 
   test('wakes for a keepalive on a socket that stayed open', async ({ onTestFinished }) => {
-    const url = await createCluster(server, 'keepalive')
+    const url = await createCluster(server.url, 'keepalive')
     await call(url, 'lease/grant', { ID: '8', TTL: '600' })
     const stream = await keepAliveSocket(url)
     onTestFinished(() => {
@@ -166,7 +167,7 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
   })
 
   test('is evicted while clients wait for a lock, and still grants it in order', async () => {
-    const url = await createCluster(server, 'locks')
+    const url = await createCluster(server.url, 'locks')
     const lock = async (): Promise<Body> => {
       const { ID } = await call(url, 'lease/grant', { TTL: '600' })
       return call(url, 'lock/lock', { name: b64('l'), lease: ID })
@@ -194,7 +195,7 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
   test('is evicted while a session is open, and the session continues', async ({
     onTestFinished,
   }) => {
-    const url = await createCluster(server, 'sessions')
+    const url = await createCluster(server.url, 'sessions')
     const { port, pathname } = new URL(url)
     const session = new SessionClient(Number(port), { path: `${pathname}/v3/session` })
     onTestFinished(() => session.cut())

@@ -10,8 +10,9 @@ import { LONG_ANSWER_STALL_MS } from '../../../src/limits.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { post } from '../../harness/processes.ts'
 import { rounds } from '../../harness/seed.ts'
+import { createCluster } from '../../harness/shared-deployment.ts'
 import { MEMBERS, statesOf, untilAsleep } from './metrics.ts'
-import { createCluster, useServer, WAIT_MS } from './server.ts'
+import { useServer, WAIT_MS } from './server.ts'
 
 const KEYS = 45
 const SIZE = 300_000
@@ -181,7 +182,7 @@ describe.concurrent('after the client has read the first bytes', () => {
 
   test('a snapshot is complete, with its length and checksum, although its keys are compacted', async () => {
     // It needs its own cluster: a range at the same revision would pin the history for it.
-    const url = await createCluster(regular, 'snapshot')
+    const url = await createCluster(regular.url, 'snapshot')
     await fill(url)
     const slow = await snapshot(url)
     await ruin(url)
@@ -197,7 +198,7 @@ describe.concurrent('after the client has read the first bytes', () => {
     let slow: Record<'1.0' | '1.1' | 'snapshot', Slow>
 
     beforeAll(async () => {
-      const url = await createCluster(regular, 'deleted')
+      const url = await createCluster(regular.url, 'deleted')
       await fill(url)
       slow = {
         '1.0': await range(url, '1.0'),

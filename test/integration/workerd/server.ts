@@ -36,16 +36,6 @@ export function useServer(...args: string[]): Server {
   return server
 }
 
-/** Creates a named cluster of three members and returns its base URL. */
-export async function createCluster(server: Server, name: string): Promise<string> {
-  const url = `${server.url}/clusters/${name}`
-  const body = JSON.stringify({ regions: ['weur', 'eeur', 'apac'] })
-  const response = await fetch(url, { method: 'POST', body })
-  const text = await response.text()
-  if (!response.ok) throw new Error(`cannot create cluster ${name}: ${response.status} ${text}`)
-  return url
-}
-
 /** The peak growth of workerd's resident memory while `work` runs, in bytes. */
 export async function memoryGrowth(server: Server, work: () => Promise<void>): Promise<number> {
   const status = `/proc/${find(server.dir, 'workerd')}/status`
