@@ -183,6 +183,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     const who = JSON.parse(said('quorate-who') ?? '{}') as WatchOptions['who']
     member.openWatch(socket, {
       requireLeader: options.has('leader'),
+      encoding: options.has('protobuf') ? 'protobuf' : 'json',
       acks: options.has('acks'),
       ...(who ? { who } : {}),
     })

@@ -1,20 +1,24 @@
 /**
- * A watch on the wire: requests in, responses out as the JSON of etcd's gateway. A response is
- * joined from pieces that many watchers share: the header of a revision and its events are written
- * once.
+ * Decodes watch requests and encodes watch responses, as protobuf or as the JSON of etcd's gateway.
+ * A response is assembled from parts that watchers share: headers and events are encoded once.
  */
 import { base64 } from '../base/base64.ts'
-import type { Event, KeyValue, WatchSpec } from '../mvcc/model/types.ts'
+import { concat } from '../base/bytes.ts'
+import type { EncodedEvent, Event, KeyValue, WatchSpec } from '../mvcc/model/types.ts'
+import { framePrefix } from '../proto/frames.ts'
 import { writeJSON } from '../proto/json/write.ts'
 import { BYTES, ReverseWriter, VARINT, WireReader } from '../proto/wire.ts'
 import type { Revision } from '../types.ts'
 import { type Header, writeHeader, writeKeyValue } from './responses.ts'
 
-/** The id in news of a watch that could not be made, and in news of all watches of a stream. */
+/** The watch ID of a failed create request, and of a progress response for the whole stream. */
 export const NO_WATCH_ID = -1n
 
 /** The encoding of a watch socket's requests and responses, chosen when it is opened. */
 export type WatchEncoding = 'json' | 'protobuf'
+
+/** JSON as a string, or protobuf as bytes. The JSON is ASCII, so `length` is in bytes for both. */
+export type Encoded = string | Uint8Array
 
 /** A client's request on a stream. */
 export type WatchRequest =
@@ -141,68 +145,83 @@ function readCancel(r: WireReader, end: number): bigint {
   return id
 }
 
-/** An event of a response: its JSON, and how many bytes it takes in protobuf. */
-export interface WatchPiece {
-  readonly json: string
-  readonly size: number
-}
-
-/** One event as an element of a response. */
-export function showEvent(event: Event, previous: KeyValue | null): WatchPiece {
-  const { kv } = event
-  const w = new ReverseWriter(
-    80 + kv.key.length + kv.value.length + (previous === null ? 0 : 80 + previous.value.length),
-  )
-  if (previous !== null) writeKeyValue(w, 3, previous)
-  writeKeyValue(w, 2, kv)
-  w.number(1, event.deleted ? 1 : 0)
-  const wire = w.finish()
-  return { json: decoder.decode(writeJSON('Event', wire)), size: field(wire.length) }
-}
-
-/** The header, which begins a response, in JSON. */
-export function showHeader(header: Header): string {
-  const w = new ReverseWriter(64)
-  writeHeader(w, header)
-  return decoder.decode(writeJSON('WatchResponse', w.finish())).slice(0, -1)
-}
-
-/** Bytes of a submessage of this length in a field with a one-byte tag. */
-function field(length: number): number {
-  return 1 + varint(length) + length
-}
-
-function varint(n: number): number {
-  let size = 1
-  for (let m = n; m >= 128; m = Math.floor(m / 128)) size++
-  return size
-}
-
-/** The id in JSON, behind the header; an id of 0 is left out. */
-export function showWatchId(id: bigint): string {
-  return id === 0n ? '' : `,"watch_id":"${id}"`
-}
-
-/** The news of a response without events; none of it: there is nothing new. */
-export interface WatchNews {
+/** The fields of a WatchResponse, apart from its header and events. */
+export interface WatchFields {
+  readonly id: bigint
   readonly created?: boolean
   readonly canceled?: boolean
   readonly compactRevision?: Revision
   readonly cancelReason?: string
+  readonly fragment?: boolean
 }
 
-/** A response without events: the news of a watch, or its progress. */
-export function watchNews(header: string, id: string, news: WatchNews): string {
-  let rest = ''
-  if (news.created) rest += ',"created":true'
-  if (news.canceled) rest += ',"canceled":true'
-  if (news.compactRevision) rest += `,"compact_revision":"${news.compactRevision}"`
-  if (news.cancelReason) rest += `,"cancel_reason":${JSON.stringify(news.cancelReason)}`
-  return `{"result":${header}${id}${rest}}}`
+/** Encodes an event as one element of a response's `events`. */
+export function encodeEvent(
+  encoding: WatchEncoding,
+  { kv, deleted }: Event,
+  previous: KeyValue | null,
+): EncodedEvent {
+  const w = new ReverseWriter(capacityFor(kv) + (previous === null ? 0 : capacityFor(previous)))
+  if (previous !== null) writeKeyValue(w, 3, previous)
+  writeKeyValue(w, 2, kv)
+  w.number(1, deleted ? 1 : 0)
+  const json = encoding === 'json' ? decoder.decode(writeJSON('Event', w.view())) : null
+  w.submessage(11, 0)
+  return { data: json ?? w.view(), size: w.mark }
 }
 
-/** A response with events: their JSON, with commas between them. */
-export function watchEvents(header: string, id: string, events: string, fragment: boolean): string {
-  const more = fragment ? ',"fragment":true' : ''
-  return `{"result":${header}${id}${more},"events":[${events}]}}`
+function capacityFor({ key, value }: KeyValue): number {
+  return 64 + key.length + value.length
+}
+
+/** Joins encoded events, or earlier results of this function. All have the same encoding. */
+export function joinEvents(events: readonly Encoded[]): Encoded {
+  return typeof events[0] === 'string' ? events.join(',') : concat(events as Uint8Array[])
+}
+
+/** Encodes the start of a response, up to the end of its header. */
+export function encodeHeader(encoding: WatchEncoding, header: Header): Encoded {
+  const w = new ReverseWriter(64)
+  writeHeader(w, header)
+  if (encoding === 'protobuf') return w.finish()
+  return `{"result":${decoder.decode(writeJSON('WatchResponse', w.finish())).slice(0, -1)}`
+}
+
+/** Encodes a response in the encoding of `header` and `events`. Protobuf includes its frame. */
+export function encodeWatchResponse(
+  header: Encoded,
+  fields: WatchFields,
+  events: readonly Encoded[],
+): Encoded {
+  return typeof header === 'string'
+    ? jsonResponse(header, fields, events as string[])
+    : protobufResponse(header, fields, events as Uint8Array[])
+}
+
+function jsonResponse(header: string, fields: WatchFields, events: readonly string[]): string {
+  let json = header
+  if (fields.id !== 0n) json += `,"watch_id":"${fields.id}"`
+  if (fields.created) json += ',"created":true'
+  if (fields.canceled) json += ',"canceled":true'
+  if (fields.compactRevision) json += `,"compact_revision":"${fields.compactRevision}"`
+  if (fields.cancelReason) json += `,"cancel_reason":${JSON.stringify(fields.cancelReason)}`
+  if (fields.fragment) json += ',"fragment":true'
+  if (events.length > 0) json += `,"events":[${events.join(',')}]`
+  return `${json}}}`
+}
+
+function protobufResponse(
+  header: Uint8Array,
+  fields: WatchFields,
+  events: readonly Uint8Array[],
+): Uint8Array {
+  const w = new ReverseWriter(32)
+  w.bool(7, fields.fragment ?? false)
+  w.string(6, fields.cancelReason ?? '')
+  w.number(5, fields.compactRevision ?? 0)
+  w.bool(4, fields.canceled ?? false)
+  w.bool(3, fields.created ?? false)
+  w.bigint(2, fields.id)
+  const length = events.reduce((sum, chunk) => sum + chunk.length, header.length + w.mark)
+  return concat([framePrefix(length), header, w.finish(), ...events])
 }

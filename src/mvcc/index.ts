@@ -43,7 +43,6 @@ export {
 export { dropTables, StoreFormatError } from './tables/schema.ts'
 export { WatchHub } from './watch/watch-hub.ts'
 export {
-  type ShownEvent,
   WatchEvent,
   Watcher,
   type WatchOutlet,

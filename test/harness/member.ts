@@ -362,7 +362,7 @@ export class ClusterMember {
     const socket = new FakeSocket()
     this.node.event('watch', (member) => {
       this.#memberObject.sockets.all.add(socket)
-      member.openWatch(socket, { requireLeader: false, acks: false, ...options })
+      member.openWatch(socket, { requireLeader: false, encoding: 'json', acks: false, ...options })
       for (const request of asked) member.onSocketMessage(socket, JSON.stringify(request))
     })
     return socket

@@ -8,6 +8,8 @@ import type { ClientSocket, Sockets } from '../../src/ports.ts'
 export class FakeSocket implements ClientSocket {
   /** Texts the client has taken, in order. */
   readonly taken: string[] = []
+  /** Binary messages that the client has read, in order. They all precede the first text. */
+  readonly binary: Uint8Array[] = []
   /** Takes everything at once; else only what `take` takes. */
   fast = true
   /** What the port says of bytes not taken; false: it can't tell. */
@@ -17,13 +19,13 @@ export class FakeSocket implements ClientSocket {
   /** How often it was attached, and the most bytes that ever waited. */
   attaches = 0
   most = 0
-  #waiting: string[] = []
+  #waiting: (string | Uint8Array)[] = []
   #bytes = 0
 
-  send(text: string): void {
+  send(text: string | Uint8Array): void {
     if (this.closed !== null) return
     if (this.fast) {
-      this.taken.push(text)
+      this.#deliver(text)
       return
     }
     this.#waiting.push(text)
@@ -55,11 +57,16 @@ export class FakeSocket implements ClientSocket {
     this.attached = bytes.slice()
   }
 
+  #deliver(message: string | Uint8Array): void {
+    if (typeof message === 'string') this.taken.push(message)
+    else this.binary.push(message)
+  }
+
   /** The client takes up to `n` messages. */
   take(n: number = this.#waiting.length): void {
     for (const text of this.#waiting.splice(0, n)) {
       this.#bytes -= Buffer.byteLength(text)
-      this.taken.push(text)
+      this.#deliver(text)
     }
   }
 }

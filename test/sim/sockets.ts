@@ -3,15 +3,18 @@
  * leaves them open with what was attached; any other end of a life, and the network if it likes,
  * cuts them.
  */
+import type { WatchEncoding } from '../../src/etcd/watch.ts'
 import { MAX_ATTACHMENT_BYTES } from '../../src/limits.ts'
 import type { ClientSocket } from '../../src/ports.ts'
 import { violated } from '../harness/faults.ts'
 import type { SimNode } from '../harness/node.ts'
+import { asJSON } from '../harness/watch-messages.ts'
 
 type NodeLife = NonNullable<SimNode['life']>
 
 export interface SocketOptions {
   readonly requireLeader: boolean
+  readonly encoding: WatchEncoding
   readonly acks: boolean
 }
 
@@ -138,10 +141,10 @@ export class SimSocket {
     return {
       send(data) {
         if (!usable()) return
-        const isText = typeof data === 'string'
-        if (sim.levelWhenEvicted && isText && data.includes('"compact_revision"'))
+        const compacted = asJSON(data).find((json) => json.includes('"compact_revision"'))
+        if (sim.levelWhenEvicted && compacted !== undefined)
           violated(
-            `${sim.node.object}: a watch that was level when memory was lost is cancelled as compacted: ${data}`,
+            `${sim.node.object}: a watch that was level when memory was lost is cancelled as compacted: ${compacted}`,
           )
         sim.bytes += data.length
         sim.node.whenDurable(life, () => sim.toClient({ data }))

@@ -6,6 +6,7 @@
 import { type Fault, violated } from '../harness/faults.ts'
 import type { SimNode } from '../harness/node.ts'
 import type { Prng } from '../harness/prng.ts'
+import { asJSON, encodeRequests } from '../harness/watch-messages.ts'
 import { DENIED } from './check/auth-model.ts'
 import type { ClientWorld } from './client.ts'
 import type { Kv } from './model.ts'
@@ -218,13 +219,17 @@ export class WatchClient implements SocketClient {
       this.log.push(told)
     }
     // Requests may share a message.
-    if (this.prng.chance(0.5)) socket.send(requests.map((r) => JSON.stringify(r)).join('\n'))
-    else for (const request of requests) socket.send(JSON.stringify(request))
+    if (this.prng.chance(0.5)) this.send(...requests)
+    else for (const request of requests) this.send(request)
+  }
+
+  private send(...requests: object[]): void {
+    this.socket?.send(encodeRequests(this.socket.options.encoding, requests))
   }
 
   cancel(id: string): void {
     this.cancelling.add(id)
-    this.socket?.send(JSON.stringify({ cancel_request: { watch_id: id } }))
+    this.send({ cancel_request: { watch_id: id } })
   }
 
   /**
@@ -237,7 +242,7 @@ export class WatchClient implements SocketClient {
   }
 
   askProgress(): void {
-    this.socket?.send(JSON.stringify({ progress_request: {} }))
+    this.send({ progress_request: {} })
   }
 
   private stall(): void {
@@ -264,9 +269,12 @@ export class WatchClient implements SocketClient {
     const usable = this.world.nodes.filter((n) => n.usable)
     const others = usable.filter((n) => n !== before)
     const nodes = others.length > 0 ? others : usable
+    const acks = this.prng.chance(0.5)
     const options = {
       requireLeader: this.prng.chance(0.3),
-      acks: this.prng.chance(0.5),
+      // Only the edge acknowledges, and its sockets carry protobuf.
+      encoding: acks || this.prng.chance(0.5) ? ('protobuf' as const) : ('json' as const),
+      acks,
       who: { verified: this.world.root },
     }
     this.taken = 0
@@ -307,17 +315,19 @@ export class WatchClient implements SocketClient {
         this.acknowledgeLater()
         return
       }
-      const total = new Uint8Array(8)
-      new DataView(total.buffer).setBigUint64(0, BigInt(this.taken))
-      socket.send(total)
+      socket.send(String(this.taken))
     })
   }
 
   // ---- what it hears ----
 
-  heard(message: string): void {
-    this.taken += message.length
+  heard(data: string | Uint8Array): void {
+    this.taken += data.length
     this.acknowledgeLater()
+    for (const message of asJSON(data)) this.heardResponse(message)
+  }
+
+  private heardResponse(message: string): void {
     const { result, error } = JSON.parse(message) as {
       result?: WireResult
       error?: { message: string }

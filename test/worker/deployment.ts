@@ -143,6 +143,7 @@ export class Deployment {
     if (!searchParams.has('watch')) throw new Error('only watch streams are supported')
     const options = {
       requireLeader: searchParams.has('leader'),
+      encoding: searchParams.has('protobuf') ? ('protobuf' as const) : ('json' as const),
       acks: searchParams.has('acks'),
       who: JSON.parse(decodeURIComponent(headers.get('quorate-who') ?? '{}')),
     }

@@ -158,8 +158,9 @@ export class FakeSocket implements MemberSocket {
   }
 
   /** As the member. */
-  say(data: string): void {
-    for (const listener of this.#listeners.get('message') ?? []) listener({ data })
+  say(data: string | Uint8Array): void {
+    for (const listener of this.#listeners.get('message') ?? [])
+      listener({ data: typeof data === 'string' ? data : data.slice().buffer })
   }
 
   hangUp(): void {

@@ -46,6 +46,7 @@ export class WatchSocket extends FakeSocket {
   /** Passes the member's pending messages to the edge. */
   deliver(): void {
     if (!this.#isAccepted || this.closed) return
+    for (const message of this.#memberEnd.binary.splice(0)) this.say(message)
     for (const message of this.#memberEnd.taken.splice(0)) {
       this.received.push(message)
       this.say(message)

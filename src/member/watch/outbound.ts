@@ -1,5 +1,10 @@
 /** What one stream sends to its client. */
+import { concat } from '../../base/bytes.ts'
+import type { Encoded } from '../../etcd/watch.ts'
 import type { ClientSocket } from '../../ports.ts'
+
+/** Protobuf responses of one turn share a WebSocket message up to this size. */
+const BATCH_BYTES = 64 * 1024
 
 /**
  * Guards what waits for the turn's end, and how many sent bytes the client has not taken. Sizes are
@@ -9,7 +14,7 @@ export class Outbound {
   readonly #socket: ClientSocket
   /** The client's edge says what was taken; otherwise the socket knows. */
   readonly #acks: boolean
-  #queue: string[] = []
+  #queue: Encoded[] = []
   #queuedBytes = 0
   /** Bytes not taken when the turn began; null: not asked yet. */
   #bufferedBefore: number | null = null
@@ -56,14 +61,14 @@ export class Outbound {
     return this.#bufferedBefore + this.#queuedBytes > limit
   }
 
-  add(text: string): void {
-    this.#queue.push(text)
-    this.#queuedBytes += text.length
+  add(response: Encoded): void {
+    this.#queue.push(response)
+    this.#queuedBytes += response.length
   }
 
   /** Sends what waits, after the turn. */
   flush(): void {
-    for (const text of this.#queue) this.#socket.send(text)
+    for (const message of batched(this.#queue)) this.#socket.send(message)
     this.#sentBytes += this.#queuedBytes
     this.#queue = []
     this.#queuedBytes = 0
@@ -73,5 +78,20 @@ export class Outbound {
   /** The edge says how many bytes the client has taken in all. */
   acknowledge(total: number): void {
     if (total > this.#takenBytes) this.#takenBytes = Math.min(total, this.#sentBytes)
+  }
+}
+
+/** Yields the WebSocket messages that carry these responses. Text is never batched. */
+function* batched(responses: readonly Encoded[]): Generator<Encoded> {
+  for (let i = 0; i < responses.length; ) {
+    const first = responses[i++] as Encoded
+    const batch = typeof first === 'string' ? [] : [first]
+    for (let bytes = first.length; batch.length > 0; i++) {
+      const next = responses[i]
+      if (typeof next !== 'object' || bytes + next.length > BATCH_BYTES) break
+      batch.push(next)
+      bytes += next.length
+    }
+    yield batch.length > 1 ? concat(batch) : first
   }
 }

@@ -1,22 +1,19 @@
-/** A response of a watch while its events are gathered. */
+/** Collects the events of one watch response. */
+import { type Encoded, encodeEvent, joinEvents, type WatchEncoding } from '../../etcd/watch.ts'
 import {
   MAX_WATCH_MESSAGE_BYTES,
   MAX_WATCH_REVISION_BYTES,
   WATCH_FRAGMENT_BYTES,
 } from '../../limits.ts'
-import type { WatchEvent, WatchResponse, WatchSpec } from '../../mvcc/index.ts'
+import type { EncodedEvent, WatchEvent, WatchResponse, WatchSpec } from '../../mvcc/index.ts'
 import { type Revision, revision } from '../../types.ts'
-import { jsonOf } from './event-json.ts'
 
-/**
- * So many characters of short events become one string: as strings of their own they take twice the
- * memory.
- */
-const JOINED_CHARS = 64 * 1024
-/** Encoded bytes of what a message has beside its events, at most. */
-const FRAME_BYTES = 64
+/** Small events are joined into chunks of this size, because each object has a memory overhead. */
+const CHUNK_BYTES = 64 * 1024
+/** Upper bound on the protobuf size of a response without its events. */
+const ENVELOPE_BYTES = 64
 
-/** Guards the events of one response. Of each it holds its JSON alone. */
+/** A response under construction. It keeps only the encoded form of each event. */
 export class GatheredResponse implements WatchResponse {
   from = revision(0)
   last = revision(0)
@@ -24,70 +21,75 @@ export class GatheredResponse implements WatchResponse {
   events = 0
   bytes = 0
   readonly #spec: WatchSpec
-  /** `bytes` when the last revision began. */
+  readonly #encoding: WatchEncoding
+  /** The value of `bytes` at the start of the last revision. */
   #bytesBefore = 0
-  /** The fragments that are whole, as the JSON of their events with commas between them. */
-  #fragments: string[] | null = null
-  /** The same of the fragment that is not whole yet, and the encoded bytes of its events. */
-  #list = ''
+  /** The chunks of each complete fragment. */
+  readonly #fragments: Encoded[][] = []
+  /** The chunks of the current fragment, followed by `#unjoined` single events. */
+  #chunks: Encoded[] = []
+  #unjoined = 0
+  #unjoinedBytes = 0
+  /** The protobuf size of the current fragment's events. */
   #size = 0
-  /** The events behind `list` that are not joined to it yet. */
-  #recent: string[] | null = null
-  #recentChars = 0
 
-  constructor(spec: WatchSpec) {
+  constructor(spec: WatchSpec, encoding: WatchEncoding) {
     this.#spec = spec
+    this.#encoding = encoding
   }
 
   add(event: WatchEvent): boolean {
-    const { prevKv, fragment } = this.#spec
-    const { json, size } = jsonOf(event, prevKv)
+    const { fragment } = this.#spec
+    const { data, size } = this.#encode(event)
     const { modRevision } = event.event.kv
-    if (modRevision !== this.last) this.#begin(modRevision)
-    const bytes = this.bytes + json.length + 1
-    const most = fragment ? MAX_WATCH_REVISION_BYTES : MAX_WATCH_MESSAGE_BYTES
-    if (bytes - this.#bytesBefore > most) return false
+    if (modRevision !== this.last) this.#startRevision(modRevision)
+    const bytes = this.bytes + data.length + 1
+    const limit = fragment ? MAX_WATCH_REVISION_BYTES : MAX_WATCH_MESSAGE_BYTES
+    if (bytes - this.#bytesBefore > limit) return false
     this.bytes = bytes
     this.events++
-    // As in etcd, an event that is larger than a fragment may be has a fragment of its own.
-    const isFull = FRAME_BYTES + this.#size + size >= WATCH_FRAGMENT_BYTES
+    // As in etcd, an event that exceeds the fragment size gets a fragment of its own.
+    const isFull = ENVELOPE_BYTES + this.#size + size >= WATCH_FRAGMENT_BYTES
     if (fragment && this.#size > 0 && isFull) this.#endFragment()
     this.#size += size
-    if (this.#list === '') this.#list = json
-    else this.#append(json)
+    this.#append(data)
     return true
   }
 
-  #begin(modRevision: Revision): void {
+  finish(): readonly (readonly Encoded[])[] {
+    return [...this.#fragments, this.#chunks]
+  }
+
+  /** Encodes an event once for all watchers that need it in the same form. */
+  #encode(event: WatchEvent): EncodedEvent {
+    const encoding = this.#encoding
+    const withPrevious = this.#spec.prevKv && !event.creates
+    const cache = withPrevious ? event.encodedWithPrevious : event.encoded
+    cache[encoding] ??= encodeEvent(encoding, event.event, withPrevious ? event.previous() : null)
+    return cache[encoding]
+  }
+
+  #startRevision(modRevision: Revision): void {
     if (this.revisions++ === 0) this.from = modRevision
     this.last = modRevision
     this.#bytesBefore = this.bytes
   }
 
-  #append(json: string): void {
-    this.#recent ??= []
-    this.#recent.push(json)
-    this.#recentChars += json.length
-    if (this.#recentChars >= JOINED_CHARS) this.#join()
-  }
-
-  #join(): void {
-    if (this.#recent === null) return
-    this.#list += `,${this.#recent.join(',')}`
-    this.#recent = null
-    this.#recentChars = 0
+  #append(data: Encoded): void {
+    this.#chunks.push(data)
+    this.#unjoined++
+    this.#unjoinedBytes += data.length
+    if (this.#unjoinedBytes < CHUNK_BYTES) return
+    if (this.#unjoined > 1) this.#chunks.push(joinEvents(this.#chunks.splice(-this.#unjoined)))
+    this.#unjoined = 0
+    this.#unjoinedBytes = 0
   }
 
   #endFragment(): void {
-    this.#join()
-    this.#fragments ??= []
-    this.#fragments.push(this.#list)
-    this.#list = ''
+    this.#fragments.push(this.#chunks)
+    this.#chunks = []
+    this.#unjoined = 0
+    this.#unjoinedBytes = 0
     this.#size = 0
-  }
-
-  finish(): readonly string[] {
-    this.#join()
-    return this.#fragments === null ? [this.#list] : [...this.#fragments, this.#list]
   }
 }

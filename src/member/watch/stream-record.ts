@@ -10,6 +10,7 @@
 
 import { concat, equalBytes } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
+import type { WatchEncoding } from '../../etcd/watch.ts'
 import { MAX_ATTACHMENT_BYTES, WATCH_ROW_BYTES } from '../../limits.ts'
 import type { WatchSpec } from '../../mvcc/index.ts'
 import { blob, hasTable, type Sql } from '../../ports.ts'
@@ -37,6 +38,7 @@ export interface StreamNumbers {
 export interface StreamIdentity {
   readonly id: Uint8Array
   readonly requireLeader: boolean
+  readonly encoding: WatchEncoding
   readonly acks: boolean
   /** The credentials that its opener gave. */
   readonly who: Credentials
@@ -123,9 +125,10 @@ export class StreamRecord {
       cluster: stream.verifiedCluster,
     }
     const who = { closed, ...(token ? { token } : {}), ...(verifiedUser ? { verified } : {}) }
-    const identity = {
+    const identity: StreamIdentity = {
       id: stream.id,
       requireLeader: stream.requireLeader,
+      encoding: stream.protobuf ? 'protobuf' : 'json',
       acks: stream.acks,
       who,
       user: stream.user,
@@ -192,7 +195,7 @@ export class StreamRecord {
   save(nextId: bigint): void {
     if (nextId !== this.#nextId) {
       this.#nextId = nextId
-      const { id, requireLeader, acks, who, user } = this.#identity
+      const { id, requireLeader, encoding, acks, who, user } = this.#identity
       const { token, verified, closed } = who
       const said = {
         token: token ?? '',
@@ -205,6 +208,7 @@ export class StreamRecord {
         .encode({
           id,
           requireLeader,
+          protobuf: encoding === 'protobuf',
           acks,
           user,
           closed: closed ?? false,

@@ -8,11 +8,11 @@ import { grpcText, streamError } from '../../base/status.ts'
 import { Errors, EtcdError } from '../../errors.ts'
 import {
   decodeWatchRequest,
+  type Encoded,
+  encodeWatchResponse,
   NO_WATCH_ID,
-  showWatchId,
-  type WatchNews,
-  watchEvents,
-  watchNews,
+  type WatchEncoding,
+  type WatchFields,
 } from '../../etcd/watch.ts'
 import {
   MAX_BODY_BYTES,
@@ -34,14 +34,15 @@ import { type Revision, revision } from '../../types.ts'
 import type { Credentials } from '../access/access.ts'
 import { closeCode, closeReason } from './closing.ts'
 import { Outbound } from './outbound.ts'
+import { protobufRequests } from './requests.ts'
 import { GatheredResponse } from './response.ts'
 import type { LoadedStream, StreamNumbers, StreamRecord } from './stream-record.ts'
 
 /** What a stream needs of the member's watches. */
 export interface StreamOwner {
   readonly hub: WatchHub
-  /** The header, in JSON, of a response at this revision; 0: of one that names no revision. */
-  header(revision: Revision): string
+  /** The encoded header of a response at this revision; 0: of one that names no revision. */
+  header(encoding: WatchEncoding, revision: Revision): Encoded
   /** The stream has something to send, or to remember, at the end of this turn. */
   touch(stream: WatchStream): void
   /** Why nobody may watch now; null: watching is allowed. */
@@ -170,21 +171,25 @@ export class WatchStream implements WatchOutlet {
       // As in etcd: after a request that can't be read nothing more is read of this client, and its
       // watches go on.
       this.#requests.clear()
-      if (this.#watches.size === 0) this.fail(e)
+      if (this.#watches.size === 0 || this.record.identity.encoding === 'protobuf') this.fail(e)
       else this.#isUnreadable = true
     }
   }
 
-  #read(data: string | Uint8Array): void {
+  #jsonRequests(data: Encoded): Iterable<Uint8Array> {
     const json =
       typeof data === 'string' && data.length <= MAX_BODY_BYTES ? encoder.encode(data) : data
-    if (typeof json === 'string' || json.length + this.#requests.waiting > MAX_BODY_BYTES) {
-      this.fail(Errors.requestTooLarge())
-      return
-    }
+    if (typeof json !== 'string' && json.length + this.#requests.waiting <= MAX_BODY_BYTES)
+      return this.#requests.take(json)
+    this.fail(Errors.requestTooLarge())
+    return []
+  }
+
+  #read(data: Encoded): void {
+    const isJSON = this.record.identity.encoding === 'json'
     this.#answers = Math.min(this.#answers, this.buffered + this.#outbound.queuedBytes)
     this.#behind = undefined
-    for (const message of this.#requests.take(json)) {
+    for (const message of isJSON ? this.#jsonRequests(data) : protobufRequests(data)) {
       if (this.ended) return
       const request = decodeWatchRequest(message)
       const queued = this.#outbound.queuedBytes
@@ -309,8 +314,13 @@ export class WatchStream implements WatchOutlet {
     this.#owner.touch(this)
   }
 
-  #news(id: bigint, news: WatchNews): void {
-    this.#say(watchNews(this.#owner.header(this.#owner.hub.syncedRevision), showWatchId(id), news))
+  #news(id: bigint, fields: Omit<WatchFields, 'id'>): void {
+    this.#respond(this.#owner.hub.syncedRevision, { id, ...fields })
+  }
+
+  #respond(at: Revision, fields: WatchFields, events: readonly Encoded[] = []): void {
+    const header = this.#owner.header(this.record.identity.encoding, at)
+    this.#say(encodeWatchResponse(header, fields, events))
   }
 
   // ---- events, from the hub ----
@@ -322,15 +332,13 @@ export class WatchStream implements WatchOutlet {
   }
 
   respond({ spec }: Watcher): WatchResponse {
-    return new GatheredResponse(spec)
+    return new GatheredResponse(spec, this.record.identity.encoding)
   }
 
   tell({ spec }: Watcher, response: WatchResponse, revision: Revision): void {
-    const header = this.#owner.header(revision)
-    const id = showWatchId(spec.id)
-    const lists = response.finish()
-    for (let i = 0; i < lists.length; i++)
-      this.#say(watchEvents(header, id, lists[i] as string, i < lists.length - 1))
+    const fragments = response.finish()
+    for (const events of fragments)
+      this.#respond(revision, { id: spec.id, fragment: events !== fragments.at(-1) }, events)
     if (spec.progressNotify) this.#quiet.set(spec.id, false)
   }
 
@@ -340,8 +348,7 @@ export class WatchStream implements WatchOutlet {
 
   compacted(watcher: Watcher, compactRevision: Revision): void {
     this.moved(watcher)
-    const news = { canceled: true, compactRevision }
-    this.#say(watchNews(this.#owner.header(revision(0)), showWatchId(watcher.spec.id), news))
+    this.#respond(revision(0), { id: watcher.spec.id, canceled: true, compactRevision })
   }
 
   moved(watcher: Watcher): void {
@@ -351,7 +358,7 @@ export class WatchStream implements WatchOutlet {
 
   // ---- the end of a turn ----
 
-  #say(text: string): void {
+  #say(text: Encoded): void {
     if (this.ended) return
     this.#outbound.add(text)
     this.#owner.onQueued(text.length)

@@ -7,7 +7,7 @@
 import { hexOf } from '../../base/hex.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import type { Header } from '../../etcd/convert.ts'
-import { showHeader } from '../../etcd/watch.ts'
+import { type Encoded, encodeHeader, type WatchEncoding } from '../../etcd/watch.ts'
 import {
   MAX_MEMBER_WATCH_KEY_BYTES,
   MAX_WATCH_STREAMS,
@@ -30,9 +30,10 @@ import { HeldMessages, UnfinishedRequests } from './waiting-requests.ts'
 export interface WatchOptions {
   /** etcd's `hasleader`: the stream is refused, and cut, while no leader is known. */
   readonly requireLeader: boolean
+  readonly encoding: WatchEncoding
   /**
-   * The socket is the edge's own: binary messages of 8 bytes, big-endian, say how many bytes of
-   * text the edge's client has taken in all.
+   * The socket is the edge's own, and the edge acknowledges the bytes that its reader has consumed:
+   * as a decimal total in a text message (protobuf), or as 8 bytes, big-endian (JSON).
    */
   readonly acks: boolean
   /** The credentials that the client gave; absent: none. */
@@ -81,7 +82,8 @@ export class Watches implements StreamOwner {
   #auth: { readonly enabled: boolean; readonly revision: AuthRevision } | null = null
   readonly #reports: ProgressReports
   #keyBytes = 0
-  #header: { readonly revision: Revision; readonly term: Term; readonly json: string } | null = null
+  /** The last header in each encoding. */
+  readonly #headers = new Map<WatchEncoding, { at: Revision; term: Term; data: Encoded }>()
 
   constructor(env: WatchesEnvironment) {
     this.#env = env
@@ -157,13 +159,13 @@ export class Watches implements StreamOwner {
 
   // ---- what a stream needs ----
 
-  header(at: Revision): string {
+  header(encoding: WatchEncoding, at: Revision): Encoded {
     const header = this.#env.header(at)
-    const known = this.#header
-    if (known !== null && known.revision === at && known.term === header.raftTerm) return known.json
-    const json = showHeader(header)
-    this.#header = { revision: at, term: header.raftTerm, json }
-    return json
+    const last = this.#headers.get(encoding)
+    if (last?.at === at && last.term === header.raftTerm) return last.data
+    const data = encodeHeader(encoding, header)
+    this.#headers.set(encoding, { at, term: header.raftTerm, data })
+    return data
   }
 
   touch(stream: WatchStream): void {
@@ -209,6 +211,7 @@ export class Watches implements StreamOwner {
     const record = new StreamRecord(this.#env.sql, {
       id: this.#env.random.bytes(8),
       requireLeader: options.requireLeader,
+      encoding: options.encoding,
       acks: options.acks,
       who: options.who ?? {},
       user: '',
@@ -264,10 +267,9 @@ export class Watches implements StreamOwner {
    */
   onAcknowledgement(socket: ClientSocket, data: string | Uint8Array, turn: () => void): boolean {
     const stream = this.#streams.get(socket)
-    if (typeof data === 'string' || stream === undefined || !stream.record.identity.acks)
-      return false
-    if (data.length !== 8) return false
-    const total = Number(new DataView(data.buffer, data.byteOffset, 8).getBigUint64(0))
+    if (stream === undefined || !stream.record.identity.acks) return false
+    const total = acknowledgedIn(stream.record.identity.encoding, data)
+    if (total === null) return false
     stream.acknowledge(total)
     if (this.hub.waitsFor(stream)) turn()
     else if (stream.buffered === 0 && !this.#touched.has(stream)) stream.attach()
@@ -410,4 +412,12 @@ export class Watches implements StreamOwner {
     this.#drain.clear()
     this.#unfinished.clear()
   }
+}
+
+/** Returns the total in an acknowledgement, or null if the message is not one. */
+function acknowledgedIn(encoding: WatchEncoding, data: Encoded): number | null {
+  if (typeof data === 'string')
+    return encoding === 'protobuf' && /^\d{1,16}$/.test(data) ? Number(data) : null
+  if (encoding !== 'json' || data.length !== 8) return null
+  return Number(new DataView(data.buffer, data.byteOffset, 8).getBigUint64(0))
 }

@@ -367,3 +367,10 @@ export interface Job<T> {
    */
   step(rowBudget: number, byteBudget: number): T | null
 }
+
+/** An event as it is sent to watchers. */
+export interface EncodedEvent {
+  readonly data: string | Uint8Array
+  /** Its size in protobuf, which decides where a response is split into fragments. */
+  readonly size: number
+}

@@ -1,7 +1,7 @@
 /** A watcher, and the events that it is told. */
 import { type Revision, revision } from '../../types.ts'
 import { byteString, spanOf } from '../model/keys.ts'
-import type { Event, KeyValue, WatchSpec } from '../model/types.ts'
+import type { EncodedEvent, Event, KeyValue, WatchSpec } from '../model/types.ts'
 import type { Store } from '../store/store.ts'
 import type { WatchSpan } from './watch-index.ts'
 
@@ -19,8 +19,8 @@ export interface WatchResponse {
   readonly bytes: number
   /** Adds the next event; false: there is no room for so much of one revision. */
   add(event: WatchEvent): boolean
-  /** The JSON of its events, a list for each message. To be called once, at the end. */
-  finish(): readonly string[]
+  /** Returns the chunks of encoded events for each fragment. Call it once, after the last event. */
+  finish(): readonly (readonly EncodedEvent['data'][])[]
 }
 
 /** The target of a watcher's responses: one client's stream. None of these functions may throw. */
@@ -39,21 +39,18 @@ export interface WatchOutlet {
   moved(watcher: Watcher): void
 }
 
-/** An event in JSON, and its encoded size. */
-export interface ShownEvent {
-  readonly json: string
-  readonly size: number
-}
+/** An event's encoded forms, by the name of the encoding. */
+type EncodedForms = Partial<Record<string, EncodedEvent>>
 
-/** Guards one change on its way to its watchers: its JSON is made once for all of them. */
+/** One change on its way to its watchers, which share its encoded forms. */
 export class WatchEvent {
   readonly event: Event
   readonly #store: Store
   /** Of the revisions below this, what was before them is not told. */
   readonly #compacted: Revision
-  /** The first watcher to be told makes it; with prev_kv it is a different one. */
-  shown: ShownEvent | null = null
-  shownWithPrevious: ShownEvent | null = null
+  /** Filled in by the first watcher that needs a form: without and with prev_kv. */
+  readonly encoded: EncodedForms = {}
+  readonly encodedWithPrevious: EncodedForms = {}
 
   constructor(store: Store, event: Event, compacted: Revision) {
     this.#store = store

@@ -2033,6 +2033,9 @@ export namespace quorate {
             /** WatchStream user. */
             user: string;
 
+            /** WatchStream protobuf. */
+            protobuf: boolean;
+
             /** WatchStream verifiedCluster. */
             verifiedCluster: string;
 
@@ -2092,6 +2095,9 @@ export namespace quorate {
 
                 /** WatchStream user */
                 user?: (string|null);
+
+                /** WatchStream protobuf */
+                protobuf?: (boolean|null);
 
                 /** WatchStream verifiedCluster */
                 verifiedCluster?: (string|null);

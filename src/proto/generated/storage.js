@@ -5314,6 +5314,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [verifiedRevision] WatchStream verifiedRevision
              * @property {boolean|null} [closed] WatchStream closed
              * @property {string|null} [user] WatchStream user
+             * @property {boolean|null} [protobuf] WatchStream protobuf
              * @property {string|null} [verifiedCluster] WatchStream verifiedCluster
              * @property {number|Long|null} [verifiedExpires] WatchStream verifiedExpires
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -5429,6 +5430,14 @@ export const quorate = $root.quorate = (() => {
             WatchStream.prototype.user = "";
 
             /**
+             * WatchStream protobuf.
+             * @member {boolean} protobuf
+             * @memberof quorate.storage.WatchStream
+             * @instance
+             */
+            WatchStream.prototype.protobuf = false;
+
+            /**
              * WatchStream verifiedCluster.
              * @member {string} verifiedCluster
              * @memberof quorate.storage.WatchStream
@@ -5481,6 +5490,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 9, wireType 0 =*/72).bool(message.closed);
                 if (message.user != null && $Object.hasOwnProperty.call(message, "user") && message.user !== "")
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.user);
+                if (message.protobuf != null && $Object.hasOwnProperty.call(message, "protobuf") && message.protobuf !== false)
+                    writer.uint32(/* id 11, wireType 0 =*/88).bool(message.protobuf);
                 if (message.verifiedCluster != null && $Object.hasOwnProperty.call(message, "verifiedCluster") && message.verifiedCluster !== "")
                     writer.uint32(/* id 50, wireType 2 =*/402).string(message.verifiedCluster);
                 if (message.verifiedExpires != null && $Object.hasOwnProperty.call(message, "verifiedExpires") && (typeof message.verifiedExpires === "object" ? message.verifiedExpires.low || message.verifiedExpires.high : message.verifiedExpires !== 0))
@@ -5616,6 +5627,15 @@ export const quorate = $root.quorate = (() => {
                                 message.user = value;
                             else
                                 delete message.user;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.protobuf = value;
+                            else
+                                delete message.protobuf;
                             continue;
                         }
                     case 50: {

@@ -49,7 +49,7 @@ class Audience {
     }
     const outlet: WatchOutlet = {
       full: false,
-      respond: () => new GatheredResponse(spec),
+      respond: () => new GatheredResponse(spec, 'json'),
       tell: (to, response) => {
         this.look(response.bytes)
         this.heard.set(to, [...(this.heard.get(to) ?? []), response.events])

@@ -317,13 +317,17 @@ describe('a stream at a member that can serve nobody', () => {
     const patient = world.open().socket
     const strict = new FakeSocket()
     const late = new FakeSocket()
-    world.turn(() => world.watches.open(strict, { requireLeader: true, acks: false }))
+    world.turn(() =>
+      world.watches.open(strict, { requireLeader: true, encoding: 'json', acks: false }),
+    )
     for (const hasLeader of [false, true, false]) {
       world.hasLeader = hasLeader
       for (let n = 0; n < 29; n++) world.tick()
     }
     expect(strict.closed).toBeNull()
-    world.turn(() => world.watches.open(late, { requireLeader: true, acks: false }))
+    world.turn(() =>
+      world.watches.open(late, { requireLeader: true, encoding: 'json', acks: false }),
+    )
     const noLeader = [{ error: 'etcdserver: no leader', code: 14 }]
     expect(heard(late)).toEqual(noLeader)
     world.tick()

@@ -268,7 +268,9 @@ export class Watched {
     const client = new Client()
     this.clients.push(client)
     this.sockets.all.add(client.socket)
-    this.turn(() => this.watches.open(client.socket, { requireLeader: false, acks: false }))
+    this.turn(() =>
+      this.watches.open(client.socket, { requireLeader: false, encoding: 'json', acks: false }),
+    )
     return client
   }
 
