@@ -1,6 +1,8 @@
 /** Gets and puts on one session (docs/session.md), as many outstanding as one wants. */
+
 import { randomBytes, randomInt } from 'node:crypto'
-import { Method, SessionClient } from '../test/harness/session-client.ts'
+import { RPCS } from '../src/etcd/generated/rpcs.ts'
+import { SessionClient } from '../test/harness/session-client.ts'
 import { etcd as messages } from '../test/proto/generated/etcd.js'
 import type { Measured } from './load.ts'
 import { keyBytes, VALUE_BYTES } from './requests.ts'
@@ -30,7 +32,7 @@ export async function runSession(load: SessionLoad): Promise<SessionResult> {
   const { port, operation, keys, outstanding, seconds, rampSeconds } = load
   const client = new SessionClient(port)
   const [method, requests] =
-    operation === 'put' ? [Method.KV_PUT, putRequests(keys)] : [Method.KV_RANGE, getRequests(keys)]
+    operation === 'put' ? [RPCS.Put.id, putRequests(keys)] : [RPCS.Range.id, getRequests(keys)]
   const latencies: number[] = []
   const complaints: string[] = []
   const begin = performance.now() + rampSeconds * 1000

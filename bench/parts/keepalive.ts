@@ -2,9 +2,11 @@
  * Keepalives of leases a second, by POST and by WebSocket, as a ratio to etcd's; and the rows that
  * they and grants cost.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import Long from 'long'
-import { Method, SessionClient } from '../../test/harness/session-client.ts'
+import { RPCS } from '../../src/etcd/generated/rpcs.ts'
+import { SessionClient } from '../../test/harness/session-client.ts'
 import { etcd as messages } from '../../test/proto/generated/etcd.js'
 import { call, get, once, post } from '../http.ts'
 import { expect, run } from '../load.ts'
@@ -222,7 +224,7 @@ async function bySession(target: Target, ids: readonly string[], seconds: number
       client.send({ requests: some.map((message) => ({ call: stream.id, request: message })) })
     })
   }
-  const stream = client.call(Method.LEASE_LEASE_KEEP_ALIVE, undefined, {}, (message) => {
+  const stream = client.call(RPCS.LeaseKeepAlive.id, undefined, {}, (message) => {
     const { ID, TTL: ttl } = messages.LeaseKeepAliveResponse.decode(message)
     if (Number(ttl) !== TTL) answers.complaints.push(`a TTL of ${ttl}`)
     else answers.add(sent.get(String(ID)) ?? Number.NaN)

@@ -1,44 +1,13 @@
-/** The HTTP API as OpenAPI 3.1, made from the tables by which the edge itself serves it. */
+/** The HTTP API as OpenAPI 3.1, generated from the .proto files. */
 import { type Field, Kind, type MessageName, message } from '../../src/proto/json/schema.ts'
 import { QUORATE_VERSION } from '../../src/version.ts'
-import { WAITED } from '../../src/worker/gateway/blocking.ts'
-import { RPCS } from '../../src/worker/service/rpcs.ts'
-import { FIELDS, PATHS, TAGS } from './paths.ts'
+import { parseProto, type RpcDefinition, rpcsOf } from '../proto/parse.ts'
+import { FIELDS, SERVICE_TAGS, TAGS } from './texts.ts'
 
 /** What was really asked and answered, by path; of a stream its first line. */
 export type Recorded = Readonly<
   Record<string, { readonly request?: unknown; readonly response: unknown }>
 >
-
-interface Call {
-  readonly request: MessageName
-  readonly response: MessageName
-  /** Its answer is a line of JSON for each message. */
-  readonly streams?: boolean
-}
-
-const STREAMS: Readonly<Record<string, Call>> = {
-  '/v3/watch': { request: 'WatchRequest', response: 'WatchResponse', streams: true },
-  '/v3/lease/keepalive': {
-    request: 'LeaseKeepAliveRequest',
-    response: 'LeaseKeepAliveResponse',
-    streams: true,
-  },
-  '/v3/election/observe': { request: 'LeaderRequest', response: 'LeaderResponse', streams: true },
-  '/v3/maintenance/snapshot': {
-    request: 'SnapshotRequest',
-    response: 'SnapshotResponse',
-    streams: true,
-  },
-}
-const LOGIN: Call = { request: 'AuthenticateRequest', response: 'AuthenticateResponse' }
-
-/** Every call of etcd's API by path, as the edge serves them. Older names of a path are left out. */
-export const CALLS: ReadonlyMap<string, Call> = new Map(
-  Object.entries({ ...RPCS, ...WAITED, ...STREAMS, '/v3/auth/authenticate': LOGIN }).filter(
-    ([path]) => !path.startsWith('/v3/kv/lease/'),
-  ),
-)
 
 const ERROR = {
   type: 'object',
@@ -111,8 +80,10 @@ function reachable(names: readonly MessageName[]): MessageName[] {
   return [...found].sort()
 }
 
-function operation(path: string, { request, response, streams }: Call, recorded: Recorded): object {
-  const { tag, summary, description } = PATHS[path] ?? { tag: '', summary: '' }
+function operation(rpc: RpcDefinition, recorded: Recorded): object {
+  const { request, response, responseStream: streams, service, comment } = rpc
+  const [path] = rpc.paths
+  const [summary, ...description] = comment.split('\n')
   const example = recorded[path]
   const answer = streams
     ? { type: 'object', properties: { result: ref(response), error: ref('Error') } }
@@ -123,9 +94,9 @@ function operation(path: string, { request, response, streams }: Call, recorded:
   return {
     post: {
       operationId: path.slice('/v3/'.length).replace(/\W+(\w)/g, (_, c: string) => c.toUpperCase()),
-      tags: [tag],
+      tags: [SERVICE_TAGS[service] ?? service],
       summary,
-      ...(description === undefined ? {} : { description }),
+      ...(description.length === 0 ? {} : { description: description.join(' ') }),
       requestBody: { required: true, content: content(ref(request), example?.request) },
       responses: {
         200: {
@@ -138,19 +109,10 @@ function operation(path: string, { request, response, streams }: Call, recorded:
   }
 }
 
-/** @throws Error where a call of the edge is not described, or something is that it does not serve */
 export function documentOf(recorded: Recorded): object {
-  const undescribed = [...CALLS.keys()].filter((path) => PATHS[path] === undefined)
-  const unserved = Object.keys(PATHS).filter((path) => !CALLS.has(path))
-  if (undescribed.length + unserved.length > 0)
-    throw new Error(`paths.ts lacks ${undescribed}; nobody serves ${unserved}`)
-  const paths = Object.keys(PATHS).map((path) => [
-    path,
-    operation(path, CALLS.get(path) as Call, recorded),
-  ])
-  const messages = reachable(
-    [...CALLS.values()].flatMap(({ request, response }) => [request, response]),
-  )
+  const rpcs = rpcsOf(parseProto('services.proto'))
+  const paths = rpcs.map((rpc) => [rpc.paths[0], operation(rpc, recorded)])
+  const messages = reachable(rpcs.flatMap(({ request, response }) => [request, response]))
   return {
     openapi: '3.1.0',
     info: {

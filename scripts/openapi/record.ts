@@ -1,6 +1,7 @@
 /** Makes the calls of examples.ts, and hands out what was asked and answered. */
+
+import { RPCS } from '../../src/etcd/generated/rpcs.ts'
 import type { Recorded } from './document.ts'
-import { CALLS } from './document.ts'
 import { EXAMPLES } from './examples.ts'
 
 /** `url`: a new cluster that nobody else uses. @throws Error where a call is refused */
@@ -10,7 +11,8 @@ export async function record(url: string): Promise<Recorded> {
   let token = ''
   for (const [path, body] of Object.entries(EXAMPLES)) {
     const request = typeof body === 'function' ? body(answers) : body
-    const response = await call(url + path, request, token, CALLS.get(path)?.streams === true)
+    const streams = Object.values(RPCS).some((rpc) => rpc.paths[0] === path && rpc.responseStream)
+    const response = await call(url + path, request, token, streams)
     answers.set(path, response as never)
     recorded[path] = { request, response }
     if (path === '/v3/auth/authenticate') token = (response as { token: string }).token

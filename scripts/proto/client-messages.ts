@@ -12,17 +12,12 @@ const SCALARS: Readonly<Record<string, string>> = {
 }
 
 export function clientMessages(space: protobuf.Namespace): string {
-  const enums = enumsOf(space).filter(hasNames)
+  const enums = enumsOf(space)
   const head = "import type { Message } from '../wire.ts'\n"
   return [head, ...enums.map(enumOf), ...typesOf(space).map(messageOf)].join('\n')
 }
 
-/** One with gaps between its numbers is known by these. */
-function hasNames({ values }: protobuf.Enum): boolean {
-  return Object.values(values).every((value, i) => value === i)
-}
-
-/** A name of its own: several messages could have an enum `Type`. */
+/** Returns a unique name for an enum: several messages could have one called `Type`. */
 function nameOf(one: protobuf.Enum): string {
   return one.name === 'Type' ? `${one.parent?.name}Type` : one.name
 }
@@ -37,10 +32,7 @@ export type ${name} = (typeof ${name})[number]
 
 function messageOf(message: protobuf.Type): string {
   const fields = message.fieldsArray.map((field) => {
-    const { name, id, repeated } = field.resolve()
-    const isNumber = field.resolvedType instanceof protobuf.Enum && !hasNames(field.resolvedType)
-    const resolvedType = isNumber ? null : field.resolvedType
-    const scalar = isNumber ? 'uint32' : field.type
+    const { name, id, repeated, resolvedType, type: scalar } = field.resolve()
     const type =
       resolvedType === null
         ? (SCALARS[scalar] ?? '')

@@ -1,6 +1,8 @@
 /** Reads the .proto files for the generators. */
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import protobuf from 'protobufjs'
+import type { MessageName } from '../../src/proto/json/schema.ts'
 
 /** An RPC of services.proto. `RpcOptions` in that file describes the options. */
 export interface RpcDefinition {
@@ -10,8 +12,8 @@ export interface RpcDefinition {
   readonly id: number
   readonly grpcPath: string
   readonly paths: readonly [string, ...string[]]
-  readonly request: string
-  readonly response: string
+  readonly request: MessageName
+  readonly response: MessageName
   readonly requestStream: boolean
   readonly responseStream: boolean
   readonly member: string | null
@@ -22,7 +24,7 @@ export interface RpcDefinition {
 
 /** Returns the package of a file in src/proto. Imports are not followed. */
 export function parseProto(file: string): protobuf.Namespace {
-  const source = readFileSync(new URL(`../../src/proto/${file}`, import.meta.url), 'utf8')
+  const source = readFileSync(join(import.meta.dirname, '../../src/proto', file), 'utf8')
   const parsed = protobuf.parse(source, { keepCase: true, alternateCommentMode: true })
   return parsed.root.lookup(parsed.package ?? '') as protobuf.Namespace
 }
@@ -65,8 +67,8 @@ function rpcOf(service: protobuf.Service, method: protobuf.Method): RpcDefinitio
     id,
     grpcPath: `/${service.getOption('(grpc_package)')}.${service.name}/${name}`,
     paths: alias === undefined ? [path] : [path, alias],
-    request: method.requestType,
-    response: method.responseType,
+    request: method.requestType as MessageName,
+    response: method.responseType as MessageName,
     requestStream: method.requestStream ?? false,
     responseStream: method.responseStream ?? false,
     member: member ?? null,

@@ -6,7 +6,6 @@ import { connect, type Socket } from 'node:net'
 import { quorate } from '../../packages/grpc/src/generated/session.js'
 
 const { ClientMessage, ServerMessage } = quorate.session
-export const Method = quorate.session.Method
 type ICall = quorate.session.Call.$Properties
 export type Answer = quorate.session.Answer & quorate.session.Answer.$Shape
 

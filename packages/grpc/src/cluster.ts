@@ -1,6 +1,7 @@
 /** The cluster behind this server: as many sessions with it as its callers need. */
+
 import { setTimeout as sleep } from 'node:timers/promises'
-import { quorate } from './generated/session.js'
+import { RPCS } from './generated/rpcs.ts'
 import { type Caller, Session } from './session.ts'
 import { LOGINS, SNAPSHOTS } from './slots.ts'
 import { Code, STOPPED, StatusError } from './status.ts'
@@ -170,7 +171,7 @@ export class Cluster {
       let isOn = false
       const assumeOn = (): void => resolve(true)
       this.withSession(caller, wish, (session) => {
-        session.call({ method: quorate.session.Method.AUTH_AUTH_STATUS }, caller, {
+        session.call({ method: RPCS.AuthStatus.id }, caller, {
           onMessage: (answer) => {
             isOn = new Fields(answer).number(ENABLED) !== 0n
           },

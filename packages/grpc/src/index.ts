@@ -134,12 +134,10 @@ function hasPlainCalls(upstream: Upstream): boolean {
 
 function servicesOf(callers: Callers): Services {
   const services: Record<string, Record<string, Handler>> = { 'grpc.health.v1.Health': HEALTH }
-  for (const [service, methods] of Object.entries(METHODS)) {
-    const handlers = Object.entries(methods).map(([name, way]) => [name, forward(callers, way)])
-    services[service] = Object.fromEntries(handlers)
+  for (const [path, way] of METHODS) {
+    const [, service = '', name = ''] = path.split('/')
+    const handler = name === 'Authenticate' ? logIn(callers) : forward(callers, way)
+    services[service] = { ...services[service], [name]: handler }
   }
-  return {
-    ...services,
-    'etcdserverpb.Auth': { ...services['etcdserverpb.Auth'], Authenticate: logIn(callers) },
-  }
+  return services
 }

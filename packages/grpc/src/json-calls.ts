@@ -3,11 +3,12 @@
  * each costs the cluster several times as much. Everything else that comes on such a connection is
  * relayed (relay.ts), and so is all that follows it.
  */
+
 import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
 import { type Client, clientOf } from './client.ts'
 import type { Cluster } from './cluster.ts'
-import { quorate } from './generated/session.js'
+import { RPCS } from './generated/rpcs.ts'
 import { guard } from './guard.ts'
 import { type PlainRequest, readPlain } from './plain-request.ts'
 import { LEFT_MS, leave } from './port.ts'
@@ -22,7 +23,6 @@ const WHOLE_MS = 1000
 /** Of requests behind the one that is carried out. */
 const MAX_WAITING_BYTES = 64 * 1024
 const NOTHING = Buffer.alloc(0)
-const { Method } = quorate.session
 
 /** These are on every answer, and those below on every one that is no refusal. */
 const HEADERS = `Content-Type: application/json\r
@@ -277,7 +277,7 @@ class Connection implements Listener {
     const socket = this.#socket
     if (!this.#isChunked) {
       const isRefused = status.code !== Code.OK
-      const isStream = this.#request?.method === Method.LEASE_LEASE_KEEP_ALIVE
+      const isStream = this.#request?.method === RPCS.LeaseKeepAlive.id
       const body = isRefused
         ? Buffer.from(isStream ? streamError(status) : refusal(status))
         : this.#message

@@ -3,15 +3,16 @@
  * the stream is idle. A member does that only for watch streams, so the port keeps one empty watch
  * stream open for all other streams with the same token, and passes its error on.
  */
+
 import type { Cluster } from './cluster.ts'
-import { quorate } from './generated/session.js'
+import { RPCS } from './generated/rpcs.ts'
 import { statusOfFailure } from './guard.ts'
 import type { Caller, Listener, Session } from './session.ts'
 import { Code, type Status, StatusError } from './status.ts'
 
 const NO_LEADER = 'etcdserver: no leader'
 const RETRY_MS = 1000
-const REQUEST = { method: quorate.session.Method.WATCH_WATCH, requireLeader: true }
+const REQUEST = { method: RPCS.Watch.id, requireLeader: true }
 
 /** A stream that requires a leader. */
 export interface Subscriber {

@@ -3,35 +3,17 @@
  * clients say it every day is none: the cluster itself reads that, so no two readers can differ
  * about where a request ends.
  */
-import { quorate } from './generated/session.js'
+import { RPCS } from './generated/rpcs.ts'
 
-const { Method } = quorate.session
-
-/** Calls with one answer that are made often. */
-const CALLS: ReadonlyMap<
-  string,
-  { readonly method: quorate.session.Method; readonly writes: boolean }
-> = new Map([
-  ['/v3/kv/range', { method: Method.KV_RANGE, writes: false }],
-  ['/v3/kv/put', { method: Method.KV_PUT, writes: true }],
-  ['/v3/kv/deleterange', { method: Method.KV_DELETE_RANGE, writes: true }],
-  ['/v3/kv/txn', { method: Method.KV_TXN, writes: true }],
-  ['/v3/lease/grant', { method: Method.LEASE_LEASE_GRANT, writes: true }],
-  ['/v3/lease/revoke', { method: Method.LEASE_LEASE_REVOKE, writes: true }],
-  ['/v3/lease/timetolive', { method: Method.LEASE_LEASE_TIME_TO_LIVE, writes: false }],
-  ['/v3/lease/keepalive', { method: Method.LEASE_LEASE_KEEP_ALIVE, writes: false }],
-  ['/v3/lease/leases', { method: Method.LEASE_LEASE_LEASES, writes: false }],
-  ['/v3/kv/compaction', { method: Method.KV_COMPACT, writes: true }],
-  ['/v3/cluster/member/list', { method: Method.CLUSTER_MEMBER_LIST, writes: false }],
-  ['/v3/maintenance/status', { method: Method.MAINTENANCE_STATUS, writes: false }],
-  ['/v3/maintenance/alarm', { method: Method.MAINTENANCE_ALARM, writes: true }],
-  ['/v3/maintenance/hashkv', { method: Method.MAINTENANCE_HASH_KV, writes: false }],
-  ['/v3/auth/status', { method: Method.AUTH_AUTH_STATUS, writes: false }],
-  ['/v3/auth/user/list', { method: Method.AUTH_USER_LIST, writes: false }],
-  ['/v3/auth/user/get', { method: Method.AUTH_USER_GET, writes: false }],
-  ['/v3/auth/role/list', { method: Method.AUTH_ROLE_LIST, writes: false }],
-  ['/v3/auth/role/get', { method: Method.AUTH_ROLE_GET, writes: false }],
-])
+/** The frequent calls with a single response, by path. */
+const CALLS = new Map<string, { readonly method: number; readonly writes: boolean }>(
+  [
+    ...[RPCS.Range, RPCS.Put, RPCS.DeleteRange, RPCS.Txn, RPCS.Compact],
+    ...[RPCS.LeaseGrant, RPCS.LeaseRevoke, RPCS.LeaseTimeToLive, RPCS.LeaseKeepAlive],
+    ...[RPCS.LeaseLeases, RPCS.MemberList, RPCS.Status, RPCS.Alarm, RPCS.HashKV],
+    ...[RPCS.AuthStatus, RPCS.UserList, RPCS.UserGet, RPCS.RoleList, RPCS.RoleGet],
+  ].map(({ paths, id, write }) => [paths[0], { method: id, writes: write }]),
+)
 
 /** A body with one keepalive, as most have: there may be several, and they may come one by one. */
 const ONE = /^\s*\{\s*"ID"\s*:\s*("?)\d{1,19}\1\s*\}\s*$/
@@ -58,7 +40,7 @@ const UINT = /^\d{1,15}$/
 const REQUEST_ID = /^[\da-f]{32}$/i
 
 export interface PlainRequest {
-  readonly method: quorate.session.Method
+  readonly method: number
   readonly writes: boolean
   /** Whether the client calls this machine by a name for itself. */
   readonly isHere: boolean
@@ -89,7 +71,7 @@ export function readPlain(bytes: Buffer): PlainRequest | number | null {
   if (bytes.length < length) return length
   const body = bytes.subarray(begin, length)
   const { method } = head.request
-  if (method === Method.LEASE_LEASE_KEEP_ALIVE && !ONE.test(body.toString('latin1'))) return null
+  if (method === RPCS.LeaseKeepAlive.id && !ONE.test(body.toString('latin1'))) return null
   return { ...head.request, body, bytes: bytes.subarray(0, length) }
 }
 

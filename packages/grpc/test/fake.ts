@@ -1,14 +1,16 @@
 /** A fake cluster that records what it receives, and a port in front of it. */
+
 import { EventEmitter, once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { type AddressInfo, connect, type Socket } from 'node:net'
 import { onTestFinished } from 'vitest'
 import { type WebSocket, WebSocketServer } from 'ws'
+import { RPCS } from '../src/generated/rpcs.ts'
 import { quorate } from '../src/generated/session.js'
 import { openPort, type PortOptions } from '../src/index.ts'
 import { Client } from './client.ts'
 
-const { ClientMessage, ServerMessage, Method } = quorate.session
+const { ClientMessage, ServerMessage } = quorate.session
 
 export type Answer = Omit<quorate.session.Answer.$Properties, 'call'>
 
@@ -29,7 +31,7 @@ export interface Script {
 /** Responds to a call with its token and to a request with its description. Auth is enabled. */
 export const ECHO = {
   onCall({ method, identity, respond }) {
-    const isStatus = method === Method.AUTH_AUTH_STATUS
+    const isStatus = method === RPCS.AuthStatus.id
     respond({ message: isStatus ? Buffer.of(0x10, 1) : Buffer.from(identity?.token ?? '') })
   },
   onRequest(request, response) {

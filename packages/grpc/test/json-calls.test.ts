@@ -2,16 +2,15 @@
  * Plain calls of the JSON API go by a session; all else reaches the cluster as it was sent. The
  * cluster here says which way a request came.
  */
+
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { settle, stopTimers, turns } from '../../../test/harness/event-loop.ts'
-import { quorate } from '../src/generated/session.js'
+import { RPCS } from '../src/generated/rpcs.ts'
 import { LEFT_MS } from '../src/port.ts'
 import { Client } from './client.ts'
 import { type Answer, fakePort, type Received, type Script } from './fake.ts'
-
-const { Method } = quorate.session
 
 /** What a session answers to a call; null: the session is cut. */
 type Serve = (call: Received, token: string) => readonly Answer[] | null
@@ -85,7 +84,7 @@ test('a plain call goes by a session, with its token, name and revision', async 
   expect(answer).toMatch(/^HTTP\/1\.1 200 OK\r\n/)
   expect(answer).toContain('server-timing: trace;desc=abc, edge;dur=0\r\n')
   expect(answer).toMatch(/Content-Length: 21\r\n\r\n\{"token":"Bearer me"\}$/)
-  expect(calls).toMatchObject([{ method: Method.KV_PUT, json: true }])
+  expect(calls).toMatchObject([{ method: RPCS.Put.id, json: true }])
   expect(Number(calls[0]?.minRevision)).toBe(12)
   expect(Buffer.from(calls[0]?.requestId ?? []).toString('hex')).toBe(id)
   expect(Buffer.from(calls[0]?.request ?? []).toString()).toBe('{"key":"YQ=="}')
@@ -249,7 +248,7 @@ test.each(['JSON', 'gRPC'])(
   async (protocol) => {
     const ages: number[] = []
     const port = await opened(({ method, ageMs }) => {
-      if (method !== Method.KV_PUT) return [{ message: Buffer.alloc(0) }]
+      if (method !== RPCS.Put.id) return [{ message: Buffer.alloc(0) }]
       if (ages.push(ageMs ?? 0) > 1) return [{ message: Buffer.from('done') }]
       vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 20)
       vi.setSystemTime(Date.now() - 3_600_000)

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { CALLS } from '../../../scripts/openapi/document.ts'
 import { EXAMPLES } from '../../../scripts/openapi/examples.ts'
 import { record } from '../../../scripts/openapi/record.ts'
+import { RPCS, type Rpc } from '../../../src/etcd/generated/rpcs.ts'
 import { type Field, Kind, type MessageName, message } from '../../../src/proto/json/schema.ts'
 import fc from '../../harness/fast-check.ts'
 import { address, root, start, temporaryDir } from '../../harness/processes.ts'
@@ -62,10 +62,12 @@ function anyValue({ kind, enumNames, messageName }: Field, depth: number): fc.Ar
   }
 }
 
+const CALLS = new Map<string, Rpc>(Object.values(RPCS).map((rpc) => [rpc.paths[0], rpc]))
+
 /** What answers no one, or never ends, or takes away what the others need. */
 const LEFT_OUT = [
-  ...[...CALLS].filter(([, { streams }]) => streams).map(([path]) => path),
-  ...['/v3/lock/lock', '/v3/election/campaign', '/v3/auth/enable'],
+  ...[...CALLS].filter(([, rpc]) => rpc.responseStream || rpc.blocking).map(([path]) => path),
+  '/v3/auth/enable',
   ...['add', 'remove', 'promote', 'update'].map((verb) => `/v3/cluster/member/${verb}`),
 ]
 
@@ -80,8 +82,8 @@ describe('docs/openapi.json', () => {
     expect(await (await fetch(`${url}/openapi.json`)).json()).toEqual(document)
     const recorded = await record(url)
     for (const [path, { response }] of Object.entries(recorded)) {
-      const { response: name = '', streams } = CALLS.get(path) ?? {}
-      const answer = streams ? (response as { result: unknown }).result : response
+      const { response: name = '', responseStream } = CALLS.get(path) ?? {}
+      const answer = responseStream ? (response as { result: unknown }).result : response
       expect([path, misfits(name, answer)]).toEqual([path, ''])
     }
     expect(Object.keys(recorded)).toEqual(Object.keys(EXAMPLES))

@@ -5,9 +5,10 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, type TestContext, test } from 'vitest'
+import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { b64, bytes, text } from '../../harness/encoding.ts'
 import { post, waitFor } from '../../harness/processes.ts'
-import { Method, SessionClient } from '../../harness/session-client.ts'
+import { SessionClient } from '../../harness/session-client.ts'
 import { createCluster } from '../../harness/shared-deployment.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import { MEMBERS, type MemberState, statesOf, untilAsleep } from './metrics.ts'
@@ -201,12 +202,12 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
     onTestFinished(() => session.cut())
     const put = async (key: string): Promise<void> => {
       const request = etcd.PutRequest.encode({ key: bytes(key), value: bytes('a') }).finish()
-      expect(await session.call(Method.KV_PUT, request)).toMatchObject({ code: 0, text: '' })
+      expect(await session.call(RPCS.Put.id, request)).toMatchObject({ code: 0, text: '' })
     }
     await put('other')
     const responses: etcd.WatchResponse[] = []
     const watch = etcd.WatchRequest.encode({ createRequest: { key: bytes('quiet') } }).finish()
-    void session.call(Method.WATCH_WATCH, watch, {}, (message) =>
+    void session.call(RPCS.Watch.id, watch, {}, (message) =>
       responses.push(etcd.WatchResponse.decode(message)),
     )
     expect(await waitFor(() => responses.length === 1, WAIT_MS), 'created').toBe(true)

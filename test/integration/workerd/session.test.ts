@@ -1,8 +1,9 @@
 /** Sessions with a real cluster in workerd: docs/session.md, paragraph by paragraph. */
+
 import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { Method } from '../../../src/proto/session.ts'
+import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { bytes, text } from '../../harness/encoding.ts'
 import { address, post, start, temporaryDir, waitFor } from '../../harness/processes.ts'
 import { type Said, SessionClient, type SessionOptions } from '../../harness/session-client.ts'
@@ -16,7 +17,7 @@ beforeAll(async () => {
   port = Number(new URL(server.url).port)
   // The first call makes the cluster.
   const first = new SessionClient(port)
-  await ok(first.call(Method.KV_PUT, put('first')))
+  await ok(first.call(RPCS.Put.id, put('first')))
   first.cut()
 })
 
@@ -48,16 +49,16 @@ async function ok(call: Promise<Said>): Promise<Uint8Array> {
 }
 
 async function read(client: SessionClient, key: string, end = '') {
-  return etcd.RangeResponse.decode(await ok(client.call(Method.KV_RANGE, range(key, end))))
+  return etcd.RangeResponse.decode(await ok(client.call(RPCS.Range.id, range(key, end))))
 }
 
 describe('calls', () => {
   test('that leave together come back together', async () => {
     const client = session()
     await client.opened
-    await ok(client.call(Method.KV_PUT, put('together')))
+    await ok(client.call(RPCS.Put.id, put('together')))
     const before = client.messages
-    const calls = Array.from({ length: 64 }, () => client.call(Method.KV_RANGE, range('together')))
+    const calls = Array.from({ length: 64 }, () => client.call(RPCS.Range.id, range('together')))
     for (const call of calls) await ok(call)
     expect(client.messages - before).toBeLessThanOrEqual(2)
   })
@@ -65,7 +66,7 @@ describe('calls', () => {
   test('a range of megabytes comes in pieces that are one answer', async () => {
     const client = session()
     const value = randomBytes(700_000)
-    for (let i = 0; i < 8; i++) await ok(client.call(Method.KV_PUT, put(`large/${i}`, value)))
+    for (let i = 0; i < 8; i++) await ok(client.call(RPCS.Put.id, put(`large/${i}`, value)))
     const { kvs, count } = await read(client, 'large/', 'large0')
     expect([kvs.length, number(count)]).toEqual([8, 8])
     for (const kv of kvs) expect(Buffer.compare(kv.value ?? Buffer.of(), value)).toBe(0)
@@ -74,8 +75,8 @@ describe('calls', () => {
   test('with a deadline are given up at it, and a cancelled one at once', async () => {
     const client = session()
     const future = { minRevision: 1_000_000 }
-    const late = client.call(Method.KV_RANGE, range('a'), { ...future, timeoutMs: 100 })
-    const given = client.call(Method.KV_RANGE, range('a'), future)
+    const late = client.call(RPCS.Range.id, range('a'), { ...future, timeoutMs: 100 })
+    const given = client.call(RPCS.Range.id, range('a'), future)
     expect(await late).toMatchObject({ code: 4, text: 'context deadline exceeded' })
     // Both calls were sent together, so the second is waiting by now.
     client.send({ cancels: [given.id] })
@@ -87,7 +88,7 @@ describe('calls', () => {
     for (const member of ['m1', 'm2', 'm3']) {
       const client = session({ path: `/members/${member}/v3/session` })
       for (let i = 0; i < 2; i++) {
-        const answer = await ok(client.call(Method.MAINTENANCE_STATUS))
+        const answer = await ok(client.call(RPCS.Status.id))
         ids.add(String(etcd.StatusResponse.decode(answer).header?.memberId))
       }
     }
@@ -112,7 +113,7 @@ describe('a session that is cut', () => {
         .filter((write) => !write.answered)
         .map(async (write) => {
           const { requestId } = write
-          const said = await client.call(Method.KV_PUT, put(write.key), { requestId })
+          const said = await client.call(RPCS.Put.id, put(write.key), { requestId })
           if (said.code === 0) write.answered = true
           else expect([-1, 14]).toContain(said.code)
         })
@@ -132,7 +133,7 @@ describe('a session that is cut', () => {
     const requestId = randomBytes(16)
     const client = session()
     for (const value of ['1', '2', '1', '2'])
-      await ok(client.call(Method.KV_PUT, put('named', value), { requestId }))
+      await ok(client.call(RPCS.Put.id, put('named', value), { requestId }))
     expect(number((await read(client, 'named')).kvs[0]?.version)).toBe(2)
   })
 })
@@ -145,7 +146,7 @@ interface Heard {
 
 function watching(client: SessionClient, request: Uint8Array): Heard {
   const responses: etcd.WatchResponse.$Properties[] = []
-  const call = client.call(Method.WATCH_WATCH, request, {}, (message) =>
+  const call = client.call(RPCS.Watch.id, request, {}, (message) =>
     responses.push(etcd.WatchResponse.decode(message)),
   )
   const events = () =>
@@ -162,14 +163,14 @@ describe('streams', () => {
     const request = watchFrom('w/', { rangeEnd: bytes('w0'), prevKv: true })
     client.send({ requests: [{ call: heard.call.id, request }] })
     await waitFor(() => heard.responses.length === 2, WAIT_MS)
-    await ok(client.call(Method.KV_PUT, put('w/1', 'a')))
-    await ok(client.call(Method.KV_PUT, put('w/2', 'b')))
+    await ok(client.call(RPCS.Put.id, put('w/1', 'a')))
+    await ok(client.call(RPCS.Put.id, put('w/2', 'b')))
     await waitFor(() => heard.events().length === 3, WAIT_MS)
     expect(heard.events().sort()).toEqual(['0 w/1=a', '1 w/1=a', '1 w/2=b'])
     const cancel = etcd.WatchRequest.encode({ cancelRequest: { watchId: 1 } }).finish()
     client.send({ requests: [{ call: heard.call.id, request: cancel }] })
     await waitFor(() => heard.responses.some(({ canceled }) => canceled), WAIT_MS)
-    await ok(client.call(Method.KV_PUT, put('w/1', 'c')))
+    await ok(client.call(RPCS.Put.id, put('w/1', 'c')))
     await waitFor(() => heard.events().length === 4, WAIT_MS)
     expect(heard.events()[3]).toBe('0 w/1=c')
     client.send({ cancels: [heard.call.id] })
@@ -181,7 +182,7 @@ describe('streams', () => {
     const window = 300_000
     const client = session({ window })
     let slowBytes = 0
-    const slow = client.call(Method.WATCH_WATCH, watchFrom('flow'), {}, (message) => {
+    const slow = client.call(RPCS.Watch.id, watchFrom('flow'), {}, (message) => {
       slowBytes += message.length
     })
     const quick = watching(client, watchFrom('flow'))
@@ -189,7 +190,7 @@ describe('streams', () => {
     await waitFor(() => quick.responses.length === 1 && slowBytes > 0, WAIT_MS)
     const value = 'x'.repeat(100_000)
     for (let i = 0; i < 20; i++) {
-      await ok(client.call(Method.KV_PUT, put('flow', value)))
+      await ok(client.call(RPCS.Put.id, put('flow', value)))
       take(quick.call.id, 100_100)
     }
     await waitFor(() => quick.events().length === 20, WAIT_MS)
@@ -205,11 +206,11 @@ describe('streams', () => {
     const client = session()
     const leases = await Promise.all(
       Array.from({ length: 1000 }, async () =>
-        etcd.LeaseGrantResponse.decode(await ok(client.call(Method.LEASE_LEASE_GRANT, grant()))),
+        etcd.LeaseGrantResponse.decode(await ok(client.call(RPCS.LeaseGrant.id, grant()))),
       ),
     )
     const requests = leases.map(({ ID }) => etcd.LeaseKeepAliveRequest.encode({ ID }).finish())
-    const call = client.call(Method.LEASE_LEASE_KEEP_ALIVE, requests[0])
+    const call = client.call(RPCS.LeaseKeepAlive.id, requests[0])
     client.send({
       requests: requests
         .slice(1)
@@ -225,7 +226,7 @@ describe('streams', () => {
   })
 
   test('a snapshot is the file that HTTP gives, but for what was written between', async () => {
-    const messages = (await session().call(Method.MAINTENANCE_SNAPSHOT)).messages.map((message) =>
+    const messages = (await session().call(RPCS.Snapshot.id)).messages.map((message) =>
       etcd.SnapshotResponse.decode(message),
     )
     const file = Buffer.concat(messages.map(({ blob }) => blob))
@@ -241,11 +242,10 @@ describe('a lock', () => {
     const client = session()
     const leases = await Promise.all(
       Array.from({ length: 4 }, async () =>
-        etcd.LeaseGrantResponse.decode(await ok(client.call(Method.LEASE_LEASE_GRANT, grant()))),
+        etcd.LeaseGrantResponse.decode(await ok(client.call(RPCS.LeaseGrant.id, grant()))),
       ),
     )
-    const ask = (by: SessionClient, i: number) =>
-      by.call(Method.LOCK_LOCK, lock('l', leases[i]?.ID))
+    const ask = (by: SessionClient, i: number) => by.call(RPCS.Lock.id, lock('l', leases[i]?.ID))
     const held = etcd.LockResponse.decode(await ok(ask(client, 0)))
     const queue = async () => (await read(client, 'l/', 'l0')).kvs.length
     const other = session()
@@ -261,7 +261,7 @@ describe('a lock', () => {
     expect(await cut).toMatchObject({ code: -1 })
     expect(await waitFor(async () => (await queue()) === 2, WAIT_MS)).toBe(true)
     const unlock = etcd.UnlockRequest.encode({ key: held.key }).finish()
-    await ok(client.call(Method.LOCK_UNLOCK, unlock))
+    await ok(client.call(RPCS.Unlock.id, unlock))
     expect(text(etcd.LockResponse.decode(await ok(next)).key)).toMatch(/^l\//)
     expect(await queue()).toBe(1)
   })
@@ -299,15 +299,15 @@ describe('who asks', () => {
     const { token } = (answer?.body ?? {}) as { token: string }
     const { status, client } = await open({ Authorization: token })
     expect(status).toBe(101)
-    await ok(client.call(Method.KV_PUT, put('a')))
+    await ok(client.call(RPCS.Put.id, put('a')))
     client.send({ logins: [{ login: 1, token: '' }] })
-    expect(await client.call(Method.KV_PUT, put('a'), { login: 1 })).toMatchObject({
+    expect(await client.call(RPCS.Put.id, put('a'), { login: 1 })).toMatchObject({
       code: 3,
       text: 'etcdserver: user name is empty',
     })
     const again = etcd.AuthenticateRequest.encode(login).finish()
-    const made = await ok(client.call(Method.AUTH_AUTHENTICATE, again))
+    const made = await ok(client.call(RPCS.Authenticate.id, again))
     client.send({ logins: [{ login: 1, token: etcd.AuthenticateResponse.decode(made).token }] })
-    await ok(client.call(Method.KV_PUT, put('a'), { login: 1 }))
+    await ok(client.call(RPCS.Put.id, put('a'), { login: 1 }))
   })
 })

@@ -1,10 +1,11 @@
 /** Sessions: the protocol and its errors. Members are scripted, except for locks. */
-import { readFileSync } from 'node:fs'
+
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
 import { Vouching } from '../../../packages/grpc/src/vouch.ts'
 import { Code } from '../../../src/errors.ts'
 import * as convert from '../../../src/etcd/convert.ts'
+import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import {
   SESSION_BUFFER_BYTES,
   SESSION_CALLS,
@@ -17,7 +18,7 @@ import {
 } from '../../../src/limits.ts'
 import { quorate as internal } from '../../../src/proto/generated/member.js'
 import { requestFromJSON } from '../../../src/proto/json/protojson.ts'
-import { encodeAnswers, Method, readClientMessage } from '../../../src/proto/session.ts'
+import { encodeAnswers, readClientMessage } from '../../../src/proto/session.ts'
 import type {
   Answer,
   ClientCall,
@@ -27,7 +28,6 @@ import type {
 import { Trace } from '../../../src/worker/context/trace.ts'
 import { addressOf } from '../../../src/worker/http/caller.ts'
 import { RequestHeaders } from '../../../src/worker/http/request-headers.ts'
-import { WAYS } from '../../../src/worker/session/methods.ts'
 import { Session } from '../../../src/worker/session/session.ts'
 import fc from '../../harness/fast-check.ts'
 import { etcd } from '../../proto/generated/etcd.js'
@@ -139,22 +139,6 @@ afterEach(() => {
 const soon = () => vi.advanceTimersByTimeAsync(1)
 
 describe('the protocol', () => {
-  it('has a number for each call of etcd, and the code has the same', () => {
-    const ours = { METHOD_UNSPECIFIED: 0, ...Method }
-    expect(ours).toEqual(
-      Object.fromEntries(
-        Object.entries(quorate.session.Method).filter(([name]) => /^[A-Z_]+$/.test(name)),
-      ),
-    )
-    expect([...WAYS.keys()].sort((a, b) => a - b)).toEqual(Object.values(Method))
-  })
-
-  it('is on its page: every method with its number', () => {
-    const page = readFileSync('docs/session.md', 'utf8')
-    for (const [name, number] of Object.entries(Method))
-      expect(page).toMatch(new RegExp(`\\| ${number} +\\| \`${name}\``))
-  })
-
   it('reads what generated code writes, whatever it is', () => {
     const u32 = fc.nat(2 ** 32 - 1)
     const bytes = fc.uint8Array({ maxLength: 300 })
@@ -231,7 +215,7 @@ describe('the protocol', () => {
   it('takes bytes that are torn anywhere for the end of the session, and not for a call', async () => {
     const whole = ClientMessage.encode({
       logins: [{ login: 1, token: 'abc' }],
-      calls: [{ id: 1, method: Method.KV_PUT, request: put('a'), requestId: new Uint8Array(16) }],
+      calls: [{ id: 1, method: RPCS.Put.id, request: put('a'), requestId: new Uint8Array(16) }],
       requests: [{ call: 9, request: put('a') }],
     }).finish()
     for (let length = 1; length < whole.length; length++) {
@@ -252,7 +236,7 @@ describe('calls', () => {
     session.say({
       calls: Array.from({ length: 50 }, (_, i) => ({
         id: i + 1,
-        method: i % 2 ? Method.KV_PUT : Method.KV_RANGE,
+        method: i % 2 ? RPCS.Put.id : RPCS.Range.id,
         request: i % 2 ? put('a') : range('a'),
       })),
     })
@@ -277,7 +261,7 @@ describe('calls', () => {
       calls: [
         {
           id: 1,
-          method: Method.KV_PUT,
+          method: RPCS.Put.id,
           request: put('a'),
           requestId,
           timeoutMs: 300,
@@ -285,7 +269,7 @@ describe('calls', () => {
           requireLeader: true,
           login: 4,
         },
-        { id: 2, method: Method.KV_PUT, request: put('a') },
+        { id: 2, method: RPCS.Put.id, request: put('a') },
       ],
     })
     await soon()
@@ -306,12 +290,12 @@ describe('calls', () => {
     session.say({
       calls: [
         { id: 1, method: 999 as number },
-        { id: 2, method: Method.KV_PUT, request: put('') },
-        { id: 3, method: Method.KV_PUT, request: put('a'), requestId: new Uint8Array(15) },
-        { id: 4, method: Method.KV_PUT, request: put('a'), login: 8 },
-        { id: 5, method: Method.KV_PUT, request: Uint8Array.of(10, 200) },
-        { id: 6, method: Method.AUTH_ROLE_ADD, request: Uint8Array.of(10, 1, 0xff) },
-        { id: 7, method: Method.KV_PUT, request: put('a') },
+        { id: 2, method: RPCS.Put.id, request: put('') },
+        { id: 3, method: RPCS.Put.id, request: put('a'), requestId: new Uint8Array(15) },
+        { id: 4, method: RPCS.Put.id, request: put('a'), login: 8 },
+        { id: 5, method: RPCS.Put.id, request: Uint8Array.of(10, 200) },
+        { id: 6, method: RPCS.RoleAdd.id, request: Uint8Array.of(10, 1, 0xff) },
+        { id: 7, method: RPCS.Put.id, request: put('a') },
       ],
     })
     await soon()
@@ -329,7 +313,7 @@ describe('calls', () => {
   it('are answered once: a cancelled one by code 1, whatever its member says then', async () => {
     const { promise, resolve } = Promise.withResolvers<Answer>()
     const session = new Client(() => promise)
-    session.say({ calls: [{ id: 1, method: Method.KV_PUT, request: put('a') }] })
+    session.say({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
     session.say({ cancels: [1, 1, 7] })
     await soon()
     resolve({ body: convert.encodePutResponse(header, { kind: 'put', prevKv: null }) })
@@ -341,7 +325,7 @@ describe('calls', () => {
     const queue = new LockQueue()
     const session = new Client(queue.d)
     const request = requestFromJSON('LockRequest', json({ name: btoa('l'), lease: 1 }))
-    session.say({ calls: [{ id: 1, method: Method.LOCK_LOCK, request }] })
+    session.say({ calls: [{ id: 1, method: RPCS.Lock.id, request }] })
     await soon()
     session.say({ cancels: [1] })
     await soon()
@@ -351,12 +335,12 @@ describe('calls', () => {
 
   it('in JSON are answered in JSON, with where their time went', async () => {
     const session = new Client()
-    const ask = (id: number, json: string, method: number = Method.KV_PUT) =>
+    const ask = (id: number, json: string, method: number = RPCS.Put.id) =>
       session.say({ calls: [{ id, method, request: Buffer.from(json), json: true }] })
     ask(1, '{"key":"YQ=="}')
     ask(2, '{"key":')
     ask(3, '{}')
-    ask(4, '{}', Method.WATCH_WATCH)
+    ask(4, '{}', RPCS.Watch.id)
     await soon()
     const [done, ...refused] = session.answers.toSorted((a, b) => (a.call ?? 0) - (b.call ?? 0))
     expect(JSON.parse(String(Buffer.from(done?.message ?? [])))).toHaveProperty('header')
@@ -379,7 +363,7 @@ describe('calls', () => {
       message: 'etcdserver: request timed out',
       unknown: true,
     }))
-    session.say({ calls: [{ id: 1, method: Method.KV_PUT, request: put('a') }] })
+    session.say({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
     await soon()
     expect(session.answers).toMatchObject([{ call: 1, code: 14, unknown: true }])
   })
@@ -389,7 +373,7 @@ describe('keepalives', () => {
   const alive = (ID: number) => requestFromJSON('LeaseKeepAliveRequest', json({ ID }))
   const say = (session: Client, ids: readonly number[]) => {
     session.say({
-      calls: [{ id: 1, method: Method.LEASE_LEASE_KEEP_ALIVE }],
+      calls: [{ id: 1, method: RPCS.LeaseKeepAlive.id }],
       requests: ids.map((id) => ({ call: 1, request: alive(id) })),
     })
   }
@@ -467,7 +451,7 @@ describe('keepalives', () => {
 describe('watches', () => {
   const open = async (...request: number[]) => {
     const session = new Client()
-    const call = { id: 1, method: Method.WATCH_WATCH, request: Uint8Array.from(request) }
+    const call = { id: 1, method: RPCS.Watch.id, request: Uint8Array.from(request) }
     session.say({ calls: [call] })
     await soon()
     return session
@@ -507,7 +491,7 @@ describe('limits', () => {
     const calls = (from: number, n: number) =>
       Array.from({ length: n }, (_, i) => ({
         id: from + i,
-        method: Method.KV_RANGE,
+        method: RPCS.Range.id,
         request: range('a'),
       }))
     session.say({ calls: calls(1, SESSION_CALLS) })
@@ -574,7 +558,7 @@ describe('limits', () => {
 
   it('a client that takes nothing is waited for, and cut off after SESSION_STALL_MS', async () => {
     const session = new Client()
-    session.say({ calls: [{ id: 1, method: Method.WATCH_WATCH, request: watchRequest('a') }] })
+    session.say({ calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a') }] })
     await soon()
     session.bufferedAmount = SESSION_BUFFER_BYTES + 1
     session.watch.say('{"result":{"watch_id":"1","created":true}}')
@@ -613,11 +597,11 @@ describe('the end', () => {
           answered = resolve
         }),
     )
-    session.say({ calls: [{ id: 1, method: Method.KV_PUT, request: put('a') }] })
+    session.say({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
     await soon()
     await age(session)
     expect(session.sent.at(-1)?.drain).toMatchObject({ ms: SESSION_DRAIN_MS })
-    session.say({ calls: [{ id: 2, method: Method.KV_PUT, request: put('a') }] })
+    session.say({ calls: [{ id: 2, method: RPCS.Put.id, request: put('a') }] })
     await soon()
     expect(session.refusals()).toEqual(['2: 14 quorate: this session ends: begin another'])
     answered({ body: Uint8Array.of(10, 0) })
@@ -631,7 +615,7 @@ describe('the end', () => {
 
   it('is no answer to a watch: its client goes on in the next session', async () => {
     const session = new Client()
-    session.say({ calls: [{ id: 1, method: Method.WATCH_WATCH, request: watchRequest('a') }] })
+    session.say({ calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a') }] })
     await vi.advanceTimersByTimeAsync(SESSION_MS + SESSION_DRAIN_MS + 200)
     expect(session.closed?.[0]).toBe(1001)
     expect(session.watch.closed).toBe(true)
@@ -639,8 +623,8 @@ describe('the end', () => {
   })
 
   describe.each([
-    ['LockRequest', Method.LOCK_LOCK],
-    ['CampaignRequest', Method.ELECTION_CAMPAIGN],
+    ['LockRequest', RPCS.Lock.id],
+    ['CampaignRequest', RPCS.Campaign.id],
   ] as const)('while a %s waits', (request, method) => {
     const waiting = (queue: LockQueue, lease: number) => {
       const session = new Client(queue.d)
@@ -690,7 +674,7 @@ describe('the end', () => {
   it('of a client that is gone ends its watches, and leaves no timer', async () => {
     const session = new Client()
     session.say({
-      calls: [{ id: 1, method: Method.WATCH_WATCH, request: watchRequest('a'), timeoutMs: 9000 }],
+      calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a'), timeoutMs: 9000 }],
     })
     await soon()
     expect(session.watch.sent).toEqual(['{"create_request":{"key":"YQ=="}}'])
@@ -706,7 +690,7 @@ describe('assertions of a Node port', () => {
   const call = (id: number, login: number) => ({
     id,
     login,
-    method: Method.KV_RANGE,
+    method: RPCS.Range.id,
     request: range('a'),
   })
   /** Signatures are verified outside the fake clock. */

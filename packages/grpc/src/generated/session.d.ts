@@ -7,157 +7,6 @@ export namespace quorate {
     /** Namespace session. */
     namespace session {
 
-        /** Method enum. */
-        enum Method {
-
-            /** METHOD_UNSPECIFIED value */
-            METHOD_UNSPECIFIED = 0,
-
-            /** KV_RANGE value */
-            KV_RANGE = 1,
-
-            /** KV_PUT value */
-            KV_PUT = 2,
-
-            /** KV_DELETE_RANGE value */
-            KV_DELETE_RANGE = 3,
-
-            /** KV_TXN value */
-            KV_TXN = 4,
-
-            /** KV_COMPACT value */
-            KV_COMPACT = 5,
-
-            /** WATCH_WATCH value */
-            WATCH_WATCH = 10,
-
-            /** LEASE_LEASE_KEEP_ALIVE value */
-            LEASE_LEASE_KEEP_ALIVE = 11,
-
-            /** LEASE_LEASE_GRANT value */
-            LEASE_LEASE_GRANT = 20,
-
-            /** LEASE_LEASE_REVOKE value */
-            LEASE_LEASE_REVOKE = 21,
-
-            /** LEASE_LEASE_TIME_TO_LIVE value */
-            LEASE_LEASE_TIME_TO_LIVE = 22,
-
-            /** LEASE_LEASE_LEASES value */
-            LEASE_LEASE_LEASES = 23,
-
-            /** LOCK_LOCK value */
-            LOCK_LOCK = 30,
-
-            /** LOCK_UNLOCK value */
-            LOCK_UNLOCK = 31,
-
-            /** ELECTION_CAMPAIGN value */
-            ELECTION_CAMPAIGN = 32,
-
-            /** ELECTION_PROCLAIM value */
-            ELECTION_PROCLAIM = 33,
-
-            /** ELECTION_LEADER value */
-            ELECTION_LEADER = 34,
-
-            /** ELECTION_OBSERVE value */
-            ELECTION_OBSERVE = 35,
-
-            /** ELECTION_RESIGN value */
-            ELECTION_RESIGN = 36,
-
-            /** CLUSTER_MEMBER_ADD value */
-            CLUSTER_MEMBER_ADD = 40,
-
-            /** CLUSTER_MEMBER_REMOVE value */
-            CLUSTER_MEMBER_REMOVE = 41,
-
-            /** CLUSTER_MEMBER_UPDATE value */
-            CLUSTER_MEMBER_UPDATE = 42,
-
-            /** CLUSTER_MEMBER_LIST value */
-            CLUSTER_MEMBER_LIST = 43,
-
-            /** CLUSTER_MEMBER_PROMOTE value */
-            CLUSTER_MEMBER_PROMOTE = 44,
-
-            /** MAINTENANCE_ALARM value */
-            MAINTENANCE_ALARM = 50,
-
-            /** MAINTENANCE_STATUS value */
-            MAINTENANCE_STATUS = 51,
-
-            /** MAINTENANCE_DEFRAGMENT value */
-            MAINTENANCE_DEFRAGMENT = 52,
-
-            /** MAINTENANCE_HASH value */
-            MAINTENANCE_HASH = 53,
-
-            /** MAINTENANCE_HASH_KV value */
-            MAINTENANCE_HASH_KV = 54,
-
-            /** MAINTENANCE_SNAPSHOT value */
-            MAINTENANCE_SNAPSHOT = 55,
-
-            /** MAINTENANCE_MOVE_LEADER value */
-            MAINTENANCE_MOVE_LEADER = 56,
-
-            /** MAINTENANCE_DOWNGRADE value */
-            MAINTENANCE_DOWNGRADE = 57,
-
-            /** AUTH_AUTH_ENABLE value */
-            AUTH_AUTH_ENABLE = 60,
-
-            /** AUTH_AUTH_DISABLE value */
-            AUTH_AUTH_DISABLE = 61,
-
-            /** AUTH_AUTH_STATUS value */
-            AUTH_AUTH_STATUS = 62,
-
-            /** AUTH_AUTHENTICATE value */
-            AUTH_AUTHENTICATE = 63,
-
-            /** AUTH_USER_ADD value */
-            AUTH_USER_ADD = 64,
-
-            /** AUTH_USER_GET value */
-            AUTH_USER_GET = 65,
-
-            /** AUTH_USER_LIST value */
-            AUTH_USER_LIST = 66,
-
-            /** AUTH_USER_DELETE value */
-            AUTH_USER_DELETE = 67,
-
-            /** AUTH_USER_CHANGE_PASSWORD value */
-            AUTH_USER_CHANGE_PASSWORD = 68,
-
-            /** AUTH_USER_GRANT_ROLE value */
-            AUTH_USER_GRANT_ROLE = 69,
-
-            /** AUTH_USER_REVOKE_ROLE value */
-            AUTH_USER_REVOKE_ROLE = 70,
-
-            /** AUTH_ROLE_ADD value */
-            AUTH_ROLE_ADD = 71,
-
-            /** AUTH_ROLE_GET value */
-            AUTH_ROLE_GET = 72,
-
-            /** AUTH_ROLE_LIST value */
-            AUTH_ROLE_LIST = 73,
-
-            /** AUTH_ROLE_DELETE value */
-            AUTH_ROLE_DELETE = 74,
-
-            /** AUTH_ROLE_GRANT_PERMISSION value */
-            AUTH_ROLE_GRANT_PERMISSION = 75,
-
-            /** AUTH_ROLE_REVOKE_PERMISSION value */
-            AUTH_ROLE_REVOKE_PERMISSION = 76
-        }
-
         /**
          * Properties of a ClientMessage.
          * @deprecated Use quorate.session.ClientMessage.$Properties instead.
@@ -400,7 +249,7 @@ export namespace quorate {
             id: number;
 
             /** Call method. */
-            method: quorate.session.Method;
+            method: number;
 
             /** Call request. */
             request: Uint8Array;
@@ -457,7 +306,7 @@ export namespace quorate {
                 id?: (number|null);
 
                 /** Call method */
-                method?: (quorate.session.Method|null);
+                method?: (number|null);
 
                 /** Call request */
                 request?: (Uint8Array|null);

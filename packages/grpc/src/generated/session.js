@@ -26,114 +26,6 @@ export const quorate = $root.quorate = (() => {
          */
         const session = {};
 
-        /**
-         * Method enum.
-         * @name quorate.session.Method
-         * @enum {number}
-         * @property {number} METHOD_UNSPECIFIED=0 METHOD_UNSPECIFIED value
-         * @property {number} KV_RANGE=1 KV_RANGE value
-         * @property {number} KV_PUT=2 KV_PUT value
-         * @property {number} KV_DELETE_RANGE=3 KV_DELETE_RANGE value
-         * @property {number} KV_TXN=4 KV_TXN value
-         * @property {number} KV_COMPACT=5 KV_COMPACT value
-         * @property {number} WATCH_WATCH=10 WATCH_WATCH value
-         * @property {number} LEASE_LEASE_KEEP_ALIVE=11 LEASE_LEASE_KEEP_ALIVE value
-         * @property {number} LEASE_LEASE_GRANT=20 LEASE_LEASE_GRANT value
-         * @property {number} LEASE_LEASE_REVOKE=21 LEASE_LEASE_REVOKE value
-         * @property {number} LEASE_LEASE_TIME_TO_LIVE=22 LEASE_LEASE_TIME_TO_LIVE value
-         * @property {number} LEASE_LEASE_LEASES=23 LEASE_LEASE_LEASES value
-         * @property {number} LOCK_LOCK=30 LOCK_LOCK value
-         * @property {number} LOCK_UNLOCK=31 LOCK_UNLOCK value
-         * @property {number} ELECTION_CAMPAIGN=32 ELECTION_CAMPAIGN value
-         * @property {number} ELECTION_PROCLAIM=33 ELECTION_PROCLAIM value
-         * @property {number} ELECTION_LEADER=34 ELECTION_LEADER value
-         * @property {number} ELECTION_OBSERVE=35 ELECTION_OBSERVE value
-         * @property {number} ELECTION_RESIGN=36 ELECTION_RESIGN value
-         * @property {number} CLUSTER_MEMBER_ADD=40 CLUSTER_MEMBER_ADD value
-         * @property {number} CLUSTER_MEMBER_REMOVE=41 CLUSTER_MEMBER_REMOVE value
-         * @property {number} CLUSTER_MEMBER_UPDATE=42 CLUSTER_MEMBER_UPDATE value
-         * @property {number} CLUSTER_MEMBER_LIST=43 CLUSTER_MEMBER_LIST value
-         * @property {number} CLUSTER_MEMBER_PROMOTE=44 CLUSTER_MEMBER_PROMOTE value
-         * @property {number} MAINTENANCE_ALARM=50 MAINTENANCE_ALARM value
-         * @property {number} MAINTENANCE_STATUS=51 MAINTENANCE_STATUS value
-         * @property {number} MAINTENANCE_DEFRAGMENT=52 MAINTENANCE_DEFRAGMENT value
-         * @property {number} MAINTENANCE_HASH=53 MAINTENANCE_HASH value
-         * @property {number} MAINTENANCE_HASH_KV=54 MAINTENANCE_HASH_KV value
-         * @property {number} MAINTENANCE_SNAPSHOT=55 MAINTENANCE_SNAPSHOT value
-         * @property {number} MAINTENANCE_MOVE_LEADER=56 MAINTENANCE_MOVE_LEADER value
-         * @property {number} MAINTENANCE_DOWNGRADE=57 MAINTENANCE_DOWNGRADE value
-         * @property {number} AUTH_AUTH_ENABLE=60 AUTH_AUTH_ENABLE value
-         * @property {number} AUTH_AUTH_DISABLE=61 AUTH_AUTH_DISABLE value
-         * @property {number} AUTH_AUTH_STATUS=62 AUTH_AUTH_STATUS value
-         * @property {number} AUTH_AUTHENTICATE=63 AUTH_AUTHENTICATE value
-         * @property {number} AUTH_USER_ADD=64 AUTH_USER_ADD value
-         * @property {number} AUTH_USER_GET=65 AUTH_USER_GET value
-         * @property {number} AUTH_USER_LIST=66 AUTH_USER_LIST value
-         * @property {number} AUTH_USER_DELETE=67 AUTH_USER_DELETE value
-         * @property {number} AUTH_USER_CHANGE_PASSWORD=68 AUTH_USER_CHANGE_PASSWORD value
-         * @property {number} AUTH_USER_GRANT_ROLE=69 AUTH_USER_GRANT_ROLE value
-         * @property {number} AUTH_USER_REVOKE_ROLE=70 AUTH_USER_REVOKE_ROLE value
-         * @property {number} AUTH_ROLE_ADD=71 AUTH_ROLE_ADD value
-         * @property {number} AUTH_ROLE_GET=72 AUTH_ROLE_GET value
-         * @property {number} AUTH_ROLE_LIST=73 AUTH_ROLE_LIST value
-         * @property {number} AUTH_ROLE_DELETE=74 AUTH_ROLE_DELETE value
-         * @property {number} AUTH_ROLE_GRANT_PERMISSION=75 AUTH_ROLE_GRANT_PERMISSION value
-         * @property {number} AUTH_ROLE_REVOKE_PERMISSION=76 AUTH_ROLE_REVOKE_PERMISSION value
-         */
-        session.Method = (function() {
-            const valuesById = $Object.create(null), values = $Object.create(valuesById);
-            values[valuesById[0] = "METHOD_UNSPECIFIED"] = 0;
-            values[valuesById[1] = "KV_RANGE"] = 1;
-            values[valuesById[2] = "KV_PUT"] = 2;
-            values[valuesById[3] = "KV_DELETE_RANGE"] = 3;
-            values[valuesById[4] = "KV_TXN"] = 4;
-            values[valuesById[5] = "KV_COMPACT"] = 5;
-            values[valuesById[10] = "WATCH_WATCH"] = 10;
-            values[valuesById[11] = "LEASE_LEASE_KEEP_ALIVE"] = 11;
-            values[valuesById[20] = "LEASE_LEASE_GRANT"] = 20;
-            values[valuesById[21] = "LEASE_LEASE_REVOKE"] = 21;
-            values[valuesById[22] = "LEASE_LEASE_TIME_TO_LIVE"] = 22;
-            values[valuesById[23] = "LEASE_LEASE_LEASES"] = 23;
-            values[valuesById[30] = "LOCK_LOCK"] = 30;
-            values[valuesById[31] = "LOCK_UNLOCK"] = 31;
-            values[valuesById[32] = "ELECTION_CAMPAIGN"] = 32;
-            values[valuesById[33] = "ELECTION_PROCLAIM"] = 33;
-            values[valuesById[34] = "ELECTION_LEADER"] = 34;
-            values[valuesById[35] = "ELECTION_OBSERVE"] = 35;
-            values[valuesById[36] = "ELECTION_RESIGN"] = 36;
-            values[valuesById[40] = "CLUSTER_MEMBER_ADD"] = 40;
-            values[valuesById[41] = "CLUSTER_MEMBER_REMOVE"] = 41;
-            values[valuesById[42] = "CLUSTER_MEMBER_UPDATE"] = 42;
-            values[valuesById[43] = "CLUSTER_MEMBER_LIST"] = 43;
-            values[valuesById[44] = "CLUSTER_MEMBER_PROMOTE"] = 44;
-            values[valuesById[50] = "MAINTENANCE_ALARM"] = 50;
-            values[valuesById[51] = "MAINTENANCE_STATUS"] = 51;
-            values[valuesById[52] = "MAINTENANCE_DEFRAGMENT"] = 52;
-            values[valuesById[53] = "MAINTENANCE_HASH"] = 53;
-            values[valuesById[54] = "MAINTENANCE_HASH_KV"] = 54;
-            values[valuesById[55] = "MAINTENANCE_SNAPSHOT"] = 55;
-            values[valuesById[56] = "MAINTENANCE_MOVE_LEADER"] = 56;
-            values[valuesById[57] = "MAINTENANCE_DOWNGRADE"] = 57;
-            values[valuesById[60] = "AUTH_AUTH_ENABLE"] = 60;
-            values[valuesById[61] = "AUTH_AUTH_DISABLE"] = 61;
-            values[valuesById[62] = "AUTH_AUTH_STATUS"] = 62;
-            values[valuesById[63] = "AUTH_AUTHENTICATE"] = 63;
-            values[valuesById[64] = "AUTH_USER_ADD"] = 64;
-            values[valuesById[65] = "AUTH_USER_GET"] = 65;
-            values[valuesById[66] = "AUTH_USER_LIST"] = 66;
-            values[valuesById[67] = "AUTH_USER_DELETE"] = 67;
-            values[valuesById[68] = "AUTH_USER_CHANGE_PASSWORD"] = 68;
-            values[valuesById[69] = "AUTH_USER_GRANT_ROLE"] = 69;
-            values[valuesById[70] = "AUTH_USER_REVOKE_ROLE"] = 70;
-            values[valuesById[71] = "AUTH_ROLE_ADD"] = 71;
-            values[valuesById[72] = "AUTH_ROLE_GET"] = 72;
-            values[valuesById[73] = "AUTH_ROLE_LIST"] = 73;
-            values[valuesById[74] = "AUTH_ROLE_DELETE"] = 74;
-            values[valuesById[75] = "AUTH_ROLE_GRANT_PERMISSION"] = 75;
-            values[valuesById[76] = "AUTH_ROLE_REVOKE_PERMISSION"] = 76;
-            return values;
-        })();
-
         session.ClientMessage = (function() {
 
             /**
@@ -715,7 +607,7 @@ export const quorate = $root.quorate = (() => {
              * Properties of a Call.
              * @typedef {Object} quorate.session.Call.$Properties
              * @property {number|null} [id] Call id
-             * @property {quorate.session.Method|null} [method] Call method
+             * @property {number|null} [method] Call method
              * @property {Uint8Array|null} [request] Call request
              * @property {Uint8Array|null} [requestId] Call requestId
              * @property {number|null} [timeoutMs] Call timeoutMs
@@ -766,7 +658,7 @@ export const quorate = $root.quorate = (() => {
 
             /**
              * Call method.
-             * @member {quorate.session.Method} method
+             * @member {number} method
              * @memberof quorate.session.Call
              * @instance
              */
@@ -863,7 +755,7 @@ export const quorate = $root.quorate = (() => {
                 if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.id);
                 if (message.method != null && $Object.hasOwnProperty.call(message, "method") && message.method !== 0)
-                    writer.uint32(/* id 2, wireType 0 =*/16).int32(message.method);
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.method);
                 if (message.request != null && $Object.hasOwnProperty.call(message, "request") && message.request.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.request);
                 if (message.requestId != null && $Object.hasOwnProperty.call(message, "requestId") && message.requestId.length)
@@ -938,7 +830,7 @@ export const quorate = $root.quorate = (() => {
                     case 2: {
                             if (wireType !== 0)
                                 break;
-                            if (value = reader.int32())
+                            if (value = reader.uint32())
                                 message.method = value;
                             else
                                 delete message.method;

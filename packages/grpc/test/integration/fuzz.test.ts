@@ -13,7 +13,6 @@ const CALLS_PER_METHOD = 24
 /** The port decodes the requests of these streams itself, so they get more calls. */
 const CALLS_PER_DUPLEX = 240
 const PASSWORD = 'a long password'
-const AUTH = '/etcdserverpb.Auth'
 const key = Buffer.from('bystander')
 
 /** Methods whose request is not named after them. A health request has one string, as UserGet. */
@@ -29,10 +28,7 @@ const DUPLEX = ['/etcdserverpb.Watch/Watch', '/etcdserverpb.Lease/LeaseKeepAlive
 
 /** The path and request type of every method. */
 function allMethods(): (readonly [string, MessageName])[] {
-  const forwarded = Object.entries(METHODS).flatMap(([service, methods]) =>
-    Object.keys(methods).map((name) => `/${service}/${name}`),
-  )
-  const paths = new Set([...forwarded, ...Object.keys(REQUESTS), `${AUTH}/Authenticate`])
+  const paths = new Set([...METHODS.keys(), ...Object.keys(REQUESTS)])
   return [...paths].map((path) => {
     const stem = REQUESTS[path] ?? path.split('/')[2]
     const name = messageNames().find((n) => n === `${stem}Request` || n === `Auth${stem}Request`)
