@@ -44,10 +44,11 @@ const withProcesses: ProjectOptions = {
 }
 
 function project(name: string, options: ProjectOptions): TestProjectInlineConfiguration {
-  // Tests import the client's source, whether or not the package is built.
+  // Tests import the packages' sources, whether or not they are built.
   const alias = [
     { find: /^@quorate\/client$/, replacement: `${root}packages/client/src/index.ts` },
     { find: /^@quorate\/client\/rpc$/, replacement: `${root}packages/client/src/rpc.ts` },
+    { find: /^@quorate\/grpc$/, replacement: `${root}packages/grpc/src/index.ts` },
   ]
   // Polling ends as soon as the condition holds, so only a failing test waits this long.
   const expect = { poll: { timeout: 30_000 } }

@@ -156,7 +156,7 @@ export function packageRefusal(file: string, target: string): string | undefined
   if (!target.startsWith('.')) return undefined
   const path = relative('.', join(dirname(file), target))
   // The server package runs the code in src/, so it may import all of it.
-  if (own === 'packages/server/' && /^(src|packages\/(grpc|ui))\//.test(path)) return undefined
+  if (own === 'packages/server/' && path.startsWith('src/')) return undefined
   return path.startsWith(own) || SHARED.includes(path)
     ? undefined
     : "a package knows its own files, and of the root what that exports ('quorate/…')"

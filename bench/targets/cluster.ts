@@ -47,7 +47,7 @@ export async function startCluster({
   args: more = [],
 }: ClusterOptions): Promise<Cluster> {
   const dir = temporaryDir(name)
-  const main = join(root, 'packages/server/src/cluster/main.ts')
+  const main = join(root, 'packages/server/src/main.ts')
   const args = [
     '--port',
     '0',
@@ -59,7 +59,8 @@ export async function startCluster({
   ]
   if (separate) args.push('--separate', '--no-front')
   if (entry !== undefined) args.push('--entry', entry)
-  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', main, ...args], {
+  const flags = ['--disable-warning=ExperimentalWarning', '--conditions=@quorate/source']
+  const child = spawn(process.execPath, [...flags, main, 'cluster', ...args], {
     cwd: root,
     // As under npm: it watches its parent, so that nothing is left should the bench be killed.
     env: {

@@ -11,9 +11,10 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 export function buildQuorate(dir: string): Program {
   execFileSync('npm', ['run', '-s', 'build', '-w', '@quorate/cli'], { cwd: root })
   // A copy, lest another build take it away meanwhile.
-  cpSync(join(root, 'packages/cli/dist/dev'), join(dir, 'dev'), { recursive: true })
+  cpSync(join(root, 'packages/cli/dist'), join(dir, 'dist'), { recursive: true })
+  cpSync(join(root, 'packages/cli/package.json'), join(dir, 'package.json'))
   symlinkSync(join(root, 'node_modules'), join(dir, 'node_modules'))
-  const command = [process.execPath, join(dir, 'dev/etcd.js')]
+  const command = [process.execPath, join(dir, 'dist/main.js'), 'etcd']
   const restore = (file: string) => ['--initial-snapshot', file]
   buildShim(dir)
   return { name: 'quorate', command, hasShim: true, restore }
@@ -34,7 +35,7 @@ export function findEtcd(from: string): Program {
 
 /** Has workerd run with shim.c. */
 function buildShim(dir: string): void {
-  const guard = join(dir, 'dev/guard.sh')
+  const guard = join(dir, 'dist/guard.sh')
   const file = join(dir, 'shim.so')
   const source = join(root, 'test/chaos/shim.c')
   const { error, status } = spawnSync('cc', ['-shared', '-fPIC', '-O2', '-o', file, source])

@@ -39,13 +39,13 @@ copy_package() { cp -R "$published/$suite" "$bin/tests" && chmod -R u+w "$bin/te
 if [ -n "${AS_ETCD:-}" ]; then ln -s "$etcd" "$bin/etcd"; else
   (cd "$root" && npm run --silent build -w @quorate/cli)
   # A copy, because another build would delete the original.
-  cp -r "$root/packages/cli/dist/dev" "$bin/dev"
+  cp -r "$root/packages/cli/dist" "$root/packages/cli/package.json" "$bin"
   ln -s "$root/node_modules" "$bin/node_modules"
   # The gateway and the proxy are etcd's own, in front of our members.
   cat > "$bin/etcd" <<END
 #!/bin/sh
 case \${1:-} in gateway | grpc-proxy) exec "$etcd" "\$@" ;; esac
-exec "$node" "$bin/dev/etcd.js" "\$@"
+exec "$node" "$bin/dist/main.js" etcd "\$@"
 END
   chmod +x "$bin/etcd"
 fi

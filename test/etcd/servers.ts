@@ -3,7 +3,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { freePorts } from '../harness/ports.ts'
-import { PRELOAD } from '../harness/processes.ts'
+import { SERVER } from '../harness/processes.ts'
 
 /** Guards the processes that were started. */
 export class Servers {
@@ -71,8 +71,8 @@ export class Servers {
     flags: readonly string[] = [],
   ): Promise<string> {
     const args = [
-      ...PRELOAD,
-      'packages/server/src/cluster/main.ts',
+      ...SERVER,
+      'cluster',
       '--port',
       '0',
       '--members',

@@ -9,8 +9,12 @@ import { portSocket } from '../../packages/server/src/runtime/config.ts'
 
 export const root = fileURLToPath(new URL('../..', import.meta.url).href)
 
-/** Arguments for `node` that make a server reuse the run's Worker bundles. */
-export const PRELOAD = ['--import', new URL('preload.ts', import.meta.url).href]
+/** Arguments for `node` that run the server from its sources, with the run's Worker bundles. */
+export const SERVER = [
+  '--conditions=@quorate/source',
+  ...['--import', new URL('preload.ts', import.meta.url).href],
+  'packages/server/src/main.ts',
+]
 const RESERVE_PORTS = ['--import', new URL('reserve-ports.ts', import.meta.url).href]
 
 /** Lets a Node process skip type stripping and compilation, which are most of its startup time. */
@@ -48,11 +52,7 @@ export function start(
   { direct = false, env = {} }: { direct?: boolean; env?: Record<string, string> } = {},
 ): Started {
   return direct
-    ? launch(
-        'node',
-        [...PRELOAD, ...RESERVE_PORTS, 'packages/server/src/cluster/main.ts', ...args],
-        env,
-      )
+    ? launch('node', [...RESERVE_PORTS, ...SERVER, 'cluster', ...args], env)
     : launch('npm', ['start', '--', ...args], env)
 }
 

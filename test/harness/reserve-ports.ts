@@ -1,6 +1,6 @@
 /**
- * Preloaded into packages/server/src/cluster/main.ts. Replaces `--port 0` with reserved ports, because two servers
- * that start at the same time could otherwise choose the same ones.
+ * Preloaded into the server. Replaces `--port 0` with reserved ports, because two servers that
+ * start at the same time could otherwise choose the same ones.
  */
 import { MAX_MEMBERS } from '../../packages/server/src/cluster/options.ts'
 import { freePorts } from './ports.ts'

@@ -1,11 +1,11 @@
 /**
- * Makes `dist/`, which is what is installed: the command line; in `dev/` what `quorate dev` runs,
- * with the Workers in it; in `worker/` what `quorate deploy` deploys.
+ * Builds `dist/`, which is what gets installed: the CLI with @quorate/server, in `workers/` the
+ * Workers that the server runs, and in `worker/` what `quorate deploy` deploys.
  */
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { type BuildOptions, build, transform } from 'esbuild'
+import { build, transform } from 'esbuild'
 import { licenses } from '../../../scripts/licenses.ts'
 import { MAX_MEMBERS } from '../../server/src/cluster/options.ts'
 import { asWorker, bundle, compatibility } from '../../server/src/runtime/bundle.ts'
@@ -13,23 +13,6 @@ import { asWorker, bundle, compatibility } from '../../server/src/runtime/bundle
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const server = join(root, 'packages/server/src')
 const dist = fileURLToPath(new URL('../dist', import.meta.url))
-const dev = join(dist, 'dev')
-const inNode: BuildOptions = {
-  bundle: true,
-  platform: 'node',
-  target: 'node20',
-  format: 'esm',
-  conditions: ['@quorate/source'],
-  // What is written as modules can be bundled; some packages' other form can't.
-  mainFields: ['module', 'main'],
-  absWorkingDir: root,
-  metafile: true,
-  // Packages that are CommonJS ask for Node's modules by `require`.
-  banner: {
-    js: `import { createRequire as requireFrom } from 'node:module'
-const require = requireFrom(import.meta.url)`,
-  },
-}
 
 function bundleOf(...[entry, ...rest]: Parameters<typeof bundle>): readonly [string, string] {
   return [basename(entry, '.ts'), bundle(entry, ...rest)]
@@ -37,20 +20,22 @@ function bundleOf(...[entry, ...rest]: Parameters<typeof bundle>): readonly [str
 
 rmSync(dist, { recursive: true, force: true })
 const command = await build({
-  ...inNode,
   entryPoints: [fileURLToPath(new URL('../src/main.ts', import.meta.url))],
-  splitting: true,
   outdir: dist,
-})
-const starter = await build({
-  ...inNode,
-  entryPoints: {
-    start: join(server, 'cluster/main.ts'),
-    etcd: join(root, 'packages/server/src/member/main.ts'),
-  },
-  outdir: dev,
+  bundle: true,
+  splitting: true,
+  platform: 'node',
+  target: 'node20',
+  format: 'esm',
+  conditions: ['@quorate/source'],
+  // Some packages can be bundled only in their ES module form.
+  mainFields: ['module', 'main'],
+  absWorkingDir: root,
+  metafile: true,
+  // CommonJS packages load Node's modules with `require`. Node 20 has no Promise.withResolvers.
   banner: {
-    js: `${inNode.banner?.js}
+    js: `import { createRequire as requireFrom } from 'node:module'
+const require = requireFrom(import.meta.url)
 Promise.withResolvers ??= function () {
   const all = {}
   all.promise = new this((resolve, reject) => Object.assign(all, { resolve, reject }))
@@ -59,7 +44,7 @@ Promise.withResolvers ??= function () {
   },
   plugins: [
     {
-      name: 'built',
+      name: 'prebuilt-workers',
       setup: ({ onResolve }) =>
         onResolve({ filter: /\/runtime\/bundle\.ts$/ }, () => ({
           path: join(server, 'runtime/built.ts'),
@@ -67,20 +52,20 @@ Promise.withResolvers ??= function () {
     },
   ],
 })
-copyFileSync(join(server, 'runtime/guard.sh'), join(dev, 'guard.sh'))
-writeFileSync(join(dev, 'compatibility.json'), JSON.stringify(compatibility()))
-mkdirSync(join(dev, 'workers'))
+copyFileSync(join(server, 'runtime/guard.sh'), join(dist, 'guard.sh'))
+writeFileSync(join(dist, 'compatibility.json'), JSON.stringify(compatibility()))
+mkdirSync(join(dist, 'workers'))
 const members = Array.from({ length: MAX_MEMBERS }, (_, i) => `m${i + 1}`)
 const workers = [
   bundleOf(join(root, 'src/worker/main.ts'), members, true),
   bundleOf(join(server, 'cluster/far.worker.ts'), members, true),
-  bundleOf(join(root, 'packages/server/src/member/own.worker.ts'), []),
+  bundleOf(join(server, 'member/own.worker.ts'), []),
 ]
 for (const [name, text] of workers) {
   // Names stay as they are, for who reads a stack.
   const small = { minifyWhitespace: true, minifySyntax: true }
   const { code } = await transform(text, small)
-  writeFileSync(join(dev, 'workers', `${name}.js`), code)
+  writeFileSync(join(dist, 'workers', `${name}.js`), code)
 }
 
 const worker = await build({
@@ -99,9 +84,7 @@ writeFileSync(
     .replace(/^main = .*$/m, 'main = "index.js"')
     .replace(/^# The dashboard.*\n\[build\]\n(?:.+\n)+\n/m, ''),
 )
-const inputs = [command, starter, worker].flatMap(({ metafile }) =>
-  Object.keys(metafile?.inputs ?? {}),
-)
+const inputs = [command, worker].flatMap(({ metafile }) => Object.keys(metafile?.inputs ?? {}))
 // The dashboard lies in the Workers as text.
 const { devDependencies } = JSON.parse(readFileSync(join(root, 'packages/ui/package.json'), 'utf8'))
 const foreign = Object.keys(devDependencies).filter((name) => !name.startsWith('@quorate/'))

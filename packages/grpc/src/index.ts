@@ -16,7 +16,8 @@ import { isHere, Link, type Upstream } from './upstream.ts'
 import { Vouching } from './vouch.ts'
 
 export { selfSigned } from './certificates.ts'
-export { createMixedPort } from './port.ts'
+export { createMixedPort, createSecurePort } from './port.ts'
+export { revokedSerials, serialOf } from './revoked.ts'
 export { SecurePort, TlsFileError, type TlsFiles, type TlsOptions } from './tls.ts'
 export type { Upstream } from './upstream.ts'
 

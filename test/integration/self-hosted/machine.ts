@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { b64, unb64 } from '../../harness/encoding.ts'
 import { freePorts } from '../../harness/ports.ts'
-import { launch, PRELOAD, type Started, waitFor } from '../../harness/processes.ts'
+import { launch, SERVER, type Started, waitFor } from '../../harness/processes.ts'
 
 export interface Machine {
   readonly name: string
@@ -19,7 +19,7 @@ export interface Machine {
   runOnDisk(megabytes: number, ...flags: string[]): Started
 }
 
-const MAIN = [...PRELOAD, 'packages/server/src/member/main.ts']
+const MAIN = [...SERVER, 'member']
 const READY = 'ready to serve client requests'
 
 /** Machines on free ports, with their data below `dir`. */

@@ -6,7 +6,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect } from 'vitest'
 import { MAX_MEMBERS } from '../../../packages/server/src/cluster/options.ts'
-import { lockDir } from '../../../packages/server/src/runtime/data.ts'
+import { lockDir } from '../../../packages/server/src/runtime/data-dir.ts'
 import { freePorts } from '../../harness/ports.ts'
 import {
   address,

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Command } from 'commander'
 import { example } from '../help.ts'
-import { runStarter } from '../starter.ts'
+import { runServer } from '../server.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -14,7 +14,7 @@ export function register(program: Command): void {
         'pause them and cut them off, to see what your app does then. Its data stays in .quorate/.',
     )
     .usage('[options]')
-    // The starter knows its options, and says what they are.
+    // The server knows its options, and says what they are.
     .helpOption(false)
     .allowUnknownOption()
     .argument('[options...]')
@@ -22,7 +22,7 @@ export function register(program: Command): void {
       'after',
       '\nOptions: quorate dev --help lists them. Beside them there is --together, which\nhas all members in one process.',
     )
-    .action(() => runStarter('start', startArgs(command.args, process.env)))
+    .action(() => runServer('clusterCommand', startArgs(command.args, process.env)))
   example(
     command,
     'quorate dev',

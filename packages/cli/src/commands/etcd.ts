@@ -1,7 +1,7 @@
 /** One member on a machine of its own, started as an etcd is. */
 import type { Command } from 'commander'
 import { example } from '../help.ts'
-import { runStarter } from '../starter.ts'
+import { runServer } from '../server.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -11,7 +11,7 @@ export function register(program: Command): void {
         'ETCD_* variables and its configuration file.',
     )
     .usage('[flags]')
-    // program.ts gives them to the starter before they are read here.
+    // program.ts gives them to the server before they are read here.
     .helpOption(false)
     .allowUnknownOption()
     .argument('[flags...]')
@@ -24,5 +24,5 @@ export function register(program: Command): void {
 }
 
 export function runEtcd(args: readonly string[]): Promise<void> {
-  return runStarter('etcd', args)
+  return runServer('memberCommand', args)
 }

@@ -5,8 +5,8 @@ import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { insideSocket, UNIX } from '../runtime/config.ts'
-import type { Founder } from '../runtime/data.ts'
 import type { Runtime } from '../runtime/runtime.ts'
+import type { Founder } from './data.ts'
 
 export interface FaultyMember extends Founder {
   readonly runtime: Runtime

@@ -4,13 +4,10 @@
  */
 import { once } from 'node:events'
 import { join } from 'node:path'
-import { openPort, type Port, type PortOptions } from '../../../grpc/src/index.ts'
+import { openPort, type Port, type PortOptions } from '@quorate/grpc'
 import { portSocket } from '../runtime/config.ts'
-import type { DataDir } from '../runtime/data.ts'
+import type { DataDir } from './data.ts'
 import { HOST, type Ports } from './ports.ts'
-
-/** The variable by which members trust the port's reports of client certificates and addresses. */
-export const GRPC_SECRET = 'QUORATE_GRPC_SECRET'
 
 /** By port number. None listens yet. */
 export type Servers = ReadonlyMap<number, Port>
@@ -41,9 +38,4 @@ export async function listen(servers: Servers): Promise<boolean> {
   } catch {
     return false
   }
-}
-
-/** Shuts the ports down gracefully. workerd must keep running until this resolves. */
-export async function shutDown(ports: Iterable<Pick<Port, 'shutdown'>>): Promise<void> {
-  await Promise.all([...ports].map((port) => port.shutdown()))
 }

@@ -1,7 +1,9 @@
 /** What `npm start` says when the cluster serves. */
-import { readFileSync } from 'node:fs'
+
 import { join } from 'node:path'
-import { type DataDir, TLS_DIR } from '../runtime/data.ts'
+import { QUORATE_VERSION } from '../../../../src/version.ts'
+import { TLS_DIR } from '../runtime/data-dir.ts'
+import type { DataDir } from './data.ts'
 import type { Options } from './options.ts'
 import { type Ports, urlAt } from './ports.ts'
 
@@ -14,9 +16,6 @@ export function greeting(
   { rtt, tls, isClosed }: Pick<Options, 'rtt' | 'tls'> & { readonly isClosed: boolean },
 ): string {
   const url = urlAt(ports, ports.common)
-  const { version } = JSON.parse(
-    readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
-  ) as { version: string }
   const rows = data.founders.map(({ name, region }) => {
     const port = ports.members.find((member) => member.name === name)?.port
     const url = urlAt(ports, port)
@@ -28,7 +27,7 @@ export function greeting(
     rtt === undefined ? '' : `\n  rtt     ${rtt}: messages take as long as over that distance`
   const trust = tls === undefined ? '' : trustIn(tls, place)
   return `
-Quorate ${version} serves etcd's v3 API on ${url}
+Quorate ${QUORATE_VERSION} serves etcd's v3 API on ${url}
 
   member  region    address${data.separate ? '                   process' : ''}
 ${rows.join('\n')}

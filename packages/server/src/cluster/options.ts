@@ -1,4 +1,5 @@
 /** What `npm start` may be told: flags, then environment, then defaults. */
+
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
@@ -11,6 +12,7 @@ import {
 } from '../../../../src/member/background/retention.ts'
 import { parsePreference } from '../../../../src/member/leadership/placement.ts'
 import { parseQuota } from '../../../../src/member/proposal/quota.ts'
+import type { TlsFlags } from '../runtime/tls.ts'
 
 export interface Options {
   /** The common port; 0 = any free one. */
@@ -46,16 +48,6 @@ export interface Options {
   readonly restarts: boolean
   /** Show what members log of their everyday too: elections, wakes, sleeps. */
   readonly verbose: boolean
-}
-
-export interface TlsFlags {
-  /** Absolute paths; null: --auto-tls, a certificate of our own. */
-  readonly pair: { readonly cert: string; readonly key: string } | null
-  /** --self-signed-cert-validity, in years. */
-  readonly years: number
-  readonly trustedCa: string | undefined
-  readonly clientCertAuth: boolean
-  readonly crl: string | undefined
 }
 
 const WORKER = fileURLToPath(new URL('../../../../src/worker/main.ts', import.meta.url))

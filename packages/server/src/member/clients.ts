@@ -1,7 +1,7 @@
 /** `--listen-client-urls`: ports with gRPC and JSON. */
 import type { Server } from 'node:net'
+import { createMixedPort, openPort, type Port, type PortOptions } from '@quorate/grpc'
 import { parseDuration } from '../../../../src/member/background/retention.ts'
-import { createMixedPort, openPort, type Port, type PortOptions } from '../../../grpc/src/index.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { listen } from './listen.ts'
 import type { Log } from './log.ts'

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { open, rename } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { ONE_MEMBER_FORMAT, readBirthFile, writeBirthFile } from '../runtime/data.ts'
+import { ONE_MEMBER_FORMAT, readBirthFile, writeBirthFile } from '../runtime/data-dir.ts'
 import { FlagError } from './flags.ts'
 import type { Founder } from './urls.ts'
 

@@ -9,7 +9,7 @@ import { existsSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } f
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { MIN_SECRET_CHARS } from '../../../../src/limits.ts'
-import { makeDir } from '../runtime/data.ts'
+import { makeDir } from '../runtime/data-dir.ts'
 
 /** Returns the secret, and creates it on first use. Throws if it is unavailable or not private. */
 export function localSecret(env: Readonly<Record<string, string | undefined>>): string {

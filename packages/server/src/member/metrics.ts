@@ -2,7 +2,7 @@
 import { Agent, createServer, type RequestListener, request } from 'node:http'
 import { createServer as createPort, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
-import { SecurePort, type TlsOptions } from '../../../grpc/src/index.ts'
+import { SecurePort, type TlsOptions } from '@quorate/grpc'
 import { listen } from './listen.ts'
 import type { Log } from './log.ts'
 import type { ListenURL } from './urls.ts'

@@ -16,10 +16,15 @@ import {
   type PeerCertificate,
   type TLSSocket,
 } from 'node:tls'
+import {
+  createSecurePort,
+  revokedSerials,
+  SecurePort,
+  serialOf,
+  type TlsFiles,
+  type TlsOptions,
+} from '@quorate/grpc'
 import { MIN_SECRET_CHARS } from '../../../../src/limits.ts'
-import { SecurePort, type TlsFiles, type TlsOptions } from '../../../grpc/src/index.ts'
-import { createSecurePort } from '../../../grpc/src/port.ts'
-import { revokedSerials, serialOf } from '../../../grpc/src/revoked.ts'
 import type { Birth } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { localSecret } from './local-secret.ts'

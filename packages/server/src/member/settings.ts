@@ -15,7 +15,7 @@ import {
   RetentionError,
 } from '../../../../src/member/background/retention.ts'
 import { parseQuota } from '../../../../src/member/proposal/quota.ts'
-import { GRPC_SECRET } from '../cluster/front.ts'
+import { GRPC_SECRET } from '../runtime/ports.ts'
 import type { Birth } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { isFar, type ListenURL, urlsIn } from './urls.ts'

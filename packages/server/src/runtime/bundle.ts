@@ -1,8 +1,8 @@
 /** Makes one module of the Worker, with an entry point a member for the members' own ports. */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { updateAssets } from '@quorate/ui/build'
 import { type BuildOptions, buildSync } from 'esbuild'
-import { updateAssets } from '../../../ui/scripts/assets.ts'
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 

@@ -3,9 +3,18 @@ import { X509Certificate } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
-import { selfSigned, type TlsOptions } from '../../../grpc/src/index.ts'
-import type { TlsFlags } from '../cluster/options.ts'
-import { type DataDir, makeDir, TLS_DIR } from './data.ts'
+import { selfSigned, type TlsOptions } from '@quorate/grpc'
+import { makeDir, TLS_DIR } from './data-dir.ts'
+
+export interface TlsFlags {
+  /** Absolute paths; null: --auto-tls, a certificate of our own. */
+  readonly pair: { readonly cert: string; readonly key: string } | null
+  /** --self-signed-cert-validity, in years. */
+  readonly years: number
+  readonly trustedCa: string | undefined
+  readonly clientCertAuth: boolean
+  readonly crl: string | undefined
+}
 
 const DAY_MS = 86_400_000
 
@@ -14,13 +23,13 @@ const DAY_MS = 86_400_000
  * `hosts` are the names and addresses by which others call this machine.
  */
 export function tlsOptions(
-  data: Pick<DataDir, 'path'>,
+  dataDir: string,
   { pair, years, trustedCa, clientCertAuth, crl }: TlsFlags,
   hosts: readonly string[] = [],
 ): TlsOptions {
   return {
     files: {
-      ...(pair ?? ownPair(data, years, hosts)),
+      ...(pair ?? ownPair(dataDir, years, hosts)),
       ...(trustedCa !== undefined && { trustedCa }),
       ...(crl !== undefined && { crl }),
     },
@@ -30,8 +39,8 @@ export function tlsOptions(
 }
 
 /** It stays the same until its last day, so that clients may keep it. */
-function ownPair(data: Pick<DataDir, 'path'>, years: number, hosts: readonly string[]) {
-  const dir = makeDir(data.path, TLS_DIR)
+function ownPair(dataDir: string, years: number, hosts: readonly string[]) {
+  const dir = makeDir(dataDir, TLS_DIR)
   const [cert, key] = [join(dir, 'cert.pem'), join(dir, 'key.pem')]
   if (!existsSync(cert) || !existsSync(key) || !isGood(readFileSync(cert), hosts)) {
     const made = selfSigned(years, hosts)

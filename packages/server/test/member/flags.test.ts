@@ -6,7 +6,7 @@ import { temporaryDir } from '../../../../test/harness/processes.ts'
 import { type Flags, readFlags } from '../../src/member/flags.ts'
 import { settingsOf } from '../../src/member/settings.ts'
 import { foundersIn, listenURLs, peerListenURLs } from '../../src/member/urls.ts'
-import { lockDir } from '../../src/runtime/data.ts'
+import { lockDir } from '../../src/runtime/data-dir.ts'
 
 function read(line: string, env: Record<string, string> = {}) {
   const notes: string[] = []

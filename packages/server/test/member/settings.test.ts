@@ -17,7 +17,7 @@ import { callPeers } from '../../src/member/peers.ts'
 import { type PeerSecurity, peerSecurity, tlsBounds } from '../../src/member/security.ts'
 import { settingsOf } from '../../src/member/settings.ts'
 import { foundersIn, listenURLs } from '../../src/member/urls.ts'
-import { lockDir } from '../../src/runtime/data.ts'
+import { lockDir } from '../../src/runtime/data-dir.ts'
 import { tlsOptions } from '../../src/runtime/tls.ts'
 
 // `peerLookup` waits for a slow name server. Here the wait lasts one turn of the event loop.
@@ -270,7 +270,7 @@ test('a certificate of --auto-tls names what clients call, and stays until that 
     crl: undefined,
   }
   const certificateFor = (...hosts: string[]) => {
-    const { cert } = tlsOptions({ path }, flags, hosts).files
+    const { cert } = tlsOptions(path, flags, hosts).files
     return { cert, made: new X509Certificate(readFileSync(cert)) }
   }
   const hosts = ['10.1.0.1', '2001:db8::1:0:2', 'm1.example']

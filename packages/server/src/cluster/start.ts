@@ -4,46 +4,39 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundle, compatibility } from '../runtime/bundle.ts'
 import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../runtime/config.ts'
+import { makeDir, writeRunFile } from '../runtime/data-dir.ts'
+import { GRPC_SECRET, shutDown } from '../runtime/ports.ts'
+import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
+import { Runtime, type RuntimeOptions } from '../runtime/runtime.ts'
+import { tlsOptions } from '../runtime/tls.ts'
+import { watchNpm } from './ancestors.ts'
 import {
   type DataDir,
-  DataDirError,
   foundDataDir,
-  makeDir,
   objectsDir,
   openDataDir,
   removeMembers,
   unfoundDataDir,
   writeMembers,
-  writeRunFile,
-} from '../runtime/data.ts'
-import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
-import { Runtime, type RuntimeOptions } from '../runtime/runtime.ts'
-import { tlsOptions } from '../runtime/tls.ts'
-import { watchNpm } from './ancestors.ts'
+} from './data.ts'
 import { offerFaults } from './faults.ts'
-import { GRPC_SECRET, listen, openPorts, type Servers, shutDown } from './front.ts'
+import { listen, openPorts, type Servers } from './front.ts'
 import { greeting } from './greeting.ts'
 import { EDGE } from './homes.ts'
 import { isEveryday } from './lines.ts'
-import { HELP, OptionError, type Options, parseOptions } from './options.ts'
-import { choosePorts, HOST, type Ports, PortTakenError, urlAt } from './ports.ts'
-import { DistancesError, readDistances } from './rtt.ts'
+import { OptionError, type Options } from './options.ts'
+import { choosePorts, HOST, type Ports, urlAt } from './ports.ts'
+import { readDistances } from './rtt.ts'
 
-try {
-  const options = parseOptions(process.argv.slice(2), process.env)
-  if (options === 'help') process.stdout.write(HELP)
-  else await start(options)
-} catch (error) {
-  if (!(error instanceof Error)) fail(String(error))
-  const known = [OptionError, DataDirError, PortTakenError, DistancesError].some(
-    (kind) => error instanceof kind,
-  )
-  // The system's own words, of a full disk say, are for a person too.
-  fail(known || 'syscall' in error ? error.message : (error.stack ?? error.message))
-}
+/** workerd exited before the cluster served. */
+export class StartError extends Error {}
 
-async function start(options: Options): Promise<void> {
-  // Of what is made from here on, by workerd too, nothing is for others (data.ts).
+/**
+ * Starts a cluster on this machine and resolves when it serves. The cluster takes over the process:
+ * it changes the working directory and the umask, and exits after SIGINT, SIGTERM or SIGHUP.
+ */
+export async function startCluster(options: Options): Promise<void> {
+  // Of what is made from here on, by workerd too, nothing is for others (runtime/data-dir.ts).
   process.umask(0o077)
   const data = await openDataDir(options.dataDir, options)
   const ports = await choosePorts(
@@ -80,7 +73,7 @@ async function start(options: Options): Promise<void> {
         ports.common,
         data.founders.map((founder) => founder.name),
       ) // says which port, should it be that
-      fail('workerd did not start; what it said is above.')
+      throw new StartError('workerd did not start; what it said is above.')
     }
     return
   }
@@ -118,7 +111,7 @@ function open(
 ): Servers {
   if (tls === undefined) return openPorts(ports, data, { secret })
   try {
-    return openPorts(ports, data, { tls: tlsOptions(data, tls), secret })
+    return openPorts(ports, data, { tls: tlsOptions(data.path, tls), secret })
   } catch (error) {
     unfoundDataDir(data)
     const why = error instanceof Error ? error.message : error
@@ -260,9 +253,4 @@ function authEnv(all: Readonly<Record<string, string | undefined>>): Record<stri
       env[name] = value
   }
   return env
-}
-
-function fail(message: string): never {
-  process.stderr.write(`quorate: ${message}\n`)
-  process.exit(1)
 }

@@ -10,30 +10,20 @@ import {
   readdirSync,
   readFileSync,
   renameSync,
-  rmdirSync,
-  rmSync,
   statSync,
   writeFileSync,
   writeSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { DEFAULT_MEMBERS, DEFAULT_REGIONS, OptionError, type Options } from '../cluster/options.ts'
 
-/**
- * Versions of what lies in a data directory: all members' data together, or each member's by
- * itself. Another one is refused, never guessed at.
- */
-const FORMAT = 1
-const SEPARATE_FORMAT = 2
-/** Of a member on a machine of its own: packages/server/src/member/data.ts. */
+/** The format of a self-hosted member's directory. Formats 1 and 2 are in cluster/data.ts. */
 export const ONE_MEMBER_FORMAT = 3
-const BIRTH = 'quorate.json'
+export const BIRTH = 'quorate.json'
 const LOCK = 'lock'
-const IGNORE = '.gitignore'
+export const IGNORE = '.gitignore'
 /** A file system's own, where the directory is all of a disk; for root alone. */
 const LOST = 'lost+found'
-const MEMBERS = 'members.json'
 /** The certificate that `--auto-tls` makes. */
 export const TLS_DIR = 'tls'
 const LOCK_TIMEOUT_MS = 1500
@@ -42,46 +32,11 @@ const LOCK_TIMEOUT_MS = 1500
  * etcd's is.
  */
 const OWN_DIR = 0o700
-const OWN_FILE = 0o600
+export const OWN_FILE = 0o600
 const OTHERS = 0o077
-
-export interface Founder {
-  readonly name: string
-  readonly region: string
-}
-
-/** How a cluster was, or will be, founded. */
-interface Birth {
-  readonly founders: readonly Founder[]
-  /** Each member has a process, and data, of its own. */
-  readonly separate: boolean
-}
-
-export interface DataDir extends Birth {
-  readonly path: string
-  /** There was a cluster in it before. */
-  readonly known: boolean
-  /** Open while the directory is in use; whoever inherits it holds the lock too. */
-  readonly lock: number
-}
 
 /** A directory that can't be used; its message is for the person who named it. */
 export class DataDirError extends Error {}
-
-/** Opens, and if need be makes, the directory. */
-export async function openDataDir(
-  path: string,
-  { members, regions, separate }: Pick<Options, 'members' | 'regions' | 'separate'>,
-): Promise<DataDir> {
-  const lock = await lockDir(path, 'npm start')
-  const known = readBirth(path)
-  if (known) refuseChange(path, known, { members, regions, separate })
-  const birth = known ?? {
-    founders: found(members ?? regions?.length ?? DEFAULT_MEMBERS, regions ?? DEFAULT_REGIONS),
-    separate: separate ?? false,
-  }
-  return { path, ...birth, known: known !== undefined, lock }
-}
 
 /**
  * Makes the directory if need be, has it for its user alone, and locks it: nothing is read or
@@ -111,35 +66,6 @@ export async function lockDir(path: string, who: string): Promise<number> {
   }
   makeOwn(path)
   return lock
-}
-
-/** Where the objects of a process keep their data; null: the one of the common port. */
-export function objectsDir({ path }: DataDir, member: string | null): string {
-  return makeDir(path, member === null ? 'objects' : join('members', member))
-}
-
-/**
- * Says on disk who the founders are: nothing else is written before, so that a start which is
- * refused leaves another one free to choose.
- */
-export function foundDataDir({ path, founders, separate, known }: DataDir): void {
-  if (known) return
-  writeBirthFile(path, { format: separate ? SEPARATE_FORMAT : FORMAT, founders })
-  // The directory may lie in an app's repository, where nobody wants to publish it.
-  writeFileSync(join(path, IGNORE), '*\n', { mode: OWN_FILE })
-}
-
-/** Takes that back where the start failed and no member has stored anything. */
-export function unfoundDataDir({ path, founders, separate, known }: DataDir): void {
-  if (known) return
-  const own = separate ? [...founders.map(({ name }) => join('members', name)), 'members'] : []
-  try {
-    for (const name of ['run', TLS_DIR]) rmSync(join(path, name), { recursive: true, force: true })
-    for (const name of ['objects', 'backups', ...own]) rmdirSync(join(path, name))
-  } catch {
-    return
-  }
-  for (const name of [IGNORE, BIRTH]) rmSync(join(path, name), { force: true })
 }
 
 /**
@@ -203,13 +129,6 @@ function makeOwn(path: string): void {
     )
 }
 
-function found(count: number, regions: readonly string[]): Founder[] {
-  return Array.from({ length: count }, (_, i) => ({
-    name: `m${i + 1}`,
-    region: regions[i] ?? 'wnam',
-  }))
-}
-
 /**
  * What is full of other people's files is not made ours. Data directories in it are no such files:
  * `.quorate/apart` may be there before `.quorate` is one itself.
@@ -227,29 +146,6 @@ function refuseForeign(path: string, allowsDotfiles: boolean): void {
   throw new DataDirError(
     `${path} is not empty and not a data directory of Quorate (it has no ${BIRTH}).`,
   )
-}
-
-function refuseChange(
-  path: string,
-  { founders, separate: wasSeparate }: Birth,
-  { members, regions, separate }: Pick<Options, 'members' | 'regions' | 'separate'>,
-): void {
-  const was = founders.map((founder) => founder.region).join(',')
-  if (members !== undefined && members !== founders.length) {
-    throw new OptionError(
-      `${path} has a cluster founded with ${founders.length} members, not ${members}: take another --data-dir for a new cluster.`,
-    )
-  }
-  if (regions !== undefined && regions.join(',') !== was) {
-    throw new OptionError(
-      `${path} has a cluster founded in ${was}, not ${regions.join(',')}: take another --data-dir for a new cluster.`,
-    )
-  }
-  if (separate === true && !wasSeparate) {
-    throw new OptionError(
-      `${path} has a cluster whose members keep their data together: take another --data-dir for one with --separate.`,
-    )
-  }
 }
 
 /** What the directory remembers of its first start; undefined: there was none. */
@@ -273,37 +169,10 @@ export function readBirthFile(path: string): Readonly<Record<string, unknown>> |
   return birth as Readonly<Record<string, unknown>>
 }
 
-function damaged(path: string): DataDirError {
+export function damaged(path: string): DataDirError {
   return new DataDirError(
     `${join(path, BIRTH)} is damaged: it should say the format and the founders.`,
   )
-}
-
-function readBirth(path: string): Birth | undefined {
-  const birth = readBirthFile(path)
-  if (birth === undefined) return undefined
-  const broken = damaged(path)
-  if (birth.format === ONE_MEMBER_FORMAT)
-    throw new DataDirError(`${path} has a single member, which \`quorate etcd\` runs.`)
-  if (birth.format !== FORMAT && birth.format !== SEPARATE_FORMAT) {
-    throw new DataDirError(
-      `${path} belongs to another version of Quorate: its format is ${birth.format}, this version reads ${FORMAT} and ${SEPARATE_FORMAT}.`,
-    )
-  }
-  if (!('founders' in birth) || !Array.isArray(birth.founders) || birth.founders.length === 0)
-    throw broken
-  const founders = birth.founders.map((founder: unknown) => {
-    if (
-      typeof founder !== 'object' ||
-      founder === null ||
-      !('name' in founder) ||
-      !('region' in founder)
-    )
-      throw broken
-    if (typeof founder.name !== 'string' || typeof founder.region !== 'string') throw broken
-    return { name: founder.name, region: founder.region }
-  })
-  return { founders, separate: birth.format === SEPARATE_FORMAT }
 }
 
 /** The directory remembers this from now on, whatever happens to the machine. */
@@ -344,27 +213,6 @@ export function makeDir(dir: string, name: string): string {
   const path = join(dir, name)
   mkdirSync(path, { recursive: true, mode: OWN_DIR })
   return path
-}
-
-/**
- * Says who the members' processes are now, for whoever wants to stop one. Where that can't be
- * written, as on a full disk, they run all the same; and nobody is told of those that are gone.
- */
-export function writeMembers(dir: string, members: readonly object[]): void {
-  const [file, temporary] = [join(dir, MEMBERS), join(dir, `${MEMBERS}.new`)]
-  try {
-    writeFileSync(temporary, `${JSON.stringify(members, null, 2)}\n`, { mode: OWN_FILE })
-    renameSync(temporary, file)
-  } catch (error) {
-    removeMembers(dir)
-    const why = error instanceof Error ? error.message : error
-    process.stderr.write(`quorate: ${file} can't be written: ${why}\n`)
-  }
-}
-
-/** No member has a process any more. */
-export function removeMembers(dir: string): void {
-  rmSync(join(dir, MEMBERS), { force: true })
 }
 
 /** A file that workerd reads at each start. */

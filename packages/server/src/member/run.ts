@@ -6,18 +6,17 @@ import { createHash } from 'node:crypto'
 import { chmodSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { ETCD_VERSION } from '../../../../src/version.ts'
-import { type Port, TlsFileError, type TlsFiles } from '../../../grpc/src/index.ts'
-import { GRPC_SECRET, shutDown } from '../cluster/front.ts'
+import type { Port, TlsFiles } from '@quorate/grpc'
 import { bundle, compatibility } from '../runtime/bundle.ts'
 import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../runtime/config.ts'
-import { DataDirError, lockDir, makeDir, writeRunFile } from '../runtime/data.ts'
+import { lockDir, makeDir, writeRunFile } from '../runtime/data-dir.ts'
+import { GRPC_SECRET, shutDown } from '../runtime/ports.ts'
 import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
 import { Runtime } from '../runtime/runtime.ts'
 import { tlsOptions } from '../runtime/tls.ts'
 import { connectionOptions, serveClients } from './clients.ts'
 import { type Birth, type Home, MEMBER_DIR, openHome } from './data.ts'
-import { FlagError, type Flags, HELP, readFlags } from './flags.ts'
+import { FlagError, type Flags } from './flags.ts'
 import { type Log, openLog } from './log.ts'
 import { serveMetrics } from './metrics.ts'
 import { acceptPeers, callPeers } from './peers.ts'
@@ -34,27 +33,16 @@ const [CLIENT, INSIDE, STARTER, PEERS] = ['client', 'inside', 'starter', 'peers'
 const workerd: number[] = []
 /** The client ports that are open. */
 const ports: Pick<Port, 'shutdown'>[] = []
-const notes: string[] = []
-try {
-  const flags = readFlags(process.argv.slice(2), process.env, (text) => notes.push(text))
-  if (flags === 'help') process.stdout.write(HELP)
-  else if (flags === 'version') process.stdout.write(`etcd Version: ${ETCD_VERSION}\nQuorate\n`)
-  else await run(flags)
-} catch (error) {
-  // A port that is taken, a file that is not there: where it happened in this code helps nobody.
-  const isOfSystem = error instanceof Error && 'syscall' in error
-  const isKnown =
-    isOfSystem || [FlagError, DataDirError, TlsFileError].some((one) => error instanceof one)
-  const text = error instanceof Error ? (isKnown ? error.message : error.stack) : error
-  process.stderr.write(`quorate etcd: ${text}\n`)
-  process.exit(error instanceof FlagError ? error.exitCode : 1)
-}
 
-async function run(flags: Flags): Promise<void> {
+/**
+ * Runs one member until it is stopped or removed from its cluster, and then ends the process.
+ * `warnings` are logged first, because the flags decide where the log goes.
+ */
+export async function runMember(flags: Flags, warnings: readonly string[] = []): Promise<void> {
   // Of what is made from here on, by workerd too, nothing is for others.
   const umask = process.umask(0o077)
   const log = openLog(flags)
-  for (const note of notes) log('warn', note)
+  for (const warning of warnings) log('warn', warning)
   // All of them have gRPC and JSON.
   const clients = (['listen-client-urls', 'listen-client-http-urls'] as const).flatMap((name) =>
     listenURLs(flags[name], name),
@@ -163,7 +151,7 @@ function tlsOf(flags: Flags, home: Home, log: Log) {
       )
     const clientCertAuth = flags['client-cert-auth']
     const options = tlsOptions(
-      home,
+      home.path,
       { pair, years: Number(years), trustedCa, clientCertAuth, crl },
       hostsOf(flags),
     )

@@ -1,0 +1,23 @@
+/** Runs a command of @quorate/server, which is loaded only when it is needed. */
+import { once } from 'node:events'
+import { createRequire } from 'node:module'
+import { CommandError } from './errors.ts'
+
+/** Resolves when the server has nothing left to do. Usually it ends the process itself. */
+export async function runServer(
+  command: 'clusterCommand' | 'memberCommand',
+  args: readonly string[],
+): Promise<void> {
+  try {
+    createRequire(import.meta.url).resolve('workerd')
+  } catch {
+    throw new CommandError(
+      'workerd is not here, which runs the members',
+      undefined,
+      'It was left out when this was installed: npm install --save-dev workerd',
+    )
+  }
+  const server = await import('@quorate/server')
+  await server[command](args)
+  await once(process, 'beforeExit')
+}

@@ -1,0 +1,57 @@
+/** The command lines of the server: each parses its arguments, runs, and reports errors. */
+import { TlsFileError } from '@quorate/grpc'
+import { ETCD_VERSION } from '../../../src/version.ts'
+import { HELP as CLUSTER_HELP, OptionError, parseOptions } from './cluster/options.ts'
+import { PortTakenError } from './cluster/ports.ts'
+import { DistancesError } from './cluster/rtt.ts'
+import { StartError, startCluster } from './cluster/start.ts'
+import { FlagError, HELP as MEMBER_HELP, readFlags } from './member/flags.ts'
+import { runMember } from './member/run.ts'
+import { DataDirError } from './runtime/data-dir.ts'
+
+/** Errors whose message is enough for the user. All others are printed with their stack. */
+const EXPECTED = [
+  DataDirError,
+  DistancesError,
+  FlagError,
+  OptionError,
+  PortTakenError,
+  StartError,
+  TlsFileError,
+]
+
+/** `npm start` and `quorate dev`. */
+export async function clusterCommand(args: readonly string[]): Promise<void> {
+  try {
+    const options = parseOptions(args, process.env)
+    if (options === 'help') process.stdout.write(CLUSTER_HELP)
+    else await startCluster(options)
+  } catch (error) {
+    exitWith('quorate', error)
+  }
+}
+
+/** `quorate etcd`. */
+export async function memberCommand(args: readonly string[]): Promise<void> {
+  try {
+    const warnings: string[] = []
+    const flags = readFlags(args, process.env, (warning) => warnings.push(warning))
+    if (flags === 'help') process.stdout.write(MEMBER_HELP)
+    else if (flags === 'version') process.stdout.write(`etcd Version: ${ETCD_VERSION}\nQuorate\n`)
+    else await runMember(flags, warnings)
+  } catch (error) {
+    exitWith('quorate etcd', error)
+  }
+}
+
+function exitWith(command: string, error: unknown): never {
+  process.stderr.write(`${command}: ${describe(error)}\n`)
+  process.exit(error instanceof FlagError ? error.exitCode : 1)
+}
+
+function describe(error: unknown): string {
+  if (!(error instanceof Error)) return String(error)
+  // A failed system call, such as a write to a full disk, is not a bug either.
+  const isExpected = 'syscall' in error || EXPECTED.some((kind) => error instanceof kind)
+  return isExpected ? error.message : (error.stack ?? error.message)
+}

@@ -1,0 +1,4 @@
+/** `@quorate/server`: runs Quorate in workerd, as a local cluster or as one self-hosted member. */
+export { startCluster } from './cluster/start.ts'
+export { clusterCommand, memberCommand } from './commands.ts'
+export { runMember } from './member/run.ts'

@@ -1,0 +1,7 @@
+/** Runs the server from its sources, without the CLI: `main.ts cluster|member [flags]`. */
+import { clusterCommand, memberCommand } from './commands.ts'
+
+const [command, ...args] = process.argv.slice(2)
+if (command === 'cluster') await clusterCommand(args)
+else if (command === 'member') await memberCommand(args)
+else throw new Error(`unknown command ${command}. Valid commands: cluster, member`)
