@@ -2,15 +2,10 @@
  * What a user may read and write: the permissions of all its roles, merged into intervals of keys
  * (etcd server/auth/range_perm_cache.go).
  */
-import { compareBytes, successor } from '../base/bytes.ts'
-import { IntervalTree } from './tree.ts'
-import { type Permission, PermissionType } from './types.ts'
 
-/** Keys ≥ begin and < end; null: without end. */
-export interface Interval {
-  readonly begin: Uint8Array
-  readonly end: Uint8Array | null
-}
+import { compareBytes, successor } from '../base/bytes.ts'
+import { type Interval, IntervalTree } from './tree.ts'
+import { type Permission, PermissionType } from './types.ts'
 
 /** The intervals that may be read, or those that may be written. */
 export interface Intervals {

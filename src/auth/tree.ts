@@ -4,7 +4,12 @@
  * is a red-black tree (Cormen et al., chapter 13), ordered by begin, then end.
  */
 import { compareBytes } from '../base/bytes.ts'
-import type { Interval } from './ranges.ts'
+
+/** Keys ≥ begin and < end; null: without end. */
+export interface Interval {
+  readonly begin: Uint8Array
+  readonly end: Uint8Array | null
+}
 
 interface Node {
   readonly interval: Interval

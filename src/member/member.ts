@@ -24,7 +24,7 @@ import { OpenCalls } from './open-calls.ts'
 import { answerPeer, type PeerRequestsOwner } from './peer-requests.ts'
 import { withDefaults } from './replica/options.ts'
 import { Replica } from './replica/replica.ts'
-import { proposeAndApply, serveAndSchedule } from './replica/turn-order.ts'
+import { proposeAndApply, resume, serveAndSchedule } from './replica/turn-order.ts'
 import type { Living, MemberConfig, State } from './state.ts'
 import { isBlank, loadRemovedMember, NewerDataError } from './storage/member-table.ts'
 import { PeerAnswer, peerBatch, WIRE_VERSION } from './storage/peer-codec.ts'
@@ -98,7 +98,7 @@ export class Member {
       this.#state = { kind: 'retired', why: e.message }
     }
     const { replica } = this
-    if (replica !== null) this.#run(() => replica.resume())
+    if (replica !== null) this.#run(() => resume(replica))
     else if (this.#state.kind !== 'removed') refuseSockets(this.#ports.sockets, this.#unavailable())
   }
 

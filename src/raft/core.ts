@@ -2,9 +2,9 @@ import { invariant } from '../base/invariant.ts'
 import { type LogIndex, logIndex, type MemberId, NO_MEMBER, type Term, term } from '../types.ts'
 import { restore } from './changer.ts'
 import { RaftLog } from './log.ts'
-import type { Committable } from './one-round.ts'
 import { ReadOnly } from './readonly.ts'
 import { Tracker } from './tracker.ts'
+import type { Committable } from './types.ts'
 import {
   type Config,
   type Entry,

@@ -24,9 +24,11 @@
  * needed. In a group of five they are none: the other three may have elected a leader, and have
  * written since. In a joint configuration both of its halves must say so.
  */
+
 import { type LogIndex, logIndex, type MemberId, type Term } from '../types.ts'
 import type { Core } from './core.ts'
 import { jointCommitted, jointVote } from './quorum.ts'
+import type { Committable } from './types.ts'
 
 /**
  * What is committed once `to` has everything up to `last`, which this leader has; null: nothing
@@ -42,13 +44,6 @@ export function committableBy(r: Core, to: MemberId, last: LogIndex): LogIndex |
   const committable = logIndex(Math.min(index, last, ordinary))
   // Entries of earlier terms are committed by one of this term alone (paper, figure 8).
   return r.log.term(committable) === r.term ? committable : null
-}
-
-/** What a follower's own copy commits, once it is durable. */
-export interface Committable {
-  readonly index: LogIndex
-  /** The term in which the leader said so. */
-  readonly term: Term
 }
 
 /** The leader's append says that this follower's copy up to `index` completes a quorum. */

@@ -5,11 +5,12 @@ import { Core, message, ZERO_INDEX, ZERO_TERM } from './core.ts'
 import { hup } from './election.ts'
 import { dataBytes } from './log.ts'
 import { applyConfChange, restoreConf } from './membership.ts'
-import { type Committable, commitOwnCopy } from './one-round.ts'
+import { commitOwnCopy } from './one-round.ts'
 import { broadcastAppend, releaseUncommitted, writeFirstEntry } from './replicate.ts'
 import { forgetLeader } from './roles.ts'
 import { appliedTo, step, tick, wake } from './step.ts'
 import {
+  type Committable,
   type Config,
   type ConfState,
   type Entry,

@@ -275,3 +275,10 @@ export interface ProgressStatus {
   readonly inflightCount: number
   readonly inflightBytes: number
 }
+
+/** What a follower's own copy commits, once it is durable. */
+export interface Committable {
+  readonly index: LogIndex
+  /** The term in which the leader said so. */
+  readonly term: Term
+}

@@ -339,8 +339,8 @@ export const BUGS: readonly Bug[] = [
   bug(
     'wake without looking at the sockets',
     20,
-    'member/replica/replica.ts',
-    '    this.watches.wake()\n',
+    'member/replica/turn-order.ts',
+    '  replica.watches.wake()\n',
     '',
   ),
   bug(

@@ -2,22 +2,8 @@ import { type Caller, type CallOptions, isWorker } from './caller.ts'
 import { CALL_OPTIONS, check, STRING } from './check.ts'
 import { type Entry, Getting } from './entry.ts'
 import type { Bytes, KeySpace } from './keys.ts'
-import type { Snapshot } from './snapshot.ts'
+import type { CachedOptions, Snapshot } from './snapshot.ts'
 import { cutAfter, stopwatch, unless } from './time.ts'
-
-export interface CachedOptions {
-  /**
-   * Milliseconds: nothing that is read is older. Who reads when half of them have passed asks the
-   * cluster, and for the others it is new again.
-   */
-  readonly maxStale: number
-  /**
-   * In Workers, a name under which the isolates of a data center share values through the Cache
-   * API. Only clients with the same cluster, credentials and prefix share. A client with a custom
-   * `fetch` or a token function never does.
-   */
-  readonly shared?: string | undefined
-}
 
 /** A prefix that is read very often: out of memory, and never older than its reader can bear. */
 export class Cached {

@@ -28,6 +28,18 @@ export interface CallOptions {
   readonly timeout?: number | undefined
 }
 
+/** What reads take. */
+export interface ReadOptions extends CallOptions {
+  /**
+   * - `'linearizable'`: nothing newer was there when the read began. The members agree on it.
+   * - `'sequential'`: never older than what this client has read or written. One member answers.
+   * - `'serializable'`: what one member has, which may be older.
+   */
+  readonly consistency?: 'linearizable' | 'sequential' | 'serializable' | undefined
+  /** Never older than this revision, as another client may have seen it. One member answers. */
+  readonly minRevision?: bigint | undefined
+}
+
 /**
  * Returns a string that two clients have in common only if they call the same cluster with the same
  * credentials; null if that cannot be known.

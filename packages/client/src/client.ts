@@ -1,6 +1,7 @@
 import { AdaptiveTransport } from './adaptive.ts'
 import { type Binding, BindingTransport, isBinding, type Place, scopeOfBinding } from './binding.ts'
-import { Cached, type CachedOptions } from './cached.ts'
+import { Cached } from './cached.ts'
+import type { ReadOptions } from './caller.ts'
 import { Caller, type CallOptions, type Credentials, isWorker, type Scope } from './caller.ts'
 import {
   BOOLEAN,
@@ -44,6 +45,7 @@ import { Mirror, type MirrorOptions } from './mirror.ts'
 import * as op from './operations.ts'
 import { type Held, HOLD_OPTIONS, type HoldOptions, hold } from './queue.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './rpc.ts'
+import type { CachedOptions } from './snapshot.ts'
 import type { Draft } from './stm.ts'
 import type { Platform } from './streams.ts'
 import { CONDITION, type ConditionArguments, Transaction } from './transaction.ts'
@@ -76,18 +78,6 @@ export interface ConnectOptions extends Credentials, Platform {
    * nothing comes in a third of that, it goes on elsewhere.
    */
   readonly heartbeat?: number | undefined
-}
-
-/** What reads take. */
-export interface ReadOptions extends CallOptions {
-  /**
-   * - `'linearizable'`: nothing newer was there when the read began. The members agree on it.
-   * - `'sequential'`: never older than what this client has read or written. One member answers.
-   * - `'serializable'`: what one member has, which may be older.
-   */
-  readonly consistency?: 'linearizable' | 'sequential' | 'serializable' | undefined
-  /** Never older than this revision, as another client may have seen it. One member answers. */
-  readonly minRevision?: bigint | undefined
 }
 
 /** What writes take. */

@@ -2,16 +2,9 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** A client of Quorate and of etcd. docs/client.md is its manual. */
 export type { Binding } from './binding.ts'
-export type { Cached, CachedOptions } from './cached.ts'
-export type { CallOptions, Credentials } from './caller.ts'
-export type {
-  BindingOptions,
-  Choice,
-  Client,
-  ConnectOptions,
-  ReadOptions,
-  WriteOptions,
-} from './client.ts'
+export type { Cached } from './cached.ts'
+export type { CallOptions, Credentials, ReadOptions } from './caller.ts'
+export type { BindingOptions, Choice, Client, ConnectOptions, WriteOptions } from './client.ts'
 export { connect } from './client.ts'
 export type { Election } from './election.ts'
 export type { Entry, Getting } from './entry.ts'
@@ -36,6 +29,7 @@ export type {
 } from './operations.ts'
 export * as op from './operations.ts'
 export type { Held, HoldOptions } from './queue.ts'
+export type { CachedOptions } from './snapshot.ts'
 export type { Draft } from './stm.ts'
 export type { Transaction, TransactionResult } from './transaction.ts'
 export type { Change, Changes, Watcher, WatchOptions } from './watch.ts'

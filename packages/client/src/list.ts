@@ -1,5 +1,4 @@
-import type { Caller } from './caller.ts'
-import type { ReadOptions } from './client.ts'
+import type { Caller, ReadOptions } from './caller.ts'
 import type { Entry } from './entry.ts'
 import type { KeySpace, Range } from './keys.ts'
 import { type Entries, entriesOf, revisionOf } from './operations.ts'

@@ -1,5 +1,4 @@
 /** What `q.cached` knows, and how it learns more. This file is loaded when it first asks. */
-import type { CachedOptions } from './cached.ts'
 import type { Caller } from './caller.ts'
 import { Entry } from './entry.ts'
 import { type Compare, RangeResponse } from './generated/messages.ts'
@@ -9,6 +8,20 @@ import { Listing } from './list.ts'
 import { Txn } from './rpc.ts'
 import { cutAfter, stopwatch, unless } from './time.ts'
 import type { Input } from './wire.ts'
+
+export interface CachedOptions {
+  /**
+   * Milliseconds: nothing that is read is older. Who reads when half of them have passed asks the
+   * cluster, and for the others it is new again.
+   */
+  readonly maxStale: number
+  /**
+   * In Workers, a name under which the isolates of a data center share values through the Cache
+   * API. Only clients with the same cluster, credentials and prefix share. A client with a custom
+   * `fetch` or a token function never does.
+   */
+  readonly shared?: string | undefined
+}
 
 interface Source {
   readonly cluster: bigint

@@ -18,55 +18,25 @@ import {
   type PeerBatch,
 } from '../storage/peer-codec.ts'
 import type { Logger } from '../turn/logger.ts'
+import type { ReplicaHost } from './host.ts'
 import type { ReplicaOwner } from './options.ts'
-import type { Replica } from './replica.ts'
 
 /** What a removed peer is told. */
 const REMOVED = 'removed'
-
-/** What it needs of the member it is part of. */
-export type InboxHost = Pick<
-  Replica,
-  | 'identity'
-  | 'term'
-  | 'ticks'
-  | 'membership'
-  | 'roster'
-  | 'log'
-  | 'raft'
-  | 'peers'
-  | 'liveness'
-  | 'sleeper'
-  | 'leases'
-  | 'colos'
-  | 'leaderMover'
-  | 'events'
-  | 'changes'
-  | 'joining'
-  | 'removalNotices'
-  | 'corruption'
-  | 'flags'
-  | 'store'
-  | 'catchUp'
-  | 'isKnown'
-  | 'nameOf'
-  | 'removalOf'
-  | 'proposals'
->
 
 /**
  * Guards the core against messages that are not for it: of another cluster or format, too much for
  * now, or from a removed member.
  */
 export class Inbox {
-  readonly #host: InboxHost
+  readonly #host: ReplicaHost
   readonly #owner: Pick<ReplicaOwner, 'blankPeer' | 'onRemoved'>
   readonly #format: ClusterFormat
   readonly #forwards: Forwards
   readonly #logger: Logger
 
   constructor(
-    host: InboxHost,
+    host: ReplicaHost,
     owner: Pick<ReplicaOwner, 'blankPeer' | 'onRemoved'>,
     format: ClusterFormat,
     forwards: Forwards,

@@ -3,15 +3,15 @@ import { type MemberInfo, membershipChanges } from '../../cluster/membership.ts'
 import type { RecentEntry } from '../../mvcc/index.ts'
 import { type ConfChange, Role } from '../../raft/index.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
+import type { ReplicaHost } from './host.ts'
 import type { ReplicaOwner } from './options.ts'
-import type { Replica } from './replica.ts'
 
 /**
  * Brings a change into force for the applier. Returns why it changed nothing; 0: it did change the
  * members.
  */
 export function applyConfChange(
-  replica: Replica,
+  replica: ReplicaHost,
   owner: ReplicaOwner,
   entry: ConfChange,
   id: RequestId,
@@ -33,7 +33,7 @@ export function applyConfChange(
  * Takes over the new members: logs a line for each that differs, and counts promotions if this
  * member leads.
  */
-export function onMembershipChange(replica: Replica, before: readonly MemberInfo[]): void {
+export function onMembershipChange(replica: ReplicaHost, before: readonly MemberInfo[]): void {
   const { members } = replica.membership
   for (const { change, member } of membershipChanges(before, members)) {
     if (change === 'promoted' && replica.role === Role.Leader) replica.counters.learnersPromoted++

@@ -67,15 +67,15 @@ import { PagePins } from '../turn/page-pins.ts'
 import { Parts } from '../turn/part.ts'
 import type { Watches } from '../watch/streams.ts'
 import type { Consensus } from './consensus.ts'
+import type { ReplicaHost } from './host.ts'
 import { Inbox } from './inbox.ts'
 import { applyConfChange, onMembershipChange } from './membership-change.ts'
 import { type ReplicaOptions, type ReplicaOwner, withDefaults } from './options.ts'
 import { TickTimer } from './tick-timer.ts'
-import { applyAgain } from './turn-order.ts'
 import { openAccess, openConsensus, openPeers, openPhysical, openWatches } from './wiring.ts'
 
 /** Guards one member's life between two losses of memory. */
-export class Replica {
+export class Replica implements ReplicaHost {
   readonly identity: Identity
   readonly boot: BootId
   readonly store: Store
@@ -313,12 +313,6 @@ export class Replica {
 
   isKnown(id: MemberId): boolean {
     return this.roster.isKnown(id)
-  }
-
-  /** The first turn of a life that is not the first: takes up where the last one ended. */
-  resume(): void {
-    applyAgain(this)
-    this.watches.wake()
   }
 
   /**

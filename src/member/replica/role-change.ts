@@ -1,10 +1,10 @@
 /** What another leader, or another role of this member, means to the parts of a replica. */
 import { Role, type SoftState } from '../../raft/index.ts'
 import { NO_MEMBER } from '../../types.ts'
-import type { Replica } from './replica.ts'
+import type { ReplicaHost } from './host.ts'
 
 export function onRoleChange(
-  replica: Replica,
+  replica: ReplicaHost,
   { leader, role }: SoftState,
   before: SoftState,
 ): void {

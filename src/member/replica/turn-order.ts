@@ -37,16 +37,17 @@ export function proposeAndApply(replica: Replica): readonly Answered[] {
 }
 
 /**
- * Applies what an earlier life knew to be committed and had only in memory, before a new life
- * answers anybody.
+ * The first turn after a restart. Reapplies the committed entries whose effects were only in
+ * memory, before the member responds to any caller.
  */
-export function applyAgain(replica: Replica): void {
+export function resume(replica: Replica): void {
   const { store } = replica
   let applied: number = Number.NEGATIVE_INFINITY
   while (store.appliedIndex > applied) {
     applied = store.appliedIndex
     proposeAndApply(replica)
   }
+  replica.watches.wake()
 }
 
 /** The rest of a turn, once its writes are answered: does all that can be done now. */

@@ -8,13 +8,14 @@ import { PhysicalCompaction } from '../background/physical-compaction.ts'
 import { Peers } from '../peer/peers.ts'
 import { Watches } from '../watch/streams.ts'
 import { Consensus, type ConsensusHost } from './consensus.ts'
+import type { ReplicaHost } from './host.ts'
+import type { Inbox } from './inbox.ts'
 import type { ReplicaOptions } from './options.ts'
-import type { Replica } from './replica.ts'
 import { onRoleChange } from './role-change.ts'
 
 /** The core, its log and its hard state, and where each thing goes that the core decides. */
 export function openConsensus(
-  replica: Replica,
+  replica: ReplicaHost,
   ports: Ports,
   options: Pick<ReplicaOptions, 'log' | 'oneRound'>,
 ): Consensus {
@@ -56,7 +57,7 @@ export function openConsensus(
   return new Consensus(host, ports, options)
 }
 
-export function openPhysical(replica: Replica, { clock, host }: Ports): PhysicalCompaction {
+export function openPhysical(replica: ReplicaHost, { clock, host }: Ports): PhysicalCompaction {
   return new PhysicalCompaction(replica.store, clock, {
     turn: (fn) => replica.turn(fn),
     onFinished: (at, ms) => {
@@ -67,7 +68,10 @@ export function openPhysical(replica: Replica, { clock, host }: Ports): Physical
   })
 }
 
-export function openPeers(replica: Replica, { transport, clock }: Ports): Peers {
+export function openPeers(
+  replica: ReplicaHost & { readonly inbox: Inbox },
+  { transport, clock }: Ports,
+): Peers {
   const { identity, boot } = replica
   return new Peers(transport, clock, {
     get wantsSnapshot() {
@@ -99,7 +103,7 @@ export function openPeers(replica: Replica, { transport, clock }: Ports): Peers 
   })
 }
 
-export function openAccess(replica: Replica, ports: Ports, tokenTtlMs?: number): Access {
+export function openAccess(replica: ReplicaHost, ports: Ports, tokenTtlMs?: number): Access {
   return new Access({
     cluster: replica.key,
     store: replica.store,
@@ -110,7 +114,7 @@ export function openAccess(replica: Replica, ports: Ports, tokenTtlMs?: number):
   })
 }
 
-export function openWatches(replica: Replica, ports: Ports, progressMs: number): Watches {
+export function openWatches(replica: ReplicaHost, ports: Ports, progressMs: number): Watches {
   const { store, access, deadlines } = replica
   const { cluster: clusterId, id: memberId } = replica.identity
   deadlines.register('progress', (now) => replica.watches.onDeadline(now))

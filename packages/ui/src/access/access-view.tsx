@@ -1,20 +1,14 @@
 /** Who may do what. */
+
 import { AuthDisable, AuthEnable } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
 import { Failure, Question } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import { type Failed, useTries } from '../parts/tries.ts'
 import { logOut, type Session } from '../session.ts'
-import { type Access, readAccess } from './read.ts'
+import { type Access, type PartProps, readAccess } from './read.ts'
 import { Roles } from './roles.tsx'
 import { Users } from './users.tsx'
-
-export interface PartProps {
-  readonly session: Session
-  readonly access: Access
-  /** Reads all of it again. */
-  readonly onDone: () => void
-}
 
 export function AccessView({ session }: { readonly session: Session }) {
   const [access, setAccess] = useState<Access | null>(null)

@@ -10,6 +10,13 @@ import {
 import { endOf, type Raw, show, toRaw } from '../keys/raw.ts'
 import { type Session, spanOf } from '../session.ts'
 
+export interface PartProps {
+  readonly session: Session
+  readonly access: Access
+  /** Reads all of it again. */
+  readonly onDone: () => void
+}
+
 export interface Grant {
   /** The range as etcd has it, which is how it is revoked. */
   readonly key: Raw

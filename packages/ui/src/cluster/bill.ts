@@ -1,12 +1,6 @@
 /** What members do that Cloudflare bills, while somebody looks. */
-import type { Vitals } from './vitals.ts'
 
-export interface Usage {
-  readonly requests: number
-  readonly awakeSeconds: number
-  readonly rowsRead: number
-  readonly rowsWritten: number
-}
+import type { Usage, Vitals } from './vitals.ts'
 
 const NONE: Usage = { requests: 0, awakeSeconds: 0, rowsRead: 0, rowsWritten: 0 }
 /** An object is billed by a flat 128 MB. */

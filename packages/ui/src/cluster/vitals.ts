@@ -1,5 +1,11 @@
 /** What a member counts for `/metrics`, as far as it is shown here. */
-import type { Usage } from './bill.ts'
+
+export interface Usage {
+  readonly requests: number
+  readonly awakeSeconds: number
+  readonly rowsRead: number
+  readonly rowsWritten: number
+}
 
 export interface Vitals {
   /** Another one: the member has lost its memory meanwhile, and counts from zero again. */

@@ -1,19 +1,15 @@
 /** Backups in the bucket: which there are, one more, and a new cluster that begins with one. */
+
 import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import { Table } from '../parts/table.tsx'
 import { clusterName, deploymentURL, type Session } from '../session.ts'
 import { type Backup, backUp, listBackups } from './bucket.ts'
-import { RestoreQuestion } from './restore.tsx'
+import { type Restored, RestoreQuestion } from './restore.tsx'
 
 /** Backups that are shown at first. */
 const PAGE = 10
-
-export interface Restored {
-  readonly name: string
-  readonly revision: string
-}
 
 export function Backups({ session }: { readonly session: Session }) {
   /** Undefined: not known yet. Null: there is no bucket. */

@@ -4,7 +4,6 @@ import { sizeOf } from '../keys/value.ts'
 import { Failure, Question } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import { clusterName, type Session } from '../session.ts'
-import type { Restored } from './backups.tsx'
 import {
   type Backup,
   type Makers,
@@ -13,6 +12,11 @@ import {
   type Progress,
   restore,
 } from './bucket.ts'
+
+export interface Restored {
+  readonly name: string
+  readonly revision: string
+}
 
 export interface RestoreProps {
   readonly session: Session
