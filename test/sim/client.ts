@@ -3,6 +3,7 @@
  * writes down what it heard.
  */
 
+import { idOfNamed } from '../../src/member/api/request-id.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import type { IAnswer, ICall } from '../harness/door.ts'
 import type { FaultCounts } from '../harness/faults.ts'
@@ -12,10 +13,11 @@ import type { SimNode } from '../harness/node.ts'
 import type { Prng } from '../harness/prng.ts'
 import type { Trace } from '../harness/trace.ts'
 import type { Renewal } from './check/leases.ts'
-import { decode, encode, methodOf } from './codec.ts'
+import { decode, encode, memberIdOf, methodOf } from './codec.ts'
 import type { DelayedWrites } from './delayed-writes.ts'
 import type { Op } from './history.ts'
 import { COMPACTED, FUTURE, isWrite, LEASE_EXISTS, type ModelOp, NO_LEASE } from './model.ts'
+import type { Sessions } from './sessions/sessions.ts'
 
 /** Refusals that tell something of the state; all others mean "not done". */
 const TELLING = new Set([COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS])
@@ -31,6 +33,8 @@ export interface ClientWorld {
   /** Chance that a call, or its answer, is lost between client and member. */
   loss: number
   readonly delayed?: DelayedWrites
+  /** Set in runs where some operations and watches go through sessions at the edge. */
+  sessions?: Sessions
   /** What clients were promised of leases. */
   readonly renewals: Renewal[]
   /** Counts up with everything that clients see. */
@@ -75,10 +79,17 @@ export class Client {
     const write = isWrite(request)
     const requestId = write ? world.prng.bytes(16) : new Uint8Array(0)
     const body = encode(request, asked.serializable)
+    const sessions = world.sessions?.isChosen() ? world.sessions : null
+    // The log has a digest of an ID that the client of a session chose.
+    const loggedId =
+      sessions !== null && write
+        ? idOfNamed({ method: methodOf(request), body, requestId }, world.secured ? 'root' : null)
+        : requestId
+    if (sessions !== null) sessions.running++
     const op: Op = {
       client: this.id,
       request,
-      requestId: Buffer.from(requestId).toString('hex'),
+      requestId: Buffer.from(loggedId).toString('hex'),
       serializable: asked.serializable,
       minRevision: asked.minRevision,
       invoked: ++world.order,
@@ -97,6 +108,7 @@ export class Client {
     const finish = () => {
       if (over) return
       over = true
+      if (sessions !== null) sessions.running--
       if (op.outcome !== 'unknown') op.returned = ++world.order
       const revision = op.outcome === 'ok' ? op.revision : 0
       world.trace.event(
@@ -115,6 +127,8 @@ export class Client {
       const sent = world.loop.now
       const order = world.order
       let settled = false
+      // In a session the edge chooses the member, and only a response's header names it.
+      let member = sessions === null ? node.object : ''
       const call: ICall = {
         method: methodOf(request),
         body,
@@ -138,12 +152,12 @@ export class Client {
         if (write && !doubt) {
           op.outcome = 'refused'
           op.answer = { kind: 'refused', why }
-          op.member = node.object
+          op.member = member
         }
         finish()
       }
       world.loop.after(timeoutMs + 500, () => next('unknown', 'no answer'))
-      send(world, node, call, (answer) => {
+      const onResponse = (answer: IAnswer | null) => {
         if (over) return
         if (answer === null) return next('unknown', 'cut')
         const { code, message, unknown } = {
@@ -154,18 +168,18 @@ export class Client {
         if (code !== 0 && TELLING.has(message)) {
           op.outcome = 'refused'
           op.answer = { kind: 'refused', why: message }
-          op.member = node.object
+          op.member = member
           settled = true
           return finish()
         }
         if (code !== 0) {
           world.trace.event(world.loop.now, 'refused', node.object, code, message)
-          return next(
-            unknown || /timed out|leader changed/.test(message) ? 'unknown' : 'not done',
-            message,
-          )
+          // The edge must flag every write whose outcome is unknown.
+          const mayBeApplied = sessions === null && /timed out|leader changed/.test(message)
+          return next(unknown || mayBeApplied ? 'unknown' : 'not done', message)
         }
         const decoded = decode(request, answer.body ?? new Uint8Array(0))
+        member ||= objectOf(world, memberIdOf(answer.body ?? new Uint8Array(0)))
         const heard = () => {
           if (over) return
           settled = true
@@ -173,7 +187,7 @@ export class Client {
           op.answer = decoded.answer
           op.revision = decoded.revision
           op.bare = decoded.bare
-          op.member = node.object
+          op.member = member
           if (request.kind === 'grant')
             world.renewals.push({
               id: request.id,
@@ -195,7 +209,9 @@ export class Client {
           Object.assign(decoded, { answer: { ...head, kvs } })
           heard()
         })
-      })
+      }
+      if (sessions === null) send(world, node, call, onResponse)
+      else sessions.call(node, call, onResponse)
     }
     attempt(first)
   }
@@ -205,6 +221,11 @@ export class Client {
     if (op.answer?.kind !== 'range') return
     for (const kv of op.answer.kvs) this.known.set(kv.key, { mod: kv.mod, value: kv.value })
   }
+}
+
+/** Returns the object of the member with this ID, or the ID if that member is not in memory. */
+function objectOf({ nodes }: ClientWorld, id: bigint): string {
+  return nodes.find((node) => node.life?.member?.inspect().id === id)?.object ?? id.toString(16)
 }
 
 /** The rest of a cut range, page by page, from the member that cut it. */

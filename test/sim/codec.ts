@@ -296,3 +296,8 @@ function txnRequest(r: etcd.TxnRequest.$Properties): KvOp {
   })
   return { kind: 'txn', compare, success: ops(r.success), failure: ops(r.failure) }
 }
+
+/** Returns the member ID in the header of any response. The header is always field 1. */
+export function memberIdOf(body: Uint8Array): bigint {
+  return BigInt(String(etcd.CompactionResponse.decode(body).header?.memberId ?? 0))
+}

@@ -24,6 +24,7 @@ import { checkWatches } from './check/watches.ts'
 import { replay, witnessOf } from './check/witness.ts'
 import { type ClientWorld, send } from './client.ts'
 import { DelayedWrites } from './delayed-writes.ts'
+import { Clockwork } from './deployment/clockwork.ts'
 import type { Op } from './history.ts'
 import { drawLimits, type Limits } from './limits.ts'
 import { loseSender } from './lost.ts'
@@ -32,6 +33,7 @@ import type { Model } from './model.ts'
 import { NamedCalls } from './named.ts'
 import { fileOf, Restoring } from './restore.ts'
 import { failureOf, type RunOptions, type RunResult } from './result.ts'
+import { hasSessions, Sessions } from './sessions/sessions.ts'
 import { Watching, WOKEN_KEY } from './watching.ts'
 import { drawMix, Workload } from './workload.ts'
 
@@ -63,7 +65,7 @@ export async function run(options: RunOptions): Promise<RunResult> {
   const world = new World(options, loop, faults, trace, new Prng(seed, 'shape'))
   let failure: string | null = null
   try {
-    world.live()
+    await world.live()
     await world.restore()
   } catch (error) {
     failure = failureOf(error)
@@ -120,6 +122,7 @@ class World {
   readonly limits: Limits
   private readonly options: RunOptions
   private readonly loop: Loop
+  private readonly time: Clockwork
   private readonly faults: FaultCounts
   private readonly prng: Prng
   private readonly clientWorld: ClientWorld
@@ -139,6 +142,7 @@ class World {
     const { seed } = options
     this.options = options
     this.loop = loop
+    this.time = new Clockwork(loop)
     this.faults = faults
     this.trace = trace
     this.restores = new Prng(seed, 'restores').chance(0.5)
@@ -197,6 +201,8 @@ class World {
       secured: new Prng(seed, 'secured').chance(0.5),
       root: { user: 'root', cluster: 'default' },
     }
+    if (hasSessions(seed, limits))
+      this.clientWorld.sessions = new Sessions(this.clientWorld, this.time, seed, limits)
     this.chaos = new Chaos(
       {
         loop,
@@ -238,7 +244,7 @@ class World {
     return Math.max(drawn, this.chaos.takesTime, this.memberChanges?.takesTime ?? 0)
   }
 
-  live(): void {
+  async live(): Promise<void> {
     const { loop, prng, options } = this
     const roughBirth = prng.chance(0.3)
     if (roughBirth) {
@@ -259,7 +265,6 @@ class World {
     if (this.memberChanges === null) this.chaos.allowWipe()
     else this.memberChanges.start()
     const seconds = options.seconds || this.lifetime
-    const end = loop.now + seconds * 1000
     // Idle in between, so that the cluster falls asleep and is woken in the midst of troubles.
     const idles = prng.chance(0.6) ? prng.between(1, Math.ceil(seconds / 10)) : 0
     for (let i = 0; i < idles; i++) {
@@ -267,13 +272,15 @@ class World {
         this.workload.quietUntil = loop.now + prng.between(1500, 8000)
       })
     }
-    loop.run(end)
+    await this.time.run(seconds * 1000)
     this.authChanges.stop()
     this.named.stop()
     this.backups.stop()
     this.clientWorld.delayed?.stop()
     this.memberChanges?.stop()
     this.chaos.heal()
+    // The edge runs on promises, and the rest of a run does not wait for those.
+    await this.clientWorld.sessions?.finish(this.watching.probeSessions())
     const calm = () => {
       this.workload.quietUntil = loop.now + 15_000
     }

@@ -10,6 +10,7 @@ import { asJSON, encodeRequests } from '../harness/watch-messages.ts'
 import { DENIED } from './check/auth-model.ts'
 import type { ClientWorld } from './client.ts'
 import type { Kv } from './model.ts'
+import type { SessionWatchStream } from './sessions/watch-stream.ts'
 import { SimSocket, type SocketClient } from './sockets.ts'
 
 /** What a watch asks for. */
@@ -104,7 +105,7 @@ export class WatchClient implements SocketClient {
   private readonly log: Told[]
   private readonly draw: () => Wanted
   private readonly thinkMs: number
-  private socket: SimSocket | null = null
+  private socket: SimSocket | SessionWatchStream | null = null
   private readonly open = new Map<string, Told>()
   private readonly creating: Told[] = []
   private readonly cancelling = new Set<string>()
@@ -151,11 +152,20 @@ export class WatchClient implements SocketClient {
     )
   }
 
+  get isInSession(): boolean {
+    return this.socket?.node === null
+  }
+
+  /** What its stream is connected to. Empty if it has none. */
+  private get peer(): string {
+    return this.isInSession ? 'the edge' : (this.socket?.node?.object ?? '')
+  }
+
   get where(): string {
-    const { socket, creating, wanted, cancelling, open } = this
+    const { creating, wanted, cancelling, open } = this
     const at = [...open.values()].map((told) => told.upTo)
     const waits = `creating ${creating.length}, wants ${wanted.length}, cancels ${cancelling.size}`
-    return `watcher ${this.id} at ${socket?.node.object ?? 'nobody'}: ${waits}, open up to ${at.join(' ')}`
+    return `watcher ${this.id} at ${this.peer || 'nobody'}: ${waits}, open up to ${at.join(' ')}`
   }
 
   // ---- what it does ----
@@ -203,7 +213,7 @@ export class WatchClient implements SocketClient {
           progress_notify: spec.progress,
         },
       })
-      const member = socket.node.object
+      const member = this.peer
       const told: Told = {
         spec,
         start,
@@ -278,7 +288,11 @@ export class WatchClient implements SocketClient {
       who: { verified: this.world.root },
     }
     this.taken = 0
-    this.socket = new SimSocket(this.prng.pick(nodes), options, this)
+    const node = this.prng.pick(nodes)
+    const { sessions } = this.world
+    this.socket = sessions?.isChosen()
+      ? sessions.watch(node, options.requireLeader, this)
+      : new SimSocket(node, options, this)
     const { wanted } = this
     this.wanted = []
     if (wanted.length > 0) this.create(wanted)
@@ -435,7 +449,7 @@ export class WatchClient implements SocketClient {
   }
 
   private wrong(what: string): never {
-    violated(`watcher ${this.id} at ${this.socket?.node.object}: ${what}`)
+    violated(`watcher ${this.id} at ${this.peer}: ${what}`)
   }
 
   private hit(fault: Fault): void {
@@ -444,7 +458,7 @@ export class WatchClient implements SocketClient {
 
   private trace(what: string, ...parts: (string | number)[]): void {
     const { trace, loop } = this.world
-    trace.event(loop.now, what, `watcher ${this.id}`, this.socket?.node.object ?? '', ...parts)
+    trace.event(loop.now, what, `watcher ${this.id}`, this.peer, ...parts)
   }
 }
 

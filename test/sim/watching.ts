@@ -29,6 +29,8 @@ const WOKEN: WatchSpec = {
   progress: false,
 }
 
+const NO_EVENTS = { spec: { ...WOKEN, key: NOBODY_WRITES }, start: 0 }
+
 export class Watching {
   readonly told: Told[] = []
   private readonly world: ClientWorld
@@ -49,10 +51,9 @@ export class Watching {
       )
     }
     if (this.prng.chance(0.5)) {
-      const nothing = { spec: { ...WOKEN, key: NOBODY_WRITES }, start: 0 }
       const prng = new Prng(seed, 'quiet watcher')
       this.clients.push(
-        new WatchClient(0, world, prng, { log: this.told, draw: () => nothing, thinkMs: 30_000 }),
+        new WatchClient(0, world, prng, { log: this.told, draw: () => NO_EVENTS, thinkMs: 30_000 }),
       )
     }
   }
@@ -108,6 +109,19 @@ export class Watching {
     this.until(SETTLE_WITHIN, settled, () =>
       violated(`streams did not settle at ${loop.now}\n${this.where()}`),
     )
+  }
+
+  /**
+   * Creates one more watch on each stream in a session. The returned function describes a stream
+   * that has neither responded nor ended since, or returns null.
+   */
+  probeSessions(): () => string | null {
+    let waiting = this.clients.filter((client) => client.isInSession)
+    for (const client of waiting) client.create([NO_EVENTS])
+    return () => {
+      waiting = waiting.filter((client) => client.isInSession && !client.settled)
+      return waiting[0]?.where ?? null
+    }
   }
 
   /** Every watch hears, within a bounded time, that it is level with this revision. */

@@ -19,6 +19,8 @@ export const GLOBALS = [
   'crypto',
   'console',
   'FixedLengthStream',
+  'Response',
+  'WebSocketPair',
 ] as const
 
 async function bundle(): Promise<string> {

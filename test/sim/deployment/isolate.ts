@@ -11,8 +11,10 @@ import type { Planned } from '../../harness/loop.ts'
 import type { Network } from '../../harness/network.ts'
 import { EPOCH, type SimNode } from '../../harness/node.ts'
 import type { Prng } from '../../harness/prng.ts'
+import { SimSocket } from '../sockets.ts'
 import { evaluate } from './bundle.ts'
 import type { Clockwork } from './clockwork.ts'
+import { EdgeResponse, EdgeSocket } from './websocket.ts'
 
 const { AnswerList, CallList } = quorate.member
 const HOST = 'https://quorate.example.workers.dev'
@@ -27,8 +29,8 @@ export interface IsolateWorld {
   /** The Worker's variables and bindings, but the members. */
   readonly env: object
   readonly limits: Readonly<Record<string, number>>
-  /** The object of that name; it springs up in that region if nobody has called it before. */
-  object(name: string, region: string): SimNode
+  /** Returns the object of that name, which may be created in `region`. Undefined: unreachable. */
+  object(name: string, region: string): SimNode | undefined
   /** Told each line of the edge's log. */
   log(line: Readonly<Record<string, unknown>>): void
 }
@@ -37,6 +39,12 @@ export interface IsolateWorld {
 export interface Heard {
   readonly status: number
   readonly json: Readonly<Record<string, unknown>>
+}
+
+/** The edge's request to a member: a batch of calls, or a WebSocket upgrade without a body. */
+interface MemberRequest {
+  readonly body?: Uint8Array
+  readonly headers?: Record<string, string>
 }
 
 interface Edge {
@@ -71,6 +79,7 @@ export class Isolate {
   private readonly edge: Edge['edge']
   private readonly env: object
   private readonly timers = new Set<Planned>()
+  private readonly sockets: EdgeSocket[] = []
   /** Resolves when the isolate is gone. */
   private readonly gone: Promise<null>
   private leave: () => void = () => {}
@@ -88,8 +97,10 @@ export class Isolate {
       MEMBERS: {
         idFromName: (name: string) => name,
         get: (name: string, { locationHint = '' }: { readonly locationHint?: string } = {}) => ({
-          fetch: (_: string, { body }: { readonly body: Uint8Array }) =>
-            this.ask(name, locationHint, CallList.decode(body).calls),
+          fetch: (url: string, { body, headers }: MemberRequest) =>
+            body === undefined
+              ? this.openWatch(name, locationHint, new URL(url), new Headers(headers))
+              : this.ask(name, locationHint, CallList.decode(body).calls),
         }),
       },
     }
@@ -121,6 +132,12 @@ export class Isolate {
       return to
     }
     const line = (text: string): void => log(JSON.parse(text) as Record<string, unknown>)
+    const newSocket = (): EdgeSocket => this.newSocket()
+    // The simulated client connects to the edge's end, so both ends are the same object.
+    class WebSocketPair {
+      readonly 0 = newSocket()
+      readonly 1 = this[0]
+    }
     const module = { exports: {} as Edge }
     evaluate(
       module,
@@ -132,6 +149,8 @@ export class Isolate {
       { subtle, DigestStream, getRandomValues },
       { info: line, warn: line, error: line, log: line },
       FixedLengthStream,
+      EdgeResponse,
+      WebSocketPair,
     )
     return module
   }
@@ -152,6 +171,7 @@ export class Isolate {
     this.alive = false
     const { time } = this.world
     for (const planned of this.timers) time.loop.cancel(planned)
+    for (const socket of this.sockets) socket.destroy()
     time.wake()
     this.leave()
   }
@@ -170,6 +190,15 @@ export class Isolate {
     return Promise.race([answered, this.gone])
   }
 
+  /** Opens a WebSocket. `cf` is what Cloudflare reports about the client. Null: it failed. */
+  async upgrade(path: string, cf: object): Promise<EdgeSocket | null> {
+    const request = new Request(`${HOST}${path}`, { headers: { upgrade: 'websocket' } })
+    const context = { waitUntil: this.waitUntil }
+    const responded = this.edge.fetch(Object.assign(request, { cf }), this.env, context)
+    const response = await Promise.race([responded, this.gone])
+    return response instanceof EdgeResponse ? response.webSocket : null
+  }
+
   /** What the platform calls by the clock. Whether it went well; null: the isolate is gone. */
   scheduled(): Promise<boolean | null> {
     const controller = { scheduledTime: Math.floor(EPOCH + this.world.time.loop.now) }
@@ -183,6 +212,47 @@ export class Isolate {
   private readonly waitUntil = (promise: Promise<unknown>): void => {
     // The platform logs what becomes of it, and nothing else.
     promise.catch(() => {})
+  }
+
+  private newSocket(): EdgeSocket {
+    const socket = new EdgeSocket(this.world.time)
+    this.sockets.push(socket)
+    if (!this.alive) socket.destroy()
+    return socket
+  }
+
+  /** Opens a watch socket at a member, with the options that src/durable/index.ts reads. */
+  private async openWatch(
+    name: string,
+    region: string,
+    { searchParams }: URL,
+    headers: Headers,
+  ): Promise<Response> {
+    const { net, prng } = this.world
+    await new Promise<void>((resolve) => this.after(net.latency(), resolve))
+    const node = this.world.object(name, region)
+    if (!node?.up || !node.usable || prng.chance(this.world.loss))
+      throw new Error('the connection was cut')
+    const options = {
+      requireLeader: searchParams.has('leader'),
+      encoding: searchParams.has('protobuf') ? ('protobuf' as const) : ('json' as const),
+      acks: searchParams.has('acks'),
+      who: JSON.parse(decodeURIComponent(headers.get('quorate-who') ?? '{}')),
+    }
+    const webSocket = this.newSocket()
+    const link = new SimSocket(node, options, {
+      reading: true,
+      heard: (data) => webSocket.receive(data),
+      over: () => webSocket.hangUp(),
+    })
+    webSocket.connect({
+      send(data) {
+        webSocket.bufferedAmount -= data.length
+        link.send(data)
+      },
+      close: () => link.leave(),
+    })
+    return new EdgeResponse(null, { webSocket })
   }
 
   /** A list of calls to an object, and its answers. */
@@ -217,7 +287,11 @@ export class Isolate {
         }
         cut()
       }
-      loop.after(net.latency(), () => this.world.object(name, region).call(calls, answered))
+      loop.after(net.latency(), () => {
+        const node = this.world.object(name, region)
+        if (node === undefined) cut()
+        else node.call(calls, answered)
+      })
     })
   }
 }

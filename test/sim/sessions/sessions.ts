@@ -1,0 +1,239 @@
+/**
+ * Sessions through the real edge, as a transport for some clients and watchers of a run. Faults:
+ * sessions are cut, drained or not read, isolates restart, calls are cancelled, and a write is sent
+ * on two sessions at once. Clients retry under the same request ID, and the usual checkers judge
+ * their history.
+ */
+import { Code } from '../../../src/errors.ts'
+import { RPCS, type Rpc } from '../../../src/etcd/generated/rpcs.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
+import type { IAnswer, ICall } from '../../harness/door.ts'
+import { violated } from '../../harness/faults.ts'
+import type { SimNode } from '../../harness/node.ts'
+import { Prng } from '../../harness/prng.ts'
+import type { ClientWorld } from '../client.ts'
+import type { Clockwork } from '../deployment/clockwork.ts'
+import { Isolate, type IsolateWorld } from '../deployment/isolate.ts'
+import type { Limits } from '../limits.ts'
+import { limitsOf } from '../real.ts'
+import type { SocketClient } from '../sockets.ts'
+import { type Call, Connection } from './connection.ts'
+import { SessionWatchStream } from './watch-stream.ts'
+
+const ISOLATES = 2
+/** Virtual milliseconds in which every call must end once the faults have stopped. */
+const FINISH_WITHIN = 60_000
+const POLL_MS = 200
+
+/** A client certificate of root, as Cloudflare reports it. */
+const ROOT = {
+  tlsClientAuth: { certVerified: 'SUCCESS', certRevoked: '0', certSubjectDNRFC2253: 'CN=root' },
+}
+
+/**
+ * Whether a run uses sessions: one seed in five, unless its request window is shortened. A write
+ * that waits at the edge while its retry leaves that window may be applied twice (docs/design.md).
+ */
+export function hasSessions(seed: bigint, { requestWindow }: Limits): boolean {
+  return seed % 5n === 4n && requestWindow >= 10_000
+}
+
+export class Sessions {
+  /** New operations may use sessions, and faults are injected. */
+  isActive = true
+  /** Operations that started on a session and may still retry. */
+  running = 0
+  private readonly world: ClientWorld
+  private readonly time: Clockwork
+  private readonly prng: Prng
+  private readonly edgeWorld: IsolateWorld
+  private readonly isolates: (Isolate | undefined)[] = []
+  /** The session that takes new calls, by isolate and path. */
+  private readonly current = new Map<string, Connection>()
+  /** Calls other than watches that have no final response yet. */
+  private unanswered = 0
+  /** The fraction of calls that use a session bound to one member, which has no failover. */
+  private readonly bound: number
+
+  /** `world.nodes` must be the initial members. */
+  constructor(world: ClientWorld, time: Clockwork, seed: bigint, limits: Limits) {
+    const prng = new Prng(seed, 'sessions')
+    this.world = world
+    this.time = time
+    this.prng = prng
+    this.bound = prng.pick([0, 0.3, 0.7])
+    const { net, faults, nodes } = world
+    this.edgeWorld = {
+      ...{ time, net, faults, prng: new Prng(seed, 'isolates') },
+      get loss() {
+        return world.loss
+      },
+      env: {
+        QUORATE_OPEN: 'true',
+        QUORATE_CLIENT_CERT_AUTH: 'true',
+        QUORATE_MEMBERS: nodes.map(nameOf).join(),
+        QUORATE_REGIONS: nodes.map(() => 'wnam').join(),
+      },
+      limits: {
+        ...limitsOf(limits),
+        SESSION_MS: prng.pick([1000, 4000, 3_600_000]),
+        SESSION_DRAIN_MS: prng.pick([50, 1000]),
+        SESSION_PIECE_BYTES: prng.pick([1000, 262_144]),
+        SESSION_BUFFER_BYTES: prng.pick([2000, 1_000_000]),
+        SESSION_STALL_MS: prng.pick([1000, 30_000]),
+      },
+      object: (name) => net.nodes.get(name),
+      log: ({ event, error }) =>
+        time.judge(() => {
+          if (event === 'mistake') violated(`an internal error at the edge: ${error}`)
+        }),
+    }
+  }
+
+  /** Draws whether the next operation or watch stream uses a session. */
+  isChosen(): boolean {
+    return this.isActive && this.prng.chance(0.7)
+  }
+
+  /**
+   * Sends one attempt of a call. `done` gets the response, or null if the session ended first.
+   * `node` matters only if the session is bound to a member.
+   */
+  call(node: SimNode, call: ICall, done: (answer: IAnswer | null) => void): void {
+    const { prng } = this
+    const { loop, faults } = this.world
+    const slot = prng.int(ISOLATES)
+    const connection = this.connection(slot, node)
+    const isDoubled = this.isActive && (call.requestId?.length ?? 0) > 0 && prng.chance(0.1)
+    // If one copy is rejected, the other may still be applied.
+    const id = this.send(connection, call, (answer) =>
+      done(answer?.code && isDoubled ? { ...answer, unknown: true } : answer),
+    )
+    if (isDoubled) {
+      faults.hit('write sent on two sessions')
+      const other = this.connection((slot + 1) % ISOLATES, node)
+      this.send(other, call, () => {})
+    }
+    loop.after(prng.exponential(30), () => {
+      if (this.isActive) this.disturb(slot, connection, id)
+    })
+  }
+
+  watch(node: SimNode, requireLeader: boolean, client: SocketClient): SessionWatchStream {
+    this.world.faults.hit('watch stream in a session')
+    const connection = this.connection(this.prng.int(ISOLATES), node)
+    return new SessionWatchStream(connection, requireLeader, client)
+  }
+
+  /**
+   * Stops the faults, waits for every call to end, and shuts the edge down. Watchers then resume
+   * directly at members. `silentWatcher` describes a watcher that still waits for its session.
+   */
+  async finish(silentWatcher: () => string | null): Promise<void> {
+    this.isActive = false
+    const { loop } = this.world
+    const deadline = loop.now + FINISH_WITHIN
+    for (;;) {
+      const calls = this.unanswered + this.running
+      const waiting = silentWatcher() ?? (calls > 0 ? `${this.unanswered} calls` : null)
+      if (waiting === null) break
+      if (loop.now >= deadline)
+        violated(`no response in a session ${FINISH_WITHIN / 1000} s after healing: ${waiting}`)
+      await this.time.run(POLL_MS)
+    }
+    for (const isolate of this.isolates) isolate?.end()
+    await this.time.run(0)
+  }
+
+  private send(connection: Connection, call: ICall, done: (a: IAnswer | null) => void): number {
+    const chunks: Uint8Array[] = []
+    const wire = callOf(call)
+    this.unanswered++
+    const id = connection.call(wire, (answer) => {
+      if (answer?.message) chunks.push(answer.message)
+      if (answer?.partial) this.world.faults.hit('session response in chunks')
+      if (answer?.partial || answer?.more) {
+        connection.acknowledge(id, answer.message?.length ?? 0)
+        return
+      }
+      this.unanswered--
+      done(
+        answer && {
+          code: answer.code ?? 0,
+          message: answer.text ?? '',
+          // A cancelled write may have been applied.
+          unknown: Boolean(answer.unknown) || answer.code === Code.Canceled,
+          body: Buffer.concat(chunks),
+        },
+      )
+    })
+    if (wire.method === RPCS.LeaseKeepAlive.id) connection.request({ call: id, last: true })
+    return id
+  }
+
+  /** Sometimes injects a fault, shortly after call `id` has started. */
+  private disturb(slot: number, connection: Connection, id: number): void {
+    const { prng } = this
+    const { faults } = this.world
+    if (connection.openCalls === 0) return
+    const roll = prng.float()
+    if (roll < 0.05) {
+      faults.hit('session cut')
+      connection.close()
+    } else if (roll < 0.07) {
+      faults.hit('session call cancelled')
+      connection.cancel(id)
+    } else if (roll < 0.085) {
+      faults.hit('session not read')
+      connection.pause(prng.exponential(500))
+    } else if (roll < 0.095) {
+      faults.hit('isolate with sessions gone')
+      this.isolates[slot]?.end()
+    }
+  }
+
+  private connection(slot: number, node: SimNode): Connection {
+    const { prng, time } = this
+    const { loop, faults, net, secured } = this.world
+    const path = prng.chance(this.bound) ? `/members/${nameOf(node)}/v3/session` : '/v3/session'
+    const key = `${slot}${path}`
+    const known = this.current.get(key)
+    if (known !== undefined && !known.isClosed && !known.isDraining) return known
+    const latency = (): number => net.latency() * 0.4
+    const connection = new Connection({ loop, faults, latency }, prng.pick([0, 500, 20_000]))
+    this.current.set(key, connection)
+    const isolate = this.isolate(slot)
+    time.wake()
+    time.begin(async () => connection.onUpgrade(await isolate.upgrade(path, secured ? ROOT : {})))
+    return connection
+  }
+
+  private isolate(slot: number): Isolate {
+    const known = this.isolates[slot]
+    const isolate = known?.alive ? known : new Isolate(this.edgeWorld)
+    this.isolates[slot] = isolate
+    return isolate
+  }
+}
+
+function nameOf({ object }: SimNode): string {
+  return object.slice(object.indexOf('/') + 1)
+}
+
+function rpcOf(method: ICall['method']): Rpc {
+  if (method === quorate.member.Method.LEASE_KEEP_ALIVE) return RPCS.LeaseKeepAlive
+  const rpc = Object.values(RPCS).find(({ member }) => member === method)
+  if (rpc === undefined) throw new Error(`no RPC has member method ${method}`)
+  return rpc
+}
+
+function callOf({ method, body, requestId, ageMs, timeoutMs, minRevision }: ICall): Call {
+  return {
+    method: rpcOf(method).id,
+    request: body ?? null,
+    requestId: requestId ?? null,
+    ageMs: Math.ceil(ageMs ?? 0),
+    timeoutMs: timeoutMs ?? 0,
+    minRevision: minRevision ?? 0,
+  }
+}

@@ -1,0 +1,70 @@
+/** A watch stream in a session, with the interface of a protobuf watch socket at a member. */
+import { Code } from '../../../src/errors.ts'
+import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
+import { frame, unframe } from '../../../src/proto/frames.ts'
+import { violated } from '../../harness/faults.ts'
+import type { SocketClient, SocketOptions } from '../sockets.ts'
+import type { Answer, Connection } from './connection.ts'
+
+/** Codes that may end a stream. NotFound: the session is bound to a member that is unknown. */
+const EXPECTED: readonly number[] = [Code.Unavailable, Code.ResourceExhausted, Code.NotFound]
+
+export class SessionWatchStream {
+  /** The edge chooses the member. */
+  readonly node = null
+  readonly options: SocketOptions
+  private readonly connection: Connection
+  private readonly client: SocketClient
+  private readonly id: number
+  /** Parts that the client has not read. They stay unacknowledged, so the window fills. */
+  private readonly unread: (Answer | null)[] = []
+  private chunks: Uint8Array[] = []
+  private isClosed = false
+
+  constructor(connection: Connection, requireLeader: boolean, client: SocketClient) {
+    this.connection = connection
+    this.client = client
+    this.options = { requireLeader, encoding: 'protobuf', acks: false }
+    const call = { method: RPCS.Watch.id, requireLeader }
+    this.id = connection.call(call, (answer) => {
+      this.unread.push(answer)
+      this.pump()
+    })
+  }
+
+  send(frames: string | Uint8Array): void {
+    for (const request of unframe(Buffer.from(frames)))
+      this.connection.request({ call: this.id, request })
+  }
+
+  leave(): void {
+    this.isClosed = true
+    this.connection.cancel(this.id)
+  }
+
+  /** Delivers what has arrived, for as long as the client reads. */
+  pump(): void {
+    while (!this.isClosed && this.client.reading) {
+      const answer = this.unread.shift()
+      if (answer === undefined) return
+      if (answer?.partial || answer?.more) this.onPart(answer)
+      else this.onEnd(answer)
+    }
+  }
+
+  private onPart({ message, partial }: Answer): void {
+    if (message) this.chunks.push(message)
+    this.connection.acknowledge(this.id, message?.length ?? 0)
+    if (partial) return
+    const response = Buffer.concat(this.chunks)
+    this.chunks = []
+    this.client.heard(frame(response))
+  }
+
+  private onEnd(answer: Answer | null): void {
+    this.isClosed = true
+    if (answer !== null && !EXPECTED.includes(answer.code ?? Code.OK))
+      violated(`a watch stream in a session ended with code ${answer.code}: ${answer.text}`)
+    this.client.over(answer?.text ?? 'cut')
+  }
+}
