@@ -30,7 +30,7 @@ export const AuthResult = {
 } as const
 export type AuthResult = (typeof AuthResult)[keyof typeof AuthResult]
 
-const ERRORS: ReadonlyMap<number, () => EtcdError> = new Map([
+const ERRORS: ReadonlyMap<number, () => EtcdError> = new Map<number, () => EtcdError>([
   [AuthResult.UserEmpty, Errors.userEmpty],
   [AuthResult.UserExists, Errors.userExists],
   [AuthResult.UserNotFound, Errors.userNotFound],
@@ -48,7 +48,7 @@ const ERRORS: ReadonlyMap<number, () => EtcdError> = new Map([
   [AuthResult.NoPasswordUser, Errors.noPasswordUser],
   [AuthResult.OldRevision, Errors.authOldRevision],
   [AuthResult.InvalidManagement, Errors.invalidAuthManagement],
-  [AuthResult.StaleCheck, Errors.staleCheck],
+  [AuthResult.StaleCheck, Errors.userChanged],
   [AuthResult.TooLarge, Errors.requestTooLarge],
 ])
 

@@ -67,7 +67,7 @@ export class Filling<B extends Sized> {
   /** The next piece: an encoded BackupChunk. Throws an EtcdError if its format is another. */
   take(piece: Uint8Array): void {
     const chunk = quorate.storage.BackupChunk.decode(piece)
-    if (chunk.format !== BACKUP_FORMAT) throw Errors.snapshotFormat()
+    if (chunk.format !== BACKUP_FORMAT) throw Errors.versionMismatch()
     this.#putKeys(this.#database, chunk)
     for (const { id, ttl } of chunk.leases) {
       this.#open('lease')

@@ -35,9 +35,10 @@ export function grpcText(error: EtcdError): string {
   return `rpc error: code = ${name} desc = ${error.message}`
 }
 
-/** A refusal within a stream: the fields of 3.4 and 3.5 and those of 3.6 on. */
+/** Returns an error as a line of a stream: the fields of etcd 3.4 to 3.7, and the reason. */
 export function streamError(error: EtcdError): string {
   const [http_code, http_status] = STATUS[error.code] ?? STATUS[Code.Unknown]
-  const { code, message } = error
-  return `${JSON.stringify({ error: { grpc_code: code, http_code, message, http_status, code } })}\n`
+  const { code, message, reason } = error
+  const fields = { grpc_code: code, http_code, message, http_status, code, reason }
+  return `${JSON.stringify({ error: fields })}\n`
 }

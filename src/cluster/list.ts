@@ -76,7 +76,8 @@ export const NO_CLUSTERS: ClusterList = { made: 0, clusters: [], deleted: [] }
 
 /** Refusals as numbers that are stored: never reuse one. */
 const REASONS: Readonly<Record<number, (name: string) => EtcdError>> = {
-  1: (name) => new EtcdError(Code.AlreadyExists, `quorate: cluster ${name} exists`),
+  1: (name) =>
+    new EtcdError(Code.AlreadyExists, `quorate: cluster ${name} exists`, 'clusterExists'),
   2: (name) =>
     new EtcdError(
       Code.AlreadyExists,

@@ -53,7 +53,7 @@ export function checkDeleteRange(message: Uint8Array): void {
 
 /** Throws etcd's refusal of a message that its gRPC server would not receive. */
 export function receivable(message: Uint8Array): void {
-  if (message.length > MAX_BODY_BYTES) throw Errors.receivedTooLarge(message.length, MAX_BODY_BYTES)
+  if (message.length > MAX_BODY_BYTES) throw Errors.messageTooLarge(message.length, MAX_BODY_BYTES)
 }
 
 /** What calls have in common that change nothing, and that change something. */

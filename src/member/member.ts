@@ -283,7 +283,7 @@ export class Member {
     const how = 'it belongs to no cluster yet: POST /clusters/<name> makes one'
     return this.#state.kind === 'retired'
       ? new EtcdError(Code.Unavailable, this.#state.why)
-      : Errors.blank(how)
+      : Errors.uninitialized(how)
   }
 
   /** Why this object answers nobody; null: it does answer. */

@@ -232,6 +232,7 @@ export interface Answer {
   readonly more?: boolean
   readonly code?: number
   readonly text?: string
+  readonly reason?: string
   readonly unknown?: boolean
   readonly timing?: string
 }
@@ -245,6 +246,7 @@ export function encodeAnswers(answers: readonly Answer[], bytes: number): Uint8A
   for (let i = answers.length - 1; i >= 0; i--) {
     const answer = answers[i] as Answer
     const { mark } = w
+    if (answer.reason !== undefined) w.string(9, answer.reason)
     if (answer.timing !== undefined) w.string(8, answer.timing)
     if (answer.code) {
       w.bool(7, answer.unknown ?? false)

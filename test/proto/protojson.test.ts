@@ -295,7 +295,7 @@ describe('what is no JSON', () => {
         } catch (e) {
           expect(e).toBeInstanceOf(EtcdError)
           expect((e as EtcdError).code).toBe(3)
-          if (scanned.kind === 'cut short') expect((e as EtcdError).reason).toBe('cutShort')
+          if (scanned.kind === 'cut short') expect((e as EtcdError).reason).toBe('unexpectedEOF')
           if (scanned.kind === 'no JSON') expect((e as EtcdError).message).toBe(scanned.why)
           expect((e as EtcdError).message).not.toMatch(/\): $/)
         }

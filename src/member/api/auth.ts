@@ -95,7 +95,7 @@ export class AuthCalls {
         // The try counts before the member asks the others.
         const attempt = [name || null, call.network || null, this.#ports.clock.now()] as const
         if (this.#guesses.isBusy(...attempt)) throw Errors.loginsPending()
-        if (!this.#guesses.take(...attempt)) throw Errors.tooManyTries()
+        if (!this.#guesses.take(...attempt)) throw Errors.tooManyAttempts()
         return () => this.#record(name, call)
       }
       default:

@@ -21,7 +21,7 @@ type Metered = quorate.member.ICall & { waits: Waits }
 /** The metric's name for each refusal that is a limit, by the refusal's reason. */
 const LIMITS: ReadonlyMap<string, string> = new Map<Reason, string>([
   ['tooManyRequests', 'requests'],
-  ['tooManyTries', 'tries'],
+  ['tooManyAttempts', 'tries'],
   ['noSpace', 'space'],
 ])
 

@@ -128,7 +128,7 @@ export class LeaseCalls {
     for (;;) {
       const some = this.#replica.store.leases(ids.at(-1) ?? null, PAGE_ROWS)
       for (const lease of some) ids.push(lease.id)
-      if (ids.length * ID_BYTES > MAX_ANSWER_BYTES) throw Errors.answerTooLarge(MAX_ANSWER_BYTES)
+      if (ids.length * ID_BYTES > MAX_ANSWER_BYTES) throw Errors.responseTooLarge(MAX_ANSWER_BYTES)
       if (some.length < PAGE_ROWS) break
     }
     this.#replica.access.leases(call, ids, 'read')
@@ -174,7 +174,7 @@ export class LeaseCalls {
       for (const key of request.keys ? store.leaseKeys(id) : []) {
         keys.push(key)
         bytes += key.length + ID_BYTES
-        if (bytes > MAX_ANSWER_BYTES) throw Errors.answerTooLarge(MAX_ANSWER_BYTES)
+        if (bytes > MAX_ANSWER_BYTES) throw Errors.responseTooLarge(MAX_ANSWER_BYTES)
       }
       // Whole seconds, rounded towards zero as in etcd. Zero or less: expired and not revoked yet.
       const ttl = Math.trunc(remaining / 1000)

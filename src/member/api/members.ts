@@ -44,7 +44,7 @@ export function changeMembers(
   if (replica.isLearner) throw Errors.learnerNotSupported()
   if (body.length > MEMBER_CHANGE_BYTES) throw Errors.requestTooLarge()
   if (!replica.store.remembers(since)) {
-    reply({ ...refusal(Errors.tooLate()), unknown: true })
+    reply({ ...refusal(Errors.writeTooOld()), unknown: true })
     return
   }
   const id = idOfWrite(call)

@@ -137,7 +137,7 @@ export class ReadCalls {
     const { access, store, jobs } = this.#replica
     const { request, cursor } = this.#rest(body)
     const gone = (error: EtcdError): void =>
-      reply(refusal(error.code === Code.OutOfRange ? Errors.restGone() : error))
+      reply(refusal(error.code === Code.OutOfRange ? Errors.continuationExpired() : error))
     // A member that is behind serves the page once it has applied that revision. There all have the
     // same, also one that may have shown more in an earlier life.
     this.#atRevision(cursor.revision, { timeoutMs: call.timeoutMs ?? 0 }, reply, () =>
@@ -167,7 +167,7 @@ export class ReadCalls {
     const { request, cluster, cursor } = decodeMessage(quorate.member.PageRequest, body)
     // A cluster that began anew from one member may have written other things at these revisions.
     const of = toU64(cluster)
-    if (of !== 0n && of !== this.#replica.identity.cluster) throw Errors.restGone()
+    if (of !== 0n && of !== this.#replica.identity.cluster) throw Errors.continuationExpired()
     return { request, cursor: decodeMessage({ decode: decodeCursor }, cursor) }
   }
 

@@ -60,7 +60,7 @@ export class Backups {
     const request = decodeMessage(quorate.member.BackupRequest, body)
     const { cursor, sizes, hold, look, since, format } = request
     if (look) return this.#look(logIndex(toNumber(since)))
-    if (format !== BACKUP_FORMAT) throw Errors.snapshotFormat()
+    if (format !== BACKUP_FORMAT) throw Errors.versionMismatch()
     if (cursor.length === 0) return this.#begin()
     const { id, at, ...header } = decodeMessage({ decode: decodeBackupCursor }, cursor)
     const name = hexOf(id)
@@ -108,7 +108,7 @@ export class Backups {
   #again(name: string, header: Pick<Backup['header'], 'index' | 'revision' | 'compacted'>): Backup {
     const { store } = this.#replica
     const same = store.appliedIndex === header.index && store.compactRevision === header.compacted
-    if (!same) throw Errors.snapshotGone()
+    if (!same) throw Errors.snapshotExpired()
     return this.#add(name)
   }
 

@@ -51,7 +51,8 @@ export class WriteAnswers {
         this.#duplicate(write, applied.recent, applied.request, applied.may)
         return
       case 'tooLate':
-        for (const reply of write.replies) reply({ ...refusal(Errors.tooLate()), unknown: true })
+        for (const reply of write.replies)
+          reply({ ...refusal(Errors.writeTooOld()), unknown: true })
     }
   }
 
@@ -165,7 +166,7 @@ function refused(error: EtcdError): Answer {
  */
 function doneAnd(error: EtcdError): Answer {
   return error.code === Code.ResourceExhausted
-    ? refusal(Errors.doneTooLarge())
+    ? refusal(Errors.writeResponseTooLarge())
     : { ...refusal(error), unknown: true }
 }
 

@@ -130,7 +130,7 @@ export class Bootstrap {
     checkFounders(request, this.#config.object)
     if (this.#creating || (!request.restored && this.#staging.busy)) {
       const what = this.#creating ? 'made' : 'restored'
-      throw Errors.blank(`the cluster is being ${what}`)
+      throw Errors.uninitialized(`the cluster is being ${what}`)
     }
     this.#creating = true
     askBlank(this.#ports, request, this.#knows, this.#mayBeAway(request), (format) =>
@@ -197,7 +197,7 @@ export class Bootstrap {
   restore(body: Uint8Array): Answer {
     const { replica } = this.#owner
     if (replica !== null) return this.#restoredBefore(replica, body)
-    if (this.#creating) return refusal(Errors.blank('the cluster is being made'))
+    if (this.#creating) return refusal(Errors.uninitialized('the cluster is being made'))
     return this.#staging.step(body)
   }
 
@@ -218,7 +218,7 @@ export class Bootstrap {
       !identity.creator
     ) {
       const why = 'quorate: the cluster is there already: what is restored is a new one'
-      return refusal(new EtcdError(Code.FailedPrecondition, why))
+      return refusal(new EtcdError(Code.FailedPrecondition, why, 'clusterExists'))
     }
     const { revision, compactRevision } = store
     const sum = identity.sum ?? new Uint8Array(0)

@@ -133,7 +133,7 @@ function countVoters(
 
 /** Why the cluster should not begin anew while a majority of voters lives; null: none does. */
 function majorityLives(live: number, of: number): EtcdError | null {
-  return live * 2 > of ? Errors.majorityLives(live, of) : null
+  return live * 2 > of ? Errors.majorityAlive(live, of) : null
 }
 
 /**

@@ -103,7 +103,7 @@ export class RemovedMember {
 
   /** The error that callers get. */
   get error(): EtcdError {
-    return this.#row.deleted ? Errors.deleted(this.#row.clusterName ?? '') : Errors.stopped()
+    return this.#row.deleted ? Errors.clusterDeleted(this.#row.clusterName ?? '') : Errors.stopped()
   }
 
   call(call: quorate.member.ICall): Answer {

@@ -90,7 +90,7 @@ export class PendingWrites {
   add(write: PendingWrite): void {
     const known = this.#pending.get(write.id)
     if (known !== undefined) {
-      if (!isSameRequest(known, write)) throw Errors.requestIdTaken()
+      if (!isSameRequest(known, write)) throw Errors.requestIdInUse()
       for (const reply of write.replies)
         if (!this.join(known, reply, write.body.length))
           reply({ ...Errors.tooManyRequests().fields, unknown: true })

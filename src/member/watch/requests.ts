@@ -11,7 +11,7 @@ export function* protobufRequests(data: Encoded): Generator<Uint8Array> {
   if (typeof data === 'string') throw malformed()
   for (const request of framedMessages(data)) {
     if (request.length > MAX_BODY_BYTES)
-      throw Errors.receivedTooLarge(request.length, MAX_BODY_BYTES)
+      throw Errors.messageTooLarge(request.length, MAX_BODY_BYTES)
     checkEncoded('WatchRequest', request)
     yield request
   }

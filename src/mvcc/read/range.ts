@@ -94,7 +94,7 @@ export function gather(gathered: Gathered, budget: Budget, kv: KeyValue): number
   const bytes = kv.key.length + kv.value.length + PAIR_BYTES
   gathered.bytes += bytes
   budget.bytes -= bytes
-  if (gathered.bytes > MAX_ANSWER_BYTES) throw Errors.answerTooLarge(MAX_ANSWER_BYTES)
+  if (gathered.bytes > MAX_ANSWER_BYTES) throw Errors.responseTooLarge(MAX_ANSWER_BYTES)
   return bytes
 }
 

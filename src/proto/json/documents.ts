@@ -72,7 +72,7 @@ export class Documents {
 
   /** The body has ended. Throws an EtcdError if a document is incomplete. */
   finish(): void {
-    if (this.#end > 0) throw Errors.cutShort()
+    if (this.#end > 0) throw Errors.unexpectedEOF()
   }
 
   /** Whether `c` ends the document that it is in. */

@@ -54,7 +54,7 @@ export class Joined {
     try {
       return readJSON(this.#name, message, at)
     } catch (e) {
-      if (e instanceof EtcdError && e.reason === 'cutShort') return 'cut'
+      if (e instanceof EtcdError && e.reason === 'unexpectedEOF') return 'cut'
       throw e
     }
   }
@@ -81,6 +81,6 @@ function readWhatCanBe(read: () => unknown): void {
   try {
     read()
   } catch (e) {
-    if (!(e instanceof EtcdError) || e.reason !== 'cutShort') throw e
+    if (!(e instanceof EtcdError) || e.reason !== 'unexpectedEOF') throw e
   }
 }

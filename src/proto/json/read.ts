@@ -21,7 +21,7 @@ function lineAndColumn(json: Uint8Array, from: number, pos: number): string {
 function refusal(fault: Fault, json: Uint8Array, from: number): EtcdError {
   const scanned = scan(json, from)
   const refused = (text: string) => new EtcdError(Code.InvalidArgument, text)
-  if (scanned.kind === 'cut short') return Errors.cutShort()
+  if (scanned.kind === 'cut short') return Errors.unexpectedEOF()
   if (scanned.kind === 'no JSON') return refused(scanned.why)
   const why =
     fault.text === ILL_FORMED ? stringFault(json.subarray(0, scanned.end), fault.pos) : fault.text

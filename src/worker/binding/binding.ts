@@ -44,6 +44,8 @@ export interface BindingRefusal {
   readonly code: number
   /** etcd's own words. */
   readonly text: string
+  /** The error's stable name (docs/errors.md). */
+  readonly reason: string
   /** The write may have been done. */
   readonly unknown: boolean
 }
@@ -149,8 +151,8 @@ export function scopeOfBinding({ env, props }: Bindings<MembersEnv>): string | n
   return env.MEMBERS.idFromName(JSON.stringify([user, cluster, prefix])).toString()
 }
 
-function refusalOf({ code, message }: EtcdError, unknown = false): BindingRefusal {
-  return { code, text: message, unknown }
+function refusalOf({ code, message, reason }: EtcdError, unknown = false): BindingRefusal {
+  return { code, text: message, reason, unknown }
 }
 
 /**

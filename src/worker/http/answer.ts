@@ -4,7 +4,7 @@
  */
 
 import { httpStatus, streamError } from '../../base/status.ts'
-import { Code, type EtcdError, UnknownOutcome } from '../../errors.ts'
+import { Code, Errors, type EtcdError, UnknownOutcome } from '../../errors.ts'
 import type { HeaderLookup } from './request-headers.ts'
 
 /**
@@ -19,7 +19,7 @@ const MAY_SEND = [
 ].join(', ')
 /** Headers that a page of another origin may read, beside those that any page may. */
 const MAY_READ = [
-  'server-timing, quorate-trace-id, quorate-outcome, quorate-version',
+  'server-timing, quorate-trace-id, quorate-outcome, quorate-reason, quorate-version',
   'grpc-metadata-content-type, www-authenticate, content-disposition',
 ].join(', ')
 
@@ -72,10 +72,10 @@ function headerSafe(text: string): string {
 }
 
 function errorHeaders(error: EtcdError, unknown: boolean): Record<string, string> {
-  const headers: Record<string, string> = { ...JSON_TYPE }
+  const headers: Record<string, string> = { ...JSON_TYPE, 'quorate-reason': error.reason }
   if (error.code === Code.Unauthenticated) headers['www-authenticate'] = headerSafe(error.message)
   if (unknown) headers['quorate-outcome'] = 'unknown'
-  else if (error.reason === 'doneTooLarge') headers['quorate-outcome'] = 'done'
+  else if (error.reason === 'writeResponseTooLarge') headers['quorate-outcome'] = 'done'
   return headers
 }
 
@@ -94,13 +94,10 @@ export function errorAnswer(error: EtcdError, unknown = error instanceof Unknown
 
 /** The answer to a caller that is not the deployment's owner: it asks for the password. */
 export function ownersOnly(): Response {
-  const error = { error: OWNERS_ONLY, code: Code.Unauthenticated, message: OWNERS_ONLY }
-  const headers = { ...JSON_TYPE, 'www-authenticate': 'Basic realm="quorate", charset="UTF-8"' }
-  return new Response(JSON.stringify(error), { status: 401, headers })
+  const response = errorAnswer(Errors.ownerRequired())
+  response.headers.set('www-authenticate', 'Basic realm="quorate", charset="UTF-8"')
+  return response
 }
-
-const OWNERS_ONLY =
-  'quorate: this is for the owner alone: Authorization: Basic base64(root:<QUORATE_ROOT_PASSWORD>)'
 
 /** A stream that is refused before it begins. */
 export function streamErrorAnswer(error: EtcdError): Response {

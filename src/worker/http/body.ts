@@ -22,7 +22,7 @@ const SMALL = 4096
  * message's own bytes are unknown. It names the bytes of JSON and their limit.
  */
 export function jsonTooLarge(bytes: number): EtcdError {
-  return Errors.receivedTooLarge(bytes, MAX_JSON_BYTES)
+  return Errors.messageTooLarge(bytes, MAX_JSON_BYTES)
 }
 
 /** The share of the budget that one body holds. */
@@ -161,6 +161,6 @@ export async function readBody(request: Request): Promise<Uint8Array> {
     }
   } catch (e) {
     if (e instanceof EtcdError) throw e
-    throw Errors.cutShort()
+    throw Errors.unexpectedEOF()
   }
 }

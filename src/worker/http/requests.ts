@@ -114,7 +114,7 @@ export class Requests {
       const { done, value } = await this.#reader.read()
       return done ? null : value
     } catch {
-      throw Errors.cutShort()
+      throw Errors.unexpectedEOF()
     }
   }
 }

@@ -22,7 +22,7 @@ const hashes = new NetworkTries(HASHES_PER_CALLER, HASHES_PER_CALLER_AND_SECOND)
 
 function mayHash(request: Request): void {
   const network = networkOfCaller(request)
-  if (network !== null && !hashes.take(network, Date.now())) throw Errors.tooManyTries()
+  if (network !== null && !hashes.take(network, Date.now())) throw Errors.tooManyAttempts()
 }
 
 /** Throws an EtcdError where the new user could never log in, or the password can't be hashed. */

@@ -96,7 +96,7 @@ export async function askStranger(
   const take = () => (tries.isBusy(key, Date.now()) ? 'busy' : tries.take(key, Date.now(), true))
   const isTaken = await whenNotBusy(take, PROPOSAL_TIMEOUT_MS).catch(() => null)
   if (isTaken === null) return Errors.tooManyRequests().fields
-  if (!isTaken) return Errors.tooManyTries().fields
+  if (!isTaken) return Errors.tooManyAttempts().fields
   const answer = await asking()
   if (isLetIn(answer)) {
     tries.giveBack(key)

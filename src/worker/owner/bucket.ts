@@ -36,7 +36,7 @@ export function bucketOf({ BACKUPS, BACKUP_FILES }: BucketEnv): Bucket {
   if (BACKUPS !== undefined) return r2(BACKUPS)
   if (BACKUP_FILES !== undefined) return disk(BACKUP_FILES)
   const why = 'quorate: there is no bucket for backups: bind one as BACKUPS in wrangler.toml'
-  throw new EtcdError(Code.FailedPrecondition, why)
+  throw new EtcdError(Code.FailedPrecondition, why, 'noBackupBucket')
 }
 
 /** Throws where the text is not the key of a backup, or leads out of the directory. */

@@ -151,6 +151,9 @@ async function verdictOf<E>(
 /** The cluster does not exist, is not ready, or has lost all its data: it has no root. */
 function hasNoUsers(error: EtcdError): boolean {
   return (
-    error.code === Code.NotFound || error.reason === 'beingMade' || error.reason === 'notCreated'
+    error.code === Code.NotFound ||
+    error.reason === 'clusterCreating' ||
+    error.reason === 'clusterNotCreated' ||
+    error.reason === 'clusterLost'
   )
 }

@@ -107,7 +107,7 @@ async function majorityLives<E>(
   // The cluster may have begun anew at an earlier try of this call.
   if (others.length === 0) return null
   const live = lives.filter((one) => one).length + (voters.length - others.length)
-  return live * 2 > voters.length ? Errors.majorityLives(live, voters.length) : null
+  return live * 2 > voters.length ? Errors.majorityAlive(live, voters.length) : null
 }
 
 function readForce(body: Uint8Array): boolean {

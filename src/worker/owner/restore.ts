@@ -183,7 +183,7 @@ async function createdBefore<E>(
   const before = (await work.begin()) ?? { revision: 0, compacted: 0, sum: NOTHING }
   // Which object of a bucket it was, the request's name stands for.
   if ('upload' in source && !(await isOf(source, before)))
-    throw new EtcdError(Code.AlreadyExists, `quorate: cluster ${name} exists`)
+    throw new EtcdError(Code.AlreadyExists, `quorate: cluster ${name} exists`, 'clusterExists')
   return before
 }
 

@@ -73,7 +73,7 @@ export async function begun(file: ReadableStream<Uint8Array>, bytes: number): Pr
   const reader = file.getReader()
   const read = () =>
     reader.read().catch(() => {
-      throw Errors.cutShort()
+      throw Errors.unexpectedEOF()
     })
   const pieces: Uint8Array[] = []
   for (let length = 0; length < bytes; ) {

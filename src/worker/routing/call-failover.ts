@@ -126,7 +126,7 @@ class CallTries {
 
   #onAnswer(answer: Answer, address: MemberAddress): CallResult | 'lost' | 'next' {
     const reason = reasonOf(answer)
-    if (reason === 'tooLate') return this.#onTooLate(answer, address)
+    if (reason === 'writeTooOld') return this.#onTooLate(answer, address)
     if (answer.unknown) this.#maybeDone = true
     // A member that refuses a second try before it looks at it does not know about the first.
     else if (this.#isWrite && this.#maybeDone && isTurnedAway(answer)) return UNKNOWN
@@ -136,7 +136,7 @@ class CallTries {
     // Passing an overloaded member's calls on to the others would multiply the load.
     else if (answer.code !== Code.Unavailable || reason === 'tooManyRequests')
       return { answer, address, maybeDone: this.#maybeDone }
-    else if (reason === 'blank') this.#blank++
+    else if (reason === 'uninitialized') this.#blank++
     if (reason === 'stopped') this.#stopped++
     if (!answer.unknown) this.#refusal = answer
     return 'next'

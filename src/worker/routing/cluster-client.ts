@@ -159,7 +159,7 @@ class ClusterCall {
       this.#target.cluster,
       this.#caller.env,
     )
-    if (place === null && !this.#maySearch()) return Errors.tooManyTries().fields
+    if (place === null && !this.#maySearch()) return Errors.tooManyAttempts().fields
     for (;;) {
       place ??= await this.#find()
       if (place instanceof EtcdError)
@@ -228,7 +228,7 @@ class ClusterCall {
   async #after(place: ClusterLocation, version: number, result: CallResult): Promise<Step> {
     const { cluster } = this.#target
     const { answer } = result
-    const deleted = reasonOf(answer) === 'deleted'
+    const deleted = reasonOf(answer) === 'clusterDeleted'
     if (hasMoved(cluster, deleted, result.notCreated ?? false) && !this.#continues)
       return this.#afterMove(place, deleted, result)
     // None of the members that were asked is a member any more, and one of them knew the new

@@ -97,7 +97,8 @@ export function notCreated(cluster: string): EtcdError {
     cluster === DEFAULT_CLUSTER
       ? `quorate: cluster ${cluster} has not been made yet: POST /clusters/${cluster} makes it`
       : `quorate: the members of cluster ${cluster} have lost all they had: DELETE /clusters/${cluster} makes room for another`
-  return new EtcdError(Code.Unavailable, message, 'notCreated')
+  const reason = cluster === DEFAULT_CLUSTER ? 'clusterNotCreated' : 'clusterLost'
+  return new EtcdError(Code.Unavailable, message, reason)
 }
 
 /**

@@ -35,13 +35,13 @@ export function beingMade({ name, restored }: ClusterRecord): EtcdError {
   return new EtcdError(
     Code.Unavailable,
     `quorate: cluster ${name} is being ${what}: ${how}`,
-    'beingMade',
+    'clusterCreating',
   )
 }
 
 /** Whether the error would tell which clusters exist to a caller that may not know. */
 export function isHidden(error: EtcdError, closed: boolean): boolean {
-  return closed && (error.code === Code.NotFound || error.reason === 'beingMade')
+  return closed && (error.code === Code.NotFound || error.reason === 'clusterCreating')
 }
 
 /**

@@ -64,8 +64,8 @@ export async function membersWatch(
       call,
     )
     if (!(result instanceof EtcdError)) return result
-    const blank = result.reason === 'blank'
-    if (hasMoved(cluster, result.reason === 'deleted', blank)) {
+    const blank = result.reason === 'uninitialized'
+    if (hasMoved(cluster, result.reason === 'clusterDeleted', blank)) {
       forgetLocation(cluster, where)
       found = await findLocation(cluster, caller, deadline, true)
       if (!(found instanceof EtcdError) && found.key === where.key)
@@ -125,7 +125,7 @@ async function openAtOne(
       return 'lost'
     }
     const { error } = opened
-    if (error.reason === 'blank') {
+    if (error.reason === 'uninitialized') {
       blank = error
       blanks++
     } else if (error.code === Code.Unavailable) refusal = error

@@ -222,7 +222,7 @@ async function report(
 /** Takes an attempt from this isolate's rate limiter. Throws an EtcdError if none is left. */
 function takeAttempt(name: string | null, network: string | null): 'taken' | 'busy' {
   if (guesses.isBusy(name, network, Date.now())) return 'busy'
-  if (!guesses.take(name, network, Date.now())) throw Errors.tooManyTries()
+  if (!guesses.take(name, network, Date.now())) throw Errors.tooManyAttempts()
   return 'taken'
 }
 

@@ -46,7 +46,7 @@ export async function askForRest(
     })
     const error = errorOf(answer)
     if (error === null) return answer
-    const passing = PASSING.includes(error.code) && error.reason !== 'snapshotGone'
+    const passing = PASSING.includes(error.code) && error.reason !== 'snapshotExpired'
     if (!passing || Date.now() + wait >= until || !wanted()) throw error
     await pause(wait)
   }

@@ -95,8 +95,8 @@ export class OpenCall {
   /** `unknown`: the write may have been done. */
   refuse(error: EtcdError, unknown = error instanceof UnknownOutcome): void {
     if (this.#isOver) return
-    const { code, message } = error
-    const answer = { call: this.id, code, text: message, ...this.#timing(true) }
+    const { code, message, reason } = error
+    const answer = { call: this.id, code, text: message, reason, ...this.#timing(true) }
     this.#outbox.add(unknown ? { ...answer, unknown } : answer)
     this.#end(code)
   }

@@ -1,5 +1,5 @@
 /** Streams of a session: watches, keepalives, the leaders of an election, snapshots. */
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, type ErrorFields, Errors, EtcdError } from '../../errors.ts'
 import { decodeLeaseKeepAlive } from '../../etcd/convert.ts'
 import { receivable } from '../../etcd/rpcs.ts'
 import { watchRequestJSON } from '../../etcd/watch.ts'
@@ -118,9 +118,8 @@ class SessionWatch {
   async #onMessage(data: unknown): Promise<void> {
     if (typeof data !== 'string' || this.#call.isOver) return
     if (data.startsWith(ERROR)) {
-      const { code, message } = (JSON.parse(data) as { error: { code: Code; message: string } })
-        .error
-      this.#end(new EtcdError(code, message))
+      const { code, message, reason } = (JSON.parse(data) as { error: ErrorFields }).error
+      this.#end(new EtcdError(code, message, reason))
       return
     }
     const line = encoder.encode(data)

@@ -116,7 +116,7 @@ test.each(['stays up', 'restarts', 'receives a snapshot'])(
     const snapshots = sampleOf(leader.metrics(), 'etcd_network_snapshot_send_success', to) ?? 0
     expect(snapshots > 0).toBe(history === 'receives a snapshot')
     if (history === 'restarts') cluster.evict()
-    expect(follower.answerTo(call)?.reason).toBe('tooLate')
+    expect(follower.answerTo(call)?.reason).toBe('writeTooOld')
     expect(follower.get('a')).toBe('new')
     // The member still accepts a write that was sent just now.
     follower.ask({ ...put('a', 'newest'), sentAt: follower.node.now() })
@@ -143,7 +143,7 @@ describe('a delayed change of membership does not undo a newer one', () => {
     const { follower, call, overtake, urls } = setUp()
     const sentAt = follower.node.now()
     overtake()
-    expect(follower.answerTo({ ...call, sentAt })?.reason).toBe('tooLate')
+    expect(follower.answerTo({ ...call, sentAt })?.reason).toBe('writeTooOld')
     expect(urls()).toEqual([urlOf('apac')])
   })
 

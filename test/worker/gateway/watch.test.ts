@@ -263,6 +263,7 @@ describe('answers', () => {
         http_code: 503,
         message: 'etcdserver: server stopped',
         http_status: 'Service Unavailable',
+        reason: 'stopped',
         code: 14,
       },
     })

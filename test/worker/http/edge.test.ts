@@ -330,12 +330,13 @@ describe('refusals', () => {
   })
 
   it('nor is one that was done, and whose answer is too large to be told', async () => {
-    const { code, message } = Errors.doneTooLarge()
-    const response = await edge(() => ({ code, message })).post('/v3/kv/deleterange', {
+    const { code, message, reason } = Errors.writeResponseTooLarge()
+    const response = await edge(() => ({ code, message, reason })).post('/v3/kv/deleterange', {
       key: KEY,
       prev_kv: true,
     })
     expect([response.status, response.headers.get('quorate-outcome')]).toEqual([429, 'done'])
+    expect(response.headers.get('quorate-reason')).toBe('writeResponseTooLarge')
     expect(await response.json()).toMatchObject({ code, message })
   })
 
@@ -684,7 +685,16 @@ describe('keepalive by WebSocket', () => {
     const message = 'proto: (line 1:7): invalid value for int64 field ID: "x"'
     expect(said).toEqual([
       result('1'),
-      { error: { grpc_code: 3, http_code: 400, message, http_status: 'Bad Request', code: 3 } },
+      {
+        error: {
+          grpc_code: 3,
+          http_code: 400,
+          message,
+          http_status: 'Bad Request',
+          code: 3,
+          reason: 'invalidArgument',
+        },
+      },
       [1008, message.slice(0, 40)],
     ])
     expect(asked).toHaveLength(1)

@@ -68,7 +68,7 @@ test('concurrent guesses get no more attempts than sequential ones', async () =>
   expect(statuses).toEqual({ 400: TRIES_PER_USER, 429: 30 })
   // The member has learned that they failed, and lets no other isolate wait for them.
   const reasons = Array.from({ length: TRIES_PER_USER }, () => m1.relay(authRecord(name))?.reason)
-  expect(reasons).toContain('tooManyTries')
+  expect(reasons).toContain('tooManyAttempts')
 })
 
 test('a login waits at the member for the logins of other isolates', async () => {

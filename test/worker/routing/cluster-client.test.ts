@@ -21,7 +21,7 @@ const newCluster = () => {
   rememberLocation(recordOf(cluster))
   return { cluster, member: null }
 }
-const blank = Errors.blank('it belongs to no cluster yet').fields
+const blank = Errors.uninitialized('it belongs to no cluster yet').fields
 const noLeader = Errors.noLeader().fields
 const unknown = { ...Errors.timeout().fields, unknown: true }
 

@@ -101,7 +101,7 @@ test.each([
   expect((await edgePut('old', { named })).code).toBeFalsy()
   expect((await edgePut('new')).code).toBeFalsy()
   fillWindow()
-  expect(serve(delayed).map(({ reason }) => reason)).toEqual(['tooLate'])
+  expect(serve(delayed).map(({ reason }) => reason)).toEqual(['writeTooOld'])
   expect(stored()).toEqual({ value: 'new', version: 2 })
 })
 
@@ -126,7 +126,7 @@ test('the edge does not revive a delayed attempt whose caller has retried elsewh
     return serve(calls)
   })
   const answer = await edgePut('old', { requestId, named: true })
-  expect([answer.reason, answer.unknown]).toEqual(['tooLate', true])
+  expect([answer.reason, answer.unknown]).toEqual(['writeTooOld', true])
   expect(stored()).toEqual({ value: 'new', version: 2 })
 })
 
@@ -153,5 +153,5 @@ test('time in the queue of the edge counts for a retry, but not for a first atte
   slow.resolve()
   await vi.advanceTimersByTimeAsync(1000)
   const answers = await Promise.all([ahead, ...queued])
-  expect(answers.map(({ reason }) => reason ?? '')).toEqual(['', '', 'tooLate'])
+  expect(answers.map(({ reason }) => reason ?? '')).toEqual(['', '', 'writeTooOld'])
 })

@@ -120,7 +120,7 @@ const asked = () =>
   fake.sent.map(({ object }) => object.split('/')[1]).filter((m, i, all) => m !== all[i - 1])
 
 describe('a write', () => {
-  const tooLate = answering({ ...Errors.tooLate().fields, unknown: true })
+  const tooLate = answering({ ...Errors.writeTooOld().fields, unknown: true })
 
   test.each([
     ['refuses', answering(noLeader), 50],

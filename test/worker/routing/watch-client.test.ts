@@ -10,7 +10,7 @@ useJumpingClock()
 type Kind = 'takes' | 'lost' | 'blank' | 'restoring' | 'leaderless' | 'full'
 
 const REFUSALS = {
-  blank: Errors.blank('it belongs to no cluster yet').fields,
+  blank: Errors.uninitialized('it belongs to no cluster yet').fields,
   restoring: { code: 14, message: 'later' },
   leaderless: Errors.noLeader().fields,
   full: { code: 8, message: 'full' },

@@ -239,7 +239,7 @@ describe('lock', () => {
   })
 
   test('what is no word of etcd keeps its code', async () => {
-    const { post } = edge(() => Errors.blank('it belongs to no cluster').fields)
+    const { post } = edge(() => Errors.uninitialized('it belongs to no cluster').fields)
     expect((await post('/v3/lock/lock', lockOf(1))).status).toBe(503)
     const late = edge(() => Errors.timeout().fields)
     expect((await late.post('/v3/lock/lock', lockOf(1))).status).toBe(500)

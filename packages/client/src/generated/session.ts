@@ -116,6 +116,7 @@ export interface Answer {
   readonly text: string
   readonly unknown: boolean
   readonly timing: string
+  readonly reason: string
 }
 export const Answer: Message<Answer> = {
   call: [1, 'uint32'],
@@ -126,6 +127,7 @@ export const Answer: Message<Answer> = {
   text: [6, 'string'],
   unknown: [7, 'bool'],
   timing: [8, 'string'],
+  reason: [9, 'string'],
 }
 
 export interface Drain {

@@ -656,6 +656,9 @@ export namespace quorate {
             /** Answer timing. */
             timing: string;
 
+            /** Answer reason. */
+            reason: string;
+
             /**
              * Encodes the specified Answer message. Does not implicitly {@link quorate.session.Answer.verify|verify} messages.
              * @param message Answer message or plain object to encode
@@ -703,6 +706,9 @@ export namespace quorate {
 
                 /** Answer timing */
                 timing?: (string|null);
+
+                /** Answer reason */
+                reason?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1629,6 +1629,7 @@ export const quorate = $root.quorate = (() => {
              * @property {string|null} [text] Answer text
              * @property {boolean|null} [unknown] Answer unknown
              * @property {string|null} [timing] Answer timing
+             * @property {string|null} [reason] Answer reason
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -1725,6 +1726,14 @@ export const quorate = $root.quorate = (() => {
             Answer.prototype.timing = "";
 
             /**
+             * Answer reason.
+             * @member {string} reason
+             * @memberof quorate.session.Answer
+             * @instance
+             */
+            Answer.prototype.reason = "";
+
+            /**
              * Encodes the specified Answer message. Does not implicitly {@link quorate.session.Answer.verify|verify} messages.
              * @function encode
              * @memberof quorate.session.Answer
@@ -1756,6 +1765,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.unknown);
                 if (message.timing != null && $Object.hasOwnProperty.call(message, "timing") && message.timing !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.timing);
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.reason);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1870,6 +1881,15 @@ export const quorate = $root.quorate = (() => {
                                 message.timing = value;
                             else
                                 delete message.timing;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
                             continue;
                         }
                     }

@@ -7,7 +7,7 @@ import { parseMachine } from '../../../../src/cluster/machine.ts'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { durableSql } from '../../../../src/durable/ports.ts'
 import { DOOR_ORIGIN, PEER_ORIGIN } from '../../../../src/durable/transport.ts'
-import { Code } from '../../../../src/errors.ts'
+import { Code, EtcdError } from '../../../../src/errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../../../src/limits.ts'
 import { bounds } from '../../../../src/mvcc/index.ts'
 import type { Ports } from '../../../../src/ports.ts'
@@ -334,8 +334,9 @@ const OTHER_CLUSTER = 'quorate: a machine has a member of one cluster, and no ot
 
 const NO_MEMBER_YET = 'quorate: this member waits for its cluster'
 
-function refusal(status: number, code: number, message: string): Response {
-  return Response.json({ error: message, code, message }, { status })
+function refusal(status: number, code: Code, message: string): Response {
+  const headers = { 'quorate-reason': new EtcdError(code, message).reason }
+  return Response.json({ error: message, code, message }, { status, headers })
 }
 
 /**

@@ -53,7 +53,7 @@ export interface WatchedEvent {
 
 /** etcd's server calls itself through a client, and the errors lose their code on that way. */
 function withoutCode(error: EtcdError): EtcdError {
-  return error.isOfEtcd ? new EtcdError(Code.Unknown, error.message) : error
+  return error.isOfEtcd ? new EtcdError(Code.Unknown, error.message, error.reason) : error
 }
 
 /** Guards one call's time: it ends when the caller's timeout is up, or when the caller is gone. */
