@@ -32,7 +32,8 @@ test('edits JSON as YAML, and leaves it JSON', () => {
   expect(text(parse('replicas: 3\nhosts: [a]\n', 'yaml', before))).toBe(
     '{"replicas":3,"hosts":["a"]}',
   )
-  expect(() => parse('a: [', 'yaml', before)).toThrow('This is not YAML')
+  for (const invalid of ['a: [', '', 'a: 1\na: 2', 'a: !unknown 1'])
+    expect(() => parse(invalid, 'yaml', before)).toThrow('This is not YAML')
   expect(() => parse('id: 12345678901234567890', 'yaml', before)).toThrow('rounded')
 })
 

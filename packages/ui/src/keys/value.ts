@@ -1,5 +1,5 @@
 /** Values as people read and write them. */
-import { dump, load } from 'js-yaml'
+import { parseDocument, stringify } from 'yaml'
 import { hex } from './raw.ts'
 
 export const FORMATS = ['text', 'json', 'yaml', 'hex'] as const
@@ -42,12 +42,25 @@ const MOST_YAML = 100_000
 function yamlOf(text: string): string | null {
   if (text.length > MOST_YAML) return null
   try {
-    if (jsonOf(text) === null) return isStructure(load(text)) ? text : null
+    // The check for duplicate keys takes quadratic time, so it waits until the value is saved.
+    if (jsonOf(text) === null)
+      return isStructure(parseYaml(text, { uniqueKeys: false })) ? text : null
     const structure: unknown = JSON.parse(text)
-    return isStructure(structure) && !LONG_NUMBER.test(text) ? dump(structure) : null
+    return isStructure(structure) && !LONG_NUMBER.test(text)
+      ? stringify(structure, { compat: 'yaml-1.1' })
+      : null
   } catch {
     return null
   }
+}
+
+/** Throws if the text is empty or invalid, or has a tag that the parser does not know. */
+function parseYaml(text: string, options: { readonly uniqueKeys: boolean }): unknown {
+  const document = parseDocument(text, options)
+  const [problem] = [...document.errors, ...document.warnings]
+  if (problem !== undefined) throw problem
+  if (document.contents === null) throw new Error('the text is empty')
+  return document.toJS()
 }
 
 function isStructure(value: unknown): boolean {
@@ -110,7 +123,7 @@ export function parse(written: string, as: Format, before: Uint8Array): Uint8Arr
 function fromYaml(written: string, before: Uint8Array): Uint8Array {
   let structure: unknown
   try {
-    structure = load(written)
+    structure = parseYaml(written, { uniqueKeys: true })
   } catch (error) {
     throw new Error(`This is not YAML: ${error instanceof Error ? error.message : error}`)
   }
