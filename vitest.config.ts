@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
+import './scripts/proto/test-codec.ts'
 
 type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>
 

@@ -1,16 +1,9 @@
-/**
- * Generates all code that is derived from src/proto/*.proto: `npm run proto`. With `--check` it
- * writes nothing and fails if a generated file is stale.
- */
-import { execFileSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join, relative } from 'node:path'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import './proto/test-codec.ts'
 import { clientMessages } from './proto/client-messages.ts'
+import { codecFiles, header } from './proto/codec.ts'
 import { parseProto, rpcsOf } from './proto/parse.ts'
 import { clientRpcs, edgeRpcs, jsonSchema, portRpcs } from './proto/tables.ts'
-
-const SOURCE = 'src/proto'
 
 function emit(file: string, content: string): void {
   if (existsSync(file) && readFileSync(file, 'utf8') === content) return
@@ -21,25 +14,11 @@ function emit(file: string, content: string): void {
 }
 
 function emitTable(file: string, source: string, code: string): void {
-  emit(file, `// Generated from ${SOURCE}/${source} by \`npm run proto\`. Do not edit.\n${code}`)
+  emit(file, header(source) + code)
 }
 
-/** Emits protobufjs's encoders and decoders for `name`.proto into `folder`. */
 function emitCodec(name: string, folder: string): void {
-  const scratch = mkdtempSync(join(tmpdir(), 'proto-'))
-  // A package has its own dependency on protobufjs.
-  const dependency = folder.startsWith('packages/')
-    ? 'protobufjs/minimal.js'
-    : relative(folder, join(SOURCE, 'protobuf.ts'))
-  const omitted = ['create', 'verify', 'convert', 'delimited', 'typeurl', 'service']
-  execFileSync('node_modules/.bin/pbjs', [
-    ...['-t', 'static-module', '-w', 'esm', '--es6', '--dependency', dependency, '-r', name],
-    ...omitted.map((feature) => `--no-${feature}`),
-    ...['-p', SOURCE, '-d', '-o', join(scratch, `${name}.js`), join(SOURCE, `${name}.proto`)],
-  ])
-  for (const file of [`${name}.js`, `${name}.d.ts`])
-    emit(join(folder, file), readFileSync(join(scratch, file), 'utf8'))
-  rmSync(scratch, { recursive: true })
+  for (const [file, content] of codecFiles(name, folder)) emit(file, content)
 }
 
 const rpcs = rpcsOf(parseProto('services.proto'))
@@ -56,5 +35,3 @@ emitTable('packages/client/src/generated/session.ts', 'session.proto', clientMes
 emitCodec('member', 'src/proto/generated')
 emitCodec('storage', 'src/proto/generated')
 emitCodec('session', 'packages/grpc/src/generated')
-// src/etcd decodes etcd's messages by hand. The tests compare it with this codec.
-emitCodec('etcd', 'test/proto/generated')

@@ -8,6 +8,7 @@
  */
 import { enableCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
+import '../../scripts/proto/test-codec.ts'
 import { BUGS, bugNamed } from './bugs.ts'
 import type { Figures } from './figures.ts'
 import { runJobs } from './jobs.ts'

@@ -1,3 +1,4 @@
+// Generated from src/proto/storage.proto by `npm run proto`. Do not edit.
 import * as $protobuf from "../protobuf.ts";
 import Long = require("long");
 

@@ -1,0 +1,38 @@
+/** Runs pbjs, which generates protobufjs's encoders and decoders. */
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, relative } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+export const ROOT = fileURLToPath(new URL('../..', import.meta.url))
+const SOURCE = 'src/proto'
+
+/** The first line of a file that is generated from `source`. */
+export function header(source: string): string {
+  return `// Generated from ${SOURCE}/${source} by \`npm run proto\`. Do not edit.\n`
+}
+
+/** Returns the paths and contents of the codec for `name`.proto, to be written into `folder`. */
+export function codecFiles(name: string, folder: string): [path: string, content: string][] {
+  const scratch = mkdtempSync(join(tmpdir(), 'proto-'))
+  // A package has its own dependency on protobufjs.
+  const dependency = folder.startsWith('packages/')
+    ? 'protobufjs/minimal.js'
+    : relative(folder, join(SOURCE, 'protobuf.ts'))
+  const omitted = ['create', 'verify', 'convert', 'delimited', 'typeurl', 'service']
+  const args = [
+    ...['-t', 'static-module', '-w', 'esm', '--es6', '--dependency', dependency, '-r', name],
+    ...omitted.map((feature) => `--no-${feature}`),
+    ...['-p', SOURCE, '-d', '-o', join(scratch, `${name}.js`), join(SOURCE, `${name}.proto`)],
+  ]
+  try {
+    execFileSync(process.execPath, ['node_modules/.bin/pbjs', ...args], { cwd: ROOT })
+    return [`${name}.d.ts`, `${name}.js`].map((file) => [
+      join(folder, file),
+      header(`${name}.proto`) + readFileSync(join(scratch, file), 'utf8'),
+    ])
+  } finally {
+    rmSync(scratch, { recursive: true })
+  }
+}
