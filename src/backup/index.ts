@@ -2,4 +2,4 @@
 export type { ClusterState } from './buckets.ts'
 export { Filling, putKeys, putSizes } from './fill.ts'
 export { SnapshotError } from './parse.ts'
-export { chunksOf, type RestoredState, type RestoreOptions, readState } from './restore.ts'
+export { chunksOf, type RestoreOptions, readState } from './restore.ts'

@@ -2,4 +2,4 @@
 export { FormatError, isDatabase, MARK_BYTES, PAGE_BYTES } from './format.ts'
 export { type Entry, type ReadAt, Reader } from './reader.ts'
 export type { Sized } from './tree.ts'
-export { type Database, layout, type Plan, Writer } from './writer.ts'
+export { type Database, layout, Writer } from './writer.ts'

@@ -1,7 +1,7 @@
 /** Leases. The log grants and revokes them; the leader decides when they end. */
 export { LeaseClock } from './clock.ts'
 export { leaseBytes, leaseColumn, leaseOfBytes } from './id.ts'
-export { type Expired, type LeaseRows, Lessor } from './lessor.ts'
+export { type Expired, Lessor } from './lessor.ts'
 export {
   attach,
   type DueCursor,
@@ -15,7 +15,6 @@ export {
   keyFrom,
   keysOf,
   LEASE_TABLES,
-  type Lease,
   listDue,
   listGranted,
   listKeys,

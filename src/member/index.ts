@@ -6,7 +6,6 @@ export {
   type Retention,
   RetentionError,
 } from './background/retention.ts'
-export type { Inspection } from './inspection.ts'
 export { parsePreference } from './leadership/placement.ts'
 export { Member } from './member.ts'
 export { parseQuota } from './proposal/quota.ts'

@@ -2,26 +2,23 @@
  * The MVCC store of one member: keys, revisions, history, leases, applied index.
  * All of it is synchronous; writes happen in the caller's transaction.
  */
-export type { Lease } from '../lease/index.ts'
 export { decodeCursor, encodeCursor } from './model/cursor.ts'
 export { HISTORY_ROW_BYTES } from './model/limits.ts'
 export { NO_LINKS } from './model/older.ts'
 export { ranged } from './model/range-defaults.ts'
 export { errorOf, Result } from './model/results.ts'
 export * from './model/types.ts'
-export { bounds, checkRequest, isReadOnly } from './model/validate.ts'
+export { bounds, isReadOnly } from './model/validate.ts'
 export type { Events } from './read/past-events.ts'
 export { hasPages } from './read/range.ts'
 export {
   BACKUP_FORMAT,
   BACKUP_START,
   type Backup,
-  type BackupCursor,
-  type BackupHeader,
   decodeBackupCursor,
   encodeBackupCursor,
 } from './snapshot/backup.ts'
-export type { Export, ExportedChunk } from './snapshot/export.ts'
+export type { Export } from './snapshot/export.ts'
 export {
   decodeSnapshotHeader,
   encodeSnapshotHeader,
@@ -29,9 +26,8 @@ export {
   SnapshotFormatError,
   type SnapshotHeader,
 } from './snapshot/format.ts'
-export type { ImportState } from './snapshot/import.ts'
 export type { Pin } from './state/store-state.ts'
-export { openStore, type Store, type StoreOptions } from './store/store.ts'
+export { openStore, type Store } from './store/store.ts'
 export { encodeEntries } from './tables/entries.ts'
 export {
   bucketKey,
@@ -48,6 +44,5 @@ export {
   type WatchOutlet,
   type WatchResponse,
 } from './watch/watcher.ts'
-export type { Batch, WriteStep } from './write/batch.ts'
+export type { Batch } from './write/batch.ts'
 export { leavesOf } from './write/plan.ts'
-export type { Answered } from './write/response.ts'

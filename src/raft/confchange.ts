@@ -3,7 +3,6 @@
  * of one member with the transition Auto; one type serves both.
  */
 import { type MemberId, memberId } from '../types.ts'
-import type { Entry } from './types.ts'
 
 export const ConfChangeType = { AddNode: 0, RemoveNode: 1, UpdateNode: 2, AddLearner: 3 } as const
 export type ConfChangeType = (typeof ConfChangeType)[keyof typeof ConfChangeType]
@@ -47,15 +46,6 @@ export function singleChange(
   context: Uint8Array = NOTHING,
 ): ConfChange {
   return { transition: ConfChangeTransition.Auto, changes: [{ type, id }], context }
-}
-
-/** Several members at once (V2). */
-export function multiChange(
-  changes: readonly ConfChangeSingle[],
-  transition: ConfChangeTransition = ConfChangeTransition.Auto,
-  context: Uint8Array = NOTHING,
-): ConfChange {
-  return { transition, changes, context }
 }
 
 export function leavesJoint(cc: ConfChange): boolean {
@@ -111,11 +101,6 @@ export function decodeConfChange(data: Uint8Array): ConfChange {
     })
   }
   return { transition: known(ConfChangeTransition, data[1]), changes, context: data.slice(end) }
-}
-
-/** The change in a ConfChange entry. */
-export function confChangeOf(entry: Entry): ConfChange {
-  return decodeConfChange(entry.data)
 }
 
 function known<T extends number>(values: Readonly<Record<string, T>>, n: number | undefined): T {

@@ -6,11 +6,11 @@ import {
   type Outcome,
   openStore,
   type Store,
-  type StoreOptions,
   type WriteRequest,
-  type WriteStep,
 } from '../../src/mvcc/index.ts'
 import type { Version } from '../../src/mvcc/model/version.ts'
+import type { StoreOptions } from '../../src/mvcc/store/store.ts'
+import type { WriteStep } from '../../src/mvcc/write/batch.ts'
 import { logIndex, type RequestId } from '../../src/types.ts'
 import { NodeSql } from '../harness/node-sql.ts'
 import { versionsOn } from '../harness/versions.ts'

@@ -1,6 +1,5 @@
 /** Requests for tests: short to write, and at random. */
 
-import { checkRequest } from '../../src/mvcc/index.ts'
 import type {
   Compare,
   DeleteRangeRequest,
@@ -10,6 +9,7 @@ import type {
   TxnRequest,
   WriteRequest,
 } from '../../src/mvcc/model/types.ts'
+import { checkRequest } from '../../src/mvcc/model/validate.ts'
 import type { LeaseId } from '../../src/types.ts'
 import { latin1Bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'

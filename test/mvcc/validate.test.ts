@@ -1,12 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { MAX_NESTED_OPS } from '../../src/limits.ts'
-import {
-  checkRequest,
-  type RequestOp,
-  type TxnRequest,
-  type WriteRequest,
-} from '../../src/mvcc/index.ts'
+import type { RequestOp, TxnRequest, WriteRequest } from '../../src/mvcc/index.ts'
 import { DeleteSet } from '../../src/mvcc/model/delete-set.ts'
+import { checkRequest } from '../../src/mvcc/model/validate.ts'
 import type { LeaseId } from '../../src/types.ts'
 import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'

@@ -4,16 +4,11 @@ import { describe, expect, it } from 'vitest'
 import { concat } from '../../src/base/bytes.ts'
 import { EtcdError } from '../../src/errors.ts'
 import { PagedJSON, readJSON, requestFromJSON, writeJSON } from '../../src/proto/json/protojson.ts'
-import {
-  type Field,
-  Kind,
-  type MessageName,
-  message,
-  messageNames,
-} from '../../src/proto/json/schema.ts'
+import { type Field, Kind, type MessageName, message } from '../../src/proto/json/schema.ts'
 import { scan } from '../../src/proto/json/syntax.ts'
 import { computedMs } from '../harness/cpu.ts'
 import fc from '../harness/fast-check.ts'
+import { messageNames } from './message-names.ts'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()

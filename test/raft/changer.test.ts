@@ -18,7 +18,6 @@ import {
   entersJoint,
   LEAVE_JOINT,
   leavesJoint,
-  multiChange,
   singleChange,
 } from '../../src/raft/confchange.ts'
 import type { ConfState } from '../../src/raft/index.ts'
@@ -26,6 +25,7 @@ import { NO_CONF, Tracker } from '../../src/raft/tracker.ts'
 import { logIndex, memberId } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { histories } from './changer.cases.ts'
+import { multiChange } from './conf-changes.ts'
 import { changesOf, showConf, showProgress } from './encode.ts'
 import { id } from './group.ts'
 

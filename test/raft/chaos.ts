@@ -3,18 +3,15 @@
  * snapshots and changes of membership. One seed is one run. What must hold is checked wherever
  * something changes.
  */
+
+import { ConfChangeTransition, LEAVE_JOINT } from '../../src/raft/confchange.ts'
 import {
-  ConfChangeTransition,
   ConfChangeType,
   type ConfState,
-  confChangeOf,
   type Entry,
   EntryType,
-  LEAVE_JOINT,
-  type MemoryStorage,
   type Message,
   MessageType,
-  multiChange,
   Raft,
   type Ready,
   Role,
@@ -22,8 +19,10 @@ import {
   singleChange,
 } from '../../src/raft/index.ts'
 import { logIndex, type MemberId, term } from '../../src/types.ts'
+import { confChangeOf, multiChange } from './conf-changes.ts'
 import { showEntry } from './encode.ts'
 import { config, id, storageOf } from './group.ts'
+import type { MemoryStorage } from './memory-storage.ts'
 
 /** How often each thing really happened: a fault that never strikes proves nothing. */
 export const COUNTED = [

@@ -7,23 +7,23 @@
  *   is its index and log term; `no, try 9` a refusal and its hint 2 replicate 14<17 paused window 3
  *   full a leader's progress of peer 2: match < next
  */
+
+import type { ConfChangeSingle } from '../../src/raft/confchange.ts'
 import {
-  type ConfChangeSingle,
   ConfChangeType,
   type ConfState,
-  confChangeOf,
   type Entry,
   EntryType,
   encodeConfChange,
   type HardState,
   type Message,
   MessageType,
-  multiChange,
   type ProgressStatus,
   Role,
   type SnapshotMeta,
 } from '../../src/raft/index.ts'
 import { logIndex, type MemberId, memberId, term } from '../../src/types.ts'
+import { confChangeOf, multiChange } from './conf-changes.ts'
 
 export function nameOf(values: Readonly<Record<string, number>>, n: number): string {
   return Object.keys(values).find((k) => values[k] === n) ?? `?${n}`

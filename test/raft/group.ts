@@ -1,16 +1,14 @@
 /**
  * A group of Raft nodes on memory storage, driven one call at a time: what the scenarios run on.
  */
+
+import { ConfChangeTransition } from '../../src/raft/confchange.ts'
 import {
-  ConfChangeTransition,
   type Config,
-  confChangeOf,
   type Entry,
   EntryType,
-  MemoryStorage,
   type Message,
   MessageType,
-  multiChange,
   Raft,
   ReadOnlyOption,
   type Ready,
@@ -18,6 +16,7 @@ import {
 } from '../../src/raft/index.ts'
 import { NO_CONF } from '../../src/raft/tracker.ts'
 import { logIndex, type MemberId, memberId, term } from '../../src/types.ts'
+import { confChangeOf, multiChange } from './conf-changes.ts'
 import {
   changesOf,
   entriesOf,
@@ -28,6 +27,7 @@ import {
   showRole,
   showSnapshot,
 } from './encode.ts'
+import { MemoryStorage } from './memory-storage.ts'
 
 export function id(n: number): MemberId {
   return memberId(BigInt(n))

@@ -1,7 +1,7 @@
 /** The log and its tail in memory, progress and windows, by value. */
 
 import { describe, expect, test } from 'vitest'
-import { MemoryStorage, type ProgressState, type SnapshotMeta } from '../../src/raft/index.ts'
+import type { ProgressState, SnapshotMeta } from '../../src/raft/index.ts'
 import { Inflights } from '../../src/raft/inflights.ts'
 import { RaftLog } from '../../src/raft/log.ts'
 import { Progress } from '../../src/raft/progress.ts'
@@ -10,6 +10,7 @@ import { NO_CONF } from '../../src/raft/tracker.ts'
 import { logIndex, term } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { entriesOf, readEntry, showEntry } from './encode.ts'
+import { MemoryStorage } from './memory-storage.ts'
 
 const MAX = Number.MAX_SAFE_INTEGER
 const at = (index: number, t: number) => ({ index: logIndex(index), term: term(t) })

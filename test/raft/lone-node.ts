@@ -1,6 +1,7 @@
-import { type Config, type MemoryStorage, type Message, Raft, Role } from '../../src/raft/index.ts'
+import { type Config, type Message, Raft, Role } from '../../src/raft/index.ts'
 import { readMessage, showEntry, showMessage, showRole } from './encode.ts'
 import { config, id, type Start, storageOf } from './group.ts'
+import type { MemoryStorage } from './memory-storage.ts'
 
 /**
  * One node whose peers are played by the test, in the notation of encode.ts. Voters 1, 2 and 3

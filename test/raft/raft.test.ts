@@ -4,19 +4,18 @@
  */
 import { describe, expect, test } from 'vitest'
 import { InvariantError } from '../../src/base/invariant.ts'
+import { LEAVE_JOINT } from '../../src/raft/confchange.ts'
 import {
   ConfChangeType,
-  LEAVE_JOINT,
   MessageType,
-  multiChange,
   Raft,
   ReadOnlyOption,
   Role,
   singleChange,
 } from '../../src/raft/index.ts'
-
 import { logIndex } from '../../src/types.ts'
 import { bytes } from '../harness/encoding.ts'
+import { multiChange } from './conf-changes.ts'
 import { changesOf, readMessage, showConf, showEntry } from './encode.ts'
 import { config, Group, id, showReady, storageOf } from './group.ts'
 import { LoneNode } from './lone-node.ts'

@@ -3,7 +3,6 @@
 import { readJSON } from './read.ts'
 import type { MessageName } from './schema.ts'
 
-export type { Read } from './read.ts'
 export { readJSON } from './read.ts'
 export type { MessageName } from './schema.ts'
 export { PagedJSON, writeJSON } from './write.ts'

@@ -127,8 +127,3 @@ export function message(name: MessageName): Message {
   }
   return m
 }
-
-/** Names of all messages. */
-export function messageNames(): MessageName[] {
-  return Object.keys(MESSAGES) as MessageName[]
-}

@@ -1,9 +1,10 @@
 /** Valid but unusually encoded protobuf, sent to every gRPC method, harms no other client. */
 import { expect, onTestFinished, test } from 'vitest'
-import { type MessageName, messageNames } from '../../../../src/proto/json/schema.ts'
+import type { MessageName } from '../../../../src/proto/json/schema.ts'
 import { address, start, temporaryDir } from '../../../../test/harness/processes.ts'
 import { SEED } from '../../../../test/harness/seed.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
+import { messageNames } from '../../../../test/proto/message-names.ts'
 import { HEALTH } from '../../src/health.ts'
 import { METHODS } from '../../src/methods.ts'
 import { Client, frame } from '../client.ts'

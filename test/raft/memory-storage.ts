@@ -1,12 +1,9 @@
-import { type LogIndex, logIndex, NO_MEMBER, type Term, term } from '../types.ts'
-import { limit } from './log.ts'
-import { NO_CONF } from './tracker.ts'
-import type { ConfState, Entry, HardState, LogStorage, SnapshotMeta } from './types.ts'
+import { limit } from '../../src/raft/log.ts'
+import { NO_CONF } from '../../src/raft/tracker.ts'
+import type { ConfState, Entry, HardState, LogStorage, SnapshotMeta } from '../../src/raft/types.ts'
+import { type LogIndex, logIndex, NO_MEMBER, type Term, term } from '../../src/types.ts'
 
-/**
- * Guards a stable log in memory. Tests run Raft on it, and it is the plainest example of a
- * LogStorage.
- */
+/** A LogStorage in memory, on which the tests run Raft. */
 export class MemoryStorage implements LogStorage {
   #hardState: HardState = { term: term(0), vote: NO_MEMBER, commit: logIndex(0) }
   #conf: ConfState = NO_CONF
