@@ -16,7 +16,8 @@ import manifest from '../package.json' with { type: 'json' }
 import { checkText, EXIT } from './errors.ts'
 import { addGlobals, discover, isYes } from './globals.ts'
 
-type Load = () => Promise<{ register(program: Command): void }>
+/** `loadAll` returns the program with every command, which shell completion needs. */
+type Load = () => Promise<{ register(program: Command, loadAll: () => Promise<Command>): void }>
 
 /** By what stands over them in the help. */
 const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
@@ -154,7 +155,7 @@ ETCDCTL_ENDPOINTS. What a command does and takes: quorate help get`,
     const files = Object.entries(group).filter(([own]) => name === undefined || own === name)
     for (const { register } of await Promise.all(files.map(([, load]) => load()))) {
       program.commandsGroup(heading)
-      register(program)
+      register(program, () => programWith())
     }
   }
   return program.commands.length === 0 && name !== undefined ? programWith() : program

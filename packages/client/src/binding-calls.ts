@@ -1,10 +1,9 @@
 /** Calls by a binding. This file is loaded at the first one. */
 import { errorOf, parse } from './answers.ts'
-import type { Binding, Place } from './binding.ts'
 import { describe, QuorateError, toError } from './errors.ts'
 import { decode, encode } from './protobuf.ts'
 import { refusalOf, Session } from './session.ts'
-import type { CallContext } from './transport.ts'
+import type { Binding, CallContext, Place } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
 /** What the entrypoint QuorateBinding has beside `fetch` (src/worker/binding/ of Quorate). */

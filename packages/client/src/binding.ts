@@ -1,22 +1,8 @@
 /** The way by a binding to Quorate, from a Worker beside it: no token, no JSON, no URL. */
+
 import { toError } from './errors.ts'
-import type { CallContext, Listener, Stream, Transport } from './transport.ts'
+import type { Binding, CallContext, Listener, Place, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
-
-/**
- * A service binding whose entrypoint is `QuorateBinding`, or Quorate in one's own Worker
- * (`createQuorate`).
- */
-export interface Binding {
-  fetch(url: string, init?: { readonly headers: Record<string, string> }): Promise<Response>
-}
-
-/** What is used of `request.cf`. */
-export interface Place {
-  readonly latitude?: unknown
-  readonly longitude?: unknown
-  readonly continent?: unknown
-}
 
 export function isBinding(to: unknown): to is Binding {
   // A service binding has every method that one may ask for.

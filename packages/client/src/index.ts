@@ -1,7 +1,7 @@
 // Whoever compiles against an older library has no type for `await using` otherwise.
 /// <reference lib="esnext.disposable" preserve="true" />
 /** A client of Quorate and of etcd. docs/client.md is its manual. */
-export type { Binding } from './binding.ts'
+
 export type { Cached } from './cached.ts'
 export type { CallOptions, Credentials, ReadOptions } from './caller.ts'
 export type { BindingOptions, Choice, Client, ConnectOptions, WriteOptions } from './client.ts'
@@ -32,4 +32,5 @@ export type { Held, HoldOptions } from './queue.ts'
 export type { CachedOptions } from './snapshot.ts'
 export type { Draft } from './stm.ts'
 export type { Transaction, TransactionResult } from './transaction.ts'
+export type { Binding } from './transport.ts'
 export type { Change, Changes, Watcher, WatchOptions } from './watch.ts'

@@ -64,3 +64,18 @@ export interface Transport {
 
   close(): void
 }
+
+/**
+ * A service binding whose entrypoint is `QuorateBinding`, or Quorate in one's own Worker
+ * (`createQuorate`).
+ */
+export interface Binding {
+  fetch(url: string, init?: { readonly headers: Record<string, string> }): Promise<Response>
+}
+
+/** What is used of `request.cf`. */
+export interface Place {
+  readonly latitude?: unknown
+  readonly longitude?: unknown
+  readonly continent?: unknown
+}

@@ -30,7 +30,7 @@ export interface Session {
 }
 
 /** The page lies at `…/ui` of the cluster that it shows. */
-export const url = location.href.replace(/\/ui\/?(?:[?#].*)?$/, '')
+const url = location.href.replace(/\/ui\/?(?:[?#].*)?$/, '')
 /** Where the clusters of this deployment are. */
 export const deploymentURL = url.replace(/\/clusters\/[^/]+$/, '')
 export const clusterName = /\/clusters\/([^/]+)/.exec(url)?.[1] ?? 'default'

@@ -52,12 +52,7 @@ export function visible(rev: Revision, sub: number, at: At): boolean {
   return rev < at.main || (rev === at.main && sub < at.sub)
 }
 
-export function tombstone(
-  key: Uint8Array,
-  rev: Revision,
-  sub: number,
-  older: Older = NO_OLDER,
-): Newest {
+function tombstone(key: Uint8Array, rev: Revision, sub: number, older: Older = NO_OLDER): Newest {
   return {
     key,
     rev,

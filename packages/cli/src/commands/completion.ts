@@ -2,7 +2,7 @@ import { Argument, type Command, type Option } from 'commander'
 import { example, prose } from '../help.ts'
 import { write } from '../output/show.ts'
 
-export function register(program: Command): void {
+export function register(program: Command, loadAll: () => Promise<Command>): void {
   const command = program
     .command('completion')
     .description(
@@ -13,8 +13,7 @@ compinit. For fish, save it in ~/.config/fish/completions/quorate.fish.`),
     )
     .addArgument(new Argument('<shell>').choices(['bash', 'zsh', 'fish']))
     .action(async (shell: 'bash' | 'zsh' | 'fish') => {
-      const { programWith } = await import('../program.ts')
-      write({ bash, zsh, fish }[shell](placesOf(await programWith())))
+      write({ bash, zsh, fish }[shell](placesOf(await loadAll())))
     })
   example(command, 'quorate completion bash > /etc/bash_completion.d/quorate')
 }

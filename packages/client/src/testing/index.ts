@@ -1,6 +1,6 @@
 /** Clusters for an app's tests: one for each test, which can be harmed. */
 
-import { type Binding, isBinding } from '../binding.ts'
+import { isBinding } from '../binding.ts'
 import { isWorker } from '../caller.ts'
 import {
   check,
@@ -14,6 +14,7 @@ import {
   settings,
 } from '../check.ts'
 import { type BindingOptions, type Client, type ConnectOptions, connect } from '../client.ts'
+import type { Binding } from '../transport.ts'
 
 export interface TestOptions {
   /** How many members the cluster has: 3. */
