@@ -77,6 +77,8 @@ export const ROOMS: Readonly<Record<string, readonly (readonly string[])[]>> = {
 const PLATFORM = ['testing', 'worker', 'durable']
 /** They know numbers or bytes, and nothing of how these are written down or what they mean. */
 const PURE = ['raft', 'bbolt', 'base']
+/** Packages that pure folders may import, because they only compute. */
+const PURE_PACKAGES = ['ipaddr.js']
 
 /** The one folder that is a contract, too: src/limits.ts is the door to it. */
 const LIMITS = 'limits'
@@ -118,7 +120,9 @@ export function refusal(file: string, target: string): string | undefined {
   if (file === 'src/worker/main.ts' && target === '@quorate/ui/assets') return undefined
   if (/^@?quorate\b/.test(target)) return 'the house knows no package'
   if (!target.startsWith('.'))
-    return PURE.includes(from.folder) ? `src/${from.folder} is pure` : undefined
+    return PURE.includes(from.folder) && !PURE_PACKAGES.includes(target)
+      ? `src/${from.folder} is pure`
+      : undefined
   const path = relative('.', join(dirname(file), target))
   if (!path.startsWith('src/')) return 'it lies outside src/'
   const to = placeOf(path)

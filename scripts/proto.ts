@@ -17,8 +17,8 @@ function emitTable(file: string, source: string, code: string): void {
   emit(file, header(source) + code)
 }
 
-function emitCodec(name: string, folder: string): void {
-  for (const [file, content] of codecFiles(name, folder)) emit(file, content)
+function emitCodec(name: string, folder: string, only?: readonly string[]): void {
+  for (const [file, content] of codecFiles(name, folder, only)) emit(file, content)
 }
 
 const rpcs = rpcsOf(parseProto('services.proto'))
@@ -35,3 +35,9 @@ emitTable('packages/client/src/generated/session.ts', 'session.proto', clientMes
 emitCodec('member', 'src/proto/generated')
 emitCodec('storage', 'src/proto/generated')
 emitCodec('session', 'packages/grpc/src/generated')
+emitCodec('health', 'packages/grpc/src/generated')
+emitCodec('etcd', 'packages/grpc/src/generated', [
+  ...['AuthenticateRequest', 'AuthenticateResponse', 'AuthStatusResponse', 'LeaderResponse'],
+  ...['LeaseKeepAliveRequest', 'LeaseKeepAliveResponse', 'RangeRequest'],
+  ...['WatchRequest', 'WatchResponse'],
+])

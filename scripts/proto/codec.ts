@@ -1,6 +1,6 @@
 /** Runs pbjs, which generates protobufjs's encoders and decoders. */
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -13,16 +13,27 @@ export function header(source: string): string {
   return `// Generated from ${SOURCE}/${source} by \`npm run proto\`. Do not edit.\n`
 }
 
-/** Returns the paths and contents of the codec for `name`.proto, to be written into `folder`. */
-export function codecFiles(name: string, folder: string): [path: string, content: string][] {
+/**
+ * Returns the paths and contents of the codec for `name`.proto, to be written into `folder`. `only`
+ * limits it to these messages and their dependencies.
+ */
+export function codecFiles(
+  name: string,
+  folder: string,
+  only?: readonly string[],
+): [path: string, content: string][] {
   const scratch = mkdtempSync(join(tmpdir(), 'proto-'))
+  const filter = join(scratch, 'filter.json')
+  writeFileSync(filter, JSON.stringify({ messageNames: only?.map((one) => `${name}.${one}`) }))
   // A package has its own dependency on protobufjs.
   const dependency = folder.startsWith('packages/')
     ? 'protobufjs/minimal.js'
     : relative(folder, join(SOURCE, 'protobuf.ts'))
   const omitted = ['create', 'verify', 'convert', 'delimited', 'typeurl', 'service']
   const args = [
-    ...['-t', 'static-module', '-w', 'esm', '--es6', '--dependency', dependency, '-r', name],
+    ...['-t', 'static-module', '-w', 'esm', '--es6', '--dependency', dependency],
+    // Codecs in one process must have different roots.
+    ...(only ? ['-r', `${name}-subset`, '--filter', filter] : ['-r', name]),
     ...omitted.map((feature) => `--no-${feature}`),
     ...['-p', SOURCE, '-d', '-o', join(scratch, `${name}.js`), join(SOURCE, `${name}.proto`)],
   ]

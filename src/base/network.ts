@@ -1,47 +1,18 @@
-/** Networks of callers, for counting what each caller does. */
-
-/** One customer of IPv6 has 64 bits, in groups of 16. */
-const GROUPS = 4
-
-/** The eight groups of an IPv6 address; null: it is not one. */
-function groupsOf(address: string): number[] | null {
-  const [, tail] = /:(\d+\.\d+\.\d+\.\d+)$/.exec(address) ?? []
-  const text = tail === undefined ? address : `${address.slice(0, -tail.length)}${dotted(tail)}`
-  const halves = text.split('::')
-  if (halves.length > 2) return null
-  const [left = [], right = []] = halves.map((half) => (half === '' ? [] : half.split(':')))
-  const missing = 8 - left.length - right.length
-  if (halves.length === 1 ? missing !== 0 : missing < 1) return null
-  const groups = [...left, ...new Array<string>(Math.max(missing, 0)).fill('0'), ...right]
-  return groups.every((group) => /^[0-9A-Fa-f]{1,4}$/.test(group))
-    ? groups.map((group) => Number.parseInt(group, 16))
-    : null
-}
-
-/** Four bytes as two groups. */
-function dotted(text: string): string {
-  const [a = 0, b = 0, c = 0, d = 0] = text.split('.').map(Number)
-  return `${(a * 256 + b).toString(16)}:${(c * 256 + d).toString(16)}`
-}
+/** Groups callers' addresses into networks, for per-caller limits. */
+import ipaddr from 'ipaddr.js'
 
 /**
- * The network that an address counts with: itself for IPv4, the first 64 bits for IPv6, where one
- * caller may choose among all the rest. The part after a space belongs to the address
- * (worker/http/caller.ts). A text that is not an address is a network of its own.
+ * Returns the network of an address: the address itself for IPv4, and its /64 for IPv6, because one
+ * customer can choose the other 64 bits. A suffix after a space (the zone of a calling Worker) is
+ * kept. A text that is not an address is a network of its own.
  */
 export function networkOf(caller: string): string {
-  const [address = '', rest] = caller.split(' ', 2)
-  const groups = address.includes(':') ? groupsOf(address) : null
-  if (groups === null) return caller
-  const mapped = groups.slice(0, 5).every((group) => group === 0) && groups[5] === 0xffff
-  const [high = 0, low = 0] = groups.slice(6)
-  const network = mapped
-    ? [high >> 8, high & 255, low >> 8, low & 255].join('.')
-    : `${groups
-        .slice(0, GROUPS)
-        .map((group) => group.toString(16))
-        .join(':')}::/64`
-  return rest === undefined ? network : `${network} ${rest}`
+  const [address = '', suffix] = caller.split(' ', 2)
+  if (!address.includes(':') || !ipaddr.IPv6.isValid(address)) return caller
+  const ip = ipaddr.IPv6.parse(address)
+  const prefix = ip.parts.slice(0, 4).map((part) => part.toString(16))
+  const network = ip.isIPv4MappedAddress() ? `${ip.toIPv4Address()}` : `${prefix.join(':')}::/64`
+  return suffix === undefined ? network : `${network} ${suffix}`
 }
 
 /** 48 bits of IPv6: one site has them, and has many networks in them. */

@@ -2,13 +2,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
+  basicConstraints,
   type Certificate,
-  extension,
-  Id,
   issue,
   selfSigned,
-} from '../../packages/grpc/src/certificates.ts'
-import { der, SEQUENCE } from '../../packages/grpc/src/der.ts'
+} from '../../packages/grpc/src/tls/certificates.ts'
 import type { Step } from './steps.ts'
 
 /** Puts certificates into a directory; etcd's flags for a server that asks for them. */
@@ -17,14 +15,14 @@ export function makeCertificates(dir: string): readonly string[] {
     writeFileSync(join(dir, `${name}.pem`), cert)
     writeFileSync(join(dir, `${name}.key`), key)
   }
-  const isAuthority = extension(Id.basicConstraints, der(SEQUENCE, Uint8Array.of(1, 1, 0xff)))
-  const authority = issue([[Id.commonName, 'tests']], 1, [isAuthority])
+  const isAuthority = basicConstraints(true)
+  const authority = issue([['commonName', 'tests']], 1, [isAuthority])
   save('authority', authority)
   save('server', selfSigned(1))
   for (const name of ['root', 'ann'])
-    save(name, issue([[Id.commonName, name]], 1, [], authority.issuer))
-  save('nameless', issue([[Id.organization, 'root']], 1, [], authority.issuer))
-  save('stranger', issue([[Id.commonName, 'root']], 1, []))
+    save(name, issue([['commonName', name]], 1, [], authority.issuer))
+  save('nameless', issue([['organization', 'root']], 1, [], authority.issuer))
+  save('stranger', issue([['commonName', 'root']], 1, []))
   const at = (name: string) => join(dir, name)
   return [
     `--cert-file=${at('server.pem')}`,

@@ -1,5 +1,7 @@
-/** Identifies the client at the other end of a connection. */
+/** Identifies the client of a connection and the caller of a call. */
 import type { Socket } from 'node:net'
+import type { TLSSocket } from 'node:tls'
+import ipaddr from 'ipaddr.js'
 
 /** One connection of a client. The object itself is the key for limits per connection. */
 export interface Client {
@@ -7,26 +9,35 @@ export interface Client {
   readonly address: string
   /** The key for limits per address: the address, or its /64 for IPv6. */
   readonly network: string
+  /** The common name of its certificate, which may be empty. Null without `clientCertAuth`. */
+  readonly user: string | null
 }
 
-const clients = new WeakMap<Socket, Client>()
+/** The client that one call is made for. */
+export interface Caller {
+  readonly client: Client
+  /** The call's token, which may be empty. If null, the client's certificate names the user. */
+  readonly token: string | null
+  /** Aborted when the client no longer waits for the call. */
+  readonly signal: AbortSignal
+}
 
-/** Returns the same object for the same socket. Call it before the socket closes. */
-export function clientOf(socket: Socket): Client {
-  let client = clients.get(socket)
-  if (client === undefined) {
+/** Describes a new connection. Call it once per connection, before the socket closes. */
+export function clientOf(socket: Socket, clientCertAuth: boolean): Client {
+  const user = clientCertAuth ? commonName(socket as TLSSocket) : null
+  if (socket.remoteAddress === undefined) {
     // A TCP connection that was reset at once has no remote address, and must not pass as local.
-    const fallback = socket.destroyed || socket.localAddress ? 'unknown' : 'unix'
-    const address = (socket.remoteAddress ?? fallback).replace(/^::ffff:(?=\d+\.)|%.*$/g, '')
-    client = { address, network: networkOf(address) }
-    clients.set(socket, client)
+    const address = socket.destroyed || socket.localAddress ? 'unknown' : 'unix'
+    return { address, network: address, user }
   }
-  return client
+  const ip = ipaddr.process(socket.remoteAddress.replace(/%.*/, ''))
+  const address = ip.toString()
+  const network = ip instanceof ipaddr.IPv6 ? ip.parts.slice(0, 4).join(':') : address
+  return { address, network, user }
 }
 
-function networkOf(address: string): string {
-  if (!address.includes(':')) return address
-  const [left = [], right = []] = address.split('::').map((half) => half.split(':').filter(Boolean))
-  const zeros = new Array<string>(8 - left.length - right.length).fill('0')
-  return [...left, ...zeros, ...right].slice(0, 4).join(':')
+/** If a certificate has several common names, the last one counts, as in Go. */
+function commonName(socket: TLSSocket): string {
+  const { CN = '' } = (socket.getPeerCertificate()?.subject ?? {}) as { CN?: string | string[] }
+  return [CN].flat().at(-1) ?? ''
 }

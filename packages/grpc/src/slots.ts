@@ -40,7 +40,7 @@ export class Slots {
   /** Takes a slot without waiting. Throws a retryable StatusError if there is none. */
   take(client: Client): Release {
     const levels = this.#levels(client)
-    const full = levels.find(({ key, most }) => (this.#queues.get(key)?.used ?? 0) >= most)
+    const full = levels.find(({ key, limit }) => (this.#queues.get(key)?.used ?? 0) >= limit)
     if (full !== undefined) throw this.#exhausted(full)
     for (const { key } of levels) this.#queue(key).used++
     return this.#releaseOf(levels)
@@ -54,7 +54,7 @@ export class Slots {
       for (const level of this.#levels(client)) {
         signal.throwIfAborted()
         const queue = this.#queue(level.key)
-        if (queue.used < level.most) queue.used++
+        if (queue.used < level.limit) queue.used++
         else if (!(await this.#turn(queue, signal))) throw this.#exhausted(level)
         held.push(level)
       }
@@ -105,21 +105,21 @@ export class Slots {
   #levels(client: Client): Level[] {
     const { perConnection, perAddress, total } = this.#bounds
     return [
-      { key: client, most: perConnection, scope: 'per connection' },
-      { key: client.network, most: perAddress, scope: 'per client address' },
-      { key: null, most: total, scope: 'in total' },
+      { key: client, limit: perConnection, scope: 'per connection' },
+      { key: client.network, limit: perAddress, scope: 'per client address' },
+      { key: null, limit: total, scope: 'in total' },
     ]
   }
 
-  #exhausted({ most, scope }: Level): StatusError {
-    const text = `quorate: too many ${this.#bounds.name} (limit: ${most} ${scope}); retry later`
-    return new StatusError({ code: Code.Unavailable, text })
+  #exhausted({ limit, scope }: Level): StatusError {
+    const text = `quorate: too many ${this.#bounds.name} (limit: ${limit} ${scope}); retry later`
+    return new StatusError({ code: Code.Unavailable, text, reason: 'tooManyRequests' })
   }
 }
 
 interface Level {
   readonly key: unknown
-  readonly most: number
+  readonly limit: number
   readonly scope: string
 }
 
@@ -175,7 +175,10 @@ export const DECOMPRESSIONS = new Slots({
   waitMs: WAIT_MS,
 })
 
-/** Relayed HTTP requests that end by themselves. Each uses up to two descriptors of the port. */
+/**
+ * Relayed HTTP requests that end by themselves, and the handshakes of watch sockets. Each uses up
+ * to two descriptors of the port.
+ */
 export const REQUESTS = new Slots({
   name: 'concurrent HTTP requests',
   perConnection: 32,
@@ -191,10 +194,15 @@ export const UPLOADS = new Slots({
   waitMs: WAIT_MS,
 })
 
-/** Relayed WebSockets, HTTP streams and lock waits, which last as long as the client wants. */
+const MAX_STREAMS = Math.min(FILES / 3, 40_000)
+
+/**
+ * Connections that last as long as the client wants: the sockets of gRPC watch streams, and relayed
+ * WebSockets, HTTP streams and lock waits. Some clients open one gRPC stream per watch.
+ */
 export const STREAMS = new Slots({
-  name: 'open WebSockets and HTTP streams',
-  perConnection: 250,
-  ...shared(Math.min(FILES / 3, 40_000)),
+  name: 'open watch streams, WebSockets and HTTP streams',
+  perConnection: Math.floor(Math.min(MAX_STREAMS / 4, 2000)),
+  ...shared(MAX_STREAMS),
   waitMs: 1000,
 })

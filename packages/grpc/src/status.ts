@@ -1,8 +1,10 @@
+/** How a call ends, and how that is written in gRPC and in JSON. */
 import { STATUS_CODES } from 'node:http'
 
-/** gRPC's status codes that this server gives itself; the others come from the cluster. */
+/** The gRPC status codes that the port uses itself. The cluster may return any other. */
 export const Code = {
   OK: 0,
+  Canceled: 1,
   Unknown: 2,
   InvalidArgument: 3,
   DeadlineExceeded: 4,
@@ -14,7 +16,7 @@ export const Code = {
   Unauthenticated: 16,
 } as const
 
-/** HTTP's for each of gRPC's 17, as grpc-gateway has them. */
+/** The HTTP status for each gRPC code, as in grpc-gateway. */
 const HTTP_STATUS = [
   200, 499, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401,
 ] as const
@@ -23,17 +25,23 @@ export function httpStatus(code: number): number {
   return HTTP_STATUS[code] ?? 500
 }
 
-/** How a call ends, if not well: gRPC's code and the words for it. */
 export interface Status {
   readonly code: number
   readonly text: string
+  /** The machine-readable name of the error (src/errors.ts). Code must not match on `text`. */
+  readonly reason?: string
+  /** A write may have been applied despite the error. */
+  readonly isOutcomeUnknown?: boolean
 }
 
 export const OK: Status = { code: Code.OK, text: '' }
-export const LATE: Status = { code: Code.DeadlineExceeded, text: 'context deadline exceeded' }
 
 /** The status of an interrupted stream. Clients open a new stream after it. */
-export const STOPPED: Status = { code: Code.Unavailable, text: 'etcdserver: server stopped' }
+export const STOPPED: Status = {
+  code: Code.Unavailable,
+  text: 'etcdserver: server stopped',
+  reason: 'stopped',
+}
 
 /** An expected failure of a call, with the status that its client receives. */
 export class StatusError extends Error {
@@ -45,14 +53,41 @@ export class StatusError extends Error {
   }
 }
 
-/** The line that ends a JSON stream with an error, as etcd's gateway writes it. */
-export function streamError({ code, text }: Status): string {
-  const status = httpStatus(code)
-  const [grpc_code, http_code, http_status] = [code, status, STATUS_CODES[status] ?? '']
-  return `${JSON.stringify({ error: { grpc_code, http_code, message: text, http_status, code } })}\n`
+/** The error for a failed connection to the cluster, or for a response that is not from it. */
+export function unreachable(cause: unknown): StatusError {
+  const detail = cause instanceof Error ? cause.message : cause
+  const text = `quorate: the cluster can't be reached: ${detail}`
+  return new StatusError({ code: Code.Unavailable, text, reason: 'unreachable' })
 }
 
-/** An HTTP/2 header takes printable ASCII: all else of a text is percent-encoded, as UTF-8. */
+/** Whether the cluster rejected the caller's token as missing, invalid or outdated. */
+export function isTokenError(error: unknown): error is StatusError {
+  if (!(error instanceof StatusError)) return false
+  const { code, reason } = error.status
+  return code === Code.Unauthenticated || reason === 'userEmpty' || reason === 'authOldRevision'
+}
+
+/** Parses the cluster's JSON error, of a call or of a stream. Returns null for any other text. */
+export function parseError(json: string, reasonHeader?: unknown): StatusError | null {
+  try {
+    const body = JSON.parse(json)
+    const { code, message, reason = reasonHeader } = body.error?.code ? body.error : body
+    if (!Number.isInteger(code) || code <= Code.OK || code > Code.Unauthenticated) return null
+    return new StatusError({ code, text: `${message}`, ...(reason && { reason: `${reason}` }) })
+  } catch {
+    return null
+  }
+}
+
+/** The line that ends a JSON stream with an error, as etcd's gateway writes it. */
+export function streamError({ code, text, reason }: Status): string {
+  const status = httpStatus(code)
+  const [grpc_code, http_code, http_status] = [code, status, STATUS_CODES[status] ?? '']
+  const error = { grpc_code, http_code, message: text, http_status, code, reason }
+  return `${JSON.stringify({ error })}\n`
+}
+
+/** Percent-encodes everything but printable ASCII, as the trailer `grpc-message` requires. */
 export function encodeText(text: string): string {
   if (/^[\x20-\x24\x26-\x7e]*$/.test(text)) return text
   return Array.from(Buffer.from(text), (byte) =>

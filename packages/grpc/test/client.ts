@@ -5,6 +5,7 @@ import type { SecureContextOptions } from 'node:tls'
 export interface End {
   readonly code: number
   readonly text: string
+  readonly reason?: string
 }
 
 /** A message as gRPC frames it. */
@@ -29,7 +30,9 @@ export class Call {
     const read = (headers: Record<string, unknown>): void => {
       if (headers['grpc-status'] === undefined) return
       const text = decodeURIComponent(String(headers['grpc-message'] ?? ''))
+      const reason = headers['quorate-reason']
       status = { code: Number(headers['grpc-status']), text }
+      if (reason !== undefined) status = { ...status, reason: String(reason) }
     }
     stream.on('response', read)
     stream.on('trailers', read)

@@ -2,14 +2,15 @@
 import { once } from 'node:events'
 import { expect, test, vi } from 'vitest'
 import { settle, stopTimers } from '../../../test/harness/event-loop.ts'
-import { Pings } from '../src/pings.ts'
+import { Pings } from '../src/grpc/pings.ts'
+import { frame } from './client.ts'
 import { fakePort } from './fake.ts'
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0'
 /** As in gRPC, a shorter interval between pings is raised to this. */
 const MIN_INTERVAL_MS = 1000
 const HAS_LEADER = { hasleader: 'true' }
-const NO_LEADER = { code: 14, text: 'etcdserver: no leader' }
+const NO_LEADER = { code: 14, text: 'etcdserver: no leader', reason: 'noLeader' }
 
 test.each([
   [1000, false],
@@ -54,23 +55,26 @@ test('the limit on concurrent streams is announced', async () => {
   expect(settings.maxConcurrentStreams).toBe(7)
 })
 
-test('idle streams that require a leader end when it is lost, and others stay', async () => {
-  const { client, calls, until } = await fakePort()
+test('idle streams that require a leader share a monitor, and end when it is lost', async () => {
+  const { client, watches, until } = await fakePort()
   const own = client()
-  const paths = ['/etcdserverpb.Watch/Watch', '/etcdserverpb.Lease/LeaseKeepAlive']
+  const paths = ['/v3electionpb.Election/Observe', '/etcdserverpb.Lease/LeaseKeepAlive']
   const streams = paths.map((path) => own.begin(path, HAS_LEADER))
-  const other = own.begin('/etcdserverpb.Watch/Watch')
+  streams[0]?.stream.end(frame(Buffer.alloc(0)))
+  const other = own.begin('/etcdserverpb.Lease/LeaseKeepAlive')
   await own.call('/grpc.health.v1.Health/Check', Buffer.alloc(0))
-  // The monitor survives the loss of its session.
-  const first = await until(() => calls[0])
+  // The monitor survives the loss of its socket.
+  const first = await until(() => watches[0])
+  await settle()
   stopTimers()
   first.socket.terminate()
   // The port sets its retry timer when it notices the loss.
   while (vi.getTimerCount() === 0) await settle()
   await vi.advanceTimersByTimeAsync(1000)
-  const monitor = await until(() => calls[1])
-  expect(monitor).toMatchObject({ requireLeader: true })
-  monitor.respond(NO_LEADER)
+  const monitor = await until(() => watches[1])
+  expect(monitor.headers['grpc-metadata-hasleader']).toBe('true')
+  const { code, text: message, reason } = NO_LEADER
+  monitor.socket.send(JSON.stringify({ error: { code, message, reason } }))
   for (const { ended } of streams) expect(await ended).toEqual(NO_LEADER)
-  expect([calls.length, other.stream.closed]).toEqual([2, false])
+  expect([watches.length, other.stream.closed]).toEqual([2, false])
 })

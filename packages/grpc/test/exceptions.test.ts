@@ -8,7 +8,6 @@ const EMPTY = Buffer.alloc(0)
 const GARBAGE = Buffer.of(0x0f, 0xff)
 
 test.each([
-  'etcdserverpb.Watch/Watch',
   'etcdserverpb.Lease/LeaseKeepAlive',
   'etcdserverpb.KV/RangeStream',
   'v3electionpb.Election/Observe',

@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { type AddressInfo, connect, type Socket } from 'node:net'
 import { onTestFinished } from 'vitest'
 import { type WebSocket, WebSocketServer } from 'ws'
+import type { Caller } from '../src/client.ts'
 import { RPCS } from '../src/generated/rpcs.ts'
 import { quorate } from '../src/generated/session.js'
 import { openPort, type PortOptions } from '../src/index.ts'
@@ -19,6 +20,14 @@ export type Received = quorate.session.Call.$Shape & {
   readonly socket: WebSocket
   readonly identity: quorate.session.Login.$Shape | undefined
   readonly respond: (answer?: Answer) => void
+}
+
+/** A watch socket that has reached the cluster. */
+export interface Watch {
+  readonly socket: WebSocket
+  readonly headers: IncomingMessage['headers']
+  /** Its binary messages. */
+  readonly received: Buffer[]
 }
 
 /** How the cluster reacts. By default it accepts upgrades and leaves responding to the test. */
@@ -44,6 +53,25 @@ export const ECHO = {
   },
 } satisfies Script
 
+/** Returns a Script that rejects every upgrade with this error. */
+export function rejecting(error: { code: number; message: string; reason: string }): Script {
+  const body = JSON.stringify({ code: error.code, message: error.message })
+  const headers = `quorate-reason: ${error.reason}\r\nContent-Length: ${body.length}`
+  return { onUpgrade: (_, socket) => socket.end(`HTTP/1.1 400 X\r\n${headers}\r\n\r\n${body}`) }
+}
+
+const CLIENT = { address: '192.0.2.1', network: '192.0.2.1', user: null }
+
+/** Returns a caller that never cancels. All of them share one connection. */
+export function callerOf(token = ''): Caller {
+  return { client: CLIENT, token, signal: new AbortController().signal }
+}
+
+/** Announces that the session of this call ends soon. */
+export function drain({ socket }: Received): void {
+  socket.send(ServerMessage.encode({ drain: { ms: 30_000 } }).finish())
+}
+
 /** Runs a fake cluster on `cluster` until the test ends. Text on a WebSocket is echoed. */
 export async function fakeCluster(script: Script = {}, cluster: Server = createServer()) {
   const { onUpgrade = (_, __, accept) => accept() } = script
@@ -53,6 +81,7 @@ export async function fakeCluster(script: Script = {}, cluster: Server = createS
   const requests: { readonly request: IncomingMessage; readonly response: ServerResponse }[] = []
   const upgrades: IncomingMessage[] = []
   const sessions = new Set<WebSocket>()
+  const watches: Watch[] = []
   // Never listens: it gets the upgrades that the script accepts.
   const accepted = createServer()
   cluster.on('request', (request, response) => {
@@ -66,15 +95,22 @@ export async function fakeCluster(script: Script = {}, cluster: Server = createS
     onUpgrade(request, socket, () => accepted.emit('upgrade', request, socket, head))
     changes.emit('change')
   })
-  new WebSocketServer({ server: accepted }).on('connection', (socket) => {
+  new WebSocketServer({ server: accepted }).on('connection', (socket, { url, headers }) => {
+    socket.on('error', () => {})
+    if (url?.endsWith('/v3/watch?encoding=protobuf')) {
+      const received: Buffer[] = []
+      watches.push({ socket, headers, received })
+      socket.on('message', (data: Buffer) => received.push(data))
+      for (const event of ['message', 'close']) socket.on(event, () => changes.emit('change'))
+      return
+    }
     const logins = new Map<unknown, quorate.session.Login.$Shape>()
     sessions.add(socket)
-    socket.on('error', () => {})
     socket.on('close', () => {
       sessions.delete(socket)
       changes.emit('change')
     })
-    socket.on('message', (data, isBinary) => {
+    socket.on('message', (data: Buffer, isBinary) => {
       if (!isBinary) return socket.send(String(data) === 'ping' ? 'pong' : data)
       const message = ClientMessage.decode(data)
       messages.push(Object.assign(message, { bytes: data.length }))
@@ -104,7 +140,7 @@ export async function fakeCluster(script: Script = {}, cluster: Server = createS
     }
   }
 
-  return { cluster, url, calls, messages, requests, upgrades, sessions, until }
+  return { cluster, url, calls, messages, requests, upgrades, sessions, watches, until }
 }
 
 /** Runs a port in front of a fake cluster until the test ends. */

@@ -8,51 +8,8 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { settle, stopTimers, turns } from '../../../test/harness/event-loop.ts'
 import { rounds } from '../../../test/harness/seed.ts'
 import { openPort } from '../src/index.ts'
-import { createOpenPort } from '../src/port.ts'
-import { Relay } from '../src/relay.ts'
-import { GrpcServer, type Handler } from '../src/server.ts'
-import { Link } from '../src/upstream.ts'
 import { Client, frame, noise } from './client.ts'
-import { fakePort } from './fake.ts'
-
-/** Answers each message with itself, later. */
-const echo: Handler = (call) => {
-  let answered = Promise.resolve()
-  const later = (answer: () => void): void => {
-    answered = answered.then(() => turns(Math.random() * 5)).then(answer)
-  }
-  call.serve({
-    kind: 'duplex',
-    onMessage: (message) => later(() => call.send(message)),
-    onHalfClose: () => later(() => call.end()),
-  })
-}
-
-async function served(): Promise<number> {
-  const behind = createServer((socket) => {
-    socket.on('error', () => {})
-    socket.end('HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok')
-  })
-  await new Promise<void>((resolve) => behind.listen(0, '127.0.0.1', resolve))
-  const grpc = new GrpcServer({ Test: { Echo: echo } })
-  const url = new URL(`http://127.0.0.1:${(behind.address() as AddressInfo).port}`)
-  const relay = new Relay(
-    new Link({ url }),
-    () => null,
-    async () => null,
-  )
-  const port = createOpenPort(
-    (socket) => grpc.accept(socket),
-    (socket) => relay.accept(socket),
-  )
-  await new Promise<void>((resolve) => port.listen(0, '127.0.0.1', resolve))
-  onTestFinished(() => {
-    grpc.close()
-    port.close()
-    behind.close()
-  })
-  return (port.address() as AddressInfo).port
-}
+import { ECHO, fakePort } from './fake.ts'
 
 test('a refusal arrives though its request is still coming', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-port-'))
@@ -93,11 +50,16 @@ test('a refusal arrives though its request is still coming', async () => {
 })
 
 test('clients that vanish in mid-call, and bytes that are no protocol', async () => {
-  const port = await served()
+  const { port } = await fakePort({
+    ...ECHO,
+    onCall: ({ request, respond }) =>
+      void turns(Math.random() * 5).then(() => respond({ message: request ?? null })),
+  })
+  const paths = ['KV/Put', 'Watch/Watch', 'Lease/LeaseKeepAlive', 'KV/RangeStream']
   const url = `http://127.0.0.1:${port}`
   const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
   const settings = Buffer.of(0, 0, 0, 4, 0, 0, 0, 0, 0)
-  const message = frame(noise(5000))
+  const message = frame(Buffer.concat([Buffer.of(0x7a, 0x88, 0x27), noise(5000)]))
   for (let i = 0; i < rounds(60, 200); i++) {
     if (i % 2 === 0) {
       const socket = connect(port, '127.0.0.1')
@@ -111,7 +73,9 @@ test('clients that vanish in mid-call, and bytes that are no protocol', async ()
       continue
     }
     const client = new Client(url)
-    const calls = Array.from({ length: 10 }, () => client.begin('/Test/Echo'))
+    const calls = Array.from({ length: 10 }, (_, n) =>
+      client.begin(`/etcdserverpb.${paths[n % paths.length]}`),
+    )
     for (const call of calls) call.stream.write(message)
     for (const call of calls) if (Math.random() < 0.5) call.stream.end()
     await turns(Math.random() * 15)
@@ -121,9 +85,9 @@ test('clients that vanish in mid-call, and bytes that are no protocol', async ()
   }
   const client = new Client(url)
   onTestFinished(() => client.close())
-  const { code, messages } = await client.call('/Test/Echo', Buffer.from('still here'))
+  const { code, messages } = await client.call('/etcdserverpb.KV/Put', Buffer.from('still here'))
   expect([code, messages.map(String)]).toEqual([0, ['still here']])
-  expect(await (await fetch(url)).text()).toBe('ok')
+  expect(await (await fetch(url)).text()).toMatch(/^GET \/ /)
 })
 
 /** Sends twenty messages with one field of a MiB, a text; how many have left. */

@@ -8,7 +8,7 @@ import { connect, type Socket } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { settle, stopTimers, turns } from '../../../test/harness/event-loop.ts'
 import { RPCS } from '../src/generated/rpcs.ts'
-import { LEFT_MS } from '../src/port.ts'
+import { HALF_CLOSED_MS } from '../src/listener.ts'
 import { Client } from './client.ts'
 import { type Answer, fakePort, type Received, type Script } from './fake.ts'
 
@@ -123,11 +123,11 @@ test.each([
   expect(heard()).not.toMatch(SESSION)
 })
 
-test('requests on one connection are answered in their order, also behind one that was passed on', async () => {
+test('requests on one connection are answered in their order, whichever way each takes', async () => {
   const port = await opened(({ request: body }) => [{ message: Buffer.from(body ?? []) }])
   const { socket, heard } = dial(port)
   socket.write([request('1'), request('2'), request('3', 'X-Other: 1\r\n'), request('4')].join(''))
-  await expect.poll(heard, PATIENT).toMatch(/1[\s\S]+2[\s\S]+range 3[\s\S]+range 4$/)
+  await expect.poll(heard, PATIENT).toMatch(/1[\s\S]+2[\s\S]+range 3[\s\S]+\r\n4$/)
 })
 
 test('a request may come byte by byte, and who never ends it is left to the cluster', async () => {
@@ -158,17 +158,30 @@ test('a request may come byte by byte, and who never ends it is left to the clus
 
 test('a refusal is what the JSON API says', async () => {
   const timing = 'trace;desc=abc'
-  const port = await opened(() => [{ code: 16, text: 'etcdserver: invalid auth token', timing }])
+  const port = await opened(() => [
+    { code: 16, text: 'etcdserver: invalid auth token', reason: 'invalidAuthToken', timing },
+  ])
   const answer = await told(port, request('{}'))
   expect(answer).toMatch(/^HTTP\/1\.1 401 Unauthorized\r\n/)
   expect(answer).toContain('www-authenticate: etcdserver: invalid auth token\r\n')
   expect(answer).toContain('quorate-trace-id: abc\r\n')
+  expect(answer).toContain('quorate-reason: invalidAuthToken\r\n')
   const text = 'etcdserver: invalid auth token'
   expect(JSON.parse(answer.split('\r\n\r\n')[1] ?? '')).toEqual({
     error: text,
     code: 16,
     message: text,
   })
+})
+
+test.each([
+  [{ reason: 'writeResponseTooLarge' }, 'done'],
+  [{ unknown: true }, 'unknown'],
+  [{ reason: 'noSpace' }, undefined],
+])('the outcome of a write that fails with %j is %s', async (fields, outcome) => {
+  const port = await opened(() => [{ code: 8, text: 'any text', ...fields }])
+  const response = await told(port, request('{}', '', '/v3/kv/put'))
+  expect(/quorate-outcome: (\w+)/.exec(response)?.[1]).toBe(outcome)
 })
 
 test('a cluster that takes no sessions is asked as the client asks, after one try', async () => {
@@ -310,7 +323,7 @@ test('who sends no more, and takes his answers late, has each request carried ou
   expect(calls.length).toBeLessThan(all.length)
   socket.end()
   await settle()
-  await vi.advanceTimersByTimeAsync(2 * LEFT_MS)
+  await vi.advanceTimersByTimeAsync(2 * HALF_CLOSED_MS)
   await once(socket.resume(), 'end')
   expect(calls.map((call) => String(Buffer.from(call.request ?? [])))).toEqual(all)
   expect(requests).toEqual([])

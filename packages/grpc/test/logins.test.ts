@@ -1,30 +1,18 @@
 /** However many callers there are, each with a token of his own, few sessions stay open for them. */
 import { expect, onTestFinished, test } from 'vitest'
 import { turns } from '../../../test/harness/event-loop.ts'
-import { Cluster } from '../src/cluster.ts'
-import type { Caller, Session } from '../src/session.ts'
-import { Link } from '../src/upstream.ts'
+import { Attempts } from '../src/upstream/attempts.ts'
+import { Link } from '../src/upstream/link.ts'
+import { SessionPool } from '../src/upstream/session-pool.ts'
 import { frame } from './client.ts'
-import { fakeCluster, fakePort, type Script } from './fake.ts'
+import { callerOf, drain, fakeCluster, fakePort, type Script } from './fake.ts'
 
-const CLIENT = { address: '192.0.2.1', network: '192.0.2.1' }
 const RESPOND: Script = { onCall: ({ respond }) => respond() }
 
-const callerOf = (token: string): Caller => ({ client: CLIENT, token: () => token })
-
-/** Makes a call, and resolves with its session and its code. */
-function call(cluster: Cluster, token: string, alone = false) {
-  const wish = { alone, giveUpAt: Date.now() + 30_000, signal: new AbortController().signal }
-  return new Promise<{ session: Session; code: number }>((resolve, reject) => {
-    const begin = (session: Session) =>
-      session.call({ method: 1 }, callerOf(token), {
-        onMessage: () => {},
-        onEnd: ({ code }) => resolve({ session, code }),
-        onCut: reject,
-        onFailure: reject,
-      })
-    cluster.withSession(callerOf(token), wish, begin).catch(reject)
-  })
+/** Makes a call. Rejects unless it succeeds. */
+async function call(pool: SessionPool, token: string, how: 'start' | 'startAlone' = 'start') {
+  const upstream = await pool[how]({ method: 1 }, callerOf(token), new Attempts(30_000))
+  await upstream.receive()
 }
 
 const NO = JSON.stringify({ code: 16, message: 'etcdserver: invalid auth token' })
@@ -44,65 +32,58 @@ function guarded(good: string, delay = (_count: number) => turns(10)) {
 }
 
 /** Many callers at once, each with a token of his own that is no good. */
-function strangers(cluster: Cluster): Promise<unknown> {
-  const begun = Array.from({ length: 200 }, (_, i) => call(cluster, `bad ${i}`))
+function strangers(pool: SessionPool): Promise<unknown> {
+  const begun = Array.from({ length: 200 }, (_, i) => call(pool, `bad ${i}`))
   return Promise.allSettled(begun)
 }
 
 async function connected(script: Script) {
-  const { url, sessions: open, until } = await fakeCluster(script)
-  const cluster = new Cluster(new Link({ url }))
-  onTestFinished(() => cluster.close())
-  return { cluster, open, until }
+  const { url, sessions: open, calls, until } = await fakeCluster(script)
+  const pool = new SessionPool(new Link({ url }))
+  onTestFinished(() => pool.close())
+  return { pool, open, calls, until }
 }
 
 test('a call that wants a session to itself has one, for as long as it takes', async () => {
-  const { cluster, open, until } = await connected(RESPOND)
-  const shared = await call(cluster, '')
-  const own = await call(cluster, '', true)
-  expect(own.session).not.toBe(shared.session)
-  expect([own.session.hasRoom, own.code]).toEqual([false, 0])
+  const { pool, open, calls, until } = await connected(RESPOND)
+  await call(pool, '')
+  await call(pool, '', 'startAlone')
   await until(() => open.size === 1)
-  expect(cluster.session()).toBe(shared.session)
+  await call(pool, '')
+  expect(calls.map(({ socket }) => open.has(socket))).toEqual([true, false, true])
 })
 
 test('any number of tokens share one session', async () => {
-  const { cluster, open } = await connected(RESPOND)
-  const sessions = new Set<Session>()
-  for (let i = 0; i < 3500; i += 100) {
-    const calls = Array.from({ length: 100 }, (_, j) => call(cluster, `token ${i + j}`))
-    for (const { session, code } of await Promise.all(calls)) {
-      expect(code).toBe(0)
-      sessions.add(session)
-    }
-  }
-  expect([sessions.size, open.size]).toEqual([1, 1])
+  const { pool, calls } = await connected(RESPOND)
+  for (let i = 0; i < 3500; i += 100)
+    await Promise.all(Array.from({ length: 100 }, (_, j) => call(pool, `token ${i + j}`)))
+  expect(new Set(calls.map(({ socket }) => socket)).size).toBe(1)
 })
 
 test('bad tokens keep nobody waiting where a session needs none', async () => {
   const { script, tried } = guarded('')
-  const { cluster } = await connected(script)
-  const bad = strangers(cluster)
-  await call(cluster, 'good')
+  const { pool } = await connected(script)
+  const bad = strangers(pool)
+  await call(pool, 'good')
   await bad
   expect(tried).toEqual([''])
 })
 
 test('nor where it needs one, once a good one has come', async () => {
   const { script, tried } = guarded('good')
-  const { cluster, open, until } = await connected(script)
-  const first = await call(cluster, 'good')
-  first.session.retire()
+  const { pool, open, calls, until } = await connected(script)
+  await call(pool, 'good')
+  calls.forEach(drain)
   await until(() => open.size === 0)
-  const bad = strangers(cluster)
-  await call(cluster, 'good')
+  const bad = strangers(pool)
+  await call(pool, 'good')
   await bad
   expect(tried).toEqual(['', 'good', 'good'])
 })
 
 test('before that a few are tried at a time', async () => {
-  const { cluster, open } = await connected(guarded('good').script)
-  const many = Array.from({ length: 200 }, () => call(cluster, 'good'))
+  const { pool, open } = await connected(guarded('good').script)
+  const many = Array.from({ length: 200 }, () => call(pool, 'good'))
   await Promise.all(many)
   expect(open.size).toBeLessThan(20)
 })

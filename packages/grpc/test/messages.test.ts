@@ -1,8 +1,8 @@
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import fc from '../../../test/harness/fast-check.ts'
-import { framed, MessageReader } from '../src/messages.ts'
-import { Pings } from '../src/pings.ts'
+import { frame as frameAll, MessageReader } from '../src/grpc/messages.ts'
+import { Pings } from '../src/grpc/pings.ts'
 import { encodeText } from '../src/status.ts'
 import { frame } from './client.ts'
 
@@ -12,31 +12,20 @@ test('messages come whole and in order, however the stream is cut', () => {
   const cuts = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 })
   fc.assert(
     fc.property(fc.array(bytes, { maxLength: 8 }), cuts, (messages, lengths) => {
-      const stream = Buffer.concat(messages.map((message) => frame(message)))
+      const stream = frameAll(messages)
+      expect(stream).toEqual(Buffer.concat(messages.map((message) => frame(message))))
       const reader = new MessageReader('', 1000)
-      const got: Buffer[] = []
+      const got: unknown[] = []
       for (let at = 0, i = 0; at < stream.length; i++) {
         const end = at + (lengths[i % lengths.length] ?? 1)
-        // The memory of a chunk is used again as soon as it was read.
-        const chunk = Buffer.from(stream.subarray(at, end))
-        got.push(...reader.read(chunk).messages.map((message) => Buffer.from(message)))
-        chunk.fill(0xff)
+        reader.push(Buffer.from(stream.subarray(at, end)))
+        for (let next = reader.read(true); next !== null; next = reader.read(true)) got.push(next)
         at = end
       }
       expect(got).toEqual(messages.map((message) => Buffer.from(message)))
-      expect(reader.isAmid).toBe(false)
+      expect(reader.bufferedBytes).toBe(0)
     }),
   )
-})
-
-test('a long message leaves without being copied, and reads as a short one does', () => {
-  for (const length of [0, 1, 64 * 1024, 64 * 1024 + 1]) {
-    const message = Buffer.alloc(length, 7)
-    const { messages } = new MessageReader('', length).read(
-      Buffer.concat(framed(message).filter((piece) => piece !== undefined)),
-    )
-    expect(messages.map((read) => message.equals(read))).toEqual([true])
-  }
 })
 
 test.each([
@@ -76,7 +65,9 @@ test.each([
     'grpc: received unexpected payload format 2',
   ],
 ])('a message is refused that is %s', (_, encoding, stream, code, text) => {
-  expect(new MessageReader(encoding, 100).read(stream).refusal).toEqual({ code, text })
+  const reader = new MessageReader(encoding, 100)
+  reader.push(stream)
+  expect(() => reader.read(true)).toThrow(expect.objectContaining({ status: { code, text } }))
 })
 
 test('a text is percent-encoded where it is not printable ASCII', () => {

@@ -4,16 +4,14 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
-import { extension, Id, issue } from '../src/certificates.ts'
-import { der, SEQUENCE } from '../src/der.ts'
 import { openPort, type Upstream } from '../src/index.ts'
+import { alternativeNames, issue } from '../src/tls/certificates.ts'
 import { Client } from './client.ts'
 import { ECHO, fakeCluster } from './fake.ts'
 
 // It leads to this machine, and is no name of it that the port knows.
 const NAME = '0.0.0.0'
-const address = der(SEQUENCE, der(0x87, new Uint8Array(4)))
-const certificate = issue([[Id.organization, 'x']], 1, [extension(Id.alternativeNames, address)])
+const certificate = issue([['organization', 'x']], 1, [alternativeNames([NAME])])
 
 async function opened(upstream: Upstream): Promise<string> {
   const { server, close } = openPort(upstream)

@@ -1,15 +1,14 @@
 /** No client can make the port exceed a limit at which the cluster closes a shared session. */
 import { expect, onTestFinished, test } from 'vitest'
 import { SESSION_CALLS, SESSION_LOGINS, SESSION_MESSAGE_BYTES } from '../../../src/limits.ts'
-import { Cluster } from '../src/cluster.ts'
-import { type Caller, type Listener, Session } from '../src/session.ts'
-import { Link } from '../src/upstream.ts'
-import { fakeCluster, fakePort } from './fake.ts'
+import { Attempts } from '../src/upstream/attempts.ts'
+import { Link } from '../src/upstream/link.ts'
+import { Session } from '../src/upstream/session.ts'
+import { SessionPool } from '../src/upstream/session-pool.ts'
+import { callerOf, fakeCluster, fakePort } from './fake.ts'
 
-const CLIENT = { address: '192.0.2.1', network: '192.0.2.1' }
-const DEAF: Listener = { onMessage() {}, onEnd() {}, onCut() {}, onFailure() {} }
 const LAST = 99
-const callerOf = (token = ''): Caller => ({ client: CLIENT, token: () => token })
+const CANCELED = new Error('canceled')
 
 async function linked() {
   const fake = await fakeCluster()
@@ -19,34 +18,34 @@ async function linked() {
 /** Each runs within one turn of the event loop, as the frames of one TCP read do. */
 const FLOODS: Record<string, (session: Session) => void> = {
   'calls that are cancelled at once': (session) => {
-    for (let i = 0; i < 3 * SESSION_CALLS; i++) session.cancel(session.call({}, callerOf(), DEAF))
+    for (let i = 0; i < 3 * SESSION_CALLS; i++) session.start({}, callerOf()).cancel(CANCELED)
   },
   'calls that replace cancelled ones': (session) => {
-    const ids = Array.from({ length: 3000 }, () => session.call({}, callerOf(), DEAF))
-    session.request(1, new Uint8Array(4 * 2 ** 20), false)
-    for (const id of ids) {
-      session.cancel(id)
-      session.call({}, callerOf(), DEAF)
+    const calls = Array.from({ length: 3000 }, () => session.start({}, callerOf()))
+    calls[0]?.send(new Uint8Array(4 * 2 ** 20))
+    for (const call of calls) {
+      call.cancel(CANCELED)
+      session.start({}, callerOf())
     }
   },
   'many tokens': (session) => {
     for (let i = 0; i < 3 * SESSION_LOGINS; i++)
-      session.call({ request: Buffer.from(`t${i}`) }, callerOf(`t${i}`), DEAF)
+      session.start({ request: Buffer.from(`t${i}`) }, callerOf(`t${i}`))
   },
   'long tokens': (session) => {
-    for (let i = 0; i < 200; i++) session.call({}, callerOf(`${i}`.padEnd(30_000, 'ÿ')), DEAF)
+    for (let i = 0; i < 200; i++) session.start({}, callerOf(`${i}`.padEnd(30_000, 'ÿ')))
   },
   'resumed observers of large values': (session) => {
-    for (let i = 0; i < 10; i++) session.call({ told: new Uint8Array(2 ** 20) }, callerOf(), DEAF)
+    for (let i = 0; i < 10; i++) session.start({ told: new Uint8Array(2 ** 20) }, callerOf())
   },
 }
 
 test.each(Object.entries(FLOODS))('%s stay within the limits', async (_, flood) => {
   const { link, calls, messages, until } = await linked()
-  const session = await Session.open(link, '', () => {})
+  const session = await Session.open(link, '')
   onTestFinished(() => session.close())
   flood(session)
-  session.call({ timeoutMs: LAST }, callerOf(), DEAF)
+  session.start({ timeoutMs: LAST }, callerOf())
   await until(() => calls.find(({ timeoutMs }) => timeoutMs === LAST))
   const open = new Set<unknown>()
   for (const { bytes, logins, calls, cancels } of messages) {
@@ -63,12 +62,10 @@ test.each(Object.entries(FLOODS))('%s stay within the limits', async (_, flood) 
 
 test('callers that wait for a session do not all get the same one', async () => {
   const { link, calls, until } = await linked()
-  const cluster = new Cluster(link)
-  onTestFinished(() => cluster.close())
-  const wish = { giveUpAt: Number.POSITIVE_INFINITY, signal: new AbortController().signal }
+  const pool = new SessionPool(link)
+  onTestFinished(() => pool.close())
   const count = SESSION_CALLS + 1
-  for (let i = 0; i < count; i++)
-    void cluster.withSession(callerOf(), wish, (session) => session.call({}, callerOf(), DEAF))
+  for (let i = 0; i < count; i++) void pool.start({}, callerOf(), new Attempts(3_600_000))
   await until(() => calls[count - 1])
   expect(new Set(calls.map(({ socket }) => socket)).size).toBe(2)
 })

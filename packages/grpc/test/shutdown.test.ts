@@ -9,7 +9,7 @@ const post = (path: string) =>
   `POST ${path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}`
 
 test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', async () => {
-  const { client, calls, until, shutdown, server } = await fakePort()
+  const { client, calls, watches, until, shutdown, server } = await fakePort()
   const own = client()
   const put = own.call('/etcdserverpb.KV/Put', EMPTY)
   const held = await until(() => calls[0])
@@ -17,7 +17,7 @@ test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', a
   const watch = own.begin('/etcdserverpb.Watch/Watch')
   watch.send(Buffer.of(0x0a, 0))
   const lock = own.call('/v3lockpb.Lock/Lock', EMPTY)
-  await until(() => calls[2])
+  await until(() => calls[1] && watches[0]?.received[0])
   stopTimers()
   const closed = shutdown()
   expect((await once(own.session, 'goaway'))[0]).toBe(0)

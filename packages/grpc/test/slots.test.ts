@@ -11,7 +11,7 @@ const EMPTY = Buffer.alloc(0)
 const BOUNDS = { name: 'things', perConnection: 1, perAddress: 2, total: 3, waitMs: 3_600_000 }
 const LAST = 'GET /a HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n'
 const { signal } = new AbortController()
-const from = (address: string) => ({ address, network: address })
+const from = (address: string) => ({ address, network: address, user: null })
 
 test('each level has its own limit, and the error is retryable', () => {
   const slots = new Slots(BOUNDS)
@@ -25,7 +25,9 @@ test('each level has its own limit, and the error is retryable', () => {
   release()
   slots.take(from('c'))
   expect(() => slots.take(from('d'))).toThrow(
-    expect.objectContaining({ status: { code: 14, text: expect.stringContaining('3 in total') } }),
+    expect.objectContaining({
+      status: { code: 14, text: expect.stringContaining('3 in total'), reason: 'tooManyRequests' },
+    }),
   )
 })
 

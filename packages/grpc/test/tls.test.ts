@@ -1,5 +1,4 @@
 /** TLS on the port, in front of a cluster that says what it is told. */
-import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
@@ -13,21 +12,19 @@ import { afterAll, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { turns } from '../../../test/harness/event-loop.ts'
 import { rounds } from '../../../test/harness/seed.ts'
-import { extension, Id, issue, selfSigned } from '../src/certificates.ts'
-import { der, INTEGER, SEQUENCE } from '../src/der.ts'
 import { SecurePort, TlsFileError, type TlsOptions } from '../src/index.ts'
+import { basicConstraints, issue, selfSigned } from '../src/tls/certificates.ts'
 import { Client, noise } from './client.ts'
 import { ECHO, fakePort } from './fake.ts'
+import { crlOf } from './revocation-list.ts'
 
 const SECRET = 'a secret of thirty-two characters'
 const RANGE = '/etcdserverpb.KV/Range'
 
-const authority = issue([[Id.commonName, 'tests']], 1, [
-  extension(Id.basicConstraints, der(SEQUENCE, Buffer.of(1, 1, 0xff))),
-])
+const authority = issue([['commonName', 'tests']], 1, [basicConstraints(true)])
 const named = (...names: string[]) =>
   issue(
-    names.map((name) => [Id.commonName, name] as const),
+    names.map((name) => ['commonName', name] as const),
     1,
     [],
     authority.issuer,
@@ -116,7 +113,7 @@ test('the common name of a certificate is the user, unless there is a token', as
   expect(userIn(await tokenBy(url, named('first', 'last')))).toBe('last')
   expect(userIn(await tokenBy(url, named('root\0ann')))).toBe('root\0ann')
   expect(userIn(await tokenBy(url, named('ann\nCN=root')))).toBe('ann\nCN=root')
-  const nameless = issue([[Id.organization, 'ann']], 1, [], authority.issuer)
+  const nameless = issue([['organization', 'ann']], 1, [], authority.issuer)
   expect(userIn(await tokenBy(url, nameless))).toBe('')
   // As etcd refuses it.
   expect(await post(`${url}/v3/x`, ann)).toMatch(/^400 CommonName of client sending a request/)
@@ -132,12 +129,8 @@ test('authorities without --client-cert-auth ask for a certificate, and no user 
 
 test('a certificate that does not count lets nobody in, nor does a session without one', async () => {
   const revoked = named('ann')
-  const serial = Buffer.from(new X509Certificate(revoked.cert).serialNumber, 'hex')
-  const now = der(0x17, Buffer.from('260101000000Z'))
-  const entry = der(SEQUENCE, der(INTEGER, serial), now)
-  const algorithm = der(SEQUENCE)
-  const list = der(SEQUENCE, algorithm, algorithm, now, now, der(SEQUENCE, entry))
-  const crl = fileOf('crl', der(SEQUENCE, list))
+  // More entries than the parser accepts by default.
+  const crl = fileOf('crl', crlOf(...Array(4000).fill(server), revoked))
   const log: string[] = []
   const tls = {
     files: { ...withClients, crl },
@@ -150,7 +143,7 @@ test('a certificate that does not count lets nobody in, nor does a session witho
     {},
     revoked,
     selfSigned(1),
-    issue([[Id.commonName, 'ann']], 1, []),
+    issue([['commonName', 'ann']], 1, []),
   ]
   for (const by of strangers) expect(await tokenBy(url, by)).toBe('code -1')
   expect(log.length).toBe(strangers.length)

@@ -15,7 +15,7 @@ import { inTime } from '../http/body.ts'
 import { type CallOptions, socketToken, streamTimeout } from '../http/headers.ts'
 import { Requests, type StreamRequest } from '../http/requests.ts'
 import { queryOf } from '../http/target.ts'
-import { type IdentityEnv, optionsOf } from '../identity/identity.ts'
+import { type IdentityEnv, identityAtStart, optionsOf } from '../identity/identity.ts'
 import { logMistake } from '../logging/log.ts'
 import { admission, errorOf } from '../service/members.ts'
 import { ClientAcks } from '../transport/client-acks.ts'
@@ -34,7 +34,8 @@ export async function watchSocket<E extends IdentityEnv>(
 ): Promise<Response> {
   const { protocol } = socketToken(context.headers, true)
   const encoding = encodingOf(context.request)
-  const call = { ...whoOf(await optionsOf(context, true)), encoding, acks: false }
+  const options = await optionsOf(context, true)
+  const call = { ...whoOf({ ...options, ...identityAtStart(options) }), encoding, acks: false }
   const webSocket = await ports.watch(context.target, context, call)
   return new Response(null, {
     status: 101,

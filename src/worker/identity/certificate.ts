@@ -13,7 +13,7 @@ export interface CertificateEnv {
   readonly QUORATE_CLIENT_CERT_AUTH?: string
   /**
    * A secret of at least 32 characters. A gRPC server that knows it says whose certificate its
-   * callers have shown (packages/grpc/src/vouch.ts).
+   * callers have shown (packages/grpc/src/upstream/assertions.ts).
    */
   readonly QUORATE_GRPC_SECRET?: string
 }

@@ -138,9 +138,9 @@ export class OpenCall {
     this.#windowOpen = null
   }
 
-  /** The caller has taken so many bytes more. */
+  /** Adds credit. Credit beyond the bytes that were sent enlarges the call's window. */
   taken(bytes: number): void {
-    this.#untaken = Math.max(0, this.#untaken - bytes)
+    this.#untaken -= bytes
     if (!this.#isAhead) this.#wake()
   }
 

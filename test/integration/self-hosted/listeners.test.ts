@@ -7,8 +7,7 @@ import { createServer } from 'node:net'
 import { join, relative } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
-import { extension, Id, issue, selfSigned } from '../../../packages/grpc/src/certificates.ts'
-import { der, SEQUENCE } from '../../../packages/grpc/src/der.ts'
+import { basicConstraints, issue, selfSigned } from '../../../packages/grpc/src/tls/certificates.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { root, temporaryDir, waitFor } from '../../harness/processes.ts'
 import { type Machine, machines, membersOf, put, ready } from './machine.ts'
@@ -49,10 +48,8 @@ test.concurrent("who has to show a certificate to clients' ports has to for metr
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
-  const authority = issue([[Id.commonName, 'tests']], 1, [
-    extension(Id.basicConstraints, der(SEQUENCE, Buffer.of(1, 1, 0xff))),
-  ])
-  const ann = issue([[Id.commonName, 'ann']], 1, [], authority.issuer)
+  const authority = issue([['commonName', 'tests']], 1, [basicConstraints(true)])
+  const ann = issue([['commonName', 'ann']], 1, [], authority.issuer)
   const { cert, key } = selfSigned(1)
   const fileOf = (name: string, content: string) => {
     writeFileSync(join(dir, name), content)

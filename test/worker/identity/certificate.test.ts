@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { Vouching } from '../../../packages/grpc/src/vouch.ts'
+import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
 import { MIN_SECRET_CHARS } from '../../../src/limits.ts'
 import {
   certificateUser,
@@ -283,12 +283,14 @@ describe('a call with a client certificate', () => {
 describe("a gRPC server's word for a certificate", () => {
   const SECRET = 'x'.repeat(32)
   const env = { QUORATE_GRPC_SECRET: SECRET }
-  const said = (secret = SECRET): string => new Vouching(secret).token('ann')
+  const said = (secret = SECRET): string => new Assertions(secret).token('ann')
 
   it('names the user, also one that can be spelt in no header', async () => {
     expect(await vouchedUser(said(), env)).toMatchObject({ subject: 'ann' })
     const odd = 'ü\n"\0'
-    expect(await vouchedUser(new Vouching(SECRET).token(odd), env)).toMatchObject({ subject: odd })
+    expect(await vouchedUser(new Assertions(SECRET).token(odd), env)).toMatchObject({
+      subject: odd,
+    })
   })
 
   it('counts for nothing from who does not know the secret', async () => {
@@ -316,12 +318,12 @@ describe("a gRPC server's word for a certificate", () => {
   it('is no more than ten minutes old, and is said anew before', async () => {
     vi.useFakeTimers({ now: 0 })
     onTestFinished(() => void vi.useRealTimers())
-    const vouching = new Vouching(SECRET)
-    const first = vouching.token('ann')
+    const assertions = new Assertions(SECRET)
+    const first = assertions.token('ann')
     vi.setSystemTime(299_000)
-    expect(vouching.token('ann')).toBe(first)
+    expect(assertions.token('ann')).toBe(first)
     vi.setSystemTime(301_000)
-    expect(vouching.token('ann')).not.toBe(first)
+    expect(assertions.token('ann')).not.toBe(first)
     expect(await vouchedUser(first, env)).toEqual({ subject: 'ann', expires: 600_000 })
     vi.setSystemTime(601_000)
     expect(await vouchedUser(first, env)).toBeNull()
@@ -342,6 +344,6 @@ describe("a gRPC server's word for a certificate", () => {
     expect(asked[0]).toMatchObject({ verified: { user: 'ann', revision: 0 }, closed: true })
     expect(await ask(said('y'.repeat(32)))).toBe(401)
     // A certificate without a name.
-    expect(await ask(new Vouching(SECRET).token(''))).toBe(400)
+    expect(await ask(new Assertions(SECRET).token(''))).toBe(400)
   })
 })

@@ -1,6 +1,6 @@
 /** Per-address limits behind a Node port. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { Vouching } from '../../../packages/grpc/src/vouch.ts'
+import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
 import { REFUSALS_PER_CALLER } from '../../../src/limits.ts'
 import { addressOf, copyRequest } from '../../../src/worker/http/caller.ts'
 import { applyAddress, CLIENT_HEADER } from '../../../src/worker/identity/client-address.ts'
@@ -13,7 +13,7 @@ useCheapHashing()
 const SECRET = 's'.repeat(32)
 const PASSWORD = 'a long password'
 const CLOSED = { QUORATE_GRPC_SECRET: SECRET, QUORATE_ROOT_PASSWORD: PASSWORD }
-const port = new Vouching(SECRET)
+const port = new Assertions(SECRET)
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'] }))
 afterEach(() => void vi.useRealTimers())
@@ -25,15 +25,15 @@ async function addressBy(assertion: string, env: object = CLOSED): Promise<strin
 }
 
 it('takes an address only from an assertion that the port has signed for that purpose', async () => {
-  const signed = new Vouching(SECRET).address('192.0.2.1')
+  const signed = new Assertions(SECRET).address('192.0.2.1')
   expect(await addressBy(signed)).toBe('192.0.2.1')
   const forged = [
     '192.0.2.1',
-    new Vouching('t'.repeat(32)).address('192.0.2.1'),
+    new Assertions('t'.repeat(32)).address('192.0.2.1'),
     port.token('192.0.2.1').replace('certificate.', ''),
   ]
   for (const assertion of forged) expect(await addressBy(assertion)).toBe('198.51.100.1')
-  expect(await addressBy(new Vouching('').address('192.0.2.1'), {})).toBe('198.51.100.1')
+  expect(await addressBy(new Assertions('').address('192.0.2.1'), {})).toBe('198.51.100.1')
   vi.setSystemTime(Date.now() + 601_000)
   expect(await addressBy(signed)).toBe('198.51.100.1')
 })

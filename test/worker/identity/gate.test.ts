@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { isPassedOn } from '../../../packages/grpc/src/passed-on.ts'
+import { isForwarded } from '../../../packages/grpc/src/upstream/forwarded.ts'
 import { isLoopback } from '../../../src/worker/http/loopback.ts'
 import { refusalOf } from '../../../src/worker/identity/gate.ts'
 import { edge } from '../fake.ts'
@@ -228,7 +228,7 @@ describe('a cluster on the machine of who looks at a page', () => {
     }
     expect((await ask(headers, { env: { QUORATE_OPEN: 'true' } })).status).toBe(200)
     // By gRPC it is found out by the server in front, which has to see the same.
-    if (headers.host === undefined) expect(isPassedOn(headers)).toBe(true)
+    if (headers.host === undefined) expect(isForwarded(headers)).toBe(true)
   })
 
   it.each<Record<string, string>>([

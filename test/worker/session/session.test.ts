@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
-import { Vouching } from '../../../packages/grpc/src/vouch.ts'
+import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
 import { Code } from '../../../src/errors.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
@@ -701,7 +701,7 @@ describe('assertions of a Node port', () => {
   it('give each call the address of its login, unless they are forged', async () => {
     const session = new Client(healthy, { env })
     for (const [i, secret] of [SECRET, 't'.repeat(32)].entries()) {
-      const client = new Vouching(secret).address('192.0.2.1')
+      const client = new Assertions(secret).address('192.0.2.1')
       session.say({ logins: [{ login: 1, client }], calls: [call(i + 1, 1)] })
       await answered(session, i + 1)
     }
@@ -711,7 +711,7 @@ describe('assertions of a Node port', () => {
   it('start no call for a certificate after their expiry, and end none that is running', async () => {
     const session = new Client(healthy, { env })
     session.say({
-      logins: [{ login: 1, token: new Vouching(SECRET).token('ann') }],
+      logins: [{ login: 1, token: new Assertions(SECRET).token('ann') }],
       calls: [call(1, 1)],
     })
     await answered(session, 1)

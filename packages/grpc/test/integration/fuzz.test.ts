@@ -5,13 +5,13 @@ import { address, start, temporaryDir } from '../../../../test/harness/processes
 import { SEED } from '../../../../test/harness/seed.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
 import { messageNames } from '../../../../test/proto/message-names.ts'
-import { HEALTH } from '../../src/health.ts'
-import { METHODS } from '../../src/methods.ts'
+import { PATHS } from '../../src/grpc/dispatch.ts'
+import { HEALTH } from '../../src/grpc/health.ts'
 import { Client, frame } from '../client.ts'
 import { Encodings, levelOf } from '../encodings.ts'
 
 const CALLS_PER_METHOD = 24
-/** The port decodes the requests of these streams itself, so they get more calls. */
+/** These streams take many requests, so they get more calls. */
 const CALLS_PER_DUPLEX = 240
 const PASSWORD = 'a long password'
 const key = Buffer.from('bystander')
@@ -21,16 +21,13 @@ const REQUESTS: Readonly<Record<string, string>> = {
   '/etcdserverpb.KV/RangeStream': 'Range',
   '/etcdserverpb.KV/Compact': 'Compaction',
   '/v3electionpb.Election/Observe': 'Leader',
-  ...Object.fromEntries(
-    Object.keys(HEALTH).map((name) => [`/grpc.health.v1.Health/${name}`, 'UserGet']),
-  ),
+  ...Object.fromEntries([...HEALTH.keys()].map((path) => [path, 'UserGet'])),
 }
 const DUPLEX = ['/etcdserverpb.Watch/Watch', '/etcdserverpb.Lease/LeaseKeepAlive']
 
 /** The path and request type of every method. */
 function allMethods(): (readonly [string, MessageName])[] {
-  const paths = new Set([...METHODS.keys(), ...Object.keys(REQUESTS)])
-  return [...paths].map((path) => {
+  return PATHS.map((path) => {
     const stem = REQUESTS[path] ?? path.split('/')[2]
     const name = messageNames().find((n) => n === `${stem}Request` || n === `Auth${stem}Request`)
     if (name === undefined) throw new Error(`the request type of ${path} is unknown`)

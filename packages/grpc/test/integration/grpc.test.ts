@@ -84,7 +84,7 @@ describe.each(kinds)('$name', (kind) => {
         const { header, ...rest } = (await answer.json()) as Record<string, unknown>
         return { status: answer.status, names: [...answer.headers.keys()], has: !!header, rest }
       }
-      // A header that only the cluster itself reads (plain-request.ts).
+      // A header that only the cluster itself reads (http/json-call.ts).
       expect(await ask({})).toEqual(await ask({ 'x-other': '1' }))
     },
   )

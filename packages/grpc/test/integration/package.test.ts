@@ -23,7 +23,15 @@ test('what npm pack gives opens a port', () => {
   execFileSync('tar', ['-xzf', tarball.split('\n').at(-1) ?? ''], { cwd })
   mkdirSync(join(cwd, 'node_modules/@quorate'), { recursive: true })
   renameSync(join(cwd, 'package'), join(cwd, 'node_modules/@quorate/grpc'))
-  for (const name of ['protobufjs', 'ws', 'long', '@protobufjs'])
+  for (const name of [
+    'protobufjs',
+    'ws',
+    'long',
+    '@protobufjs',
+    'ipaddr.js',
+    '@peculiar',
+    'asn1js',
+  ])
     symlinkSync(join(modules, name), join(cwd, 'node_modules', name))
   const script = `import { openPort } from '@quorate/grpc'
     const { server, close } = openPort({ url: new URL('http://127.0.0.1:1') })

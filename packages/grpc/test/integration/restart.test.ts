@@ -1,11 +1,11 @@
-/** What a client of gRPC notices when workerd dies behind the port: nothing but some time. */
+/** What a gRPC client notices when workerd dies behind the port. */
 import { expect, test } from 'vitest'
 import { bytes } from '../../../../test/harness/encoding.ts'
 import { address, find, kill, start, temporaryDir } from '../../../../test/harness/processes.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
 import { Client, frame } from '../client.ts'
 
-test.concurrent('watches and observers hear everything once, keepalives go on, and writes are done once', async ({
+test.concurrent('watches resume, observers and keepalives continue, and writes are applied once', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
@@ -13,13 +13,25 @@ test.concurrent('watches and observers hear everything once, keepalives go on, a
   const client = new Client(url)
   onTestFinished(() => client.close())
 
-  const watch = client.begin('/etcdserverpb.Watch/Watch')
-  const create = (key: string) =>
-    etcd.WatchRequest.encode({ createRequest: { key: bytes(key), prevKv: true } }).finish()
-  for (const key of ['a', 'gone', 'b']) watch.send(create(key))
-  await watch.has(3)
-  watch.send(etcd.WatchRequest.encode({ cancelRequest: { watchId: 1 } }).finish())
-  await watch.has(4)
+  /** The versions of key `a`, from as many streams as it takes. */
+  const versions: number[] = []
+  const interruptions: number[] = []
+  let startRevision = 1
+  /** Resumes the watch as etcd's clients do, and kills workerd after `count` events in total. */
+  const killAfter = async (count: number): Promise<void> => {
+    const watch = client.begin('/etcdserverpb.Watch/Watch')
+    const createRequest = { key: bytes('a'), startRevision }
+    watch.send(etcd.WatchRequest.encode({ createRequest }).finish())
+    for (let read = 0; versions.length < count; read++) {
+      await watch.has(read + 1)
+      for (const { kv } of etcd.WatchResponse.decode(watch.messages[read] ?? bytes('')).events) {
+        versions.push(Number(kv?.version))
+        startRevision = Number(kv?.modRevision) + 1
+      }
+    }
+    kill(find(dir, 'workerd'), 'SIGKILL')
+    interruptions.push((await watch.ended).code)
+  }
   const grant = etcd.LeaseGrantRequest.encode({ ID: 5, TTL: 60 }).finish()
   await client.call('/etcdserverpb.Lease/LeaseGrant', grant)
   const alive = client.begin('/etcdserverpb.Lease/LeaseKeepAlive')
@@ -38,26 +50,14 @@ test.concurrent('watches and observers hear everything once, keepalives go on, a
   await observer.has(1)
   const proclaimed = ['first']
 
-  const counts = { a: 0, b: 0 }
-  const heard = () =>
-    watch.messages
-      .slice(4)
-      .map((message) => etcd.WatchResponse.decode(message))
-      .flatMap(({ watchId, events }) =>
-        (events ?? []).map(({ kv }) => `${watchId}:${String(kv?.version)}`),
-      )
   // An event arrives at about the time of its write's response, so each kill hits a call in flight.
   const killer = (async () => {
-    for (const events of [50, 150, 250]) {
-      while (heard().length < events) await watch.has(watch.messages.length + 1)
-      kill(find(dir, 'workerd'), 'SIGKILL')
-    }
+    for (const count of [25, 75, 125, 200]) await killAfter(count)
   })()
   for (let i = 0; i < 400; i++) {
     const key = i % 2 === 0 ? 'a' : 'b'
     const put = etcd.PutRequest.encode({ key: bytes(key), value: bytes(String(i)) }).finish()
     expect(await client.call('/etcdserverpb.KV/Put', put)).toMatchObject({ code: 0 })
-    counts[key]++
     if (i % 20 === 0) {
       const request = etcd.ProclaimRequest.encode({
         leader: leader ?? null,
@@ -69,13 +69,11 @@ test.concurrent('watches and observers hear everything once, keepalives go on, a
     }
   }
   await killer
-  // A duplicate would arrive before the last event of its watch.
-  while (!['0:200', '2:200'].every((last) => heard().includes(last)))
-    await watch.has(watch.messages.length + 1)
-  const versions = Array.from({ length: 200 }, (_, i) => i + 1)
-  expect(heard().filter((event) => event.startsWith('0:'))).toEqual(versions.map((v) => `0:${v}`))
-  expect(heard().filter((event) => event.startsWith('2:'))).toEqual(versions.map((v) => `2:${v}`))
-  expect(counts).toEqual({ a: 200, b: 200 })
+  expect(versions).toEqual(Array.from({ length: 200 }, (_, i) => i + 1))
+  expect(interruptions).toEqual([14, 14, 14, 14])
+  const everything = etcd.RangeRequest.encode({ key: bytes('a'), rangeEnd: bytes('c') }).finish()
+  const [range = bytes('')] = (await client.call('/etcdserverpb.KV/Range', everything)).messages
+  expect(etcd.RangeResponse.decode(range).kvs.map((kv) => Number(kv.version))).toEqual([200, 200])
   await observer.has(proclaimed.length)
   const observed = observer.messages.map((message) => etcd.LeaderResponse.decode(message).kv?.value)
   expect(observed.map((value) => Buffer.from(value ?? []).toString())).toEqual(proclaimed)

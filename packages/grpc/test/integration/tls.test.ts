@@ -4,15 +4,14 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { address, kill, start, temporaryDir } from '../../../../test/harness/processes.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
-import { extension, Id, issue } from '../../src/certificates.ts'
-import { der, SEQUENCE } from '../../src/der.ts'
-import { Vouching } from '../../src/vouch.ts'
+import { basicConstraints, issue } from '../../src/tls/certificates.ts'
+import { Assertions } from '../../src/upstream/assertions.ts'
 import { Client } from '../client.ts'
 
 test('a certificate is the user, its own is kept, and no other token says the same', async () => {
   const dir = temporaryDir(onTestFinished)
-  const isAuthority = extension(Id.basicConstraints, der(SEQUENCE, Buffer.of(1, 1, 0xff)))
-  const authority = issue([[Id.commonName, 'tests']], 1, [isAuthority])
+  const isAuthority = basicConstraints(true)
+  const authority = issue([['commonName', 'tests']], 1, [isAuthority])
   const ca = join(temporaryDir(onTestFinished), 'ca.pem')
   writeFileSync(ca, authority.cert)
   const args = ['--port', '0', '--data-dir', dir, '--members', '1', '--auto-tls']
@@ -23,7 +22,7 @@ test('a certificate is the user, its own is kept, and no other token says the sa
 
   const trusted = readFileSync(files[0] ?? '', 'utf8')
   const clientOf = (name: string): Client => {
-    const own = issue([[Id.commonName, name]], 1, [], authority.issuer)
+    const own = issue([['commonName', name]], 1, [], authority.issuer)
     const client = new Client(url, { ca: trusted, cert: own.cert, key: own.key })
     onTestFinished(() => client.close())
     return client
@@ -39,7 +38,7 @@ test('a certificate is the user, its own is kept, and no other token says the sa
     by.call('/etcdserverpb.Auth/UserList', new Uint8Array(0), headers)
   expect(await list(root)).toMatchObject({ code: 0 })
   expect(await list(ann)).toMatchObject({ code: 9, text: 'etcdserver: user name not found' })
-  const forged = new Vouching('guessed'.repeat(8)).token('root')
+  const forged = new Assertions('guessed'.repeat(8)).token('root')
   for (const name of ['token', 'authorization'])
     expect(await list(ann, { [name]: forged })).toMatchObject({ code: 16 })
 

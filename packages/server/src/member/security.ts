@@ -17,7 +17,7 @@ import {
   type TLSSocket,
 } from 'node:tls'
 import {
-  createSecurePort,
+  createTlsListener,
   revokedSerials,
   SecurePort,
   serialOf,
@@ -168,7 +168,7 @@ function withHttpError({ guard, call }: PeerSecurity): PeerSecurity {
   return {
     call,
     guard: (serve, refused) => {
-      const port = createSecurePort(guard(serve, refused))
+      const port = createTlsListener(guard(serve, refused))
       return (socket) => {
         // The handshake's own timeout starts with the first byte.
         setTimeout(() => socket.bytesRead === 0 && socket.destroy(), HANDSHAKE_MS).unref()

@@ -1,5 +1,5 @@
 /** Peer authentication of `quorate etcd` in both directions, against hostile servers and callers. */
-import { hkdfSync, X509Certificate } from 'node:crypto'
+import { hkdfSync } from 'node:crypto'
 import { once } from 'node:events'
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
@@ -9,8 +9,13 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import tls, { type TlsOptions } from 'node:tls'
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { type Certificate, extension, Id, issue } from '../../../grpc/src/certificates.ts'
-import { der, INTEGER, SEQUENCE } from '../../../grpc/src/der.ts'
+import {
+  alternativeNames,
+  basicConstraints,
+  type Certificate,
+  issue,
+} from '../../../grpc/src/tls/certificates.ts'
+import { crlOf } from '../../../grpc/test/revocation-list.ts'
 import { type Flags, readFlags } from '../../src/member/flags.ts'
 import { callPeers } from '../../src/member/peers.ts'
 import { type PeerContext, type PeerSecurity, peerSecurity } from '../../src/member/security.ts'
@@ -26,27 +31,18 @@ function file(content: string | Buffer): string {
   return path
 }
 
-const IS_AUTHORITY = extension(Id.basicConstraints, der(SEQUENCE, Buffer.of(1, 1, 0xff)))
+const IS_AUTHORITY = basicConstraints(true)
 const authority = (name: string, by?: Certificate): Certificate =>
-  issue([[Id.commonName, name]], 1, [IS_AUTHORITY], by?.issuer)
+  issue([['commonName', name]], 1, [IS_AUTHORITY], by?.issuer)
 const [ours, publicAuthority] = [authority('ours'), authority('public')]
 
-const LOOPBACK = der(0x87, Buffer.of(127, 0, 0, 1))
-const host = (name: string): Buffer => der(0x82, Buffer.from(name))
+const LOOPBACK = '127.0.0.1'
 
 function leaf(by: Certificate | null, { cn = ['m2'], names = [LOOPBACK], years = 1 } = {}) {
-  const extensions = names.length ? [extension(Id.alternativeNames, der(SEQUENCE, ...names))] : []
-  const subject = cn.map((name) => [Id.commonName, name] as const)
+  const extensions = names.length ? [alternativeNames(names)] : []
+  const subject = cn.map((name) => ['commonName', name] as const)
   const { cert, key } = issue(subject, years, extensions, by?.issuer)
   return { cert, key }
-}
-
-function crlOf(...revoked: readonly { readonly cert: string }[]): Buffer {
-  const time = der(0x17, Buffer.from('260101000000Z'))
-  const entries = revoked.map(({ cert }) =>
-    der(SEQUENCE, der(INTEGER, Buffer.from(new X509Certificate(cert).serialNumber, 'hex')), time),
-  )
-  return der(SEQUENCE, der(SEQUENCE, der(SEQUENCE), der(SEQUENCE), time, der(SEQUENCE, ...entries)))
 }
 
 const own = leaf(ours, { cn: ['m1'] })
@@ -158,7 +154,7 @@ describe('a member with a peer secret', () => {
 })
 
 describe('a member with peer certificates', () => {
-  const good = leaf(ours, { names: [LOOPBACK, host('m2.example')] })
+  const good = leaf(ours, { names: [LOOPBACK, 'm2.example'] })
   const intermediate = authority('intermediate', ours)
   const indirect = leaf(intermediate)
   const chain = { ...indirect, cert: indirect.cert + intermediate.cert }
@@ -184,11 +180,11 @@ describe('a member with peer certificates', () => {
     ['a publicly trusted certificate', CA, leaf(publicAuthority)],
     ['a self-signed certificate', CA, leaf(null)],
     ['an expired certificate', CA, leaf(ours, { years: -1 })],
-    ['a certificate for another host', CA, leaf(ours, { names: [host('other.example')] })],
+    ['a certificate for another host', CA, leaf(ours, { names: ['other.example'] })],
     [
       'a certificate for another host, even if callers are not checked',
       [...CA, '--peer-skip-client-san-verification'],
-      leaf(ours, { names: [host('other.example')] }),
+      leaf(ours, { names: ['other.example'] }),
     ],
     [
       'a publicly trusted certificate, while the CA file is empty',
@@ -202,7 +198,7 @@ describe('a member with peer certificates', () => {
     ['any certificate, while the CRL is unreadable', crl('garbage'), good],
     ['another common name', cn, leaf(ours, { cn: ['m9'] })],
     ['an allowed common name that is not its last', cn, leaf(ours, { cn: ['m2', 'm9'] })],
-    ['another host name', hostname, leaf(ours, { names: [LOOPBACK, host('m9.example')] })],
+    ['another host name', hostname, leaf(ours, { names: [LOOPBACK, 'm9.example'] })],
     ['the allowed host name only as its common name', hostname, leaf(ours, { cn: ['m2.example'] })],
     ['an old TLS version', [...CA, '--tls-min-version', 'TLS1.3'], tls12],
     ['another cipher suite', suite, { ...tls12, ciphers: 'ECDHE-ECDSA-AES128-GCM-SHA256' }],

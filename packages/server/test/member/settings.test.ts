@@ -9,8 +9,7 @@ import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { connect, type PeerCertificate } from 'node:tls'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { extension, Id, issue } from '../../../grpc/src/certificates.ts'
-import { der, SEQUENCE } from '../../../grpc/src/der.ts'
+import { alternativeNames, basicConstraints, issue } from '../../../grpc/src/tls/certificates.ts'
 import { type Flags, readFlags } from '../../src/member/flags.ts'
 import { peerLookup } from '../../src/member/lookup.ts'
 import { callPeers } from '../../src/member/peers.ts'
@@ -136,14 +135,12 @@ test('members across a network have to know each other, unless told otherwise', 
 })
 
 test('a certificate that names machines counts for a peer on one of them, as in etcd', async () => {
-  const authority = issue([[Id.commonName, 'tests']], 1, [
-    extension(Id.basicConstraints, der(SEQUENCE, Buffer.of(1, 1, 0xff))),
-  ])
-  const certificateOf = (...names: Buffer[]) =>
+  const authority = issue([['commonName', 'tests']], 1, [basicConstraints(true)])
+  const certificateOf = (...names: string[]) =>
     issue(
-      [[Id.commonName, 'm1']],
+      [['commonName', 'm1']],
       1,
-      names.length === 0 ? [] : [extension(Id.alternativeNames, der(SEQUENCE, ...names))],
+      names.length === 0 ? [] : [alternativeNames(names)],
       authority.issuer,
     )
   const own = certificateOf()
@@ -165,11 +162,11 @@ test('a certificate that names machines counts for a peer on one of them, as in 
     const peer = connect({ port, host: '127.0.0.1', cert, key, rejectUnauthorized: false })
     return (await text(peer).catch(() => '')) === 'served'
   }
-  const [here, elsewhere] = [Buffer.of(127, 0, 0, 1), Buffer.of(192, 0, 2, 1)]
+  const [here, elsewhere] = ['127.0.0.1', '192.0.2.1']
   expect(await isServed(own)).toBe(true)
-  expect(await isServed(certificateOf(der(0x87, elsewhere), der(0x87, here)))).toBe(true)
-  expect(await isServed(certificateOf(der(0x82, Buffer.from('localhost'))))).toBe(true)
-  const stolen = certificateOf(der(0x87, elsewhere))
+  expect(await isServed(certificateOf(elsewhere, here))).toBe(true)
+  expect(await isServed(certificateOf('localhost'))).toBe(true)
+  const stolen = certificateOf(elsewhere)
   expect(await isServed(stolen)).toBe(false)
   expect(await isServed(stolen, '--peer-skip-client-san-verification')).toBe(true)
 

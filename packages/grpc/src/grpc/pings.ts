@@ -1,0 +1,77 @@
+/** HTTP/2 keepalive in both directions, as grpc-go implements etcd's flags. */
+import type { ServerHttp2Session } from 'node:http2'
+import { guard } from '../guard.ts'
+
+/** etcd's `--grpc-keepalive-*` flags, in milliseconds. As in etcd, 0 selects gRPC's default. */
+export interface Keepalive {
+  /** The shortest allowed time between a client's pings while it has calls open. Default: 5 s. */
+  readonly minTimeMs?: number
+  /** The time between the server's pings. Default: 2 h. */
+  readonly intervalMs?: number
+  /** How long the server waits after its ping before it closes the connection. Default: 20 s. */
+  readonly timeoutMs?: number
+}
+
+const ETCD_DEFAULTS = { minTimeMs: 5000, intervalMs: 2 * 3_600_000, timeoutMs: 20_000 }
+const GRPC_MIN_TIME_MS = 300_000
+const MIN_INTERVAL_MS = 1000
+/** The longest delay that a Node timer supports: about 24 days. */
+export const MAX_TIMER_MS = 2 ** 31 - 1
+/** The shortest allowed time between a client's pings while it has no call open. */
+const MIN_IDLE_MS = 2 * 3_600_000
+const MAX_STRIKES = 2
+
+/** Counts how often the client of one connection has pinged too soon. */
+export class Pings {
+  /** Calls that are open. */
+  calls = 0
+  /** Writes in progress. A client pings while it receives data, to estimate the bandwidth. */
+  sending = 0
+  #strikes = 0
+  #last = Number.NEGATIVE_INFINITY
+  #hasSent = false
+  readonly #minTimeMs: number
+
+  constructor({ minTimeMs = ETCD_DEFAULTS.minTimeMs }: Keepalive = {}) {
+    this.#minTimeMs = minTimeMs || GRPC_MIN_TIME_MS
+  }
+
+  /** Records that the server has sent something, which excuses the next ping. */
+  onSent(): void {
+    this.#hasSent = true
+  }
+
+  /** Records a ping at `now`, in milliseconds. Returns whether to close the connection. */
+  isTooMany(now: number): boolean {
+    const least = this.calls > 0 ? this.#minTimeMs : MIN_IDLE_MS
+    if (this.#hasSent || this.sending > 0) this.#strikes = 0
+    else if (now - this.#last < least) this.#strikes++
+    this.#hasSent = false
+    this.#last = now
+    return this.#strikes > MAX_STRIKES
+  }
+}
+
+/** Pings the client at intervals, and closes the connection if nothing at all arrives in time. */
+export function pingClient(session: ServerHttp2Session, keepalive: Keepalive): void {
+  const given = { ...ETCD_DEFAULTS, ...keepalive }
+  const { intervalMs, timeoutMs } = given.intervalMs && given.timeoutMs ? given : ETCD_DEFAULTS
+  let timer: NodeJS.Timeout
+  const close = (): void => session.destroy()
+  const after = (ms: number, work: () => void): void => {
+    clearTimeout(timer)
+    if (!session.destroyed)
+      timer = setTimeout(guard(work, close), Math.min(ms, MAX_TIMER_MS)).unref()
+  }
+  const wait = (): void => after(Math.max(intervalMs, MIN_INTERVAL_MS), ping)
+  const ping = (): void => {
+    if (session.destroyed || session.closed) return
+    const before = session.socket.bytesRead
+    after(timeoutMs, () =>
+      session.destroyed || session.socket.bytesRead > before ? wait() : close(),
+    )
+    session.ping((error) => error === null && wait())
+  }
+  session.once('close', () => clearTimeout(timer))
+  wait()
+}

@@ -1,0 +1,114 @@
+/**
+ * `KV/RangeStream` of etcd 3.7: a Range whose response is sent in chunks as it is read. Every chunk
+ * has keys, and only the last has the header, `more` and `count`.
+ */
+import { Reader, Writer } from 'protobufjs/minimal.js'
+import { etcd } from '../generated/etcd.js'
+import { RPCS } from '../generated/rpcs.ts'
+import { Code, StatusError } from '../status.ts'
+import { Attempts } from '../upstream/attempts.ts'
+import type { Cluster } from '../upstream/cluster.ts'
+import { SessionLost } from '../upstream/session.ts'
+import type { GrpcCall } from './call.ts'
+import { decodeRequest } from './messages.ts'
+
+const { SortOrder, SortTarget } = etcd.RangeRequest
+/** The tags of RangeResponse.kvs and RangeStreamResponse.range_response. */
+const [KVS, RANGE_RESPONSE] = [(2 << 3) | 2, (1 << 3) | 2]
+
+export async function rangeStream(call: GrpcCall, { sessions }: Cluster): Promise<void> {
+  const request = await call.receiveOnly()
+  checkSupported(decodeRequest(etcd.RangeRequest, request))
+  const { requireLeader, timeoutMs } = call
+  const start = {
+    method: RPCS.Range.id,
+    request,
+    requireLeader,
+    timeoutMs: Math.ceil(timeoutMs ?? 0),
+  }
+  let hasSent = false
+  for (const attempts = new Attempts(timeoutMs); ; ) {
+    const upstream = await sessions.start(start, call, attempts)
+    const chunks = new RangeChunks()
+    try {
+      while (!upstream.isDone) {
+        const chunk = chunks.add(await upstream.receiveChunk())
+        if (chunk === null) continue
+        hasSent = true
+        await call.send(chunk)
+      }
+      return call.respond(chunks.last())
+    } catch (error) {
+      if (!(error instanceof SessionLost) || hasSent || attempts.isExpired) throw error
+    }
+  }
+}
+
+/** Throws etcd's error for a request that is valid for Range but not for RangeStream. */
+function checkSupported(request: etcd.RangeRequest): void {
+  const { key, sortOrder, sortTarget } = request
+  // Range rejects these, and its error takes precedence.
+  if (key.length === 0 || sortOrder > SortOrder.DESCEND || sortTarget > SortTarget.VALUE) return
+  const isByKey = sortTarget === SortTarget.KEY && sortOrder === SortOrder.ASCEND
+  if (sortOrder !== SortOrder.NONE && !isByKey) throw unsupported('custom sort orders')
+  const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request
+  const filters = [minModRevision, maxModRevision, minCreateRevision, maxCreateRevision]
+  if (filters.some((revision) => Number(revision) !== 0)) throw unsupported('revision filters')
+}
+
+function unsupported(what: string): StatusError {
+  return new StatusError({ code: Code.Unimplemented, text: `RangeStream does not support ${what}` })
+}
+
+/**
+ * Splits a RangeResponse into RangeStreamResponses at field boundaries. Generated code cannot do
+ * this, because it decodes only complete messages.
+ */
+class RangeChunks {
+  /** The start of an incomplete field. */
+  #rest: Uint8Array = new Uint8Array(0)
+  /** All fields except keys. */
+  readonly #others: Uint8Array[] = []
+  /** The newest keys. They are held back, because the last chunk must have keys too. */
+  #keys: Uint8Array[] = []
+
+  /** Takes the next bytes of the response. Returns a chunk with earlier keys, or null. */
+  add(bytes: Uint8Array): Uint8Array | null {
+    const keys = this.#split(this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes]))
+    if (keys.length === 0) return null
+    const earlier = this.#keys
+    this.#keys = keys
+    return earlier.length === 0 ? null : chunkOf(earlier)
+  }
+
+  last(): Uint8Array {
+    return chunkOf([...this.#others, ...this.#keys, this.#rest])
+  }
+
+  /** Returns the complete keys in `bytes`, and keeps everything else. */
+  #split(bytes: Uint8Array): Uint8Array[] {
+    const reader = Reader.create(bytes)
+    const keys: Uint8Array[] = []
+    let end = 0
+    try {
+      while (reader.pos < reader.len) {
+        const tag = reader.uint32()
+        reader.skipType(tag & 7)
+        const field = bytes.subarray(end, reader.pos)
+        if (tag === KVS) keys.push(field)
+        else this.#others.push(field)
+        end = reader.pos
+      }
+    } catch (error) {
+      // A RangeError means that the last field is incomplete.
+      if (!(error instanceof RangeError)) throw error
+    }
+    this.#rest = bytes.subarray(end)
+    return keys
+  }
+}
+
+function chunkOf(fields: readonly Uint8Array[]): Uint8Array {
+  const length = fields.reduce((sum, field) => sum + field.length, 0)
+  return Buffer.concat([Writer.create().uint32(RANGE_RESPONSE).uint32(length).finish(), ...fields])
+}

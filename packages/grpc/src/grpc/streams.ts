@@ -1,0 +1,53 @@
+/** Server streams that a session carries, and what they share with keepalive streams. */
+import { etcd } from '../generated/etcd.js'
+import { RPCS } from '../generated/rpcs.ts'
+import { isTokenError, STOPPED, StatusError } from '../status.ts'
+import { Attempts } from '../upstream/attempts.ts'
+import type { Cluster } from '../upstream/cluster.ts'
+import { SessionLost } from '../upstream/session.ts'
+import type { GrpcCall } from './call.ts'
+
+/** `Maintenance/Snapshot`. It cannot be resumed, so it ends with Unavailable if its session does. */
+export async function snapshot(call: GrpcCall, { sessions }: Cluster): Promise<void> {
+  const { requireLeader, timeoutMs } = call
+  const request = { method: RPCS.Snapshot.id, request: await call.receiveOnly(), requireLeader }
+  const upstream = await sessions.startAlone(request, call, new Attempts(timeoutMs))
+  for (let blob = await upstream.receive(); blob !== null; blob = await upstream.receive())
+    await call.send(blob)
+}
+
+/** `Election/Observe`. In a new session it continues after the last leader that it has sent. */
+export async function observe(call: GrpcCall, cluster: Cluster): Promise<void> {
+  const request = await call.receiveOnly()
+  const { requireLeader } = call
+  let told: Uint8Array | null = null
+  await resumeAcrossSessions(call, cluster, async () => {
+    const start = { method: RPCS.Observe.id, request, told, requireLeader, isMovable: true }
+    const upstream = await cluster.sessions.start(start, call, new Attempts())
+    for (let next = await upstream.receive(); next !== null; next = await upstream.receive()) {
+      const { kv } = etcd.LeaderResponse.decode(next)
+      if (kv) told = etcd.KeyValue.encode(kv).finish()
+      await call.send(next)
+    }
+  })
+}
+
+/** Runs `serve` again whenever its session is lost, so that the client's stream stays open. */
+export async function resumeAcrossSessions(
+  call: GrpcCall,
+  { leaderMonitors }: Cluster,
+  serve: () => Promise<void>,
+): Promise<void> {
+  call.signal.throwIfAborted()
+  if (call.requireLeader) void leaderMonitors.leaderLost(call).then((status) => call.end(status))
+  for (let isResumed = false; ; isResumed = true) {
+    try {
+      return await serve()
+    } catch (error) {
+      // The token has expired since the stream began. After Unavailable the client opens a new
+      // stream with a new token, whereas it would treat the token error as final.
+      if (isResumed && isTokenError(error)) throw new StatusError(STOPPED)
+      if (!(error instanceof SessionLost)) throw error
+    }
+  }
+}

@@ -1,0 +1,43 @@
+/** Calls with one request and one response, such as a put. Both are forwarded undecoded. */
+import { randomBytes } from 'node:crypto'
+import type { Rpc } from '../generated/rpcs.ts'
+import { Attempts } from '../upstream/attempts.ts'
+import type { Cluster } from '../upstream/cluster.ts'
+import { SessionLost, type SessionRequest } from '../upstream/session.ts'
+import type { GrpcCall } from './call.ts'
+
+const REQUEST_ID_BYTES = 16
+const EMPTY = new Uint8Array(0)
+
+/** Returns the encoded response. If the session is lost, the call is retried in another one. */
+export async function unary(call: GrpcCall, rpc: Rpc, { sessions }: Cluster): Promise<Uint8Array> {
+  const request: SessionRequest = {
+    method: rpc.id,
+    request: await call.receiveUnary(),
+    // Every attempt has the same ID, so that a write is applied at most once.
+    requestId: newRequestId(),
+    // A lock or campaign waits until the port cancels it.
+    timeoutMs: rpc.blocking ? 0 : Math.ceil(call.timeoutMs ?? 0),
+    requireLeader: call.requireLeader,
+  }
+  for (const attempts = new Attempts(call.timeoutMs); ; ) {
+    const upstream = await sessions.start(request, call, attempts)
+    try {
+      return (await upstream.receive()) ?? EMPTY
+    } catch (error) {
+      // Time spent waiting for another client does not count against the retries.
+      if (rpc.blocking) attempts.renew()
+      if (!(error instanceof SessionLost) || attempts.isExpired) throw error
+    }
+  }
+}
+
+/** Unused random bytes. Drawing enough for 256 IDs costs about as much as drawing one. */
+let random = randomBytes(0)
+
+function newRequestId(): Buffer {
+  if (random.length === 0) random = randomBytes(256 * REQUEST_ID_BYTES)
+  const id = random.subarray(0, REQUEST_ID_BYTES)
+  random = random.subarray(REQUEST_ID_BYTES)
+  return id
+}

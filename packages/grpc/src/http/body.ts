@@ -1,0 +1,24 @@
+import type { Readable } from 'node:stream'
+
+/**
+ * Reads a request body until it ends, exceeds `maxBytes` or has taken `timeoutMs`. Returns what was
+ * read; `body.readableEnded` tells whether that is all. The rest stays in the paused stream.
+ */
+export function readBody(body: Readable, maxBytes: number, timeoutMs: number): Promise<Buffer> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  return new Promise((resolve) => {
+    const stop = (): void => {
+      clearTimeout(timer)
+      body.pause().off('data', onData).off('end', stop)
+      resolve(chunks.length === 1 && chunks[0] ? chunks[0] : Buffer.concat(chunks))
+    }
+    const onData = (chunk: Buffer): void => {
+      chunks.push(chunk)
+      bytes += chunk.length
+      if (bytes > maxBytes) stop()
+    }
+    const timer = setTimeout(stop, timeoutMs)
+    body.on('data', onData).on('end', stop)
+  })
+}

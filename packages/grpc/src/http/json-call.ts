@@ -1,0 +1,157 @@
+/**
+ * Carries frequent JSON calls, such as a put, in a session. That costs the cluster a fraction of an
+ * HTTP request. The body is forwarded unparsed, and the response is what the JSON API would send.
+ */
+import { once } from 'node:events'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Caller } from '../client.ts'
+import { RPCS, type Rpc } from '../generated/rpcs.ts'
+import { Code, httpStatus, type Status, StatusError, streamError } from '../status.ts'
+import { Attempts } from '../upstream/attempts.ts'
+import type { Clusters } from '../upstream/cluster.ts'
+import { type SessionCall, SessionLost } from '../upstream/session.ts'
+import { readBody } from './body.ts'
+import type { Header } from './exchange.ts'
+
+const FREQUENT_RPCS = new Map<string | undefined, Rpc>(
+  [
+    ...[RPCS.Range, RPCS.Put, RPCS.DeleteRange, RPCS.Txn, RPCS.Compact],
+    ...[RPCS.LeaseGrant, RPCS.LeaseRevoke, RPCS.LeaseTimeToLive, RPCS.LeaseKeepAlive],
+    ...[RPCS.LeaseLeases, RPCS.MemberList, RPCS.Status, RPCS.Alarm, RPCS.HashKV],
+    ...[RPCS.AuthStatus, RPCS.UserList, RPCS.UserGet, RPCS.RoleList, RPCS.RoleGet],
+  ].map((rpc) => [rpc.paths[0], rpc]),
+)
+
+/** Headers that do not affect the response. */
+const IGNORED_HEADERS: ReadonlySet<string> = new Set([
+  ...['accept', 'accept-encoding', 'accept-language', 'cache-control', 'content-type'],
+  ...['pragma', 'sec-fetch-mode', 'user-agent'],
+])
+/** Headers that a session can express, and their valid values. Any other header needs the relay. */
+const SUPPORTED_HEADERS: ReadonlyMap<string, RegExp> = new Map([
+  ['host', /^(?:[\w.-]+|\[[\da-f:.]+\])(?::\d{1,5})?$/i],
+  ['content-length', /^\d{1,15}$/],
+  ['connection', /^(?:keep-alive|close)$/i],
+  ['authorization', /^[\x20-\x7e]{1,4096}$/],
+  ['quorate-request-id', /^[\da-f]{32}$/i],
+  ['quorate-min-revision', /^\d{1,15}$/],
+])
+const LOOPBACK = /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d+)?$/i
+/** The body of a keepalive stream with a single request. */
+const ONE_KEEPALIVE = /^\s*\{\s*"ID"\s*:\s*("?)\d{1,19}\1\s*\}\s*$/
+/** A larger or slower body is relayed, so that the cluster's rules for uploads apply. */
+const [MAX_BODY_BYTES, BODY_TIMEOUT_MS] = [256 * 1024, 1000]
+
+const COMMON_HEADERS = [
+  ...['Content-Type', 'application/json'],
+  ...['Access-Control-Allow-Origin', '*'],
+  ...['access-control-allow-headers', 'accept, content-type, authorization'],
+  ...['access-control-allow-methods', 'POST, GET, OPTIONS, PUT, DELETE'],
+]
+
+/** A request that has to be relayed after all. */
+export interface Fallback {
+  /** The part of the body that has been read. */
+  readonly bodyStart: Buffer
+  readonly extraHeaders: readonly Header[]
+}
+
+/** Returns the RPC of a request that a session can carry, or null. */
+export function frequentRpcOf(request: IncomingMessage): Rpc | null {
+  const { method, url, httpVersion, rawHeaders } = request
+  const rpc = FREQUENT_RPCS.get(url)
+  if (rpc === undefined || method !== 'POST' || httpVersion !== '1.1') return null
+  const seen: string[] = []
+  for (let i = 0; i < rawHeaders.length; i += 2) {
+    const name = rawHeaders[i]?.toLowerCase() ?? ''
+    if (IGNORED_HEADERS.has(name)) continue
+    if (seen.includes(name) || !SUPPORTED_HEADERS.get(name)?.test(rawHeaders[i + 1] ?? ''))
+      return null
+    seen.push(name)
+  }
+  const isSmall = Number(request.headers['content-length']) <= MAX_BODY_BYTES
+  return isSmall && seen.includes('host') ? rpc : null
+}
+
+/** Serves a request for which `frequentRpcOf` returned `rpc`. Returns null if it has responded. */
+export async function serveJsonCall(
+  rpc: Rpc,
+  request: IncomingMessage,
+  response: ServerResponse,
+  { client, signal }: Omit<Caller, 'token'>,
+  clusters: Clusters,
+): Promise<Fallback | null> {
+  const body = await readBody(request, MAX_BODY_BYTES, BODY_TIMEOUT_MS)
+  const isStream = rpc.requestStream && !ONE_KEEPALIVE.test(body.toString('latin1'))
+  if (!request.readableEnded || isStream) return { bodyStart: body, extraHeaders: [] }
+
+  const { host = '', authorization: token = '' } = request.headers
+  const { 'quorate-request-id': id, 'quorate-min-revision': revision = 0 } = request.headers
+  const requestId = id === undefined ? null : Buffer.from(String(id), 'hex')
+  const start = { method: rpc.id, request: body, json: true, requestId, minRevision: +revision }
+  // Giving every write an ID would make it retryable, but would cost members a seventh of a put.
+  const isIdempotent = !rpc.write || requestId !== null
+  const { sessions } = LOOPBACK.test(host) ? clusters.direct : clusters.forwarded
+  if (sessions.isCongested) await sessions.drained()
+
+  // A cluster that has never accepted a session may still serve HTTP, so the call does not wait.
+  for (const attempts = new Attempts(null, { waits: sessions.hasConnected }); ; ) {
+    let upstream: SessionCall
+    try {
+      upstream = await sessions.start(start, { client, token, signal }, attempts)
+    } catch {
+      // The relay returns the cluster's own error.
+      const ageMs = requestId === null ? 0 : attempts.onSend()
+      const extraHeaders: Header[] = ageMs === 0 ? [] : [['Quorate-Request-Age', String(ageMs)]]
+      return { bodyStart: body, extraHeaders }
+    }
+    try {
+      await sendResponse(upstream, response, signal)
+      return null
+    } catch (error) {
+      // Throwing closes the connection, so that a truncated response cannot pass as complete.
+      if (!(error instanceof StatusError) || response.headersSent) throw error
+      if (!(error instanceof SessionLost)) {
+        sendError(error.status, upstream.timing, rpc, response)
+        return null
+      }
+      // The outcome is unknown, as when an etcd dies, and the connection is closed likewise.
+      if ((error.mayHaveRun && !isIdempotent) || attempts.isExpired) throw error
+    }
+  }
+}
+
+async function sendResponse(
+  upstream: SessionCall,
+  response: ServerResponse,
+  signal: AbortSignal,
+): Promise<void> {
+  let chunk = await upstream.receiveChunk()
+  const headers = [...COMMON_HEADERS, 'grpc-metadata-content-type', 'application/grpc']
+  if (upstream.timing !== '') headers.push('server-timing', upstream.timing)
+  if (upstream.isDone) headers.push('Content-Length', String(chunk.length))
+  response.writeHead(200, headers)
+  while (!upstream.isDone) {
+    if (!response.write(chunk)) await once(response, 'drain', { signal })
+    chunk = await upstream.receiveChunk()
+  }
+  response.end(chunk)
+}
+
+function sendError(status: Status, timing: string, rpc: Rpc, response: ServerResponse): void {
+  const { code, text, reason, isOutcomeUnknown } = status
+  // As etcd's gateway writes it.
+  const body = rpc.responseStream
+    ? streamError(status)
+    : JSON.stringify({ error: text, code, message: text })
+  const optional = {
+    'server-timing': timing,
+    'quorate-trace-id': /^trace;desc=(\w+)/.exec(timing)?.[1],
+    'quorate-reason': reason,
+    'quorate-outcome': isOutcomeUnknown ? 'unknown' : reason === 'writeResponseTooLarge' && 'done',
+    'www-authenticate': code === Code.Unauthenticated && text.replace(/[^\x20-\x7e]/g, '?'),
+  }
+  const headers = Object.entries(optional).flatMap(([name, value]) => (value ? [name, value] : []))
+  const length = ['Content-Length', String(Buffer.byteLength(body))]
+  response.writeHead(httpStatus(code), [...COMMON_HEADERS, ...headers, ...length]).end(body)
+}

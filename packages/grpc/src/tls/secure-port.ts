@@ -1,0 +1,166 @@
+/** TLS for a port, configured as by etcd's flags. */
+import { constants, createPrivateKey, X509Certificate } from 'node:crypto'
+import { readFileSync, statSync } from 'node:fs'
+import type { Socket } from 'node:net'
+import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls'
+import { guard } from '../guard.ts'
+import { revokedSerials, serialOf } from './revocation.ts'
+
+/** File paths. A changed file takes effect with the next connection. */
+export interface TlsFiles {
+  /** etcd's `--cert-file` and `--key-file`, PEM. */
+  readonly cert: string
+  readonly key: string
+  /** `--trusted-ca-file`: every client must present a certificate from these authorities. */
+  readonly trustedCa?: string
+  /** `--client-crl-file`: revoked certificates, DER or PEM. */
+  readonly crl?: string
+}
+
+export interface TlsOptions {
+  readonly files: TlsFiles
+  /**
+   * `--client-cert-auth`: every client must present a certificate. Without `trustedCa`, Node's
+   * public authorities are trusted.
+   */
+  readonly clientCertAuth?: boolean
+  /** etcd's `--tls-min-version` and `--cipher-suites`; without them TLS 1.2 and Node's ciphers. */
+  readonly bounds?: Pick<SecureContextOptions, 'minVersion' | 'ciphers'>
+  /** Receives the reasons for rejected clients, and errors about changed files. */
+  readonly log?: (line: string) => void
+  /** Receives the reasons for rejected clients instead of `log`. */
+  readonly onRefused?: (why: string) => void
+}
+
+/** etcd's timeout. */
+const HANDSHAKE_MS = 10_000
+
+/** A file has invalid content. The message names the file and the problem. */
+export class TlsFileError extends Error {}
+
+/** Terminates TLS, and reloads the files when they change. */
+export class SecurePort {
+  readonly #options: TlsOptions
+  readonly #server: Server
+  #revoked: ReadonlySet<string> = new Set()
+  #fingerprint: string
+
+  /**
+   * `serve` receives each accepted connection. `protocols` are offered by ALPN. Throws a
+   * TlsFileError, or the system's error if a file cannot be read.
+   */
+  constructor(
+    options: TlsOptions,
+    serve: (socket: TLSSocket) => void,
+    protocols: readonly string[] = ['h2', 'http/1.1'],
+  ) {
+    this.#options = options
+    const { files, clientCertAuth = false } = options
+    const requestCert = clientCertAuth || files.trustedCa !== undefined
+    this.#fingerprint = fingerprintOf(files)
+    this.#server = createServer({
+      ...this.#read(),
+      ALPNProtocols: [...protocols],
+      handshakeTimeout: HANDSHAKE_MS,
+      requestCert,
+      rejectUnauthorized: requestCert,
+    })
+    this.#server.on('secureConnection', (socket) => {
+      socket.on('error', () => socket.destroy())
+      const admit = (): void => {
+        const rejection = requestCert ? this.#rejection(socket) : null
+        if (rejection === null) serve(socket)
+        else {
+          this.#onRefused(rejection)
+          socket.destroy()
+        }
+      }
+      guard(admit, () => socket.destroy())()
+    })
+    this.#server.on('tlsClientError', (error: Error & { reason?: string }, socket) => {
+      this.#onRefused(String(socket.authorizationError ?? error.reason ?? error.message))
+      // Node leaves this to the listener, even after a handshake timeout.
+      socket.destroy()
+    })
+  }
+
+  /** Starts the handshake on a connection. */
+  accept(socket: Socket): void {
+    this.#refresh()
+    this.#server.emit('connection', socket)
+  }
+
+  #read(): SecureContextOptions {
+    const { cert, key, trustedCa, crl } = this.#options.files
+    if (crl !== undefined) this.#revoked = parseFile(crl, revokedSerials)
+    const certificate = parseFile(cert, certificateIn)
+    return {
+      cert: certificate,
+      key: parseFile(key, (bytes) => {
+        if (new X509Certificate(certificate).checkPrivateKey(createPrivateKey(bytes))) return bytes
+        throw new TypeError(`it is not the key of ${cert}`)
+      }),
+      ...(trustedCa !== undefined && { ca: parseFile(trustedCa, certificateIn) }),
+      minVersion: 'TLSv1.2',
+      ...this.#options.bounds,
+      // A resumed TLS session presents no certificate, so it would outlive a revocation.
+      secureOptions: constants.SSL_OP_NO_TICKET,
+    }
+  }
+
+  /** If the new files are invalid or incomplete, the old ones stay in use. */
+  #refresh(): void {
+    const fingerprint = fingerprintOf(this.#options.files)
+    if (fingerprint === this.#fingerprint) return
+    this.#fingerprint = fingerprint
+    try {
+      this.#server.setSecureContext(this.#read())
+    } catch (error) {
+      this.#options.log?.(`the files of TLS have changed and can't be used: ${String(error)}`)
+    }
+  }
+
+  /** Returns the reason to reject a client whose certificate is validly signed, or null. */
+  #rejection(socket: TLSSocket): string | null {
+    let certificate = socket.getPeerX509Certificate()
+    if (certificate === undefined) return 'the client shows no certificate'
+    for (; certificate !== undefined; certificate = certificate.issuerCertificate)
+      if (this.#revoked.has(serialOf(certificate.serialNumber)))
+        return `its certificate ${certificate.serialNumber} is revoked`
+    return null
+  }
+
+  #onRefused(why: string): void {
+    const { log, onRefused } = this.#options
+    if (onRefused) onRefused(why)
+    else log?.(`a client was sent away by TLS: ${why}`)
+  }
+}
+
+/** Returns a text that changes whenever one of the files does. */
+function fingerprintOf(files: TlsFiles): string {
+  return Object.values(files)
+    .map((file) => {
+      try {
+        const { ino, mtimeMs, size } = statSync(file)
+        return `${ino} ${mtimeMs} ${size}`
+      } catch {
+        return 'unreadable'
+      }
+    })
+    .join()
+}
+
+function certificateIn(bytes: Buffer): Buffer {
+  return new X509Certificate(bytes) && bytes
+}
+
+/** Parses a file with `read`, and adds the file's name to any error. */
+function parseFile<T>(file: string, read: (bytes: Buffer) => T): T {
+  const bytes = readFileSync(file)
+  try {
+    return read(bytes)
+  } catch (error) {
+    throw new TlsFileError(`${file}: ${error instanceof Error ? error.message : error}`)
+  }
+}

@@ -1,0 +1,50 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+
+/** How long a call without a timeout of its own is retried: etcd's timeout for a write. */
+const DEFAULT_TIMEOUT_MS = 7000
+const [FIRST_BACKOFF_MS, MAX_BACKOFF_MS] = [20, 1000]
+
+/** The retry state of one call: its deadline, its backoff, and when it was first sent. */
+export class Attempts {
+  readonly #waits: boolean
+  #deadline: number
+  #backoffMs = FIRST_BACKOFF_MS
+  /**
+   * Read from two clocks, because an age that is too low could apply a write twice. The wall clock
+   * may be set back, and the monotonic clock stops while the machine sleeps.
+   */
+  #firstSent: { readonly wall: number; readonly monotonic: number } | null = null
+
+  /** Unless `waits` is set, `backOff` always gives up. */
+  constructor(timeoutMs: number | null = null, { waits } = { waits: true }) {
+    this.#waits = waits
+    this.#deadline = Date.now() + (timeoutMs ?? DEFAULT_TIMEOUT_MS)
+  }
+
+  get isExpired(): boolean {
+    return Date.now() > this.#deadline
+  }
+
+  /** Restarts the deadline and the backoff. */
+  renew(): void {
+    this.#deadline = Date.now() + DEFAULT_TIMEOUT_MS
+    this.#backoffMs = FIRST_BACKOFF_MS
+  }
+
+  /** Waits before the next attempt, with jitter. Throws `error` if no time is left for one. */
+  async backOff(error: unknown, signal: AbortSignal): Promise<void> {
+    const ms = this.#backoffMs
+    if (!this.#waits || Date.now() + ms > this.#deadline) throw error
+    this.#backoffMs = Math.min(2 * ms, MAX_BACKOFF_MS)
+    await sleep(ms * (0.5 + Math.random()), undefined, { signal })
+  }
+
+  /** Records an attempt. Returns the milliseconds since the first one, or 0 if it is the first. */
+  onSend(): number {
+    const [wall, monotonic] = [Date.now(), performance.now()]
+    const first = this.#firstSent
+    this.#firstSent ??= { wall, monotonic }
+    if (first === null) return 0
+    return Math.max(1, wall - first.wall, Math.ceil(monotonic - first.monotonic))
+  }
+}

@@ -1,0 +1,46 @@
+import type { Client } from '../client.ts'
+import { etcd } from '../generated/etcd.js'
+import { RPCS } from '../generated/rpcs.ts'
+import { Attempts } from './attempts.ts'
+import { LeaderMonitors } from './leader-monitor.ts'
+import type { Link } from './link.ts'
+import { SessionPool } from './session-pool.ts'
+
+/**
+ * The port reaches its cluster under two identities, which cannot share sessions. A cluster
+ * without authentication may reject the calls that are `forwarded` for other machines.
+ */
+export interface Clusters {
+  readonly direct: Cluster
+  readonly forwarded: Cluster
+}
+
+/** The port's connections to the cluster. */
+export class Cluster {
+  readonly link: Link
+  readonly sessions: SessionPool
+  readonly leaderMonitors: LeaderMonitors
+
+  constructor(link: Link) {
+    this.link = link
+    this.sessions = new SessionPool(link)
+    this.leaderMonitors = new LeaderMonitors(link)
+  }
+
+  /** Whether authentication is enabled. Assumes so if the cluster rejects an anonymous call. */
+  async isAuthEnabled(client: Client, signal: AbortSignal): Promise<boolean> {
+    try {
+      const caller = { client, token: '', signal }
+      const call = await this.sessions.start({ method: RPCS.AuthStatus.id }, caller, new Attempts())
+      const response = await call.receive()
+      return response !== null && etcd.AuthStatusResponse.decode(response).enabled === true
+    } catch {
+      return true
+    }
+  }
+
+  close(): void {
+    this.sessions.close()
+    this.link.close()
+  }
+}

@@ -1,0 +1,222 @@
+/** Opens HTTP requests and WebSockets to the cluster. */
+import { Agent, type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
+import { connect, isIP, type NetConnectOpts, Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import { WebSocket } from 'ws'
+import type { Caller, Client } from '../client.ts'
+import { parseError, StatusError, unreachable } from '../status.ts'
+import { type Assertions, CLIENT_HEADER } from './assertions.ts'
+
+/** Where the cluster is. */
+export interface Upstream {
+  /** For example `http://127.0.0.1:2379` or `https://worker/clusters/prod`. */
+  readonly url: URL
+  /** A Unix socket to connect to instead. The URL's host is then only the Host header. */
+  readonly socketPath?: string
+  /** The certificate authorities (PEM) to trust for an `https` URL, instead of Node's. */
+  readonly ca?: string
+  /** Extra headers for the WebSockets and logins that the port makes. */
+  readonly headers?: Readonly<Record<string, string>>
+}
+
+/** How long, and at what interval, a failed connection for an HTTP request is retried. */
+const [CONNECT_MS, RETRY_MS] = [5000, 20]
+/** How long an idle connection to the cluster is kept. workerd closes it after 15 s. */
+const IDLE_MS = 10_000
+/** Idle connections that are kept for reuse. */
+const MAX_IDLE = 32
+const POST_TIMEOUT_MS = 60_000
+const HANDSHAKE_TIMEOUT_MS = 10_000
+/** Idle time after which TCP probes a WebSocket, so that a vanished cluster is noticed. */
+const TCP_KEEPALIVE_MS = 15_000
+const MAX_TEXT_CHARS = 64 * 1024
+
+/** The cluster's address, the port's credentials, and pooled HTTP connections. */
+export class Link {
+  readonly upstream: Upstream
+  /** Whether the cluster is on this machine. */
+  readonly isLocal: boolean
+  readonly #assertions: Assertions | null
+  readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_MS, maxFreeSockets: MAX_IDLE })
+
+  /** `assertions` is null if the port does not know the cluster's secret. */
+  constructor(upstream: Upstream, assertions: Assertions | null = null) {
+    const { socketPath, url } = upstream
+    this.upstream = upstream
+    this.isLocal = socketPath !== undefined || /^(localhost|127\..*|\[::1\])$/.test(url.hostname)
+    this.#assertions = assertions
+    this.#agent.createConnection = (_, done) => {
+      connectWithRetries(upstream).then(
+        (socket) => done?.(null, socket),
+        (error: Error) => done?.(error, new Socket()),
+      )
+      return null
+    }
+  }
+
+  /** Returns the token for a call that starts now, or '' if the caller is anonymous. */
+  tokenOf({ token, client: { user } }: Caller): string {
+    return token ?? (user === null ? '' : (this.#assertions?.token(user) ?? ''))
+  }
+
+  /** Returns the signed form of a client's address, or '' without the cluster's secret. */
+  assertAddress(address: string): string {
+    return this.#assertions?.address(address) ?? ''
+  }
+
+  /** Starts a request on behalf of a client. Throws if HTTP/1.1 cannot express it. */
+  request(
+    method: string,
+    path: string,
+    headers: readonly (readonly [name: string, value: string])[],
+    { address }: Client,
+  ): ClientRequest {
+    const assertion = this.assertAddress(address)
+    return httpRequest({
+      agent: this.#agent,
+      method,
+      path: `${this.upstream.url.pathname.replace(/\/+$/, '')}${path}`,
+      headers: [...headers.flat(), ...(assertion === '' ? [] : [CLIENT_HEADER, assertion])],
+    })
+  }
+
+  /** POSTs JSON on behalf of a client and returns the parsed response. Throws a StatusError. */
+  async post(path: string, body: unknown, client: Client): Promise<unknown> {
+    const { url, headers } = this.upstream
+    const bytes = Buffer.from(JSON.stringify(body))
+    const all = { ...headers, host: url.host, 'content-length': String(bytes.length) }
+    const request = this.request('POST', path, Object.entries(all), client)
+    const timer = setTimeout(() => request.destroy(new Error('timeout')), POST_TIMEOUT_MS)
+    try {
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        request.on('response', resolve).on('error', reject)
+        // Node emits no error if the cluster switches protocols unasked.
+        request.on('close', () => reject('it closed the connection')).end(bytes)
+      })
+      if (response.statusCode !== 200) throw await errorOf(response)
+      return JSON.parse(await textOf(response))
+    } catch (error) {
+      throw error instanceof StatusError ? error : unreachable(error)
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+
+  /**
+   * Opens a WebSocket. It is returned paused, so that no message is missed. Rejects with a
+   * StatusError.
+   */
+  openWebSocket(
+    path: string,
+    { token, address }: { readonly token: string; readonly address: string },
+    headers: Readonly<Record<string, string>> = {},
+  ): Promise<WebSocket> {
+    const { url, socketPath, ca } = this.upstream
+    const assertion = this.assertAddress(address)
+    const socket = new WebSocket(`${url.href.replace(/\/+$/, '')}${path}`, {
+      ...(socketPath !== undefined && { createConnection: () => connect(socketPath) }),
+      ...(ca !== undefined && { ca }),
+      headers: {
+        ...this.upstream.headers,
+        ...headers,
+        ...(token !== '' && { authorization: token }),
+        ...(assertion !== '' && { [CLIENT_HEADER]: assertion }),
+      },
+      handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
+      perMessageDeflate: false,
+      // Masking protects old HTTP proxies from scripts in browsers. A zero mask saves a copy.
+      generateMask: (mask) => mask.fill(0),
+    })
+    return new Promise((resolve, reject) => {
+      // Once the socket is open, its close event follows every error.
+      socket.on('error', (error) => reject(unreachable(error)))
+      socket.once('unexpected-response', (_, response) => {
+        void errorOf(response).then((error) => {
+          reject(error)
+          socket.terminate()
+        })
+      })
+      socket.once('upgrade', (response) => response.socket.setKeepAlive(true, TCP_KEEPALIVE_MS))
+      socket.once('open', () => {
+        socket.pause()
+        resolve(socket)
+      })
+    })
+  }
+
+  close(): void {
+    this.#agent.destroy()
+  }
+}
+
+/** Waits for a cluster that is restarting. Retrying is safe, because nothing has been sent. */
+async function connectWithRetries(upstream: Upstream): Promise<Socket> {
+  const deadline = Date.now() + CONNECT_MS
+  for (;;) {
+    try {
+      return await connectOnce(upstream)
+    } catch (error) {
+      // A retry would not fix a rejected certificate.
+      const isNetworkError = error instanceof Error && 'syscall' in error
+      if (!isNetworkError || Date.now() > deadline) throw error
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
+    }
+  }
+}
+
+function connectOnce({ url, socketPath, ca }: Upstream): Promise<Socket> {
+  const host = url.hostname.replace(/^\[|\]$/g, '')
+  const isSecure = socketPath === undefined && url.protocol === 'https:'
+  const port = Number(url.port || (isSecure ? 443 : 80))
+  const socket = isSecure
+    ? connectTls({
+        host,
+        port,
+        ALPNProtocols: ['http/1.1'],
+        ...(isIP(host) === 0 && { servername: host }),
+        ...(ca !== undefined && { ca }),
+      })
+    : new PlainSocket().connect({
+        ...(socketPath === undefined ? { host, port } : { path: socketPath }),
+        noDelay: true,
+      } as NetConnectOpts)
+  return new Promise((resolve, reject) => {
+    socket.once('error', reject)
+    socket.once(isSecure ? 'secureConnect' : 'connect', () => {
+      socket.off('error', reject)
+      resolve(socket)
+    })
+  })
+}
+
+/**
+ * A socket that ignores write errors. Writes fail once the server has rejected a request and
+ * closed its end, and destroying the socket then would discard the server's response.
+ */
+class PlainSocket extends Socket {
+  override _write(chunk: unknown, encoding: BufferEncoding, done: () => void): void {
+    super._write(chunk, encoding, () => done())
+  }
+
+  override _writev(chunks: { chunk: unknown; encoding: BufferEncoding }[], done: () => void): void {
+    super._writev?.(chunks, () => done())
+  }
+}
+
+/** Reads the error in a failed response. Never rejects. */
+async function errorOf(response: IncomingMessage): Promise<StatusError> {
+  const body = await textOf(response).catch(() => '')
+  const error = parseError(body, response.headers['quorate-reason'])
+  return error ?? unreachable(`it responded with HTTP status ${response.statusCode}`)
+}
+
+/** Reads a short response body. Rejects if it is cut off or too long. */
+async function textOf(response: IncomingMessage): Promise<string> {
+  let text = ''
+  for await (const chunk of response.setEncoding('utf8')) {
+    text += chunk
+    if (text.length > MAX_TEXT_CHARS)
+      throw new Error(`its response is longer than ${MAX_TEXT_CHARS} characters`)
+  }
+  return text
+}

@@ -1,0 +1,356 @@
+/**
+ * A session with the cluster (docs/session.md): one WebSocket that carries many calls. Everything
+ * that is queued within one turn of the event loop is sent as one message.
+ */
+import { WebSocket } from 'ws'
+import type { Caller } from '../client.ts'
+import { quorate } from '../generated/session.js'
+import { guard } from '../guard.ts'
+import { Code, STOPPED, StatusError } from '../status.ts'
+import { PORT_ITSELF } from './assertions.ts'
+import type { Link } from './link.ts'
+
+const { ClientMessage, ServerMessage } = quorate.session
+
+/** The response bytes of one call that may be in flight, at first and at most. */
+const [INITIAL_WINDOW_BYTES, MAX_WINDOW_BYTES] = [256 * 1024, 8 * 1024 * 1024]
+/** Consumed bytes are acknowledged in steps of at least this size. */
+const ACK_BYTES = INITIAL_WINDOW_BYTES / 4
+/**
+ * A message is sent once it has this many bytes. The server closes the session above 8 MiB; one
+ * call adds up to 2 MiB of request, and up to 2 MiB of `told`.
+ */
+const MESSAGE_BYTES = 3 * 1024 * 1024
+/** Upper bound for the encoding of one call, login, request or cancel, without its payload. */
+const PART_BYTES = 96
+/** Below the server's limits of 4096 calls and 1024 logins per session. */
+const MAX_CALLS = 4000
+const MAX_LOGINS = 1000
+/** A session with open calls is pinged at this interval, and closed if it stays silent. */
+const PING_MS = 15_000
+const EMPTY = new Uint8Array(0)
+
+export interface SessionRequest extends Omit<quorate.session.Call.$Properties, 'id' | 'login'> {
+  /** The stream loses nothing by moving to another session, so it leaves a draining one at once. */
+  readonly isMovable?: boolean
+}
+
+type Answer = quorate.session.Answer.$Shape
+
+/** The call was interrupted because its session ended. It may be retried in another session. */
+export class SessionLost extends StatusError {
+  /** False if the cluster has confirmed that it did not execute the call. */
+  readonly mayHaveRun: boolean
+
+  constructor(mayHaveRun: boolean) {
+    super(STOPPED)
+    this.mayHaveRun = mayHaveRun
+  }
+}
+
+/** The open calls of one session, and the message that is being assembled. */
+export class Session {
+  /** Resolves when the WebSocket has closed. */
+  readonly closed: Promise<void>
+  readonly #socket: WebSocket
+  readonly #link: Link
+  readonly #calls = new Map<number, SessionCall>()
+  readonly #logins = new Map<string, number>()
+  #lastId = 0
+  #isRetired = false
+  #isDraining = false
+  #isSilent = false
+  #message = new ClientMessage()
+  #messageBytes = 0
+  /** After an exception the session cannot be trusted. Its calls are retried in another one. */
+  readonly #flush = guard(
+    () => this.#send(),
+    () => this.close(),
+  )
+
+  /** `token` only admits the session: each call has its own login. Rejects with a StatusError. */
+  static async open(link: Link, token: string): Promise<Session> {
+    const socket = await link.openWebSocket('/v3/session', { token, address: PORT_ITSELF })
+    return new Session(socket, link)
+  }
+
+  private constructor(socket: WebSocket, link: Link) {
+    this.#link = link
+    this.#socket = socket
+    const pinger = setInterval(() => this.#ping(), PING_MS).unref()
+    const onMessage = (data: Buffer, isBinary: boolean): void => {
+      this.#isSilent = false
+      if (isBinary) this.#onMessage(data)
+    }
+    socket.on(
+      'message',
+      guard(onMessage, () => this.close()),
+    )
+    this.closed = new Promise((resolve) => {
+      socket.once('close', () => {
+        this.#isRetired = true
+        clearInterval(pinger)
+        const lost = new SessionLost(true)
+        for (const call of this.#calls.values()) call.cancel(lost)
+        resolve()
+      })
+    })
+    socket.resume()
+    this.#message.hello = { version: 1, window: INITIAL_WINDOW_BYTES }
+    this.#sendSoon(0)
+  }
+
+  /** Whether the session can accept another call. */
+  get hasCapacity(): boolean {
+    return !this.#isRetired && this.#calls.size < MAX_CALLS
+  }
+
+  /** The bytes that the cluster has not read yet. */
+  get bufferedBytes(): number {
+    return this.#socket.bufferedAmount + this.#messageBytes
+  }
+
+  /** Starts a call. `ageMs` is the time since its first attempt. Throws if the caller has left. */
+  start(request: SessionRequest, caller: Caller, ageMs = 0): SessionCall {
+    caller.signal.throwIfAborted()
+    // The server reads a message's calls before its cancels, so it still counts cancelled calls.
+    if (this.#calls.size + this.#message.cancels.length >= MAX_CALLS) this.#flush()
+    const login = this.#login(caller)
+    const id = ++this.#lastId
+    const call = new SessionCall(this, id, caller.signal, request.isMovable === true)
+    this.#calls.set(id, call)
+    this.#message.calls.push({ id, login, ageMs, ...request })
+    this.#sendSoon((request.request?.length ?? 0) + (request.told?.length ?? 0))
+    return call
+  }
+
+  /** Accepts no more calls, and closes when the open ones have ended. */
+  retire(): void {
+    this.#isRetired = true
+    this.#closeIfDone()
+  }
+
+  /** Interrupts all calls. */
+  close(): void {
+    this.#isRetired = true
+    this.#socket.terminate()
+  }
+
+  // ---- used by SessionCall ----
+
+  sendRequest(call: number, request: Uint8Array, last: boolean): void {
+    this.#message.requests.push({ call, request, last })
+    this.#sendSoon(request.length)
+  }
+
+  sendCredit(call: number, bytes: number): void {
+    this.#message.taken.push({ call, bytes })
+    this.#sendSoon(0)
+  }
+
+  sendCancel(call: number): void {
+    this.#calls.delete(call)
+    this.#message.cancels.push(call)
+    this.#sendSoon(0)
+    this.#closeIfDone()
+  }
+
+  // ---- sending ----
+
+  /** Returns the number of the caller's login, and registers the login if it is new. */
+  #login(caller: Caller): number {
+    const token = this.#link.tokenOf(caller)
+    const { address } = caller.client
+    const key = `${address} ${token}`
+    const known = this.#logins.get(key)
+    if (known !== undefined) return known
+    if (this.#logins.size >= MAX_LOGINS) {
+      // Login numbers are reused. Calls that the server has read keep the login they began with.
+      this.#flush()
+      this.#logins.clear()
+    }
+    const login = this.#logins.size + 1
+    const client = this.#link.assertAddress(address)
+    this.#logins.set(key, login)
+    this.#message.logins.push({ login, token, client })
+    this.#sendSoon(Buffer.byteLength(token) + client.length)
+    return login
+  }
+
+  #sendSoon(bytes: number): void {
+    if (this.#messageBytes === 0) setImmediate(this.#flush)
+    this.#messageBytes += bytes + PART_BYTES
+    if (this.#messageBytes >= MESSAGE_BYTES) this.#flush()
+  }
+
+  #send(): void {
+    if (this.#messageBytes === 0) return
+    const message = this.#message
+    this.#message = new ClientMessage()
+    this.#messageBytes = 0
+    if (this.#socket.readyState !== WebSocket.OPEN) return
+    // A call that is cancelled before it is sent costs the cluster nothing.
+    if (message.cancels.length > 0)
+      message.calls = message.calls.filter(({ id }) => this.#calls.has(id ?? 0))
+    this.#socket.send(ClientMessage.encode(message).finish())
+  }
+
+  #ping(): void {
+    if (this.#calls.size === 0) return
+    if (this.#isSilent) this.close()
+    else this.#socket.send('ping')
+    this.#isSilent = true
+  }
+
+  // ---- receiving ----
+
+  #onMessage(data: Buffer): void {
+    const { answers, drain } = ServerMessage.decode(data)
+    // A session whose stream has expired has used up its subrequests, like one that drains.
+    if (drain || answers.some(({ reason }) => reason === 'streamExpired')) this.#drain()
+    for (const answer of answers) {
+      const id = answer.call ?? 0
+      const call = this.#calls.get(id)
+      if (!answer.more && !answer.partial) this.#calls.delete(id)
+      // A draining session rejects new calls and expires old ones with this code.
+      if (answer.code === Code.Unavailable && this.#isDraining)
+        call?.fail(new SessionLost(answer.unknown === true))
+      else call?.onAnswer(answer)
+    }
+    this.#closeIfDone()
+  }
+
+  #drain(): void {
+    this.#isDraining = true
+    this.retire()
+    for (const call of this.#calls.values()) if (call.isMovable) call.cancel(new SessionLost(true))
+  }
+
+  #closeIfDone(): void {
+    if (this.#isRetired && this.#calls.size === 0) this.close()
+  }
+}
+
+/** One call in a session: its unread responses and its flow-control window. */
+export class SessionCall {
+  readonly isMovable: boolean
+  /** The value for the header `Server-Timing`. Only JSON calls have one. */
+  timing = ''
+  readonly #session: Session
+  readonly #id: number
+  readonly #signal: AbortSignal
+  readonly #answers: Answer[] = []
+  /** Thrown once the queued answers have been read. */
+  #error: unknown = null
+  #isOpen = true
+  #wakeReader: (() => void) | null = null
+  #window = INITIAL_WINDOW_BYTES
+  #unacknowledged = 0
+  readonly #onAbort = (): void => this.cancel(this.#signal.reason)
+
+  constructor(session: Session, id: number, signal: AbortSignal, isMovable: boolean) {
+    this.#session = session
+    this.#id = id
+    this.#signal = signal
+    this.isMovable = isMovable
+    signal.addEventListener('abort', this.#onAbort)
+  }
+
+  /** Whether the cluster is still working on the call. */
+  get isOpen(): boolean {
+    return this.#isOpen
+  }
+
+  /** Whether the call has succeeded and its whole response has been read. */
+  get isDone(): boolean {
+    return !this.#isOpen && this.#error === null && this.#answers.length === 0
+  }
+
+  /** Sends another request on a stream. */
+  send(request: Uint8Array): void {
+    if (this.#isOpen) this.#session.sendRequest(this.#id, request, false)
+  }
+
+  /** Tells the cluster that a stream has no more requests. */
+  halfClose(): void {
+    if (this.#isOpen) this.#session.sendRequest(this.#id, EMPTY, true)
+  }
+
+  /** Returns the next whole message, or null after the last. Throws a StatusError. */
+  async receive(): Promise<Uint8Array | null> {
+    const chunks: Uint8Array[] = []
+    while (!this.isDone) {
+      const { message, partial, more } = this.#read() ?? (await this.#nextAnswer())
+      if (message?.length || more) chunks.push(message ?? EMPTY)
+      if (!partial) break
+    }
+    return chunks.length > 1 ? Buffer.concat(chunks) : (chunks[0] ?? null)
+  }
+
+  /** Returns the next bytes of a long message. Call it until `isDone`. Throws a StatusError. */
+  async receiveChunk(): Promise<Uint8Array> {
+    const { message } = this.#read() ?? (await this.#nextAnswer())
+    return message?.length ? message : EMPTY
+  }
+
+  /** Stops the call in the cluster. Its reader gets `error`. */
+  cancel(error: unknown): void {
+    if (!this.#isOpen) return
+    this.fail(error)
+    this.#session.sendCancel(this.#id)
+  }
+
+  // ---- used by Session ----
+
+  onAnswer(answer: Answer): void {
+    const { code, text, reason, unknown, timing } = answer
+    if (timing) this.timing = timing
+    if (code) {
+      const status = { code, text: text ?? '', isOutcomeUnknown: unknown === true }
+      this.fail(new StatusError(reason ? { ...status, reason } : status))
+      return
+    }
+    this.#answers.push(answer)
+    if (!answer.more && !answer.partial) this.#close()
+    this.#wakeReader?.()
+  }
+
+  fail(error: unknown): void {
+    this.#error = error
+    this.#close()
+    this.#wakeReader?.()
+  }
+
+  #close(): void {
+    this.#isOpen = false
+    this.#signal.removeEventListener('abort', this.#onAbort)
+  }
+
+  async #nextAnswer(): Promise<Answer> {
+    for (;;) {
+      if (this.#error !== null) throw this.#error
+      await new Promise<void>((resolve) => {
+        this.#wakeReader = resolve
+      })
+      const answer = this.#read()
+      if (answer !== undefined) return answer
+    }
+  }
+
+  #read(): Answer | undefined {
+    const answer = this.#answers.shift()
+    if (answer !== undefined && this.#isOpen) this.#acknowledge(answer.message?.length ?? 0)
+    return answer
+  }
+
+  /** While the reader keeps up, the window doubles with each round trip, as in TCP's slow start. */
+  #acknowledge(bytes: number): void {
+    this.#unacknowledged += bytes
+    if (this.#unacknowledged < ACK_BYTES) return
+    const keepsUp = this.#answers.length === 0
+    const growth = keepsUp ? Math.min(this.#unacknowledged, MAX_WINDOW_BYTES - this.#window) : 0
+    this.#window += growth
+    this.#session.sendCredit(this.#id, this.#unacknowledged + growth)
+    this.#unacknowledged = 0
+  }
+}

@@ -1,0 +1,159 @@
+/** Each gRPC watch stream has its own WebSocket, which the port only pipes. */
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { WebSocket } from 'ws'
+import { settle } from '../../../test/harness/event-loop.ts'
+import { etcd } from '../../../test/proto/generated/etcd.js'
+import { STREAMS } from '../src/slots.ts'
+import { frame } from './client.ts'
+import { drain, fakePort, rejecting } from './fake.ts'
+
+const WATCH = '/etcdserverpb.Watch/Watch'
+const HEALTH = '/grpc.health.v1.Health/Check'
+const EMPTY = Buffer.alloc(0)
+const CREATE = etcd.WatchRequest.encode({ createRequest: { key: Buffer.from('a') } }).finish()
+/** The backpressure tests send 32 MiB, which is more than the sockets' buffers hold. */
+const [LARGE, COUNT] = [frame(Buffer.alloc(64 * 1024)), 512]
+const NO_LEADER = { code: 14, message: 'etcdserver: no leader', reason: 'noLeader' }
+
+test("the socket carries the caller's token, address and hasleader", async () => {
+  const { client, watches, until } = await fakePort({}, { secret: 'x'.repeat(32) })
+  client().begin(WATCH, { token: 'mine', hasleader: 'true', 'quorate-client-token': 'forged' })
+  const { headers } = await until(() => watches[0])
+  expect(headers).toMatchObject({ authorization: 'mine', 'grpc-metadata-hasleader': 'true' })
+  const [, claims = ''] = String(headers['quorate-client-token']).split('.')
+  expect(JSON.parse(Buffer.from(claims, 'base64url').toString()).sub).toBe('127.0.0.1')
+})
+
+test('requests that arrive together are sent in one message', async () => {
+  const { client, watches, until } = await fakePort()
+  const call = client().begin(WATCH)
+  const { received } = await until(() => watches[0])
+  const requests = Buffer.concat(Array(500).fill(frame(CREATE)))
+  call.stream.write(requests)
+  expect(await until(() => received[0])).toEqual(requests)
+})
+
+test('a watch outlives its half-close and the replacement of a session', async () => {
+  const { client, calls, watches, until } = await fakePort()
+  const own = client()
+  const call = own.begin(WATCH)
+  call.stream.end(frame(CREATE))
+  const put = own.call('/etcdserverpb.KV/Put', EMPTY)
+  const first = await until(() => watches[0]?.received[0] && calls[0])
+  drain(first)
+  first.socket.close()
+  const second = await until(() => calls[1])
+  second.respond()
+  await put
+  watches[0]?.socket.send(Buffer.concat([frame(Buffer.of(1)), frame(Buffer.of(2))]))
+  await call.has(2)
+  expect(call.messages).toEqual([Buffer.of(1), Buffer.of(2)])
+  expect(watches.map(({ received }) => received.length)).toEqual([1])
+})
+
+test.each([
+  ['is lost', (socket: WebSocket) => socket.terminate(), 'stopped'],
+  ['ends it', (socket: WebSocket) => socket.send(JSON.stringify({ error: NO_LEADER })), 'noLeader'],
+  ['sends nonsense', (socket: WebSocket) => socket.send('null'), 'stopped'],
+])(
+  'if the member %s, the stream ends with Unavailable after its events',
+  async (_, end, reason) => {
+    const { client, watches, until } = await fakePort()
+    const call = client().begin(WATCH)
+    const { socket } = await until(() => watches[0])
+    socket.send(frame(Buffer.of(1)), () => end(socket))
+    expect(await call.ended).toMatchObject({ code: 14, reason })
+    expect(call.messages).toEqual([Buffer.of(1)])
+  },
+)
+
+test('a stream that requires a leader fails at once if there is none', async () => {
+  const { client, upgrades } = await fakePort(rejecting(NO_LEADER))
+  const { ended } = client().begin(WATCH, { hasleader: 'true' })
+  expect(await ended).toEqual({ code: 14, text: NO_LEADER.message, reason: 'noLeader' })
+  expect(upgrades).toHaveLength(1)
+})
+
+test.each([
+  ['Unauthenticated', { code: 16, message: 'bad token', reason: 'invalidAuthToken' }],
+  ['InvalidArgument', { code: 3, message: 'no user', reason: 'userEmpty' }],
+])('after %s, each new watch is cancelled and the stream stays open', async (name, error) => {
+  const { client, upgrades } = await fakePort(rejecting(error))
+  const call = client().begin(WATCH)
+  const progress = etcd.WatchRequest.encode({ progressRequest: {} }).finish()
+  for (const request of [CREATE, progress, CREATE]) call.send(request)
+  await call.has(2)
+  await settle()
+  const cancelReason = `rpc error: code = ${name} desc = ${error.message}`
+  const rejection = { header: {}, created: true, canceled: true, cancelReason }
+  expect(call.messages.map((m) => etcd.WatchResponse.decode(m))).toMatchObject([
+    rejection,
+    rejection,
+  ])
+  expect([call.stream.closed, upgrades.length]).toEqual([false, 1])
+})
+
+test('events stay with the member while the client does not read', async () => {
+  const { client, watches, until } = await fakePort()
+  const call = client().begin(WATCH)
+  call.stream.pause()
+  const { socket } = await until(() => watches[0])
+  let sent = 0
+  const sendNext = (): void => socket.send(LARGE, () => ++sent < COUNT && sendNext())
+  sendNext()
+  await settle(() => sent)
+  expect(sent).toBeLessThan(COUNT / 2)
+  call.stream.resume()
+  await call.has(COUNT)
+})
+
+test('requests stay with the client while the member does not read', async () => {
+  const { client, watches, until } = await fakePort()
+  const { stream } = client().begin(WATCH)
+  const { socket, received } = await until(() => watches[0])
+  socket.pause()
+  let sent = 0
+  const sendNext = (): unknown => stream.write(LARGE, () => ++sent < COUNT && sendNext())
+  sendNext()
+  await settle(() => sent)
+  expect(sent).toBeLessThan(COUNT / 2)
+  socket.resume()
+  await until(() => received.length === COUNT)
+})
+
+test('a socket holds a slot until its stream is cancelled', async () => {
+  const { client, watches, until } = await fakePort()
+  const take = vi.spyOn(STREAMS, 'take')
+  onTestFinished(() => take.mockRestore())
+  const own = client()
+  const first = own.begin(WATCH)
+  const { socket } = await until(() => watches[0])
+  // Use up the other slots of the connection.
+  const [connection] = take.mock.calls[0] ?? []
+  expect(() => {
+    while (connection) onTestFinished(STREAMS.take(connection))
+  }).toThrow('per connection')
+  expect(await own.begin(WATCH).ended).toMatchObject({ code: 14, reason: 'tooManyRequests' })
+  client().begin(WATCH)
+  await until(() => watches[1])
+  first.stream.close()
+  await until(() => socket.readyState === WebSocket.CLOSED)
+  await settle()
+  own.begin(WATCH)
+  await until(() => watches[2])
+})
+
+test('a connection has few handshakes in progress, even if it cancels its streams', async () => {
+  const held: (() => void)[] = []
+  const { client, upgrades, until } = await fakePort({ onUpgrade: (_, __, go) => held.push(go) })
+  const own = client()
+  for (let round = 0; round < 3; round++) {
+    const calls = Array.from({ length: 100 }, () => own.begin(WATCH))
+    await own.call(HEALTH, EMPTY)
+    await until(() => upgrades[31])
+    for (const { stream } of calls) stream.close(8)
+  }
+  await settle(() => upgrades.length)
+  expect(upgrades).toHaveLength(32)
+  for (const accept of held) accept()
+})
