@@ -145,6 +145,7 @@ export function refusal(file: string, target: string): string | undefined {
 /** What of the house a package may have in it when it is built. */
 const SHARED = [
   'src/proto/etcd.proto',
+  'src/errors.ts',
   'src/backup/hashkv.ts',
   'src/backup/status.ts',
   'src/cluster/names.ts',

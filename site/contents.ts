@@ -30,6 +30,7 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/http.md',
       'docs/session.md',
       'docs/grpc.md',
+      'docs/errors.md',
       'docs/limits.md',
       'docs/differences.md',
     ],

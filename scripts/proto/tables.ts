@@ -84,13 +84,15 @@ export function portRpcs(rpcs: readonly RpcDefinition[]): string {
 export function clientRpcs(rpcs: readonly RpcDefinition[]): string {
   const constants = rpcs.map((rpc) => {
     const [request, response] = [`etcd.${rpc.request}`, `etcd.${rpc.response}`]
+    // A single keepalive behaves like a unary call: it gets one prompt response.
+    const waits = rpc.blocking || (rpc.responseStream && rpc.name !== 'LeaseKeepAlive')
     const values = {
       method: rpc.id,
       path: literal(rpc.paths[0].slice('/v3/'.length)),
       request,
       response,
       ...(rpc.write && { writes: 'true' }),
-      ...((rpc.blocking || rpc.responseStream) && { waits: 'true' }),
+      ...(waits && { waits: 'true' }),
     }
     return `export const ${rpc.name}: Rpc<${request}, ${response}> = {\n${properties(values)}\n}\n`
   })

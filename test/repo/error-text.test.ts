@@ -1,13 +1,15 @@
 /**
- * Errors are known by code and reason. Their texts are for people, and nothing in src/ depends on
- * one.
+ * Errors are known by code and reason. Their texts are for people, and nothing in src/ or packages/
+ * depends on one.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { ETCD_TEXTS as CLI_TEXTS } from '../../packages/cli/src/reason.ts'
+import { ETCD_TEXTS } from '../../packages/client/src/etcd-texts.ts'
+import { Errors, type EtcdError } from '../../src/errors.ts'
 
 /** Where a text means something, because nothing else is said. */
 const EXEMPT: Readonly<Record<string, string>> = {
-  'src/worker/context/reason.ts': 'members of an earlier version say no reason',
   'src/errors.ts': "etcd's client knows its own errors by the beginning of their text",
 }
 
@@ -62,3 +64,58 @@ test('nothing in src/ is known by the text of an error', () => {
     )
   expect(found).toEqual([])
 })
+
+/** Returns the lines of code of the product's hand-written files, each with its file. */
+function linesOf(pattern: string): (readonly [file: string, line: string])[] {
+  return globSync(pattern)
+    .filter((file) => !file.includes('/generated/'))
+    .flatMap((file) =>
+      readFileSync(file, 'utf8')
+        .split('\n')
+        .map((line) => [file, line.trim()] as const),
+    )
+    .filter(([, line]) => !/^(\*|\/\/|\/\*)/.test(line))
+}
+
+/** A regular expression, or a string that is searched for or compared with a message. */
+const SEARCH =
+  /(?:^|[\s(=![])\/(?![\s/*>])((?:\\.|[^/\\])+)\/|(?:(?:includes|startsWith|endsWith|indexOf)\(|(?:message|text) [!=]== )['`]([^'`]+)/g
+
+/** Returns the phrases of two or more words that a line searches for. */
+function searchedPhrases(line: string): string[] {
+  return [...line.matchAll(SEARCH)].flatMap(
+    ([, regex, text]) => (regex ?? text)?.match(/[a-z]+:?(?: [a-z]+)+/gi) ?? [],
+  )
+}
+
+test.each([
+  ['const DONE = /^quorate: it was done/', ['quorate: it was done']],
+  ['if (/no bucket|for the owner/.test(String(error))) return', ['no bucket', 'for the owner']],
+  ["if (!error.message.includes('root role')) throw error", ['root role']],
+  ["return error.message === 'too many clusters'", ['too many clusters']],
+  ['const half = all / 2 + some / 3', []],
+])('%s searches for %j', (line, phrases) => expect(searchedPhrases(line)).toEqual(phrases))
+
+test('no package searches for a text that we wrote', () => {
+  const packages = linesOf('packages/*/src/**/*.{ts,tsx}')
+  const written = [...linesOf('src/**/*.ts'), ...packages].flatMap(
+    ([, line]) => (searchedPhrases(line).length > 0 ? [] : line.match(/'[^']+'|`[^`]+`/g)) ?? [],
+  )
+  const found = packages.flatMap(([file, line]) =>
+    searchedPhrases(line)
+      .filter((phrase) => written.some((text) => text.includes(phrase)))
+      .map((phrase) => `${file}: ${phrase}`),
+  )
+  expect(found).toEqual([])
+})
+
+test.each(Object.entries({ ...ETCD_TEXTS, ...CLI_TEXTS }))(
+  "the text listed for %s is etcd's",
+  (reason, text) => {
+    const matching = Object.values(Errors)
+      .map((make) => (make as () => EtcdError)())
+      .filter(({ message }) => message.includes(text))
+    expect(matching.map((error) => error.reason)).toEqual([reason])
+    expect(matching[0]?.message).not.toMatch(/^quorate:/)
+  },
+)

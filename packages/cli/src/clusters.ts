@@ -1,4 +1,5 @@
 /** Calls about whole clusters, which Quorate has and an etcd has not: `/clusters/<name>/…`. */
+
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import type { Command } from 'commander'
@@ -7,6 +8,7 @@ import { CommandError, EXIT } from './errors.ts'
 import { fetchWith } from './fetch.ts'
 import { type Globals, globalsOf } from './globals.ts'
 import { progress } from './progress.ts'
+import type { Reason } from './reason.ts'
 
 export interface Upload {
   readonly length: number
@@ -28,13 +30,15 @@ export interface OwnersCall {
   readonly timeout?: number
 }
 
-/** What the server has refused, by its HTTP status. */
+/** An error from the admin API, with its HTTP status and its reason. */
 export class Refusal extends CommandError {
   readonly status: number
+  readonly reason: Reason | null
 
-  constructor(message: string, status: number) {
-    super(message, EXIT.error, adviceOn(message))
+  constructor(message: string, status: number, reason: string | null) {
+    super(message, EXIT.error, adviceOn(reason as Reason | null))
     this.status = status
+    this.reason = reason as Reason | null
   }
 }
 
@@ -73,7 +77,8 @@ export async function ownersCallBy(
   const message = messageOf(text)
   if (response.status === 404 && message === undefined)
     throw new CommandError(`${url} is no Quorate: it has no clusters of a name`)
-  throw new Refusal(message ?? `HTTP ${response.status}`, response.status)
+  const { status, headers } = response
+  throw new Refusal(message ?? `HTTP ${status}`, status, headers.get('quorate-reason'))
 }
 
 function jsonIn(text: string, url: string): unknown {
@@ -85,14 +90,14 @@ function jsonIn(text: string, url: string): unknown {
 }
 
 async function lastLineOf({ body }: Response, onLine: OnLine): Promise<unknown> {
-  let last: { readonly error?: { readonly message: string; readonly http_code: number } } = {}
+  let last: { readonly error?: { message: string; http_code: number; reason: string } } = {}
   for await (const line of createInterface({ input: Readable.from(body ?? []) })) {
     last = JSON.parse(line)
     onLine(last as Parameters<OnLine>[0])
   }
   const { error } = last
   // By the first line the status has left.
-  if (error !== undefined) throw new Refusal(error.message, error.http_code)
+  if (error !== undefined) throw new Refusal(error.message, error.http_code, error.reason)
   return last
 }
 
@@ -140,10 +145,10 @@ function messageOf(text: string): string | undefined {
   }
 }
 
-function adviceOn(message: string): string | undefined {
-  if (/default has not been made yet/.test(message))
+function adviceOn(reason: Reason | null): string | undefined {
+  if (reason === 'clusterNotCreated')
     return 'It has the list of all clusters. Make it first: quorate clusters create default'
-  return /owner|password/.test(message)
+  return reason === 'ownerRequired'
     ? "Say who asks: --user root, with the deployment's QUORATE_ROOT_PASSWORD."
     : undefined
 }

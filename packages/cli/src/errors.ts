@@ -1,6 +1,7 @@
 import { QuorateError } from '@quorate/client'
 import { lastFailure } from './fetch.ts'
 import { warn } from './output/terminal.ts'
+import { hasReason } from './reason.ts'
 
 /** As etcdctl's. */
 export const EXIT = {
@@ -76,13 +77,24 @@ function messageOf(error: Error): string {
 }
 
 /** Who can't log in has no connection. */
-function codeFor({ message }: QuorateError, otherwise: number): number {
-  return /invalid user ID or password/.test(message) ? EXIT.badConnection : otherwise
+function codeFor(error: QuorateError, otherwise: number): number {
+  return hasReason(error, 'authFailed') ? EXIT.badConnection : otherwise
 }
 
 function adviceOn(error: QuorateError): string | undefined {
-  const { code } = error
-  const message = messageOf(error)
+  if (hasReason(error, 'userEmpty'))
+    return 'The cluster wants to know who asks: say --user NAME:PASSWORD, or set QUORATE_USER.'
+  if (error.code === 'PERMISSION_DENIED')
+    return 'quorate user get NAME has the roles of a user, quorate role get ROLE its keys.'
+  if (hasReason(error, 'noSpace')) return 'Compact, defrag, then: quorate alarm disarm'
+  if (hasReason(error, 'responseTooLarge')) return 'quorate get --stream reads page by page.'
+  if (hasReason(error, 'compacted'))
+    return 'History begins at the last compaction: quorate history KEY shows what is left of it.'
+  return error.reason === undefined ? adviceOnConnection(messageOf(error)) : undefined
+}
+
+/** Returns advice for an error of Node or OpenSSL, by its text. */
+function adviceOnConnection(message: string): string | undefined {
   if (/key values mismatch|no start line|DECODER/.test(message))
     return 'Are the files of --cert and --key a certificate and its key?'
   if (/certificate required/.test(message))
@@ -93,14 +105,5 @@ function adviceOn(error: QuorateError): string | undefined {
     return 'Is it http where --endpoints say https, or the other way round?'
   if (/ECONNREFUSED|ENOTFOUND/.test(message))
     return 'Nothing answers there: is the cluster running, and are --endpoints right?'
-  if (/user name is empty/.test(message))
-    return 'The cluster wants to know who asks: say --user NAME:PASSWORD, or set QUORATE_USER.'
-  if (code === 'PERMISSION_DENIED')
-    return 'quorate user get NAME has the roles of a user, quorate role get ROLE its keys.'
-  if (code === 'RESOURCE_EXHAUSTED' && /database space exceeded/.test(message))
-    return 'Compact, defrag, then: quorate alarm disarm'
-  if (/too long to be read/.test(message)) return 'quorate get --stream reads page by page.'
-  if (/has been compacted/.test(message))
-    return 'History begins at the last compaction: quorate history KEY shows what is left of it.'
   return undefined
 }

@@ -98,7 +98,11 @@ function hopeless({ code = '', message }: NodeJS.ErrnoException): QuorateError |
 function tooLong(error: unknown): QuorateError | undefined {
   if (!(error instanceof RangeError)) return undefined
   const message = 'the answer is too long to be read at once'
-  return new QuorateError('RESOURCE_EXHAUSTED', message, { retryable: false, outcome: 'unknown' })
+  return new QuorateError('RESOURCE_EXHAUSTED', message, {
+    reason: 'responseTooLarge',
+    retryable: false,
+    outcome: 'unknown',
+  })
 }
 
 /** As much of a Response as the client reads. */

@@ -1,5 +1,7 @@
 /** What a key was before: as far back as the cluster has not compacted it. */
-import { type Client, type ConnectOptions, type Entry, QuorateError } from '@quorate/client'
+
+import type { Client, ConnectOptions, Entry, QuorateError } from '@quorate/client'
+import { hasReason } from './reason.ts'
 
 export type Version =
   | { readonly type: 'put'; readonly revision: bigint; readonly entry: Entry }
@@ -44,7 +46,7 @@ async function getAt(client: Client, key: string, revision: bigint | undefined) 
 }
 
 function isCompacted(error: unknown): error is QuorateError {
-  return error instanceof QuorateError && /has been compacted/.test(error.message)
+  return hasReason(error, 'compacted')
 }
 
 /** When a key was deleted. Nobody knows of what was before `since`. */

@@ -1,10 +1,12 @@
 /** What etcd's gateway answers, before it is a message: JSON with a result or an error in it. */
-import { codeOf, isPassing, QuorateError } from './errors.ts'
+import { codeOf, QuorateError, serverError } from './errors.ts'
 
 interface Refusal {
   readonly code?: number
   readonly grpc_code?: number
   readonly message?: string
+  /** In a stream. Otherwise it is in the header `quorate-reason`. */
+  readonly reason?: string
 }
 
 export interface Answer {
@@ -29,15 +31,15 @@ export function refusalIn(answer: Answer | undefined): Refusal | undefined {
   return (refusal?.grpc_code ?? refusal?.code) === undefined ? undefined : refusal
 }
 
-/** The error in an answer. `status`: of HTTP, which speaks where the answer does not. */
-export function errorOf(answer: Answer | undefined, status = 500): QuorateError {
+/** Returns the error in a body. If the body has none, the HTTP status determines the error. */
+export function errorOf(answer: Answer | undefined, response?: Response): QuorateError {
+  const status = response?.status ?? 500
   const refusal = refusalIn(answer)
   if (refusal === undefined) {
     const isBusy = status === 429 || status >= 500
     const text = `there was no answer of a cluster, but HTTP ${status}`
     return new QuorateError(isBusy ? 'UNAVAILABLE' : 'UNKNOWN', text)
   }
-  const { message = '' } = refusal
-  const code = codeOf(refusal.grpc_code ?? refusal.code)
-  return new QuorateError(code, message, { retryable: isPassing(code, message) })
+  const reason = refusal.reason ?? response?.headers.get('quorate-reason')
+  return serverError(codeOf(refusal.grpc_code ?? refusal.code), refusal.message ?? '', reason)
 }

@@ -20,6 +20,7 @@ interface Caller {
 interface Refusal {
   readonly code: number
   readonly text: string
+  readonly reason: string
   readonly unknown: boolean
 }
 
@@ -53,7 +54,7 @@ export async function callByBinding<Request, Response>(
     throw toError(cause, rpc.writes ? 'unknown' : 'not done')
   }
   if (answer instanceof Uint8Array) return decode(rpc.response, answer)
-  throw refusalOf(answer.code, answer.text, answer.unknown)
+  throw refusalOf(answer)
 }
 
 export async function openSession(
@@ -64,7 +65,7 @@ export async function openSession(
   const init = { headers: { upgrade: 'websocket' }, cf: near && placeOf(near) }
   const response = await binding.fetch('http://quorate/session', init)
   const { webSocket } = response as { readonly webSocket?: WebSocket & { accept(): void } }
-  if (!webSocket) throw errorOf(parse(await response.text()), response.status)
+  if (!webSocket) throw errorOf(parse(await response.text()), response)
   webSocket.accept()
   return new Session(webSocket, undefined, heartbeat)
 }

@@ -56,8 +56,8 @@ export interface OpenStream<Request> extends Stream<Request> {
   readonly isWorthAnother: (error: QuorateError) => boolean
 }
 
-/** Refusals that end when the client has logged in again. */
-const NEEDS_LOGIN = /invalid auth token|revision of auth store is old|user name is empty/
+/** The reasons of errors that a new login resolves. */
+const NEEDS_LOGIN = ['invalidAuthToken', 'authOldRevision', 'userEmpty']
 
 /** A promise of one request must not be waited for by another: who made it may be gone for ever. */
 const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } }
@@ -180,12 +180,14 @@ export class Caller {
 
   /** Whether the same may succeed after this error. If so, the next try is another one. */
   #isWorthAnother(error: QuorateError, transport: Transport, token: string | undefined): boolean {
-    if (NEEDS_LOGIN.test(error.message)) {
+    if (NEEDS_LOGIN.includes(error.reason ?? '')) {
       const { username, token: given } = this.#credentials
       // Unless somebody has seen to it already.
       if ((this.#token ?? undefined) === token) this.#token = undefined
       return username !== undefined || typeof given === 'function'
     }
+    // The endpoint is healthy, and the next one may not be.
+    if (error.reason === 'streamExpired') return true
     const isGone = error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED'
     // Unless somebody has gone on to the next already.
     if (isGone && transport === this.#transport)
@@ -257,7 +259,7 @@ export class Caller {
       return answer.token
     } catch (thrown) {
       const error = toError(thrown)
-      if (error.message.includes('authentication is not enabled')) return null
+      if (error.reason === 'authNotEnabled') return null
       throw error
     } finally {
       release()
@@ -268,6 +270,9 @@ export class Caller {
 /** The error as the caller reads it, where an earlier try may have been done. */
 function settled(error: QuorateError, unknown: QuorateError | undefined): QuorateError {
   if (unknown === undefined || error.outcome === 'unknown') return error
-  const { code, message, retryable } = error
-  return new QuorateError(code, message, { retryable, outcome: 'unknown', cause: unknown })
+  return new QuorateError(error.code, error.message, {
+    ...error,
+    outcome: 'unknown',
+    cause: unknown,
+  })
 }

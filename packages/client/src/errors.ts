@@ -1,3 +1,5 @@
+import { reasonOfEtcdText } from './etcd-texts.ts'
+
 /** gRPC's status codes, by which etcd tells errors apart, in the order of their numbers. */
 const CODES = [
   'OK',
@@ -26,9 +28,10 @@ export type Code = Exclude<(typeof CODES)[number], 'OK'>
 export type Outcome = 'not done' | 'unknown'
 
 interface Details {
+  readonly reason?: string | undefined
   readonly outcome?: Outcome
   readonly retryable?: boolean
-  readonly compactRevision?: bigint
+  readonly compactRevision?: bigint | undefined
   readonly cause?: unknown
 }
 
@@ -48,6 +51,11 @@ interface Details {
 export class QuorateError extends Error {
   override readonly name = 'QuorateError'
   readonly code: Code
+  /**
+   * The error's stable name, such as `'leaseNotFound'`: match on this, not on `message`. Undefined
+   * if no server rejected the call, and for most errors from etcd, which sends no reasons.
+   */
+  readonly reason: string | undefined
   /** `'not done'`: nothing has changed. `'unknown'`: a write that may have been done. */
   readonly outcome: Outcome
   /** The same call may succeed later. The client has tried again by itself, until its deadline. */
@@ -58,18 +66,25 @@ export class QuorateError extends Error {
   constructor(code: Code, message: string, details: Details = {}) {
     super(message, details.cause === undefined ? {} : { cause: details.cause })
     this.code = code
+    this.reason = details.reason
     this.outcome = details.outcome ?? 'not done'
     this.retryable = details.retryable ?? code === 'UNAVAILABLE'
     this.compactRevision = details.compactRevision
   }
 }
 
-/**
- * Whether the same may be done later. What is refused for its size, or for lack of space, has the
- * code (and in HTTP the status) of what comes too often.
- */
-export function isPassing(code: Code, message: string): boolean {
-  return code === 'UNAVAILABLE' || /^\w+: too many (requests|tries)/.test(message)
+/** Returns the error for a server's rejection. `sent` is its reason, if it came with one. */
+export function serverError(
+  code: Code,
+  message: string,
+  sent?: string | null,
+  outcome: Outcome = 'not done',
+): QuorateError {
+  const reason = sent || reasonOfEtcdText(message)
+  // The code cannot tell: a rate limit shares it with errors about size and space.
+  const isRateLimit = reason === 'tooManyRequests' || reason === 'tooManyAttempts'
+  const retryable = code === 'UNAVAILABLE' || isRateLimit
+  return new QuorateError(code, message, { reason, retryable, outcome })
 }
 
 /** The name of a status code's number. */

@@ -1,6 +1,7 @@
 /**
  * The way by URL: etcd's JSON gateway, which Quorate and etcd both have.
  */
+
 import { type Answer, errorOf, parse, refusalIn } from './answers.ts'
 import { describe, type Outcome, QuorateError, toError } from './errors.ts'
 import { fromJSON, toJSON } from './json.ts'
@@ -56,7 +57,7 @@ export class HTTPTransport implements Transport {
     const answer = parse(text)
     if (response.ok && answer !== undefined && answer.error === undefined)
       return fromJSON(rpc.response, answer.result ?? answer)
-    const error = errorOf(answer, response.status)
+    const error = errorOf(answer, response)
     if (!rpc.writes) throw error
     throw this.#withOutcome(error, answer, response.headers.get('quorate-outcome'))
   }
@@ -106,7 +107,7 @@ export class HTTPTransport implements Transport {
         throw toError(cause)
       })
       await response.body?.cancel()
-      if (!response.ok) throw errorOf(undefined, response.status)
+      if (!response.ok) throw errorOf(undefined, response)
       this.#isQuorate = response.headers.has('quorate-version')
     }
     return this.#isQuorate
@@ -127,18 +128,15 @@ export class HTTPTransport implements Transport {
 
   /** Quorate says where an outcome is unknown. Of etcd one has to know. */
   #withOutcome(error: QuorateError, answer: Answer | undefined, said: string | null): QuorateError {
-    const { code, message, retryable } = error
+    const { code, message } = error
     // A proxy may say something else instead of what Quorate has said.
     const isOfQuorate = this.#isQuorate && refusalIn(answer) !== undefined
     const isRefusal =
-      isOfQuorate || (!MAYBE_DONE.test(code) && (code !== 'UNKNOWN' || isOfEtcd(message)))
+      isOfQuorate ||
+      (!MAYBE_DONE.test(code) && (code !== 'UNKNOWN' || message.startsWith('etcdserver: ')))
     const outcome: Outcome = said === null && isRefusal ? 'not done' : 'unknown'
-    return new QuorateError(code, message, { retryable, outcome })
+    return new QuorateError(code, message, { ...error, outcome })
   }
-}
-
-function isOfEtcd(message: string): boolean {
-  return message.startsWith('etcdserver: ')
 }
 
 function headersOf(

@@ -1,6 +1,6 @@
 import type { Caller, CallOptions } from './caller.ts'
 import { CALL_OPTIONS, check } from './check.ts'
-import { QuorateError, toError } from './errors.ts'
+import { QuorateError, serverError, toError } from './errors.ts'
 import { LeaseGrant, LeaseKeepAlive, LeaseRevoke } from './rpc.ts'
 import { pause, stopwatch } from './time.ts'
 
@@ -84,7 +84,8 @@ export class Lease {
           signal,
           timeout: ms - age(),
         })
-        if (TTL <= 0n) throw new QuorateError('NOT_FOUND', 'etcdserver: requested lease not found')
+        if (TTL <= 0n)
+          throw serverError('NOT_FOUND', 'etcdserver: requested lease not found', 'leaseNotFound')
         age = asked
       }
     } catch (thrown) {

@@ -2,11 +2,10 @@
  * Sessions (docs/session.md): many calls on one WebSocket, as protocol buffers. This file is loaded
  * when the first session is opened.
  */
-import { codeOf, isPassing, QuorateError } from './errors.ts'
+import { codeOf, QuorateError, serverError } from './errors.ts'
 import * as wire from './generated/session.ts'
 import { decode, encode } from './protobuf.ts'
-import { pulse } from './streams.ts'
-import { after } from './time.ts'
+import { after, pulse } from './time.ts'
 import type { CallContext, Listener, Stream } from './transport.ts'
 import type { Input, Message, Rpc } from './wire.ts'
 
@@ -22,6 +21,7 @@ const OPEN = 1
 interface OpenCall {
   readonly response: Message<unknown>
   readonly listener: Listener<unknown>
+  readonly isKeepAlive: boolean
   /** What has come of its next message. */
   pieces: Uint8Array[]
   isSent: boolean
@@ -151,6 +151,7 @@ export class Session {
     this.#calls.set(id, {
       response,
       listener: listener as Listener<unknown>,
+      isKeepAlive: rpc.path === 'lease/keepalive',
       pieces: [],
       isSent: false,
     })
@@ -161,13 +162,15 @@ export class Session {
         this.#makeRoom(request.length + CALL_BYTES)
         this.#next.requests.push({ call: id, request, last: false })
       },
-      close: () => {
-        if (!this.#calls.delete(id)) return
-        this.#makeRoom(CALL_BYTES)
-        this.#next.cancels.push(id)
-        this.#restIfIdle()
-      },
+      close: () => this.#cancel(id),
     }
+  }
+
+  #cancel(id: number): void {
+    if (!this.#calls.delete(id)) return
+    this.#makeRoom(CALL_BYTES)
+    this.#next.cancels.push(id)
+    this.#restIfIdle()
   }
 
   /** All that is asked for in one turn of the event loop leaves together. */
@@ -200,10 +203,24 @@ export class Session {
     if (welcome !== undefined) this.#maxBytes = welcome.max_message_bytes
     if (drain !== undefined) this.#isEnding = true
     for (const answer of answers) this.#onAnswer(answer)
+    if (drain !== undefined) this.#expireKeepAlives()
     this.#restIfIdle()
   }
 
-  #onAnswer({ call: id, message, partial, more, code, text, unknown }: wire.Answer): void {
+  /**
+   * Ends the keepalives of a draining session, so that they are retried elsewhere at once. The
+   * session has few subrequests left, and a lease could expire while its keepalive waits for one.
+   */
+  #expireKeepAlives(): void {
+    for (const [id, { isKeepAlive, listener }] of this.#calls) {
+      if (!isKeepAlive) continue
+      this.#cancel(id)
+      listener.onEnd(serverError('UNAVAILABLE', 'the session is draining', 'streamExpired'))
+    }
+  }
+
+  #onAnswer(answer: wire.Answer): void {
+    const { call: id, message, partial, more, code } = answer
     const call = this.#calls.get(id)
     // Nobody waits for it any more.
     if (call === undefined) return
@@ -215,7 +232,7 @@ export class Session {
     if (!more) this.#calls.delete(id)
     const { response, listener, pieces } = call
     call.pieces = []
-    if (code !== 0) listener.onEnd(refusalOf(code, text, unknown))
+    if (code !== 0) listener.onEnd(refusalOf(answer))
     else if (pieces.length === 0) listener.onEnd(ENDED)
     else listener.onMessage(decode(response, joined(pieces)))
   }
@@ -253,10 +270,11 @@ function nothing() {
   }
 }
 
-export function refusalOf(status: number, text: string, isUnknown: boolean): QuorateError {
-  const code = codeOf(status)
-  const outcome = isUnknown ? 'unknown' : 'not done'
-  return new QuorateError(code, text, { retryable: isPassing(code, text), outcome })
+export function refusalOf(
+  error: Pick<wire.Answer, 'code' | 'text' | 'reason' | 'unknown'>,
+): QuorateError {
+  const { code, text, reason, unknown } = error
+  return serverError(codeOf(code), text, reason, unknown ? 'unknown' : 'not done')
 }
 
 function joined(pieces: readonly Uint8Array[]): Uint8Array {

@@ -4,7 +4,7 @@
  */
 import { errorOf, parse } from './answers.ts'
 import { QuorateError, toError } from './errors.ts'
-import { after } from './time.ts'
+import { pulse } from './time.ts'
 
 /**
  * What of the platform this package needs; each may be given in the place of the platform's own.
@@ -34,21 +34,6 @@ export interface Channel {
   /** Undefined: it takes the first request alone. */
   readonly send: ((text: string) => void) | undefined
   readonly close: () => void
-}
-
-/** Calls `onSilence` after `ms` without a word, and `onDead` if that changes nothing. */
-export function pulse(ms: number, onSilence: () => void, onDead: () => void) {
-  let stop = after(ms, onDead)
-  return {
-    heard: (): void => {
-      stop()
-      stop = after(ms, () => {
-        stop = after(ms / 3, onDead)
-        onSilence()
-      })
-    },
-    stop: (): void => stop(),
-  }
 }
 
 function lost(why: string): QuorateError {
@@ -135,7 +120,7 @@ export function openPost(line: Line): Channel {
     const fetch = platform.fetch ?? globalThis.fetch
     const response = await fetch(url, { method: 'POST', body: first, headers, signal })
     if (!response.ok || response.body === null)
-      return end(errorOf(parse(await response.text()), response.status))
+      return end(errorOf(parse(await response.text()), response))
     const reader = response.body.getReader()
     const decoder = new TextDecoder()
     let rest = ''

@@ -80,3 +80,18 @@ export function stopwatch(): () => number {
   const [wall, steady] = [Date.now(), performance.now()]
   return () => Math.max(Date.now() - wall, performance.now() - steady)
 }
+
+/** Calls `onSilence` after `ms` without a word, and `onDead` if that changes nothing. */
+export function pulse(ms: number, onSilence: () => void, onDead: () => void) {
+  let stop = after(ms, onDead)
+  return {
+    heard: (): void => {
+      stop()
+      stop = after(ms, () => {
+        stop = after(ms / 3, onDead)
+        onSilence()
+      })
+    },
+    stop: (): void => stop(),
+  }
+}

@@ -1,7 +1,7 @@
 /** Watches that outlive their connections: none is deaf, nothing is missed, nothing comes twice. */
 import type { Caller } from './caller.ts'
 import { Entry } from './entry.ts'
-import { cancelled, codeNamed, QuorateError, toError } from './errors.ts'
+import { cancelled, codeNamed, QuorateError, serverError, toError } from './errors.ts'
 import type {
   Event,
   KeyValue,
@@ -177,10 +177,13 @@ const COMPACTED = 'etcdserver: mvcc: required revision has been compacted'
 /** Why the cluster has cancelled a watch. Its reason is an error of gRPC's, as a text. */
 function refusalOf({ compact_revision, cancel_reason }: WatchResponse): QuorateError {
   if (compact_revision > 0n)
-    return new QuorateError('OUT_OF_RANGE', COMPACTED, { compactRevision: compact_revision })
+    return new QuorateError('OUT_OF_RANGE', COMPACTED, {
+      reason: 'compacted',
+      compactRevision: compact_revision,
+    })
   const [, code = 'Unavailable', text = cancel_reason] =
     /code = (\w+) desc = (.*)/.exec(cancel_reason) ?? []
-  return new QuorateError(codeNamed(code), text)
+  return serverError(codeNamed(code), text)
 }
 
 /**

@@ -40,7 +40,7 @@ export interface Rpc<Request, Response> {
   readonly response: Message<Response>
   /** It may change something, so it must not be done twice. */
   readonly writes?: true
-  /** It is a stream, or may block until another client releases a lock or resigns. */
+  /** It may stay open for long: a watch, an observer, a snapshot, a lock or a campaign. */
   readonly waits?: true
 }
 

@@ -1,7 +1,9 @@
 /** Who looks at which cluster, and what of it that user may see. */
+
 import { type Client, connect, QuorateError } from '@quorate/client'
 import { Authenticate, Range, RoleGet, UserGet } from '@quorate/client/rpc'
 import { type Raw, toRaw } from './keys/raw.ts'
+import { hasReason } from './reason.ts'
 
 /** Keys from one up to another, which is not one of them; null: all from there on. */
 export interface Span {
@@ -43,7 +45,7 @@ function needsLogin(error: unknown): boolean {
   return (
     error instanceof QuorateError &&
     (error.code === 'UNAUTHENTICATED' ||
-      /invalid auth token|user name is empty|auth store is old/.test(error.message))
+      hasReason(error, 'invalidAuthToken', 'userEmpty', 'authOldRevision'))
   )
 }
 
@@ -127,14 +129,14 @@ export async function ask(
     credentials: 'omit',
   })
   if (response.ok) return response
-  throw refusalOf(response.status, await response.text())
+  throw refusalOf(response.status, await response.text(), response.headers.get('quorate-reason'))
 }
 
-/** What a refusal by HTTP says. */
-export function refusalOf(status: number, text: string): QuorateError {
+/** Returns the error for an HTTP status, a JSON body and a reason. */
+export function refusalOf(status: number, text: string, reason: string | null): QuorateError {
   const code = status === 503 ? 'UNAVAILABLE' : 'UNKNOWN'
   try {
-    return new QuorateError(code, JSON.parse(text).message)
+    return new QuorateError(code, JSON.parse(text).message, { reason: reason ?? undefined })
   } catch {
     return new QuorateError(code, `The answer is HTTP ${status}.`)
   }

@@ -28,6 +28,7 @@ test.each(INVALID)('a binding with the props %o calls no member', async (props, 
   expect(await callByBinding(binding, 1, Uint8Array.of(10, 1, 98))).toEqual({
     code: Code.PermissionDenied,
     text: expect.stringMatching(text),
+    reason: 'forbidden',
     unknown: false,
   })
   expect(client).not.toHaveBeenCalled()

@@ -15,6 +15,7 @@ import { example } from '../help.ts'
 import { fieldsOf } from '../output/fields.ts'
 import { structOf } from '../output/json.ts'
 import { reply } from '../output/message.ts'
+import { hasReason } from '../reason.ts'
 
 export function register(program: Command): void {
   const auth = program
@@ -32,7 +33,7 @@ function enable(auth: Command): void {
     .action(async () => {
       const client = await connect(command)
       const response = await client.call(AuthEnable, {}).catch(async (error: QuorateError) => {
-        if (!error.message.includes('root user does not have root role')) throw error
+        if (!hasReason(error, 'rootRoleNotExist')) throw error
         await client.call(RoleAdd, { name: 'root' }).catch((other: QuorateError) => {
           if (other.code !== 'FAILED_PRECONDITION') throw other
         })

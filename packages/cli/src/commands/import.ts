@@ -1,4 +1,4 @@
-import { type Client, type Entry, type Operation, op, QuorateError } from '@quorate/client'
+import { type Client, type Entry, type Operation, op } from '@quorate/client'
 import type { Command } from 'commander'
 import { batchesOf, MOST_OPERATIONS } from '../bulk.ts'
 import { connect } from '../connect.ts'
@@ -10,6 +10,7 @@ import { fitting, type Paint, paintFor, print, printable } from '../output/termi
 import { inShort } from '../output/values.ts'
 import { progress } from '../progress.ts'
 import { bad } from '../ranges.ts'
+import { hasReason, type Reason } from '../reason.ts'
 
 interface ImportOptions {
   readonly format?: 'json' | 'yaml' | 'env' | 'folder'
@@ -146,8 +147,7 @@ class Import {
     try {
       await run(all)
     } catch (error) {
-      if (!(error instanceof QuorateError) || !TOO_MUCH.test(error.message) || all.length < 2)
-        throw error
+      if (!hasReason(error, ...TOO_MUCH) || all.length < 2) throw error
       const middle = Math.ceil(all.length / 2)
       await this.#inParts(all.slice(0, middle), run)
       await this.#inParts(all.slice(middle), run)
@@ -174,4 +174,9 @@ class Import {
   }
 }
 
-const TOO_MUCH = /too many operations|too large|larger than max/
+const TOO_MUCH: readonly Reason[] = [
+  'tooManyOps',
+  'requestTooLarge',
+  'messageTooLarge',
+  'writeResponseTooLarge',
+]

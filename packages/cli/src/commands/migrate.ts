@@ -5,7 +5,7 @@ import type { Client } from '@quorate/client'
 import { HashKV, Snapshot } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { hashKVOf } from '../../../../src/backup/hashkv.ts'
-import { restoreCall } from '../clusters.ts'
+import { Refusal, restoreCall } from '../clusters.ts'
 import { clientTo, endpointsOf } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
@@ -13,6 +13,7 @@ import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
 import { sizeOf } from '../output/units.ts'
+import { hasReason } from '../reason.ts'
 import { withTemporaryDir } from '../temporary.ts'
 import { type Founders, foundersOptions } from './clusters.ts'
 import { uploadOf } from './restore.ts'
@@ -102,7 +103,7 @@ async function save(source: Client, from: string, file: string): Promise<void> {
     )
   } catch (error) {
     const { message } = error as Error
-    const advice = /user name is empty|permission denied/.test(message)
+    const advice = hasReason(error, 'userEmpty', 'permissionDenied')
       ? 'Auth is on there: say --from-user root:PASSWORD'
       : undefined
     throw new CommandError(`${from}: ${message}`, EXIT.error, advice)
@@ -151,12 +152,12 @@ async function hashOfFile(path: string): Promise<number> {
 /** Cloudflare takes no more in one request. */
 const UPLOAD_BYTES = 100_000_000
 
-function adviceOn({ message, advice }: CommandError, bytes: number): string | undefined {
-  if (/exists|is there already/.test(message))
+function adviceOn(error: CommandError, bytes: number): string | undefined {
+  if (error instanceof Refusal && error.reason === 'clusterExists')
     return 'What is there is never replaced. Say how the new cluster is called: --cluster-name NAME'
   if (bytes > UPLOAD_BYTES)
     return 'Cloudflare takes 100 MB a request: put the file into the bucket, then: quorate restore KEY'
-  return advice
+  return error.advice
 }
 
 function say(text: string): void {

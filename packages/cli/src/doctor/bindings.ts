@@ -1,4 +1,5 @@
 /** Checks an app's service bindings to Quorate, by themselves and against the cluster. */
+
 import { QuorateError } from '@quorate/client'
 import { AuthStatus, RoleGet, UserGet } from '@quorate/client/rpc'
 import { DEFAULT_CLUSTER, isName } from '../../../../src/cluster/names.ts'
@@ -6,6 +7,7 @@ import { clientTo, endpointsOf } from '../connect.ts'
 import type { Globals } from '../globals.ts'
 import { APP_USER, ENTRYPOINT } from '../project/binding.ts'
 import { type Config, listAt } from '../project/config.ts'
+import { hasReason } from '../reason.ts'
 import { doubtful, type Finding, wrong } from './finding.ts'
 
 const PROPS = ['user', 'cluster', 'prefix']
@@ -92,7 +94,7 @@ export async function userFindings(binding: Binding, deployment: Deployment): Pr
     ]
   } catch (error) {
     if (!(error instanceof QuorateError)) throw error
-    if (error.code === 'FAILED_PRECONDITION' && /user name not found/.test(error.message))
+    if (hasReason(error, 'userNotFound'))
       return [wrong(`${title} acts as the user ${user}, who does not exist`, `Run: ${create}`)]
     return [
       doubtful(

@@ -1,4 +1,5 @@
 /** What can be asked of a cluster. */
+
 import type { Client } from '@quorate/client'
 import { Alarm, type Member, MemberList, Range, Status } from '@quorate/client/rpc'
 import type { Command } from 'commander'
@@ -7,6 +8,7 @@ import { clientTo, connect, endpointsOf, tlsOf } from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { timeOf } from '../output/units.ts'
+import { hasReason } from '../reason.ts'
 import type { Deployment } from './bindings.ts'
 import { doubtful, type Finding, spreadOf, well, wrong } from './finding.ts'
 
@@ -116,7 +118,8 @@ async function healthFindings(command: Command): Promise<Finding[]> {
       return [
         wrong(
           `It does not read: ${message}`,
-          /user name is empty|owner|password|token/.test(message)
+          code === 'UNAUTHENTICATED' ||
+            hasReason(error, 'userEmpty', 'authFailed', 'noPasswordUser')
             ? 'Say who asks: --user NAME'
             : 'If a majority of its members is lost for good: quorate recover',
         ),

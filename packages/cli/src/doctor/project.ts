@@ -2,7 +2,13 @@
 import { existsSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { ANYWHERE, isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
-import { type Config, findConfig, lacksRequestSignal, listAt } from '../project/config.ts'
+import {
+  type Config,
+  configFile,
+  findConfig,
+  lacksRequestSignal,
+  listAt,
+} from '../project/config.ts'
 import { bindingFindings, bindingsIn, type Deployment, userFindings } from './bindings.ts'
 import { doubtful, type Finding, spreadOf, well, wrong } from './finding.ts'
 
@@ -15,13 +21,13 @@ export async function projectFindings(dir: string, deployment?: Deployment): Pro
 }
 
 async function configFindings(dir: string, deployment?: Deployment): Promise<Finding[]> {
+  // A folder without a Worker has nothing to report.
+  if (configFile(dir) === undefined) return []
   let config: Config
   try {
     config = findConfig(dir)
   } catch (error) {
-    const { message } = error as Error
-    // A folder without a Worker is none that is ill.
-    return /^There is no/.test(message) ? [] : [wrong(message, 'wrangler will say the same.')]
+    return [wrong((error as Error).message, 'wrangler will say the same.')]
   }
   const { data } = config
   const name = relative(dir, config.file)

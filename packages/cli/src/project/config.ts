@@ -27,10 +27,15 @@ export interface Config {
 /** In the order in which wrangler looks for them. */
 const NAMES = ['wrangler.json', 'wrangler.jsonc', 'wrangler.toml']
 
+/** Returns the path of wrangler's configuration in this directory, if there is one. */
+export function configFile(dir: string, given?: string): string | undefined {
+  const names = given === undefined ? NAMES : [given]
+  return names.map((name) => join(dir, name)).find((path) => existsSync(path))
+}
+
 /** What wrangler would read in this directory. */
 export function findConfig(dir: string, given?: string): Config {
-  const names = given === undefined ? NAMES : [given]
-  const file = names.map((name) => join(dir, name)).find((path) => existsSync(path))
+  const file = configFile(dir, given)
   if (file === undefined)
     throw new CommandError(
       given === undefined

@@ -55,7 +55,6 @@ export const LeaseKeepAlive: Rpc<etcd.LeaseKeepAliveRequest, etcd.LeaseKeepAlive
   path: 'lease/keepalive',
   request: etcd.LeaseKeepAliveRequest,
   response: etcd.LeaseKeepAliveResponse,
-  waits: true,
 }
 export const LeaseTimeToLive: Rpc<etcd.LeaseTimeToLiveRequest, etcd.LeaseTimeToLiveResponse> = {
   method: 22,

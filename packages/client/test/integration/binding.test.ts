@@ -196,10 +196,16 @@ test('what a Worker sends by a binding says neither who it is nor what it may', 
     result: Array.from({ length: 8 }, () => ({
       code: 7,
       text: expect.stringMatching(/its props name no user/),
+      reason: 'forbidden',
       unknown: false,
     })),
   })
-  const refusal = (code: number) => ({ code, text: expect.any(String), unknown: false })
+  const refusal = (code: number) => ({
+    code,
+    text: expect.any(String),
+    reason: expect.any(String),
+    unknown: false,
+  })
   const { result } = (await ask('SHOP/forged')) as { result: unknown[] }
   expect(result).toEqual([7, 3, 3, 3, 13, 12, 12, 7].map(refusal))
 })

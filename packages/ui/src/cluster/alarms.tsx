@@ -1,9 +1,11 @@
 /** Alarms, with the way out of each. */
+
 import { Alarm, type AlarmMember, Compact } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
 import { defragment } from '../operations/maintenance.tsx'
 import { Failure, Question } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
+import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 import type { Look } from './look.ts'
 
@@ -75,7 +77,7 @@ async function makeRoom(session: Session, look: Look): Promise<void> {
     await session.client.call(Compact, { revision, physical: true })
   } catch (error) {
     // Somebody has done it already.
-    if (!/has been compacted/.test(String(error))) throw error
+    if (!hasReason(error, 'compacted')) throw error
   }
   await defragment(session, look)
 }

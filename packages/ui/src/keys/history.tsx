@@ -1,8 +1,10 @@
 /** What a key was before: as far back as the cluster has not compacted it. */
-import { type Entry, QuorateError } from '@quorate/client'
+
+import type { Entry } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
+import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 import { Difference } from './difference.tsx'
 import { sizeOf } from './value.ts'
@@ -24,8 +26,7 @@ async function before(session: Session, { keyBytes, revision, version }: Entry) 
     const older = await session.client.get(keyBytes, { revision: revision - 1n })
     return older ?? `Created at revision ${revision}.`
   } catch (error) {
-    if (error instanceof QuorateError && /has been compacted/.test(error.message))
-      return 'What was before has been compacted away.'
+    if (hasReason(error, 'compacted')) return 'What was before has been compacted away.'
     throw error
   }
 }

@@ -1,4 +1,5 @@
 /** Backups in the deployment's bucket, and clusters that begin with one. */
+import { hasReason } from '../reason.ts'
 import { ask, deploymentURL, refusalOf, type Session } from '../session.ts'
 
 export interface Backup {
@@ -25,7 +26,7 @@ export async function listBackups({ ask }: Session): Promise<readonly Backup[] |
     const { backups } = (await response.json()) as { readonly backups: readonly string[] }
     return backups.flatMap(backupOf).reverse()
   } catch (error) {
-    if (/there is no bucket/.test(String(error))) return null
+    if (hasReason(error, 'noBackupBucket')) return null
     throw error
   }
 }
@@ -59,9 +60,8 @@ export async function makersOf(authorization: string | undefined): Promise<Maker
     const whole = clusters.filter(({ state }) => state !== 'creating')
     return { kind: 'anyone here', taken: whole.map(({ name }) => name) }
   } catch (error) {
-    const why = String(error)
-    if (/for the owner alone/.test(why)) return { kind: 'owner' }
-    if (/auth token|permission denied/.test(why))
+    if (hasReason(error, 'ownerRequired')) return { kind: 'owner' }
+    if (hasReason(error, 'invalidAuthToken', 'permissionDenied'))
       throw new Error('Clusters are made by root of the cluster default. Log in there to restore.')
     throw error
   }
@@ -108,10 +108,11 @@ export function restore(restoring: Restoring): Promise<string> {
     }
     request.onload = () => {
       const { status, responseText } = request
-      if (status !== 200) return reject(refusalOf(status, responseText))
+      const reason = request.getResponseHeader('quorate-reason')
+      if (status !== 200) return reject(refusalOf(status, responseText, reason))
       const { revision, error } = JSON.parse(responseText.trim().split('\n').at(-1) ?? '')
       if (error === undefined) resolve(revision)
-      else reject(refusalOf(error.http_code, JSON.stringify(error)))
+      else reject(refusalOf(error.http_code, JSON.stringify(error), error.reason))
     }
     request.onerror = () =>
       reject(new Error('The connection was lost. Restore once more: that goes on with it.'))
