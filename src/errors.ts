@@ -282,9 +282,9 @@ export const Errors = {
       `etcdserver: the answer is larger than ${most} bytes: ask with a limit`,
       'responseTooLarge',
     ),
-  watchResponseTooLarge: (id: bigint, fragment: boolean): EtcdError => {
-    const how = fragment ? 'watch fewer keys' : 'ask for fragment, or watch fewer keys'
-    const text = `quorate: a response of watch ${id} is too large for one message: ${how}`
+  watchResponseTooLarge: (id: bigint, limit: number, fragmentsHelp: boolean): EtcdError => {
+    const how = fragmentsHelp ? 'set fragment, or watch fewer keys' : 'watch fewer keys'
+    const text = `quorate: one revision has more than ${limit} bytes of events for watch ${id}: ${how}`
     return new EtcdError(Code.ResourceExhausted, text, 'responseTooLarge')
   },
   /** The request exceeds what etcd's gRPC server receives. */

@@ -36,6 +36,14 @@ export class OpenSockets {
     )
   }
 
+  /**
+   * Whether a holder that `add` counted has twice as many sockets as are free. One holder can take
+   * two thirds of all, and some always remain for a newcomer.
+   */
+  hasUsedShare(holder: string): boolean {
+    return (this.#networks.get(holder) ?? 0) >= 2 * (this.#most - this.#all)
+  }
+
   add(network: string | null): void {
     this.#all++
     if (network !== null) this.#networks.set(network, (this.#networks.get(network) ?? 0) + 1)

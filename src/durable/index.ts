@@ -175,17 +175,20 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       return text === null ? null : decodeURIComponent(text)
     }
     const network = said('quorate-network')
+    const who = JSON.parse(said('quorate-who') ?? '{}') as NonNullable<WatchOptions['who']>
+    const holder =
+      network === null ? { user: member.replica?.access.principalOf(who) ?? '' } : { network }
     const isOfNoUse = options.has('leader') && member.replica?.mayHaveLeader === false
     const refusal =
-      member.refusal ?? (isOfNoUse ? Errors.noLeader() : this.#sockets.refusal(network, Date.now()))
+      member.refusal ?? (isOfNoUse ? Errors.noLeader() : this.#sockets.refusal(holder, Date.now()))
     if (refusal !== null) return Response.json(refusal.fields, { status: 503 })
-    const { socket, response } = this.#sockets.accept(network)
-    const who = JSON.parse(said('quorate-who') ?? '{}') as WatchOptions['who']
+    const { socket, response } = this.#sockets.accept(holder)
     member.openWatch(socket, {
       requireLeader: options.has('leader'),
       encoding: options.has('protobuf') ? 'protobuf' : 'json',
       acks: options.has('acks'),
-      ...(who ? { who } : {}),
+      who,
+      network,
     })
     return response
   }

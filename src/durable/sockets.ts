@@ -6,7 +6,7 @@
 
 import { invariant } from '../base/invariant.ts'
 import { OpenSockets } from '../base/open-sockets.ts'
-import type { EtcdError } from '../errors.ts'
+import { Errors, type EtcdError } from '../errors.ts'
 import {
   MAX_ATTACHMENT_BYTES,
   MAX_CLIENT_SOCKETS,
@@ -20,6 +20,9 @@ import type { ClientSocket, Sockets } from '../ports.ts'
 const UNSENDABLE: readonly number[] = [1005, 1006, 1015]
 /** A close reason holds 123 bytes. */
 const MAX_REASON_BYTES = 123
+
+/** Whose share a socket counts against. Unidentified clients of no known network share user ''. */
+export type SocketHolder = { readonly user: string } | { readonly network: string }
 
 /**
  * Guards that each WebSocket is one ClientSocket for as long as this life lasts, and that its end
@@ -52,38 +55,45 @@ export class ClientSockets implements Sockets {
   /**
    * Why another socket is refused; null: it is not. A socket that was closed here but not by its
    * client counts: the platform holds it until the client is gone, and it can't be cut off.
-   * `network`: of a caller without an identity. `now` in milliseconds.
+   * `now` is in milliseconds.
    */
-  refusal(network: string | null, now: number): EtcdError | null {
-    const refusal = this.#counted(now).refusal(tagOf(network))
+  refusal(holder: SocketHolder, now: number): EtcdError | null {
+    const refusal = this.#check(holder, now)
     if (refusal === null || now - (this.#count?.at ?? now) < SOCKETS_COUNT_MS) return refusal
     // Some sockets may have gone without an event.
     this.#count = null
-    return this.#counted(now).refusal(tagOf(network))
+    return this.#check(holder, now)
+  }
+
+  #check(holder: SocketHolder, now: number): EtcdError | null {
+    const open = this.#counted(now)
+    const tag = tagOf(holder)
+    const refusal = open.refusal('network' in holder ? tag : null)
+    return refusal ?? (open.hasUsedShare(tag) ? Errors.tooManyRequests() : null)
   }
 
   #counted(now: number): OpenSockets {
     if (this.#count === null) {
       const open = new OpenSockets(MAX_CLIENT_SOCKETS, MAX_NETWORK_SOCKETS)
       for (const socket of this.#ctx.getWebSockets())
-        if (!this.#over.has(socket)) open.add(this.#networkOf(socket))
+        if (!this.#over.has(socket)) open.add(this.#tagOf(socket))
       this.#count = { open, at: now }
     }
     return this.#count.open
   }
 
-  #networkOf(socket: WebSocket): string | null {
+  #tagOf(socket: WebSocket): string | null {
     return this.#ctx.getTags(socket)[0] ?? null
   }
 
   /** A new socket, and the response that gives its other end to the client. */
-  accept(network: string | null): { readonly socket: ClientSocket; readonly response: Response } {
+  accept(holder: SocketHolder): { readonly socket: ClientSocket; readonly response: Response } {
     const { 0: client, 1: server } = new WebSocketPair()
-    const tag = tagOf(network)
+    const tag = tagOf(holder)
     // The platform answers by itself: a client may ask whether anybody is there, and wakes nobody.
     this.#ctx.setWebSocketAutoResponse(new WebSocketRequestResponsePair('ping', 'pong'))
     // The platform remembers the tag while the object is out of memory.
-    this.#ctx.acceptWebSocket(server, tag === null ? [] : [tag])
+    this.#ctx.acceptWebSocket(server, [tag])
     this.#count?.open.add(tag)
     return {
       socket: this.of(server),
@@ -95,15 +105,15 @@ export class ClientSockets implements Sockets {
   end(socket: WebSocket, code: number, reason: string): ClientSocket | null {
     if (this.#over.has(socket)) return null
     this.#over.add(socket)
-    this.#count?.open.remove(this.#networkOf(socket))
+    this.#count?.open.remove(this.#tagOf(socket))
     // On a WebSocket that hibernates, only this code answers the other end's close frame.
     if (socket.readyState !== WebSocket.CLOSED) close(socket, code, reason)
     return this.of(socket)
   }
 }
 
-function tagOf(network: string | null): string | null {
-  return network?.slice(0, MAX_SOCKET_TAG_CHARS) ?? null
+function tagOf(holder: SocketHolder): string {
+  return ('user' in holder ? `user ${holder.user}` : holder.network).slice(0, MAX_SOCKET_TAG_CHARS)
 }
 
 function clientSocket(socket: WebSocket): ClientSocket {

@@ -4,11 +4,33 @@ import { ELECTION_TICKS } from './raft.ts'
 import { KiB, MiB } from './units.ts'
 
 /**
- * Streams: of watches at one member.
- * Beyond it: the stream ends: 14 `quorate: too many requests`.
- * Test: `test/limits/limits.test.ts`
+ * Bytes: what a watch stream is charged in the memory budget, apart from its watches and buffers.
+ * Beyond it: a stream that exceeds its user's share ends: 14 `quorate: too many requests`.
+ * Test: `test/member/watch/shares.test.ts: empty streams`
  */
-export const MAX_WATCH_STREAMS = 10_000
+export const WATCH_STREAM_BYTES = 2560
+
+/**
+ * Bytes: what a watch is charged in the memory budget, in addition to three times its key and range
+ * end.
+ * Beyond it: a watch that exceeds its user's share is cancelled: `etcdserver: too many requests`.
+ * Test: `test/member/watch/shares.test.ts: used up their share`
+ */
+export const WATCH_OVERHEAD_BYTES = 768
+
+/**
+ * Bytes: what one user's watches at a member may hold before they must leave a margin of the budget
+ * free for other calls.
+ */
+export const WATCH_UNRESTRICTED_BYTES = 4 * MiB
+
+/**
+ * Parts: the budget divided by this (16 MiB of 80) is the largest send window of a stream, and the
+ * most that one revision may yield for one watch.
+ * Beyond it: a revision that is too large ends the stream with code 8.
+ * Test: `test/member/watch/limits.test.ts: more than a fifth`
+ */
+export const WATCH_BUDGET_DIVISOR = 5
 
 /**
  * Watches: of one stream.
@@ -25,65 +47,34 @@ export const MAX_WATCHES_PER_STREAM = 10_000
 export const MAX_WATCH_KEY_BYTES = 8 * MiB
 
 /**
- * Bytes: keys and range ends that all streams of a member watch.
- * Beyond it: as of MAX_WATCH_KEY_BYTES.
- * Test: `test/limits/limits.test.ts`
- */
-export const MAX_MEMBER_WATCH_KEY_BYTES = 32 * MiB
-
-/**
- * Bytes: of one stream not taken by its client.
- * Beyond it: its watchers wait until half of it has drained.
+ * Bytes: the initial send window of a stream. It grows by what the reader consumed recently.
+ * Beyond it: the stream's watchers and requests wait for the reader.
+ * Test: `test/member/watch/window.test.ts`
  */
 export const WATCH_BUFFER_BYTES = 1 * MiB
 
 /**
- * Bytes: told to all streams in one turn, and gathered at a time for the responses of all watchers
- * but one.
- * Beyond it: the others are told in the next turns.
+ * Bytes: the events that one turn encodes and sends for all streams. It bounds the turn's duration.
+ * Beyond it: the remaining watchers are served in later turns.
  * Test: `test/member/watch/limits.test.ts`
  */
 export const WATCH_TURN_BYTES = 16 * MiB
 
 /**
- * Bytes: not taken by all clients of a member together.
- * Beyond it: nobody is told more; who takes nothing for WATCH_CROWDED_MS is cut off.
+ * Requests: what one turn processes for all watch streams. Large requests count several times.
+ * Beyond it: the next turn continues, with the next stream first.
+ * Test: `test/member/watch/cost.test.ts`
+ */
+export const WATCH_REQUESTS_PER_TURN = 512
+
+/**
+ * Bytes: the messages of one watch stream that wait to be processed.
+ * Beyond it: the next message ends the stream: 14 `quorate: too many requests`.
  * Test: `test/member/watch/limits.test.ts`
  */
-export const MAX_MEMBER_WATCH_BYTES = 64 * MiB
+export const WATCH_BACKLOG_BYTES = 4 * MiB
 
-/**
- * Milliseconds: that a client takes nothing where MAX_MEMBER_WATCH_BYTES wait.
- * Beyond it: it is cut off.
- */
-export const WATCH_CROWDED_MS = 2000
-
-/**
- * Bytes: answers that the client of a WebSocket has asked for and not taken.
- * Beyond it: the stream ends: 14 `quorate: too many requests`.
- * Test: `test/member/watch/limits.test.ts`
- */
-export const WATCH_ANSWER_BYTES = 4 * MiB
-
-/**
- * Bytes: messages of clients whose token a member does not know yet.
- * Beyond it: as of WATCH_ANSWER_BYTES.
- * Test: `test/member/watch/limits.test.ts`
- */
-export const WATCH_HELD_BYTES = 8 * MiB
-
-/**
- * Bytes: requests on all WebSockets of a member that are not whole yet; the rest must come within
- * BODY_TIMEOUT_MS.
- * Beyond it: the stream ends: 14 `quorate: too many requests`.
- * Test: `test/member/watch/limits.test.ts`
- */
-export const WATCH_PART_BYTES = 8 * MiB
-
-/**
- * Milliseconds: between two looks at how much a WebSocket has left to send, where more waits for
- * it.
- */
+/** Milliseconds: between two checks of whether a blocked watch stream can proceed. */
 export const WATCH_DRAIN_MS = 5
 
 /**
@@ -102,6 +93,9 @@ export const WATCH_BATCH_REVISIONS = 1000
 /** Slices: of history that a turn scans for all who catch up. Beyond it: the next turn goes on. */
 export const WATCH_SLICES_PER_TURN = 2
 
+/** Slices: the most that a turn scans in addition, to keep ahead of large writes. */
+export const WATCH_EXTRA_SLICES = 8
+
 /** Milliseconds: between two scans of history, so that those who come at once share one. */
 export const WATCH_SCAN_PAUSE_MS = 5
 
@@ -109,8 +103,8 @@ export const WATCH_SCAN_PAUSE_MS = 5
 export const WATCH_SCAN_PAUSE_MAX_MS = 1000
 
 /**
- * Events: of a scan for each millisecond of the pause after it. So scans take no more than a fifth
- * of a member's time, however many watches come back one after the other.
+ * Events: that a scan reads in vain, for each millisecond of the pause after it. So such reads take
+ * at most a fifth of a member's time, however many watches reconnect one after another.
  */
 export const WATCH_SCAN_PAUSE_EVENTS = 100
 
@@ -121,16 +115,11 @@ export const WATCH_SCAN_PAUSE_EVENTS = 100
 export const WATCH_FRAGMENT_BYTES = 2 * MiB
 
 /**
- * Bytes: the JSON of what one revision has for a watch that does not ask for fragments.
- * Beyond it: the stream ends, with an error that says so.
+ * Bytes: what one revision may yield for a watch without `fragment`, however large the budget is. A
+ * WebSocket message holds 32 MiB.
+ * Beyond it: the stream ends with code 8.
  */
 export const MAX_WATCH_MESSAGE_BYTES = 24 * MiB
-
-/**
- * Bytes: the same for a watch that asks for fragments, all of them together.
- * Beyond it: the stream ends, with an error that says so.
- */
-export const MAX_WATCH_REVISION_BYTES = 64 * MiB
 
 /** Milliseconds: between two progress notifications (etcd's --watch-progress-notify-interval). */
 export const WATCH_PROGRESS_MS = 600_000

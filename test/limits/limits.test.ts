@@ -289,27 +289,6 @@ describe('at its edge', () => {
     expect(last(m1, create(1 * MiB), socket).cancel_reason).toBeUndefined()
     expect(last(m1, create(1), socket).cancel_reason).toBe(REFUSED)
   })
-
-  it('MAX_MEMBER_WATCH_KEY_BYTES: exactly so much all streams watch, not a byte more', () => {
-    const { m1 } = Cluster.single()
-    const streams = limits.MAX_MEMBER_WATCH_KEY_BYTES / limits.MAX_WATCH_KEY_BYTES
-    for (let n = 0; n < streams * 8; n++) {
-      const socket = m1.watch()
-      expect(last(m1, create(1 * MiB), socket).cancel_reason).toBeUndefined()
-    }
-    const one = m1.watch()
-    expect(last(m1, create(1), one).cancel_reason).toBe(REFUSED)
-  })
-
-  it('MAX_WATCH_STREAMS: so many streams a member has, not one more', () => {
-    const { m1 } = Cluster.single()
-    for (let n = 0; n < limits.MAX_WATCH_STREAMS; n++) m1.watch()
-    const socket = m1.watch()
-    expect(JSON.parse(socket.taken[0] ?? '{}')).toMatchObject({
-      error: { code: 14, message: 'quorate: too many requests: retry later' },
-    })
-    expect(socket.closed?.code).toBe(1013)
-  })
 })
 
 it('the limits that etcd has too are etcd’s', () => {

@@ -139,8 +139,9 @@ it.each(['1', null])('prev_kv is of before the revision, live and from the past:
       ...none,
       add: (e) => {
         heard.push([e.event.deleted, e.previous()?.value.toString() ?? null])
-        return true
+        return 'added'
       },
+      release: () => {},
       finish: () => [],
     }
     const spec = { key: bytes('a'), rangeEnd: bytes(''), startRevision: startRevision as Revision }

@@ -29,6 +29,7 @@ export interface Limits {
   readonly watchProgressMs: number
   readonly attachmentBytes: number
   readonly watchTurnBytes: number
+  readonly watchRequestsPerTurn: number
   /** How long after a write the members compare their hashes; 0: never. */
   readonly corruptCheckMs: number
   /** Where the leader belongs; null: wherever it is. */
@@ -76,6 +77,7 @@ export function drawLimits(prng: Prng, seed: bigint): Limits {
     watchProgressMs: watch.pick([60_000, 120_000, 600_000]),
     attachmentBytes: watch.pick([200, 16_000]),
     watchTurnBytes: watch.pick([2_000, 16_000_000]),
+    watchRequestsPerTurn: watch.pick([2, 512]),
     corruptCheckMs: new Prng(seed, 'corruption').pick([0, 1500, 6000]),
     leaders: place.pick([null, [], [], ['m2', 'm1'], ['m3']]),
     placementTicks: place.pick([4, 10]),

@@ -35,6 +35,7 @@ export function limitsOf(l: Limits): Readonly<Record<string, number>> {
     WATCH_FRAGMENT_BYTES: l.watchFragmentBytes,
     WATCH_ROW_BYTES: l.watchRowBytes,
     WATCH_TURN_BYTES: l.watchTurnBytes,
+    WATCH_REQUESTS_PER_TURN: l.watchRequestsPerTurn,
     WATCH_STALL_MS: l.watchStallMs,
     WATCH_PROGRESS_MS: l.watchProgressMs,
     MAX_ATTACHMENT_BYTES: l.attachmentBytes,

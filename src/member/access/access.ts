@@ -130,6 +130,16 @@ export class Access {
     }
   }
 
+  /**
+   * The user whose share of memory a call draws from; empty if unknown. It checks no permission and
+   * does not renew the token, so it may run outside a turn.
+   */
+  principalOf({ verified, token }: Credentials): string {
+    const { store, now } = this.#owner
+    if (verified || !token || store.restoring) return verified?.user ?? ''
+    return store.auth.token(token, now())?.user ?? ''
+  }
+
   #onUse(use: TokenUse, now: number): void {
     if (now - (this.#uses.get(use.index) ?? Number.NEGATIVE_INFINITY) < USE_RETRY_MS * this.#scale)
       return

@@ -184,7 +184,7 @@ function ofCalls(replica: Replica): Family[] {
     ),
     counter(
       'quorate_watch_sent_bytes_total',
-      'Bytes of JSON sent on streams of watches.',
+      'Bytes sent on watch streams.',
       watches.counts.sentBytes,
     ),
   ]

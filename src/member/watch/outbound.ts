@@ -1,83 +1,193 @@
-/** What one stream sends to its client. */
+/**
+ * The sending side of a watch stream: its queue, its send window and the memory that they use.
+ *
+ * The window is WATCH_BUFFER_BYTES plus what the reader has consumed recently. As in TCP's slow
+ * start, it doubles in each round trip for a reader that keeps up, and stays small for one that
+ * does not. The memory budget limits it further.
+ */
 import { concat } from '../../base/bytes.ts'
+import { Errors, type EtcdError } from '../../errors.ts'
 import type { Encoded } from '../../etcd/watch.ts'
-import type { ClientSocket } from '../../ports.ts'
+import { WATCH_BUFFER_BYTES, WATCH_STALL_MS } from '../../limits.ts'
+import type { ClientSocket, Clock } from '../../ports.ts'
+import type { Charge, WatchMemory } from './memory.ts'
+import type { ResponseMemory } from './response.ts'
+import type { StreamIdentity } from './stream-record.ts'
 
 /** Protobuf responses of one turn share a WebSocket message up to this size. */
 const BATCH_BYTES = 64 * 1024
+/** Consumed bytes widen the window, and their effect halves in this time. */
+const HALF_LIFE_MS = 1000
+/** Output that WATCH_STREAM_BYTES already covers, so a drained stream can always respond. */
+const PREPAID_BYTES = 512
+/** An estimate of the response to a create, cancel or progress request. */
+const RESPONSE_BYTES = 256
+/** A response briefly exists twice: as its events, and as the message assembled from them. */
+const GATHERED_COPIES = 2
 
-/**
- * Guards what waits for the turn's end, and how many sent bytes the client has not taken. Sizes are
- * in bytes.
- */
-export class Outbound {
+export interface OutboundEnvironment {
+  readonly clock: Pick<Clock, 'now'>
+  readonly memory: WatchMemory
+}
+
+export class Outbound implements ResponseMemory {
   readonly #socket: ClientSocket
-  /** The client's edge says what was taken; otherwise the socket knows. */
+  /** Whether the edge acknowledges consumed bytes. Otherwise the socket reports its buffer. */
   readonly #acks: boolean
+  readonly #env: OutboundEnvironment
+  readonly #charge: Charge
+  /** Responses that are sent after this turn. */
   #queue: Encoded[] = []
   #queuedBytes = 0
-  /** Bytes not taken when the turn began; null: not asked yet. */
-  #bufferedBefore: number | null = null
+  /** The size of the responses that are still being gathered. */
+  #gatheredBytes = 0
+  /** The size of the last response that was dropped for lack of memory; 0 once it fits. */
+  #deniedBytes = 0
   #sentBytes = 0
-  #takenBytes = 0
+  #acknowledgedBytes = 0
+  /** The total that the reader had consumed at `#progressAt`, the last time it made progress. */
+  #consumedBytes = 0
+  #progressAt: number
+  /** What recent consumption added to the window at `#progressAt`. */
+  #credit = 0
+  #isEvicted = false
 
-  constructor(socket: ClientSocket, acks: boolean) {
+  constructor(socket: ClientSocket, { acks, principal }: StreamIdentity, env: OutboundEnvironment) {
     this.#socket = socket
     this.#acks = acks
+    this.#env = env
+    this.#progressAt = env.clock.now()
+    this.#charge = env.memory.open(principal, 'output', () => {
+      this.#isEvicted = true
+    })
   }
 
-  /** Goes on where an earlier life left off. */
-  resume(sentBytes: number, takenBytes: number): void {
+  /** Restores the totals after a restart. */
+  resume(sentBytes: number, acknowledgedBytes: number): void {
     this.#sentBytes = sentBytes
-    this.#takenBytes = takenBytes
-  }
-
-  /** Messages that leave at the end of this turn. */
-  get queued(): number {
-    return this.#queue.length
-  }
-
-  get queuedBytes(): number {
-    return this.#queuedBytes
+    this.#acknowledgedBytes = acknowledgedBytes
+    this.#consumedBytes = sentBytes - this.buffered
   }
 
   get sentBytes(): number {
     return this.#sentBytes
   }
 
-  /** Bytes taken by the client, as far as it said so. */
-  get takenBytes(): number {
-    return this.#takenBytes
+  get acknowledgedBytes(): number {
+    return this.#acknowledgedBytes
   }
 
-  /** Bytes sent, and not taken by the client. */
+  /** Bytes that were sent and that the reader has not consumed. */
   get buffered(): number {
-    return this.#acks ? this.#sentBytes - this.#takenBytes : this.#socket.buffered
+    return this.#acks ? this.#sentBytes - this.#acknowledgedBytes : this.#socket.buffered
   }
 
-  /** More than `limit` waits, together with what was not taken when the turn began. */
-  exceeds(limit: number): boolean {
-    this.#bufferedBefore ??= this.buffered
-    return this.#bufferedBefore + this.#queuedBytes > limit
+  /** Records the edge's total of consumed bytes. */
+  acknowledge(total: number): void {
+    if (total > this.#acknowledgedBytes) this.#acknowledgedBytes = Math.min(total, this.#sentBytes)
   }
+
+  // ---- the window ----
+
+  /** Whether unconsumed and queued bytes exceed this fraction of the window. */
+  exceedsWindow(fraction: number): boolean {
+    const bytes = this.buffered + this.#queuedBytes
+    if (bytes <= fraction * WATCH_BUFFER_BYTES) return false
+    const window = WATCH_BUFFER_BYTES + this.#creditAt(this.observe())
+    return bytes > fraction * Math.min(window, this.#env.memory.largest)
+  }
+
+  /** Whether the response to one more request fits the window and the budget. */
+  canRespond(): boolean {
+    return !this.exceedsWindow(1) && this.#tryCharge(RESPONSE_BYTES)
+  }
+
+  /** Whether stalled watchers should resume. Half the window avoids a history scan per event. */
+  canResume(): boolean {
+    if (this.exceedsWindow(0.5) || !this.#tryCharge(GATHERED_COPIES * this.#deniedBytes))
+      return false
+    this.#deniedBytes = 0
+    return true
+  }
+
+  /** Returns why the stream must end, if it has made no progress for too long. */
+  stallError(): EtcdError | null {
+    const idleMs = this.observe() - this.#progressAt
+    if (this.buffered === 0) return idleMs >= WATCH_STALL_MS ? Errors.tooManyRequests() : null
+    return this.#isEvicted || idleMs >= WATCH_STALL_MS ? Errors.watchStalled() : null
+  }
+
+  /** Accounts for what the reader has consumed since the last call. Returns the current time. */
+  observe(): number {
+    const now = this.#env.clock.now()
+    const { buffered } = this
+    const consumed = Math.max(0, this.#sentBytes - buffered - this.#consumedBytes)
+    // A drained stream counts as making progress, unless it is waiting for memory.
+    if (consumed === 0 && (buffered > 0 || this.#deniedBytes > 0)) return now
+    this.#consumedBytes += consumed
+    this.#credit = this.#creditAt(now) + consumed
+    this.#progressAt = now
+    this.#isEvicted = false
+    this.#charge.set(this.#bytesToCharge(0))
+    this.#charge.touch()
+    return now
+  }
+
+  #creditAt(now: number): number {
+    return this.#credit * 0.5 ** (Math.max(0, now - this.#progressAt) / HALF_LIFE_MS)
+  }
+
+  // ---- memory ----
+
+  grow(bytes: number, responseBytes: number): boolean {
+    if (this.#tryCharge(GATHERED_COPIES * bytes)) {
+      this.#gatheredBytes += bytes
+      return true
+    }
+    this.observe()
+    this.#deniedBytes = responseBytes
+    return false
+  }
+
+  shrink(bytes: number): void {
+    this.#gatheredBytes -= bytes
+  }
+
+  #bytesToCharge(extra: number): number {
+    const bytes = this.buffered + this.#queuedBytes + GATHERED_COPIES * this.#gatheredBytes
+    return Math.max(0, bytes + extra - PREPAID_BYTES)
+  }
+
+  #tryCharge(extra: number): boolean {
+    const bytes = this.#bytesToCharge(extra)
+    const charge = this.#charge
+    // Reserving ahead saves a call to the budget for each small event.
+    return bytes <= charge.bytes || charge.trySet(Math.ceil(bytes * 1.125)) || charge.trySet(bytes)
+  }
+
+  /** Releases the memory of a stream that has ended. */
+  close(): void {
+    this.#charge.set(0)
+  }
+
+  // ---- sending ----
 
   add(response: Encoded): void {
     this.#queue.push(response)
     this.#queuedBytes += response.length
   }
 
-  /** Sends what waits, after the turn. */
-  flush(): void {
+  /** Sends the queue, after the turn. Returns the number of responses and their bytes. */
+  flush(): { readonly responses: number; readonly bytes: number } {
+    const sent = { responses: this.#queue.length, bytes: this.#queuedBytes }
+    // The stall timeout starts with the first byte that the reader leaves unconsumed.
+    this.observe()
     for (const message of batched(this.#queue)) this.#socket.send(message)
     this.#sentBytes += this.#queuedBytes
     this.#queue = []
     this.#queuedBytes = 0
-    this.#bufferedBefore = null
-  }
-
-  /** The edge says how many bytes the client has taken in all. */
-  acknowledge(total: number): void {
-    if (total > this.#takenBytes) this.#takenBytes = Math.min(total, this.#sentBytes)
+    this.#charge.set(this.#bytesToCharge(0))
+    return sent
   }
 }
 

@@ -1,10 +1,6 @@
 /** Collects the events of one watch response. */
 import { type Encoded, encodeEvent, joinEvents, type WatchEncoding } from '../../etcd/watch.ts'
-import {
-  MAX_WATCH_MESSAGE_BYTES,
-  MAX_WATCH_REVISION_BYTES,
-  WATCH_FRAGMENT_BYTES,
-} from '../../limits.ts'
+import { WATCH_FRAGMENT_BYTES } from '../../limits.ts'
 import type { EncodedEvent, WatchEvent, WatchResponse, WatchSpec } from '../../mvcc/index.ts'
 import { type Revision, revision } from '../../types.ts'
 
@@ -12,6 +8,13 @@ import { type Revision, revision } from '../../types.ts'
 const CHUNK_BYTES = 64 * 1024
 /** Upper bound on the protobuf size of a response without its events. */
 const ENVELOPE_BYTES = 64
+
+/** Accounts for the memory of the responses that a stream is gathering. */
+export interface ResponseMemory {
+  /** Reserves `bytes` more, for a response that then has `responseBytes`. False if over budget. */
+  grow(bytes: number, responseBytes: number): boolean
+  shrink(bytes: number): void
+}
 
 /** A response under construction. It keeps only the encoded form of each event. */
 export class GatheredResponse implements WatchResponse {
@@ -22,6 +25,8 @@ export class GatheredResponse implements WatchResponse {
   bytes = 0
   readonly #spec: WatchSpec
   readonly #encoding: WatchEncoding
+  readonly #revisionLimit: number
+  readonly #memory: ResponseMemory
   /** The value of `bytes` at the start of the last revision. */
   #bytesBefore = 0
   /** The chunks of each complete fragment. */
@@ -33,19 +38,26 @@ export class GatheredResponse implements WatchResponse {
   /** The protobuf size of the current fragment's events. */
   #size = 0
 
-  constructor(spec: WatchSpec, encoding: WatchEncoding) {
+  constructor(
+    spec: WatchSpec,
+    encoding: WatchEncoding,
+    revisionLimit: number,
+    memory: ResponseMemory,
+  ) {
+    this.#revisionLimit = revisionLimit
+    this.#memory = memory
     this.#spec = spec
     this.#encoding = encoding
   }
 
-  add(event: WatchEvent): boolean {
+  add(event: WatchEvent): 'added' | 'tooLarge' | 'noMemory' {
     const { fragment } = this.#spec
     const { data, size } = this.#encode(event)
     const { modRevision } = event.event.kv
     if (modRevision !== this.last) this.#startRevision(modRevision)
     const bytes = this.bytes + data.length + 1
-    const limit = fragment ? MAX_WATCH_REVISION_BYTES : MAX_WATCH_MESSAGE_BYTES
-    if (bytes - this.#bytesBefore > limit) return false
+    if (bytes - this.#bytesBefore > this.#revisionLimit) return 'tooLarge'
+    if (!this.#memory.grow(bytes - this.bytes, bytes)) return 'noMemory'
     this.bytes = bytes
     this.events++
     // As in etcd, an event that exceeds the fragment size gets a fragment of its own.
@@ -53,7 +65,11 @@ export class GatheredResponse implements WatchResponse {
     if (fragment && this.#size > 0 && isFull) this.#endFragment()
     this.#size += size
     this.#append(data)
-    return true
+    return 'added'
+  }
+
+  release(): void {
+    this.#memory.shrink(this.bytes)
   }
 
   finish(): readonly (readonly Encoded[])[] {

@@ -1,14 +1,16 @@
 /**
- * What survives of a stream of watches when its member loses its memory: the attachment of its
- * socket, and rows of the local table `watch_stream` for watches that do not fit there.
+ * The part of a watch stream that survives a restart or hibernation of its member.
  *
- * The attachment begins with the numbers that change with every response, written in place. Then
- * come the stream and its newest watches. When the watches outgrow the attachment, all of them move
- * to a part of their own in the table. That part is written again only when one of its watches
- * goes, or moves while it catches up.
+ * The watches are stored as a log: an entry creates, moves or removes one watch. The newest entries
+ * are in the socket's attachment. When they outgrow it, they are appended to the local table
+ * `watch_stream`. When more than half of the log is obsolete, it is rewritten. So a change costs
+ * constant time and constant bytes on average, however many watches the stream has.
+ *
+ * An attachment holds the StreamNumbers, the encoded identity and then the newest entries.
  */
 
-import { concat, equalBytes } from '../../base/bytes.ts'
+import { concat } from '../../base/bytes.ts'
+import { hexOf } from '../../base/hex.ts'
 import { invariant } from '../../base/invariant.ts'
 import type { WatchEncoding } from '../../etcd/watch.ts'
 import { MAX_ATTACHMENT_BYTES, WATCH_ROW_BYTES } from '../../limits.ts'
@@ -20,42 +22,46 @@ import type { Credentials } from '../access/access.ts'
 
 const wire = quorate.storage.WatchStream
 const FORMAT = 1
-/** Format, then `sent`, `progressAt`, `sentBytes` and `takenBytes` as doubles: exact below 2^53. */
+/** The format, then the four StreamNumbers as doubles, which are exact below 2^53. */
 const NUMBERS_BYTES = 1 + 4 * 8
+const EMPTY = new Uint8Array(0)
 
-/** The numbers of a stream that change all the time. */
+/** The numbers that change with every response. They are overwritten in place. */
 export interface StreamNumbers {
-  /** The revision up to which every synced watch of the stream has got all events. */
+  /** Every synced watch of the stream was sent all of its events up to this revision. */
   readonly sent: number
-  /** When the next progress notification is due; milliseconds since the epoch. */
+  /** When the next progress notification is due, in epoch milliseconds. */
   readonly progressAt: number
-  /** Bytes sent in all, and bytes taken by the client as far as it said so. */
   readonly sentBytes: number
-  readonly takenBytes: number
+  readonly acknowledgedBytes: number
 }
 
-/** What hardly ever changes of a stream. */
+/** What is fixed when a stream is opened. */
 export interface StreamIdentity {
   readonly id: Uint8Array
   readonly requireLeader: boolean
   readonly encoding: WatchEncoding
   readonly acks: boolean
-  /** The credentials that its opener gave. */
   readonly who: Credentials
-  /** The user of the stream's watches, as of the last that was made; empty: no user. */
-  readonly user: string
+  /** The user or network that is charged for the stream's memory. */
+  readonly principal: string
 }
 
-/** A watch, and how far it is. */
+/** A watch and its position. */
 export interface WatchPlace {
   readonly spec: WatchSpec
-  /** A compaction overtook the watch: only its id is left, until the client cancels it. */
+  /** A compaction has ended the watch. Its ID stays in use until the client cancels it. */
   readonly gone: boolean
-  /**
-   * The revision where the watch goes on, if it is behind; 0: it is synced up to `sent`, or starts
-   * later.
-   */
+  /** The revision at which it resumes if it is behind. 0 if it is synced or starts later. */
   readonly next: number
+}
+
+/** A stream as an earlier incarnation left it. */
+export interface LoadedStream {
+  readonly record: StreamRecord
+  readonly places: readonly WatchPlace[]
+  readonly nextId: bigint
+  readonly numbers: StreamNumbers
 }
 
 const Flag = {
@@ -65,281 +71,164 @@ const Flag = {
   Fragment: 8,
   ProgressNotify: 16,
   Gone: 32,
+  Removed: 64,
 } as const
 
-/** Rows of one stream that are written together. */
-interface Part {
-  readonly number: number
-  readonly watches: Set<bigint>
-  stale: boolean
-  chunks: number
-}
-
-interface Kept {
-  bytes: Uint8Array
-  part: Part | null
-}
-
-/** Guards the lasting form of one stream. */
 export class StreamRecord {
-  #identity: StreamIdentity
+  readonly identity: StreamIdentity
   readonly #sql: Sql
-  readonly #watches = new Map<bigint, Kept>()
-  readonly #parts = new Map<number, Part>()
-  #nextPart = 0
-  /** Bytes of the watches in the attachment. */
-  #inlineBytes = 0
-  #head: Uint8Array = new Uint8Array(0)
-  #nextId: bigint | null = null
-  /** The whole attachment, as long as only its numbers change. */
+  #user = ''
+  #nextId = 0n
+  /** The live watches, each with the size of its latest entry. */
+  readonly #watches = new Map<bigint, { readonly place: WatchPlace; readonly bytes: number }>()
+  #liveBytes = 0
+  /** The size of the whole log, the number of its rows, and the entries that follow them. */
+  #logBytes = 0
+  #rows = 0
+  #tail: Uint8Array[] = []
+  /** Null if there are unsaved changes. */
   #attachment: Uint8Array | null = null
 
   constructor(sql: Sql, identity: StreamIdentity) {
     this.#sql = sql
-    this.#identity = identity
+    this.identity = identity
   }
 
-  get identity(): StreamIdentity {
-    return this.#identity
-  }
-
-  /** A watch was made by this user. */
-  setUser(user: string): void {
-    if (user === this.#identity.user) return
-    this.#identity = { ...this.#identity, user }
-    this.#nextId = null
-  }
-
-  /** Takes over what an earlier life wrote. */
-  static load(
-    sql: Sql,
-    attachment: Uint8Array,
-    rows: ReadonlyMap<number, Uint8Array[]>,
-  ): LoadedStream {
+  /** Replays a stream's log. `rows` holds the rows of all streams, from `loadRows`. */
+  static load(sql: Sql, attachment: Uint8Array, rows: StreamRows): LoadedStream {
     const stream = wire.decode(attachment.subarray(NUMBERS_BYTES))
-    const { token, verifiedUser, verifiedExpires: expires, closed } = stream
-    const verified = {
-      user: verifiedUser,
-      revision: stream.verifiedRevision,
-      expires,
-      cluster: stream.verifiedCluster,
+    const record = new StreamRecord(sql, identityOf(stream))
+    const chunks = rows.get(hexOf(stream.id)) ?? []
+    const stored = concat(chunks)
+    for (const entry of [...wire.decode(stored).watches, ...stream.watches]) {
+      if ((entry.flags ?? 0) & Flag.Removed) record.delete(toI64(entry.id))
+      else record.set(placeOf(entry))
     }
-    const who = { closed, ...(token ? { token } : {}), ...(verifiedUser ? { verified } : {}) }
-    const identity: StreamIdentity = {
-      id: stream.id,
-      requireLeader: stream.requireLeader,
-      encoding: stream.protobuf ? 'protobuf' : 'json',
-      acks: stream.acks,
-      who,
-      user: stream.user,
-    }
-    const record = new StreamRecord(sql, identity)
-    const places: WatchPlace[] = []
-    const take = (
-      watches: readonly quorate.storage.Watch.$Properties[],
-      part: Part | null,
-    ): void => {
-      for (const w of watches) {
-        const place = placeOf(w)
-        places.push(place)
-        record.#watches.set(place.spec.id, { bytes: encode(place), part })
-        if (part === null) record.#inlineBytes += encode(place).length
-        else part.watches.add(place.spec.id)
-      }
-    }
-    take(stream.watches, null)
-    for (const [number, chunks] of rows) {
-      const part: Part = { number, watches: new Set(), stale: false, chunks: chunks.length }
-      record.#parts.set(number, part)
-      record.#nextPart = Math.max(record.#nextPart, number + 1)
-      take(wire.decode(concat(chunks)).watches, part)
-    }
+    const tail = wire.encode({ watches: stream.watches }).finish()
+    record.#user = stream.user
+    record.#rows = chunks.length
+    record.#tail = [tail]
+    record.#logBytes = stored.length + tail.length
+    const places = Array.from(record.#watches.values(), ({ place }) => place)
     return { record, places, nextId: toI64(stream.nextId), numbers: readNumbers(attachment) }
   }
 
-  /** A watch was made, or has another place now. */
+  /** The user who created the latest watch; empty if auth was off. */
+  get user(): string {
+    return this.#user
+  }
+
+  set user(user: string) {
+    if (user !== this.#user) this.#attachment = null
+    this.#user = user
+  }
+
+  /** Records a new watch, or the new position of an existing one. */
   set(place: WatchPlace): void {
     const { id } = place.spec
-    const bytes = encode(place)
-    const kept = this.#watches.get(id)
-    if (kept !== undefined && equalBytes(kept.bytes, bytes)) return
-    if (kept === undefined) this.#watches.set(id, { bytes, part: null })
-    else {
-      if (kept.part === null) this.#inlineBytes -= kept.bytes.length
-      else kept.part.stale = true
-      kept.bytes = bytes
-    }
-    if (kept === undefined || kept.part === null) {
-      this.#inlineBytes += bytes.length
-      this.#attachment = null
-    }
+    const known = this.#watches.get(id)
+    if (known?.place.next === place.next && known.place.gone === place.gone) return
+    const entry = encode(place)
+    this.#watches.set(id, { place, bytes: entry.length })
+    this.#liveBytes += entry.length - (known?.bytes ?? 0)
+    this.#append(entry)
   }
 
   delete(id: bigint): void {
-    const kept = this.#watches.get(id)
-    if (kept === undefined) return
+    const known = this.#watches.get(id)
+    if (known === undefined) return
     this.#watches.delete(id)
-    if (kept.part === null) {
-      this.#inlineBytes -= kept.bytes.length
-      this.#attachment = null
-    } else {
-      kept.part.watches.delete(id)
-      kept.part.stale = true
-    }
+    this.#liveBytes -= known.bytes
+    this.#append(wire.encode({ watches: [{ id: fromI64(id), flags: Flag.Removed }] }).finish())
   }
 
-  /**
-   * Writes what does not fit the attachment, in the turn's transaction. `nextId`: the automatic id
-   * to try next.
-   */
-  save(nextId: bigint): void {
-    if (nextId !== this.#nextId) {
-      this.#nextId = nextId
-      const { id, requireLeader, encoding, acks, who, user } = this.#identity
-      const { token, verified, closed } = who
-      const said = {
-        token: token ?? '',
-        verifiedUser: verified?.user ?? '',
-        verifiedRevision: verified?.revision ?? 0,
-        verifiedExpires: verified?.expires ?? 0,
-        verifiedCluster: verified?.cluster ?? '',
-      }
-      this.#head = wire
-        .encode({
-          id,
-          requireLeader,
-          protobuf: encoding === 'protobuf',
-          acks,
-          user,
-          closed: closed ?? false,
-          ...said,
-          nextId: fromI64(nextId),
-        })
-        .finish()
-      this.#attachment = null
-    }
-    if (NUMBERS_BYTES + this.#head.length + this.#inlineBytes > MAX_ATTACHMENT_BYTES)
-      this.#moveOut()
-    for (const part of this.#parts.values()) if (part.stale) this.#writePart(part)
-  }
-
-  #moveOut(): void {
-    const part: Part = { number: this.#nextPart++, watches: new Set(), stale: true, chunks: 0 }
-    this.#parts.set(part.number, part)
-    for (const [id, kept] of this.#watches) {
-      if (kept.part !== null) continue
-      kept.part = part
-      part.watches.add(id)
-    }
-    this.#inlineBytes = 0
+  #append(entry: Uint8Array): void {
+    this.#tail.push(entry)
+    this.#logBytes += entry.length
     this.#attachment = null
   }
 
-  #writePart(part: Part): void {
-    part.stale = false
-    const bytes = concat([...part.watches].map((id) => (this.#watches.get(id) as Kept).bytes))
-    const chunks = Math.ceil(bytes.length / WATCH_ROW_BYTES)
-    if (chunks > 0) createTable(this.#sql)
-    for (let chunk = 0; chunk < chunks; chunk++) {
-      const data = bytes.subarray(chunk * WATCH_ROW_BYTES, (chunk + 1) * WATCH_ROW_BYTES)
-      const { id } = this.identity
-      this.#sql.run(
-        'INSERT OR REPLACE INTO watch_stream VALUES(?, ?, ?, ?)',
-        id,
-        part.number,
-        chunk,
-        data,
-      )
+  /**
+   * Prepares the attachment, and writes what does not fit it in the turn's transaction. `nextId` is
+   * the next automatic watch ID.
+   */
+  save(nextId: bigint): void {
+    if (this.#attachment !== null && nextId === this.#nextId) return
+    this.#nextId = nextId
+    if (this.#logBytes > 2 * this.#liveBytes) {
+      this.deleteRows()
+      this.#tail = Array.from(this.#watches.values(), ({ place }) => encode(place))
+      this.#logBytes = this.#liveBytes
     }
-    if (part.chunks > chunks) {
-      const text = 'DELETE FROM watch_stream WHERE stream = +? AND part = +? AND chunk >= +?'
-      this.#sql.run(text, this.identity.id, part.number, chunks)
+    const head = encodeHead(this.identity, this.#user, nextId)
+    const start = NUMBERS_BYTES + head.length
+    let tail = concat(this.#tail)
+    if (start + tail.length > MAX_ATTACHMENT_BYTES) {
+      this.#appendRows(tail)
+      tail = EMPTY
     }
-    part.chunks = chunks
-    if (chunks === 0) this.#parts.delete(part.number)
+    this.#attachment = concat([new Uint8Array(NUMBERS_BYTES), head, tail])
+    this.#tail = [this.#attachment.subarray(start)]
   }
 
-  /** Deletes all rows of the stream: it has ended. */
-  remove(): void {
-    if (this.#parts.size > 0)
-      this.#sql.run('DELETE FROM watch_stream WHERE stream = +?', this.identity.id)
-    this.#parts.clear()
-    this.#watches.clear()
+  #appendRows(bytes: Uint8Array): void {
+    this.#sql.run(
+      `CREATE TABLE IF NOT EXISTS watch_stream(stream BLOB NOT NULL, chunk INTEGER NOT NULL,
+       data BLOB NOT NULL, PRIMARY KEY(stream, chunk)) WITHOUT ROWID`,
+    )
+    const { id } = this.identity
+    for (let at = 0; at < bytes.length; at += WATCH_ROW_BYTES) {
+      const data = bytes.subarray(at, at + WATCH_ROW_BYTES)
+      this.#sql.run('INSERT INTO watch_stream VALUES(?, ?, ?)', id, this.#rows++, data)
+    }
   }
 
-  /** The socket's attachment; valid until the next call. */
+  deleteRows(): void {
+    if (this.#rows > 0) deleteRowsOf(this.#sql, this.identity.id)
+    this.#rows = 0
+  }
+
+  /** Returns the socket's attachment. It is valid until the next call. */
   attachment(numbers: StreamNumbers): Uint8Array {
-    let bytes = this.#attachment
-    if (bytes === null) {
-      const inline: Uint8Array[] = [new Uint8Array(NUMBERS_BYTES), this.#head]
-      for (const kept of this.#watches.values()) if (kept.part === null) inline.push(kept.bytes)
-      bytes = concat(inline)
-      invariant(
-        bytes.length <= MAX_ATTACHMENT_BYTES,
-        'what does not fit an attachment was moved out',
-      )
-      this.#attachment = bytes
-    }
+    const bytes = this.#attachment
+    invariant(bytes !== null, 'a stream is saved before it is attached')
     const view = new DataView(bytes.buffer, bytes.byteOffset)
     bytes[0] = FORMAT
     view.setFloat64(1, numbers.sent)
     view.setFloat64(9, numbers.progressAt)
     view.setFloat64(17, numbers.sentBytes)
-    view.setFloat64(25, numbers.takenBytes)
+    view.setFloat64(25, numbers.acknowledgedBytes)
     return bytes
   }
 }
 
-/** A stream of an earlier life. */
-export interface LoadedStream {
-  readonly record: StreamRecord
-  readonly places: readonly WatchPlace[]
-  readonly nextId: bigint
-  readonly numbers: StreamNumbers
-}
-
-/** Whether an attachment is one of this code's streams. */
+/** Whether an attachment describes a watch stream in this format. */
 export function isStream(attachment: Uint8Array | null): attachment is Uint8Array {
   return attachment !== null && attachment.length >= NUMBERS_BYTES && attachment[0] === FORMAT
 }
 
-/**
- * The rows of all streams, by stream (in hex) and part. Rows of streams that are no longer open are
- * deleted.
- */
-export function loadRows(
-  sql: Sql,
-  open: ReadonlySet<string>,
-  keyOf: (id: Uint8Array) => string,
-): StreamRows {
-  const found: Map<string, Map<number, Uint8Array[]>> = new Map()
-  if (!hasTable(sql, 'watch_stream')) return found
-  const over: Uint8Array[] = []
-  for (const row of sql.query(
-    'SELECT stream, part, chunk, data FROM watch_stream ORDER BY stream, part, chunk',
-  )) {
+/** The rows of each stream in order, by stream ID in hex. */
+export type StreamRows = ReadonlyMap<string, readonly Uint8Array[]>
+
+/** Reads the rows of the streams with these attachments, and deletes all other rows. */
+export function loadRows(sql: Sql, attachments: Iterable<Uint8Array>): StreamRows {
+  const rows = new Map<string, Uint8Array[]>()
+  if (!hasTable(sql, 'watch_stream')) return rows
+  for (const attachment of attachments)
+    rows.set(hexOf(wire.decode(attachment.subarray(NUMBERS_BYTES)).id), [])
+  const closed = new Map<string, Uint8Array>()
+  for (const row of sql.query('SELECT stream, data FROM watch_stream ORDER BY stream, chunk')) {
     const id = blob(row[0])
-    const key = keyOf(id)
-    if (!open.has(key)) {
-      if (over.length === 0 || keyOf(over[over.length - 1] as Uint8Array) !== key) over.push(id)
-      continue
-    }
-    const parts = found.get(key) ?? new Map<number, Uint8Array[]>()
-    found.set(key, parts)
-    const chunks = parts.get(row[1] as number)
-    if (chunks === undefined) parts.set(row[1] as number, [blob(row[3])])
-    else chunks.push(blob(row[3]))
+    const chunks = rows.get(hexOf(id))
+    if (chunks === undefined) closed.set(hexOf(id), id)
+    else chunks.push(blob(row[1]))
   }
-  for (const id of over) sql.run('DELETE FROM watch_stream WHERE stream = +?', id)
-  return found
+  for (const id of closed.values()) deleteRowsOf(sql, id)
+  return rows
 }
 
-/** Chunks by stream and part. */
-export type StreamRows = ReadonlyMap<string, ReadonlyMap<number, Uint8Array[]>>
-
-/** The id of the stream that an attachment describes. */
-export function streamIdOf(attachment: Uint8Array): Uint8Array {
-  return wire.decode(attachment.subarray(NUMBERS_BYTES)).id
+function deleteRowsOf(sql: Sql, stream: Uint8Array): void {
+  sql.run('DELETE FROM watch_stream WHERE stream = +?', stream)
 }
 
 function readNumbers(attachment: Uint8Array): StreamNumbers {
@@ -348,18 +237,46 @@ function readNumbers(attachment: Uint8Array): StreamNumbers {
     sent: view.getFloat64(1),
     progressAt: view.getFloat64(9),
     sentBytes: view.getFloat64(17),
-    takenBytes: view.getFloat64(25),
+    acknowledgedBytes: view.getFloat64(25),
   }
 }
 
-function createTable(sql: Sql): void {
-  sql.run(
-    `CREATE TABLE IF NOT EXISTS watch_stream(stream BLOB NOT NULL, part INTEGER NOT NULL, chunk INTEGER NOT NULL,
-     data BLOB NOT NULL, PRIMARY KEY(stream, part, chunk)) WITHOUT ROWID`,
-  )
+function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uint8Array {
+  const { id, requireLeader, encoding, acks, who, principal } = identity
+  const { token, verified, closed } = who
+  return wire
+    .encode({
+      id,
+      requireLeader,
+      protobuf: encoding === 'protobuf',
+      acks,
+      principal,
+      user,
+      nextId: fromI64(nextId),
+      closed: closed ?? false,
+      token: token ?? '',
+      verifiedUser: verified?.user ?? '',
+      verifiedRevision: verified?.revision ?? 0,
+      verifiedExpires: verified?.expires ?? 0,
+      verifiedCluster: verified?.cluster ?? '',
+    })
+    .finish()
 }
 
-/** One watch as a message that, appended to others, is an element of their list. */
+function identityOf(stream: quorate.storage.WatchStream): StreamIdentity {
+  const { requireLeader, acks, principal, token, closed } = stream
+  const verified = {
+    user: stream.verifiedUser,
+    revision: stream.verifiedRevision,
+    expires: stream.verifiedExpires,
+    cluster: stream.verifiedCluster,
+  }
+  const who = { closed, ...(token ? { token } : {}), ...(verified.user ? { verified } : {}) }
+  const encoding = stream.protobuf ? 'protobuf' : 'json'
+  return { id: stream.id.slice(), requireLeader, encoding, acks, who, principal }
+}
+
+/** Encodes one log entry. Concatenated entries decode as one WatchStream with all of them. */
 function encode({ spec, gone, next }: WatchPlace): Uint8Array {
   const flags =
     (spec.noPut ? Flag.NoPut : 0) |

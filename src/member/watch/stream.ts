@@ -1,6 +1,6 @@
 /**
- * One client's stream of watches: etcd's requests in, its responses out. Nothing is sent in the
- * middle of a turn: responses wait in a queue that `flush` empties after the turn.
+ * One client's watch stream. Requests wait in the inbox until the scheduler lets the stream
+ * proceed. Responses wait in the outbound queue until `flush` sends them after the turn.
  */
 
 import { compareBytes } from '../../base/bytes.ts'
@@ -15,11 +15,11 @@ import {
   type WatchFields,
 } from '../../etcd/watch.ts'
 import {
-  MAX_BODY_BYTES,
   MAX_WATCH_KEY_BYTES,
   MAX_WATCHES_PER_STREAM,
-  WATCH_ANSWER_BYTES,
-  WATCH_BUFFER_BYTES,
+  TOKEN_WAIT_MS,
+  WATCH_OVERHEAD_BYTES,
+  WATCH_STREAM_BYTES,
 } from '../../limits.ts'
 import {
   Watcher,
@@ -29,71 +29,61 @@ import {
   type WatchSpec,
 } from '../../mvcc/index.ts'
 import type { ClientSocket } from '../../ports.ts'
-import { Joined } from '../../proto/json/joined.ts'
 import { type Revision, revision } from '../../types.ts'
 import type { Credentials } from '../access/access.ts'
 import { closeCode, closeReason } from './closing.ts'
-import { Outbound } from './outbound.ts'
-import { protobufRequests } from './requests.ts'
+import { Inbox } from './inbox.ts'
+import type { Charge } from './memory.ts'
+import { Outbound, type OutboundEnvironment } from './outbound.ts'
 import { GatheredResponse } from './response.ts'
-import type { LoadedStream, StreamNumbers, StreamRecord } from './stream-record.ts'
+import type { LoadedStream, StreamRecord } from './stream-record.ts'
 
-/** What a stream needs of the member's watches. */
-export interface StreamOwner {
+/** What a stream needs from the member's `Watches`. */
+export interface StreamOwner extends OutboundEnvironment {
   readonly hub: WatchHub
-  /** The encoded header of a response at this revision; 0: of one that names no revision. */
+  /** Whether this turn has queued as many bytes as one turn may. */
+  readonly isTurnFull: boolean
+  /** Returns the encoded header of a response at this revision. */
   header(encoding: WatchEncoding, revision: Revision): Encoded
-  /** The stream has something to send, or to remember, at the end of this turn. */
+  /** Has the stream saved at the end of this turn and flushed after it. */
   touch(stream: WatchStream): void
-  /** Why nobody may watch now; null: watching is allowed. */
-  refusal(): EtcdError | null
-  /** Bytes of keys that all streams together may still watch. */
-  readonly keyBytesLeft: number
-  addKeyBytes(n: number): void
-  /**
-   * This turn has queued as much as it may for all streams, or their clients have not taken what
-   * was sent before.
-   */
-  readonly crowded: boolean
-  /** This number of bytes is to be sent at the end of this turn. */
-  onQueued(bytes: number): void
-  /**
-   * The user who watches these keys with these credentials; empty: auth is off.
-   * @throws EtcdError the refusal
-   */
+  /** Returns why no watch can be created now, or null. */
+  unavailable(): EtcdError | null
+  /** Whether the member must catch up before it can process requests with these credentials. */
+  mustWait(who: Credentials): boolean
+  /** Returns the user who may watch these keys (empty if auth is off), or throws an EtcdError. */
   permit(who: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string
-  /** This number of messages and bytes has left. */
-  onSent(messages: number, bytes: number): void
-  /** When a stream that begins to report now has its first report due. */
+  onQueued(bytes: number): void
+  onSent(responses: number, bytes: number): void
+  /** Returns when the first progress notification of a stream is due. */
   nextReport(): number
-  readonly now: number
 }
 
 const ENDED = new Uint8Array(0)
-const encoder = new TextEncoder()
+/** Keys and tokens exist up to three times: as received, in the index and in the attachment. */
+const COPIES = 3
+/** Parsing this many bytes counts as much work as one request. */
+const BYTES_PER_REQUEST = 1024
 
-/** Guards one stream: its watches, and what waits to be sent to its client. */
 export class WatchStream implements WatchOutlet {
   readonly socket: ClientSocket
   readonly record: StreamRecord
+  readonly outbound: Outbound
   readonly #owner: StreamOwner
-  /** Watches by id. A watch that a compaction overtook stays until it is cancelled, as in etcd. */
+  readonly #inbox: Inbox
+  /** The memory of the stream, its watches and its inbox. */
+  readonly #charge: Charge
+  /** As in etcd, a watch that a compaction has ended stays here until it is cancelled. */
   readonly #watches = new Map<bigint, Watcher>()
-  /** Watches with progress_notify, by id: whether each saw no event since the last report. */
+  /** For each watch with progress_notify: whether it had no event since the last notification. */
   readonly #quiet = new Map<bigint, boolean>()
+  /** Watchers whose position has changed in this turn. */
   readonly #moved = new Set<Watcher>()
-  /**
-   * A watch that is not synced; null: all are; undefined: not known. It holds within one message,
-   * which may ask for progress a hundred thousand times.
-   */
-  #behind: Watcher | null | undefined
+  /** Contains every watcher that is not synced. Progress requests remove the others. */
+  readonly #maybeBehind = new Set<Watcher>()
   #nextId = 0n
-  readonly #outbound: Outbound
   #keyBytes = 0
-  /** Bytes of answers to requests that the client may not have taken. */
-  #answers = 0
-  readonly #requests = new Joined('WatchRequest', MAX_BODY_BYTES, Errors.requestTooLarge)
-  /** The client sent bytes that are no request: nothing more is read. */
+  /** The client has sent invalid JSON, so all its further messages are ignored. */
   #isUnreadable = false
   #error: EtcdError | null = null
   #sent = 0
@@ -102,20 +92,22 @@ export class WatchStream implements WatchOutlet {
   constructor(socket: ClientSocket, record: StreamRecord, owner: StreamOwner, progressAt: number) {
     this.socket = socket
     this.record = record
+    this.outbound = new Outbound(socket, record.identity, owner)
     this.#owner = owner
-    this.#outbound = new Outbound(socket, record.identity.acks)
+    this.#inbox = new Inbox(record.identity.encoding)
+    this.#charge = owner.memory.open(record.identity.principal, 'state')
     this.progressAt = progressAt
   }
 
-  /** Goes on where an earlier life left off. */
+  /** Continues a stream of an earlier incarnation. */
   static resume(socket: ClientSocket, loaded: LoadedStream, owner: StreamOwner): WatchStream {
     const { numbers } = loaded
     const stream = new WatchStream(socket, loaded.record, owner, numbers.progressAt)
     stream.#nextId = loaded.nextId
     stream.#sent = numbers.sent
-    stream.#outbound.resume(numbers.sentBytes, numbers.takenBytes)
+    stream.outbound.resume(numbers.sentBytes, numbers.acknowledgedBytes)
     for (const { spec, gone, next } of loaded.places) {
-      const watcher = stream.#take(spec)
+      const watcher = stream.#addWatcher(spec)
       if (!gone)
         owner.hub.resume(
           watcher,
@@ -125,106 +117,135 @@ export class WatchStream implements WatchOutlet {
     return stream
   }
 
-  get requireLeader(): boolean {
-    return this.record.identity.requireLeader
-  }
-
-  /** The stream has failed: its error is sent, or about to be. */
+  /** Whether the stream has failed. Its error has been sent, or will be after this turn. */
   get ended(): boolean {
     return this.#error !== null
   }
 
-  /** Some of the stream's watches want progress notifications. */
+  /** Whether any watch wants progress notifications. */
   get reports(): boolean {
     return this.#quiet.size > 0
   }
 
-  /** Bytes sent that the client has not taken. */
-  get buffered(): number {
-    return this.#outbound.buffered
-  }
-
-  /** Bytes that the client has taken so far, less a constant: only its growth means something. */
-  get taken(): number {
-    return this.#outbound.sentBytes - this.buffered
-  }
-
-  /** The revision that the attachment names. */
+  /** The revision in the socket's attachment. */
   get attached(): number {
     return this.#sent
   }
 
-  // ---- requests ----
-
-  /** Bytes of a request whose end has not come. */
-  get unfinished(): number {
-    return this.ended ? 0 : this.#requests.waiting
+  /** Whether the stream holds input that a restart would lose. */
+  get holdsMessages(): boolean {
+    return this.#inbox.bytes > 0
   }
 
-  /** Takes one message of the client: requests one after the other, the last perhaps not whole. */
-  onMessage(data: string | Uint8Array): void {
+  // ---- scheduling ----
+
+  get hasWork(): boolean {
+    return this.holdsMessages || this.#owner.hub.waitsFor(this)
+  }
+
+  /** Whether `proceed` would achieve anything now. */
+  canProceed(): boolean {
+    return this.#canRead() || this.#canResume() || this.#timeout() !== null
+  }
+
+  /** Processes about `allowance` requests and resumes stalled watchers. Returns the work done. */
+  proceed(allowance: number): number {
+    this.#owner.touch(this)
+    let work = 1
+    if (this.#canRead()) work += this.#read(allowance)
+    // Waiting requests go first, or a busy watch could keep the window full and never be cancelled.
+    if (!this.#canRead() && this.#canResume()) work += this.#owner.hub.drained(this)
+    const timeout = this.#timeout()
+    if (timeout !== null) this.fail(timeout)
+    return work
+  }
+
+  #canRead(): boolean {
+    const { oldestAt } = this.#inbox
+    if (oldestAt === null || !this.outbound.canRespond()) return false
+    const owner = this.#owner
+    return (
+      !owner.mustWait(this.record.identity.who) || owner.clock.now() >= oldestAt + TOKEN_WAIT_MS
+    )
+  }
+
+  #canResume(): boolean {
+    return this.#owner.hub.waitsFor(this) && this.outbound.canResume()
+  }
+
+  #timeout(): EtcdError | null {
+    return this.#inbox.timeout(this.#owner.clock.now()) ?? this.outbound.stallError()
+  }
+
+  // ---- requests ----
+
+  onMessage(data: Encoded): void {
     if (this.#isUnreadable) return
+    this.#owner.touch(this)
     try {
-      this.#read(data)
+      this.#inbox.add(data, this.#owner.clock.now())
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
-      // As in etcd: after a request that can't be read nothing more is read of this client, and its
-      // watches go on.
-      this.#requests.clear()
+      this.fail(e)
+    }
+  }
+
+  #read(allowance: number): number {
+    const inbox = this.#inbox
+    let work = 0
+    try {
+      // The last step is not counted yet, so a message with one large request ends in its turn.
+      for (let last = 0; work - last < allowance; work += last) {
+        if (inbox.oldestAt === null || !this.outbound.canRespond()) break
+        const { bytes } = inbox
+        const request = inbox.next()
+        if (request === null) last = Math.max(0, bytes - inbox.bytes) / BYTES_PER_REQUEST
+        else {
+          last = 1 + request.length / BYTES_PER_REQUEST
+          this.#handle(request)
+        }
+      }
+    } catch (e) {
+      if (!(e instanceof EtcdError)) throw e
+      // etcd's JSON gateway stops reading after an invalid request, but its watches continue.
+      inbox.clear()
       if (this.#watches.size === 0 || this.record.identity.encoding === 'protobuf') this.fail(e)
       else this.#isUnreadable = true
     }
+    return work
   }
 
-  #jsonRequests(data: Encoded): Iterable<Uint8Array> {
-    const json =
-      typeof data === 'string' && data.length <= MAX_BODY_BYTES ? encoder.encode(data) : data
-    if (typeof json !== 'string' && json.length + this.#requests.waiting <= MAX_BODY_BYTES)
-      return this.#requests.take(json)
-    this.fail(Errors.requestTooLarge())
-    return []
-  }
-
-  #read(data: Encoded): void {
-    const isJSON = this.record.identity.encoding === 'json'
-    this.#answers = Math.min(this.#answers, this.buffered + this.#outbound.queuedBytes)
-    this.#behind = undefined
-    for (const message of isJSON ? this.#jsonRequests(data) : protobufRequests(data)) {
-      if (this.ended) return
-      const request = decodeWatchRequest(message)
-      const queued = this.#outbound.queuedBytes
-      if (request.kind === 'create') this.#create(request.spec)
-      else if (request.kind === 'cancel') this.#cancel(request.id)
-      else if (request.kind === 'progress') this.#progress()
-      this.#answers += this.#outbound.queuedBytes - queued
-      // Nothing else holds up a client that asks and does not read: a WebSocket is read whether or
-      // not its answers leave.
-      if (this.#answers > WATCH_ANSWER_BYTES) this.fail(Errors.tooManyRequests())
-    }
+  #handle(message: Uint8Array): void {
+    const request = decodeWatchRequest(message)
+    if (request.kind === 'create') this.#create(request.spec)
+    else if (request.kind === 'cancel') this.#cancel(request.id)
+    else if (request.kind === 'progress') this.#progress()
   }
 
   #create(spec: WatchSpec): void {
-    const refusal = this.#owner.refusal()
-    if (refusal !== null) {
-      this.fail(refusal)
+    const unavailable = this.#owner.unavailable()
+    if (unavailable !== null) {
+      this.fail(unavailable)
       return
     }
-    const reason = this.#deniedTo(spec) ?? this.#refusalOf(spec)
-    if (reason !== null) {
-      this.#news(NO_WATCH_ID, { created: true, canceled: true, cancelReason: reason })
+    const cancelReason =
+      this.#authorize(spec) ?? validate(spec, this.#watches) ?? this.#reserve(spec)
+    if (cancelReason !== null) {
+      this.#notify({ id: NO_WATCH_ID, created: true, canceled: true, cancelReason })
       return
     }
-    // Reports that were due before any watch wanted them mean nothing.
-    if (spec.progressNotify && this.progressAt <= this.#owner.now)
+    // Skip notifications that became due while no watch wanted them.
+    if (spec.progressNotify && this.progressAt <= this.#owner.clock.now())
       this.progressAt = this.#owner.nextReport()
-    const watcher = this.#take(spec.id === 0n ? { ...spec, id: this.#pickId() } : spec)
-    this.#news(watcher.spec.id, { created: true })
+    const watcher = this.#addWatcher(spec.id === 0n ? { ...spec, id: this.#pickId() } : spec)
+    this.#notify({ id: watcher.spec.id, created: true })
     this.#owner.hub.add(watcher)
   }
 
-  #deniedTo({ key, rangeEnd }: WatchSpec): string | null {
+  /** Like `validate` and `#reserve`, returns etcd's `cancel_reason` on failure, otherwise null. */
+  #authorize({ key, rangeEnd }: WatchSpec): string | null {
     try {
-      this.record.setUser(this.#owner.permit(this.record.identity.who, key, rangeEnd))
+      this.record.user = this.#owner.permit(this.record.identity.who, key, rangeEnd)
       return null
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
@@ -232,67 +253,66 @@ export class WatchStream implements WatchOutlet {
     }
   }
 
-  /** Auth has changed: cancels the watches that are not permitted any more. */
-  review(denied: (key: Uint8Array, rangeEnd: Uint8Array) => EtcdError | null): void {
-    for (const [id, { spec }] of [...this.#watches]) {
-      const error = denied(spec.key, spec.rangeEnd)
-      if (error !== null) this.#cancel(id, grpcText(error))
-    }
+  #reserve({ key, rangeEnd }: WatchSpec): string | null {
+    const keyBytes = key.length + rangeEnd.length
+    const fits =
+      this.#watches.size < MAX_WATCHES_PER_STREAM &&
+      this.#keyBytes + keyBytes <= MAX_WATCH_KEY_BYTES &&
+      this.#charge.trySet(this.#stateBytes + WATCH_OVERHEAD_BYTES + COPIES * keyBytes)
+    return fits ? null : Errors.etcdTooManyRequests().message
   }
 
-  /** Why there can be no such watch, in etcd's words; null: there can be. */
-  #refusalOf(spec: WatchSpec): string | null {
-    if (spec.startRevision < 0) return Errors.compacted().message
-    const { key, rangeEnd } = spec
-    const toTheEnd = rangeEnd.length === 1 && rangeEnd[0] === 0
-    if (rangeEnd.length > 0 && !toTheEnd && compareBytes(key, rangeEnd) >= 0)
-      return 'mvcc: watcher range is empty'
-    if (this.#watches.has(spec.id) && spec.id !== 0n)
-      return 'mvcc: duplicate watch ID provided on the WatchStream'
-    const bytes = key.length + rangeEnd.length
-    const room = Math.min(MAX_WATCH_KEY_BYTES - this.#keyBytes, this.#owner.keyBytesLeft)
-    return this.#watches.size >= MAX_WATCHES_PER_STREAM || bytes > room
-      ? Errors.etcdTooManyRequests().message
-      : null
+  /** An estimate of the memory that the stream uses, apart from its output. */
+  get #stateBytes(): number {
+    const { who, principal } = this.record.identity
+    const variable = this.#keyBytes + (who.token?.length ?? 0) + principal.length
+    const overhead = WATCH_STREAM_BYTES + this.#watches.size * WATCH_OVERHEAD_BYTES
+    return overhead + COPIES * variable + this.#inbox.bytes
   }
 
-  /** As in etcd: ids count from 0, past those that are taken. */
+  /** As in etcd, automatic IDs count up from 0 and skip those in use. */
   #pickId(): bigint {
     while (this.#watches.has(this.#nextId)) this.#nextId++
     return this.#nextId++
   }
 
-  #take(spec: WatchSpec): Watcher {
+  #addWatcher(spec: WatchSpec): Watcher {
     const watcher = new Watcher(spec, this)
     this.#watches.set(spec.id, watcher)
-    this.#behind = undefined
-    this.#addKeyBytes(spec.key.length + spec.rangeEnd.length)
+    this.#maybeBehind.add(watcher)
+    this.#keyBytes += spec.key.length + spec.rangeEnd.length
     if (spec.progressNotify) this.#quiet.set(spec.id, true)
     return watcher
   }
 
-  #cancel(id: bigint, cancelReason?: string): void {
+  /** Cancels the watches that a change of auth has made impermissible. */
+  review(denied: (key: Uint8Array, rangeEnd: Uint8Array) => EtcdError | null): void {
+    for (const [id, { spec }] of this.#watches) {
+      const error = denied(spec.key, spec.rangeEnd)
+      if (error !== null) this.#cancel(id, grpcText(error))
+    }
+  }
+
+  #cancel(id: bigint, cancelReason = ''): void {
     const watcher = this.#watches.get(id)
     if (watcher === undefined) return
     this.#owner.hub.remove(watcher)
     this.#watches.delete(id)
-    if (this.#behind === watcher) this.#behind = undefined
     this.#quiet.delete(id)
     this.#moved.delete(watcher)
-    this.#addKeyBytes(-watcher.spec.key.length - watcher.spec.rangeEnd.length)
+    this.#maybeBehind.delete(watcher)
+    this.#keyBytes -= watcher.spec.key.length + watcher.spec.rangeEnd.length
     this.record.delete(id)
-    this.#news(
-      id,
-      cancelReason === undefined ? { canceled: true } : { canceled: true, cancelReason },
-    )
+    this.#notify({ id, canceled: true, cancelReason })
   }
 
-  /** Answers a progress request, if all watches are synced, and none is still to begin. */
+  /** Responds to a progress request, but only if all watches have started and are synced. */
   #progress(): void {
-    if (this.#watches.size === 0) return
-    if (this.#behind === undefined)
-      this.#behind = [...this.#watches.values()].find((one) => !this.#isSynced(one)) ?? null
-    if (this.#behind === null) this.#news(NO_WATCH_ID, {})
+    for (const watcher of this.#maybeBehind) {
+      if (!this.#isSynced(watcher)) return
+      this.#maybeBehind.delete(watcher)
+    }
+    if (this.#watches.size > 0) this.#notify({ id: NO_WATCH_ID })
   }
 
   #isSynced(watcher: Watcher): boolean {
@@ -301,93 +321,101 @@ export class WatchStream implements WatchOutlet {
     )
   }
 
-  /**
-   * Progress notifications are due: sends them to the watches that saw no event since the last
-   * time.
-   */
+  /** Sends a progress notification to each watch that had no event since the last one. */
   report(): void {
     for (const [id, quiet] of this.#quiet) {
       const watcher = this.#watches.get(id)
-      if (quiet && watcher !== undefined && this.#isSynced(watcher)) this.#news(id, {})
+      if (quiet && watcher !== undefined && this.#isSynced(watcher)) this.#notify({ id })
       this.#quiet.set(id, true)
     }
     this.#owner.touch(this)
   }
 
-  #news(id: bigint, fields: Omit<WatchFields, 'id'>): void {
-    this.#respond(this.#owner.hub.syncedRevision, { id, ...fields })
-  }
-
-  #respond(at: Revision, fields: WatchFields, events: readonly Encoded[] = []): void {
-    const header = this.#owner.header(this.record.identity.encoding, at)
-    this.#say(encodeWatchResponse(header, fields, events))
-  }
-
-  // ---- events, from the hub ----
+  // ---- events: the hub calls these (WatchOutlet) ----
 
   get full(): boolean {
-    if (this.#owner.crowded) return true
-    const limit = this.#owner.hub.waitsFor(this) ? WATCH_BUFFER_BYTES / 2 : WATCH_BUFFER_BYTES
-    return this.#outbound.exceeds(limit)
+    const owner = this.#owner
+    return owner.isTurnFull || this.outbound.exceedsWindow(owner.hub.waitsFor(this) ? 0.5 : 1)
   }
 
   respond({ spec }: Watcher): WatchResponse {
-    return new GatheredResponse(spec, this.record.identity.encoding)
+    const limit = this.#owner.memory.revisionLimit(spec.fragment)
+    return new GatheredResponse(spec, this.record.identity.encoding, limit, this.outbound)
   }
 
   tell({ spec }: Watcher, response: WatchResponse, revision: Revision): void {
     const fragments = response.finish()
     for (const events of fragments)
-      this.#respond(revision, { id: spec.id, fragment: events !== fragments.at(-1) }, events)
+      this.#queueResponse(revision, { id: spec.id, fragment: events !== fragments.at(-1) }, events)
     if (spec.progressNotify) this.#quiet.set(spec.id, false)
   }
 
   overflowed({ spec }: Watcher): void {
-    this.fail(Errors.watchResponseTooLarge(spec.id, spec.fragment))
+    const limit = this.#owner.memory.revisionLimit(spec.fragment)
+    this.fail(Errors.watchResponseTooLarge(spec.id, limit, limit < this.#owner.memory.largest))
   }
 
   compacted(watcher: Watcher, compactRevision: Revision): void {
     this.moved(watcher)
-    this.#respond(revision(0), { id: watcher.spec.id, canceled: true, compactRevision })
+    this.#queueResponse(revision(0), { id: watcher.spec.id, canceled: true, compactRevision })
   }
 
   moved(watcher: Watcher): void {
     this.#moved.add(watcher)
+    this.#maybeBehind.add(watcher)
     this.#owner.touch(this)
   }
 
-  // ---- the end of a turn ----
+  // ---- output ----
 
-  #say(text: Encoded): void {
+  /** Queues a response without events, at the current revision. */
+  #notify(fields: WatchFields): void {
+    this.#queueResponse(this.#owner.hub.syncedRevision, fields)
+  }
+
+  #queueResponse(at: Revision, fields: WatchFields, events: readonly Encoded[] = []): void {
+    const header = this.#owner.header(this.record.identity.encoding, at)
+    this.#queue(encodeWatchResponse(header, fields, events))
+  }
+
+  #queue(message: Encoded): void {
     if (this.ended) return
-    this.#outbound.add(text)
-    this.#owner.onQueued(text.length)
+    this.outbound.add(message)
+    this.#owner.onQueued(message.length)
     this.#owner.touch(this)
   }
 
-  /** Ends the stream with an error. */
+  /** Ends the stream with an error, which is sent as JSON text in either encoding. */
   fail(error: EtcdError): void {
     if (this.ended) return
-    this.#say(streamError(error).trimEnd())
+    this.#queue(streamError(error).trimEnd())
     this.#error = error
     this.end()
   }
 
-  /** Takes the stream's watches out of the hub. */
+  /** Removes the stream's watches from the hub and releases its memory. */
   end(): void {
     for (const watcher of this.#watches.values()) this.#owner.hub.remove(watcher)
     this.#watches.clear()
     this.#quiet.clear()
     this.#moved.clear()
-    this.#addKeyBytes(-this.#keyBytes)
+    this.#inbox.clear()
+    this.releaseMemory()
   }
 
-  #addKeyBytes(n: number): void {
-    this.#keyBytes += n
-    this.#owner.addKeyBytes(n)
+  releaseMemory(): void {
+    this.#charge.set(0)
+    this.outbound.close()
   }
 
-  /** In the turn's transaction: saves what must outlive this life and does not fit the socket. */
+  // ---- the end of a turn ----
+
+  /** Charges what the stream keeps beyond this turn. Fails the stream if that is over budget. */
+  settleMemory(): void {
+    if (!this.ended && !this.#charge.trySet(this.#stateBytes)) this.fail(Errors.tooManyRequests())
+  }
+
+  /** Saves the positions of the watchers, in the turn's transaction. */
   save(): void {
     for (const watcher of this.#moved) {
       const { spec, state } = watcher
@@ -398,35 +426,34 @@ export class WatchStream implements WatchOutlet {
     this.record.save(this.#nextId)
   }
 
-  /** After the turn: sends what is queued, and has the socket remember that it was sent. */
+  /** After the turn: sends the queued responses and records that in the attachment. */
   flush(): void {
-    const { queued, queuedBytes } = this.#outbound
-    this.#outbound.flush()
-    this.#owner.onSent(queued, queuedBytes)
+    const { responses, bytes } = this.outbound.flush()
+    this.#owner.onSent(responses, bytes)
     if (this.#error === null) {
       this.attach()
       return
     }
+    this.releaseMemory()
     this.socket.attach(ENDED)
     this.socket.close(closeCode(this.#error), closeReason(this.#error))
   }
 
-  /**
-   * Brings the socket's attachment up to date. To be called only between turns, when all is saved.
-   */
+  /** Updates the socket's attachment. Call it only between turns, when everything is saved. */
   attach(): void {
     this.#sent = this.#owner.hub.syncedRevision
-    const numbers: StreamNumbers = {
-      sent: this.#sent,
-      progressAt: this.progressAt,
-      sentBytes: this.#outbound.sentBytes,
-      takenBytes: this.#outbound.takenBytes,
-    }
+    const { sentBytes, acknowledgedBytes } = this.outbound
+    const numbers = { sent: this.#sent, progressAt: this.progressAt, sentBytes, acknowledgedBytes }
     this.socket.attach(this.record.attachment(numbers))
   }
+}
 
-  /** The edge says how many bytes the client has taken in all. */
-  acknowledge(total: number): void {
-    this.#outbound.acknowledge(total)
-  }
+function validate(spec: WatchSpec, existing: ReadonlyMap<bigint, Watcher>): string | null {
+  const { id, key, rangeEnd } = spec
+  if (spec.startRevision < 0) return Errors.compacted().message
+  const toTheEnd = rangeEnd.length === 1 && rangeEnd[0] === 0
+  if (rangeEnd.length > 0 && !toTheEnd && compareBytes(key, rangeEnd) >= 0)
+    return 'mvcc: watcher range is empty'
+  if (existing.has(id) && id !== 0n) return 'mvcc: duplicate watch ID provided on the WatchStream'
+  return null
 }

@@ -1,34 +1,27 @@
 /**
- * All streams of watches of one member: which clients may open one, what each turn tells them, and
- * how they go on after the member lost its memory. The sockets stay open meanwhile, so a stream is
- * found again by its socket's attachment.
+ * All watch streams of one member. Sockets stay open while the member hibernates, so the next
+ * incarnation restores each stream from its socket's attachment.
  */
 
-import { hexOf } from '../../base/hex.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import type { Header } from '../../etcd/convert.ts'
 import { type Encoded, encodeHeader, type WatchEncoding } from '../../etcd/watch.ts'
-import {
-  MAX_MEMBER_WATCH_KEY_BYTES,
-  MAX_WATCH_STREAMS,
-  WATCH_BUFFER_BYTES,
-  WATCH_NO_LEADER_TICKS,
-} from '../../limits.ts'
+import { WATCH_NO_LEADER_TICKS, WATCH_TURN_BYTES } from '../../limits.ts'
 import { type Store, WatchHub } from '../../mvcc/index.ts'
-import type { ClientSocket, Sockets, Sql } from '../../ports.ts'
+import type { ClientSocket, Clock, MemberMemory, Sockets, Sql } from '../../ports.ts'
 import type { AuthRevision, Revision, Term } from '../../types.ts'
 import type { Access, Credentials } from '../access/access.ts'
 import type { BusyReason, WakeReason } from '../turn/awake-reason.ts'
-import { Drain } from './drain.ts'
+import { WatchMemory } from './memory.ts'
 import { ProgressReports, type ReportsEnvironment } from './progress-reports.ts'
 import { ScanPace } from './scan-pace.ts'
+import { Scheduler } from './scheduler.ts'
 import { type StreamOwner, WatchStream } from './stream.ts'
-import { isStream, loadRows, StreamRecord, streamIdOf } from './stream-record.ts'
-import { HeldMessages, UnfinishedRequests } from './waiting-requests.ts'
+import { isStream, loadRows, StreamRecord } from './stream-record.ts'
 
 /** How a client opens a stream. */
 export interface WatchOptions {
-  /** etcd's `hasleader`: the stream is refused, and cut, while no leader is known. */
+  /** etcd's `hasleader`: the stream is rejected or ended while no leader is known. */
   readonly requireLeader: boolean
   readonly encoding: WatchEncoding
   /**
@@ -36,128 +29,121 @@ export interface WatchOptions {
    * as a decimal total in a text message (protobuf), or as 8 bytes, big-endian (JSON).
    */
   readonly acks: boolean
-  /** The credentials that the client gave; absent: none. */
+  /** The client's credentials, if any. */
   readonly who?: Credentials
+  /** The network of a client without credentials, if it is known. */
+  readonly network?: string | null
 }
 
-/**
- * What it needs of the member. `onDeadline` is to be called when the deadline that it sets has
- * come.
- */
+/** What watches need from the member. It calls `onDeadline` at the time set by `setDeadline`. */
 export interface WatchesEnvironment extends ReportsEnvironment {
-  readonly access: Pick<Access, 'admit' | 'behind' | 'watch' | 'mayStillWatch'>
+  readonly access: Pick<Access, 'admit' | 'behind' | 'principalOf' | 'watch' | 'mayStillWatch'>
   readonly store: Store
   readonly sql: Sql
   readonly sockets: Sockets
+  readonly memory: MemberMemory
   header(at: Revision): Header
   readonly hasLeader: boolean
-  /** This member shows all that it has ever shown (Replica.isCurrent). */
+  /** The member has applied everything that it ever showed to a client (Replica.isCurrent). */
   readonly isCurrent: boolean
-  /** Has a turn run, in which there is something to do. */
+  /** Runs a turn, which calls `settle`. */
   turn(): void
 }
 
-/**
- * Guards the streams of watches of one life. All methods but `flush`, `beforeSleep` and
- * `onAcknowledgement` run inside turns.
- */
+/** `flush`, `beforeSleep`, `onAcknowledgement` and `stop` run between turns, the rest in turns. */
 export class Watches implements StreamOwner {
   readonly hub: WatchHub
-  /** Streams opened, messages received and sent, in this life. */
+  readonly memory: WatchMemory
+  readonly clock: Clock
+  /** Totals of this incarnation, for metrics. */
   readonly counts = { opened: 0, received: 0, sent: 0, sentBytes: 0 }
   readonly #env: WatchesEnvironment
   readonly #streams = new Map<ClientSocket, WatchStream>()
-  /** Streams that have something to send or to remember at the end of this turn. */
+  /** Streams that must be saved and flushed at the end of this turn. */
   #touched = new Set<WatchStream>()
-  readonly #drain: Drain
+  /** Contains every stream whose reader has not consumed all that was sent. */
+  readonly #sending = new Set<WatchStream>()
+  readonly #scheduler: Scheduler
   readonly #scanPace: ScanPace
-  readonly #held = new HeldMessages()
-  readonly #unfinished: UnfinishedRequests
+  readonly #reports: ProgressReports
+  /** Bytes queued for all streams in this turn. */
+  #turnBytes = 0
   #compactRevision: Revision
   #ticksWithoutLeader = 0
-  /**
-   * Auth as of the last review; null: there was none in this life, so that changes made while
-   * memory was away are seen.
-   */
+  /** Auth as of the last review. It starts as null, so every incarnation reviews once. */
   #auth: { readonly enabled: boolean; readonly revision: AuthRevision } | null = null
-  readonly #reports: ProgressReports
-  #keyBytes = 0
   /** The last header in each encoding. */
   readonly #headers = new Map<WatchEncoding, { at: Revision; term: Term; data: Encoded }>()
 
   constructor(env: WatchesEnvironment) {
     this.#env = env
+    this.clock = env.clock
+    this.memory = new WatchMemory(env.memory)
     this.hub = new WatchHub(
       env.store,
       () => !env.store.restoring && env.isCurrent,
       () => env.clock.now(),
     )
     const turn = (): void => env.turn()
-    this.#drain = new Drain(this.hub, env.clock, turn)
-    this.#scanPace = new ScanPace(this.hub, env.clock, turn)
-    this.#unfinished = new UnfinishedRequests(env.clock, turn)
+    this.#scheduler = new Scheduler(env.clock, turn)
+    this.#scanPace = new ScanPace(this.hub, env.store, env.clock, turn)
     this.#reports = new ProgressReports(env)
     this.#compactRevision = env.store.compactRevision
   }
 
-  /** Finds the streams of an earlier life, in the first turn of this one. */
+  /** Restores the streams of an earlier incarnation, in the first turn of this one. */
   wake(): void {
-    const found: {
-      readonly socket: ClientSocket
-      readonly attachment: Uint8Array
-      readonly key: string
-    }[] = []
-    for (const socket of this.#env.sockets.open()) {
+    const { sql, sockets } = this.#env
+    const attachments = new Map<ClientSocket, Uint8Array>()
+    for (const socket of sockets.open()) {
       const { attachment } = socket
-      if (isStream(attachment))
-        found.push({ socket, attachment, key: hexOf(streamIdOf(attachment)) })
+      if (isStream(attachment)) attachments.set(socket, attachment)
       else socket.close(1011, 'no stream of watches')
     }
-    const rows = loadRows(this.#env.sql, new Set(found.map((f) => f.key)), hexOf)
-    for (const { socket, attachment, key } of found) {
-      const loaded = StreamRecord.load(this.#env.sql, attachment, rows.get(key) ?? new Map())
-      const stream = WatchStream.resume(socket, loaded, this)
+    const rows = loadRows(sql, attachments.values())
+    for (const [socket, attachment] of attachments) {
+      const stream = WatchStream.resume(socket, StreamRecord.load(sql, attachment, rows), this)
       this.#streams.set(socket, stream)
       this.touch(stream)
-      this.#reports.expect(stream)
     }
   }
 
-  /** A watch is behind, or a client has not taken what it was sent. */
+  /** The member stays awake while a watcher is behind, or while input or output is pending. */
   busyReason(): BusyReason | null {
-    return this.hub.behind || this.#touched.size > 0 || this.#drain.isPending ? 'watches' : null
+    if (this.hub.behind || this.#touched.size > 0 || this.#scheduler.hasReady) return 'watches'
+    for (const stream of this.#sending) {
+      if (stream.outbound.buffered > 0) return 'watches'
+      stream.outbound.observe()
+      this.#sending.delete(stream)
+    }
+    return null
   }
 
-  /**
-   * A client has left so much untaken that further events wait for it, or a message waits for its
-   * sender to be known. Either has to be looked after, which takes ticks. Bytes that are merely on
-   * their way do not.
-   */
+  /** A blocked stream wakes the member. Bytes that are merely in transit do not. */
   wakeReason(): WakeReason | null {
-    return this.#held.size > 0 || this.#drain.holdsUp ? 'watchLag' : null
+    return this.#scheduler.hasBlocked ? 'watchLag' : null
   }
 
-  /** Messages wait that only memory has. Ticks go on meanwhile, so the platform keeps it. */
+  /** Whether an eviction would lose requests. A pending timer prevents eviction meanwhile. */
   get holdsMessages(): boolean {
-    return this.#held.size > 0
+    return [...this.#streams.values()].some((stream) => stream.holdsMessages)
   }
 
-  onSent(messages: number, bytes: number): void {
-    this.counts.sent += messages
-    this.counts.sentBytes += bytes
-  }
-
-  /** Bytes that clients have not taken yet, as far as that can be told. */
+  /** Bytes that were sent and that readers have not consumed. */
   get buffered(): number {
-    return this.#drain.buffered
+    return [...this.#sending].reduce((sum, stream) => sum + stream.outbound.buffered, 0)
   }
 
-  /** Streams that are open. */
+  /** The number of open streams. */
   get size(): number {
     return this.#streams.size
   }
 
-  // ---- what a stream needs ----
+  // ---- StreamOwner ----
+
+  get isTurnFull(): boolean {
+    return this.#turnBytes > WATCH_TURN_BYTES
+  }
 
   header(encoding: WatchEncoding, at: Revision): Encoded {
     const header = this.#env.header(at)
@@ -172,65 +158,51 @@ export class Watches implements StreamOwner {
     this.#touched.add(stream)
   }
 
-  refusal(): EtcdError | null {
-    return this.#stateless() ?? (this.#env.isCurrent ? null : Errors.catchingUp())
+  unavailable(): EtcdError | null {
+    if (this.#env.store.restoring) return beingRestored()
+    return this.#env.isCurrent ? null : Errors.catchingUp()
   }
 
-  #stateless(): EtcdError | null {
-    if (!this.#env.store.restoring) return null
-    return new EtcdError(Code.Unavailable, 'quorate: this member is being restored from a snapshot')
+  /** The token may be newer than this member's state, or the member may have just restarted. */
+  mustWait(who: Credentials): boolean {
+    const { access, store, isCurrent } = this.#env
+    return access.behind(who) || !(store.restoring || isCurrent)
   }
 
-  get keyBytesLeft(): number {
-    return MAX_MEMBER_WATCH_KEY_BYTES - this.#keyBytes
-  }
-
-  get now(): number {
-    return this.#env.clock.now()
-  }
-
-  get crowded(): boolean {
-    return this.#drain.isCrowded
+  permit(who: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string {
+    return this.#env.access.watch(who, key, rangeEnd)
   }
 
   onQueued(bytes: number): void {
-    this.#drain.onQueued(bytes)
+    this.#turnBytes += bytes
   }
 
-  addKeyBytes(n: number): void {
-    this.#keyBytes += n
+  onSent(responses: number, bytes: number): void {
+    this.counts.sent += responses
+    this.counts.sentBytes += bytes
   }
 
   nextReport(): number {
     return this.#reports.nextDue()
   }
 
-  // ---- events from outside ----
+  // ---- socket events ----
 
   open(socket: ClientSocket, options: WatchOptions): void {
-    const record = new StreamRecord(this.#env.sql, {
-      id: this.#env.random.bytes(8),
-      requireLeader: options.requireLeader,
-      encoding: options.encoding,
-      acks: options.acks,
-      who: options.who ?? {},
-      user: '',
-    })
-    const stream = new WatchStream(socket, record, this, this.nextReport())
-    const refusal =
-      this.#streams.size >= MAX_WATCH_STREAMS
-        ? Errors.tooManyRequests()
-        : options.requireLeader && !this.#env.hasLeader
-          ? Errors.noLeader()
-          : (this.#stateless() ?? this.#admit(record.identity.who))
+    const { requireLeader, encoding, acks, who = {} } = options
+    const { sql, random, access } = this.#env
+    const principal = access.principalOf(who) || (options.network ?? '')
+    const identity = { id: random.bytes(8), requireLeader, encoding, acks, who, principal }
+    const stream = new WatchStream(socket, new StreamRecord(sql, identity), this, this.nextReport())
     this.#streams.set(socket, stream)
     this.counts.opened++
     this.touch(stream)
-    if (refusal !== null) stream.fail(refusal)
+    const error = requireLeader && !this.#env.hasLeader ? Errors.noLeader() : this.#admit(who)
+    if (error !== null) stream.fail(error)
   }
 
   #admit(who: Credentials): EtcdError | null {
-    if (this.#env.store.restoring) return null
+    if (this.#env.store.restoring) return beingRestored()
     try {
       this.#env.access.admit(who)
       return null
@@ -240,43 +212,30 @@ export class Watches implements StreamOwner {
     }
   }
 
-  permit(who: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string {
-    return this.#env.access.watch(who, key, rangeEnd)
-  }
-
-  onMessage(socket: ClientSocket, data: string | Uint8Array): void {
+  /** Queues a message. `settle` processes its requests, starting in this turn if it can. */
+  onMessage(socket: ClientSocket, data: Encoded): void {
     const stream = this.#streams.get(socket)
     if (stream === undefined || stream.ended) return
     this.counts.received++
-    if (this.#held.has(stream) || this.#mustWait(stream)) {
-      if (!this.#held.add(stream, data, this.now)) stream.fail(Errors.tooManyRequests())
-      return
-    }
-    this.#take(stream, data)
-  }
-
-  #take(stream: WatchStream, data: string | Uint8Array): void {
     stream.onMessage(data)
-    this.#unfinished.update(stream)
-    this.#reports.expect(stream)
+    this.#scheduler.update(stream)
   }
 
   /**
-   * Takes a message that only says how much the client has taken; false: it is another message.
-   * `turn` is called if there is something to do now.
+   * Handles a message if it is an acknowledgement, and returns whether it was. Most need no turn:
+   * `turn` is called only if the acknowledgement unblocks the stream.
    */
-  onAcknowledgement(socket: ClientSocket, data: string | Uint8Array, turn: () => void): boolean {
+  onAcknowledgement(socket: ClientSocket, data: Encoded, turn: () => void): boolean {
     const stream = this.#streams.get(socket)
     if (stream === undefined || !stream.record.identity.acks) return false
     const total = acknowledgedIn(stream.record.identity.encoding, data)
     if (total === null) return false
-    stream.acknowledge(total)
-    if (this.hub.waitsFor(stream)) turn()
-    else if (stream.buffered === 0 && !this.#touched.has(stream)) stream.attach()
+    stream.outbound.acknowledge(total)
+    if (this.#scheduler.update(stream)) turn()
+    else if (stream.outbound.buffered === 0 && !this.#touched.has(stream)) stream.attach()
     return true
   }
 
-  /** The client is gone. */
   onClose(socket: ClientSocket): void {
     const stream = this.#streams.get(socket)
     if (stream === undefined) return
@@ -285,133 +244,108 @@ export class Watches implements StreamOwner {
     this.#touched.delete(stream)
   }
 
-  /**
-   * Another member may have made the client's token just now, or this member may have shown more
-   * before it lost its memory. It will hear of either in a moment.
-   */
-  #mustWait(stream: WatchStream): boolean {
-    const { access, store, isCurrent } = this.#env
-    return access.behind(stream.record.identity.who) || !(store.restoring || isCurrent)
-  }
-
-  /**
-   * Takes messages that need not wait any more, or have waited long enough. True: some
-   * messages waited.
-   */
-  #takeHeld(): boolean {
-    if (this.#held.size === 0) return false
-    return this.#held.release(
-      this.now,
-      (stream) => !stream.ended && this.#streams.has(stream.socket),
-      (stream) => this.#mustWait(stream),
-      (stream, data) => this.#take(stream, data),
-    )
-  }
-
   #forget(stream: WatchStream): void {
     this.#streams.delete(stream.socket)
-    this.#drain.delete(stream)
-    this.#unfinished.delete(stream)
-    stream.record.remove()
+    this.#sending.delete(stream)
+    this.#scheduler.delete(stream)
+    stream.record.deleteRows()
   }
 
   // ---- a turn ----
 
   /**
-   * At the end of each turn, in its transaction: queues what is new. True: there is more to do now.
+   * Processes requests and serves watchers that are behind, at the end of the turn's transaction.
+   * Returns whether another turn should follow at once.
    */
   settle(): boolean {
     const { store } = this.#env
-    this.#unfinished.cut()
-    this.#drain.resume()
-    // Before anybody is told what was written after it.
+    this.hub.followStore()
+    // First, so that no watcher is sent history that was written after it lost its permission.
     if (!store.restoring) this.#reviewAuth()
-    let more = this.#scanPace.run()
-    if (this.#takeHeld()) more ||= this.hub.behind
+    this.#scheduler.run()
+    const isScanning = this.#scanPace.run()
     if (store.compactRevision !== this.#compactRevision) {
-      // The attachment of a watch that is synced and hears nothing could fall below the compacted
-      // revision: after a loss of memory the watch would go on there.
+      // Otherwise an idle watch would resume below the compacted revision after a restart.
       this.#compactRevision = store.compactRevision
       for (const stream of this.#streams.values()) this.touch(stream)
     }
     for (const stream of this.#touched) {
+      stream.settleMemory()
       if (stream.ended) this.#forget(stream)
-      else stream.save()
-      // The stream may be full of this turn's messages alone: it is looked at again as soon as they
-      // have left.
-      more ||=
-        this.hub.waitsFor(stream) &&
-        stream.buffered < WATCH_BUFFER_BYTES / 2 &&
-        !this.#drain.isOverfull
+      else {
+        stream.save()
+        this.#reports.expect(stream)
+        this.#scheduler.update(stream)
+      }
     }
-    return more
+    return isScanning || this.#scheduler.hasReady
   }
 
-  /** Auth has changed: cancels the watches that their users may no longer have. */
+  /** After a change of auth, cancels the watches that their users may no longer have. */
   #reviewAuth(): void {
     const { store, access } = this.#env
     const { enabled, revision } = store.auth
     if (this.#auth !== null && this.#auth.enabled === enabled && this.#auth.revision === revision)
       return
     this.#auth = { enabled, revision }
-    for (const stream of this.#streams.values()) {
-      stream.review((key, rangeEnd) =>
-        access.mayStillWatch(stream.record.identity.user, key, rangeEnd),
-      )
-    }
+    for (const stream of this.#streams.values())
+      stream.review((key, rangeEnd) => access.mayStillWatch(stream.record.user, key, rangeEnd))
   }
 
-  /** After the turn: sends what it has queued. */
+  /** Sends what the turn has queued. */
   flush(): void {
-    this.#drain.onTurnEnd()
+    this.#turnBytes = 0
     if (this.#touched.size === 0) return
     const touched = this.#touched
     this.#touched = new Set()
     for (const stream of touched) {
-      const idle = stream.buffered === 0
       stream.flush()
-      this.#drain.onFlushed(stream, idle)
+      if (!stream.ended && stream.outbound.buffered > 0) this.#sending.add(stream)
     }
-    this.#drain.lookLater()
   }
 
-  /**
-   * On every tick: cuts off clients that have been stalled for too long, and streams that require a
-   * leader while none is known.
-   */
+  /** Ends streams whose reader has stalled, or that require a leader while none is known. */
   tick(now: number): void {
-    this.#drain.tick(now)
+    for (const stream of this.#sending) {
+      const error = stream.outbound.stallError()
+      if (error !== null) stream.fail(error)
+      else if (stream.outbound.buffered === 0) this.#sending.delete(stream)
+    }
     this.#ticksWithoutLeader = this.#env.hasLeader ? 0 : this.#ticksWithoutLeader + 1
     if (this.#ticksWithoutLeader >= WATCH_NO_LEADER_TICKS) {
       for (const stream of this.#streams.values())
-        if (stream.requireLeader) stream.fail(Errors.noLeader())
+        if (stream.record.identity.requireLeader) stream.fail(Errors.noLeader())
     }
     this.onDeadline(now)
   }
 
-  /** Sends the progress notifications whose time has come. */
+  /** Sends the progress notifications that are due. */
   onDeadline(now: number): void {
     this.#reports.send(this.#streams.values(), now)
   }
 
   // ---- the end ----
 
-  /**
-   * Before the member goes silent: every socket learns how far its stream is, so that the stream
-   * goes on there.
-   */
+  /** Brings every attachment up to the current revision, because hibernation may follow. */
   beforeSleep(): void {
     for (const stream of this.#streams.values())
       if (stream.attached !== this.hub.syncedRevision) stream.attach()
   }
 
-  /** This life is over; the platform cuts the sockets. */
+  /** This incarnation has ended. The platform closes the sockets. */
   stop(): void {
+    for (const stream of this.#streams.values()) {
+      stream.releaseMemory()
+      this.#scheduler.delete(stream)
+    }
     this.#streams.clear()
     this.#touched.clear()
-    this.#drain.clear()
-    this.#unfinished.clear()
+    this.#sending.clear()
   }
+}
+
+function beingRestored(): EtcdError {
+  return new EtcdError(Code.Unavailable, 'quorate: this member is being restored from a snapshot')
 }
 
 /** Returns the total in an acknowledgement, or null if the message is not one. */

@@ -35,8 +35,8 @@ interface Scan {
   unread: Revision
   /** The watchers that take part. */
   readonly takers: WatchIndex<Watcher>
-  /** How many events it has read. */
-  events: number
+  /** How many events it has read that no watcher wanted. */
+  unwanted: number
 }
 
 /** Responses that are being gathered. */
@@ -62,7 +62,7 @@ export class WatchHub {
   readonly #past: Gathered = { watchers: [], bytes: 0 }
   #scan: Scan | null = null
   #scans = 0
-  #scanned = 0
+  #unwanted = 0
   /** Ends the subscription; null: no watcher is synced, so batches need not tell their changes. */
   #unsubscribe: (() => void) | null = null
   /**
@@ -117,9 +117,8 @@ export class WatchHub {
    */
   resume(watcher: Watcher, next: Revision): void {
     watcher.next = next
-    const isReadable = this.#isReadable()
-    if (isReadable) this.#followStore()
-    if (next > this.#syncedRevision && isReadable) this.#sync(watcher)
+    this.followStore()
+    if (next > this.#syncedRevision && this.#isReadable()) this.#sync(watcher)
     else this.#unsync(watcher)
   }
 
@@ -135,10 +134,11 @@ export class WatchHub {
     return scan?.takers.members.has(watcher) ? higher(watcher.next, scan.at) : watcher.next
   }
 
-  /** The outlet takes responses again: its watchers catch up. */
-  drained(outlet: WatchOutlet): void {
-    const waiting = this.#stalled.get(outlet)
-    if (waiting !== undefined) for (const watcher of [...waiting]) this.#unsync(watcher)
+  /** Resumes the stalled watchers of an outlet that has capacity again. Returns their number. */
+  drained(outlet: WatchOutlet): number {
+    const waiting = [...(this.#stalled.get(outlet) ?? [])]
+    for (const watcher of waiting) this.#unsync(watcher)
+    return waiting.length
   }
 
   /** Whether watchers of this outlet wait for it to take more. */
@@ -155,7 +155,7 @@ export class WatchHub {
       this.#endScan()
       return false
     }
-    this.#followStore()
+    this.followStore()
     this.#hold.settle(this.#unsynced)
     if (this.#tooLate) this.#cancelTooLate()
     for (let n = 0; n < slices && this.#unsynced.size > 0; n++) {
@@ -168,10 +168,11 @@ export class WatchHub {
   }
 
   /**
-   * A snapshot brought revisions that no batch told of, no watcher was subscribed, or the store has
-   * only now become readable.
+   * Advances `syncedRevision` to the store's. They differ after a snapshot, after writes while no
+   * watcher was subscribed, and when the store has just become readable.
    */
-  #followStore(): void {
+  followStore(): void {
+    if (!this.#isReadable()) return
     const { revision } = this.#store
     if (revision === this.#syncedRevision) return
     this.#fallBehind()
@@ -188,9 +189,9 @@ export class WatchHub {
     return this.#scans
   }
 
-  /** How many events the last scan read: its cost. */
-  get scanned(): number {
-    return this.#scanned
+  /** How many events the last scan read that no watcher wanted. */
+  get unwanted(): number {
+    return this.#unwanted
   }
 
   // ---- groups of watchers ----
@@ -274,17 +275,18 @@ export class WatchHub {
 
   // ---- responses ----
 
-  /** Gives an event to the watchers of a group that want it. */
-  #gather(group: WatchIndex<Watcher>, event: Event, to: Gathered): void {
+  /** Gives an event to the watchers of a group that want it. Returns whether there were any. */
+  #gather(group: WatchIndex<Watcher>, event: Event, to: Gathered): boolean {
     const revision = event.kv.modRevision
     // Some may leave the group when they get it, which can't be while the group is visited.
     const wanting: Watcher[] = []
     group.visit(byteString(event.kv.key), (watcher) => {
       if (revision >= watcher.next && watcher.wants(event)) wanting.push(watcher)
     })
-    if (wanting.length === 0) return
+    if (wanting.length === 0) return false
     const told = new WatchEvent(this.#store, event, this.#hold.from)
     for (const watcher of wanting) this.#add(watcher, told, to)
+    return true
   }
 
   /**
@@ -316,7 +318,9 @@ export class WatchHub {
       to.watchers.push(watcher)
     }
     const { bytes } = response
-    if (response.add(event)) to.bytes += response.bytes - bytes
+    const result = response.add(event)
+    if (result === 'added') to.bytes += response.bytes - bytes
+    else if (result === 'noMemory') this.#stall(watcher, response.from)
     else outlet.overflowed(watcher)
   }
 
@@ -336,6 +340,7 @@ export class WatchHub {
     const { response, state } = watcher
     if (response === null) return
     watcher.response = null
+    response.release()
     const gathered = state === 'synced' ? this.#live : this.#past
     gathered.bytes -= response.bytes
   }
@@ -360,7 +365,6 @@ export class WatchHub {
     const scan = this.#scan ?? this.#begin()
     if (scan === null) return
     const { events, next } = scan.history.step(SLICE_ROWS, SLICE_BYTES)
-    scan.events += events.length
     const isFurther = next > scan.at
     // First: who has no room for an event goes on from a revision that this scan has read.
     scan.at = next
@@ -368,7 +372,7 @@ export class WatchHub {
     let i = 0
     const gatherBelow = (end: Revision): void => {
       for (; i < events.length && (events[i] as Event).kv.modRevision < end; i++)
-        this.#gather(scan.takers, events[i] as Event, this.#past)
+        if (!this.#gather(scan.takers, events[i] as Event, this.#past)) scan.unwanted++
     }
     gatherBelow(next)
     if (isFurther) this.#tellPast()
@@ -418,7 +422,7 @@ export class WatchHub {
       at: from,
       unread: from,
       takers: new WatchIndex(),
-      events: 0,
+      unwanted: 0,
     }
     this.#scan = scan
     for (const watcher of this.#unsynced) this.#join(watcher)
@@ -443,7 +447,7 @@ export class WatchHub {
   #closeScan(scan: Scan): void {
     this.#scan = null
     this.#scans++
-    this.#scanned = scan.events
+    this.#unwanted = scan.unwanted
     this.#past.watchers = []
   }
 }

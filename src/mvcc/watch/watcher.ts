@@ -17,8 +17,10 @@ export interface WatchResponse {
   readonly events: number
   /** Bytes that it holds. */
   readonly bytes: number
-  /** Adds the next event; false: there is no room for so much of one revision. */
-  add(event: WatchEvent): boolean
+  /** Adds the next event, unless its revision exceeds the size limit or memory is short. */
+  add(event: WatchEvent): 'added' | 'tooLarge' | 'noMemory'
+  /** Releases its memory reservation. The hub calls this before it sends or drops the response. */
+  release(): void
   /** Returns the chunks of encoded events for each fragment. Call it once, after the last event. */
   finish(): readonly (readonly EncodedEvent['data'][])[]
 }

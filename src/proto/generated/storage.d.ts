@@ -2037,6 +2037,9 @@ export namespace quorate {
             /** WatchStream protobuf. */
             protobuf: boolean;
 
+            /** WatchStream principal. */
+            principal: string;
+
             /** WatchStream verifiedCluster. */
             verifiedCluster: string;
 
@@ -2099,6 +2102,9 @@ export namespace quorate {
 
                 /** WatchStream protobuf */
                 protobuf?: (boolean|null);
+
+                /** WatchStream principal */
+                principal?: (string|null);
 
                 /** WatchStream verifiedCluster */
                 verifiedCluster?: (string|null);

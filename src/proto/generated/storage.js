@@ -5316,6 +5316,7 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [closed] WatchStream closed
              * @property {string|null} [user] WatchStream user
              * @property {boolean|null} [protobuf] WatchStream protobuf
+             * @property {string|null} [principal] WatchStream principal
              * @property {string|null} [verifiedCluster] WatchStream verifiedCluster
              * @property {number|Long|null} [verifiedExpires] WatchStream verifiedExpires
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -5439,6 +5440,14 @@ export const quorate = $root.quorate = (() => {
             WatchStream.prototype.protobuf = false;
 
             /**
+             * WatchStream principal.
+             * @member {string} principal
+             * @memberof quorate.storage.WatchStream
+             * @instance
+             */
+            WatchStream.prototype.principal = "";
+
+            /**
              * WatchStream verifiedCluster.
              * @member {string} verifiedCluster
              * @memberof quorate.storage.WatchStream
@@ -5493,6 +5502,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.user);
                 if (message.protobuf != null && $Object.hasOwnProperty.call(message, "protobuf") && message.protobuf !== false)
                     writer.uint32(/* id 11, wireType 0 =*/88).bool(message.protobuf);
+                if (message.principal != null && $Object.hasOwnProperty.call(message, "principal") && message.principal !== "")
+                    writer.uint32(/* id 12, wireType 2 =*/98).string(message.principal);
                 if (message.verifiedCluster != null && $Object.hasOwnProperty.call(message, "verifiedCluster") && message.verifiedCluster !== "")
                     writer.uint32(/* id 50, wireType 2 =*/402).string(message.verifiedCluster);
                 if (message.verifiedExpires != null && $Object.hasOwnProperty.call(message, "verifiedExpires") && (typeof message.verifiedExpires === "object" ? message.verifiedExpires.low || message.verifiedExpires.high : message.verifiedExpires !== 0))
@@ -5637,6 +5648,15 @@ export const quorate = $root.quorate = (() => {
                                 message.protobuf = value;
                             else
                                 delete message.protobuf;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.principal = value;
+                            else
+                                delete message.principal;
                             continue;
                         }
                     case 50: {

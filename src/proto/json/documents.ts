@@ -36,14 +36,23 @@ export class Documents {
     return this.#end
   }
 
+  /** The size of the buffer, which does not shrink. */
+  get capacity(): number {
+    return this.#bytes.length
+  }
+
   /**
    * The documents that these bytes complete. Bytes that can't begin an object are returned as they
    * are, so that their reader can say what is wrong. Throws an EtcdError for a document that is too
    * large.
    */
   push(piece: Uint8Array): Uint8Array[] {
+    return [...this.split(piece)]
+  }
+
+  /** Like `push`, but yields the documents one at a time. The caller must consume all of them. */
+  *split(piece: Uint8Array): Generator<Uint8Array> {
     this.#append(piece)
-    const whole: Uint8Array[] = []
     let from = 0
     for (; this.#at < this.#end; this.#at++) {
       const c = this.#bytes[this.#at] as number
@@ -53,13 +62,13 @@ export class Documents {
           from = this.#at
           this.#depth = 1
         } else {
-          whole.push(this.#bytes.slice(this.#at, this.#end))
+          yield this.#bytes.slice(this.#at, this.#end)
           this.#at = this.#end
           from = this.#end
           break
         }
       } else if (this.#ends(c)) {
-        whole.push(this.#bytes.slice(from, this.#at + 1))
+        yield this.#bytes.slice(from, this.#at + 1)
         from = this.#at + 1
       }
     }
@@ -67,7 +76,6 @@ export class Documents {
     this.#end -= from
     this.#at -= from
     if (this.#end > this.#most) throw this.#tooLarge(this.#end)
-    return whole
   }
 
   /** The body has ended. Throws an EtcdError if a document is incomplete. */

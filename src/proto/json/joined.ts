@@ -29,6 +29,11 @@ export class Joined {
     return this.#begun?.waiting ?? 0
   }
 
+  /** The memory that it holds for the incomplete request. */
+  get capacity(): number {
+    return this.#begun?.capacity ?? 0
+  }
+
   /** The requests that a message completes, encoded. Throws an EtcdError at an invalid request. */
   *take(message: Uint8Array): Generator<Uint8Array> {
     if (this.#begun !== null) {
@@ -67,12 +72,13 @@ export class Joined {
 
   *#goOn(begun: Documents, message: Uint8Array): Generator<Uint8Array> {
     this.#begun = begun
-    const whole = [...begun.push(message), ...begun.push(NEWLINE)]
-    if (begun.waiting === 0) this.#begun = null
-    for (const json of whole) {
-      const read = readJSON(this.#name, json)
-      if (read !== null) yield read.message
+    for (const piece of [message, NEWLINE]) {
+      for (const json of begun.split(piece)) {
+        const read = readJSON(this.#name, json)
+        if (read !== null) yield read.message
+      }
     }
+    if (begun.waiting === 0) this.#begun = null
   }
 }
 

@@ -567,6 +567,22 @@ describe('a watch', () => {
     expect(told(socket).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
   })
 
+  it('survives the expiry of its token, also across a restart, as in etcd', () => {
+    const { cluster, ann } = secured()
+    const { m1 } = cluster
+    const socket = m1.watchAs(ann, create('b'))
+    cluster.run(TOKEN_TTL_MS + 1000)
+    m1.restart()
+    m1.as(login(cluster, 'root')).put('b')
+    m1.say(socket, create('bb'))
+    cluster.run(1000)
+    expect(told(socket)).toMatchObject([
+      { created: true },
+      { events: [{ kv: { key: 'Yg==' } }] },
+      { canceled: true, cancel_reason: expect.stringContaining('invalid auth token') },
+    ])
+  })
+
   it('in a closed deployment is for those who say who they are', () => {
     const { cluster, ann } = secured()
     const stranger = cluster.m1.watchAs({ closed: true }, create('b'))

@@ -100,6 +100,7 @@ const step = fc.oneof(
   { weight: 2, arbitrary: fc.constant({ do: 'purge' as const }) },
   { weight: 4, arbitrary: fc.constant({ do: 'tick' as const }) },
   { weight: 3, arbitrary: fc.constant({ do: 'lose memory' as const }) },
+  { weight: 3, arbitrary: fc.constant({ do: 'squeeze' as const }) },
   { weight: 1, arbitrary: fc.constant({ do: 'rest' as const }) },
   { weight: 1, arbitrary: fc.constant({ do: 'fall behind' as const }) },
   {
@@ -128,6 +129,7 @@ function play(steps: readonly Step[]): Watched {
     else if (s.do === 'purge') world.turn(() => world.main.store.compactSlice(4, world.now))
     else if (s.do === 'tick') world.tick()
     else if (s.do === 'lose memory') world.evict()
+    else if (s.do === 'squeeze') world.squeeze()
     else if (s.do === 'rest') world.watches.beforeSleep()
     else if (s.do === 'open' && world.clients.length < 4) world.open()
     else if (s.do === 'fall behind') behind = true
@@ -151,8 +153,7 @@ function play(steps: readonly Step[]): Watched {
         client.socket.take()
         client.read(world.logs)
         if (id !== undefined && client.open.has(id)) world.cancel(client, id)
-      } else if (s.do === 'progress')
-        world.turn(() => world.watches.onMessage(client.socket, '{"progress_request":{}}'))
+      } else if (s.do === 'progress') world.say(client, { progress_request: {} })
       else if (s.do === 'slow') client.socket.fast = false
       else if (s.do === 'take') client.socket.take(s.messages)
       else if (s.do === 'fast') {

@@ -1,13 +1,13 @@
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
+import { STALLED_MS } from '../../../src/base/memory-budget.ts'
 import {
   BODY_TIMEOUT_MS,
   MAX_BODY_BYTES,
-  MAX_MEMBER_WATCH_BYTES,
   MAX_WATCHES_PER_STREAM,
-  WATCH_ANSWER_BYTES,
-  WATCH_CROWDED_MS,
-  WATCH_HELD_BYTES,
-  WATCH_PART_BYTES,
+  MEMORY_BUDGET_BYTES,
+  WATCH_BACKLOG_BYTES,
+  WATCH_BUDGET_DIVISOR,
+  WATCH_BUFFER_BYTES,
   WATCH_STALL_MS,
   WATCH_TURN_BYTES,
 } from '../../../src/limits.ts'
@@ -42,59 +42,44 @@ describe('a client that asks', () => {
     const socket = m1.watch()
     m1.instance.onSocketMessage(socket, create('a'))
     socket.fast = false
-    const [answer = ''] = socket.taken
-    for (let i = 0; i < 1000 && socket.closed === null; i++)
-      m1.instance.onSocketMessage(socket, PROGRESS.repeat(1000))
+    const message = PROGRESS.repeat(400)
+    let sent = 0
+    for (; sent < 2 * WATCH_BACKLOG_BYTES && socket.closed === null; sent += message.length)
+      m1.instance.onSocketMessage(socket, message)
     expect(socket.closed).toMatchObject({ code: 1013 })
-    expect(socket.most).toBeGreaterThan(WATCH_ANSWER_BYTES)
-    expect(socket.most).toBeLessThan(WATCH_ANSWER_BYTES + 2 * answer.length + 1000)
+    expect(sent).toBeGreaterThan(WATCH_BACKLOG_BYTES)
+    expect(socket.most).toBeLessThan(WATCH_BUFFER_BYTES + 1000)
+    expect(m1.node.memory?.used).toBe(0)
     expect(m1.replica?.watches.size).toBe(0)
     expect(m1.aborts).toEqual([])
   })
 
-  it('and listens may go on for ever', () => {
-    const { m1 } = Cluster.single()
+  it('and reads may continue without limit', () => {
+    const cluster = Cluster.single()
+    const { m1 } = cluster
     const socket = m1.watch()
     m1.instance.onSocketMessage(socket, create('a'))
-    let bytes = 0
-    for (let i = 0; i < 60; i++) {
-      m1.instance.onSocketMessage(socket, PROGRESS.repeat(1000))
-      for (const text of socket.taken.splice(0)) bytes += text.length
+    for (let i = 0; i < 30; i++) {
+      m1.instance.onSocketMessage(socket, PROGRESS.padEnd(200).repeat(1000))
+      cluster.run(10)
     }
     expect(socket.closed).toBeNull()
-    expect(bytes).toBeGreaterThan(WATCH_ANSWER_BYTES)
+    expect(socket.taken).toHaveLength(30_001)
   })
 
-  it('for the progress of very many watches, very often, does not hold the member', () => {
-    const { m1 } = Cluster.single()
-    const socket = m1.watch()
-    m1.instance.onSocketMessage(socket, create('a').repeat(MAX_WATCHES_PER_STREAM - 1))
-    // One that is not synced, behind all others: there is no answer.
-    m1.instance.onSocketMessage(socket, create('b', { start_revision: 1_000_000 }))
-    const { length } = socket.taken
-    // Checking whether a watch is synced reads this once.
-    const reads = vi.spyOn(m1.liveReplica.watches.hub, 'syncedRevision', 'get')
-    m1.instance.onSocketMessage(socket, PROGRESS.repeat(100))
-    // The watches are scanned once per message, not once per request.
-    expect(Math.round(reads.mock.calls.length / MAX_WATCHES_PER_STREAM)).toBe(1)
-    reads.mockRestore()
-    m1.instance.onSocketMessage(socket, PROGRESS.repeat(80_000))
-    expect(socket.taken).toHaveLength(length)
-    m1.instance.onSocketMessage(
-      socket,
-      `{"cancel_request":{"watch_id":${MAX_WATCHES_PER_STREAM - 1}}}${PROGRESS}`,
-    )
-    expect(socket.taken).toHaveLength(length + 2)
-  })
-
-  it('for as many watches as there may be, at once, is answered', () => {
-    const { m1 } = Cluster.single()
+  it('for as many watches as there may be, before it reads any response, gets them all', () => {
+    const cluster = Cluster.single()
+    const { m1 } = cluster
     const socket = m1.watch()
     socket.fast = false
     m1.instance.onSocketMessage(socket, create('a').repeat(MAX_WATCHES_PER_STREAM / 2))
     m1.instance.onSocketMessage(socket, create('a').repeat(MAX_WATCHES_PER_STREAM / 2))
+    cluster.run(1000)
+    socket.take()
+    cluster.run(1000)
     expect(socket.closed).toBeNull()
     socket.take()
+    expect(socket.taken).toHaveLength(MAX_WATCHES_PER_STREAM)
     expect(socket.taken.filter((text) => text.includes('"canceled"'))).toEqual([])
     m1.instance.onSocketMessage(socket, create('a'))
     socket.take()
@@ -144,7 +129,9 @@ describe('a client that asks', () => {
       m1.instance.onSocketMessage(socket, begun)
       return socket
     })
-    const held = Math.floor(WATCH_PART_BYTES / MAX_BODY_BYTES)
+    const held = sockets.findIndex((socket) => socket.closed !== null)
+    expect(m1.node.memory?.used).toBeGreaterThan(held * MAX_BODY_BYTES)
+    expect(m1.node.memory?.used).toBeLessThan(MEMORY_BUDGET_BYTES / 2)
     expect(sockets.map((socket) => socket.closed !== null)).toEqual(
       sockets.map((_, i) => i >= held),
     )
@@ -162,12 +149,13 @@ describe('a client that asks', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const token = `${'a'.repeat(16)}.999999`
-    const sockets = Array.from({ length: 5 }, () => {
+    const sockets = Array.from({ length: MEMORY_BUDGET_BYTES / MAX_BODY_BYTES / 2 }, () => {
       const socket = m1.watchWith({ who: { token } })
       m1.instance.onSocketMessage(socket, create('a').padEnd(MAX_BODY_BYTES))
       return socket
     })
-    const held = Math.floor(WATCH_HELD_BYTES / MAX_BODY_BYTES)
+    const held = sockets.findIndex((socket) => socket.closed !== null)
+    expect(held).toBeGreaterThan(0)
     expect(sockets.map((socket) => socket.closed !== null)).toEqual(
       sockets.map((_, i) => i >= held),
     )
@@ -178,6 +166,24 @@ describe('a client that asks', () => {
     expect(sockets.map((socket) => socket.taken.length)).toEqual(sockets.map(() => 1))
   })
 })
+
+it.each([false, true])(
+  'a revision that yields more than a fifth of the budget ends the stream (fragment: %s)',
+  (fragment) => {
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const fitting = Math.floor(MEMORY_BUDGET_BYTES / WATCH_BUDGET_DIVISOR / LARGE_BYTES)
+    const key = (i: number): string => `a${String(i).padStart(2, '0')}`
+    for (let i = 0; i <= fitting; i++) m1.put(key(i), LARGE)
+    const [fits, exceeds] = [key(fitting), 'b'].map((end) =>
+      m1.watch(JSON.parse(create('a', { range_end: b64(end), prev_kv: true, fragment }))),
+    ) as [FakeSocket, FakeSocket]
+    m1.del('a', { rangeEnd: 'b' })
+    cluster.run(1000)
+    expect([revisionsOf(fits).length, fits.closed]).toEqual([fitting, null])
+    expect(errorsOf(exceeds)).toEqual([expect.stringMatching(/watch 0: watch fewer keys$/)])
+  },
+)
 
 describe('a large event', () => {
   it('for very many who watch is told to some in each turn, and to each of them once', () => {
@@ -235,15 +241,15 @@ describe('a large event', () => {
       m1.put('a', LARGE)
       look()
     }
-    for (let ms = 0; ms < WATCH_STALL_MS / 2; ms += 20) {
+    for (let ms = 0; ms < 4 * STALLED_MS; ms += 20) {
       cluster.run(20)
       look()
     }
-    expect(most).toBeGreaterThan(MAX_MEMBER_WATCH_BYTES / 2)
-    expect(most).toBeLessThan(MAX_MEMBER_WATCH_BYTES + WATCH_TURN_BYTES + 2 * LARGE_BYTES)
+    expect(most).toBeGreaterThan(MEMORY_BUDGET_BYTES / 4)
+    expect(most).toBeLessThan(MEMORY_BUDGET_BYTES)
     for (const socket of good) expect(revisionsOf(socket)).toEqual(['2', '3', '4', '5', '6'])
     expect(slow.filter((socket) => socket.closed !== null).length).toBeGreaterThan(50)
-    expect(WATCH_CROWDED_MS).toBeLessThan(WATCH_STALL_MS)
+    expect(4 * STALLED_MS).toBeLessThan(WATCH_STALL_MS)
     expect(m1.aborts).toEqual([])
   })
 })

@@ -49,7 +49,11 @@ class Audience {
     }
     const outlet: WatchOutlet = {
       full: false,
-      respond: () => new GatheredResponse(spec, 'json'),
+      respond: () =>
+        new GatheredResponse(spec, 'json', MAX_WATCH_MESSAGE_BYTES, {
+          grow: () => true,
+          shrink: () => {},
+        }),
       tell: (to, response) => {
         this.look(response.bytes)
         this.heard.set(to, [...(this.heard.get(to) ?? []), response.events])

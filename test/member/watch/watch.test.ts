@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { WATCH_SCAN_PAUSE_MS } from '../../../src/limits.ts'
+import { SELF_HOSTED_MEMORY_BUDGET_BYTES, WATCH_SCAN_PAUSE_MS } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { del, deletes, put, writes } from '../../harness/requests.ts'
@@ -123,6 +123,8 @@ describe('a stream of watches', () => {
   it('cuts a response into fragments where the watch asks for it, and says so where it is too large', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
+    m1.node.memoryBytes = SELF_HOSTED_MEMORY_BUDGET_BYTES
+    m1.restart()
     const fragments = m1.watch()
     const whole = m1.watch()
     m1.say(fragments, create('a', { range_end: b64('b'), fragment: true, prev_kv: true }))
@@ -361,7 +363,8 @@ describe('a stream whose client is slow', () => {
         ),
       )
     expect(revisions(slow)).toEqual(revisions(quick))
-    expect(slow.most).toBeLessThan(3_000_000)
+    // It reads 4 MB per second, and its window grows accordingly.
+    expect(slow.most).toBeLessThan(7_000_000)
     expect(m1.replica?.watches.busyReason()).toBe(null)
     m1.put('a', value)
     cluster.run(31_000)

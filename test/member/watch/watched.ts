@@ -4,6 +4,8 @@
  * and one that is never compacted, which is the truth.
  */
 
+import { MemoryBudget } from '../../../src/base/memory-budget.ts'
+import { MEMORY_BUDGET_BYTES } from '../../../src/limits.ts'
 import { Watches } from '../../../src/member/watch/streams.ts'
 import type { Batch } from '../../../src/mvcc/index.ts'
 import type { Event, WriteRequest } from '../../../src/mvcc/model/types.ts'
@@ -120,6 +122,11 @@ export class Watched {
   readonly source = new Replica()
   readonly clients: Client[] = []
   readonly logs: Log[] = []
+  readonly budget = new MemoryBudget(MEMORY_BUDGET_BYTES, {
+    now: () => this.now,
+    setTimer: () => 0,
+  })
+  readonly #neighbour = this.budget.open({ cluster: 'other', principal: '' })
   main = new Replica()
   watches: Watches
   now = NOW
@@ -139,7 +146,14 @@ export class Watched {
     const hasLeader = (): boolean => this.hasLeader
     return new Watches({
       store,
-      access: { admit: () => {}, behind: () => false, watch: () => '', mayStillWatch: () => null },
+      memory: this.budget.forMember('default/m1'),
+      access: {
+        principalOf: () => '',
+        admit: () => {},
+        behind: () => false,
+        watch: () => '',
+        mayStillWatch: () => null,
+      },
       sql: this.main.sql,
       clock: { now: () => this.now, setTimer: () => 0, clearTimer: () => {} },
       random: {
@@ -194,7 +208,7 @@ export class Watched {
     )
     if (!here) return
     for (let done = 0; done < requests.length; ) {
-      const behind = this.watches.hub.behind
+      const behind = this.watches.hub.behind || this.watches.holdsMessages
       const before = this.main.store.compactRevision
       this.turn(() => {
         const batch = this.main.store.beginBatch()
@@ -229,6 +243,7 @@ export class Watched {
   jump(full: boolean, loseMemoryAt: number, next: readonly WriteRequest[] = []): void {
     const { main, source } = this
     if (main.store.appliedIndex === source.store.appliedIndex && !full) return
+    this.#finishRequests()
     const from = full ? null : { revision: main.store.revision, index: main.store.appliedIndex }
     const state = source.store.beginExport(from, NOW + 1_000_000)
     this.turn(() => main.store.beginImport(Uint8Array.of(++this.#id), state.header))
@@ -253,18 +268,41 @@ export class Watched {
     this.overtook.add(main.store.compactRevision)
   }
 
+  /** Clients read until all their requests are processed: a restore would reject them. */
+  #finishRequests(): void {
+    this.relieve()
+    while (this.watches.holdsMessages) {
+      for (const { socket } of this.clients) socket.take()
+      this.turn(() => {})
+    }
+  }
+
+  /** Another tenant takes all free memory, so watchers cannot reserve any for their events. */
+  squeeze(): void {
+    this.#finishRequests()
+    this.#neighbour.resize(MEMORY_BUDGET_BYTES)
+  }
+
+  relieve(): void {
+    this.#neighbour.release()
+  }
+
   /** Whether the store has all that is committed: else only a snapshot brings it on. */
   get level(): boolean {
     return this.main.store.appliedIndex === this.source.store.appliedIndex
   }
 
   evict(): void {
+    // The platform does not evict an object that has a pending timer.
+    if (this.watches.holdsMessages) return
+    this.relieve()
     this.main.crash()
     this.watches = this.#live()
     this.turn(() => this.watches.wake())
   }
 
   open(): Client {
+    this.relieve()
     const client = new Client()
     this.clients.push(client)
     this.sockets.all.add(client.socket)
@@ -275,6 +313,7 @@ export class Watched {
   }
 
   say(client: Client, request: object): void {
+    this.relieve()
     this.turn(() => this.watches.onMessage(client.socket, JSON.stringify(request)))
   }
 
@@ -318,6 +357,7 @@ export class Watched {
 
   /** Until everybody has heard everything. */
   quiesce(): void {
+    this.relieve()
     if (!this.level) this.jump(false, -1)
     for (const { socket } of this.clients) {
       socket.fast = true

@@ -3,7 +3,7 @@
  * one off that a client does not answer.
  */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { ClientSockets } from '../../../src/durable/sockets.ts'
+import { ClientSockets, type SocketHolder } from '../../../src/durable/sockets.ts'
 import {
   MAX_CLIENT_SOCKETS,
   MAX_NETWORK_SOCKETS,
@@ -49,11 +49,29 @@ afterEach(() => vi.unstubAllGlobals())
 const life = (platform: Platform): ClientSockets =>
   new ClientSockets(platform as unknown as DurableObjectState)
 
-function open(sockets: ClientSockets, network: string | null, now: number): string | null {
-  const refusal = sockets.refusal(network, now)
-  if (refusal === null) sockets.accept(network)
+let users = 0
+
+/** Opens a socket, by default for a new user. Returns the error's message, or null. */
+function open(sockets: ClientSockets, holder: SocketHolder | null, now: number): string | null {
+  const who = holder ?? { user: `user${users++}` }
+  const refusal = sockets.refusal(who, now)
+  if (refusal === null) sockets.accept(who)
   return refusal?.message ?? null
 }
+
+it('gives each user a share of the sockets, also after a restart', () => {
+  const platform = new Platform()
+  const fill = (user: string): number => {
+    const sockets = life(platform)
+    let opened = 0
+    while (open(sockets, { user }, 0) === null) opened++
+    return opened
+  }
+  expect(fill('ann')).toBe(Math.ceil((MAX_CLIENT_SOCKETS * 2) / 3))
+  expect(fill('ann')).toBe(0)
+  expect(fill('bob')).toBeGreaterThan(MAX_CLIENT_SOCKETS / 5)
+  expect(fill('root')).toBeGreaterThan(MAX_CLIENT_SOCKETS / 20)
+})
 
 it('beyond its number, with those that it has closed and that are not answered, an upgrade is refused and nothing throws', () => {
   const platform = new Platform()
@@ -89,14 +107,14 @@ it('those that went without a word are found at a count, of which there is one i
 it('one network of strangers holds no more than its part, also over the object’s lives; who is somebody is not counted with it', () => {
   const platform = new Platform()
   const sockets = life(platform)
-  const far = 'x'.repeat(2 * MAX_SOCKET_TAG_CHARS)
+  const far = { network: 'x'.repeat(2 * MAX_SOCKET_TAG_CHARS) }
   for (let i = 0; i < MAX_NETWORK_SOCKETS; i++) expect(open(sockets, far, 0)).toBeNull()
   for (const one of [sockets, life(platform)]) {
     expect(one.refusal(far, 0)).toMatchObject({
       code: 8,
       message: expect.stringContaining('of this network'),
     })
-    expect(one.refusal('203.0.113.5', 0)).toBeNull()
-    expect(one.refusal(null, 0)).toBeNull()
+    expect(one.refusal({ network: '203.0.113.5' }, 0)).toBeNull()
+    expect(one.refusal({ user: 'ann' }, 0)).toBeNull()
   }
 })

@@ -1,0 +1,101 @@
+/**
+ * Charges watches to the isolate's memory budget. Watches hold memory for a long time, so they must
+ * leave part of their principal's share free. Otherwise they would block its writes and reads.
+ */
+import {
+  MAX_WATCH_MESSAGE_BYTES,
+  WATCH_BUDGET_DIVISOR,
+  WATCH_UNRESTRICTED_BYTES,
+} from '../../limits.ts'
+import type { MemberMemory, Owner, Reservation } from '../../ports.ts'
+
+/**
+ * The bytes that must stay free for each byte that a principal's watches hold. Output has the lower
+ * margin, so a principal that cannot create another watch still receives events.
+ */
+const MARGIN = { state: 1, output: 0.5 }
+
+/** The watch memory of one member. */
+export class WatchMemory {
+  /** The largest send window of a stream, and the most that one revision may yield for a watch. */
+  readonly largest: number
+  readonly #memory: MemberMemory
+  /** The bytes that each principal's watches hold in this member. */
+  readonly #held = new Map<string, number>()
+
+  constructor(memory: MemberMemory) {
+    this.#memory = memory
+    this.largest = Math.floor(memory.limit / WATCH_BUDGET_DIVISOR)
+  }
+
+  /** Returns the most bytes that one revision may yield for a watch. */
+  revisionLimit(fragment: boolean): number {
+    return fragment ? this.largest : Math.min(this.largest, MAX_WATCH_MESSAGE_BYTES)
+  }
+
+  /** Opens an empty charge. See `Memory.open` for the rules that `onEvict` must follow. */
+  open(principal: string, kind: keyof typeof MARGIN, onEvict?: () => void): Charge {
+    return new Charge(this.#memory, this.#held, principal, MARGIN[kind], onEvict)
+  }
+}
+
+/** A reservation that grows only while the margin stays free. */
+export class Charge {
+  bytes = 0
+  readonly #memory: MemberMemory
+  readonly #held: Map<string, number>
+  readonly #owner: Owner
+  readonly #margin: number
+  readonly #reservation: Reservation
+
+  constructor(
+    memory: MemberMemory,
+    held: Map<string, number>,
+    principal: string,
+    margin: number,
+    onEvict?: () => void,
+  ) {
+    this.#memory = memory
+    this.#held = held
+    this.#owner = { cluster: memory.cluster, principal }
+    this.#margin = margin
+    this.#reservation = memory.open(
+      this.#owner,
+      onEvict &&
+        (() => {
+          this.set(0)
+          onEvict()
+        }),
+    )
+  }
+
+  /** Sets the size if the budget allows it. Shrinking always succeeds. */
+  trySet(bytes: number): boolean {
+    const added = bytes - this.bytes
+    if (added > 0) {
+      const held = (this.#held.get(this.#owner.principal) ?? 0) + added
+      const free = Math.ceil(this.#margin * Math.max(0, held - WATCH_UNRESTRICTED_BYTES))
+      const probe = this.#memory.open(this.#owner)
+      if (!probe.tryResize(added + free)) return false
+      probe.release()
+    }
+    this.set(bytes)
+    return true
+  }
+
+  /** Sets the size unconditionally, for bytes that are in memory already. */
+  set(bytes: number): void {
+    if (bytes === this.bytes) return
+    const { principal } = this.#owner
+    const held = (this.#held.get(principal) ?? 0) + bytes - this.bytes
+    if (held > 0) this.#held.set(principal, held)
+    else this.#held.delete(principal)
+    this.bytes = bytes
+    this.#reservation.resize(bytes)
+  }
+
+  /** Records that the reader made progress, which postpones eviction. */
+  touch(): void {
+    this.#reservation.touch()
+  }
+}

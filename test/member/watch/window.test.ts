@@ -1,0 +1,120 @@
+/** A stream's send window follows its reader. */
+import { expect, it } from 'vitest'
+import { STALLED_MS } from '../../../src/base/memory-budget.ts'
+import {
+  MEMORY_BUDGET_BYTES,
+  SLICE_BYTES,
+  WATCH_BUFFER_BYTES,
+  WATCH_STALL_MS,
+} from '../../../src/limits.ts'
+import { unframe } from '../../../src/proto/frames.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { encodeRequests } from '../../harness/watch-messages.ts'
+import { put } from '../../mvcc/requests.ts'
+import { etcd } from '../../proto/generated/etcd.js'
+import { Watched } from './watched.ts'
+
+const VALUE = Buffer.alloc(500_000)
+
+/** One member, and a protobuf stream that watches the key `a`. */
+function watching(acks: boolean) {
+  const cluster = Cluster.single()
+  const { m1 } = cluster
+  const socket = m1.watchWith({ encoding: 'protobuf', acks })
+  const create = (start_revision = 0): void => {
+    const request = { create_request: { key: b64('a'), start_revision } }
+    m1.instance.onSocketMessage(socket, encodeRequests('protobuf', [request]))
+  }
+  const received = { bytes: 0, events: 0 }
+  const read = (): void => {
+    for (const message of socket.binary.splice(0)) {
+      received.bytes += message.length
+      for (const wire of unframe(message))
+        received.events += etcd.WatchResponse.decode(wire).events.length
+    }
+  }
+  return { cluster, m1, socket, create, received, read }
+}
+
+it.each([true, false])('a reader 200 ms away keeps up with 20 MB/s (acks: %s)', (acks) => {
+  const { cluster, m1, socket, create, received, read } = watching(acks)
+  socket.fast = false
+  create()
+  let written = 0
+  for (let roundTrip = 0; roundTrip < 10; roundTrip++) {
+    for (let i = 0; i < 8; i++, written++) {
+      m1.put('a', VALUE)
+      cluster.run(25)
+    }
+    socket.take()
+    read()
+    if (acks) m1.instance.onSocketMessage(socket, String(received.bytes))
+  }
+  expect(received.events).toBe(written)
+})
+
+it('a watcher that is behind catches up while every turn writes more than a usual scan reads', () => {
+  const world = new Watched()
+  const writes = Array.from({ length: 4 }, () => put('b', 'x'.repeat(SLICE_BYTES)))
+  const writeTurn = (): void => {
+    world.now += 10
+    world.commit(writes, true, writes.length, 1000)
+  }
+  writeTurn()
+  writeTurn()
+  const asked = { noPut: false, noDelete: false, prevKv: false, fragment: false }
+  world.create(world.open(), { ...asked, key: 'a', rangeEnd: '', start: 1 })
+  writeTurn()
+  expect(world.watches.hub.behind).toBe(true)
+  writeTurn()
+  expect(world.watches.hub.behind).toBe(false)
+})
+
+it('a reader that stopped while idle pins only the initial window, whatever it read before', () => {
+  const { cluster, m1, socket, create } = watching(false)
+  create()
+  socket.fast = false
+  for (let i = 0; i < 10; i++) {
+    m1.put('a', VALUE)
+    socket.take()
+  }
+  cluster.run(20_000)
+  for (let i = 0; i < 10; i++) m1.put('a', VALUE)
+  cluster.run(1000)
+  expect(socket.most).toBeLessThan(WATCH_BUFFER_BYTES + VALUE.length + 1000)
+  expect(m1.node.memory?.used).toBeGreaterThan(WATCH_BUFFER_BYTES)
+  expect(m1.node.memory?.used).toBeLessThan(2 * WATCH_BUFFER_BYTES)
+})
+
+it('a stalled reader is evicted early if another caller needs its memory', () => {
+  const { cluster, m1, socket, create } = watching(false)
+  create()
+  socket.fast = false
+  m1.put('a', VALUE)
+  cluster.run(STALLED_MS + 1000)
+  expect(socket.closed).toBeNull()
+  m1.node.memory?.open({ cluster: 'other', principal: '' }).tryResize(MEMORY_BUDGET_BYTES)
+  cluster.run(1000)
+  expect(socket.closed).toMatchObject({ code: 1013 })
+})
+
+it('a watcher waits for memory, and gets a retryable error if none is freed', () => {
+  const { cluster, m1, socket, create, received, read } = watching(false)
+  const other = m1.node.memory?.open({ cluster: 'other', principal: '' })
+  m1.put('a', VALUE)
+  const starve = (): void => {
+    other?.resize(MEMORY_BUDGET_BYTES - 100_000)
+    create(1)
+    cluster.run(WATCH_STALL_MS - 1000)
+    read()
+  }
+  starve()
+  expect([received.events, socket.closed]).toEqual([0, null])
+  other?.release()
+  cluster.run(100)
+  starve()
+  expect([received.events, socket.closed]).toEqual([1, null])
+  cluster.run(2000)
+  expect(JSON.parse(socket.taken[0] ?? '').error).toMatchObject({ code: 14 })
+})
