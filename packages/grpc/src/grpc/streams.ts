@@ -7,7 +7,7 @@ import type { Cluster } from '../upstream/cluster.ts'
 import { SessionLost } from '../upstream/session.ts'
 import type { GrpcCall } from './call.ts'
 
-/** `Maintenance/Snapshot`. It cannot be resumed, so it ends with Unavailable if its session does. */
+/** `Maintenance/Snapshot`. It cannot be resumed: if its session ends, it gets Unavailable. */
 export async function snapshot(call: GrpcCall, { sessions }: Cluster): Promise<void> {
   const { requireLeader, timeoutMs } = call
   const request = { method: RPCS.Snapshot.id, request: await call.receiveOnly(), requireLeader }
