@@ -6,7 +6,7 @@ import type { Caller, Client } from '../client.ts'
 import { guard, statusOfFailure } from '../guard.ts'
 import { DECOMPRESSIONS } from '../slots.ts'
 import { Code, encodeText, OK, type Status, StatusError } from '../status.ts'
-import { frame, MessageReader } from './messages.ts'
+import { frame, MessageReader, prefixOf } from './messages.ts'
 import { MAX_TIMER_MS, type Pings } from './pings.ts'
 
 const HEADERS = { ':status': 200, 'content-type': 'application/grpc' }
@@ -16,6 +16,8 @@ const UNITS_MS = { H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 0.001, n: 0.000_00
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024
 /** How far the stream is read ahead of the handler, and the size at which a batch is full. */
 const READ_AHEAD_BYTES = 64 * 1024
+/** A larger response is written separately from its prefix, which saves a copy. */
+const MAX_COPIED_BYTES = 64 * 1024
 /** The longest `grpc-message`, in characters. An error may quote a large request. */
 const MAX_TEXT_CHARS = 4096
 /** After a costly message, its slot stays taken for this multiple of the time that it took. */
@@ -171,7 +173,8 @@ export class GrpcCall implements Caller {
   /** Sends the last message and ends the call with OK. */
   respond(message: Uint8Array): void {
     if (this.#isEnded || isGone(this.#stream)) return
-    this.#write(frame([message]))
+    if (message.length <= MAX_COPIED_BYTES) this.#write(frame([message]))
+    else for (const part of [prefixOf(message), message]) this.#write(part)
     this.#finish(OK)
   }
 

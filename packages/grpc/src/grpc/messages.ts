@@ -11,17 +11,15 @@ const DECOMPRESSORS = new Map([
   ['deflate', inflateSync],
 ])
 
+export function prefixOf({ length }: Uint8Array): Uint8Array {
+  return Uint8Array.of(0, length >>> 24, length >>> 16, length >>> 8, length)
+}
+
 /** Returns the messages in one buffer, each with its prefix. */
 export function frame(messages: readonly Uint8Array[]): Buffer {
-  const length = messages.reduce((sum, message) => sum + PREFIX_BYTES + message.length, 0)
-  const frames = Buffer.allocUnsafe(length)
-  let at = 0
-  for (const message of messages) {
-    at = frames.writeUInt32BE(message.length, frames.writeUInt8(0, at))
-    frames.set(message, at)
-    at += message.length
-  }
-  return frames
+  const parts: Uint8Array[] = []
+  for (const message of messages) parts.push(prefixOf(message), message)
+  return Buffer.concat(parts)
 }
 
 /** Decodes a client's message. Throws grpc-go's error if it is malformed. */
