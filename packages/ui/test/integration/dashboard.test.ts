@@ -111,8 +111,9 @@ test('backs the cluster up, and makes new ones of a backup and of a file', async
 
 test('says how to get a bucket where there is none', async () => {
   const page = await open('/ui#/cluster')
-  const message = 'quorate: there is no bucket for backups: bind one as BACKUPS in wrangler.toml'
-  await page.route('**/backups', (route) => route.fulfill({ status: 400, json: { message } }))
+  const headers = { 'quorate-reason': 'noBackupBucket' }
+  const json = { message: 'any text' }
+  await page.route('**/backups', (route) => route.fulfill({ status: 400, headers, json }))
   await page.getByRole('link', { name: 'Operations' }).click()
   await page.getByText('wrangler r2 bucket create').waitFor()
   expect(await button(page, 'Back up').count()).toBe(0)
