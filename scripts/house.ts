@@ -33,12 +33,12 @@ export const ROOMS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['binding'],
     ['session'],
     ['owner', 'gateway'],
+    ['http'],
     ['service'],
     ['routing'],
     ['transport'],
     ['identity'],
     ['logging'],
-    ['http'],
     ['context'],
   ],
   member: [
@@ -137,8 +137,8 @@ export function refusal(file: string, target: string): string | undefined {
   if (to.folder === from.folder) return roomRefusal(from.folder, from.room, to.room)
   if (rowOf(FLOORS, to.folder) <= rowOf(FLOORS, from.folder)) return 'arrows go down only'
   if (PURE.includes(from.folder) && to.folder !== 'base') return `src/${from.folder} is pure`
-  if (from.folder === 'worker' && to.folder === 'durable' && !path.endsWith('/index.ts'))
-    return 'the Worker passes the class on and knows no more of it'
+  if (from.folder === 'worker' && to.folder === 'durable' && !/\/(index|memory)\.ts$/.test(path))
+    return 'the Worker exports the class, shares its memory budget, and knows no more of it'
   return undefined
 }
 

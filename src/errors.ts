@@ -253,6 +253,11 @@ export type ErrorFor<R extends Reason> = EtcdError & { readonly reason: R }
 /** The outcome is unknown: the write may have been applied. */
 export class UnknownOutcome extends EtcdError {}
 
+/** Returns the same error, marked as an unknown outcome. */
+export function unknownOutcome({ code, message, reason }: EtcdError): UnknownOutcome {
+  return new UnknownOutcome(code, message, reason)
+}
+
 function make(code: Code, message: string, reason: Reason): () => EtcdError {
   return () => new EtcdError(code, message, reason)
 }
@@ -268,6 +273,9 @@ const fixed = Object.fromEntries(
 /** Constructors by name. Each call returns a new object, so that stack traces are accurate. */
 export const Errors = {
   ...fixed,
+  // The texts of Go's context package.
+  canceled: make(Code.Canceled, 'context canceled', 'canceled'),
+  deadlineExceeded: make(Code.DeadlineExceeded, 'context deadline exceeded', 'deadlineExceeded'),
   // etcd maps this one to a client-side error, so the wire shows Unknown. Clients do not retry it.
   etcdTooManyRequests: make(Code.Unknown, 'etcdserver: too many requests', 'tooManyRequests'),
   timeoutLeaderFail: makeTimeout('possibly due to previous leader failure'),

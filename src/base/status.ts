@@ -42,3 +42,19 @@ export function streamError(error: EtcdError): string {
   const fields = { grpc_code: code, http_code, message, http_status, code, reason }
   return `${JSON.stringify({ error: fields })}\n`
 }
+
+/** Close codes of WebSocket: policy violated, and try again later. */
+const CLOSE_REFUSED = 1008
+const CLOSE_LATER = 1013
+/** A close reason holds 123 bytes, at up to three for a char. */
+const MAX_REASON_CHARS = 40
+
+/** The WebSocket close code for a stream that ends with `error`. */
+export function closeCode(error: EtcdError): number {
+  return error.code === Code.Unavailable ? CLOSE_LATER : CLOSE_REFUSED
+}
+
+/** The error's text, as much of it as a close can hold. */
+export function closeReason(error: EtcdError): string {
+  return error.message.slice(0, MAX_REASON_CHARS)
+}

@@ -161,3 +161,41 @@ export function encodeLeaderResponse(header: Uint8Array, kv: Found): Uint8Array 
   w.bytesPresent(1, header)
   return w.finish()
 }
+
+/** Returns an encoded ResponseHeader with another revision. */
+export function headerAt(header: Uint8Array, at: bigint): Uint8Array {
+  const f = new Fields(header)
+  const w = new ReverseWriter()
+  for (const field of [4, 3, 2, 1]) w.bigint(field, field === 3 ? at : f.bigint(field))
+  return w.finish()
+}
+
+/** Encodes a WatchRequest that creates a watch. An empty `rangeEnd` watches one key. */
+export function encodeWatchCreate(key: Uint8Array, rangeEnd: Uint8Array, from: number): Uint8Array {
+  const w = new ReverseWriter()
+  const { mark } = w
+  w.number(3, from)
+  w.bytes(2, rangeEnd)
+  w.bytes(1, key)
+  w.submessage(1, mark)
+  return w.finish()
+}
+
+export interface WatchedEvent {
+  /** The encoded header of the response that carried the event. */
+  readonly header: Uint8Array
+  readonly isDelete: boolean
+  readonly kv: Found
+}
+
+export function decodeWatchResponse(message: Uint8Array): {
+  readonly canceled: boolean
+  readonly events: readonly WatchedEvent[]
+} {
+  const f = new Fields(message)
+  const events = f.list(11).map((bytes) => {
+    const event = new Fields(bytes)
+    return { header: f.bytes(1), isDelete: event.int32(1) === 1, kv: decodeFound(event.bytes(2)) }
+  })
+  return { canceled: f.bigint(4) !== 0n, events }
+}

@@ -48,7 +48,7 @@ export const BODY_TIMEOUT_MS = 30_000
 export const MAX_TOKEN_CHARS = 8192
 
 /**
- * Bytes: keepalives of one WebSocket that wait for their turn.
+ * Bytes: one message on a keepalive WebSocket.
  * Beyond it: 14 `quorate: too many requests`, closed.
  * Test: `test/worker/http/edge.test.ts`
  */

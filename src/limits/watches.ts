@@ -172,13 +172,6 @@ export const WATCH_AGAIN_MS = 100
 export const WATCH_ACK_BYTES = 64 * KiB
 
 /**
- * Bytes: of one stream not taken by its client, at the edge: more than a member ever sends ahead of
- * it.
- * Beyond it: the stream ends.
- */
-export const WATCH_EDGE_BYTES = 66 * MiB
-
-/**
  * Bytes: requests of one stream on their way to the member.
  * Beyond it: the rest of the body waits.
  */
@@ -202,15 +195,6 @@ export const MAX_CLIENT_SOCKETS = 20_000
  * Beyond it: the next of them is refused.
  */
 export const MAX_NETWORK_SOCKETS = 5000
-
-/** WebSockets: for keepalives, in one isolate of the edge. Beyond it: the next is refused. */
-export const MAX_KEEPALIVE_SOCKETS = 5000
-
-/**
- * WebSockets: of them, of one network, without a token or a certificate.
- * Beyond it: the next of them is refused.
- */
-export const MAX_NETWORK_KEEPALIVE_SOCKETS = 1000
 
 /**
  * Milliseconds: between two counts of the WebSockets that the platform holds, where there seem to

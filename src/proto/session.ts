@@ -61,7 +61,7 @@ export const Method = {
 
 const NOTHING: Uint8Array = new Uint8Array(0)
 
-/** One call, as session.proto describes it. Its bytes are views of the message. */
+/** One call, as session.proto describes it. Its bytes are copies, because it outlives the message. */
 export interface Call {
   id: number
   method: number
@@ -145,10 +145,10 @@ function readCall(r: WireReader): Call {
         call.method = r.int32()
         break
       case (3 << 3) | BYTES:
-        call.request = r.bytes()
+        call.request = r.bytes().slice()
         break
       case (4 << 3) | BYTES:
-        call.requestId = r.bytes()
+        call.requestId = r.bytes().slice()
         break
       case (5 << 3) | VARINT:
         call.timeoutMs = r.uint32()
@@ -163,7 +163,7 @@ function readCall(r: WireReader): Call {
         call.login = r.uint32()
         break
       case (9 << 3) | BYTES:
-        call.told = r.bytes()
+        call.told = r.bytes().slice()
         break
       case (10 << 3) | VARINT:
         call.json = r.bool()

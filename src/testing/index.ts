@@ -13,7 +13,7 @@ import {
 } from '../worker/binding/binding.ts'
 import { type Env, edge, ports } from '../worker/edge.ts'
 import { errorAnswer } from '../worker/http/answer.ts'
-import { refusalOf } from '../worker/identity/gate.ts'
+import { refusalOf } from '../worker/http/gate.ts'
 import { type Answer, type Command, Commands } from './commands.ts'
 
 import { reaching } from './faults.ts'

@@ -1,22 +1,27 @@
 /**
- * The edge: etcd's v3 JSON API over HTTP. It decides what it can by itself: who gets in, what is
- * well formed, what etcd would refuse. It asks members through a MemberClient, and they see only
- * the message of a request.
+ * The edge's HTTP router. It checks who may call, resolves the cluster and the path, and passes the
+ * request to an adapter (gateway/, session/) or to the admin API (owner/).
  */
+
 import { Hono } from 'hono'
 import { DEFAULT_CLUSTER } from '../cluster/names.ts'
-import { Code, Errors, EtcdError } from '../errors.ts'
+import type { MemoryEnv } from '../durable/memory.ts'
+import { isolateMemory } from '../durable/memory.ts'
+import { Code, EtcdError } from '../errors.ts'
+import { RPCS } from '../etcd/generated/rpcs.ts'
 import {
   ETCD_CLUSTER_VERSION,
   ETCD_STORAGE_VERSION,
   ETCD_VERSION,
   QUORATE_VERSION,
 } from '../version.ts'
-import type { EdgePorts, RequestContext } from './context/contract.ts'
+import type { EdgePorts } from './context/context.ts'
+import { DEFAULT_OPTIONS, memoryOwner } from './context/context.ts'
+import { Subrequests } from './context/subrequests.ts'
 import { Trace } from './context/trace.ts'
-import { observeStream, runBlocking, WAITED } from './gateway/blocking.ts'
-import { keepAlive, keepAliveSocket } from './gateway/keepalive.ts'
-import { watchSocket, watchStream } from './gateway/watch.ts'
+import { keepAliveSocket, watchSocket } from './gateway/sockets.ts'
+import { postStream } from './gateway/streams.ts'
+import { postUnary } from './gateway/unary.ts'
 import {
   errorAnswer,
   forPage,
@@ -27,15 +32,18 @@ import {
   preflight,
   redirect,
 } from './http/answer.ts'
+import { addressOf } from './http/caller.ts'
+import { isDoubtful, refusalOf } from './http/gate.ts'
 import { isLoopback } from './http/loopback.ts'
 import { type Pages, pageAnswer } from './http/pages.ts'
+import { detourOf } from './http/rebound.ts'
+import type { RequestContext } from './http/request-context.ts'
 import { RequestHeaders } from './http/request-headers.ts'
 import { cleanPath, resolve, splitURL } from './http/target.ts'
-import { applyAddress, CLIENT_HEADER } from './identity/client-address.ts'
-import { closedToStrangers, type GateEnv, isDoubtful, refusalOf } from './identity/gate.ts'
-import type { IdentityEnv } from './identity/identity.ts'
-import { detourOf } from './identity/rebound.ts'
-import { logMistake } from './logging/log.ts'
+import { closedToStrangers, guessable } from './identity/access-mode.ts'
+import type { ClientAddress } from './identity/client-address.ts'
+import { assertedAddress, CLIENT_HEADER, clientAddress } from './identity/client-address.ts'
+import { toEtcdError } from './logging/log.ts'
 import { type BackupsEnv, backupNow, listBackups } from './owner/backups.ts'
 import type { ClustersEnv } from './owner/cluster-making.ts'
 import { badName, cluster, clusters } from './owner/clusters.ts'
@@ -45,10 +53,8 @@ import { metrics } from './owner/metrics.ts'
 import { type OwnersCall, ownerOf } from './owner/proof.ts'
 import { recover } from './owner/recover.ts'
 import { restore } from './owner/restore.ts'
-import { snapshotFile, snapshotStream } from './owner/snapshot.ts'
-import { type AuthEnv, authenticate, guessable } from './service/authenticate.ts'
-import { RPCS } from './service/rpcs.ts'
-import { unary } from './service/unary.ts'
+import { snapshotFile } from './owner/snapshot.ts'
+import type { SessionEnv } from './session/session.ts'
 import { sessionSocket } from './session/upgrade.ts'
 import { countRequest } from './transport/edge-counts.ts'
 
@@ -64,7 +70,7 @@ interface Inside<E> {
 }
 
 /** The configuration of the edge. */
-export type EdgeEnv = GateEnv & AuthEnv & IdentityEnv & BackupsEnv & ClustersEnv
+export type EdgeEnv = SessionEnv & MemoryEnv & BackupsEnv & ClustersEnv
 
 /** The path of a cluster itself, which asks nothing of its members. */
 const BARE_CLUSTER = /^\/clusters\/[^/]+$/
@@ -116,8 +122,8 @@ interface Router<E> {
   readonly calls: ReadonlyMap<string, Handler<E>>
   post(path: string, handler: Handler<E>): void
   get(path: string, handler: Handler<E>): void
-  /** By POST or by WebSocket. */
-  stream(path: string, bySocket: Handler<E>, byPost: Handler<E>): void
+  /** Serves WebSocket upgrades. The path may also have a handler for POST. */
+  socket(path: string, handler: Handler<E>): void
 }
 
 /** Adds each path to `served`. */
@@ -129,84 +135,53 @@ function routerOf<E extends EdgeEnv>(served: Set<string>): Router<E> {
   const post = (path: string, handler: Handler<E>): void => {
     served.add(path)
     calls.set(path, handler)
-    app.all(path, () => gatewayError(Code.Unimplemented))
   }
   const get = (path: string, handler: Handler<E>): void => {
     served.add(path)
     // Hono answers HEAD like GET; Go refuses it here.
     app.all(path, (c) => (c.env.request.method === 'GET' ? handler(c.env) : getOnly()))
   }
-  const stream = (path: string, bySocket: Handler<E>, byPost: Handler<E>): void => {
-    app.get(path, (c) =>
-      isUpgrade(c.env.request) ? bySocket(c.env) : gatewayError(Code.Unimplemented),
-    )
-    post(path, byPost)
+  const socket = (path: string, handler: Handler<E>): void => {
+    served.add(path)
+    app.get(path, (c, next) => (isUpgrade(c.env.request) ? handler(c.env) : next()))
   }
-  return { app, calls, post, get, stream }
+  return { app, calls, post, get, socket }
 }
 
 /** A handler for the owner alone (worker/owner/proof.ts). */
-function ownersOwn<E extends EdgeEnv>(
-  ports: EdgePorts<E>,
-  call: OwnersCall,
-  handler: Handler<E>,
-): Handler<E> {
+function ownersOwn<E extends EdgeEnv>(call: OwnersCall, handler: Handler<E>): Handler<E> {
   return async (context) => {
-    const owner = await ownerOf(call, context, ports)
+    const owner = await ownerOf(call, context)
     return owner instanceof Response ? owner : handler(context)
   }
 }
 
 /** Adds each path to `served`. */
-function routes<E extends EdgeEnv>(ports: EdgePorts<E>, served: Set<string>): Router<E> {
+function routes<E extends EdgeEnv>(served: Set<string>): Router<E> {
   const router = routerOf<E>(served)
-  const { post, get, stream } = router
-  post('/v3/auth/authenticate', (context) => authenticate(context, ports))
-  for (const [path, rpc] of Object.entries(RPCS))
-    post(path, (context) => unary(rpc, context, ports))
-  for (const [path, rpc] of Object.entries(WAITED))
-    post(path, (context) => runBlocking(rpc, context, ports))
-  post('/v3/election/observe', (context) => observeStream(context, ports))
-  post('/recover', (context) => recover(context, ports))
-  stream(
-    '/v3/lease/keepalive',
-    (context) => keepAliveSocket(context, ports),
-    (context) => keepAlive(context, ports),
-  )
-  stream(
-    '/v3/watch',
-    (context) => watchSocket(context, ports),
-    (context) => watchStream(context, ports),
-  )
-  stream(
-    '/v3/session',
-    (context) => sessionSocket(context, ports),
-    () => gatewayError(Code.Unimplemented),
-  )
-  post('/v3/maintenance/snapshot', (context) => snapshotStream(context, ports))
-  post('/restore', (context) => restore(context, ports))
-  post('/backup', (context) => backupNow(context, ports))
-  get(
-    '/backups',
-    ownersOwn(ports, 'GET /backups', (context) => listBackups(context)),
-  )
-  get('/events', (context) => events(context, ports))
-  get('/snapshot', (context) => snapshotFile(context, ports))
+  const { post, get, socket } = router
+  for (const rpc of Object.values(RPCS)) {
+    const serve = rpc.responseStream ? postStream : postUnary
+    for (const path of rpc.paths) post(path, (context) => serve(rpc, context))
+  }
+  socket('/v3/watch', watchSocket)
+  socket('/v3/lease/keepalive', keepAliveSocket)
+  socket('/v3/session', sessionSocket)
+  post('/recover', recover)
+  post('/restore', restore)
+  post('/backup', backupNow)
+  get('/backups', ownersOwn('GET /backups', listBackups))
+  get('/events', events)
+  get('/snapshot', snapshotFile)
   get('/version', version)
-  get(
-    '/health',
-    ownersOwn(ports, 'GET /health', (context) => health(context, ports)),
-  )
-  get(
-    '/metrics',
-    ownersOwn(ports, 'GET /metrics', (context) => metrics(context, ports)),
-  )
-  checkRoutes(router, ports)
+  get('/health', ownersOwn('GET /health', health))
+  get('/metrics', ownersOwn('GET /metrics', metrics))
+  checkRoutes(router)
   return router
 }
 
 /** `/livez` and `/readyz`, and each of their checks. */
-function checkRoutes<E extends EdgeEnv>({ get }: Router<E>, ports: EdgePorts<E>): void {
+function checkRoutes<E extends EdgeEnv>({ get }: Router<E>): void {
   for (const kind of ['livez', 'readyz'] as const) {
     // Whether some member lives is no secret, and asking wakes no other. Which clusters and members
     // exist is a secret.
@@ -215,28 +190,22 @@ function checkRoutes<E extends EdgeEnv>({ get }: Router<E>, ports: EdgePorts<E>)
       (context) => {
         const { cluster, member } = context.target
         const open = kind === 'livez' && cluster === DEFAULT_CLUSTER && member === null
-        return open ? handler(context) : ownersOwn(ports, `GET /${kind}`, handler)(context)
+        return open ? handler(context) : ownersOwn(`GET /${kind}`, handler)(context)
       }
     get(
       `/${kind}`,
-      may((context) => checks(context, ports, kind, null)),
+      may((context) => checks(context, kind, null)),
     )
     for (const name of CHECKS[kind])
       get(
         `/${kind}/${name}`,
-        may((context) => checks(context, ports, kind, name)),
+        may((context) => checks(context, kind, name)),
       )
   }
 }
 
-/**
- * Refuses a request that could not be read. Any other error is a mistake of Quorate's, and the
- * caller learns only that.
- */
 function errorResponse(e: unknown, trace: Trace): Response {
-  if (e instanceof EtcdError) return errorAnswer(e)
-  logMistake(e, trace.id)
-  return errorAnswer(Errors.internal())
+  return errorAnswer(toEtcdError(e, trace))
 }
 
 /**
@@ -252,8 +221,9 @@ interface Counted {
 /** The edge, over these ports. */
 export function createApp<E extends EdgeEnv>(ports: EdgePorts<E>, pages: Pages = {}): App<E> {
   const served = new Set<string>()
-  const { app, calls } = routes(ports, served)
+  const { app, calls } = routes<E>(served)
   app.notFound(({ env: context }) => {
+    if (served.has(context.path)) return gatewayError(Code.Unimplemented)
     const outer = splitURL(context.request.url).path
     return (
       pageAnswer(pages, context.request.method, context.path, outer) ?? unknownPath(context, outer)
@@ -266,6 +236,7 @@ export function createApp<E extends EdgeEnv>(ports: EdgePorts<E>, pages: Pages =
     env: E,
     ctx: Pick<ExecutionContext, 'waitUntil'> | undefined,
     headers: RequestHeaders,
+    asserted: ClientAddress | null,
     counted: Counted,
   ): Response | Promise<Response> => {
     const { authority, path: raw } = splitURL(request.url)
@@ -282,25 +253,37 @@ export function createApp<E extends EdgeEnv>(ports: EdgePorts<E>, pages: Pages =
     counted.cluster = address.target.cluster
     if (served.has(path)) counted.path = path
     const { trace } = counted
-    const shut = closedToStrangers(env)
+    const { target } = address
+    const authRequired = closedToStrangers(env)
+    const isLocal = isLoopback(authority)
+    const client = asserted ?? clientAddress(addressOf(headers, isLocal))
     const context: RequestContext<E> = {
+      env,
+      ports,
+      target,
+      authRequired,
+      autoCreate: !authRequired && isLocal,
+      address: client.address,
+      network: client.network,
+      isLoopback: isLocal,
+      cf: request.cf,
+      trace,
+      signal: request.signal,
+      waitUntil: (promise) => ctx?.waitUntil(promise),
+      subrequests: new Subrequests(env),
+      timers: undefined,
+      memory: isolateMemory(env),
+      owner: memoryOwner({ target, network: client.network, authRequired }, DEFAULT_OPTIONS),
       request,
       headers,
-      env,
-      ctx,
-      target: address.target,
       path,
-      closed: shut,
-      founds: !shut && isLoopback(authority),
-      trace,
     }
-    // Calls are found by their path alone, and most requests are calls: hono serves the others.
+    // Most requests are POSTs, which a map lookup routes. Hono serves the rest.
     const call = method === 'POST' ? calls.get(path) : undefined
     if (call !== undefined) return call(context)
     const failed = (e: unknown): Response => errorResponse(e, trace)
-    if (raw === '/clusters') return clusters(context, ports).catch(failed)
-    if (address.path === '' && address.target.member === null)
-      return cluster(context, ports).catch(failed)
+    if (raw === '/clusters') return clusters(context).catch(failed)
+    if (address.path === '' && address.target.member === null) return cluster(context).catch(failed)
     return app.fetch(request, context)
   }
 
@@ -312,8 +295,8 @@ export function createApp<E extends EdgeEnv>(ports: EdgePorts<E>, pages: Pages =
       let response: Response
       try {
         const assertion = headers.get(CLIENT_HEADER)
-        if (assertion !== null) await applyAddress(request, assertion, env)
-        response = await enter(request, env, ctx, headers, counted)
+        const asserted = assertion === null ? null : await assertedAddress(assertion, env)
+        response = await enter(request, env, ctx, headers, asserted, counted)
       } catch (e) {
         response = errorResponse(e, trace)
       }

@@ -1,8 +1,11 @@
 /** Whatever comes in at the client's door is answered, and the member behind it lives on. */
+
 import { afterEach, beforeEach, expect, vi } from 'vitest'
 import { httpStatus } from '../../src/base/status.ts'
-import { KeepAliveSocket } from '../../src/worker/gateway/keepalive.ts'
+import { RPCS } from '../../src/etcd/generated/rpcs.ts'
+import { SocketStream } from '../../src/worker/gateway/sockets.ts'
 import { Cluster } from '../harness/cluster.ts'
+import { testContext } from '../worker/scope.ts'
 import '../harness/digest.ts'
 import { useCheapHashing } from '../harness/hashing.ts'
 import { useJumpingClock } from '../harness/timers.ts'
@@ -141,29 +144,25 @@ fuzz(
           cluster.run(50)
         }),
     }
-    const options = {
-      timeoutMs: 1000,
-      ownTimeout: false,
-      minRevision: 0,
-      requestId: null,
-      ageMs: 0,
-      token: null,
-      verified: null,
-      closed: false,
-      requireLeader: false,
-    }
     for (let i = 0; i < times; i++) {
       const request = mutator.next()
       const what = `seed ${seed}, message ${i}: ${shown(request)}`
       const said: string[] = []
       const socket = {
-        send: (text: string) => said.push(text),
+        send: (text: string | Uint8Array) => said.push(String(text)),
         close: () => said.push('{"closed":true}'),
       }
-      const stream = new KeepAliveSocket(socket, door as never, options)
-      await stream.message(
+      const stream = new SocketStream(
+        RPCS.LeaseKeepAlive,
+        testContext({ client: () => door } as never),
+      )
+      const sending = stream.sendResponses(socket)
+      stream.onMessage(
         mutator.random.chance(50) ? Buffer.from(request.body).toString() : request.body.buffer,
       )
+      await new Promise(setImmediate)
+      stream.cancel()
+      await sending
       for (const text of said) expect(() => JSON.parse(text), what).not.toThrow()
       expect(m1.aborts, what).toEqual([])
     }

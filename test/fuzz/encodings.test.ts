@@ -1,7 +1,9 @@
 /** Valid but unusual input fails its own call at most: not the batch, and not the member. */
+
 import { expect, test } from 'vitest'
 import { concat } from '../../src/base/bytes.ts'
 import { EtcdError } from '../../src/errors.ts'
+import { RPCS } from '../../src/etcd/generated/rpcs.ts'
 import { watchRequestJSON } from '../../src/etcd/watch.ts'
 import { MAX_TOKEN_CHARS } from '../../src/limits.ts'
 import { quorate } from '../../src/proto/generated/member.js'
@@ -10,7 +12,7 @@ import { Kind, type MessageName, message } from '../../src/proto/json/schema.ts'
 import { ReverseWriter } from '../../src/proto/wire.ts'
 import { identityOf } from '../../src/worker/identity/identity.ts'
 import { changeOf } from '../../src/worker/logging/audit.ts'
-import { RPCS } from '../../src/worker/service/rpcs.ts'
+import { validate } from '../../src/worker/service/forward.ts'
 import { Cluster } from '../harness/cluster.ts'
 import { bytes } from '../harness/encoding.ts'
 import { Prng } from '../harness/prng.ts'
@@ -62,22 +64,23 @@ function unusual(name: MessageName, prng: Prng, depth = 0): Uint8Array {
 fuzz('every unary call that the edge accepts gets a response', 20, 1000, (_, times, seed) => {
   const prng = new Prng(BigInt(seed), 'encodings')
   let id = 0
-  for (const [path, rpc] of Object.entries(RPCS)) {
+  for (const rpc of Object.values(RPCS)) {
+    if (rpc.member === null) continue
     const { m1 } = new Cluster({ size: 1, seed })
     m1.put('a')
     for (let i = 0; i < times; i++) {
       const body = unusual(rpc.request, prng)
       try {
         checkEncoded(rpc.request, body)
-        rpc.check(body)
-        changeOf(rpc.method, body)
+        validate(rpc, body)
+        changeOf(rpc.member, body)
       } catch (e) {
         if (e instanceof EtcdError) continue
         throw e
       }
       const named = rpc.write ? { requestId: numberedId(++id), named: prng.chance(0.5) } : {}
-      const answer = m1.relay({ method: rpc.method, body, ...named })
-      expect(answer, `${path} ${Buffer.from(body).toString('hex')}`).not.toBeNull()
+      const answer = m1.relay({ method: rpc.member, body, ...named })
+      expect(answer, `${rpc.name} ${Buffer.from(body).toString('hex')}`).not.toBeNull()
       AnswerList.decode(AnswerList.encode({ answers: [answer ?? {}] }).finish())
     }
   }
@@ -107,7 +110,10 @@ test('a lone surrogate in one call leaves its batch readable', () => {
 test.each(['"', '\u0001', '€'])(
   'the longest token of %j fits a WebSocket attachment',
   async (char) => {
-    const { token } = await identityOf(char.repeat(MAX_TOKEN_CHARS), { env: {}, closed: false })
+    const { token } = await identityOf(char.repeat(MAX_TOKEN_CHARS), {
+      env: {},
+      authRequired: false,
+    })
     const cluster = new Cluster({ size: 1 })
     cluster.m1.put('a')
     const watch = cluster.m1.watchAs({ token }, { create_request: { key: 'YQ==' } })

@@ -3,13 +3,15 @@
  * bring what they never would (another version, a mistake, bytes torn on their way), it is refused,
  * and nothing has changed.
  */
+
 import { expect, test } from 'vitest'
 import { encodeListChange } from '../../src/cluster/list-wire.ts'
 import { CallServer } from '../../src/durable/call-server.ts'
 import { Code } from '../../src/errors.ts'
+import type { Rpc } from '../../src/etcd/generated/rpcs.ts'
+import { RPCS } from '../../src/etcd/generated/rpcs.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { requestFromJSON } from '../../src/proto/json/protojson.ts'
-import { RPCS } from '../../src/worker/service/rpcs.ts'
 import { Cluster } from '../harness/cluster.ts'
 import type { ClusterMember } from '../harness/member.ts'
 import { useJumpingClock } from '../harness/timers.ts'
@@ -24,12 +26,12 @@ type Call = quorate.member.ICall
 const NO_BATCH = 'bytes that are no batch'
 /** What the edge would send for the recorded requests. */
 const CALLS: readonly Call[] = SEEDS.flatMap(([path, body]) => {
-  const rpc = RPCS[path]
-  return rpc === undefined
+  const rpc = Object.values<Rpc>(RPCS).find(({ paths }) => paths.includes(path))
+  return rpc?.member == null
     ? []
     : [
         {
-          method: rpc.method,
+          method: rpc.member,
           body: requestFromJSON(rpc.request, Buffer.from(JSON.stringify(body))),
         },
       ]

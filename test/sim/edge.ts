@@ -7,13 +7,12 @@ import { concat } from '../../src/base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../src/cluster/names.ts'
 import { EtcdError } from '../../src/errors.ts'
 import type { quorate } from '../../src/proto/generated/member.js'
-import type { EdgePorts, RequestContext } from '../../src/worker/context/contract.ts'
-import { Trace } from '../../src/worker/context/trace.ts'
+import type { EdgePorts } from '../../src/worker/context/context.ts'
 import { callOptions } from '../../src/worker/http/headers.ts'
-import { RequestHeaders } from '../../src/worker/http/request-headers.ts'
 import { restore } from '../../src/worker/owner/restore.ts'
 import { notCreated } from '../../src/worker/routing/cluster-creation.ts'
 import { openBackup } from '../../src/worker/service/backup.ts'
+import { testRequest } from '../worker/scope.ts'
 import type { Edge } from './edge-door.ts'
 
 const BLOB_BYTES = 32 * 1024
@@ -37,15 +36,7 @@ export const edge: Edge = {
       method: 'POST',
       body: file as BodyInit,
     })
-    const target = { cluster: 'default', member: null }
-    const about = {
-      request,
-      headers: new RequestHeaders(request.headers),
-      env: {},
-      target,
-      trace: new Trace(null),
-    }
-    const context = { ...about, closed: false, founds: false } as unknown as RequestContext<object>
+    const context = testRequest(ports, request)
     // Leases have their whole time from now on, by the clock of the world; and nobody reads the
     // edge's log.
     const real = Date.now
@@ -53,7 +44,7 @@ export const edge: Edge = {
     Object.assign(console, { info: () => {}, log: () => {} })
     Date.now = now
     try {
-      const answer = await restore(context, ports)
+      const answer = await restore(context)
       const text = await answer.text()
       const { code = 0 } = JSON.parse(text) as { readonly code?: number }
       return { code, ok: answer.status === 200, text }

@@ -2,19 +2,14 @@
  * A whole deployment on virtual time: the edge and its doors as they are, over members that spring
  * up by name.
  */
+
 import { bytesOfBase64 } from '../../src/base/base64.ts'
 import { REGIONS } from '../../src/cluster/regions.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
 import { createApp } from '../../src/worker/app.ts'
-import type {
-  Answer,
-  ClientCall,
-  EdgePorts,
-  MemberClient,
-  Target,
-} from '../../src/worker/context/contract.ts'
-import { networkOfCaller } from '../../src/worker/http/caller.ts'
+import type { EdgePorts, RequestScope } from '../../src/worker/context/context.ts'
+import type { Answer, ClientCall, MemberClient, Target } from '../../src/worker/context/contract.ts'
 import type { Caller } from '../../src/worker/routing/caller.ts'
 import { clusterClient } from '../../src/worker/routing/cluster-client.ts'
 import { createCluster, founderClient } from '../../src/worker/routing/cluster-creation.ts'
@@ -26,6 +21,7 @@ import { b64 } from '../harness/encoding.ts'
 import { Violation } from '../harness/faults.ts'
 import type { ClusterMember } from '../harness/member.ts'
 import type { Env as EdgeEnv } from './fake.ts'
+import { testContext } from './scope.ts'
 import { WatchSocket } from './watch-socket.ts'
 
 const { AnswerList, CallList } = quorate.member
@@ -80,7 +76,7 @@ export class Deployment {
   readonly ports: EdgePorts<EdgeEnv>
   #crash: Violation | null = null
   readonly #app
-  readonly #callerOf: (request: Request) => Caller
+  readonly #callerOf: (scope: RequestScope) => Caller
 
   constructor(env: EdgeEnv = {}, host = HERE, cluster = new Cluster()) {
     this.cluster = cluster
@@ -102,22 +98,20 @@ export class Deployment {
         return { fetch }
       },
     }
-    const callerOf = (request: Request, founds = false): Caller => ({
-      env: { ...env, MEMBERS: namespace as unknown as Caller['env']['MEMBERS'] },
-      waitUntil: () => {},
-      signal: request.signal,
+    const members = { ...env, MEMBERS: namespace as unknown as Caller['env']['MEMBERS'] }
+    const callerOf = (scope: RequestScope): Caller => ({
+      ...scope,
+      env: members,
       cf: undefined,
-      loopback: founds,
-      network: networkOfCaller(request),
+      waitUntil: () => {},
     })
     this.#callerOf = callerOf
     this.ports = {
-      client: (target, { request, founds, trace }) =>
-        this.#intercepted(clusterClient(target, { ...callerOf(request, founds), trace })),
-      watch: (target, { request, founds }, call) =>
-        membersWatch(target, callerOf(request, founds), call),
-      create: (record, { request }, restored) => createCluster(record, callerOf(request), restored),
-      founder: (record, { request }) => founderClient(record, callerOf(request)),
+      client: (target, scope) => this.#intercepted(clusterClient(target, callerOf(scope))),
+      watch: (target, scope, call) => membersWatch(target, callerOf(scope), call),
+      create: (record, scope, restored) =>
+        createCluster(record, callerOf({ ...scope, autoCreate: false }), restored),
+      founder: (record, scope) => founderClient(record, callerOf({ ...scope, autoCreate: false })),
       forget: (cluster) => forgetLocation(cluster, null),
     }
     this.#app = createApp(this.ports)
@@ -203,7 +197,7 @@ export class Deployment {
 
   /** As what is scheduled has it: nobody asked. */
   client(target: Target): MemberClient {
-    return clusterClient(target, this.#callerOf(new Request(this.host)))
+    return clusterClient(target, this.#callerOf(testContext(this.ports)))
   }
 
   async json(

@@ -2,17 +2,20 @@
  * Scripted members, for tests that need a particular response or failure. Tests that need members
  * with state use `Deployment`.
  */
+
 import type { ClusterRecord } from '../../src/cluster/list.ts'
 import { encodeList } from '../../src/cluster/list-wire.ts'
 import * as convert from '../../src/etcd/convert.ts'
+import { frame, unframe } from '../../src/proto/frames.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
+import { requestFromJSON, writeJSON } from '../../src/proto/json/protojson.ts'
 import { clusterId, memberId, revision, term } from '../../src/types.ts'
 import { createApp, type EdgeEnv } from '../../src/worker/app.ts'
+import type { EdgePorts } from '../../src/worker/context/context.ts'
 import {
   type Answer,
   type ClientCall,
-  type EdgePorts,
   type MemberSocket,
   Method,
   type Target,
@@ -23,7 +26,7 @@ import type { Caller } from '../../src/worker/routing/caller.ts'
 import type { Call } from '../../src/worker/transport/call-batcher.ts'
 import { text } from '../harness/encoding.ts'
 
-const { AnswerList, CallList } = quorate.member
+const { AnswerList, CallList, Keepalives } = quorate.member
 
 const REGIONS = ['wnam', 'weur', 'apac']
 
@@ -64,6 +67,12 @@ export function healthy(call: ClientCall): Answer {
           60,
         ),
       }
+    case Method.LEASE_KEEP_ALIVES: {
+      const messages = Keepalives.decode(call.body).messages.map(
+        (body) => healthy({ ...call, method: Method.LEASE_KEEP_ALIVE, body }).body as Uint8Array,
+      )
+      return { body: Keepalives.encode({ messages }).finish() }
+    }
     case Method.CHECK:
     case Method.CREATE:
       return {}
@@ -132,11 +141,15 @@ export interface Asked extends ClientCall {
 
 export type Env = EdgeEnv
 
-/** The edge's end of a stream of watches, in the hands of a test that plays the member. */
+/**
+ * The edge's end of a protobuf watch socket. The test plays the member, and reads and writes the
+ * messages as JSON.
+ */
 export class FakeSocket implements MemberSocket {
   readonly sent: string[] = []
-  /** What the edge said it has taken. */
+  /** The totals that the edge has acknowledged. */
   readonly acks: number[] = []
+  binaryType = 'blob'
   bufferedAmount = 0
   closed = false
   readonly #listeners = new Map<string, ((event: { data: unknown }) => void)[]>()
@@ -145,8 +158,9 @@ export class FakeSocket implements MemberSocket {
 
   send(data: string | Uint8Array): void {
     if (this.closed) throw new Error('closed')
-    if (typeof data === 'string') this.sent.push(data)
-    else this.acks.push(Number(new DataView(data.buffer).getBigUint64(0)))
+    if (typeof data === 'string') this.acks.push(Number(data))
+    else
+      for (const request of unframe(data)) this.sent.push(text(writeJSON('WatchRequest', request)))
   }
 
   close(): void {
@@ -157,10 +171,20 @@ export class FakeSocket implements MemberSocket {
     this.#listeners.set(type, [...(this.#listeners.get(type) ?? []), listener])
   }
 
-  /** As the member. */
-  say(data: string | Uint8Array): void {
+  /** Sends a line of a JSON stream as a member would on this socket. Returns its size in bytes. */
+  say(line: string): number {
+    const { result } = JSON.parse(line) as { result?: object }
+    const data = result
+      ? frame(requestFromJSON('WatchResponse', Buffer.from(JSON.stringify(result))))
+      : line
+    this.receive(data)
+    return data.length
+  }
+
+  receive(message: string | Uint8Array): void {
+    const data = typeof message === 'string' ? message : message.slice().buffer
     for (const listener of this.#listeners.get('message') ?? [])
-      listener({ data: typeof data === 'string' ? data : data.slice().buffer })
+      listener({ data })
   }
 
   hangUp(): void {
@@ -222,7 +246,7 @@ export class Fake {
       QUORATE_MEMBERS: 'm1,m2,m3',
       QUORATE_REGIONS: REGIONS.join(),
     }
-    this.caller = { env, waitUntil: () => {}, cf: undefined, loopback: false, ...caller }
+    this.caller = { env, waitUntil: () => {}, cf: undefined, autoCreate: false, ...caller }
   }
 
   async #call(target: Target, call: ClientCall): Promise<Answer> {

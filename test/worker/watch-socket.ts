@@ -1,10 +1,12 @@
 import type { WatchOptions } from '../../src/member/index.ts'
+import { unframe } from '../../src/proto/frames.ts'
+import { writeJSON } from '../../src/proto/json/protojson.ts'
 import type { ClusterMember } from '../harness/member.ts'
 import { FakeSocket } from './fake.ts'
 
 /** The edge's end of a WebSocket that carries a watch stream of a real member. */
 export class WatchSocket extends FakeSocket {
-  /** The member's messages so far. */
+  /** The member's responses so far, as JSON. */
   readonly received: string[] = []
   readonly #member: ClusterMember
   readonly #memberEnd
@@ -46,11 +48,12 @@ export class WatchSocket extends FakeSocket {
   /** Passes the member's pending messages to the edge. */
   deliver(): void {
     if (!this.#isAccepted || this.closed) return
-    for (const message of this.#memberEnd.binary.splice(0)) this.say(message)
-    for (const message of this.#memberEnd.taken.splice(0)) {
-      this.received.push(message)
-      this.say(message)
+    for (const message of this.#memberEnd.binary.splice(0)) {
+      for (const response of unframe(message))
+        this.received.push(new TextDecoder().decode(writeJSON('WatchResponse', response)))
+      this.receive(message)
     }
+    for (const message of this.#memberEnd.taken.splice(0)) this.receive(message)
     if (this.#memberEnd.closed !== null) this.hangUp()
   }
 }

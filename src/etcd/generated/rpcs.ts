@@ -184,7 +184,7 @@ export const RPCS = {
     blocking: false,
     request: 'LeaseKeepAliveRequest',
     response: 'LeaseKeepAliveResponse',
-    member: null,
+    member: quorate.member.Method.LEASE_KEEP_ALIVE,
     pages: null,
   },
   LeaseTimeToLive: {

@@ -31,7 +31,6 @@ import {
 import type { ClientSocket } from '../../ports.ts'
 import { type Revision, revision } from '../../types.ts'
 import type { Credentials } from '../access/access.ts'
-import { closeCode, closeReason } from './closing.ts'
 import { Inbox } from './inbox.ts'
 import type { Charge } from './memory.ts'
 import { Outbound, type OutboundEnvironment } from './outbound.ts'

@@ -1,8 +1,9 @@
 /**
  * Cuts JSON documents out of pieces that may never end: of a body, or the messages of a WebSocket.
  */
-import { Errors, type EtcdError } from '../../errors.ts'
+import type { EtcdError } from '../../errors.ts'
 
+const KEPT_BYTES = 1024
 const QUOTE = 0x22
 const BACKSLASH = 0x5c
 const OPEN_BRACE = 0x7b
@@ -75,12 +76,17 @@ export class Documents {
     this.#bytes.copyWithin(0, from, this.#end)
     this.#end -= from
     this.#at -= from
+    // One large document must not leave a large buffer behind.
+    if (this.#bytes.length > 4 * this.#end + KEPT_BYTES)
+      this.#bytes = this.#bytes.slice(0, this.#end)
     if (this.#end > this.#most) throw this.#tooLarge(this.#end)
   }
 
-  /** The body has ended. Throws an EtcdError if a document is incomplete. */
-  finish(): void {
-    if (this.#end > 0) throw Errors.unexpectedEOF()
+  /** Removes and returns the incomplete document. Call this only at the end of the input. */
+  takeRest(): Uint8Array {
+    const rest = this.#bytes.subarray(0, this.#end)
+    this.#end = 0
+    return rest
   }
 
   /** Whether `c` ends the document that it is in. */

@@ -1,26 +1,27 @@
 /**
- * What an app's Worker reaches by a binding instead of by URL: calls by RPC, and a session where
- * one is needed. Nobody shows a token here. Who asks, of which cluster and for which keys is in the
- * binding's `props`, which are written where the binding is declared, and which no request can
- * change (docs/security.md).
+ * The adapter for service bindings and embedded use: unary calls by RPC, and a session for streams
+ * and locks. There are no tokens here. The user, cluster and key prefix come from the binding's
+ * `props`, which no request can change (docs/security.md).
  */
+
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, EtcdError } from '../../errors.ts'
-import { checkEncoded } from '../../proto/json/encoded.ts'
+import type { MemoryEnv } from '../../durable/memory.ts'
+import { isolateMemory } from '../../durable/memory.ts'
+import { Code, EtcdError, UnknownOutcome } from '../../errors.ts'
+import { rpcById } from '../../etcd/rpcs.ts'
 import { authRevision } from '../../types.ts'
-import { type EdgePorts, Method, type RequestContext } from '../context/contract.ts'
+import type { EdgePorts, RequestScope } from '../context/context.ts'
+import { DEFAULT_OPTIONS, memoryOwner } from '../context/context.ts'
+import { Subrequests } from '../context/subrequests.ts'
 import { Trace } from '../context/trace.ts'
 import { errorAnswer } from '../http/answer.ts'
-import { RequestHeaders } from '../http/request-headers.ts'
-import { closedToStrangers, type GateEnv } from '../identity/gate.ts'
-import { logMistake } from '../logging/log.ts'
+import { closedToStrangers } from '../identity/access-mode.ts'
+import { toEtcdError } from '../logging/log.ts'
 import type { MembersEnv } from '../routing/caller.ts'
-import { ask, callOf, errorOf } from '../service/members.ts'
-import { perform } from '../service/unary.ts'
-import { ENCODED, type SessionEnv } from '../session/carry-out.ts'
-import { WAYS } from '../session/methods.ts'
-import { optionsOf } from '../session/session.ts'
-import { sessionSocket } from '../session/upgrade.ts'
+import { unary } from '../service/service.ts'
+import { checkRequestMessage, optionsOfCall, PROTOBUF_FORM } from '../session/protobuf.ts'
+import type { SessionEnv } from '../session/session.ts'
+import { openSession } from '../session/upgrade.ts'
 import { type Bound, boundPorts } from './bound-ports.ts'
 import { type BindingProps, problemOfProps } from './props.ts'
 
@@ -62,81 +63,56 @@ export interface Bindings<E> {
   readonly props: BindingProps
 }
 
+type BindingEnv = SessionEnv & MemoryEnv
+
 const NOTHING = new Uint8Array(0)
-const NO_HEADERS = new RequestHeaders(new Headers())
-/** Of the request that a context has to have. Nobody sent it, so it says nothing of anybody. */
-const URL_OF_BINDINGS = 'http://binding.quorate.internal/'
+const NO_FIELDS = { timeoutMs: 0, requireLeader: false, told: NOTHING }
 const encoder = new TextEncoder()
 
-/** One call, by its number in session.proto. It never throws. */
-export async function callByBinding<E extends SessionEnv & GateEnv>(
-  binding: Bindings<E>,
+/** Runs one unary RPC, given by its number in services.proto. Never rejects. */
+export async function callByBinding(
+  binding: Bindings<BindingEnv>,
   method: number,
   request: Uint8Array,
   given?: BindingCallOptions,
 ): Promise<BindingAnswer> {
+  const trace = new Trace(null)
   try {
     const { requestId = NOTHING, ageMs = 0, minRevision = 0n, near } = given ?? {}
-    const { context, ports } = enter(binding, near)
+    const scope = requestScope(binding, near, trace)
     const isValid = request instanceof Uint8Array && requestId instanceof Uint8Array
     if (!isValid || typeof minRevision !== 'bigint' || typeof ageMs !== 'number')
       throw new EtcdError(
         Code.InvalidArgument,
         'quorate: a call is bytes, its revision a bigint, and its age a number',
       )
-    const said = {
-      timeoutMs: 0,
-      requestId,
-      ageMs,
-      minRevision: Number(minRevision),
-      requireLeader: false,
-    }
-    const options = optionsOf(said, { token: null, verified: null }, false)
-    const client = ports.client(context.target, context)
-    const way = WAYS.get(method)
-    if (way?.kind === 'keepalive') {
-      checkEncoded(way.request, request)
-      const call = callOf(Method.LEASE_KEEP_ALIVE, request, false, options)
-      const answer = await ask(client, call, false)
-      const error = errorOf(answer)
-      return error === null ? alone(answer.body ?? NOTHING) : refusalOf(error)
-    }
-    if (way?.kind !== 'unary')
+    const rpc = rpcById(method)
+    if (rpc === undefined || rpc.member === null)
       throw new EtcdError(Code.Unimplemented, `quorate: method ${method} needs a session`)
-    checkEncoded(way.rpc.request, request)
-    const asking = { context, client, options, wanted: () => true }
-    const done = await perform(way.rpc, request, asking, ENCODED)
-    if (done.kind === 'refused') return refusalOf(done.error, done.unknown)
-    return done.kind === 'whole' ? alone(done.message) : new Response(done.stream)
+    checkRequestMessage(rpc, request)
+    const fields = { ...NO_FIELDS, requestId, ageMs, minRevision: Number(minRevision) }
+    const options = optionsOfCall(fields, DEFAULT_OPTIONS, false)
+    const { body } = await unary(rpc, request, { ...scope, options }, PROTOBUF_FORM)
+    // A copy, because RPC would send the whole buffer, which holds other callers' responses.
+    return body instanceof ReadableStream ? new Response(body) : new Uint8Array(body)
   } catch (e) {
-    if (e instanceof EtcdError) return refusalOf(e)
-    logMistake(e, 'binding')
-    return refusalOf(new EtcdError(Code.Internal, 'quorate: internal error'), true)
+    const error = toEtcdError(e, trace)
+    const { code, message: text, reason } = error
+    return { code, text, reason, unknown: error instanceof UnknownOutcome }
   }
 }
 
-/**
- * The answer in memory of its own. It came in a list with the answers to other callers, and the
- * platform hands an app all the memory that it lies in.
- */
-function alone(answer: Uint8Array): Uint8Array {
-  return new Uint8Array(answer)
-}
-
-/**
- * Opens a session (docs/session.md). It speaks for the same user, whatever it is told. `near` is as
- * in a call's options.
- */
-export async function sessionByBinding<E extends SessionEnv & GateEnv>(
-  binding: Bindings<E>,
+/** Opens a session (docs/session.md). Its calls run as the binding's user, whatever their login. */
+export async function sessionByBinding(
+  binding: Bindings<BindingEnv>,
   near: object | undefined,
 ): Promise<Response> {
+  const trace = new Trace(null)
   try {
-    const { context, ports } = enter(binding, near)
-    return await sessionSocket(context, ports)
+    const webSocket = openSession(requestScope(binding, near, trace), DEFAULT_OPTIONS)
+    return new Response(null, { status: 101, webSocket })
   } catch (e) {
-    if (e instanceof EtcdError) return errorAnswer(e)
-    throw e
+    return errorAnswer(toEtcdError(e, trace))
   }
 }
 
@@ -151,33 +127,34 @@ export function scopeOfBinding({ env, props }: Bindings<MembersEnv>): string | n
   return env.MEMBERS.idFromName(JSON.stringify([user, cluster, prefix])).toString()
 }
 
-function refusalOf({ code, message, reason }: EtcdError, unknown = false): BindingRefusal {
-  return { code, text: message, reason, unknown }
-}
-
-/**
- * The way to members that the binding has, and a context for its calls. Throws an EtcdError where
- * the binding has none.
- */
-function enter<E extends GateEnv>(
+/** Returns the scope of a binding's call. Throws an EtcdError if its props are invalid. */
+function requestScope<E extends BindingEnv>(
   { ports, env, ctx, props }: Bindings<E>,
   near: object | undefined,
-): { readonly context: RequestContext<E>; readonly ports: EdgePorts<E> } {
+  trace: Trace,
+): RequestScope<E> {
   const closed = closedToStrangers(env)
   const bound = boundOf(props, closed)
-  const context: RequestContext<E> = {
-    request: new Request(URL_OF_BINDINGS, near && { cf: near }) as RequestContext<E>['request'],
-    headers: NO_HEADERS,
+  const { target, verified } = bound
+  return {
     env,
-    ctx,
-    target: bound.target,
-    path: '/',
-    // To the edge it is no stranger. Members are told by the ports what the deployment is.
-    closed: false,
-    founds: !closed,
-    trace: new Trace(null),
+    ports: boundPorts(ports, bound),
+    target,
+    // Bindings skip the edge's token check. `boundPorts` tells members whether auth is required.
+    authRequired: false,
+    autoCreate: !closed,
+    address: null,
+    network: null,
+    isLoopback: false,
+    cf: near,
+    trace,
+    signal: undefined,
+    waitUntil: (promise) => ctx.waitUntil(promise),
+    subrequests: new Subrequests(env),
+    timers: undefined,
+    memory: isolateMemory(env),
+    owner: memoryOwner({ target, network: null, authRequired: false }, { token: null, verified }),
   }
-  return { context, ports: boundPorts(ports, bound) }
 }
 
 /** What the props say. Throws an EtcdError where nothing is done for them. */

@@ -3,6 +3,7 @@
  * ports instead of the edge's own can't leave that: user and cluster are set here, over whatever a
  * call says, and a call for other keys goes to no member.
  */
+
 import { compareBytes, concat } from '../../base/bytes.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import {
@@ -17,20 +18,19 @@ import {
 import { encodeLeaseRevokeRequest } from '../../etcd/requests-write.ts'
 import { decodeWatchRequest } from '../../etcd/watch.ts'
 import type { RequestOp } from '../../mvcc/model/types.ts'
+import { unframe } from '../../proto/frames.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { readJSON } from '../../proto/json/protojson.ts'
 import { BYTES, decodeMessage, VARINT, WireReader } from '../../proto/wire.ts'
 import { type LeaseId, NO_LEASE } from '../../types.ts'
+import type { CallOptions, EdgePorts } from '../context/context.ts'
 import {
   type Answer,
   type ClientCall,
-  type EdgePorts,
   type MemberClient,
   type MemberSocket,
   Method,
   type Target,
 } from '../context/contract.ts'
-import type { CallOptions } from '../http/headers.ts'
 
 /** Whom calls are made for, and what they may reach. */
 export interface Bound {
@@ -50,7 +50,6 @@ interface Keys {
 }
 
 const ONE_KEY = new Uint8Array(0)
-const encoder = new TextEncoder()
 
 export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
   const { target, verified, closed, prefix } = bound
@@ -66,9 +65,10 @@ export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
         },
       }
     },
-    async watch(_, context, { requireLeader, encoding, acks }) {
-      const who = { token: null, verified, closed }
-      const socket = await ports.watch(target, context, { requireLeader, encoding, acks, ...who })
+    async watch(_, context, { requireLeader, acks }) {
+      // Always protobuf, which is what `boundSocket` checks.
+      const call = { requireLeader, acks, token: null, verified, closed }
+      const socket = await ports.watch(target, context, { ...call, encoding: 'protobuf' })
       return reach === null ? socket : boundSocket(socket, reach)
     },
     create: () => Promise.reject(ownersOnly()),
@@ -206,12 +206,18 @@ class Reach {
 function boundSocket(socket: MemberSocket, reach: Reach): MemberSocket {
   return {
     send(data) {
-      if (typeof data === 'string') {
-        const message = readJSON('WatchRequest', encoder.encode(data))?.message
-        const request = decodeWatchRequest(message ?? ONE_KEY)
+      // Text is an acknowledgement.
+      for (const message of typeof data === 'string' ? [] : unframe(data)) {
+        const request = decodeWatchRequest(message)
         if (request.kind === 'create') reach.keys(request.spec)
       }
       socket.send(data)
+    },
+    get bufferedAmount() {
+      return socket.bufferedAmount
+    },
+    set binaryType(type: string) {
+      socket.binaryType = type
     },
     accept: () => socket.accept(),
     close: (code, reason) => socket.close(code, reason),

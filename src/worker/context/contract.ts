@@ -1,11 +1,6 @@
-/** The seam between the edge and a cluster's members: the calls of the API, and their answers. */
-import type { ClusterRecord } from '../../cluster/list.ts'
 import type { WatchEncoding } from '../../etcd/watch.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { AuthRevision } from '../../types.ts'
-import type { RequestHeaders } from '../http/request-headers.ts'
-import type { SharedTimers } from './shared-timers.ts'
-import type { Trace } from './trace.ts'
 
 export const Method = quorate.member.Method
 export type Method = quorate.member.Method
@@ -120,64 +115,12 @@ export interface WatchCall {
  * answer.
  */
 export interface MemberSocket {
+  binaryType: string
   accept(): void
   send(data: string | Uint8Array): void
   close(code: number, reason: string): void
   /** Absent where the platform does not tell it. */
-  readonly bufferedAmount?: number
+  readonly bufferedAmount?: number | undefined
   addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void
   addEventListener(type: 'close' | 'error', listener: () => void): void
-}
-
-/** One request at the edge. */
-export interface RequestContext<E> {
-  readonly request: Request
-  /** The headers of `request`. */
-  readonly headers: RequestHeaders
-  readonly env: E
-  /** Lets work outlive the answer; absent where nothing can (tests). */
-  readonly ctx: Pick<ExecutionContext, 'waitUntil'> | undefined
-  readonly target: Target
-  /** The path of the API, without the prefix that named the target. */
-  readonly path: string
-  /** Strangers may not call this deployment. */
-  readonly closed: boolean
-  /**
-   * A call to the default cluster makes the cluster if it does not exist: on a developer's machine,
-   * where no password is set.
-   */
-  readonly founds: boolean
-  /** The request's name in logs, and where its time went. */
-  readonly trace: Trace
-  /** The call is one of a session. Nobody leaves it alone: the session does, with all its calls. */
-  readonly session?: SessionShare
-}
-
-/** What a session lends to its calls. */
-export interface SessionShare {
-  readonly timers: SharedTimers
-  /** A list of calls leaves for a member in the session's name. */
-  readonly onList: () => void
-  /** It ends because it was drained: whoever waits in it asks again in another one. */
-  readonly isSpent: () => boolean
-}
-
-/** What the edge needs from the rest. */
-export interface EdgePorts<E> {
-  client(target: Target, context: RequestContext<E>): MemberClient
-  /** Opens a stream of watches at a member. Rejects with an EtcdError where no member takes it. */
-  watch(target: Target, context: RequestContext<E>, call: WatchCall): Promise<MemberSocket>
-  /**
-   * Has the first founder create the members of a cluster, with `restored` if a state was brought
-   * there. Members that exist stay as they are. From then on calls to the cluster find it.
-   */
-  create(
-    record: ClusterRecord,
-    context: RequestContext<E>,
-    restored?: quorate.member.IRestored,
-  ): Promise<Answer>
-  /** The client of a cluster's first founder, whether or not the cluster has been made. */
-  founder(record: ClusterRecord, context: RequestContext<E>): MemberClient
-  /** The cluster was deleted: the next call to it asks where it is. */
-  forget(cluster: string): void
 }

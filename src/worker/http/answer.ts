@@ -5,6 +5,7 @@
 
 import { httpStatus, streamError } from '../../base/status.ts'
 import { Code, Errors, type EtcdError, UnknownOutcome } from '../../errors.ts'
+import { socketToken } from './headers.ts'
 import type { HeaderLookup } from './request-headers.ts'
 
 /**
@@ -147,4 +148,11 @@ export function preflight(): Response {
 
 export function redirect(path: string): Response {
   return new Response(null, { status: 307, headers: { ...CORS, location: path } })
+}
+
+/** Completes a WebSocket upgrade. A browser requires the response to name the subprotocol. */
+export function socketAnswer(webSocket: WebSocket, requestHeaders: HeaderLookup): Response {
+  const { protocol } = socketToken(requestHeaders, true)
+  const headers = protocol === null ? {} : { 'sec-websocket-protocol': protocol }
+  return new Response(null, { status: 101, webSocket, headers })
 }

@@ -3,8 +3,8 @@
  * bytes of unfinished bodies are bounded over all requests of the isolate, so no number of callers
  * can fill its memory.
  */
+
 import { concat } from '../../base/bytes.ts'
-import { networkOf } from '../../base/network.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import {
   BODY_TIMEOUT_MS,
@@ -12,7 +12,7 @@ import {
   MAX_NETWORK_BYTES,
   MAX_WAITING_BYTES,
 } from '../../limits.ts'
-import { addressOf } from './caller.ts'
+import type { RequestContext } from './request-context.ts'
 
 /** A body whose declared length is at most this is read in one go, outside the budget. */
 const SMALL = 4096
@@ -80,29 +80,6 @@ class Budget {
 
 const budget = new Budget()
 
-/** The share of one body that is read piece by piece, counted beside all other bodies. */
-export interface BodyShare {
-  readonly bytes: number
-  /**
-   * Grows the share by `bytes`; negative: shrinks it. Throws an EtcdError where there is no room,
-   * or where the body has taken too long.
-   */
-  grow(bytes: number): void
-  close(): void
-}
-
-/** A share that holds nothing yet. */
-export function openShare(): BodyShare {
-  const share = budget.open(Date.now(), null)
-  return {
-    get bytes() {
-      return share.bytes
-    },
-    grow: (bytes) => budget.grow(share, bytes),
-    close: () => budget.close(share),
-  }
-}
-
 function tooLate(): EtcdError {
   return new EtcdError(Code.DeadlineExceeded, 'context deadline exceeded')
 }
@@ -137,15 +114,14 @@ export async function inTime<T>(reading: Promise<T>): Promise<T> {
 }
 
 /** The whole body. Throws an EtcdError for a body that is too large, too slow, or cut off. */
-export async function readBody(request: Request): Promise<Uint8Array> {
-  const declared = request.headers.get('content-length')
+export async function readBody({ request, headers, network }: RequestContext): Promise<Uint8Array> {
+  const declared = headers.get('content-length')
   const length = declared === null ? Number.NaN : Number(declared)
   if (length > MAX_JSON_BYTES) throw jsonTooLarge(length)
   try {
     if (length <= SMALL) return new Uint8Array(await request.arrayBuffer())
     if (request.body === null) return new Uint8Array(0)
-    const address = addressOf(request)
-    const share = budget.open(Date.now(), address === null ? null : networkOf(address))
+    const share = budget.open(Date.now(), network)
     const gone = (): void => budget.close(share)
     request.signal?.addEventListener('abort', gone, { once: true })
     const reader = request.body.getReader()

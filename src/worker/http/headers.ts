@@ -1,11 +1,12 @@
 /**
  * The headers of a call: how long it may take, as whom, at which revision, and the write's name.
  */
+
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { MAX_STREAM_TIMEOUT_MS, MAX_TOKEN_CHARS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { authRevision } from '../../types.ts'
-import type { Verified } from '../context/contract.ts'
-import { metadata } from './gateway.ts'
+import type { CallOptions } from '../context/context.ts'
+import { DEFAULT_OPTIONS } from '../context/context.ts'
+import { metadata } from './metadata.ts'
 import { firstOf, type HeaderLookup } from './request-headers.ts'
 
 /** Nanoseconds of grpc-timeout's units. */
@@ -21,41 +22,6 @@ const UNITS: Readonly<Record<string, bigint>> = {
  * A refusal repeats so many characters of a timeout. A longer one is a number only by its zeros.
  */
 const MAX_TIMEOUT_CHARS = 64
-
-/**
- * How the edge knows a caller: by a JWT or a certificate that it has shown, by the binding that it
- * calls through, or because the edge itself asks for the owner, by schedule.
- */
-export type VerifiedBy = 'jwt' | 'certificate' | 'binding' | 'schedule'
-
-export interface CallOptions {
-  readonly timeoutMs: number
-  /** The caller set the timeout itself: etcd words its end differently. */
-  readonly ownTimeout: boolean
-  readonly minRevision: number
-  /** The name that the caller gave the request; null: the edge mints an id. */
-  readonly requestId: Uint8Array | null
-  /** For how many milliseconds the caller has been sending the request. */
-  readonly ageMs: number
-  readonly token: string | null
-  /** The user that the edge could verify, instead of a token (worker/identity/identity.ts). */
-  readonly verified: (Verified & { readonly by: VerifiedBy }) | null
-  /** Strangers may not call this deployment. */
-  readonly closed: boolean
-  readonly requireLeader: boolean
-}
-
-const PLAIN: CallOptions = {
-  timeoutMs: PROPOSAL_TIMEOUT_MS,
-  ownTimeout: false,
-  minRevision: 0,
-  requestId: null,
-  ageMs: 0,
-  token: null,
-  verified: null,
-  closed: false,
-  requireLeader: false,
-}
 
 /**
  * Milliseconds of the first `Grpc-Timeout`; null: there is none. Counted as Go does, in 64 bits of
@@ -154,7 +120,7 @@ export function callOptions(headers: HeaderLookup): CallOptions {
   const bearer = token(headers)
   const requireLeader = metadata(headers, 'hasleader') === 'true'
   if (own === null && revision === null && id === null && bearer === null && !requireLeader)
-    return PLAIN
+    return DEFAULT_OPTIONS
   return {
     timeoutMs: own === null ? PROPOSAL_TIMEOUT_MS : Math.min(own, MAX_STREAM_TIMEOUT_MS),
     ownTimeout: own !== null,
@@ -166,16 +132,4 @@ export function callOptions(headers: HeaderLookup): CallOptions {
     closed: false,
     requireLeader,
   }
-}
-
-/** After how many milliseconds the caller wants a stream to end; null: never. */
-export function streamTimeout(headers: HeaderLookup): number | null {
-  const ms = timeout(headers)
-  return ms === null ? null : Math.min(ms, MAX_STREAM_TIMEOUT_MS)
-}
-
-/** Options for a call that the edge makes as root, on behalf of the deployment's owner. */
-export const AS_OWNER: CallOptions = {
-  ...PLAIN,
-  verified: { user: 'root', revision: authRevision(0), cluster: null, by: 'schedule' },
 }

@@ -2,11 +2,13 @@
  * The client addresses that a Node port (packages/grpc) reports. Each is signed with
  * QUORATE_GRPC_SECRET, so a client cannot choose its own, through the port or past it.
  */
+
+import { networkOf } from '../../base/network.ts'
 import { MAX_TOKEN_CHARS, MIN_SECRET_CHARS } from '../../limits.ts'
-import type { RequestContext } from '../context/contract.ts'
-import { setAddress } from '../http/caller.ts'
+import type { RequestScope } from '../context/context.ts'
+import type { GateEnv } from './access-mode.ts'
+import { closedToStrangers } from './access-mode.ts'
 import { type CertificateEnv, verifyAssertion } from './certificate.ts'
-import { closedToStrangers, type GateEnv } from './gate.ts'
 
 /** Carries the assertion of an HTTP request. In a session, `Login.client` does. */
 export const CLIENT_HEADER = 'quorate-client-token'
@@ -26,19 +28,26 @@ async function subjectOf(assertion: string | null, env: Env): Promise<string | n
   return (await verifyAssertion(assertion, AUDIENCE, secret))?.subject ?? null
 }
 
+/** The fields of a scope that describe a client's address. */
+export type ClientAddress = Pick<RequestScope, 'address' | 'network'>
+
+export function clientAddress(address: string | null): ClientAddress {
+  return { address, network: address === null ? null : networkOf(address) }
+}
+
 /**
- * Makes the asserted address the address of `request`. An invalid assertion is ignored.
+ * Returns the address that the port asserts for its client, or null if the assertion is invalid.
  *
  * Without a root password, local clients have no address and so no per-address limits, as when
  * they call workerd directly: a developer's load test is not an attack.
  */
-export async function applyAddress(request: Request, assertion: string, env: Env): Promise<void> {
+export async function assertedAddress(assertion: string, env: Env): Promise<ClientAddress | null> {
   const address = await subjectOf(assertion, env)
-  if (address === null) return
-  setAddress(request, LOCAL.includes(address) && !closedToStrangers(env) ? null : address)
+  if (address === null) return null
+  return clientAddress(LOCAL.includes(address) && !closedToStrangers(env) ? null : address)
 }
 
 /** Whether the port makes this request for itself, and not for one of its clients. */
-export async function isFromPort({ headers, env }: RequestContext<Env>): Promise<boolean> {
-  return (await subjectOf(headers.get(CLIENT_HEADER), env)) === PORT
+export async function isFromPort(assertion: string | null, env: Env): Promise<boolean> {
+  return (await subjectOf(assertion, env)) === PORT
 }

@@ -2,11 +2,13 @@
  * New passwords: the edge hashes them before a member sees them, and only for callers that may set
  * them.
  */
+
 import { base64, bytesOfBase64 } from '../../base/base64.ts'
 import { hexOf } from '../../base/hex.ts'
 import { NetworkTries } from '../../base/tries.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as messages from '../../etcd/auth.ts'
+import { proposable } from '../../etcd/rpcs.ts'
 import {
   HASHES_PER_CALLER,
   HASHES_PER_CALLER_AND_SECOND,
@@ -14,19 +16,18 @@ import {
   MAX_HASH_CHARS,
   MAX_USER_NAME_BYTES,
 } from '../../limits.ts'
-import { networkOfCaller } from '../http/caller.ts'
 import { bcryptCost, checkLength, hashPassword, type PasswordEnv, SALT_BYTES } from './password.ts'
 
 /** In this isolate. */
 const hashes = new NetworkTries(HASHES_PER_CALLER, HASHES_PER_CALLER_AND_SECOND)
 
-function mayHash(request: Request): void {
-  const network = networkOfCaller(request)
+function mayHash(network: string | null): void {
   if (network !== null && !hashes.take(network, Date.now())) throw Errors.tooManyAttempts()
 }
 
 /** Throws an EtcdError where the new user could never log in, or the password can't be hashed. */
 export function checkUserAdd(message: Uint8Array): void {
+  proposable(message)
   const { name, password, noPassword } = messages.decodeUserAdd(message)
   if (new TextEncoder().encode(name).length > MAX_USER_NAME_BYTES) {
     throw new EtcdError(
@@ -39,6 +40,7 @@ export function checkUserAdd(message: Uint8Array): void {
 
 /** Throws an EtcdError where nobody could log in with the new password. */
 export function checkChangePassword(message: Uint8Array): void {
+  proposable(message)
   const { password, hashed } = messages.decodeChangePassword(message)
   checkLength(password)
   if (password === '' && hashed.length > MAX_HASH_CHARS) {
@@ -77,13 +79,13 @@ async function saltOf(
 /** Hashes a new user's password, which goes no further than here. */
 export async function hashUserAdd(
   message: Uint8Array,
-  request: Request,
+  network: string | null,
   env: PasswordEnv,
   named: Uint8Array | null,
 ): Promise<Uint8Array> {
   const { name, password, noPassword } = messages.decodeUserAdd(message)
   if (noPassword) return messages.encodeUserAdd(name, true, '')
-  mayHash(request)
+  mayHash(network)
   return messages.encodeUserAdd(
     name,
     false,
@@ -97,13 +99,13 @@ export async function hashUserAdd(
  */
 export async function hashChangePassword(
   message: Uint8Array,
-  request: Request,
+  network: string | null,
   env: PasswordEnv,
   named: Uint8Array | null,
 ): Promise<Uint8Array> {
   const { name, password, hashed } = messages.decodeChangePassword(message)
   if (password === '') return messages.encodeChangePassword(name, hashed)
-  mayHash(request)
+  mayHash(network)
   return messages.encodeChangePassword(
     name,
     base64(await hashPassword(password, env, await saltOf(named, name))),

@@ -1,14 +1,10 @@
 /** Identifies a caller, as far as the edge can. Members are told the result with every call. */
+
 import { Errors } from '../../errors.ts'
 import { MAX_TOKEN_CHARS, MAX_USER_NAME_BYTES } from '../../limits.ts'
 import { authRevision } from '../../types.ts'
-import type { RequestContext } from '../context/contract.ts'
-import { checkBinary } from '../http/gateway.ts'
-import { type CallOptions, callOptions, socketToken } from '../http/headers.ts'
-import { isLoopback } from '../http/loopback.ts'
-import { splitURL } from '../http/target.ts'
-import { type CertificateEnv, certificateUser, isVouched, vouchedUser } from './certificate.ts'
-import { isForeign } from './gate.ts'
+import type { CallOptions, Identity, RequestScope } from '../context/context.ts'
+import { type CertificateEnv, isVouched, vouchedUser } from './certificate.ts'
 import { type JwtEnv, usesJwt, verifyJwt } from './jwt.ts'
 
 /** The configuration of all that identifies callers. */
@@ -23,41 +19,11 @@ const TOKEN = /^[A-Za-z]{16}\.[1-9]\d{0,15}$/
  */
 const FORWARDED_TOKEN_CHARS = 256
 
-/** Strangers may call this path, since they become known by it. */
-const AUTHENTICATE = '/v3/auth/authenticate'
-
-/**
- * Everything that a request's headers say. `socket`: a WebSocket's substitutes for headers count as
- * well. Throws an EtcdError for a header that can't be read, and for a stranger where the
- * deployment is closed.
- */
-export async function optionsOf<E extends IdentityEnv>(
-  context: RequestContext<E>,
-  socket = false,
-): Promise<CallOptions> {
-  const { closed, path, trace } = context
-  if (closed) trace.serveStrangers()
-  let options = callOptions(context.headers)
-  checkBinary(context.headers)
-  if (socket && options.token === null) {
-    options = { ...options, token: socketToken(context.headers, isForeign(context)).token }
-  }
-  if (closed) options = { ...options, closed }
-  const { token } = options
-  if (token === null) {
-    const user = verifiedUser(context)
-    if (user !== null) return { ...options, verified: byCertificate(user) }
-    if (closed && path !== AUTHENTICATE) throw Errors.userEmpty()
-    return options
-  }
-  return { ...options, ...(await identityOf(token, context, path === AUTHENTICATE)) }
-}
-
 /**
  * At the revision that auth has when the call is served, as in etcd: a certificate names no
  * revision and no cluster.
  */
-function byCertificate(user: string): NonNullable<CallOptions['verified']> {
+export function byCertificate(user: string): NonNullable<CallOptions['verified']> {
   return { user, revision: authRevision(0), cluster: null, by: 'certificate' }
 }
 
@@ -68,9 +34,9 @@ function byCertificate(user: string): NonNullable<CallOptions['verified']> {
  */
 export async function identityOf(
   token: string,
-  { env, closed }: Pick<RequestContext<IdentityEnv>, 'env' | 'closed'>,
+  { env, authRequired: closed }: Pick<RequestScope<IdentityEnv>, 'env' | 'authRequired'>,
   stranger = false,
-): Promise<Pick<CallOptions, 'token' | 'verified'>> {
+): Promise<Identity> {
   if (token.length > MAX_TOKEN_CHARS) throw Errors.invalidAuthToken()
   if (isVouched(token)) {
     const assertion = await vouchedUser(token, env)
@@ -95,24 +61,9 @@ export async function identityOf(
  * must be valid at the start of each call, but its expiry does not end a running watch or lock:
  * the client still holds the certificate. Throws an EtcdError if the assertion has expired.
  */
-export function identityAtStart(
-  identity: Pick<CallOptions, 'token' | 'verified'>,
-): Pick<CallOptions, 'token' | 'verified'> {
+export function identityAtStart(identity: Identity): Identity {
   const { verified } = identity
   if (verified?.by !== 'certificate' || verified.expires === undefined) return identity
   if (Date.now() >= verified.expires) throw Errors.invalidAuthToken()
   return { token: null, verified: byCertificate(verified.user) }
-}
-
-/**
- * The user that a client certificate names. It does not count on a developer's machine, where
- * nobody verifies it and some runtimes take `cf` from a header. It does not count for a page of
- * another origin either, since a browser shows it for any page.
- */
-function verifiedUser(
-  context: Pick<RequestContext<CertificateEnv>, 'request' | 'headers' | 'env'>,
-): string | null {
-  const user = certificateUser(context.request, context.env)
-  if (user === null) return null
-  return isLoopback(splitURL(context.request.url).authority) || isForeign(context) ? null : user
 }

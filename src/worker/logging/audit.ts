@@ -12,11 +12,8 @@ import { decodeMemberAdd, decodeMemberChange } from '../../etcd/cluster.ts'
 import { Fields } from '../../etcd/fields.ts'
 import { AlarmAction, AlarmType, decodeAlarm } from '../../etcd/maintenance.ts'
 import { AUDITED_REFUSALS, AUDITED_REFUSALS_AND_SECOND, MAX_AUDIT_CHARS } from '../../limits.ts'
-import { type Answer, type ClientCall, Method, type RequestContext } from '../context/contract.ts'
-import { addressOf, networkOfCaller } from '../http/caller.ts'
-import type { CallOptions, VerifiedBy } from '../http/headers.ts'
-import { isLoopback } from '../http/loopback.ts'
-import { splitURL } from '../http/target.ts'
+import type { CallOptions, RequestScope, VerifiedBy } from '../context/context.ts'
+import { type Answer, type ClientCall, Method } from '../context/contract.ts'
 import { log } from './log.ts'
 
 type What = Readonly<Record<string, string>>
@@ -144,8 +141,8 @@ export function proofOf({ token, verified }: CallOptions): Proof {
 export type Told = Required<Pick<ClientCall, 'audited' | 'change'>>
 
 /** Asks, and logs how it ended, whether or not the caller is still there. */
-export function audit<E>(
-  context: RequestContext<E>,
+export function audit(
+  context: RequestScope,
   what: What,
   proof: Proof,
   asking: (told: Told) => Promise<Answer>,
@@ -154,8 +151,8 @@ export function audit<E>(
 }
 
 /** The same for work that takes more than one call and either succeeds or throws. */
-export function auditedWork<E, T>(
-  context: RequestContext<E>,
+export function auditedWork<T>(
+  context: RequestScope,
   what: What,
   proof: Proof,
   work: (told: Told) => Promise<T>,
@@ -163,19 +160,19 @@ export function auditedWork<E, T>(
   return auditWork(context, what, proof, work, () => ({}))
 }
 
-function auditWork<E, T>(
-  context: RequestContext<E>,
+function auditWork<T>(
+  context: RequestScope,
   what: What,
   proof: Proof,
   work: (told: Told) => Promise<T>,
   answerOf: (result: T) => Answer,
 ): Promise<T> {
-  const { request, target, trace } = context
-  const from = addressOf(request) ?? (isLoopback(splitURL(request.url).authority) ? LOOPBACK : '')
+  const { address, network, target, trace } = context
+  const from = address ?? (context.isLoopback ? LOOPBACK : '')
   const tell = (answer: Answer): void => {
     const code = answer.code || (answer.unknown ? Code.Unavailable : Code.OK)
     const refused = code !== Code.OK && !answer.unknown
-    if (refused && !refusals.take(networkOfCaller(request) ?? LOOPBACK, Date.now())) {
+    if (refused && !refusals.take(network ?? LOOPBACK, Date.now())) {
       leftOut++
       return
     }
@@ -205,6 +202,6 @@ function auditWork<E, T>(
       throw e
     },
   )
-  context.ctx?.waitUntil(done.catch(() => {}))
+  context.waitUntil(done.catch(() => {}))
   return done
 }

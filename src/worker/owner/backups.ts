@@ -11,14 +11,15 @@ import {
   DEFAULT_BACKUPS_KEPT,
 } from '../../limits.ts'
 import { logIndex } from '../../types.ts'
-import type { EdgePorts, MemberClient, RequestContext, Target } from '../context/contract.ts'
+import type { CallOptions } from '../context/context.ts'
+import { AS_OWNER } from '../context/context.ts'
+import type { MemberClient, Target } from '../context/contract.ts'
 import { errorAnswer, jsonAnswer } from '../http/answer.ts'
-import { AS_OWNER, type CallOptions } from '../http/headers.ts'
-import type { GateEnv } from '../identity/gate.ts'
-import { optionsOf } from '../identity/identity.ts'
+import type { RequestContext } from '../http/request-context.ts'
+import { readCallOptions } from '../http/request-context.ts'
+import type { GateEnv } from '../identity/access-mode.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { log } from '../logging/log.ts'
-import { isOwner } from '../service/authenticate.ts'
 import {
   type Begun,
   beginBackup,
@@ -29,6 +30,7 @@ import {
   SHA_BYTES,
 } from '../service/backup.ts'
 import { type Bucket, type BucketEnv, bucketOf } from './bucket.ts'
+import { isOwner } from './proof.ts'
 import { hasSum } from './source.ts'
 
 export interface BackupsEnv extends BucketEnv {
@@ -163,19 +165,19 @@ function keptOf({ QUORATE_BACKUP_KEEP: keep = '' }: BackupsEnv): number {
 /** `POST /clusters/<name>/backup`: makes a backup now, for the owner or a cluster's admin. */
 export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
 ): Promise<Response> {
   try {
     const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
     const byOwner = password !== '' && (await isOwner(context, password))
-    const options = byOwner ? AS_OWNER : await optionsOf(context)
+    const options = byOwner ? AS_OWNER : await readCallOptions(context)
     const { cluster } = context.target
-    const clientOf = (member: string | null) => ports.client({ cluster, member }, context)
+    const clientOf = (member: string | null) => context.ports.client({ cluster, member }, context)
     // Every access to the bucket is billed, so the caller is checked first.
     await checkMayBackUp(clientOf(null), options)
     // Without a root password, the owner is the default cluster's root, or anyone if auth is off.
     const hasIdentity = options.token !== null || options.verified !== null
-    const byAdmin = !byOwner && (context.closed || (hasIdentity && cluster !== DEFAULT_CLUSTER))
+    const byAdmin =
+      !byOwner && (context.authRequired || (hasIdentity && cluster !== DEFAULT_CLUSTER))
     const keep = keptOf(context.env)
     const made = await backUp(bucketOf(context.env), clientOf, cluster, {
       options,

@@ -1,19 +1,15 @@
 /** Calls of the edge to the default cluster, which keeps the list of clusters. */
+
 import type { ClusterList, ListChange } from '../../cluster/list.ts'
 import { decodeList, encodeListChange } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { UnknownOutcome } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import {
-  type Answer,
-  type ClientCall,
-  type EdgePorts,
-  Method,
-  type RequestContext,
-} from '../context/contract.ts'
+import { type Answer, type ClientCall, Method } from '../context/contract.ts'
 import { mintRequestId } from '../context/ids.ts'
 import { callOptions } from '../http/headers.ts'
-import { ask, errorOf } from '../service/members.ts'
+import type { RequestContext } from '../http/request-context.ts'
+import { callMember, errorOf } from '../service/members.ts'
 
 const HOME = { cluster: DEFAULT_CLUSTER, member: null }
 const NOTHING = new Uint8Array(0)
@@ -21,12 +17,11 @@ const NOTHING = new Uint8Array(0)
 /** What the list has of a name; empty name: all clusters. */
 export async function findClusters<E>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
   name: string,
 ): Promise<ClusterList> {
   const body = new TextEncoder().encode(name)
   return listOf(
-    await askDefault(context, ports, {
+    await askDefault(context, {
       method: Method.CLUSTER_LIST,
       body,
       timeoutMs: PROPOSAL_TIMEOUT_MS,
@@ -42,16 +37,15 @@ export async function findClusters<E>(
  */
 export async function changeList<E>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
   what: ListChange,
   caller: Pick<ClientCall, 'asker' | 'beside'> | null,
   change = '',
 ): Promise<ClusterList> {
-  const options = caller === null ? null : callOptions(context.request.headers)
+  const options = caller === null ? null : callOptions(context.headers)
   const named = options?.requestId ?? null
   const ageMs = options?.ageMs ?? 0
   return listOf(
-    await askDefault(context, ports, {
+    await askDefault(context, {
       method: Method.CLUSTER_CHANGE,
       body: encodeListChange(what),
       requestId: named ?? mintRequestId(),
@@ -66,12 +60,8 @@ export async function changeList<E>(
   )
 }
 
-function askDefault<E>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-  call: ClientCall,
-): Promise<Answer> {
-  return ask(ports.client(HOME, context), call, false)
+function askDefault<E>(context: RequestContext<E>, call: ClientCall): Promise<Answer> {
+  return callMember(context.ports.client(HOME, context), call, false)
 }
 
 function listOf(answer: Answer): ClusterList {

@@ -7,8 +7,9 @@ import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { parseRegion } from '../../cluster/regions.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import { clusterId } from '../../types.ts'
-import { type EdgePorts, Method, type RequestContext } from '../context/contract.ts'
-import type { GateEnv } from '../identity/gate.ts'
+import { Method } from '../context/contract.ts'
+import type { RequestContext } from '../http/request-context.ts'
+import type { GateEnv } from '../identity/access-mode.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import type { PasswordEnv } from '../identity/password.ts'
 import { auditedWork, changeOf } from '../logging/audit.ts'
@@ -47,42 +48,32 @@ export interface Made<T> {
  */
 export function makeCluster<E extends ClustersEnv, T>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
   plan: Plan<T>,
 ): Promise<Made<T>> {
   const change = { ...changeOf(plan.method, NOTHING), name: context.target.cluster }
   return auditedWork(context, change, plan.owner.proof, async (told) => {
     const home = context.target.cluster === DEFAULT_CLUSTER
-    const record = home ? homeOf(context, plan.wish) : await onRecord(context, ports, plan)
+    const record = home ? homeOf(context, plan.wish) : await onRecord(context, plan)
     if (record.ready) {
       // This very request made it ready, or auth was disabled since: a closed deployment needs
       // auth.
-      if (context.closed && !(await authIsOn(context, ports))) await fill(context, ports)
+      if (context.authRequired && !(await authIsOn(context))) await fill(context)
       return { record, created: null }
     }
     const created = await plan.create(record)
-    await fill(context, ports)
-    if (!home && record.restored && context.closed)
-      await removeOwnersHash(context, ports, context.env.QUORATE_ROOT_PASSWORD ?? '')
+    await fill(context)
+    if (!home && record.restored && context.authRequired)
+      await removeOwnersHash(context, context.env.QUORATE_ROOT_PASSWORD ?? '')
     if (!home)
-      await changeList(
-        context,
-        ports,
-        { kind: 'ready', generation: record.generation },
-        null,
-        told.change,
-      )
+      await changeList(context, { kind: 'ready', generation: record.generation }, null, told.change)
     return { record: { ...record, ready: true }, created }
   })
 }
 
 /** Where the deployment is closed: creates the owner's user and enables auth. */
-async function fill<E extends ClustersEnv>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-): Promise<void> {
-  if (context.closed)
-    refuse(await bootstrap(context, ports, context.env.QUORATE_ROOT_PASSWORD ?? ''))
+async function fill<E extends ClustersEnv>(context: RequestContext<E>): Promise<void> {
+  if (context.authRequired)
+    refuse(await bootstrap(context, context.env.QUORATE_ROOT_PASSWORD ?? ''))
 }
 
 function homeOf<E extends ClustersEnv>({ env }: RequestContext<E>, wish: Wish): ClusterRecord {
@@ -100,7 +91,6 @@ function homeOf<E extends ClustersEnv>({ env }: RequestContext<E>, wish: Wish): 
 
 async function onRecord<E extends ClustersEnv>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
   { method, wish, owner: { asker }, beside }: Omit<Plan<unknown>, 'create'>,
 ): Promise<ClusterRecord> {
   const name = context.target.cluster
@@ -114,20 +104,20 @@ async function onRecord<E extends ClustersEnv>(
       founders: foundersOf(wish, context.env),
     }
     const [record] = (
-      await changeList(context, ports, make, { asker, ...(beside === undefined ? {} : { beside }) })
+      await changeList(context, make, { asker, ...(beside === undefined ? {} : { beside }) })
     ).clusters
     if (record !== undefined) return record
     throw new EtcdError(Code.Aborted, 'quorate: the cluster was deleted while it was being made')
   } catch (e) {
     if (!(e instanceof EtcdError) || e.code !== Code.AlreadyExists) throw e
-    const [record] = (await findClusters(context, ports, name)).clusters
+    const [record] = (await findClusters(context, name)).clusters
     const begun =
       record?.ready === false &&
       record.restored === restored &&
       wish.members === null &&
       wish.regions === null
     const open =
-      !restored && record?.ready === true && context.closed && !(await authIsOn(context, ports))
+      !restored && record?.ready === true && context.authRequired && !(await authIsOn(context))
     if (record !== undefined && (begun || open)) return record
     throw e
   }

@@ -2,18 +2,20 @@
  * `/clusters` and `/clusters/<name>`: the deployment's owner lists, makes and deletes clusters. The
  * default cluster has the list (cluster/list.ts).
  */
+
 import type { ListChange } from '../../cluster/list.ts'
 import { encodeListChange } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { type Answer, type EdgePorts, Method, type RequestContext } from '../context/contract.ts'
+import { type Answer, Method } from '../context/contract.ts'
 import { gatewayError, jsonAnswer } from '../http/answer.ts'
 import { readBody } from '../http/body.ts'
 import { callOptions } from '../http/headers.ts'
+import type { RequestContext } from '../http/request-context.ts'
 import { auditedWork, changeOf } from '../logging/audit.ts'
-import { ask } from '../service/members.ts'
+import { callMember } from '../service/members.ts'
 import { shown, shownDeleted, wishFromJSON } from './cluster-json.ts'
 import { changeList, findClusters, refuse } from './cluster-list-calls.ts'
 import { type ClustersEnv, makeCluster } from './cluster-making.ts'
@@ -24,27 +26,25 @@ const NOTHING = new Uint8Array(0)
 /** `/clusters`. */
 export async function clusters<E extends ClustersEnv>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
 ): Promise<Response> {
   if (context.request.method !== 'GET') return gatewayError(Code.Unimplemented)
-  const owner = await ownerOf('GET /clusters', context, ports)
+  const owner = await ownerOf('GET /clusters', context)
   if (owner instanceof Response) return owner
-  const list = await findClusters(context, ports, '')
+  const list = await findClusters(context, '')
   return jsonAnswer({ clusters: [...list.clusters.map(shown), ...list.deleted.map(shownDeleted)] })
 }
 
 /** `/clusters/<name>`. */
 export async function cluster<E extends ClustersEnv>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
 ): Promise<Response> {
   const { method } = context.request
   if (method !== 'GET' && method !== 'POST' && method !== 'DELETE')
     return gatewayError(Code.Unimplemented)
-  const owner = await ownerOf(`${method} /clusters/<name>`, context, ports)
+  const owner = await ownerOf(`${method} /clusters/<name>`, context)
   if (owner instanceof Response) return owner
-  if (method === 'POST') return post(context, ports, owner)
-  return method === 'GET' ? get(context, ports) : remove(context, ports, owner)
+  if (method === 'POST') return post(context, owner)
+  return method === 'GET' ? get(context) : remove(context, owner)
 }
 
 /** The refusal of a name that is not valid for a cluster. */
@@ -55,12 +55,9 @@ export function badName(): EtcdError {
   )
 }
 
-async function get<E extends ClustersEnv>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-): Promise<Response> {
+async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<Response> {
   const name = context.target.cluster
-  const { clusters, deleted } = await findClusters(context, ports, name)
+  const { clusters, deleted } = await findClusters(context, name)
   const [record] = clusters
   if (record === undefined) {
     const [gone] = deleted
@@ -76,7 +73,7 @@ async function get<E extends ClustersEnv>(
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
   }
-  const answer = await ask(ports.client(context.target, context), call, false).catch(
+  const answer = await callMember(context.ports.client(context.target, context), call, false).catch(
     (): Answer => ({ code: Code.Unavailable }),
   )
   if (answer.code) return jsonAnswer(shown(record))
@@ -91,16 +88,15 @@ async function get<E extends ClustersEnv>(
 
 async function post<E extends ClustersEnv>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
   owner: Owner,
 ): Promise<Response> {
-  const wish = wishFromJSON(await readBody(context.request))
-  const { record } = await makeCluster(context, ports, {
+  const wish = wishFromJSON(await readBody(context))
+  const { record } = await makeCluster(context, {
     method: Method.CREATE,
     owner,
     wish,
     async create(made) {
-      refuse(await ports.create(made, context))
+      refuse(await context.ports.create(made, context))
     },
   })
   return jsonAnswer(shown(record))
@@ -108,7 +104,6 @@ async function post<E extends ClustersEnv>(
 
 async function remove<E extends ClustersEnv>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
   { proof, asker }: Owner,
 ): Promise<Response> {
   const name = context.target.cluster
@@ -116,18 +111,18 @@ async function remove<E extends ClustersEnv>(
     const why = 'the default cluster keeps the list of all others'
     throw new EtcdError(Code.FailedPrecondition, `quorate: ${why}, and can't be deleted`)
   }
-  const { requestId, token } = callOptions(context.request.headers)
+  const { requestId, token } = callOptions(context.headers)
   // This may be the second try of a request by root of the cluster that the first try deleted.
   // Asked by nobody, it would be another request.
   const stale = requestId !== null && token !== null && asker.user === ''
-  if (stale && (await findClusters(context, ports, name)).clusters.length > 0)
+  if (stale && (await findClusters(context, name)).clusters.length > 0)
     throw Errors.invalidAuthToken()
   const what: ListChange = { kind: 'remove', name }
   const told = changeOf(Method.CLUSTER_CHANGE, encodeListChange(what)) ?? {}
   const { deleted } = await auditedWork(context, told, proof, ({ change }) =>
-    changeList(context, ports, what, { asker }, change),
+    changeList(context, what, { asker }, change),
   )
-  ports.forget(name)
+  context.ports.forget(name)
   return jsonAnswer(
     deleted.length === 0 ? { name, state: 'deleted' } : deleted.map(shownDeleted).at(-1),
   )

@@ -2,24 +2,24 @@
  * `GET /members/<name>/events`: what has happened to the cluster, as that member remembers it. For
  * root alone where auth is on, which the member checks.
  */
+
 import { EtcdError } from '../../errors.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { type EdgePorts, Method, type RequestContext } from '../context/contract.ts'
+import { Method } from '../context/contract.ts'
 import { errorAnswer, jsonAnswer } from '../http/answer.ts'
-import { type IdentityEnv, optionsOf } from '../identity/identity.ts'
-import { ask, callOf, errorOf } from '../service/members.ts'
+import type { RequestContext } from '../http/request-context.ts'
+import { readCallOptions } from '../http/request-context.ts'
+import type { IdentityEnv } from '../identity/identity.ts'
+import { callMember, callOf, errorOf } from '../service/members.ts'
 
 const { Events, LeaderEvent } = quorate.member
 const NOTHING = new Uint8Array(0)
 
-export async function events<E extends IdentityEnv>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-): Promise<Response> {
+export async function events<E extends IdentityEnv>(context: RequestContext<E>): Promise<Response> {
   try {
-    const call = callOf(Method.EVENTS, NOTHING, false, await optionsOf(context))
-    const answer = await ask(ports.client(context.target, context), call, false)
+    const call = callOf(Method.EVENTS, NOTHING, false, await readCallOptions(context))
+    const answer = await callMember(context.ports.client(context.target, context), call, false)
     const error = errorOf(answer)
     return error === null
       ? jsonAnswer(shown(Events.decode(answer.body ?? NOTHING)))

@@ -2,21 +2,16 @@
  * `/health`, `/livez` and `/readyz`, with etcd's checks, words and codes. Each check is asked of
  * the member by its name.
  */
+
 import { Code, type EtcdError } from '../../errors.ts'
 import { nameOfAlarm } from '../../etcd/maintenance.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
-import {
-  type Answer,
-  type ClientCall,
-  type EdgePorts,
-  type MemberClient,
-  Method,
-  type RequestContext,
-} from '../context/contract.ts'
+import { type Answer, type ClientCall, type MemberClient, Method } from '../context/contract.ts'
 import { healthAnswer, textAnswer } from '../http/answer.ts'
+import type { RequestContext } from '../http/request-context.ts'
 import { queryOf } from '../http/target.ts'
-import { ask, errorOf } from '../service/members.ts'
+import { callMember, errorOf } from '../service/members.ts'
 
 /** The checks of each kind, in the order of the answer. */
 export const CHECKS = {
@@ -33,7 +28,7 @@ function checkNamed(name: string): ClientCall {
 
 async function check(client: MemberClient, name: string): Promise<EtcdError | null> {
   try {
-    return errorOf(await ask(client, checkNamed(name), false))
+    return errorOf(await callMember(client, checkNamed(name), false))
   } catch (e) {
     return e as EtcdError
   }
@@ -42,10 +37,8 @@ async function check(client: MemberClient, name: string): Promise<EtcdError | nu
 /** Names of the alarms that are raised; none if no member can be asked. */
 async function raisedAlarms(client: MemberClient): Promise<readonly string[]> {
   const nobody = (): Answer => ({})
-  const { code, message, body } = await ask(client, checkNamed('alarms'), false).catch(nobody)
-  if (code !== Code.FailedPrecondition) return []
-  // A member of an earlier version has no body, and names the alarms in the text alone.
-  if (!body?.length) return [message ?? '']
+  const { code, body } = await callMember(client, checkNamed('alarms'), false).catch(nobody)
+  if (code !== Code.FailedPrecondition || !body) return []
   return quorate.member.Flags.decode(body).alarms.map(({ type }) => nameOfAlarm(type ?? 0))
 }
 
@@ -60,13 +53,10 @@ function words(name: string, error: EtcdError): string {
  * `/health`, the older path: it checks that there is no alarm but the excluded ones, and a leader,
  * and that a read succeeds. The read is linearizable unless the caller asks otherwise.
  */
-export async function health<E>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-): Promise<Response> {
+export async function health<E>(context: RequestContext<E>): Promise<Response> {
   const query = queryOf(context.request.url)
   const serializable = query.get('serializable') === 'true'
-  const client = ports.client(context.target, context)
+  const client = context.ports.client(context.target, context)
   const alarms = raisedAlarms(client)
   const read = check(client, serializable ? 'serializable_read' : 'linearizable_read')
   const leader = serializable ? null : check(client, 'leader')
@@ -85,14 +75,13 @@ export async function health<E>(
 /** `/livez` or `/readyz`: all checks but the excluded ones, or only the check `only`. */
 export async function checks<E>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
   kind: keyof typeof CHECKS,
   only: string | null,
 ): Promise<Response> {
   const query = queryOf(context.request.url)
   const excluded = only === null ? query.getAll('exclude') : []
   const names = only === null ? CHECKS[kind].filter((name) => !excluded.includes(name)) : [only]
-  const client = ports.client(context.target, context)
+  const client = context.ports.client(context.target, context)
   const errors = await Promise.all(names.map((name) => check(client, name)))
   const lines = names.map((name, i) => {
     const error = errors[i]

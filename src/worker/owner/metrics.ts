@@ -1,20 +1,19 @@
 /** `/metrics` of the member that the caller names, or of the nearest. */
-import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { type EdgePorts, Method, type RequestContext } from '../context/contract.ts'
-import { errorAnswer, textAnswer } from '../http/answer.ts'
-import { ask, errorOf } from '../service/members.ts'
 
-export async function metrics<E>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-): Promise<Response> {
+import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
+import { Method } from '../context/contract.ts'
+import { errorAnswer, textAnswer } from '../http/answer.ts'
+import type { RequestContext } from '../http/request-context.ts'
+import { callMember, errorOf } from '../service/members.ts'
+
+export async function metrics<E>(context: RequestContext<E>): Promise<Response> {
   const call = {
     method: Method.METRICS,
     body: new Uint8Array(0),
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
   }
-  const answer = await ask(ports.client(context.target, context), call, false)
+  const answer = await callMember(context.ports.client(context.target, context), call, false)
   const error = errorOf(answer)
   if (error !== null) return errorAnswer(error)
   const own = new TextDecoder().decode(answer.body ?? new Uint8Array(0))

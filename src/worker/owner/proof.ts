@@ -4,16 +4,20 @@
  * wherever auth is on: for the list of clusters the default cluster's root, for a cluster its own
  * root as well.
  */
+
 import { textOf } from '../../base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
-import type { Asker, EdgePorts, RequestContext } from '../context/contract.ts'
+import type { CallOptions } from '../context/context.ts'
+import type { Asker } from '../context/contract.ts'
 import { errorAnswer, ownersOnly } from '../http/answer.ts'
-import type { CallOptions } from '../http/headers.ts'
-import type { GateEnv } from '../identity/gate.ts'
-import { type IdentityEnv, optionsOf } from '../identity/identity.ts'
+import { isForeign } from '../http/gate.ts'
+import type { RequestContext } from '../http/request-context.ts'
+import { readCallOptions } from '../http/request-context.ts'
+import type { GateEnv } from '../identity/access-mode.ts'
+import type { IdentityEnv } from '../identity/identity.ts'
 import { type Proof, proofOf } from '../logging/audit.ts'
-import { authIsOn, isOwner } from '../service/authenticate.ts'
+import { authIsOn, isOwnersCredential } from '../service/authenticate.ts'
 import { admission, errorOf } from '../service/members.ts'
 
 /** The cluster whose root may make the call, where no password tells who the owner is. */
@@ -67,17 +71,16 @@ const ANYBODY: Owner = { proof: 'open', asker: { cluster: '', user: '' } }
 export async function ownerOf<E extends GateEnv & IdentityEnv>(
   call: OwnersCall,
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
 ): Promise<Owner | Response> {
   const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
   if (password !== '' && (await isOwner(context, password))) return BY_PASSWORD
-  if (context.closed)
-    return ROOTS_TOO.includes(call) && (await isRootThere(context, ports)) ? ANYBODY : ownersOnly()
+  if (context.authRequired)
+    return ROOTS_TOO.includes(call) && (await isRootThere(context)) ? ANYBODY : ownersOnly()
   const root: Root = OWNERS[call]
   if (root === 'anybody') return ANYBODY
   try {
-    const options = await optionsOf(context)
-    const verdict = await verdictIn(root, context, ports, options)
+    const options = await readCallOptions(context)
+    const verdict = await verdictIn(root, context, options)
     if (verdict instanceof EtcdError) return errorAnswer(verdict)
     return verdict === 'auth is off' ? ANYBODY : { proof: proofOf(options), asker: verdict }
   } catch (e) {
@@ -90,13 +93,10 @@ export async function ownerOf<E extends GateEnv & IdentityEnv>(
  * Whether the caller has a token of root in the cluster that it asks about. No member is asked
  * unless there is a token.
  */
-async function isRootThere<E extends IdentityEnv>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-): Promise<boolean> {
+async function isRootThere<E extends IdentityEnv>(context: RequestContext<E>): Promise<boolean> {
   try {
-    const options = await optionsOf(context)
-    return isRoot(await verdictOf(context.target.cluster, context, ports, options))
+    const options = await readCallOptions(context)
+    return isRoot(await verdictOf(context.target.cluster, context, options))
   } catch (e) {
     if (e instanceof EtcdError) return false
     throw e
@@ -114,14 +114,13 @@ type RootUser = Asker
 async function verdictIn<E>(
   root: Root,
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
   options: CallOptions,
 ): Promise<Verdict> {
   const { cluster } = context.target
-  const home = await verdictOf(DEFAULT_CLUSTER, context, ports, options)
+  const home = await verdictOf(DEFAULT_CLUSTER, context, options)
   if (isRoot(home) || root === 'home' || cluster === DEFAULT_CLUSTER) return home
   // The default cluster with auth off does not outweigh the cluster's own auth.
-  const own = await verdictOf(cluster, context, ports, options)
+  const own = await verdictOf(cluster, context, options)
   return own === 'auth is off' ? home : own
 }
 
@@ -132,14 +131,13 @@ function isRoot(verdict: Verdict): verdict is RootUser {
 async function verdictOf<E>(
   cluster: string,
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
   options: CallOptions,
 ): Promise<Verdict> {
   // Asking must not make the cluster, since a cluster that is to be restored is new.
-  const asked = { ...context, founds: false, target: { cluster, member: null } }
+  const asked = { ...context, autoCreate: false, target: { cluster, member: null } }
   try {
-    if (!(await authIsOn(asked, ports))) return 'auth is off'
-    const answer = await admission('root', ports.client(asked.target, asked), options)
+    if (!(await authIsOn(asked))) return 'auth is off'
+    const answer = await admission('root', context.ports.client(asked.target, asked), options)
     const key = textOf(answer.body ?? new Uint8Array(0))
     return errorOf(answer) ?? { cluster: key, user: answer.user ?? '' }
   } catch (e) {
@@ -156,4 +154,15 @@ function hasNoUsers(error: EtcdError): boolean {
     error.reason === 'clusterNotCreated' ||
     error.reason === 'clusterLost'
   )
+}
+
+/**
+ * Whether the request has the owner's name and password (`Authorization: Basic`). A browser resends
+ * them by itself, so they do not count from a page of another origin.
+ */
+export async function isOwner(context: RequestContext, password: string): Promise<boolean> {
+  const header = context.headers.get('authorization') ?? ''
+  const sent = /^Basic ([A-Za-z0-9+/=]{1,4096})$/i.exec(header)?.[1]
+  if (sent === undefined || isForeign(context)) return false
+  return isOwnersCredential(sent, password, context.network)
 }

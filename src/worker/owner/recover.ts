@@ -4,17 +4,19 @@
  * whose data to use. Whoever may make a cluster may recover one: the owner of a closed deployment,
  * else root where auth is on.
  */
+
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { type EdgePorts, Method, type RequestContext } from '../context/contract.ts'
+import { Method } from '../context/contract.ts'
 import { errorAnswer, jsonAnswer, pageNotFound } from '../http/answer.ts'
 import { readBody } from '../http/body.ts'
 import { callOptions } from '../http/headers.ts'
-import type { GateEnv } from '../identity/gate.ts'
-import { optionsOf } from '../identity/identity.ts'
+import type { RequestContext } from '../http/request-context.ts'
+import { readCallOptions } from '../http/request-context.ts'
+import type { GateEnv } from '../identity/access-mode.ts'
 import { audit, changeOf, proofOf } from '../logging/audit.ts'
 import type { AuthEnv } from '../service/authenticate.ts'
-import { ask, callOf, errorOf } from '../service/members.ts'
+import { callMember, callOf, errorOf } from '../service/members.ts'
 import { ownerOf } from './proof.ts'
 
 /** Milliseconds within which a member that lives says so. */
@@ -27,35 +29,34 @@ const LOST =
 
 export async function recover<E extends GateEnv & AuthEnv>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
 ): Promise<Response> {
   const { member: name } = context.target
   if (name === null) return pageNotFound()
-  const owner = await ownerOf('POST /recover', context, ports)
+  const owner = await ownerOf('POST /recover', context)
   if (owner instanceof Response) return owner
   const { proof } = owner
-  const force = readForce(await readBody(context.request))
+  const force = readForce(await readBody(context))
   const body = quorate.member.RecoverRequest.encode({ force }).finish()
   // The edge accepts the owner here. The member checks everybody else.
   const who =
     proof === 'root password'
       ? { ...callOptions(new Headers()), closed: true }
-      : await optionsOf(context)
+      : await readCallOptions(context)
   const change = { ...changeOf(Method.RECOVER, body), name }
   const call = callOf(Method.RECOVER, body, false, who)
   const by = proof === 'open' ? proofOf(who) : proof
   const answer = await audit(context, change, by, async (told) => {
     // The owner may look up a member that this isolate does not know yet, such as an added one.
     // Other callers must first be admitted by the cluster, where the owner is not a user.
-    const caller = proof === 'root password' ? { ...context, closed: false } : context
-    const client = ports.client(context.target, caller)
-    const refusal = force ? null : await majorityLives(name, context, ports)
-    if (refusal === null) return ask(client, { ...call, ...told }, false)
+    const caller = proof === 'root password' ? { ...context, authRequired: false } : context
+    const client = context.ports.client(context.target, caller)
+    const refusal = force ? null : await majorityLives(name, context)
+    if (refusal === null) return callMember(client, { ...call, ...told }, false)
     if (proof === 'root password') return refusal.fields
     // Only who may recover hears how many live. Root alone may read the member's events, and the
     // member checks that by itself; AUTH_ADMIT would need a quorum.
     const events = callOf(Method.EVENTS, new Uint8Array(0), false, who)
-    const checked = await ask(client, { ...events, audited: true }, false)
+    const checked = await callMember(client, { ...events, audited: true }, false)
     return errorOf(checked) === null ? { ...refusal.fields, user: checked.user ?? '' } : checked
   })
   const error = errorOf(answer)
@@ -82,7 +83,6 @@ export async function recover<E extends GateEnv & AuthEnv>(
 async function majorityLives<E>(
   member: string,
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
 ): Promise<EtcdError | null> {
   const membersAsSeenBy = async (name: string): Promise<readonly string[]> => {
     const call = callOf(Method.MEMBER_ADDRESSES, new Uint8Array(0), false, {
@@ -90,7 +90,7 @@ async function majorityLives<E>(
       timeoutMs: ANSWER_MS,
     })
     const target = { ...context.target, member: name }
-    const answer = await ask(ports.client(target, context), call, true)
+    const answer = await callMember(context.ports.client(target, context), call, true)
     const error = errorOf(answer)
     if (error !== null) throw error
     const { members } = quorate.member.MemberAddresses.decode(answer.body ?? new Uint8Array(0))

@@ -20,9 +20,10 @@ import {
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber } from '../../proto/int64.ts'
 import { ETCD_STORAGE_VERSION } from '../../version.ts'
-import { type EdgePorts, Method, type RequestContext } from '../context/contract.ts'
+import { Method } from '../context/contract.ts'
 import { jsonAnswer } from '../http/answer.ts'
 import { inTime } from '../http/body.ts'
+import type { RequestContext } from '../http/request-context.ts'
 import { queryOf } from '../http/target.ts'
 import { pause } from '../transport/pause.ts'
 import { type Bucket, type BucketEnv, bucketOf, checkKey } from './bucket.ts'
@@ -52,19 +53,17 @@ interface Begins {
 class Restore<E> {
   readonly #id = crypto.getRandomValues(new Uint8Array(16))
   readonly #context: RequestContext<E>
-  readonly #ports: EdgePorts<E>
   readonly #record: ClusterRecord
 
-  constructor(context: RequestContext<E>, ports: EdgePorts<E>, record: ClusterRecord) {
+  constructor(context: RequestContext<E>, record: ClusterRecord) {
     this.#context = context
-    this.#ports = ports
     this.#record = record
   }
 
   async #step(step: Step): Promise<Uint8Array> {
     if (this.#context.request.signal.aborted) throw new EtcdError(Code.Canceled, 'context canceled')
     const body = quorate.member.RestoreStep.encode({ ...step, id: this.#id }).finish()
-    const founder = this.#ports.founder(this.#record, this.#context)
+    const founder = this.#context.ports.founder(this.#record, this.#context)
     const answer = await founder.call({
       method: Method.RESTORE,
       body,
@@ -94,7 +93,7 @@ class Restore<E> {
 
   /** Makes the cluster, or only introduces the members that were not introduced yet. */
   async make(restored?: quorate.member.IRestored): Promise<void> {
-    refuse(await this.#ports.create(this.#record, this.#context, restored))
+    refuse(await this.#context.ports.create(this.#record, this.#context, restored))
   }
 
   write(number: number, block: Uint8Array): Promise<Uint8Array> {
@@ -135,9 +134,8 @@ class Restore<E> {
 /** Throws an EtcdError for a file that is no snapshot, and where a founder refuses. */
 export async function restore<E extends BucketEnv & ClustersEnv>(
   context: RequestContext<E>,
-  ports: EdgePorts<E>,
 ): Promise<Response> {
-  const owner = await ownerOf('POST /restore', context, ports)
+  const owner = await ownerOf('POST /restore', context)
   if (owner instanceof Response) return owner
   const query = queryOf(context.request.url)
   const bump = bumpOf(query)
@@ -153,15 +151,15 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
   const { cluster } = context.target
   const work = async (report: Report): Promise<Response> => {
     const what = { source, bump, skipHashCheck, report }
-    const { record, created } = await makeCluster(context, ports, {
+    const { record, created } = await makeCluster(context, {
       method: Method.RESTORE,
       owner,
       wish,
       beside: JSON.stringify({ from, bump, skipHashCheck }),
-      create: (begun) => bring(new Restore(context, ports, begun), cluster, what),
+      create: (begun) => bring(new Restore(context, begun), cluster, what),
     })
     const { revision, compacted } =
-      created ?? (await createdBefore(new Restore(context, ports, record), source, record))
+      created ?? (await createdBefore(new Restore(context, record), source, record))
     return jsonAnswer({ cluster, revision: String(revision), compact_revision: String(compacted) })
   }
   return query.get('progress') === 'true' ? withReports(work) : work(() => {})

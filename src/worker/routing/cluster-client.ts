@@ -56,38 +56,9 @@ const lookedAgain = new Map<string, number>()
 export function clusterClient(target: Target, caller: Caller): MemberClient {
   const way: Wanted['way'] = {}
   return {
-    async call({
-      method,
-      body,
-      requestId,
-      named,
-      retry,
-      firstSentAt = Date.now(),
-      timeoutMs,
-      minRevision,
-      requireLeader,
-      token,
-      verified,
-      closed,
-      network,
-      audited,
-      change,
-      asker,
-      beside,
-      forAll,
-    }: ClientCall) {
-      const call: Call = { method, body, minRevision }
-      if (requestId) call.requestId = requestId
-      if (named) call.named = true
-      if (retry) call.retry = true
-      if (requireLeader) call.requireLeader = true
-      if (token) call.token = token
-      if (closed) call.closed = true
-      if (network) call.network = network
-      if (audited) call.audited = true
-      if (change) call.change = change
-      if (asker) call.asker = asker
-      if (beside) call.beside = beside
+    async call({ verified, firstSentAt = Date.now(), timeoutMs, forAll, ...fields }: ClientCall) {
+      const call: Call = fields
+      const { method, requestId, named, token, closed } = fields
       const trace = caller.trace?.nameOf(named ? undefined : requestId)
       if (trace) call.trace = trace
       const asking = (): Promise<Answer> =>
@@ -146,7 +117,7 @@ class ClusterCall {
     this.#target = target
     this.#caller = caller
     this.#wanted = wanted
-    this.#closed = call.closed === true && caller.isStranger !== false
+    this.#closed = call.closed === true && caller.authRequired !== false
     this.#deadline = Date.now() + (wanted.timeoutMs || PROPOSAL_TIMEOUT_MS)
     const { method } = call
     this.#continues =
@@ -263,7 +234,7 @@ class ClusterCall {
   async #whereNotCreated(place: ClusterLocation, answer: Answer): Promise<Step> {
     const { cluster } = this.#target
     if (this.#isHidden) return { answer: await this.#pretend() }
-    if (!(this.#caller.loopback && cluster === DEFAULT_CLUSTER))
+    if (!(this.#caller.autoCreate && cluster === DEFAULT_CLUSTER))
       return { answer: notCreated(cluster).fields }
     if (Date.now() + CREATION_POLL_MS >= this.#deadline) return { answer }
     await createDefaultCluster(this.#deadline, this.#caller)

@@ -182,7 +182,7 @@ class RequestSender implements Sender {
   async post(body: Uint8Array<ArrayBuffer>, arrival: Arrival, until: number): Promise<Uint8Array> {
     const { object, region } = this.#address
     const { MEMBERS } = this.#caller.env
-    this.#caller.onList?.()
+    this.#caller.subrequests?.add()
     // The edge counts the tries and their time itself, so the platform must not send a list again.
     const options = { ...hintOf(region), retry: { maxRetries: 0 } }
     const answer = await MEMBERS.get(MEMBERS.idFromName(object), options).fetch(

@@ -45,7 +45,7 @@ export async function membersWatch(
   if (call.closed || call.token !== null || call.verified !== null)
     await checkAdmission({ cluster, member }, caller, call)
   const deadline = Date.now() + WATCH_OPEN_MS
-  const closed = call.closed && caller.isStranger !== false
+  const closed = call.closed && caller.authRequired !== false
   const point = pointOf(caller.cf)
   let found: ClusterLocation | EtcdError | null = knownLocation(cluster, caller.env)
   for (;;) {
@@ -75,7 +75,7 @@ export async function membersWatch(
     if (result.code === Code.Unavailable)
       caller.waitUntil(lookAgain(cluster, where, caller, closed))
     if (!blank) throw result
-    if (!caller.loopback) throw notCreated(cluster)
+    if (!caller.autoCreate) throw notCreated(cluster)
     if (Date.now() + CREATION_POLL_MS >= deadline) throw result
     await createDefaultCluster(deadline, caller)
   }
@@ -141,9 +141,11 @@ async function open(
   where: ClusterLocation,
   address: MemberAddress,
   ms: number,
-  { env, network }: Caller,
+  { env, network, subrequests }: Caller,
   call: WatchCall,
 ): Promise<Opened> {
+  if (subrequests?.isExhausted) return { kind: 'refused', error: Errors.streamExpired() }
+  subrequests?.add()
   const id = env.MEMBERS.idFromName(address.object)
   const options = { ...hintOf(address.region), retry: { maxRetries: 0 } }
   const flags = `${call.requireLeader ? '&leader' : ''}${call.acks ? '&acks' : ''}`

@@ -1,16 +1,15 @@
 /** Checks passwords, against the record that a member gives out. */
+
 import { base64 } from '../../base/base64.ts'
 import { equalBytes } from '../../base/bytes.ts'
 import { Guesses } from '../../base/tries.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as messages from '../../etcd/auth.ts'
-import { receivable } from '../../etcd/rpcs.ts'
 import {
   AUTH_WAIT_MS,
   MAX_STALE_CHECKS,
   MAX_USER_NAME_BYTES,
-  MIN_ROOT_PASSWORD_CHARS,
   PROPOSAL_TIMEOUT_MS,
   TRIES_PER_CALLER,
   TRIES_PER_CALLER_AND_SECOND,
@@ -19,28 +18,22 @@ import {
 } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { requestFromJSON, writeJSON } from '../../proto/json/protojson.ts'
+import { writeJSON } from '../../proto/json/protojson.ts'
 import { authRevision } from '../../types.ts'
-import {
-  type Answer,
-  type EdgePorts,
-  type MemberClient,
-  Method,
-  type RequestContext,
-} from '../context/contract.ts'
+import type { CallOptions, RequestScope } from '../context/context.ts'
+import { AS_OWNER } from '../context/context.ts'
+import { type Answer, type MemberClient, Method } from '../context/contract.ts'
 import { mintRequestId } from '../context/ids.ts'
-import { errorAnswer, rpcAnswer } from '../http/answer.ts'
-import { readBody } from '../http/body.ts'
-import { networkOfCaller } from '../http/caller.ts'
-import { AS_OWNER, type CallOptions } from '../http/headers.ts'
+import type { GateEnv } from '../identity/access-mode.ts'
+import { hasOwner } from '../identity/access-mode.ts'
 import { whenNotBusy } from '../identity/auth-queue.ts'
-import { type GateEnv, hasOwner, isForeign } from '../identity/gate.ts'
-import { optionsOf } from '../identity/identity.ts'
 import { type JwtEnv, signJwt, usesJwt } from '../identity/jwt.ts'
 import { checkPassword, hashPassword, type PasswordEnv, sameBytes } from '../identity/password.ts'
 import { digestOf, rememberWrong, wasWrong } from '../identity/wrong-passwords.ts'
 import { audit, changeOf } from '../logging/audit.ts'
-import { ask, callOf, errorOf } from './members.ts'
+import { bodyOf, callMember, callOf, errorOf } from './members.ts'
+import type { UnaryResponse } from './responses.ts'
+import type { RunningCall } from './running-call.ts'
 
 export type AuthEnv = JwtEnv & PasswordEnv & GateEnv
 
@@ -62,24 +55,13 @@ const MAX_WAITING_LOGIN_BYTES = 4096
  */
 const OWNER_REFERENCE = new TextEncoder().encode('$quorate-owner$')
 
-/** Why nobody may log in: the owner's password is one that anybody may guess; null: it is not. */
-export function guessable({
-  QUORATE_ROOT_PASSWORD: password = '',
-  QUORATE_OPEN,
-}: GateEnv): EtcdError | null {
-  if (password === '' || password.length >= MIN_ROOT_PASSWORD_CHARS || QUORATE_OPEN === 'true')
-    return null
-  const why = `QUORATE_ROOT_PASSWORD is shorter than ${MIN_ROOT_PASSWORD_CHARS} characters: its owner sets a longer one`
-  return new EtcdError(Code.PermissionDenied, `quorate: this deployment is closed: ${why}`)
-}
-
 /**
  * The name under which guesses at a user are counted; null: no user has so long a name. Where there
  * is an owner, root's password is most often the owner's, in each cluster: guesses at it count
  * together, however they are made.
  */
 function countedName(
-  { target, env }: Pick<RequestContext<GateEnv>, 'target' | 'env'>,
+  { target, env }: Pick<RequestScope<GateEnv>, 'target' | 'env'>,
   name: string,
 ): string | null {
   if (new TextEncoder().encode(name).length > MAX_USER_NAME_BYTES) return null
@@ -109,7 +91,7 @@ async function recordOf({
   const body = new TextEncoder().encode(name)
   const call = callOf(Method.AUTH_RECORD, body, false, options)
   const answer = await whenNotBusy(async () => {
-    const one = await ask(
+    const one = await callMember(
       client,
       network === null ? call : { ...call, network },
       options.ownTimeout,
@@ -184,7 +166,7 @@ async function attempt(a: Attempt, env: AuthEnv, charge: (as: Charge) => void): 
       ...callOf(Method.AUTHENTICATE, body, true, a.options),
       ...(a.network === null ? {} : { network: a.network }),
     }
-    const answer = await ask(a.client, call, a.options.ownTimeout)
+    const answer = await callMember(a.client, call, a.options.ownTimeout)
     if (answer.code !== Code.Aborted) return answer
   }
   throw Errors.tooManyRequests()
@@ -226,34 +208,18 @@ function takeAttempt(name: string | null, network: string | null): 'taken' | 'bu
   return 'taken'
 }
 
-/** `/v3/auth/authenticate`. */
-export async function authenticate<E extends AuthEnv>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-): Promise<Response> {
-  const options = await optionsOf(context)
-  const message = requestFromJSON('AuthenticateRequest', await readBody(context.request))
-  const answer = await logIn(message, context, ports, options)
-  const error = errorOf(answer)
-  if (error !== null) return errorAnswer(error, answer.unknown ?? false)
-  return rpcAnswer(writeJSON('AuthenticateResponse', answer.body ?? NOTHING))
-}
-
-/** Checks a password, and makes a token. Throws an EtcdError where none was checked. */
-export async function logIn<E extends AuthEnv>(
+/** The Authenticate RPC: checks a password and returns a token. */
+export async function authenticate(
   message: Uint8Array,
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-  options: CallOptions,
-): Promise<Answer> {
-  receivable(message)
+  { context }: RunningCall<AuthEnv>,
+): Promise<UnaryResponse> {
+  const { options, network } = context
   const { name, password } = messages.decodeAuthenticate(message)
-  const network = networkOfCaller(context.request)
   const user = countedName(context, name)
   // What a stranger says of itself or of the cluster's revision means nothing to a member here.
   // Each login makes a token of its own, whatever the caller names it.
   const anonymous = { ...options, token: null, verified: null, requestId: null, minRevision: 0 }
-  const client = ports.client(context.target, context)
+  const client = context.ports.client(context.target, context)
   const change = changeOf(Method.AUTHENTICATE, message) ?? {}
   // A waiting login keeps its message in memory, so an oversized one may not wait.
   const timeoutMs = options.ownTimeout ? options.timeoutMs : AUTH_WAIT_MS
@@ -270,28 +236,21 @@ export async function logIn<E extends AuthEnv>(
     await checkPassword(password, NOTHING, context.env)
     throw Errors.authFailed()
   })
-  if (attempted === null) return answer
-  // A member that makes the token knows already that the password was right.
-  if (usesJwt(context.env)) {
-    const told = report(Method.AUTH_RIGHT, attempted)
-    context.ctx?.waitUntil(told)
-  }
-  return answer
+  // A member that issues the token already knows that the password was right.
+  if (attempted !== null && usesJwt(context.env))
+    context.waitUntil(report(Method.AUTH_RIGHT, attempted))
+  return { message: bodyOf(answer) }
 }
 
 /**
- * Whether the request has the owner's name and password (`Authorization: Basic`). Throws an
- * EtcdError where they were guessed at too often. A browser that knows them sends them by itself,
- * so they do not count from a page of another origin.
+ * Whether `sent` is the base64 of the owner's `root:<password>`. Throws an EtcdError if the
+ * password has been guessed at too often.
  */
-export async function isOwner(
-  context: Pick<RequestContext<unknown>, 'request' | 'headers'>,
+export async function isOwnersCredential(
+  sent: string,
   password: string,
+  network: string | null,
 ): Promise<boolean> {
-  const { request, headers } = context
-  const sent = /^Basic ([A-Za-z0-9+/=]{1,4096})$/i.exec(headers.get('authorization') ?? '')?.[1]
-  if (sent === undefined || isForeign(context)) return false
-  const network = networkOfCaller(request)
   await whenNotBusy(() => takeAttempt(OWNER, network))
   const same = await isSameSecret(sent, base64(new TextEncoder().encode(`${OWNER}:${password}`)))
   if (same) guesses.right(OWNER, network)
@@ -304,8 +263,7 @@ export async function isOwner(
  * closed.
  */
 export async function bootstrap<E extends PasswordEnv>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
+  context: RequestScope<E>,
   password: string,
 ): Promise<Answer> {
   const isDefault = context.target.cluster === DEFAULT_CLUSTER
@@ -317,7 +275,7 @@ export async function bootstrap<E extends PasswordEnv>(
     minRevision: 0,
   }
   try {
-    return await ask(ports.client(context.target, context), call, false)
+    return await callMember(context.ports.client(context.target, context), call, false)
   } catch (e) {
     if (e instanceof EtcdError) return e.fields
     throw e
@@ -329,33 +287,29 @@ export async function bootstrap<E extends PasswordEnv>(
  * cluster restored from a backup of the default cluster. Throws an EtcdError if a call fails.
  */
 export async function removeOwnersHash<E extends PasswordEnv>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
+  context: RequestScope<E>,
   password: string,
 ): Promise<void> {
-  const client = ports.client(context.target, context)
+  const client = context.ports.client(context.target, context)
   const root = { name: OWNER, client, options: AS_OWNER, network: null, waitUntil: 0 }
   const record = await recordOf(root)
   await report(Method.AUTH_RIGHT, root)
   if (!(await checkPassword(password, record.password, context.env))) return
   const body = messages.encodeChangePassword(OWNER, base64(OWNER_REFERENCE))
   const call = callOf(Method.USER_CHANGE_PASSWORD, body, true, AS_OWNER)
-  const error = errorOf(await ask(client, call, false))
+  const error = errorOf(await callMember(client, call, false))
   if (error !== null) throw error
 }
 
 /** Whether auth is on in the cluster. */
-export async function authIsOn<E>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-): Promise<boolean> {
+export async function authIsOn<E>(context: RequestScope<E>): Promise<boolean> {
   const call = {
     method: Method.AUTH_STATUS,
     body: new Uint8Array(0),
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
   }
-  const answer = await ask(ports.client(context.target, context), call, false)
+  const answer = await callMember(context.ports.client(context.target, context), call, false)
   const error = errorOf(answer)
   if (error !== null) throw error
   const json = new TextDecoder().decode(

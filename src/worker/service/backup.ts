@@ -3,6 +3,7 @@
  * revision and pages out the rows. The rows are read twice, since the file's first pages tell its
  * size. Only one page for each level and one piece of rows are in memory.
  */
+
 import { type ClusterState, Filling, putKeys, putSizes } from '../../backup/index.ts'
 import { layout, PAGE_BYTES, Writer } from '../../bbolt/index.ts'
 import { membershipFromWire } from '../../cluster/membership.ts'
@@ -13,9 +14,9 @@ import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import { type LogIndex, logIndex, memberId, type Revision, revision, term } from '../../types.ts'
 import { ETCD_CLUSTER_VERSION, ETCD_STORAGE_VERSION } from '../../version.ts'
+import type { CallOptions } from '../context/context.ts'
 import { type MemberClient, Method } from '../context/contract.ts'
-import type { CallOptions } from '../http/headers.ts'
-import { ask, callOf, errorOf } from './members.ts'
+import { callMember, callOf, errorOf } from './members.ts'
 import { askForRest } from './paging.ts'
 import { Sha256 } from './sha256.ts'
 
@@ -245,7 +246,7 @@ async function call(
   const body = quorate.member.BackupRequest.encode({ format: BACKUP_FORMAT, ...request }).finish()
   const answer =
     !request.cursor || request.hold
-      ? await ask(client, callOf(Method.SNAPSHOT, body, false, options), false)
+      ? await callMember(client, callOf(Method.SNAPSHOT, body, false, options), false)
       : await askForRest(client, Method.SNAPSHOT, body, options, () => true)
   const error = errorOf(answer)
   if (error !== null) throw error

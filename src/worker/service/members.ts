@@ -1,15 +1,16 @@
 /** Calls from the service layer to a cluster's members. */
-import { Code, Errors, EtcdError } from '../../errors.ts'
+
+import { Code, Errors, EtcdError, unknownOutcome } from '../../errors.ts'
+import type { CallContext, CallOptions } from '../context/context.ts'
 import type { Answer, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
 import { mintRequestId } from '../context/ids.ts'
-import { errorOfRefusal, reasonOf } from '../context/reason.ts'
-import type { CallOptions } from '../http/headers.ts'
+import { errorOfRefusal } from '../context/reason.ts'
 
 const NOTHING = new Uint8Array(0)
 const ROOT = new TextEncoder().encode('root')
 
-/** The error that the answer is; null: it is no refusal. */
+/** Returns the error in a member's response, or null if the call succeeded. */
 export function errorOf(answer: Answer): EtcdError | null {
   const code = answer.code ?? 0
   if (code === 0 && !answer.unknown) return null
@@ -18,48 +19,40 @@ export function errorOf(answer: Answer): EtcdError | null {
   return answer.unknown ? Errors.timeout() : new EtcdError(code as Code, '')
 }
 
-function deadlineExceeded(): EtcdError {
-  return new EtcdError(Code.DeadlineExceeded, 'context deadline exceeded')
+/** Returns the message in a member's response. Throws its error, which may be an UnknownOutcome. */
+export function bodyOf(answer: Answer): Uint8Array {
+  const error = errorOf(answer)
+  if (error !== null) throw answer.unknown ? unknownOutcome(error) : error
+  return answer.body ?? NOTHING
 }
 
 /**
- * etcd has several ways to say that a call took too long. A caller that set the timeout itself
- * hears one.
+ * Sends a call and returns the member's response, which may be an error. If the caller set the
+ * timeout (`ownTimeout`), every kind of timeout is reported as DeadlineExceeded, as in etcd.
  */
-function isTimeout(answer: Answer): boolean {
-  return reasonOf(answer) === 'timeout'
-}
-
-/**
- * Asks, within the caller's own timeout if it set one. An unknown outcome is an answer, not a
- * throw.
- */
-export async function ask(
+export async function callMember(
   client: MemberClient,
   call: ClientCall,
   ownTimeout: boolean,
 ): Promise<Answer> {
-  // The timeout is too short to send anything: nothing was done.
-  if (call.timeoutMs < 1) throw deadlineExceeded()
+  if (call.timeoutMs < 1) throw Errors.deadlineExceeded()
   const write = call.requestId !== undefined
-  const late: Answer = {
-    code: Code.DeadlineExceeded,
-    message: 'context deadline exceeded',
-    unknown: write,
-  }
   try {
     if (!ownTimeout) return await client.call(call)
-    const timeUp = Promise.withResolvers<Answer>()
-    const timer = setTimeout(() => timeUp.resolve(late), call.timeoutMs)
-    const answer = await Promise.race([client.call(call), timeUp.promise])
+    const timedOut = Promise.withResolvers<null>()
+    const timer = setTimeout(() => timedOut.resolve(null), call.timeoutMs)
+    const answer = await Promise.race([client.call(call), timedOut.promise])
     clearTimeout(timer)
-    return isTimeout(answer) ? { ...late, unknown: answer.unknown ?? false } : answer
+    if (answer !== null && answer.reason !== 'timeout') return answer
+    const unknown = answer === null ? write : (answer.unknown ?? false)
+    return { ...Errors.deadlineExceeded().fields, unknown }
   } catch (e) {
     if (e instanceof EtcdError) throw e
     return { ...Errors.timeoutConnectionLost().fields, unknown: write }
   }
 }
 
+/** Builds the call that a member receives. A write gets a request ID here if it has none. */
 export function callOf(
   method: Method,
   body: Uint8Array,
@@ -73,7 +66,7 @@ export function callOf(
     timeoutMs: options.timeoutMs,
     minRevision: options.minRevision,
     ...(write ? { requestId: options.requestId ?? mintRequestId() } : {}),
-    // An id that is minted here is new, however long its caller has been asking (for a lock, say).
+    // A generated ID is new, however long the caller has been retrying.
     ...(write ? { firstSentAt: Date.now() - (isNamed ? options.ageMs : 0) } : {}),
     ...(write && isNamed ? { named: true, retry: options.ageMs > 0 } : {}),
     ...(options.token !== null ? { token: options.token } : {}),
@@ -84,8 +77,8 @@ export function callOf(
 }
 
 /**
- * Asks a member whether the caller is let in, or may do what only root may. The answer is a
- * refusal, or names the user.
+ * Checks with a member that the caller's credentials are valid, or that it is root. The response
+ * is an error, or names the user.
  */
 export function admission(
   who: 'anybody' | 'root',
@@ -93,19 +86,12 @@ export function admission(
   options: CallOptions,
 ): Promise<Answer> {
   const call = callOf(Method.AUTH_ADMIT, who === 'root' ? ROOT : NOTHING, false, options)
-  return ask(client, { ...call, audited: true }, options.ownTimeout)
+  return callMember(client, { ...call, audited: true }, options.ownTimeout)
 }
 
-/**
- * Why the caller may not make a call that a member checks once more when it is done; null: it may,
- * as far as can be said before.
- */
-export async function refusalTo(
-  who: 'anybody' | 'root',
-  client: MemberClient,
-  options: CallOptions,
-): Promise<Answer | null> {
-  const answer = await admission(who, client, options)
-  // A member of an earlier version does not know this call.
-  return errorOf(answer) === null || answer.code === Code.Unimplemented ? null : answer
+/** Throws an EtcdError if the caller's token is invalid. Call this before accepting a socket. */
+export async function checkCredentials(context: CallContext): Promise<void> {
+  const { options } = context
+  if (options.token === null && options.verified === null && !options.closed) return
+  bodyOf(await admission('anybody', context.ports.client(context.target, context), options))
 }

@@ -1,6 +1,7 @@
 /** Responses that are too large to send at once. They are fetched and sent page by page. */
 
 import { Code, Errors, EtcdError } from '../../errors.ts'
+import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import {
   LONG_ANSWER_FROM_BYTES,
   LONG_ANSWER_ROOM_MS,
@@ -9,15 +10,14 @@ import {
   PAGE_AGAIN_MS,
   PROPOSAL_TIMEOUT_MS,
 } from '../../limits.ts'
-import { PagedJSON, writeJSON } from '../../proto/json/protojson.ts'
+import type { PagedJSON } from '../../proto/json/protojson.ts'
+import type { CallOptions } from '../context/context.ts'
 import type { Answer, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
-import type { CallOptions } from '../http/headers.ts'
 import { pause } from '../transport/pause.ts'
 import { hasRoom } from '../transport/unsent-answers.ts'
 import { longAnswer, type Source } from './long-answer.ts'
 import { callOf, errorOf } from './members.ts'
-import type { Rpc } from './rpcs.ts'
 
 const NOTHING = new Uint8Array(0)
 /** Refusals that may not come again at the next try. */
@@ -69,12 +69,6 @@ export interface Form {
   whole(rpc: Rpc, message: Uint8Array): Uint8Array
   /** `field`: the repeated field that comes in pages. */
   paged(rpc: Rpc, field: string): Pick<PagedJSON, 'first' | 'more' | 'last'>
-}
-
-/** As by HTTP. */
-export const JSON_FORM: Form = {
-  whole: (rpc, message) => writeJSON(rpc.response, message),
-  paged: (rpc, field) => new PagedJSON(rpc.response, field),
 }
 
 /** What came of a call. `stream` gives a long answer as its client takes it. */

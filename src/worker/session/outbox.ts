@@ -1,139 +1,154 @@
-/**
- * What a session sends. The answers of one event leave in one message. A WebSocket takes whatever
- * it is given, so what its client has not taken is counted here, beside the long answers of all
- * other callers, and whoever has much to send waits.
- */
-import { Errors, type EtcdError } from '../../errors.ts'
-import { SESSION_BUFFER_BYTES, SESSION_PIECE_BYTES, SESSION_STALL_MS } from '../../limits.ts'
+/** The sending side of a session. */
+
+import {
+  SESSION_BUFFER_BYTES,
+  SESSION_PIECE_BYTES,
+  SESSION_STALL_MS,
+  SOCKET_IDLE_BYTES,
+  SOCKET_POLL_MS,
+} from '../../limits.ts'
+import type { Reservation } from '../../ports.ts'
 import { type Answer, encodeAnswers } from '../../proto/session.ts'
-import { addUnsent, closeUnsent, growUnsent, type Unsent } from '../transport/unsent-answers.ts'
+import type { RequestScope } from '../context/context.ts'
 
-/** How often the edge looks how much a slow client has taken. */
-const LOOK_MS = 20
-
-/** What a session needs of a WebSocket. */
+/** What a session needs from a WebSocket. */
 export interface SessionSocket {
   send(data: string | Uint8Array): void
   close(code: number, reason: string): void
-  /** Absent where the platform does not tell it. */
+  /** Undefined if the platform does not report it. */
   readonly bufferedAmount?: number
 }
 
-/** Guards the answers that have not left, and the bytes that the client has not taken. */
+/**
+ * Collects the responses of one event into one WebSocket message. A WebSocket buffers without
+ * limit, so the outbox charges its buffer to the memory budget and reports when senders must wait.
+ */
 export class Outbox {
   readonly #socket: SessionSocket
-  readonly #unsent: Unsent
-  readonly #stalled: (error: EtcdError) => void
+  readonly #reservation: Reservation
+  readonly #onStalled: () => void
   #answers: Answer[] = []
-  #bytes = 0
-  #isLeaving = false
-  #over = false
-  /** What the client had left untaken at the last look. */
-  #untaken = 0
+  #answerBytes = 0
+  #isFlushScheduled = false
+  #isOver = false
+  #isOverBudget = false
+  #isEvicted = false
+  #sentBytes = 0
+  /** The bytes that had left the socket's buffer at the last poll, and when that number grew. */
+  #progress = { bytes: 0, at: 0 }
   #timer: ReturnType<typeof setTimeout> | null = null
-  #waiting: (() => void)[] = []
+  #waiters: (() => void)[] = []
 
-  /** `stalled` is called where the client takes nothing, and the session is to end. */
-  constructor(socket: SessionSocket, network: string | null, stalled: (error: EtcdError) => void) {
+  /** `onStalled` is called if the client has stopped reading and the session must end. */
+  constructor(socket: SessionSocket, { memory, owner }: RequestScope, onStalled: () => void) {
     this.#socket = socket
-    this.#stalled = stalled
-    this.#unsent = { network, bytes: 0, movedAt: 0, cut: () => stalled(Errors.tooManyRequests()) }
+    this.#onStalled = onStalled
+    this.#reservation = memory.open(owner, () => {
+      this.#isEvicted = true
+    })
   }
 
-  /** Sends an answer, with the others of this event. */
+  /** Whether streams and large responses must wait. Small responses never do. */
+  get isFull(): boolean {
+    return this.#isOverBudget || this.#buffered + this.#answerBytes > SESSION_BUFFER_BYTES
+  }
+
+  /** Whether unread responses exceed the caller's share of the budget. New calls must fail. */
+  get isOverBudget(): boolean {
+    return this.#isOverBudget
+  }
+
+  /** Queues a response. It is sent at the end of the current event. */
   add(answer: Answer): void {
-    if (this.#over) return
+    if (this.#isOver) return
     this.#answers.push(answer)
-    this.#bytes += (answer.message?.length ?? 0) + (answer.text?.length ?? 0)
-    if (this.#bytes >= SESSION_PIECE_BYTES) this.#flush()
-    else if (!this.#isLeaving) {
-      this.#isLeaving = true
+    this.#answerBytes += (answer.message?.length ?? 0) + (answer.text?.length ?? 0)
+    if (this.#answerBytes >= SESSION_PIECE_BYTES) this.#flush()
+    else if (!this.#isFlushScheduled) {
+      this.#isFlushScheduled = true
       queueMicrotask(() => {
-        this.#isLeaving = false
+        this.#isFlushScheduled = false
         this.#flush()
       })
     }
   }
 
-  /** Sends a message that is no answer, behind all answers so far. */
-  say(message: Uint8Array): void {
+  /** Sends an encoded ServerMessage after the responses queued so far. */
+  sendControl(message: Uint8Array): void {
     this.#flush()
     this.#send(message)
   }
 
-  /** The client has left so much untaken that whoever has more to send should wait. */
-  get isFull(): boolean {
-    return (this.#socket.bufferedAmount ?? 0) + this.#bytes > SESSION_BUFFER_BYTES
+  /** Calls `waiter` once, when the outbox is no longer full or has ended. */
+  onDrained(waiter: () => void): void {
+    this.#waiters.push(waiter)
+    this.#startPolling()
   }
 
-  /** Resolves when the client has taken more, or is gone. */
-  async room(): Promise<void> {
-    while (this.isFull && !this.#over) {
-      const { promise, resolve } = Promise.withResolvers<void>()
-      this.#waiting.push(resolve)
-      this.#flush()
-      this.#look()
-      await promise
-    }
-  }
-
-  /** Sends what is there; nothing leaves after that. */
+  /** Sends what is queued. Nothing is sent afterwards. */
   end(): void {
     this.#flush()
-    this.#over = true
+    this.#isOver = true
     if (this.#timer !== null) clearTimeout(this.#timer)
-    closeUnsent(this.#unsent)
-    this.#wake()
+    this.#reservation.release()
+    this.#wakeWaiters()
+  }
+
+  get #buffered(): number {
+    return this.#socket.bufferedAmount ?? 0
   }
 
   #flush(): void {
     if (this.#answers.length === 0) return
-    const [answers, bytes] = [this.#answers, this.#bytes]
+    const message = encodeAnswers(this.#answers, this.#answerBytes)
     this.#answers = []
-    this.#bytes = 0
-    this.#send(encodeAnswers(answers, bytes))
+    this.#answerBytes = 0
+    this.#send(message)
   }
 
-  #send(bytes: Uint8Array): void {
-    if (this.#over) return
+  #send(message: Uint8Array): void {
+    if (this.#isOver) return
     try {
-      this.#socket.send(bytes)
+      this.#socket.send(message)
     } catch {
-      // The socket is closed, and the event that says so is on its way.
+      // The socket is closed. Its close event will end the session.
       return
     }
-    if (this.#timer === null && this.isFull) this.#look()
+    this.#sentBytes += message.length
+    if (this.#charge() > 0) this.#startPolling()
   }
 
-  /** Counts what is untaken, from time to time, for as long as it is much. */
-  #look(): void {
-    if (this.#timer !== null) return
-    const now = Date.now()
-    const untaken = this.#socket.bufferedAmount ?? 0
-    if (untaken <= SESSION_BUFFER_BYTES / 2) {
-      this.#untaken = 0
-      closeUnsent(this.#unsent)
-      this.#wake()
+  /** Charges the buffered bytes that the session's fixed reservation does not cover. */
+  #charge(): number {
+    const bytes = Math.max(0, this.#buffered - SOCKET_IDLE_BYTES)
+    const fits = this.#reservation.tryResize(bytes)
+    if (!fits) this.#reservation.resize(bytes)
+    this.#isOverBudget = !fits
+    return bytes
+  }
+
+  /** A WebSocket has no event for a buffer that drains, so the outbox polls while it is in use. */
+  #startPolling(): void {
+    if (this.#timer !== null || this.#isOver) return
+    this.#progress = { bytes: this.#sentBytes - this.#buffered, at: Date.now() }
+    this.#timer = setTimeout(() => this.#poll(), SOCKET_POLL_MS)
+  }
+
+  #poll(): void {
+    const bytes = this.#sentBytes - this.#buffered
+    if (bytes > this.#progress.bytes) {
+      this.#progress = { bytes, at: Date.now() }
+      this.#reservation.touch()
+    }
+    if (this.#isEvicted || Date.now() - this.#progress.at >= SESSION_STALL_MS) {
+      this.#onStalled()
       return
     }
-    if (this.#untaken === 0) {
-      this.#unsent.movedAt = now
-      this.#unsent.bytes = untaken
-      addUnsent(this.#unsent)
-    } else if (untaken < this.#untaken) this.#unsent.movedAt = now
-    growUnsent(this.#unsent, untaken)
-    this.#untaken = untaken
-    if (now - this.#unsent.movedAt >= SESSION_STALL_MS) this.#stalled(Errors.tooManyRequests())
-    if (this.#over) return
-    this.#timer = setTimeout(() => {
-      this.#timer = null
-      this.#look()
-    }, LOOK_MS)
+    this.#timer = this.#charge() > 0 ? setTimeout(() => this.#poll(), SOCKET_POLL_MS) : null
+    if (!this.isFull) this.#wakeWaiters()
   }
 
-  #wake(): void {
-    const waiting = this.#waiting
-    this.#waiting = []
-    for (const wake of waiting) wake()
+  #wakeWaiters(): void {
+    for (const wake of this.#waiters.splice(0)) wake()
   }
 }

@@ -1,21 +1,24 @@
 /**
- * A session: many calls on one WebSocket that ends at the edge (docs/session.md). Each call is
- * carried out as the same call by HTTP is, and all calls of one message travel to a member in one
- * list. A session has no state that a client could lose: one that is cut is begun anew, and what
- * was under way is asked again, writes under the same request ids.
+ * A session: many calls on one WebSocket that ends at the edge (docs/session.md). It holds no state
+ * that a client could lose. After a disconnect the client opens a new session and retries its open
+ * calls, writes under the same request IDs.
  */
+
 import { httpStatus } from '../../base/status.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
+import type { Rpc } from '../../etcd/generated/rpcs.ts'
+import { rpcById } from '../../etcd/rpcs.ts'
 import {
-  MAX_STREAM_TIMEOUT_MS,
-  PROPOSAL_TIMEOUT_MS,
+  RESERVATION_TOUCH_MS,
+  SESSION_BYTES,
   SESSION_CALLS,
   SESSION_DRAIN_MS,
-  SESSION_LISTS,
+  SESSION_LOGIN_BYTES,
   SESSION_LOGINS,
   SESSION_MESSAGE_BYTES,
   SESSION_MS,
 } from '../../limits.ts'
+import type { Reservation } from '../../ports.ts'
 import {
   type Call,
   type ClientMessageReader,
@@ -24,280 +27,234 @@ import {
   readClientMessage,
   VERSION,
 } from '../../proto/session.ts'
-import { REQUEST_ID_BYTES } from '../../types.ts'
-import type { EdgePorts, RequestContext } from '../context/contract.ts'
+import type { Identity, RequestScope } from '../context/context.ts'
+import { DEFAULT_OPTIONS, memoryOwner } from '../context/context.ts'
 import { SharedTimers } from '../context/shared-timers.ts'
-import { Trace } from '../context/trace.ts'
-import { copyRequest } from '../http/caller.ts'
-import type { CallOptions } from '../http/headers.ts'
-import { applyAddress } from '../identity/client-address.ts'
+import type { SubrequestEnv } from '../context/subrequests.ts'
+import { Subrequests } from '../context/subrequests.ts'
+import { assertedAddress } from '../identity/client-address.ts'
+import type { IdentityEnv } from '../identity/identity.ts'
 import { identityAtStart, identityOf } from '../identity/identity.ts'
-import { logMistake } from '../logging/log.ts'
+import { toEtcdError } from '../logging/log.ts'
+import { MessageQueue } from '../service/message-queue.ts'
+import type { ServiceEnv } from '../service/service.ts'
 import { countRequest } from '../transport/edge-counts.ts'
-import { carryOut, type SessionEnv } from './carry-out.ts'
-import { WAYS, type Way } from './methods.ts'
+import type { CallOwner } from './open-call.ts'
 import { OpenCall } from './open-call.ts'
-import { Outbox, type SessionSocket } from './outbox.ts'
+import type { SessionSocket } from './outbox.ts'
+import { Outbox } from './outbox.ts'
+import { optionsOfCall } from './protobuf.ts'
+import { serveCall } from './serve.ts'
 
-/** WebSocket's codes for the end of a session. */
-const PROTOCOL_ERROR = 1002
+export type SessionEnv = ServiceEnv & IdentityEnv & SubrequestEnv
+
+/** WebSocket close codes. */
 const GOING_AWAY = 1001
+const PROTOCOL_ERROR = 1002
 const TOO_BIG = 1009
 
-/** Whom calls are made for; an EtcdError: why they are refused. */
-type Identity = Pick<CallOptions, 'token' | 'verified'> | EtcdError
-
-interface Login<E> {
-  readonly identity: Identity
-  /** The session's request, with the address of the client that the login belongs to. */
-  readonly request: RequestContext<E>['request']
+/** Who a call is made for. The gRPC port has one login for each of its clients. */
+interface Login {
+  /** The error, if the token is invalid. Every call with this login fails with it. */
+  readonly identity: Identity | EtcdError
+  readonly scope: RequestScope<SessionEnv>
 }
 
-/** Guards one session: who it speaks for, and its open calls. */
-export class Session<E extends SessionEnv> implements ClientMessageReader {
+export class Session implements ClientMessageReader, CallOwner {
+  readonly outbox: Outbox
+  window = 0
   readonly #socket: SessionSocket
-  readonly #context: RequestContext<E>
-  readonly #ports: EdgePorts<E>
-  readonly #outbox: Outbox
+  readonly #scope: RequestScope<SessionEnv>
+  readonly #isPort: boolean
+  readonly #reservation: Reservation
   readonly #timers = new SharedTimers()
-  readonly #logins = new Map<number, Login<E> | Promise<Login<E>>>()
+  readonly #logins = new Map<number, Login | Promise<Login>>()
   readonly #calls = new Map<number, OpenCall>()
-  #window = 0
-  #lists = 0
-  /** Calls in the message that is being read. */
-  #begun = 0
+  /** The calls and logins in the current message. They bound the work that it can cause. */
+  #inMessage = { calls: 0, logins: 0 }
   #isDraining = false
-  #isSpent = false
   #isOver = false
-  readonly #ended: () => void
 
-  /** `own`: who has opened it. `ended` is called once. */
-  constructor(
-    socket: SessionSocket,
-    context: RequestContext<E>,
-    ports: EdgePorts<E>,
-    own: Identity,
-    network: string | null,
-    ended: () => void,
-  ) {
+  /**
+   * `opener` becomes login 0. The gRPC port has no identity of its own. Throws an EtcdError if the
+   * opener is over its memory budget.
+   */
+  constructor(socket: SessionSocket, scope: RequestScope<SessionEnv>, opener: Identity | 'port') {
+    this.#isPort = opener === 'port'
+    this.#reservation = scope.memory.open(scope.owner)
+    if (!this.#reservation.tryResize(SESSION_BYTES)) throw Errors.tooManyRequests()
     this.#socket = socket
-    this.#ports = ports
-    this.#ended = ended
-    this.#outbox = new Outbox(socket, network, (e) => this.close(GOING_AWAY, e.message))
-    this.#logins.set(0, { identity: own, request: context.request })
-    this.#context = {
-      ...context,
-      session: {
-        timers: this.#timers,
-        onList: () => this.#onList(),
-        isSpent: () => this.#isSpent,
-      },
-    }
+    const subrequests = new Subrequests(scope.env, () => {
+      if (subrequests.isExhausted) this.#expire()
+      else if (subrequests.isLow) this.drain('it is near the subrequest limit')
+    })
+    this.#scope = { ...scope, subrequests, timers: this.#timers }
+    this.outbox = new Outbox(socket, scope, () =>
+      this.close(GOING_AWAY, 'the client stopped reading responses'),
+    )
+    const identity = opener === 'port' ? Errors.userEmpty() : opener
+    this.#logins.set(0, { identity, scope: this.#scope })
   }
 
-  begin(): void {
-    this.#outbox.say(encodeWelcome(VERSION, SESSION_CALLS, SESSION_MESSAGE_BYTES))
-    this.#timers.set(() => this.drain('it has been open for long'), SESSION_MS)
+  start(): void {
+    this.outbox.sendControl(encodeWelcome(VERSION, SESSION_CALLS, SESSION_MESSAGE_BYTES))
+    this.#timers.set(() => this.drain('it has reached its maximum age'), SESSION_MS)
+    const touch = (): void => {
+      this.#reservation.touch()
+      this.#timers.set(touch, RESERVATION_TOUCH_MS)
+    }
+    touch()
   }
 
   get isOver(): boolean {
     return this.#isOver
   }
 
-  /** One message of the client. */
+  /** Handles one WebSocket message. `readClientMessage` passes its parts to the methods below. */
   onMessage(data: string | Uint8Array): void {
     if (this.#isOver) return
     if (typeof data === 'string') {
       if (data === 'ping') this.#socket.send('pong')
-      else this.close(PROTOCOL_ERROR, 'a text is no message of a session')
+      else this.close(PROTOCOL_ERROR, 'session messages must be binary')
       return
     }
     if (data.length > SESSION_MESSAGE_BYTES) {
-      this.close(TOO_BIG, `a message has ${SESSION_MESSAGE_BYTES} bytes at most`)
+      this.close(TOO_BIG, `a message exceeds ${SESSION_MESSAGE_BYTES} bytes`)
       return
     }
-    this.#begun = 0
+    this.#inMessage = { calls: 0, logins: 0 }
     try {
       readClientMessage(data, this)
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
-      this.close(PROTOCOL_ERROR, 'these bytes are no ClientMessage')
+      this.close(PROTOCOL_ERROR, 'malformed ClientMessage')
     }
   }
-
-  // ---- the parts of a message ----
 
   hello(_version: number, window: number): void {
-    this.#window = window
+    this.window = window
   }
 
-  login(login: number, token: string, client: string): void {
-    if (this.#logins.size >= SESSION_LOGINS && !this.#logins.has(login)) {
-      this.close(PROTOCOL_ERROR, `a session has ${SESSION_LOGINS} logins at most`)
+  login(id: number, token: string, addressAssertion: string): void {
+    const logins = this.#logins.size + (this.#logins.has(id) ? 0 : 1)
+    if (Math.max(logins, ++this.#inMessage.logins) > SESSION_LOGINS) {
+      this.close(PROTOCOL_ERROR, `more than ${SESSION_LOGINS} logins`)
       return
     }
-    if (token === '' && client === '') {
-      this.#logins.set(login, { identity: this.#nobody(), request: this.#context.request })
+    const bytes = SESSION_BYTES + logins * SESSION_LOGIN_BYTES
+    // One of the port's clients must not be able to close the session that they all share.
+    if (this.#isPort) this.#reservation.resize(bytes)
+    else if (!this.#reservation.tryResize(bytes)) {
+      this.close(GOING_AWAY, 'over the memory budget')
       return
     }
-    const pending: Promise<Login<E>> = this.#verify(token, client).then((verified) => {
+    const pending: Promise<Login> = this.#verify(token, addressAssertion).then((login) => {
       // Later calls need not wait, unless another token has replaced this one.
-      if (this.#logins.get(login) === pending) this.#logins.set(login, verified)
-      return verified
+      if (this.#logins.get(id) === pending) this.#logins.set(id, login)
+      return login
     })
-    this.#logins.set(login, pending)
+    this.#logins.set(id, pending)
   }
 
-  #nobody(): Identity {
-    return this.#context.closed ? Errors.userEmpty() : NOBODY
-  }
-
-  async #verify(token: string, client: string): Promise<Login<E>> {
-    let { request } = this.#context
+  async #verify(token: string, addressAssertion: string): Promise<Login> {
+    let scope = this.#scope
     try {
-      if (client !== '') {
-        request = copyRequest(request) as typeof request
-        await applyAddress(request, client, this.#context.env)
-      }
+      scope = { ...scope, ...(await assertedAddress(addressAssertion, scope.env)) }
+      if (token === '' && scope.authRequired) throw Errors.userEmpty()
       const bare = token.startsWith('Bearer ') ? token.slice(7) : token
-      const identity = token === '' ? this.#nobody() : await identityOf(bare, this.#context)
-      return { identity, request }
+      const identity = token === '' ? DEFAULT_OPTIONS : await identityOf(bare, scope)
+      // Only the port's logins are separate clients. Others could multiply their share by tokens.
+      const owner = this.#isPort ? memoryOwner(scope, identity) : scope.owner
+      return { identity, scope: { ...scope, owner } }
     } catch (e) {
-      return { identity: this.#toError(e), request }
+      return { identity: toEtcdError(e, scope.trace), scope }
     }
   }
 
-  call(wire: Call): void {
-    const { id } = wire
+  call(fields: Call): void {
+    const { id, method, json } = fields
     if (id === 0 || this.#calls.has(id)) {
-      this.close(PROTOCOL_ERROR, id === 0 ? 'a call has no id' : `call ${id} is open already`)
+      this.close(PROTOCOL_ERROR, id === 0 ? 'a call has no ID' : `call ${id} is already open`)
       return
     }
-    if (++this.#begun > SESSION_CALLS) {
-      this.close(PROTOCOL_ERROR, `a session has ${SESSION_CALLS} calls at most`)
+    if (++this.#inMessage.calls > SESSION_CALLS) {
+      this.close(PROTOCOL_ERROR, `more than ${SESSION_CALLS} calls in one message`)
       return
     }
-    const way = WAYS.get(wire.method)
-    const { cluster } = this.#context.target
-    const ended = (code: Code): void => {
-      this.#calls.delete(id)
-      countRequest(cluster, way?.path ?? 'other', httpStatus(code))
-    }
-    const call = new OpenCall(id, this.#outbox, this.#window, ended, (e) => this.#toError(e))
-    if (this.#isDraining) call.refuse(ending())
-    else if (this.#calls.size >= SESSION_CALLS) call.refuse(Errors.tooManyRequests())
-    else if (way === undefined)
-      call.refuse(new EtcdError(Code.Unimplemented, `quorate: no method ${wire.method}`))
+    const rpc = rpcById(method)
+    const call = new OpenCall(id, rpc, json, this)
+    if (this.#scope.authRequired) call.trace.serveStrangers()
+    if (this.#isDraining) call.fail(Errors.streamExpired())
+    else if (this.#calls.size >= SESSION_CALLS || this.outbox.isOverBudget)
+      call.fail(Errors.tooManyRequests())
+    else if (rpc === undefined)
+      call.fail(new EtcdError(Code.Unimplemented, `quorate: no method ${method}`))
     else {
       this.#calls.set(id, call)
-      this.#work(way, wire, call).catch((e: unknown) => call.fail(e))
+      this.#serve(rpc, fields, call).catch((e: unknown) => call.fail(e))
     }
   }
 
-  async #work(way: Way, wire: Call, call: OpenCall): Promise<void> {
-    const trace = new Trace(null)
-    if (wire.json) {
-      if (this.#context.closed) trace.serveStrangers()
-      call.tellTiming((isRefused) => trace.timingFor(isRefused))
-    }
-    const login = this.#logins.get(wire.login)
+  async #serve(rpc: Rpc, fields: Call, call: OpenCall): Promise<void> {
+    const login = this.#logins.get(fields.login)
     if (login === undefined) throw Errors.invalidAuthToken()
-    const { identity, request } = login instanceof Promise ? await login : login
+    if (rpc.requestStream && !fields.json) {
+      // More requests may follow in this very message, before the login has been verified.
+      const payer = login instanceof Promise ? this.#scope : login.scope
+      call.requests = new MessageQueue(payer, (error) => call.fail(error))
+      call.onRequest(fields.request, false)
+    }
+    const { identity, scope } = login instanceof Promise ? await login : login
     if (identity instanceof EtcdError) throw identity
-    const options = optionsOf(wire, identityAtStart(identity), this.#context.closed)
-    const context = { ...this.#context, request, trace }
-    await carryOut(way, wire, call, { context, ports: this.#ports, options })
+    const options = optionsOfCall(fields, identityAtStart(identity), scope.authRequired)
+    // A signal is expensive in workerd, and a forwarded call ends by its timeout anyway.
+    const signal = rpc.member === null || call.requests !== null ? call.signal : undefined
+    await serveCall(rpc, fields, call, { ...scope, trace: call.trace, signal, options })
   }
 
-  request(call: number, message: Uint8Array, last: boolean): void {
-    this.#calls.get(call)?.request({ message, last })
+  request(id: number, message: Uint8Array, isLast: boolean): void {
+    this.#calls.get(id)?.onRequest(message, isLast)
   }
 
-  taken(call: number, bytes: number): void {
-    this.#calls.get(call)?.taken(bytes)
+  taken(id: number, bytes: number): void {
+    this.#calls.get(id)?.acknowledge(bytes)
   }
 
-  cancel(call: number): void {
-    this.#calls.get(call)?.leave()
+  cancel(id: number): void {
+    this.#calls.get(id)?.fail(Errors.canceled())
   }
 
-  // ---- the end ----
-
-  #toError(e: unknown): EtcdError {
-    if (e instanceof EtcdError) return e
-    logMistake(e, this.#context.trace.id)
-    return Errors.internal()
+  onCallEnd({ id, rpc }: OpenCall, code: Code): void {
+    this.#calls.delete(id)
+    countRequest(this.#scope.target.cluster, rpc?.paths[0] ?? 'other', httpStatus(code))
   }
 
-  /** The platform lets a request, and a session is one, make so many requests of its own. */
-  #onList(): void {
-    this.#lists++
-    if (this.#lists >= SESSION_LISTS) this.drain('it has carried very many calls')
-  }
-
-  /** Begins no more calls, and ends when those that are open have had their time. */
+  /** Tells the client to move to a new session. Open calls get SESSION_DRAIN_MS to finish. */
   drain(why: string): void {
     if (this.#isDraining || this.#isOver) return
     this.#isDraining = true
-    this.#outbox.say(encodeDrain(why, SESSION_DRAIN_MS))
-    this.#timers.set(() => {
-      this.#isSpent = true
-      this.close(GOING_AWAY, why)
-    }, SESSION_DRAIN_MS)
+    this.outbox.sendControl(encodeDrain(why, SESSION_DRAIN_MS))
+    this.#timers.set(() => this.#expire(), SESSION_DRAIN_MS)
   }
 
-  /** Ends the session from this side. */
-  close(code: number, why: string): void {
+  /** Ends a drained session. Lock waiters keep their positions, because their clients retry. */
+  #expire(): void {
+    this.close(GOING_AWAY, 'the session has expired', Errors.streamExpired())
+  }
+
+  /** Closes the socket and aborts all open calls with `error`. */
+  close(code: number, why: string, error = Errors.canceled()): void {
     if (this.#isOver) return
-    this.end()
+    this.#isOver = true
+    // The outbox ends first: the client must retry these calls, not see them fail.
+    this.outbox.end()
+    for (const call of [...this.#calls.values()]) call.fail(error)
+    this.#timers.stop()
+    this.#reservation.release()
     try {
       this.#socket.close(code, `quorate: ${why}`.slice(0, 120))
     } catch {
-      // The client has closed it.
+      // The client closed it first.
     }
-  }
-
-  /** The client is gone: nobody waits for its calls. */
-  end(): void {
-    if (this.#isOver) return
-    this.#isOver = true
-    // The end of a session is no answer to its calls: their client asks again in another one.
-    this.#outbox.end()
-    for (const call of [...this.#calls.values()]) call.leave()
-    this.#timers.stop()
-    this.#ended()
-  }
-}
-
-const NOBODY: Identity = { token: null, verified: null }
-
-/** Nothing was done: the client asks on another session. */
-function ending(): EtcdError {
-  return new EtcdError(Code.Unavailable, 'quorate: this session ends: begin another')
-}
-
-/** What a call's headers say by HTTP. */
-export function optionsOf(
-  {
-    timeoutMs,
-    requestId,
-    ageMs,
-    minRevision,
-    requireLeader,
-  }: Pick<Call, 'timeoutMs' | 'requestId' | 'ageMs' | 'minRevision' | 'requireLeader'>,
-  identity: Pick<CallOptions, 'token' | 'verified'>,
-  closed: boolean,
-): CallOptions {
-  if (requestId.length !== 0 && requestId.length !== REQUEST_ID_BYTES)
-    throw new EtcdError(Code.InvalidArgument, 'quorate: request_id must be 16 random bytes')
-  return {
-    ...identity,
-    timeoutMs: timeoutMs > 0 ? Math.min(timeoutMs, MAX_STREAM_TIMEOUT_MS) : PROPOSAL_TIMEOUT_MS,
-    ownTimeout: timeoutMs > 0,
-    minRevision: Math.max(0, minRevision),
-    requestId: requestId.length === 0 ? null : requestId,
-    ageMs,
-    closed,
-    requireLeader,
   }
 }

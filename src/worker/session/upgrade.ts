@@ -1,53 +1,35 @@
-/** `/v3/session`: the WebSocket of a session. It is opened as one for keepalives is. */
-import { OpenSockets } from '../../base/open-sockets.ts'
-import { Errors } from '../../errors.ts'
-import { MAX_NETWORK_SESSIONS, MAX_SESSIONS } from '../../limits.ts'
-import type { EdgePorts, RequestContext } from '../context/contract.ts'
-import { holderOf } from '../gateway/keepalive.ts'
-import { errorAnswer } from '../http/answer.ts'
-import { networkOfCaller } from '../http/caller.ts'
-import { socketToken } from '../http/headers.ts'
-import { isFromPort } from '../identity/client-address.ts'
-import { optionsOf } from '../identity/identity.ts'
-import type { SessionEnv } from './carry-out.ts'
+/** Opens the WebSocket of a session. */
+
+import type { Identity, RequestScope } from '../context/context.ts'
+import { socketAnswer } from '../http/answer.ts'
+import type { RequestContext } from '../http/request-context.ts'
+import { callContext } from '../http/request-context.ts'
+import { CLIENT_HEADER, isFromPort } from '../identity/client-address.ts'
+import { checkCredentials } from '../service/members.ts'
+import type { SessionEnv } from './session.ts'
 import { Session } from './session.ts'
 
-/** In this isolate. */
-const open = new OpenSockets(MAX_SESSIONS, MAX_NETWORK_SESSIONS)
+/** Serves `/v3/session`. Rejects with an EtcdError if the caller may not open one. */
+export async function sessionSocket(http: RequestContext<SessionEnv>): Promise<Response> {
+  // The gRPC port needs no token: each of its calls names a login, which is authenticated.
+  if (await isFromPort(http.headers.get(CLIENT_HEADER), http.env))
+    return socketAnswer(openSession(http, 'port'), http.headers)
+  const context = await callContext(http, true)
+  await checkCredentials(context)
+  return socketAnswer(openSession(context, context.options), http.headers)
+}
 
-export async function sessionSocket<E extends SessionEnv>(
-  context: RequestContext<E>,
-  ports: EdgePorts<E>,
-): Promise<Response> {
-  const { protocol } = socketToken(context.headers, true)
-  // The port needs no token: each of its calls names a login, and is authenticated by that.
-  const options = (await isFromPort(context)) ? null : await optionsOf(context, true)
-  const holder =
-    options && (await holderOf(context, ports.client(context.target, context), options))
-  const refusal = open.refusal(holder)
-  if (refusal !== null) return errorAnswer(refusal)
-  const { 0: theirs, 1: server } = new WebSocketPair()
-  open.add(holder)
-  const own = options ? { token: options.token, verified: options.verified } : Errors.userEmpty()
-  const session = new Session(
-    server,
-    context,
-    ports,
-    own,
-    options && networkOfCaller(context.request),
-    () => open.remove(holder),
-  )
+/** Starts a session and returns the client's end of its socket. Throws an EtcdError. */
+export function openSession(scope: RequestScope<SessionEnv>, opener: Identity | 'port'): WebSocket {
+  const { 0: client, 1: server } = new WebSocketPair()
+  const session = new Session(server, scope, opener)
   server.binaryType = 'arraybuffer'
   server.accept()
   server.addEventListener('message', ({ data }) => {
     session.onMessage(typeof data === 'string' ? data : new Uint8Array(data as ArrayBuffer))
   })
   server.addEventListener('close', () => session.close(1000, 'closed'))
-  server.addEventListener('error', () => session.end())
-  session.begin()
-  return new Response(null, {
-    status: 101,
-    webSocket: theirs,
-    headers: protocol === null ? {} : { 'sec-websocket-protocol': protocol },
-  })
+  server.addEventListener('error', () => session.close(1011, 'broken'))
+  session.start()
+  return client
 }

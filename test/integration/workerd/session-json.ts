@@ -1,22 +1,11 @@
 /** The calls of the JSON API by a session: paths and JSON in, JSON out. */
+
 import { httpStatus, streamError } from '../../../src/base/status.ts'
 import { type Code, EtcdError } from '../../../src/errors.ts'
-import { type MessageName, requestFromJSON, writeJSON } from '../../../src/proto/json/protojson.ts'
-import { WAYS, type Way } from '../../../src/worker/session/methods.ts'
+import type { Rpc } from '../../../src/etcd/generated/rpcs.ts'
+import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
+import { requestFromJSON, writeJSON } from '../../../src/proto/json/protojson.ts'
 import type { Said, SessionClient } from '../../harness/session-client.ts'
-
-const STREAMS: Readonly<Partial<Record<Way['kind'], MessageName>>> = {
-  authenticate: 'AuthenticateResponse',
-  watch: 'WatchResponse',
-  keepalive: 'LeaseKeepAliveResponse',
-  observe: 'LeaderResponse',
-  snapshot: 'SnapshotResponse',
-}
-
-const BY_PATH = new Map([...WAYS].map(([method, way]) => [way.path, { method, way }]))
-
-/** Its older names. */
-const pathOf = (path: string): string => path.replace('/v3/kv/lease/', '/v3/lease/')
 
 /**
  * The answer in JSON, with the status that it would have by HTTP; of a stream the first message,
@@ -28,18 +17,13 @@ export async function callByPath(
   json: string,
   options: Parameters<SessionClient['call']>[2] = {},
 ): Promise<{ readonly status: number; readonly text: string }> {
-  const found = BY_PATH.get(pathOf(path))
-  if (found === undefined) throw new Error(`no method for ${path}`)
-  const { method, way } = found
-  const hasRpc = way.kind === 'unary' || way.kind === 'blocking'
-  const [asked, answered] = hasRpc
-    ? [way.rpc.request, way.rpc.response]
-    : [way.request, STREAMS[way.kind] as MessageName]
-  const request = requestFromJSON(asked, new TextEncoder().encode(json))
+  const rpc = Object.values<Rpc>(RPCS).find(({ paths }) => paths.includes(path))
+  if (rpc === undefined) throw new Error(`no method for ${path}`)
+  const request = requestFromJSON(rpc.request, new TextEncoder().encode(json))
   const said = await new Promise<Said>((resolve) => {
-    const whole = hasRpc || way.kind === 'authenticate'
+    const whole = !rpc.responseStream
     const call = session.call(
-      method,
+      rpc.id,
       request,
       options,
       whole
@@ -56,5 +40,5 @@ export async function callByPath(
     return { status: httpStatus(error.code), text: streamError(error) }
   }
   const message = Buffer.concat(said.messages)
-  return { status: 200, text: new TextDecoder().decode(writeJSON(answered, message)) }
+  return { status: 200, text: new TextDecoder().decode(writeJSON(rpc.response, message)) }
 }

@@ -78,7 +78,7 @@ export default {
       waitUntil: ctx.waitUntil.bind(ctx),
       signal: request.signal,
       cf: undefined,
-      loopback: true,
+      autoCreate: true,
     }
     const door = clusterClient({ cluster: 'default', member: 'm1' }, caller)
     const body = new TextEncoder().encode(JSON.stringify(ask))

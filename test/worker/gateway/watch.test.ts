@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { MAX_JSON_BYTES, WATCH_ACK_BYTES, WATCH_EDGE_BYTES } from '../../../src/limits.ts'
+import { MAX_JSON_BYTES, MEMORY_BUDGET_BYTES, STREAM_BATCH_BYTES } from '../../../src/limits.ts'
 import { Documents } from '../../../src/proto/json/documents.ts'
 import { jsonTooLarge } from '../../../src/worker/http/body.ts'
 import { pause } from '../../../src/worker/transport/pause.ts'
@@ -65,8 +65,8 @@ describe('requests', () => {
       expect(answer.status).toBe(200)
       expect(answer.headers.get('content-type')).toBe('application/json')
       expect(answer.headers.get('grpc-metadata-content-type')).toBe('application/grpc')
-      expect(socket.sent.join('')).toBe(text.replace(/}\s+{/g, '}{'))
-      expect(socket.sent).toHaveLength(4)
+      const second = '{"create_request":{"key":"Zm9v","range_end":"AA=="}}'
+      expect(socket.sent).toEqual([CREATE, second, '{"cancel_request":{}}', '{}'])
       expect(socket.closed).toBe(false)
     }
   })
@@ -196,7 +196,7 @@ describe('requests', () => {
       {
         target: { cluster: 'c', member: 'm2' },
         requireLeader: true,
-        encoding: 'json',
+        encoding: 'protobuf',
         acks: true,
         token: 't',
         verified: null,
@@ -218,24 +218,26 @@ describe('answers', () => {
   test('each message of the member is one chunk with its newline', async () => {
     const { post, socket } = edge()
     const chunks = chunksOf(await post('/v3/watch', CREATE))
-    for (let i = 0; i < 5; i++) socket.say(`{"result":{"n":${i}}}`)
-    for (let i = 0; i < 5; i++) expect(await chunks.next()).toBe(`{"result":{"n":${i}}}\n`)
+    for (let i = 0; i < 5; i++) socket.say(`{"result":{"watch_id":"${i + 1}"}}`)
+    for (let i = 0; i < 5; i++)
+      expect(await chunks.next()).toBe(`{"result":{"watch_id":"${i + 1}"}}\n`)
   })
 
-  test('the member hears what the client has taken: when all is, and at least every 64 KiB', async () => {
+  test('the member hears what the client has taken: after each batch', async () => {
     const { post, socket } = edge()
     const chunks = chunksOf(await post('/v3/watch', CREATE))
-    const message = `{"result":"${'x'.repeat(9988)}"}`
-    for (let i = 0; i < 20; i++) socket.say(message)
+    const message = `{"result":{"cancel_reason":"${'x'.repeat(100_000)}"}}`
+    let bytes = 0
+    for (let i = 0; i < 20; i++) bytes += socket.say(message)
     await chunks.next()
     await settled()
     expect(socket.acks, 'the first is not taken before the second is asked for').toEqual([])
     for (let i = 1; i < 20; i++) await chunks.next()
     expect(socket.acks.length).toBeGreaterThan(1)
-    expect(socket.acks[0]).toBeLessThan(WATCH_ACK_BYTES + 10_001)
+    expect(socket.acks[0]).toBeLessThanOrEqual(STREAM_BATCH_BYTES)
     const last = chunks.next()
     await settled()
-    expect(socket.acks.at(-1)).toBe(20 * message.length)
+    expect(socket.acks.at(-1)).toBe(bytes)
     socket.say(CREATED)
     await last
   })
@@ -283,10 +285,11 @@ describe('answers', () => {
 
   test('a member that sends on and on to a client who takes nothing is cut off', async () => {
     const { post, socket } = edge()
-    await post('/v3/watch', CREATE)
-    const message = 'x'.repeat(100_000)
-    for (let sent = 0; sent < WATCH_EDGE_BYTES * 2; sent += message.length) socket.say(message)
+    const answer = await post('/v3/watch', CREATE)
+    const message = new Uint8Array(1 << 20)
+    for (let sent = 0; sent < MEMORY_BUDGET_BYTES; sent += message.length) socket.receive(message)
     expect(socket.closed).toBe(true)
+    await answer.body?.cancel()
   })
 
   test.each(['cancel', 'abort'] as const)(

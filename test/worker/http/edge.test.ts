@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Code, Errors } from '../../../src/errors.ts'
 import * as convert from '../../../src/etcd/convert.ts'
+import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import {
   KEEPALIVE_SOCKET_BYTES,
   MAX_BODY_BYTES,
@@ -11,13 +12,14 @@ import {
 } from '../../../src/limits.ts'
 import { leaseId } from '../../../src/types.ts'
 import { type Answer, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
-import { KeepAliveSocket } from '../../../src/worker/gateway/keepalive.ts'
-import { callOptions, socketToken } from '../../../src/worker/http/headers.ts'
+import { SocketStream } from '../../../src/worker/gateway/sockets.ts'
+import { socketToken } from '../../../src/worker/http/headers.ts'
 import { pause } from '../../../src/worker/transport/pause.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { edge, HEADER_JSON, header, healthy } from '../fake.ts'
+import { edge, Fake, HEADER_JSON, header, healthy } from '../fake.ts'
+import { testBudget, testContext } from '../scope.ts'
 
 useCheapHashing()
 useJumpingClock()
@@ -621,22 +623,25 @@ describe('keepalive by a body that goes on', () => {
 
 describe('keepalive by WebSocket', () => {
   /** A socket whose other end is an array. */
-  const open = (answer: (call: ClientCall) => Answer | Promise<Answer> = healthy) => {
-    const { asked } = edge()
+  const open = (
+    answer: (call: ClientCall) => Answer | Promise<Answer> = healthy,
+    memory = testBudget(),
+  ) => {
+    const { asked, ports } = new Fake(answer)
     const said: unknown[] = []
-    const socket = new KeepAliveSocket(
-      {
-        send: (text) => said.push(JSON.parse(text)),
-        close: (code, reason) => said.push([code, reason]),
+    const stream = new SocketStream(RPCS.LeaseKeepAlive, testContext(ports, { memory }))
+    void stream.sendResponses({
+      send: (text) => said.push(JSON.parse(String(text))),
+      close: (code, reason) => said.push([code, reason]),
+    })
+    const socket = {
+      end: () => stream.cancel(),
+      /** Resolves when the edge has had time to respond. */
+      message(data: string | ArrayBuffer) {
+        stream.onMessage(data)
+        return pause(50)
       },
-      {
-        async call(call) {
-          asked.push({ ...call, target: { cluster: 'default', member: null } })
-          return answer(call)
-        },
-      },
-      callOptions(new Headers()),
-    )
+    }
     return { socket, said, asked }
   }
   const result = (ID: string) => ({ result: { header: HEADER_JSON, ID, TTL: '60' } })
@@ -673,7 +678,7 @@ describe('keepalive by WebSocket', () => {
       await socket.message('{'.padEnd(KEEPALIVE_SOCKET_BYTES / 32))
     expect(said).toMatchObject([
       { error: { code: 14, message: 'quorate: too many requests: retry later' } },
-      [1008, expect.anything()],
+      [1013, expect.anything()],
     ])
   })
 
@@ -701,11 +706,12 @@ describe('keepalive by WebSocket', () => {
   })
 
   it('is cut off when it sends faster than it is answered', async () => {
-    const { socket, said } = open(() => new Promise<Answer>(() => {}))
-    for (let i = 0; i < 100; i++) socket.message(' '.repeat(KEEPALIVE_SOCKET_BYTES / 64))
-    expect(said).toMatchObject([
+    const { socket, said } = open(healthy, testBudget(100_000))
+    await socket.message('{"ID":1}'.repeat(1000))
+    expect(said.length).toBeLessThan(1000)
+    expect(said.slice(-2)).toMatchObject([
       { error: { code: 14, message: 'quorate: too many requests: retry later' } },
-      [1008, expect.anything()],
+      [1013, expect.anything()],
     ])
   })
 
@@ -713,7 +719,7 @@ describe('keepalive by WebSocket', () => {
     const { socket, said, asked } = open()
     socket.end()
     await socket.message('{"ID":1}')
-    expect([said, asked]).toEqual([[], []])
+    expect([said, asked]).toEqual([[[1008, 'context canceled']], []])
   })
 
   it.each([

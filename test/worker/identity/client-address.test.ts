@@ -1,12 +1,14 @@
 /** Per-address limits behind a Node port. */
+
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
 import { REFUSALS_PER_CALLER } from '../../../src/limits.ts'
-import { addressOf, copyRequest } from '../../../src/worker/http/caller.ts'
-import { applyAddress, CLIENT_HEADER } from '../../../src/worker/identity/client-address.ts'
+import { createApp } from '../../../src/worker/app.ts'
+import { CLIENT_HEADER } from '../../../src/worker/identity/client-address.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { AWAY, Deployment, HERE } from '../deployment.ts'
+import { type Env, Fake, healthy } from '../fake.ts'
 
 useCheapHashing()
 
@@ -18,10 +20,25 @@ const port = new Assertions(SECRET)
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'] }))
 afterEach(() => void vi.useRealTimers())
 
-async function addressBy(assertion: string, env: object = CLOSED): Promise<string | null> {
-  const request = new Request(AWAY, { headers: { 'cf-connecting-ip': '198.51.100.1' } })
-  await applyAddress(request, assertion, env)
-  return addressOf(copyRequest(request))
+async function addressBy(assertion: string, env: Env = CLOSED): Promise<string | null> {
+  const members = new Fake(healthy)
+  let address: string | null = null
+  const app = createApp<Env>({
+    ...members.ports,
+    client(target, scope) {
+      address = scope.address
+      return members.ports.client(target, scope)
+    },
+  })
+  const headers = {
+    'cf-connecting-ip': '198.51.100.1',
+    authorization: 'abcdefghijklmnop.1',
+    [CLIENT_HEADER]: assertion,
+  }
+  const open = 'QUORATE_ROOT_PASSWORD' in env ? env : { ...env, QUORATE_OPEN: 'true' }
+  await app.fetch(new Request(`${AWAY}/v3/maintenance/status`, { method: 'POST', headers }), open)
+  expect(members.asked).toHaveLength(1)
+  return address
 }
 
 it('takes an address only from an assertion that the port has signed for that purpose', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { isForwarded } from '../../../packages/grpc/src/upstream/forwarded.ts'
 import { isLoopback } from '../../../src/worker/http/loopback.ts'
-import { refusalOf } from '../../../src/worker/identity/gate.ts'
+import { refusalOf } from '../../../src/worker/http/gate.ts'
 import { edge } from '../fake.ts'
 
 const OPEN = [

@@ -9,15 +9,9 @@ import { concat } from '../../../src/base/bytes.ts'
 import { layout, PAGE_BYTES, Reader, Writer } from '../../../src/bbolt/index.ts'
 import type { quorate } from '../../../src/proto/generated/member.js'
 import { quorate as stored } from '../../../src/proto/generated/storage.js'
-import type {
-  ClientCall,
-  EdgePorts,
-  MemberClient,
-  RequestContext,
-} from '../../../src/worker/context/contract.ts'
-import { Trace } from '../../../src/worker/context/trace.ts'
+import type { EdgePorts } from '../../../src/worker/context/context.ts'
+import type { ClientCall, MemberClient } from '../../../src/worker/context/contract.ts'
 import { callOptions } from '../../../src/worker/http/headers.ts'
-import { RequestHeaders } from '../../../src/worker/http/request-headers.ts'
 import { restore } from '../../../src/worker/owner/restore.ts'
 import { notCreated } from '../../../src/worker/routing/cluster-creation.ts'
 import { beginBackup, layOut } from '../../../src/worker/service/backup.ts'
@@ -29,6 +23,7 @@ import { outcome } from '../../harness/refused.ts'
 import { call, Method, put } from '../../harness/requests.ts'
 import { versionsOn } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
+import { testRequest } from '../scope.ts'
 
 const { storage } = stored
 const OPTIONS = callOptions(new Headers())
@@ -120,16 +115,8 @@ async function restored(
     method: 'POST',
     body: file as BodyInit,
   })
-  const target = { cluster: 'default', member: null }
-  const about = {
-    request,
-    headers: new RequestHeaders(request.headers),
-    env: {},
-    target,
-    trace: new Trace(null),
-  }
-  const context = { ...about, closed: false, founds: false } as unknown as RequestContext<object>
-  const answer = await restore(context, ports)
+  const context = testRequest(ports, request)
+  const answer = await restore(context)
   expect(answer.status, await answer.clone().text()).toBe(200)
   return steps
 }

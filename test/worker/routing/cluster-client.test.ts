@@ -330,7 +330,7 @@ describe('tickets', () => {
 
 describe('a cluster that is not there', () => {
   test('is made once by itself on a laptop, if it is the default one', async () => {
-    const fake = fakeMembers({ loopback: true })
+    const fake = fakeMembers({ autoCreate: true })
     let born = false
     let created = 0
     for (const member of ['m1', 'm2', 'm3']) {

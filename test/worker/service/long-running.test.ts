@@ -19,7 +19,7 @@ import { fromU64, toNumber } from '../../../src/proto/int64.ts'
 import { type LeaseId, leaseId, NO_LEASE } from '../../../src/types.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { SHORTEST_TRY_MS } from '../../../src/worker/routing/member-call.ts'
-import { ask } from '../../../src/worker/service/members.ts'
+import { callMember } from '../../../src/worker/service/members.ts'
 import type { Answer } from '../../../src/worker/transport/call-batcher.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
@@ -106,7 +106,7 @@ function call(
   const requestId = cluster.mintId()
   const timeoutMs = ownMs || PROPOSAL_TIMEOUT_MS
   const asked = { method, body, timeoutMs, minRevision: 0, ...(write ? { requestId } : {}) }
-  return ask(clusterClient(target, fake.caller), asked, ownMs > 0)
+  return callMember(clusterClient(target, fake.caller), asked, ownMs > 0)
 }
 
 const putting = (key: string) =>

@@ -10,30 +10,26 @@ import {
   SESSION_BUFFER_BYTES,
   SESSION_CALLS,
   SESSION_DRAIN_MS,
-  SESSION_LISTS,
   SESSION_LOGINS,
   SESSION_MESSAGE_BYTES,
   SESSION_MS,
   SESSION_STALL_MS,
+  SUBREQUEST_LIMIT,
 } from '../../../src/limits.ts'
 import { quorate as internal } from '../../../src/proto/generated/member.js'
 import { requestFromJSON } from '../../../src/proto/json/protojson.ts'
 import { encodeAnswers, readClientMessage } from '../../../src/proto/session.ts'
-import type {
-  Answer,
-  ClientCall,
-  EdgePorts,
-  RequestContext,
-} from '../../../src/worker/context/contract.ts'
-import { Trace } from '../../../src/worker/context/trace.ts'
-import { addressOf } from '../../../src/worker/http/caller.ts'
-import { RequestHeaders } from '../../../src/worker/http/request-headers.ts'
+import type { EdgePorts } from '../../../src/worker/context/context.ts'
+import { DEFAULT_OPTIONS } from '../../../src/worker/context/context.ts'
+import type { Answer, ClientCall } from '../../../src/worker/context/contract.ts'
+import type { Subrequests } from '../../../src/worker/context/subrequests.ts'
 import { Session } from '../../../src/worker/session/session.ts'
 import fc from '../../harness/fast-check.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import { Deployment } from '../deployment.ts'
 import { type Env, Fake, FakeSocket, header, healthy } from '../fake.ts'
 import { LockQueue } from '../lock-queue.ts'
+import { testBudget, testContext } from '../scope.ts'
 
 const { ClientMessage, ServerMessage } = quorate.session
 const { Keepalives, Method: Member } = internal.member
@@ -50,45 +46,28 @@ class Client {
   closed: readonly [code: number, reason: string] | null = null
   texts: string[] = []
   readonly #sent: quorate.session.ServerMessage.$Properties[] = []
-  readonly #session: Session<Env>
-  lend: RequestContext<Env>['session']
+  readonly #session: Session
+  /** The session's counter, once it has made a call. */
+  subrequests: Subrequests | undefined
 
   constructor(
     members: Deployment | ((call: ClientCall) => Answer | Promise<Answer>) = healthy,
-    { closed = false, env = {} as Env } = {},
+    { closed = false, env = {} as Env, memory = testBudget() } = {},
   ) {
-    const request = new Request('http://localhost:2379/v3/session')
-    const context: RequestContext<Env> = {
-      request: request as RequestContext<Env>['request'],
-      headers: new RequestHeaders(request.headers),
-      env,
-      ctx: undefined,
-      target: { cluster: 'default', member: null },
-      path: '/v3/session',
-      closed,
-      founds: false,
-      trace: new Trace(null),
-    }
     const backend = members instanceof Deployment ? members : new Fake(members)
     if (backend instanceof Fake) backend.accept = () => this.watch
     this.asked = backend instanceof Fake ? backend.asked : backend.calls
     const ports: EdgePorts<Env> = {
       ...backend.ports,
       client: (target, context) => {
-        this.addresses.push(addressOf(context.request))
-        this.lend = context.session
+        this.addresses.push(context.address)
+        this.subrequests = context.subrequests
         return backend.ports.client(target, context)
       },
     }
-    this.#session = new Session(
-      this,
-      context,
-      ports,
-      { token: null, verified: null },
-      null,
-      () => {},
-    )
-    this.#session.begin()
+    const scope = testContext(ports, { env, memory, authRequired: closed })
+    this.#session = new Session(this, scope, DEFAULT_OPTIONS)
+    this.#session.start()
   }
 
   send(data: string | Uint8Array): void {
@@ -110,7 +89,7 @@ class Client {
   }
 
   hangUp(): void {
-    this.#session.end()
+    this.#session.close(1000, 'closed')
   }
 
   get sent(): readonly quorate.session.ServerMessage.$Properties[] {
@@ -586,7 +565,7 @@ describe('the end', () => {
     [
       'for very many lists',
       async (session: Client) => {
-        for (let i = 0; i < SESSION_LISTS; i++) session.lend?.onList()
+        for (let i = 0; i < 0.9 * SUBREQUEST_LIMIT; i++) session.subrequests?.add()
       },
     ],
   ])('open %s: it is drained, and then closed', async (_, age) => {

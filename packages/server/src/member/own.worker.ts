@@ -16,7 +16,7 @@ import { NO_MEMBER } from '../../../../src/types.ts'
 import { Method } from '../../../../src/worker/context/contract.ts'
 import { mintRequestId } from '../../../../src/worker/context/ids.ts'
 import { isLoopback } from '../../../../src/worker/http/loopback.ts'
-import { closedToStrangers } from '../../../../src/worker/identity/gate.ts'
+import { closedToStrangers } from '../../../../src/worker/identity/access-mode.ts'
 import { hashPassword } from '../../../../src/worker/identity/password.ts'
 import { log } from '../../../../src/worker/logging/log.ts'
 import worker, { type Env, QuorateMember as Member } from '../../../../src/worker/main.ts'
@@ -312,10 +312,10 @@ export const starter: ExportedHandler<OwnEnv> = {
     if (pathname === '/make' || pathname === '/enable-auth') {
       // By HTTP somebody would first be asked who may do so, and of a majority not all can answer.
       const waitUntil = (promise: Promise<unknown>): void => ctx.waitUntil(promise)
-      const caller = { env: withPeers(env), cf: undefined, loopback: true, waitUntil }
+      const caller = { env: withPeers(env), cf: undefined, autoCreate: true, waitUntil }
       const { code, message } = await (pathname === '/make'
         ? createCluster(homeRecord(env), caller)
-        : enableAuth(env, { ...caller, loopback: false }))
+        : enableAuth(env, { ...caller, autoCreate: false }))
       return new Response(message, { status: code ? 503 : 200 })
     }
     if (!pathname.endsWith('/recover')) return worker.fetch(request, withPeers(env), ctx)

@@ -3,6 +3,7 @@
  * by other calls. They wait on a watch at a member, over a socket for which the member need not
  * stay in memory.
  */
+
 import { Code, Errors, EtcdError } from '../../../errors.ts'
 import * as wire from '../../../etcd/concurrency.ts'
 import * as convert from '../../../etcd/convert.ts'
@@ -15,20 +16,12 @@ import type {
   TxnRequest,
 } from '../../../mvcc/model/types.ts'
 import { type LeaseId, NO_LEASE } from '../../../types.ts'
-import {
-  type Answer,
-  type ClientCall,
-  type EdgePorts,
-  type MemberClient,
-  type MemberSocket,
-  Method,
-  type RequestContext,
-} from '../../context/contract.ts'
-import { copyRequest } from '../../http/caller.ts'
-import { type CallOptions, streamTimeout } from '../../http/headers.ts'
-import { MemberWatch, type WatchEvent, type WatchHeader } from '../../transport/member-watch.ts'
+import type { CallContext, CallOptions } from '../../context/context.ts'
+import { type Answer, type ClientCall, type MemberClient, Method } from '../../context/contract.ts'
 import { pause } from '../../transport/pause.ts'
-import { ask, callOf, errorOf } from '../members.ts'
+import { callMember, callOf, errorOf } from '../members.ts'
+import type { RunningCall } from '../running-call.ts'
+import { MemberWatchStream } from '../watch.ts'
 import { Place } from './queue-places.ts'
 import { giveUp } from './waiters.ts'
 
@@ -45,84 +38,56 @@ const GIVE_UP_TRIES = 3
  */
 const LEADERLESS_PAUSE_MS = 5000
 
-/** One event, and the header it came with. */
-export interface WatchedEvent {
-  readonly event: WatchEvent
-  readonly header: WatchHeader
-}
-
 /** etcd's server calls itself through a client, and the errors lose their code on that way. */
 function withoutCode(error: EtcdError): EtcdError {
   return error.isOfEtcd ? new EtcdError(Code.Unknown, error.message, error.reason) : error
 }
 
-/** Guards one call's time: it ends when the caller's timeout is up, or when the caller is gone. */
-export class Client<E> {
-  readonly #context: RequestContext<E>
-  readonly #ports: EdgePorts<E>
+/** The calls that one lock or election RPC makes, and its position in a queue. */
+export class Client {
+  readonly #running: RunningCall
+  readonly #context: CallContext
   readonly #client: MemberClient
   readonly #options: CallOptions
-  /** The caller's name for its request, which its one write is done under; null: it gave none. */
-  readonly #requestId: Uint8Array | null
-  /** Milliseconds since the epoch; null: the caller set no time. */
-  readonly #deadline: number | null
-  readonly #end = new AbortController()
-  readonly #timer: ReturnType<typeof setTimeout> | null
-  /** The caller's place in a queue; null: it has none. */
+  /** The caller's position in a queue, or null if it has none. */
   #place: Place | null = null
-  #looks: ReturnType<typeof setInterval> | null = null
-  /** The call that was to take the place, if its outcome is unknown. */
+  #overtakenTimer: ReturnType<typeof setInterval> | null = null
+  /** The call that was to join the queue, if its outcome is unknown. */
   #unsure: ClientCall | null = null
-  /** The place is bound to the caller's own lease, with which it finds the place again. */
+  /** Whether the position belongs to the caller's own lease, so that a retry can find it. */
   #hasOwnLease = false
-  /** The caller has left, but only to ask again in another session. */
-  #comesBack = false
 
-  /** `options`: what the caller's headers say (worker/identity/identity.ts). */
-  constructor(context: RequestContext<E>, ports: EdgePorts<E>, options: CallOptions) {
+  constructor(call: RunningCall) {
+    const { context } = call
+    this.#running = call
     this.#context = context
-    this.#ports = ports
-    const { request } = context
-    this.#options = { ...options, minRevision: 0, requestId: null }
-    this.#requestId = options.requestId
-    const timeoutMs = streamTimeout(request.headers)
-    this.#deadline = timeoutMs === null ? null : Date.now() + timeoutMs
-    const late = (): void =>
-      this.#end.abort(new EtcdError(Code.DeadlineExceeded, 'context deadline exceeded'))
-    this.#timer = timeoutMs === null ? null : setTimeout(late, timeoutMs)
-    this.#client = ports.client(context.target, context)
-    if (request.signal.aborted) this.leave()
-    else request.signal.addEventListener('abort', () => this.leave(), { once: true })
+    this.#options = { ...context.options, minRevision: 0, requestId: null }
+    this.#client = context.ports.client(context.target, context)
   }
 
-  /**
-   * Aborted, with an EtcdError as its reason, when nobody waits any more: the caller is gone, or
-   * its timeout is up, or other callers have overtaken its place.
-   */
-  get signal(): AbortSignal {
-    return this.#end.signal
+  get #signal(): AbortSignal {
+    return this.#running.signal
   }
 
-  /** The caller is gone. */
-  leave(): void {
-    this.#comesBack = this.#context.session?.isSpent() ?? false
-    this.#end.abort(new EtcdError(Code.Canceled, 'context canceled'))
-  }
-
-  /** The call is answered, so its timers stop. */
+  /** Stops the timer. Call this when the RPC has its result. */
   close(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer)
-    if (this.#looks !== null) clearInterval(this.#looks)
+    if (this.#overtakenTimer !== null) clearInterval(this.#overtakenTimer)
+  }
+
+  /** Milliseconds until the caller's deadline, or `otherwise` if it set none. */
+  #timeLeft(otherwise: number): number {
+    return this.#options.ownTimeout ? this.#running.deadline - Date.now() : otherwise
   }
 
   async #call(method: Method, body: Uint8Array, write: boolean): Promise<Uint8Array> {
-    this.signal.throwIfAborted()
-    const timeoutMs =
-      this.#deadline === null ? this.#options.timeoutMs : this.#deadline - Date.now()
-    // A lease that is granted on the way is a write of its own.
-    const requestId = write && method !== Method.LEASE_GRANT ? this.#requestId : null
+    this.#signal.throwIfAborted()
+    if (this.#context.subrequests.isExhausted) throw Errors.streamExpired()
+    const timeoutMs = this.#timeLeft(this.#options.timeoutMs)
+    // The caller's request ID belongs to its one write. Granting a lease is an extra one.
+    const requestId =
+      write && method !== Method.LEASE_GRANT ? this.#context.options.requestId : null
     const call = callOf(method, body, write, { ...this.#options, timeoutMs, requestId })
-    const answer = await ask(this.#client, call, this.#options.ownTimeout)
+    const answer = await callMember(this.#client, call, this.#options.ownTimeout)
     const error = errorOf(answer)
     if (error !== null) throw withoutCode(error)
     return answer.body ?? NOTHING
@@ -168,56 +133,50 @@ export class Client<E> {
   }
 
   /**
-   * The events of a key, or of the keys up to `rangeEnd`, from a revision on. A socket that breaks
-   * is opened anew where it broke off. The events end only where the member cancels the watch,
-   * because the revisions that it needs are compacted. Throws the signal's reason once it is
-   * aborted.
+   * Yields the events of a key, or of the keys up to `rangeEnd`, from a revision on. It resumes on
+   * another member if its socket breaks, and ends only if the watch is cancelled, as by compaction.
+   * Throws the signal's reason once the call is aborted.
    */
-  async *events(key: Uint8Array, rangeEnd: Uint8Array, from: number): AsyncGenerator<WatchedEvent> {
+  async *events(
+    key: Uint8Array,
+    rangeEnd: Uint8Array,
+    from: number,
+  ): AsyncGenerator<wire.WatchedEvent> {
     let next = from
-    for (;;) {
-      const socket = await this.#openWatch()
-      const watch = new MemberWatch(socket, { key, rangeEnd, from: next }, this.signal)
+    for (let canceled = false; !canceled; await pause(WATCH_AGAIN_MS, this.#signal)) {
+      const stream = await this.#openWatch()
       try {
-        for (;;) {
-          const news = await watch.next()
-          this.signal.throwIfAborted()
-          if (news === null) break
-          for (const event of news.events ?? []) {
-            next = Number(event.kv.mod_revision) + 1
-            yield { event, header: news.header ?? {} }
+        await stream.send([wire.encodeWatchCreate(key, rangeEnd, next)])
+        for await (const batch of stream) {
+          for (const response of batch.map(wire.decodeWatchResponse)) {
+            canceled ||= response.canceled
+            yield* response.events
+            next = Number(response.events.at(-1)?.kv.modRevision ?? next - 1) + 1
           }
+          if (canceled) break
         }
+      } catch (e) {
+        // A binding's prefix check is the only error that a new socket would repeat.
+        if (!(e instanceof EtcdError) || e.code === Code.PermissionDenied) throw e
       } finally {
-        watch.close()
+        stream.close()
       }
-      await pause(WATCH_AGAIN_MS, this.signal)
-      if (watch.isCancelled) return
     }
   }
 
   /**
-   * A socket for watches at a member that knows a leader. One that is cut off from the others hears
-   * of no change, and who waits there would hold up all behind him.
+   * Opens a watch at a member that knows a leader. A partitioned member would report no changes,
+   * and its waiter would block everyone behind it.
    */
-  async #openWatch(): Promise<MemberSocket> {
-    const { token, verified, closed = false } = this.#options
-    const call = {
-      requireLeader: true,
-      encoding: 'json',
-      acks: true,
-      token,
-      verified,
-      closed,
-    } as const
+  async #openWatch(): Promise<MemberWatchStream> {
     for (let ms = WATCH_AGAIN_MS; ; ms = Math.min(2 * ms, LEADERLESS_PAUSE_MS)) {
-      this.signal.throwIfAborted()
+      this.#signal.throwIfAborted()
       try {
-        return await this.#ports.watch(this.#context.target, this.#context, call)
+        return await MemberWatchStream.open(this.#running, true)
       } catch (e) {
         if (!(e instanceof EtcdError) || e.reason !== 'noLeader') throw e
       }
-      await pause(ms, this.signal)
+      await pause(ms, this.#signal)
     }
   }
 
@@ -226,15 +185,15 @@ export class Client<E> {
    * can undo only what it knows was done.
    */
   async enter(key: Uint8Array, request: TxnRequest): Promise<wire.TxnResult> {
-    this.signal.throwIfAborted()
-    const place = await Place.come(this.#context.target.cluster, key, this.signal)
+    this.#signal.throwIfAborted()
+    const place = await Place.come(this.#context.target.cluster, key, this.#signal)
     this.#place = place
-    this.signal.throwIfAborted()
+    this.#signal.throwIfAborted()
     // A timer of this request's own, since another request can't end what belongs to this one.
-    this.#looks = setInterval(() => {
-      if (place.isOvertaken) this.#end.abort(Errors.etcdTooManyRequests())
+    this.#overtakenTimer = setInterval(() => {
+      if (place.isOvertaken) this.#running.abort(Errors.etcdTooManyRequests())
     }, PLACE_LOOK_MS)
-    const call = this.#aloneCall(request, this.#deadline === null ? 0 : this.#deadline - Date.now())
+    const call = this.#aloneCall(request, this.#timeLeft(0))
     const answer = await this.#askAlone(call)
     if (answer.unknown) this.#unsure = call
     const error = errorOf(answer)
@@ -256,21 +215,14 @@ export class Client<E> {
   }
 
   /**
-   * The caller was told, and keeps what it has. Resolves when what others left at the same key is
-   * given up.
+   * Ends the call's part in the queue. If the response was not `delivered`, the position is given
+   * up. It stays if the caller's session expired, because the caller then retries with its lease.
    */
-  async told(): Promise<void> {
-    if (this.#place !== null) await this.#settle(this.#place, true)
-  }
-
-  /**
-   * The caller got nothing, so its place in the queue is given up, unless the caller comes back to
-   * it. Resolves when that is done, or can't be done.
-   */
-  async giveUp(): Promise<void> {
-    if (this.#comesBack && this.#hasOwnLease) this.#place?.keep()
+  async settle(delivered: boolean): Promise<void> {
+    const reason: EtcdError | undefined = this.#signal.reason
+    if (reason?.reason === 'streamExpired' && this.#hasOwnLease) this.#place?.keep()
     else if (this.#unsure !== null) await this.#findOut(this.#unsure)
-    if (this.#place !== null) await this.#settle(this.#place, false)
+    if (this.#place !== null) await this.#settle(this.#place, delivered)
   }
 
   async #settle(place: Place, told: boolean): Promise<void> {
@@ -315,11 +267,8 @@ export class Client<E> {
    * dropped when the caller is gone.
    */
   #askAlone(call: ClientCall): Promise<Answer> {
-    const client = this.#ports.client(this.#context.target, {
-      ...this.#context,
-      request: copyRequest(this.#context.request) as RequestContext<E>['request'],
-    })
-    return ask(client, call, false)
+    const { ports, target } = this.#context
+    return callMember(ports.client(target, { ...this.#context, signal: undefined }), call, false)
   }
 }
 

@@ -3,9 +3,9 @@
  * election's name leads.
  */
 
-import { bytesOfBase64 } from '../../../base/base64.ts'
 import { equalBytes } from '../../../base/bytes.ts'
 import { Code, EtcdError } from '../../../errors.ts'
+import type { Found } from '../../../etcd/concurrency.ts'
 import {
   decodeCampaign,
   decodeFound,
@@ -14,12 +14,14 @@ import {
   encodeCampaignResponse,
   encodeHeaderAlone,
   encodeLeaderResponse,
+  headerAt,
   type LeaderKey,
 } from '../../../etcd/concurrency.ts'
-import { writeJSON } from '../../../proto/json/protojson.ts'
 import type { LeaseId } from '../../../types.ts'
-import type { WatchEvent, WatchHeader } from '../../transport/member-watch.ts'
-import { type Client, deletion, putting, type WatchedEvent } from './client.ts'
+import type { MessageStream } from '../responses.ts'
+import { onlyRequest } from '../responses.ts'
+import type { RunningCall } from '../running-call.ts'
+import { Client, deletion, putting } from './client.ts'
 import {
   enter,
   firstOf,
@@ -30,7 +32,6 @@ import {
   untilFirst,
 } from './waiters.ts'
 
-const decoder = new TextDecoder()
 const EMPTY = new Uint8Array(0)
 
 function notLeader(): EtcdError {
@@ -43,8 +44,8 @@ function given(leader: LeaderKey | null): LeaderKey {
 }
 
 /** Writes a leader's new value; returns the answer's header. */
-async function say<E>(
-  client: Client<E>,
+async function say(
+  client: Client,
   key: Uint8Array,
   rev: bigint,
   value: Uint8Array,
@@ -58,10 +59,9 @@ async function say<E>(
 }
 
 /**
- * Answers when the caller leads. The function's caller must then tell the client so, or give the
- * place up (worker/etcd/client.ts).
+ * Answers when the caller leads. `withClient` releases it if the response is not delivered.
  */
-export async function campaign<E>(client: Client<E>, message: Uint8Array): Promise<Uint8Array> {
+export async function campaign(client: Client, message: Uint8Array): Promise<Uint8Array> {
   const { name, lease: asked, value } = decodeCampaign(message)
   const lease = await client.lease(asked)
   const keys = keysBelow(name)
@@ -79,90 +79,65 @@ export async function campaign<E>(client: Client<E>, message: Uint8Array): Promi
   return encodeCampaignResponse(header, { name, key, rev, lease })
 }
 
-export async function proclaim<E>(client: Client<E>, message: Uint8Array): Promise<Uint8Array> {
+export async function proclaim(client: Client, message: Uint8Array): Promise<Uint8Array> {
   const { leader, value } = decodeProclaim(message)
   const { key, rev, lease } = given(leader)
   return encodeHeaderAlone(await say(client, key, rev, value, await client.lease(lease)))
 }
 
-export async function resign<E>(client: Client<E>, message: Uint8Array): Promise<Uint8Array> {
+export async function resign(client: Client, message: Uint8Array): Promise<Uint8Array> {
   const { key, rev } = given(decodeProclaim(message).leader)
   const { header } = await client.txn(ifCreatedAt(key, rev, [deletion(key)]))
   return encodeHeaderAlone(header)
 }
 
-export async function leader<E>(client: Client<E>, message: Uint8Array): Promise<Uint8Array> {
+export async function leader(client: Client, message: Uint8Array): Promise<Uint8Array> {
   const { header, kvs } = await client.range(firstOf(keysBelow(decodeLeader(message))))
   const [first] = kvs
   if (first === undefined) throw new EtcdError(Code.Unknown, 'election: no leader')
   return encodeLeaderResponse(header, first)
 }
 
-/** A line of the stream, from a watch's own JSON. */
-function line(header: WatchHeader, { kv }: WatchEvent): string {
-  return `${JSON.stringify({ result: { header, kv } })}\n`
-}
-
-interface Telling {
-  readonly key: Uint8Array
-  readonly modified: bigint
-}
-
 /**
- * Lines of JSON: the leaders and what they proclaim, in order. Of what came before the call, only
- * the newest is told; or all that came after `last`, a KeyValue that was told before, unless that
- * is compacted. Empty: none was.
+ * The Observe RPC: streams each leader and what it proclaims, in order. It starts with the current
+ * leader, or after `options.resumeAfter` unless that revision has been compacted.
  */
-export async function* observe<E>(
-  client: Client<E>,
-  message: Uint8Array,
-  last: Uint8Array = EMPTY,
-): AsyncGenerator<string> {
-  const keys = keysBelow(decodeLeader(message))
-  const { key, modRevision: modified } = decodeFound(last)
-  /**
-   * The key that was told last, and when it was modified: a second look may find the same again.
-   */
-  let told: Telling = { key, modified }
-  // 0: nobody knows who leads, and so where to go on.
-  for (let from = last.length > 0 ? Number(modified) + 1 : 0; ; from = 0) {
+export async function* observe(requests: MessageStream, call: RunningCall): MessageStream {
+  const client = new Client(call)
+  const keys = keysBelow(decodeLeader(await onlyRequest(requests)))
+  const { resumeAfter = EMPTY } = call.context.options
+  let sent = decodeFound(resumeAfter)
+  yield []
+  // The revision from which the leader's key is watched. 0 means that the leader is not known.
+  for (let from = resumeAfter.length > 0 ? Number(sent.modRevision) + 1 : 0; ; from = 0) {
     if (from === 0) {
-      const { header, kvs, revision } = await client.range(firstOf(keys))
-      const [first] = kvs
-      if (first === undefined) {
-        const put = await firstPut(client, keys, revision)
-        if (put === null) continue
-        told = tellingOf(put.event)
-        from = Number(told.modified) + 1
-        // Other events of the same revision come later.
-        yield line({ ...put.header, revision: put.event.kv.mod_revision }, put.event)
-      } else {
-        const known = first.modRevision === told.modified && equalBytes(first.key, told.key)
-        told = { key: first.key, modified: first.modRevision }
-        from = revision + 1
-        if (!known)
-          yield `{"result":${decoder.decode(writeJSON('LeaderResponse', encodeLeaderResponse(header, first)))}}\n`
-      }
+      const found = await findLeader(client, keys)
+      const { header, kv } = found
+      from = found.revision + 1
+      // After a compaction, the search may find what was sent last.
+      if (kv.modRevision !== sent.modRevision || !equalBytes(kv.key, sent.key))
+        yield [encodeLeaderResponse(header, kv)]
+      sent = kv
     }
-    for await (const { event, header } of client.events(told.key, EMPTY, from)) {
-      if (event.type === 'DELETE') break
-      told = tellingOf(event)
-      yield line(header, event)
+    for await (const { header, isDelete, kv } of client.events(sent.key, EMPTY, from)) {
+      if (isDelete) break
+      sent = kv
+      yield [encodeLeaderResponse(header, kv)]
     }
   }
 }
 
-function tellingOf({ kv }: WatchEvent): Telling {
-  return { key: bytesOfBase64(kv.key), modified: BigInt(kv.mod_revision) }
-}
-
-/** The first key that is put into an empty queue; null: the watch ended without one. */
-async function firstPut<E>(
-  client: Client<E>,
-  { key, rangeEnd }: Keys,
-  from: number,
-): Promise<WatchedEvent | null> {
-  for await (const told of client.events(key, rangeEnd, from))
-    if (told.event.type !== 'DELETE') return told
-  return null
+/** Returns the leader's key as of `revision`. If the queue is empty, it waits for a candidate. */
+async function findLeader(
+  client: Client,
+  keys: Keys,
+): Promise<{ readonly header: Uint8Array; readonly kv: Found; readonly revision: number }> {
+  for (;;) {
+    const { header, kvs, revision } = await client.range(firstOf(keys))
+    if (kvs[0] !== undefined) return { header, kv: kvs[0], revision }
+    for await (const { header, isDelete, kv } of client.events(keys.key, keys.rangeEnd, revision)) {
+      if (isDelete) continue
+      return { header: headerAt(header, kv.modRevision), kv, revision: Number(kv.modRevision) }
+    }
+  }
 }

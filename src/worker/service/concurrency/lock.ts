@@ -16,10 +16,9 @@ import { enter, keysBelow, placeOfLease, untilFirst } from './waiters.ts'
 const EMPTY = new Uint8Array(0)
 
 /**
- * Answers when the lock is held. The function's caller must then tell the client so, or give the
- * place up (worker/etcd/client.ts).
+ * Answers when the lock is held. `withClient` releases it if the response is not delivered.
  */
-export async function lock<E>(client: Client<E>, message: Uint8Array): Promise<Uint8Array> {
+export async function lock(client: Client, message: Uint8Array): Promise<Uint8Array> {
   const { name, lease: given } = decodeLock(message)
   const lease = await client.lease(given)
   const keys = keysBelow(name)
@@ -32,6 +31,6 @@ export async function lock<E>(client: Client<E>, message: Uint8Array): Promise<U
   return encodeLockResponse(held.header, key)
 }
 
-export async function unlock<E>(client: Client<E>, message: Uint8Array): Promise<Uint8Array> {
+export async function unlock(client: Client, message: Uint8Array): Promise<Uint8Array> {
   return encodeHeaderAlone(await client.delete(decodeUnlock(message)))
 }

@@ -90,7 +90,7 @@ interface Entered {
  * Takes a place, or finds that the lease has it already. From then on the place is given up if the
  * caller leaves, unless the lease was first before this call.
  */
-export async function enter<E>(client: Client<E>, keys: Keys, put: PutRequest): Promise<Entered> {
+export async function enter(client: Client, keys: Keys, put: PutRequest): Promise<Entered> {
   const { key } = put
   const head = firstOf(keys)
   const entered = await client.enter(
@@ -116,8 +116,8 @@ export function giveUp(key: Uint8Array, revision: bigint): TxnRequest {
  * was of the place's own `key` then. One call asks both: the round trip that it takes is what the
  * next in the queue waits for.
  */
-export async function untilFirst<E>(
-  client: Client<E>,
+export async function untilFirst(
+  client: Client,
   keys: Keys,
   { key, revision }: { readonly key: Uint8Array; readonly revision: bigint },
 ): Promise<{ readonly own: Found | undefined; readonly header: Uint8Array }> {
@@ -138,6 +138,6 @@ export async function untilFirst<E>(
 }
 
 /** Resolves when the key is deleted, or when the watch ends without that. */
-async function untilDeleted<E>(client: Client<E>, key: Uint8Array, from: number): Promise<void> {
-  for await (const { event } of client.events(key, EMPTY, from)) if (event.type === 'DELETE') return
+async function untilDeleted(client: Client, key: Uint8Array, from: number): Promise<void> {
+  for await (const event of client.events(key, EMPTY, from)) if (event.isDelete) return
 }

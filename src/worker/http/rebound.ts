@@ -10,7 +10,7 @@
  * first, and tells no page the address.
  */
 import { hexOf } from '../../base/hex.ts'
-import type { HeaderLookup } from '../http/request-headers.ts'
+import type { HeaderLookup } from './request-headers.ts'
 
 /** The part of a request that tells where it comes from. */
 export interface Entering {

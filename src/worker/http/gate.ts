@@ -5,32 +5,13 @@
  * routes by the host, so no caller can pick another for a deployed Worker. Nobody routes by a
  * loopback name, so there the other headers have to fit as well.
  */
+
 import { Code, EtcdError } from '../../errors.ts'
-import { hostOf, isLoopback } from '../http/loopback.ts'
-import type { HeaderLookup } from '../http/request-headers.ts'
+import type { GateEnv } from '../identity/access-mode.ts'
+import { hasOwner } from '../identity/access-mode.ts'
+import { hostOf, isLoopback } from './loopback.ts'
 import { type Entering, senderOf } from './rebound.ts'
-
-export interface GateEnv {
-  /** `"true"`: everyone may do everything. */
-  readonly QUORATE_OPEN?: string
-  /**
-   * A secret. Whoever knows it may make clusters, and is root in the clusters made so. Everyone
-   * else needs a token.
-   */
-  readonly QUORATE_ROOT_PASSWORD?: string
-}
-
-export function hasOwner(env: GateEnv): boolean {
-  return (env.QUORATE_ROOT_PASSWORD ?? '') !== ''
-}
-
-/**
- * Whether a caller needs an identity. A password asks for that on the owner's own machine too,
- * where nobody can tell what a proxy passes on.
- */
-export function closedToStrangers(env: GateEnv): boolean {
-  return hasOwner(env) && env.QUORATE_OPEN !== 'true'
-}
+import type { HeaderLookup } from './request-headers.ts'
 
 /**
  * Whether a page of another origin sends the request. Only a browser's headers tell: `Origin`, or

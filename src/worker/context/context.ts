@@ -1,0 +1,137 @@
+/**
+ * The call context: everything the service layer knows about a call besides its messages. An
+ * adapter builds it from an HTTP request, a session or a binding.
+ */
+
+import type { ClusterRecord } from '../../cluster/list.ts'
+import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
+import type { Memory, Owner } from '../../ports.ts'
+import type { quorate } from '../../proto/generated/member.js'
+import { authRevision } from '../../types.ts'
+import type { Answer, MemberClient, MemberSocket, Target, Verified, WatchCall } from './contract.ts'
+import type { SharedTimers } from './shared-timers.ts'
+import type { Subrequests } from './subrequests.ts'
+import type { Trace } from './trace.ts'
+
+/** How the edge established the caller's identity. `schedule` is the edge's own cron trigger. */
+export type VerifiedBy = 'jwt' | 'certificate' | 'binding' | 'schedule'
+
+/** The caller's credentials. Both fields are null for an anonymous caller. */
+export interface Identity {
+  /** A token that only the members can check. */
+  readonly token: string | null
+  /** A user that the edge has verified itself (identity/identity.ts). */
+  readonly verified: (Verified & { readonly by: VerifiedBy }) | null
+}
+
+/** What the caller sent with a call: HTTP headers, fields of a session's call, or arguments. */
+export interface CallOptions extends Identity {
+  /** The timeout in milliseconds. It applies to a stream or a lock only if `ownTimeout` is set. */
+  readonly timeoutMs: number
+  /** Whether the caller set the timeout. It then expires with DeadlineExceeded. */
+  readonly ownTimeout: boolean
+  /** The earliest revision that a read may be served at, or 0 for any. */
+  readonly minRevision: number
+  /** The caller's idempotency key. If null, the edge generates one for each write. */
+  readonly requestId: Uint8Array | null
+  /** Milliseconds since the caller first sent this request. */
+  readonly ageMs: number
+  /** Whether members must reject an anonymous caller, even if auth is disabled. */
+  readonly closed: boolean
+  /** etcd's `hasleader` metadata. */
+  readonly requireLeader: boolean
+  /** For Observe: the encoded KeyValue that the caller received last, to resume after it. */
+  readonly resumeAfter?: Uint8Array
+}
+
+/** The options of an anonymous caller that sets nothing. */
+export const DEFAULT_OPTIONS: CallOptions = {
+  timeoutMs: PROPOSAL_TIMEOUT_MS,
+  ownTimeout: false,
+  minRevision: 0,
+  requestId: null,
+  ageMs: 0,
+  token: null,
+  verified: null,
+  closed: false,
+  requireLeader: false,
+}
+
+/** Options for a call that the edge makes as root, on behalf of the deployment's owner. */
+export const AS_OWNER: CallOptions = {
+  ...DEFAULT_OPTIONS,
+  verified: { user: 'root', revision: authRevision(0), cluster: null, by: 'schedule' },
+}
+
+/** The part of the context that is known before the caller is identified. */
+export interface RequestScope<E = unknown> {
+  readonly env: E
+  readonly ports: EdgePorts<E>
+  readonly target: Target
+  /** Whether this entry point rejects anonymous callers and hides which clusters exist. */
+  readonly authRequired: boolean
+  /** Whether a call creates the default cluster if it is missing, as in local development. */
+  readonly autoCreate: boolean
+  /** The client's IP address, or null if it is unknown. */
+  readonly address: string | null
+  /** The network of `address`, which per-client limits apply to. */
+  readonly network: string | null
+  /** Whether the request was sent to a loopback host name. */
+  readonly isLoopback: boolean
+  /** The caller's location, in the shape of `request.cf`. The nearest member is tried first. */
+  readonly cf: unknown
+  readonly trace: Trace
+  /** Aborted when the caller disconnects or cancels. Undefined if that is not reported. */
+  readonly signal: AbortSignal | undefined
+  /** Lets work continue after the response has been sent. */
+  readonly waitUntil: (promise: Promise<unknown>) => void
+  readonly subrequests: Subrequests
+  /** Set by a session, whose many calls share one platform timer. */
+  readonly timers: SharedTimers | undefined
+  /** The isolate's memory budget, and who is charged for this caller's share. */
+  readonly memory: Memory
+  readonly owner: Owner
+}
+
+export interface CallContext<E = unknown> extends RequestScope<E> {
+  readonly options: CallOptions
+}
+
+/** Returns who is charged for the memory that a caller's calls use. */
+export function memoryOwner(
+  { target, network, authRequired }: Pick<RequestScope, 'target' | 'network' | 'authRequired'>,
+  { token, verified }: Identity,
+): Owner {
+  const user = verified === null ? token : `user ${verified.user}`
+  return {
+    cluster: user === null && authRequired ? '' : target.cluster,
+    principal: user ?? network ?? '',
+  }
+}
+
+/**
+ * How the edge reaches members. `ports` in edge.ts is the implementation. A binding wraps it to
+ * enforce its user and prefix (binding/bound-ports.ts).
+ */
+export interface EdgePorts<E> {
+  /** Returns a client for unary calls: `clusterClient` in routing/cluster-client.ts. */
+  client(target: Target, scope: RequestScope<E>): MemberClient
+  /**
+   * Opens a watch socket: `membersWatch` in routing/watch-client.ts. Rejects with an EtcdError if no
+   * member accepts it.
+   */
+  watch(target: Target, scope: RequestScope<E>, call: WatchCall): Promise<MemberSocket>
+  /**
+   * Has the first initial member create a cluster's members, from `restored` if a snapshot was
+   * uploaded to it. Existing members are left unchanged.
+   */
+  create(
+    record: ClusterRecord,
+    scope: RequestScope<E>,
+    restored?: quorate.member.IRestored,
+  ): Promise<Answer>
+  /** Returns a client for a cluster's first initial member, even before the cluster exists. */
+  founder(record: ClusterRecord, scope: RequestScope<E>): MemberClient
+  /** Drops the cached location of a deleted cluster. */
+  forget(cluster: string): void
+}

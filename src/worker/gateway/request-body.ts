@@ -1,0 +1,99 @@
+/** Reads the requests of a stream from an HTTP body that may never end. */
+
+import { Errors, EtcdError } from '../../errors.ts'
+import type { Rpc } from '../../etcd/generated/rpcs.ts'
+import { RPCS } from '../../etcd/generated/rpcs.ts'
+import { MAX_JSON_BYTES } from '../../limits.ts'
+import type { Reservation } from '../../ports.ts'
+import { Documents } from '../../proto/json/documents.ts'
+import { requestFromJSON } from '../../proto/json/protojson.ts'
+import type { RequestScope } from '../context/context.ts'
+import { inTime, jsonTooLarge } from '../http/body.ts'
+import type { Batch, MessageStream } from '../service/responses.ts'
+
+/**
+ * The JSON documents of a body, converted to protobuf. The first document, and any document that
+ * has started, must arrive within BODY_TIMEOUT_MS. An incomplete one is charged to the budget.
+ */
+export class RequestBody implements MessageStream {
+  readonly #rpc: Rpc
+  readonly #reader: ReadableStreamDefaultReader<Uint8Array> | null
+  readonly #reservation: Reservation
+  readonly #documents = new Documents(MAX_JSON_BYTES, jsonTooLarge)
+
+  constructor(rpc: Rpc, body: ReadableStream<Uint8Array> | null, { memory, owner }: RequestScope) {
+    this.#rpc = rpc
+    this.#reader = body?.getReader() ?? null
+    this.#reservation = memory.open(owner)
+  }
+
+  /** Throws an EtcdError if the body is invalid, too large, too slow or cut off. */
+  async *[Symbol.asyncIterator](): AsyncGenerator<Batch> {
+    for (let isFirst = true; ; isFirst = false) {
+      const documents = await (isFirst ? inTime(this.#readDocuments()) : this.#waitForDocuments())
+      if (documents === null) return
+      const { requests, error } = this.#parse(documents)
+      if (requests.length > 0) yield requests
+      if (error === null) continue
+      if (this.#rpc !== RPCS.Watch || (isFirst && requests.length === 0)) throw error
+      // As in etcd, watches continue after an invalid request, and later requests are ignored. The
+      // body is still read, because that is how the edge notices a disconnect.
+      this.#reservation.release()
+      while ((await this.#readChunk()) !== null);
+      return
+    }
+  }
+
+  /** Stops reading the body. */
+  cancel(): void {
+    this.#reservation.release()
+    this.#reader?.cancel().catch(() => {})
+  }
+
+  /** Converts documents up to the first invalid one. */
+  #parse(documents: readonly Uint8Array[]): { requests: Uint8Array[]; error: EtcdError | null } {
+    const requests: Uint8Array[] = []
+    try {
+      for (const json of documents) requests.push(requestFromJSON(this.#rpc.request, json))
+      return { requests, error: null }
+    } catch (e) {
+      if (e instanceof EtcdError) return { requests, error: e }
+      throw e
+    }
+  }
+
+  /** Like `#readDocuments`, but the timeout starts only when a document has started. */
+  async #waitForDocuments(): Promise<Uint8Array[] | null> {
+    while (this.#documents.waiting === 0) {
+      const documents = await this.#readOnce()
+      if (documents?.length !== 0) return documents
+    }
+    return inTime(this.#readDocuments())
+  }
+
+  /** Returns at least one document, or null at the end of the body. */
+  async #readDocuments(): Promise<Uint8Array[] | null> {
+    for (;;) {
+      const documents = await this.#readOnce()
+      if (documents?.length !== 0) return documents
+    }
+  }
+
+  /** Returns the documents that the next chunk completes, or null at the end of the body. */
+  async #readOnce(): Promise<Uint8Array[] | null> {
+    const chunk = await this.#readChunk()
+    // The parser reports what is wrong with a document that the end of the body cut short.
+    if (chunk === null) return this.#documents.waiting === 0 ? null : [this.#documents.takeRest()]
+    const documents = this.#documents.push(chunk)
+    if (!this.#reservation.tryResize(this.#documents.waiting)) throw Errors.tooManyRequests()
+    return documents
+  }
+
+  async #readChunk(): Promise<Uint8Array | null> {
+    try {
+      return (await this.#reader?.read())?.value ?? null
+    } catch {
+      throw Errors.unexpectedEOF()
+    }
+  }
+}

@@ -1,0 +1,119 @@
+/** Streaming RPCs by WebSocket: `/v3/watch` and `/v3/lease/keepalive`. */
+
+import { closeCode, closeReason, streamError } from '../../base/status.ts'
+import { Code, Errors, EtcdError } from '../../errors.ts'
+import type { Rpc } from '../../etcd/generated/rpcs.ts'
+import { RPCS } from '../../etcd/generated/rpcs.ts'
+import { KEEPALIVE_SOCKET_BYTES, SOCKET_IDLE_BYTES, SOCKET_POLL_MS } from '../../limits.ts'
+import type { Reservation } from '../../ports.ts'
+import { Joined } from '../../proto/json/joined.ts'
+import type { CallContext } from '../context/context.ts'
+import type { MemberSocket } from '../context/contract.ts'
+import { socketAnswer } from '../http/answer.ts'
+import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
+import { callContext } from '../http/request-context.ts'
+import { queryOf } from '../http/target.ts'
+import { toEtcdError } from '../logging/log.ts'
+import { checkCredentials } from '../service/members.ts'
+import { MessageQueue } from '../service/message-queue.ts'
+import type { ResponseStream } from '../service/responses.ts'
+import { openStream } from '../service/service.ts'
+import { openDirectWatch } from '../service/watch.ts'
+import { pause } from '../transport/pause.ts'
+import { resultLine } from './json.ts'
+
+const encoder = new TextEncoder()
+const decoder = new TextDecoder()
+
+/**
+ * Hands the client a socket that ends in a member. `?encoding=protobuf` selects gRPC's framing
+ * instead of JSON, which the gRPC port uses.
+ */
+export async function watchSocket(http: RequestContext<GatewayEnv>): Promise<Response> {
+  const encoding = queryOf(http.request.url).get('encoding') ?? 'json'
+  if (encoding !== 'json' && encoding !== 'protobuf')
+    throw new EtcdError(Code.InvalidArgument, 'quorate: encoding must be "json" or "protobuf"')
+  const socket = await openDirectWatch(await callContext(http, true), encoding)
+  return socketAnswer(socket as WebSocket, http.headers)
+}
+
+/** Accepts a socket that carries one keepalive stream. Each response is a text message. */
+export async function keepAliveSocket(http: RequestContext<GatewayEnv>): Promise<Response> {
+  const context = await callContext(http, true)
+  await checkCredentials(context)
+  const stream = new SocketStream(RPCS.LeaseKeepAlive, context)
+  const { 0: client, 1: server } = new WebSocketPair()
+  server.binaryType = 'arraybuffer'
+  server.accept()
+  server.addEventListener('message', ({ data }) => stream.onMessage(data as string | ArrayBuffer))
+  server.addEventListener('close', () => stream.cancel())
+  server.addEventListener('error', () => stream.cancel())
+  void stream.sendResponses(server)
+  return socketAnswer(client, http.headers)
+}
+
+/** A stream whose requests and responses are JSON messages on a WebSocket. */
+export class SocketStream {
+  readonly #rpc: Rpc
+  /** As in etcd's gateway, a request may span several messages. */
+  readonly #parser: Joined
+  readonly #incomplete: Reservation
+  readonly #requests: MessageQueue
+  readonly #responses: ResponseStream
+
+  /** Throws an EtcdError if the caller is over its memory budget. */
+  constructor(rpc: Rpc, context: CallContext<GatewayEnv>) {
+    this.#rpc = rpc
+    this.#parser = new Joined(rpc.request, KEEPALIVE_SOCKET_BYTES, Errors.tooManyRequests)
+    this.#requests = new MessageQueue(context, (error) => this.#responses.call.abort(error))
+    this.#incomplete = context.memory.open(context.owner, () => {
+      this.#parser.clear()
+      this.#requests.end(Errors.tooManyRequests())
+    })
+    // The socket's events report a disconnect. The upgrade request's signal does not.
+    this.#responses = openStream(rpc, this.#requests, { ...context, signal: undefined })
+  }
+
+  onMessage(data: string | ArrayBuffer): void {
+    try {
+      const json = typeof data === 'string' ? encoder.encode(data) : new Uint8Array(data)
+      if (json.length > KEEPALIVE_SOCKET_BYTES) throw Errors.tooManyRequests()
+      for (const request of this.#parser.take(json))
+        if (!this.#requests.push(request.slice())) return
+      if (!this.#incomplete.tryResize(this.#parser.waiting)) throw Errors.tooManyRequests()
+    } catch (e) {
+      this.#parser.clear()
+      this.#requests.end(e)
+    }
+  }
+
+  /** Call this when the client has disconnected. */
+  cancel(): void {
+    this.#responses.call.abort(Errors.canceled())
+  }
+
+  /** Sends responses until the stream ends. An error is the last message. Never rejects. */
+  async sendResponses(socket: Pick<MemberSocket, 'send' | 'close' | 'bufferedAmount'>) {
+    const { signal, context } = this.#responses.call
+    try {
+      for await (const batch of this.#responses) {
+        for (const response of batch)
+          socket.send(decoder.decode(resultLine(this.#rpc, response)).trimEnd())
+        while ((socket.bufferedAmount ?? 0) > SOCKET_IDLE_BYTES) await pause(SOCKET_POLL_MS, signal)
+      }
+    } catch (e) {
+      this.#close(socket, toEtcdError(e, context.trace))
+    }
+  }
+
+  #close(socket: Pick<MemberSocket, 'send' | 'close'>, error: EtcdError): void {
+    this.#incomplete.release()
+    this.#requests.abort(error)
+    try {
+      if (error.code !== Code.Canceled) socket.send(streamError(error).trimEnd())
+      socket.close(closeCode(error), closeReason(error))
+    } catch {
+      // The client closed it first.
+    }
+  }
+}

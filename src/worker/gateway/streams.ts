@@ -1,0 +1,133 @@
+/**
+ * Streaming RPCs by HTTP POST. The request body is a sequence of JSON documents, and the response
+ * has one line per message. An error after the headers is the last line.
+ */
+
+import { streamError } from '../../base/status.ts'
+import type { Rpc } from '../../etcd/generated/rpcs.ts'
+import { receivable } from '../../etcd/rpcs.ts'
+import { readJSON, requestFromJSON } from '../../proto/json/protojson.ts'
+import type { CallContext } from '../context/context.ts'
+import { rpcAnswer, streamAnswer, streamErrorAnswer } from '../http/answer.ts'
+import { readBody } from '../http/body.ts'
+import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
+import { callContext } from '../http/request-context.ts'
+import { toEtcdError } from '../logging/log.ts'
+import type { Batch, MessageStream } from '../service/responses.ts'
+import { type ResponseStream, streamOfOne } from '../service/responses.ts'
+import { isUnary, openStream, unary } from '../service/service.ts'
+import { JSON_FORM, resultLine } from './json.ts'
+import { RequestBody } from './request-body.ts'
+
+const encoder = new TextEncoder()
+
+/** Serves a stream. Rejects with an EtcdError if the headers or an only request are invalid. */
+export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
+  const context = await callContext(http)
+  const request = rpc.requestStream ? null : requestFromJSON(rpc.request, await readBody(http))
+  try {
+    if (request !== null) {
+      receivable(request)
+      return await respondWithLines(rpc, streamOfOne(request), context, () => {})
+    }
+    let { body } = http.request
+    if (isUnary(rpc) && http.headers.has('content-length')) {
+      // Most keepalives are a single request. Its response needs no chunked encoding.
+      const json = await readBody(http)
+      const only = onlyDocument(rpc, json)
+      if (only !== null)
+        return rpcAnswer((await unary(rpc, only, context, JSON_FORM)).body as BodyInit)
+      body = new Response(json as BodyInit).body
+    }
+    const requests = new RequestBody(rpc, body, context)
+    return await respondWithLines(rpc, requests, context, () => requests.cancel())
+  } catch (e) {
+    return streamErrorAnswer(toEtcdError(e, context.trace))
+  }
+}
+
+/** Returns the request in `json`, or null if it has none or several. */
+function onlyDocument(rpc: Rpc, json: Uint8Array): Uint8Array | null {
+  const read = readJSON(rpc.request, json)
+  if (read === null) return null
+  return json.subarray(read.next).every((byte) => byte <= 0x20) ? read.message : null
+}
+
+/**
+ * Opens the stream and waits until it is established, so that an early error can set the HTTP
+ * status. `onEnd` is called when the stream ends, however it does.
+ */
+async function respondWithLines(
+  rpc: Rpc,
+  requests: MessageStream,
+  context: CallContext<GatewayEnv>,
+  onEnd: () => void,
+): Promise<Response> {
+  try {
+    const responses = openStream(rpc, requests, context)
+    const first = await responses.next()
+    if (!first.done) return streamAnswer(linesOf(rpc, first.value, responses, onEnd))
+  } catch (e) {
+    onEnd()
+    throw e
+  }
+  onEnd()
+  return rpcAnswer('')
+}
+
+/**
+ * Writes each response as a chunk of its own, because some clients parse chunk by chunk. The
+ * platform pulls when it has sent the previous chunk, which gives the stream its backpressure.
+ */
+function linesOf(
+  rpc: Rpc,
+  first: Batch,
+  responses: ResponseStream,
+  onEnd: () => void,
+): ReadableStream<Uint8Array> {
+  const { memory, owner, trace } = responses.call.context
+  const lineInFlight = memory.open(owner)
+  let batch = first.values()
+  let isCancelled = false
+  const end = (): void => {
+    batch = [].values()
+    onEnd()
+  }
+  responses.call.onAbort(end)
+
+  async function nextLine(): Promise<Uint8Array | null> {
+    for (;;) {
+      const { value: response } = batch.next()
+      if (response !== undefined) return resultLine(rpc, response)
+      const next = await responses.next()
+      if (next.done) return null
+      batch = next.value.values()
+    }
+  }
+
+  return new ReadableStream<Uint8Array>(
+    {
+      async pull(controller) {
+        lineInFlight.release()
+        try {
+          const line = await nextLine()
+          if (line !== null) {
+            lineInFlight.resize(line.length)
+            controller.enqueue(line)
+            return
+          }
+        } catch (e) {
+          if (!isCancelled) controller.enqueue(encoder.encode(streamError(toEtcdError(e, trace))))
+        }
+        void responses.return()
+        if (!isCancelled) controller.close()
+      },
+      async cancel() {
+        isCancelled = true
+        lineInFlight.release()
+        await responses.return()
+      },
+    },
+    { highWaterMark: 0 },
+  )
+}

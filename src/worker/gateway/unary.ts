@@ -1,0 +1,70 @@
+/** Unary RPCs by HTTP POST. */
+
+import type { Rpc } from '../../etcd/generated/rpcs.ts'
+import { ANSWER_TAKEN_MS, DEPARTURE_LOOK_MS, DEPARTURE_LOOKS } from '../../limits.ts'
+import { requestFromJSON } from '../../proto/json/protojson.ts'
+import type { CallContext } from '../context/context.ts'
+import { rpcAnswer, streamAnswer } from '../http/answer.ts'
+import { readBody } from '../http/body.ts'
+import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
+import { callContext } from '../http/request-context.ts'
+import { withLength } from '../service/broken.ts'
+import { unary } from '../service/service.ts'
+import { pause } from '../transport/pause.ts'
+import { JSON_FORM } from './json.ts'
+
+/** Serves one JSON request. Rejects with an EtcdError, which app.ts turns into a response. */
+export async function postUnary(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
+  const context = await callContext(http)
+  const request = requestFromJSON(rpc.request, await readBody(http))
+  const { body, length, onDelivery } = await unary(rpc, request, context, JSON_FORM)
+  if (body instanceof ReadableStream)
+    return rpcAnswer(length === null ? body : withLength(body, length))
+  if (onDelivery !== undefined) return streamAnswer(confirmDelivery(body, onDelivery, context))
+  return rpcAnswer(body as BodyInit)
+}
+
+/**
+ * Sends a response that grants a lock, and reports whether the client received it. The last byte is
+ * held back until the client is known to be connected. Local workerd notices a closed connection
+ * only when it writes, so there the edge waits briefly after writing the rest.
+ */
+function confirmDelivery(
+  json: Uint8Array,
+  onDelivery: (delivered: boolean) => void,
+  { isLoopback, signal, waitUntil }: CallContext,
+): ReadableStream<Uint8Array> {
+  const reported = Promise.withResolvers<void>()
+  waitUntil(reported.promise)
+  let isReported = false
+  const report = (delivered: boolean): void => {
+    if (isReported) return
+    isReported = true
+    clearTimeout(timer)
+    onDelivery(delivered)
+    reported.resolve()
+  }
+  const timer = setTimeout(() => report(false), ANSWER_TAKEN_MS)
+  signal?.addEventListener('abort', () => report(false), { once: true })
+  let isStarted = false
+  return new ReadableStream<Uint8Array>(
+    {
+      async pull(controller) {
+        if (!isStarted) {
+          isStarted = true
+          controller.enqueue(json.subarray(0, -1))
+          return
+        }
+        // Each short pause lets the runtime poll its connections, however busy the machine is.
+        for (let i = 0; isLoopback && i < DEPARTURE_LOOKS && !isReported; i++)
+          await pause(DEPARTURE_LOOK_MS)
+        if (isReported) return
+        report(true)
+        controller.enqueue(json.subarray(-1))
+        controller.close()
+      },
+      cancel: () => report(false),
+    },
+    { highWaterMark: 0 },
+  )
+}

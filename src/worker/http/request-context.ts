@@ -1,0 +1,61 @@
+/** Builds the call context of an HTTP request. */
+
+import { Errors } from '../../errors.ts'
+import { RPCS } from '../../etcd/generated/rpcs.ts'
+import type { CallContext, CallOptions, RequestScope } from '../context/context.ts'
+import { memoryOwner } from '../context/context.ts'
+import { certificateUser } from '../identity/certificate.ts'
+import type { IdentityEnv } from '../identity/identity.ts'
+import { byCertificate, identityOf } from '../identity/identity.ts'
+import type { ServiceEnv } from '../service/service.ts'
+import { isForeign } from './gate.ts'
+import { callOptions, socketToken } from './headers.ts'
+import { checkBinary } from './metadata.ts'
+import type { RequestHeaders } from './request-headers.ts'
+
+/** An HTTP request that has passed the gate (gate.ts). */
+export interface RequestContext<E = unknown> extends RequestScope<E> {
+  readonly request: Request
+  readonly headers: RequestHeaders
+  /** The path without the prefix that named the target. */
+  readonly path: string
+}
+
+/** The configuration that serving an RPC by HTTP needs. */
+export type GatewayEnv = ServiceEnv & IdentityEnv
+
+/**
+ * Identifies the caller and returns the context for the service layer. For a WebSocket (`isSocket`),
+ * a subprotocol or a cookie may carry the token. Throws like {@link readCallOptions}.
+ */
+export async function callContext<E extends IdentityEnv>(
+  http: RequestContext<E>,
+  isSocket = false,
+): Promise<CallContext<E>> {
+  const options = await readCallOptions(http, isSocket)
+  return { ...http, options, owner: memoryOwner(http, options) }
+}
+
+/**
+ * Returns the options and the identity that a request's headers give. Throws an EtcdError if a
+ * header is invalid, or if authentication is required and the caller is anonymous.
+ */
+export async function readCallOptions(
+  http: RequestContext<IdentityEnv>,
+  isSocket = false,
+): Promise<CallOptions> {
+  const { authRequired, headers, trace } = http
+  if (authRequired) trace.serveStrangers()
+  let options = callOptions(headers)
+  checkBinary(headers)
+  if (authRequired) options = { ...options, closed: true }
+  const isLogin = http.path === RPCS.Authenticate.paths[0]
+  const token = options.token ?? (isSocket ? socketToken(headers, isForeign(http)).token : null)
+  if (token !== null) return { ...options, ...(await identityOf(token, http, isLogin)) }
+  const user = certificateUser(http.request, http.env)
+  // Nobody verifies a certificate on loopback, and a browser presents it for any origin's page.
+  if (user !== null && !http.isLoopback && !isForeign(http))
+    return { ...options, verified: byCertificate(user) }
+  if (authRequired && !isLogin) throw Errors.userEmpty()
+  return options
+}

@@ -1,0 +1,41 @@
+/** The part that all unary lock and election RPCs share. */
+
+import { toEtcdError } from '../../logging/log.ts'
+import type { UnaryResponse } from '../responses.ts'
+import type { RunningCall } from '../running-call.ts'
+import { Client } from './client.ts'
+
+/** Implements one RPC with calls to the cluster. Returns the response in protobuf. */
+type Recipe = (client: Client, request: Uint8Array) => Promise<Uint8Array>
+
+/**
+ * Makes a handler from a recipe. If the call fails, or its response is not delivered, the handler
+ * removes the caller from the queue that the recipe has joined.
+ */
+export function withClient(
+  recipe: Recipe,
+): (request: Uint8Array, call: RunningCall) => Promise<UnaryResponse> {
+  return async (request, call) => {
+    const { waitUntil, trace } = call.context
+    const client = new Client(call)
+    const running = recipe(client, request)
+    const settle = (delivered: boolean): void => {
+      // The recipe may still be joining the queue, and only a known position can be given up.
+      const settled = running.catch(() => {}).then(() => client.settle(delivered))
+      waitUntil(settled.catch((e: unknown) => void toEtcdError(e, trace)))
+    }
+    try {
+      const aborted = new Promise<never>((_, reject) => call.onAbort(reject))
+      const message = await Promise.race([running, aborted])
+      call.signal.throwIfAborted()
+      if (client.owes) return { message, onDelivery: settle }
+      settle(true)
+      return { message }
+    } catch (e) {
+      settle(false)
+      throw e
+    } finally {
+      client.close()
+    }
+  }
+}

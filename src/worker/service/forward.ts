@@ -1,0 +1,84 @@
+/** RPCs that a member implements. The edge validates, audits and forwards them. */
+
+import { unknownOutcome } from '../../errors.ts'
+import type { Rpc, RpcName } from '../../etcd/generated/rpcs.ts'
+import { checkDeleteRange, checkPut, checkRange, checkTxn, proposable } from '../../etcd/rpcs.ts'
+import type { CallContext } from '../context/context.ts'
+import type { Answer, MemberClient, Method } from '../context/contract.ts'
+import {
+  checkChangePassword,
+  checkUserAdd,
+  hashChangePassword,
+  hashUserAdd,
+} from '../identity/hashing.ts'
+import type { PasswordEnv } from '../identity/password.ts'
+import { audit, changeOf, proofOf } from '../logging/audit.ts'
+import { admission, callMember, callOf, errorOf } from './members.ts'
+import type { Form } from './paging.ts'
+import { respond } from './paging.ts'
+import type { EncodedResponse } from './responses.ts'
+
+/** Validation beyond the size limit on writes. Each function throws etcd's error. */
+const CHECKS: Readonly<Partial<Record<RpcName, (request: Uint8Array) => void>>> = {
+  Range: checkRange,
+  Put: checkPut,
+  DeleteRange: checkDeleteRange,
+  Txn: checkTxn,
+  UserAdd: checkUserAdd,
+  UserChangePassword: checkChangePassword,
+}
+
+/** RPCs whose password is replaced by its hash, so that it never reaches the log. */
+const HASHERS: Readonly<Partial<Record<RpcName, typeof hashUserAdd>>> = {
+  UserAdd: hashUserAdd,
+  UserChangePassword: hashChangePassword,
+}
+
+/** Throws etcd's error if a member must not receive this request. */
+export function validate(rpc: Rpc, request: Uint8Array): void {
+  const check = CHECKS[rpc.name]
+  if (check !== undefined) check(request)
+  else if (rpc.write) proposable(request)
+}
+
+/** Sends a request to `method` of a member and returns the response. Rejects like `unary`. */
+export async function forward(
+  rpc: Rpc,
+  method: Method,
+  request: Uint8Array,
+  context: CallContext<PasswordEnv>,
+  form: Form,
+): Promise<EncodedResponse> {
+  validate(rpc, request)
+  const { options, network, signal } = context
+  const client = context.ports.client(context.target, context)
+  const paging = { client, options, network, wanted: () => !signal?.aborted }
+  const done = await respond(rpc, () => send(rpc, method, request, client, context), paging, form)
+  if (done.kind === 'refused') throw done.unknown ? unknownOutcome(done.error) : done.error
+  return done.kind === 'whole'
+    ? { body: done.message, length: null }
+    : { body: done.stream, length: done.length }
+}
+
+function send(
+  rpc: Rpc,
+  method: Method,
+  request: Uint8Array,
+  client: MemberClient,
+  context: CallContext<PasswordEnv>,
+): Promise<Answer> {
+  const { options } = context
+  const call = callOf(method, request, rpc.write, options)
+  const change = changeOf(method, request)
+  if (change === null) return callMember(client, call, options.ownTimeout)
+  return audit(context, change, proofOf(options), async (auditFields) => {
+    const hash = HASHERS[rpc.name]
+    if (hash === undefined)
+      return callMember(client, { ...call, ...auditFields }, options.ownTimeout)
+    // Hashing is expensive, so check the permission first.
+    const admitted = await admission('root', client, options)
+    if (errorOf(admitted) !== null) return admitted
+    const body = await hash(request, context.network, context.env, options.requestId)
+    return callMember(client, { ...call, ...auditFields, body }, options.ownTimeout)
+  })
+}

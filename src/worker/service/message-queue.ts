@@ -1,0 +1,102 @@
+/** Turns messages that arrive as events into a MessageStream. */
+
+import { Errors, type EtcdError } from '../../errors.ts'
+import { STREAM_BATCH_BYTES } from '../../limits.ts'
+import type { Reservation } from '../../ports.ts'
+import type { RequestScope } from '../context/context.ts'
+import type { Batch, MessageStream } from './responses.ts'
+
+/** What a queued message costs in memory besides its bytes. */
+const MESSAGE_OVERHEAD_BYTES = 160
+
+/**
+ * A queue with one reader. A message is charged to the memory budget from `push` until the reader
+ * requests the batch after it, so a slow reader holds only its share.
+ */
+export class MessageQueue implements MessageStream {
+  readonly #reservation: Reservation
+  #messages: Uint8Array[] = []
+  #bytes = 0
+  /** Set once no more messages will arrive. */
+  #end: { readonly error: unknown } | null = null
+  #wakeReader: (() => void) | null = null
+
+  /** `onEvict` is called if the reader has stalled and the budget needs the memory. */
+  constructor(
+    { memory, owner }: Pick<RequestScope, 'memory' | 'owner'>,
+    onEvict: (error: EtcdError) => void,
+  ) {
+    // Another request evicts. The promise moves the callback into this one, where it may do I/O.
+    const evicted = Promise.withResolvers<void>()
+    void evicted.promise.then(() => onEvict(Errors.tooManyRequests()))
+    this.#reservation = memory.open(owner, () => {
+      this.abort(Errors.tooManyRequests())
+      evicted.resolve()
+    })
+  }
+
+  get isEmpty(): boolean {
+    return this.#messages.length === 0
+  }
+
+  /**
+   * Adds a message, which must not be a view of a larger buffer. If it does not fit in the budget,
+   * the queue ends with a retryable error. Returns false if the queue has ended.
+   */
+  push(message: Uint8Array): boolean {
+    if (this.#end !== null) return false
+    const bytes = this.#bytes + message.length + MESSAGE_OVERHEAD_BYTES
+    if (!this.#reservation.tryResize(bytes)) {
+      this.end(Errors.tooManyRequests())
+      return false
+    }
+    this.#bytes = bytes
+    this.#messages.push(message)
+    this.#wakeReader?.()
+    return true
+  }
+
+  /** Ends the stream after the queued messages, with `error` if there is one. */
+  end(error: unknown = null): void {
+    this.#end ??= { error }
+    this.#wakeReader?.()
+  }
+
+  /** Drops the queued messages and ends the stream with `error`. */
+  abort(error: unknown): void {
+    this.#messages = []
+    this.#bytes = 0
+    this.#reservation.release()
+    this.#end = { error }
+    this.#wakeReader?.()
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Batch> {
+    for (;;) {
+      while (this.isEmpty) {
+        if (this.#end?.error) throw this.#end.error
+        if (this.#end !== null) return
+        await new Promise<void>((resolve) => {
+          this.#wakeReader = resolve
+        })
+      }
+      const { count, bytes } = this.#nextBatch()
+      yield this.#messages.splice(0, count)
+      this.#bytes = Math.max(0, this.#bytes - bytes)
+      this.#reservation.resize(this.#bytes)
+      this.#reservation.touch()
+    }
+  }
+
+  /** The size of the next batch: at least one message, and otherwise within STREAM_BATCH_BYTES. */
+  #nextBatch(): { readonly count: number; readonly bytes: number } {
+    let count = 0
+    let bytes = 0
+    for (const { length } of this.#messages) {
+      if (count > 0 && bytes + length > STREAM_BATCH_BYTES) break
+      count++
+      bytes += length + MESSAGE_OVERHEAD_BYTES
+    }
+    return { count, bytes }
+  }
+}

@@ -1,0 +1,87 @@
+/** What the service layer returns to an adapter. */
+import { Errors } from '../../errors.ts'
+import type { RunningCall } from './running-call.ts'
+
+/** The result of a handler with one response. */
+export interface UnaryResponse {
+  /** The response in protobuf. */
+  readonly message: Uint8Array
+  /**
+   * Set if the response grants a lock or leadership. The adapter must call it once, with whether
+   * the client received the response. If not, the grant is released.
+   */
+  readonly onDelivery?: ((delivered: boolean) => void) | undefined
+}
+
+/** A unary response in the adapter's encoding. */
+export interface EncodedResponse extends Pick<UnaryResponse, 'onDelivery'> {
+  /** A stream if the response is large. It fails if the response cannot be completed. */
+  readonly body: Uint8Array | ReadableStream<Uint8Array>
+  /** The length of a streamed body in bytes, or null if it is unknown. */
+  readonly length: number | null
+}
+
+/**
+ * The protobuf messages of one direction of a stream. Messages that are available together form a
+ * batch, so that they can share a call to a member or a WebSocket message.
+ */
+export type MessageStream = AsyncIterable<Batch>
+export type Batch = readonly Uint8Array[]
+
+/**
+ * The responses of a stream. Unlike a bare async generator, it ends at once when its call is
+ * aborted, even while the handler is waiting.
+ */
+export class ResponseStream implements AsyncIterableIterator<Batch> {
+  readonly call: RunningCall
+  readonly #batches: AsyncIterator<Batch>
+  #rejectNext: ((error: unknown) => void) | null = null
+
+  constructor(batches: MessageStream, call: RunningCall) {
+    this.call = call
+    this.#batches = batches[Symbol.asyncIterator]()
+    call.onAbort((error) => {
+      this.#rejectNext?.(error)
+      // Runs the handler's `finally` blocks. The stream has failed already.
+      this.#batches.return?.().catch(() => {})
+    })
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this
+  }
+
+  async next(): Promise<IteratorResult<Batch>> {
+    try {
+      this.call.signal.throwIfAborted()
+      const result = await new Promise<IteratorResult<Batch>>((resolve, reject) => {
+        this.#rejectNext = reject
+        this.#batches.next().then(resolve, reject)
+      })
+      if (result.done) this.call.close()
+      return result
+    } catch (e) {
+      this.call.close()
+      throw e
+    } finally {
+      this.#rejectNext = null
+    }
+  }
+
+  /** Cancels the stream. */
+  return(): Promise<IteratorResult<Batch>> {
+    this.call.abort(Errors.canceled())
+    return Promise.resolve({ done: true, value: undefined })
+  }
+}
+
+/** Returns the only request of an RPC whose requests are not a stream. */
+export async function onlyRequest(requests: MessageStream): Promise<Uint8Array> {
+  for await (const [request] of requests) if (request !== undefined) return request
+  return new Uint8Array(0)
+}
+
+/** Returns a stream of one message. */
+export async function* streamOfOne(message: Uint8Array): MessageStream {
+  yield [message]
+}

@@ -1,0 +1,76 @@
+/** The lifetime of a call that the edge implements itself, such as a stream or a lock. */
+
+import { Errors, EtcdError } from '../../errors.ts'
+import { RESERVATION_TOUCH_MS, RUNNING_CALL_BYTES } from '../../limits.ts'
+import type { Reservation } from '../../ports.ts'
+import type { CallContext } from '../context/context.ts'
+
+/**
+ * Combines everything that can end a call early into one signal: the caller's departure, its
+ * deadline, and eviction from the memory budget. It also holds the call's reservations.
+ */
+export class RunningCall<E = unknown> {
+  /** The caller's context, with `signal` as its signal. */
+  readonly context: CallContext<E>
+  /** Aborted with an EtcdError as its reason. */
+  readonly signal: AbortSignal
+  /** In milliseconds since the epoch. Infinity if the caller set no timeout. */
+  readonly deadline: number
+  readonly #controller = new AbortController()
+  readonly #callerSignal: AbortSignal | undefined
+  readonly #reservation: Reservation
+  #timer: ReturnType<typeof setTimeout> | null = null
+
+  /** Throws an EtcdError if the caller is over its memory budget. */
+  constructor(context: CallContext<E>, requestBytes = 0) {
+    this.#reservation = context.memory.open(context.owner)
+    if (!this.#reservation.tryResize(RUNNING_CALL_BYTES + requestBytes))
+      throw Errors.tooManyRequests()
+    const { ownTimeout, timeoutMs } = context.options
+    this.deadline = ownTimeout ? Date.now() + timeoutMs : Number.POSITIVE_INFINITY
+    this.signal = this.#controller.signal
+    this.context = { ...context, signal: this.signal }
+    this.#callerSignal = context.signal
+    this.#startTimer()
+    if (context.signal?.aborted) this.#onCallerAbort()
+    else context.signal?.addEventListener('abort', this.#onCallerAbort)
+  }
+
+  /** Ends the call early. Only the first error counts. */
+  abort(error: EtcdError): void {
+    this.close()
+    this.#controller.abort(error)
+  }
+
+  /** Calls `listener` when the call is aborted, or now if it has been. */
+  onAbort(listener: (error: EtcdError) => void): void {
+    const { signal } = this
+    if (signal.aborted) listener(signal.reason)
+    else signal.addEventListener('abort', () => listener(signal.reason), { once: true })
+  }
+
+  /** Frees the call's timer and its fixed share of the memory budget. */
+  close(): void {
+    if (this.#timer !== null) clearTimeout(this.#timer)
+    this.#callerSignal?.removeEventListener('abort', this.#onCallerAbort)
+    this.#reservation.release()
+  }
+
+  readonly #onCallerAbort = (): void => {
+    const reason: unknown = this.#callerSignal?.reason
+    this.abort(reason instanceof EtcdError ? reason : Errors.canceled())
+  }
+
+  /** One timer serves the deadline and shows the budget that the request is still alive. */
+  #startTimer(): void {
+    const left = this.deadline - Date.now()
+    const onTimer = (): void => {
+      if (left <= RESERVATION_TOUCH_MS) this.abort(Errors.deadlineExceeded())
+      else {
+        this.#reservation.touch()
+        this.#startTimer()
+      }
+    }
+    this.#timer = setTimeout(onTimer, Math.min(left, RESERVATION_TOUCH_MS))
+  }
+}

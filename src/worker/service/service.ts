@@ -1,0 +1,92 @@
+/**
+ * The service layer: etcd's RPCs over protobuf messages. It knows nothing about HTTP. The adapters
+ * (gateway/, session/, binding/) build a CallContext, call `unary` or `openStream`, and frame the
+ * result. They pass only well-formed messages.
+ *
+ * Most RPCs are forwarded to the member method that proto/services.proto names. The others need a
+ * handler in one of the two tables below, and the compiler reports a missing one.
+ */
+
+import type { RPCS, Rpc, RpcName } from '../../etcd/generated/rpcs.ts'
+import { receivable } from '../../etcd/rpcs.ts'
+import type { CallContext } from '../context/context.ts'
+import type { AuthEnv } from './authenticate.ts'
+import { authenticate } from './authenticate.ts'
+import { campaign, leader, observe, proclaim, resign } from './concurrency/election.ts'
+import { withClient } from './concurrency/handler.ts'
+import { lock, unlock } from './concurrency/lock.ts'
+import { forward } from './forward.ts'
+import { keepAlive } from './keepalive.ts'
+import type { Form } from './paging.ts'
+import type { EncodedResponse, MessageStream, UnaryResponse } from './responses.ts'
+import { ResponseStream } from './responses.ts'
+import { RunningCall } from './running-call.ts'
+import { snapshot } from './snapshot.ts'
+import { watch } from './watch.ts'
+
+/** The configuration that the handlers read. */
+export type ServiceEnv = AuthEnv
+
+type NamesOf<Shape> = Extract<(typeof RPCS)[RpcName], Shape>['name']
+type UnaryName = NamesOf<{ member: null; responseStream: false }>
+type StreamName = NamesOf<{ responseStream: true }>
+
+type UnaryHandler = (request: Uint8Array, call: RunningCall<ServiceEnv>) => Promise<UnaryResponse>
+type StreamHandler = (requests: MessageStream, call: RunningCall<ServiceEnv>) => MessageStream
+
+const UNARY_HANDLERS: Readonly<Record<UnaryName, UnaryHandler>> = {
+  Authenticate: authenticate,
+  Lock: withClient(lock),
+  Unlock: withClient(unlock),
+  Campaign: withClient(campaign),
+  Proclaim: withClient(proclaim),
+  Leader: withClient(leader),
+  Resign: withClient(resign),
+}
+
+const STREAM_HANDLERS: Readonly<Record<StreamName, StreamHandler>> = {
+  Watch: watch,
+  LeaseKeepAlive: keepAlive,
+  Observe: observe,
+  Snapshot: snapshot,
+}
+
+/** Whether `unary` can serve an RPC. That includes a keepalive with a single request. */
+export function isUnary(rpc: Rpc): boolean {
+  return rpc.member !== null || !rpc.responseStream
+}
+
+/**
+ * Runs an RPC with one request and one response, which is encoded with `form`. Rejects with an
+ * EtcdError, or with an UnknownOutcome if a write may have been applied.
+ */
+export async function unary(
+  rpc: Rpc,
+  request: Uint8Array,
+  context: CallContext<ServiceEnv>,
+  form: Form,
+): Promise<EncodedResponse> {
+  receivable(request)
+  if (rpc.member !== null) return forward(rpc, rpc.member, request, context, form)
+  const call = new RunningCall(context, request.length)
+  try {
+    const { message, onDelivery } = await UNARY_HANDLERS[rpc.name as UnaryName](request, call)
+    return { body: form.whole(rpc, message), length: null, onDelivery }
+  } finally {
+    call.close()
+  }
+}
+
+/**
+ * Starts an RPC with a stream of responses. The first batch arrives when the stream is established,
+ * and may be empty. The stream fails with an EtcdError, which this function throws itself if the
+ * caller is over its memory budget.
+ */
+export function openStream(
+  rpc: Rpc,
+  requests: MessageStream,
+  context: CallContext<ServiceEnv>,
+): ResponseStream {
+  const call = new RunningCall(context)
+  return new ResponseStream(STREAM_HANDLERS[rpc.name as StreamName](requests, call), call)
+}

@@ -1,0 +1,150 @@
+/** The Watch RPC. The watches themselves live in a member (member/watch/stream.ts). */
+
+import { concat } from '../../base/bytes.ts'
+import { Errors, EtcdError } from '../../errors.ts'
+import type { WatchEncoding } from '../../etcd/watch.ts'
+import { WATCH_ACK_BYTES, WATCH_REQUEST_BYTES } from '../../limits.ts'
+import { frame, unframe } from '../../proto/frames.ts'
+import type { CallContext } from '../context/context.ts'
+import type { MemberSocket } from '../context/contract.ts'
+import { errorOfRefusal } from '../context/reason.ts'
+import { pause } from '../transport/pause.ts'
+import { checkCredentials } from './members.ts'
+import { MessageQueue } from './message-queue.ts'
+import type { Batch, MessageStream } from './responses.ts'
+import type { RunningCall } from './running-call.ts'
+
+/** How long to wait before checking again whether the member has read the requests sent so far. */
+const SEND_POLL_MS = 10
+
+/**
+ * Relays a watch stream between a client and a member. If the member is lost, the stream ends with
+ * Unavailable, and the client resumes from its last revision.
+ */
+export async function* watch(requests: MessageStream, call: RunningCall): MessageStream {
+  const batches = requests[Symbol.asyncIterator]()
+  // A stream that never sends a request gets no socket at a member.
+  const first = await batches.next()
+  if (first.done) {
+    if (call.context.options.closed) await checkCredentials(call.context)
+    return
+  }
+  const stream = await MemberWatchStream.open(call, call.context.options.requireLeader)
+  const relayRequests = async (): Promise<void> => {
+    for (let next: IteratorResult<Batch> = first; !next.done; next = await batches.next())
+      await stream.send(next.value)
+  }
+  try {
+    relayRequests().catch((e: unknown) => stream.end(e))
+    yield []
+    yield* stream
+  } finally {
+    stream.close()
+  }
+}
+
+/**
+ * Opens a watch socket for the adapter to hand to its client. The edge then sees none of its
+ * messages, and the member can hibernate while it is open. Rejects with an EtcdError.
+ */
+export function openDirectWatch(
+  context: CallContext,
+  encoding: WatchEncoding,
+): Promise<MemberSocket> {
+  const { requireLeader, token, verified, closed } = context.options
+  const call = { requireLeader, token, verified, closed, encoding, acks: false }
+  return context.ports.watch(context.target, context, call)
+}
+
+/**
+ * A watch socket that ends at the edge. It yields WatchResponses, and acknowledges them once its
+ * reader requests more. The member sends only a window ahead of those acknowledgements.
+ */
+export class MemberWatchStream implements MessageStream {
+  readonly #socket: MemberSocket
+  readonly #signal: AbortSignal
+  /** The member's binary messages. Each holds one or more framed responses. */
+  readonly #received: MessageQueue
+  #isOpen = true
+
+  /** Rejects with an EtcdError if no member accepts the stream. */
+  static async open(call: RunningCall, requireLeader: boolean): Promise<MemberWatchStream> {
+    const { context } = call
+    const { token, verified, closed } = context.options
+    const socket = await context.ports.watch(context.target, context, {
+      requireLeader,
+      token,
+      verified,
+      closed,
+      encoding: 'protobuf',
+      acks: true,
+    })
+    return new MemberWatchStream(socket, call)
+  }
+
+  private constructor(socket: MemberSocket, call: RunningCall) {
+    this.#socket = socket
+    this.#signal = call.signal
+    this.#received = new MessageQueue(call.context, (error) => call.abort(error))
+    socket.addEventListener('message', ({ data }) => {
+      // The only text that a member sends is the error that ends the stream.
+      if (typeof data === 'string') this.end(errorOfRefusal(JSON.parse(data).error))
+      else if (!this.#received.push(new Uint8Array(data as ArrayBuffer))) this.end(null)
+    })
+    socket.addEventListener('close', () => this.end(Errors.stopped()))
+    socket.addEventListener('error', () => this.end(Errors.stopped()))
+    socket.binaryType = 'arraybuffer'
+    socket.accept()
+    if (call.signal.aborted) this.close()
+    else call.signal.addEventListener('abort', this.close)
+  }
+
+  /** Sends WatchRequests. Resolves when the socket can take more. */
+  async send(requests: Batch): Promise<void> {
+    this.#send(concat(requests.map(frame)))
+    while (this.#isOpen && (this.#socket.bufferedAmount ?? 0) > WATCH_REQUEST_BYTES)
+      await pause(SEND_POLL_MS)
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<Batch> {
+    let consumed = 0
+    let acknowledged = 0
+    for await (const messages of this.#received) {
+      for (const message of messages) consumed += message.length
+      yield messages.flatMap(unframe)
+      if (!this.#received.isEmpty && consumed - acknowledged < WATCH_ACK_BYTES) continue
+      acknowledged = consumed
+      this.#send(String(consumed))
+    }
+  }
+
+  /** Closes the socket. The reader gets the responses that have arrived, and then `error`. */
+  end(error: unknown): void {
+    this.#received.end(error)
+    if (!this.#isOpen) return
+    this.#isOpen = false
+    try {
+      this.#socket.close(1000, 'done')
+    } catch {
+      // The member closed it first.
+    }
+  }
+
+  /** Closes the socket and drops the responses that have not been read. */
+  readonly close = (): void => {
+    const error: unknown = this.#signal.reason ?? Errors.canceled()
+    this.#signal.removeEventListener('abort', this.close)
+    this.#received.abort(error)
+    this.end(error)
+  }
+
+  #send(data: string | Uint8Array): void {
+    if (!this.#isOpen) return
+    try {
+      this.#socket.send(data)
+    } catch (e) {
+      // A binding's socket rejects keys outside its prefix. Any other error means that it broke.
+      this.end(e instanceof EtcdError ? e : Errors.stopped())
+    }
+  }
+}

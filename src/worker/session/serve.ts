@@ -1,0 +1,59 @@
+/** Passes one call of a session to the service layer, and sends the result. */
+
+import { Code, EtcdError, unknownOutcome } from '../../errors.ts'
+import type { Rpc } from '../../etcd/generated/rpcs.ts'
+import { requestFromJSON } from '../../proto/json/protojson.ts'
+import type { Call } from '../../proto/session.ts'
+import type { CallContext } from '../context/context.ts'
+import { JSON_FORM } from '../gateway/json.ts'
+import { type ResponseStream, streamOfOne } from '../service/responses.ts'
+import type { ServiceEnv } from '../service/service.ts'
+import { openStream, unary } from '../service/service.ts'
+import type { OpenCall } from './open-call.ts'
+import { checkRequestMessage, PROTOBUF_FORM } from './protobuf.ts'
+
+/** Resolves when the call has ended. Rejects with the error that the caller must receive. */
+export async function serveCall(
+  rpc: Rpc,
+  { request, json }: Pick<Call, 'request' | 'json'>,
+  call: OpenCall,
+  context: CallContext<ServiceEnv>,
+): Promise<void> {
+  if (json && rpc.member === null)
+    throw new EtcdError(Code.Unimplemented, 'quorate: this method has no JSON in a session')
+  if (rpc.responseStream && !json) {
+    checkRequestMessage(rpc, request)
+    return sendStream(openStream(rpc, call.requests ?? streamOfOne(request), context), call)
+  }
+  if (!json) checkRequestMessage(rpc, request)
+  const message = json ? requestFromJSON(rpc.request, request) : request
+  const { body, onDelivery } = await unary(rpc, message, context, json ? JSON_FORM : PROTOBUF_FORM)
+  onDelivery?.(!call.isOver)
+  if (body instanceof ReadableStream) await sendLarge(body, call, rpc.write)
+  else call.finish(body)
+}
+
+async function sendStream(responses: ResponseStream, call: OpenCall): Promise<void> {
+  // The stream's deadline or its eviction must also end a call that is waiting for its window.
+  responses.call.onAbort((error) => call.fail(error))
+  for await (const batch of responses) await call.send(batch)
+  call.finish()
+}
+
+async function sendLarge(
+  body: ReadableStream<Uint8Array>,
+  call: OpenCall,
+  isWrite: boolean,
+): Promise<void> {
+  try {
+    for await (const chunk of body) {
+      await call.send([chunk], true)
+      if (call.isOver) return
+    }
+    call.finish()
+  } catch (e) {
+    const error = e instanceof EtcdError ? e : new EtcdError(Code.Unavailable, `quorate: ${e}`)
+    // The response is incomplete, but a write was applied: the error must not say otherwise.
+    throw isWrite ? unknownOutcome(error) : error
+  }
+}
