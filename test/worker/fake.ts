@@ -146,7 +146,7 @@ export type Env = EdgeEnv
  * messages as JSON.
  */
 export class FakeSocket implements MemberSocket {
-  readonly sent: string[] = []
+  readonly requests: Uint8Array[] = []
   /** The totals that the edge has acknowledged. */
   readonly acks: number[] = []
   binaryType = 'blob'
@@ -159,8 +159,11 @@ export class FakeSocket implements MemberSocket {
   send(data: string | Uint8Array): void {
     if (this.closed) throw new Error('closed')
     if (typeof data === 'string') this.acks.push(Number(data))
-    else
-      for (const request of unframe(data)) this.sent.push(text(writeJSON('WatchRequest', request)))
+    else this.requests.push(...unframe(data))
+  }
+
+  get sent(): string[] {
+    return this.requests.map((request) => text(writeJSON('WatchRequest', request)))
   }
 
   close(): void {
@@ -183,8 +186,7 @@ export class FakeSocket implements MemberSocket {
 
   receive(message: string | Uint8Array): void {
     const data = typeof message === 'string' ? message : message.slice().buffer
-    for (const listener of this.#listeners.get('message') ?? [])
-      listener({ data })
+    for (const listener of this.#listeners.get('message') ?? []) listener({ data })
   }
 
   hangUp(): void {

@@ -4,7 +4,7 @@
  */
 
 import { compareBytes } from '../../base/bytes.ts'
-import { grpcText, streamError } from '../../base/status.ts'
+import { closeCode, closeReason, grpcText, streamError } from '../../base/status.ts'
 import { Errors, EtcdError } from '../../errors.ts'
 import {
   decodeWatchRequest,

@@ -72,6 +72,7 @@ export class SocketStream {
     })
     // The socket's events report a disconnect. The upgrade request's signal does not.
     this.#responses = openStream(rpc, this.#requests, { ...context, signal: undefined })
+    this.#responses.call.onAbort((error) => this.#requests.abort(error))
   }
 
   onMessage(data: string | ArrayBuffer): void {

@@ -6,7 +6,7 @@ import type { CallContext, CallOptions, RequestScope } from '../context/context.
 import { memoryOwner } from '../context/context.ts'
 import { certificateUser } from '../identity/certificate.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
-import { byCertificate, identityOf } from '../identity/identity.ts'
+import { byCertificate, identityAtStart, identityOf } from '../identity/identity.ts'
 import type { ServiceEnv } from '../service/service.ts'
 import { isForeign } from './gate.ts'
 import { callOptions, socketToken } from './headers.ts'
@@ -51,7 +51,8 @@ export async function readCallOptions(
   if (authRequired) options = { ...options, closed: true }
   const isLogin = http.path === RPCS.Authenticate.paths[0]
   const token = options.token ?? (isSocket ? socketToken(headers, isForeign(http)).token : null)
-  if (token !== null) return { ...options, ...(await identityOf(token, http, isLogin)) }
+  if (token !== null)
+    return { ...options, ...identityAtStart(await identityOf(token, http, isLogin)) }
   const user = certificateUser(http.request, http.env)
   // Nobody verifies a certificate on loopback, and a browser presents it for any origin's page.
   if (user !== null && !http.isLoopback && !isForeign(http))

@@ -57,7 +57,7 @@ export async function identityOf(
 }
 
 /**
- * Returns the identity for a call that starts now in a session. The assertion for a certificate
+ * Returns the identity for a call that starts now. The assertion for a certificate
  * must be valid at the start of each call, but its expiry does not end a running watch or lock:
  * the client still holds the certificate. Throws an EtcdError if the assertion has expired.
  */

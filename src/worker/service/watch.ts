@@ -88,7 +88,7 @@ export class MemberWatchStream implements MessageStream {
     this.#received = new MessageQueue(call.context, (error) => call.abort(error))
     socket.addEventListener('message', ({ data }) => {
       // The only text that a member sends is the error that ends the stream.
-      if (typeof data === 'string') this.end(errorOfRefusal(JSON.parse(data).error))
+      if (typeof data === 'string') this.end(errorIn(data))
       else if (!this.#received.push(new Uint8Array(data as ArrayBuffer))) this.end(null)
     })
     socket.addEventListener('close', () => this.end(Errors.stopped()))
@@ -146,5 +146,13 @@ export class MemberWatchStream implements MessageStream {
       // A binding's socket rejects keys outside its prefix. Any other error means that it broke.
       this.end(e instanceof EtcdError ? e : Errors.stopped())
     }
+  }
+}
+
+function errorIn(text: string): EtcdError {
+  try {
+    return errorOfRefusal(JSON.parse(text).error)
+  } catch {
+    return Errors.stopped()
   }
 }

@@ -74,9 +74,9 @@ export class OpenCall {
     }
   }
 
-  /** The client has consumed `bytes` more. */
+  /** Adds credit. Credit beyond the bytes that were sent enlarges the call's window. */
   acknowledge(bytes: number): void {
-    this.#unacknowledged = Math.max(0, this.#unacknowledged - bytes)
+    this.#unacknowledged -= bytes
     this.#onAcknowledged?.()
   }
 

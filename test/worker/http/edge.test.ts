@@ -563,7 +563,7 @@ describe('keepalive', () => {
       { result: { header: HEADER_JSON, ID: '8', TTL: '60' } },
       { result: { header: HEADER_JSON, TTL: '60' } },
     ])
-    expect(asked).toHaveLength(3)
+    expect(asked).toHaveLength(1)
   })
 
   it('of nothing is nothing', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { isForwarded } from '../../../packages/grpc/src/upstream/forwarded.ts'
-import { isLoopback } from '../../../src/worker/http/loopback.ts'
 import { refusalOf } from '../../../src/worker/http/gate.ts'
+import { isLoopback } from '../../../src/worker/http/loopback.ts'
 import { edge } from '../fake.ts'
 
 const OPEN = [

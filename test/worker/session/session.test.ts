@@ -19,6 +19,7 @@ import {
 import { quorate as internal } from '../../../src/proto/generated/member.js'
 import { requestFromJSON } from '../../../src/proto/json/protojson.ts'
 import { encodeAnswers, readClientMessage } from '../../../src/proto/session.ts'
+import { leaseId } from '../../../src/types.ts'
 import type { EdgePorts } from '../../../src/worker/context/context.ts'
 import { DEFAULT_OPTIONS } from '../../../src/worker/context/context.ts'
 import type { Answer, ClientCall } from '../../../src/worker/context/contract.ts'
@@ -203,7 +204,7 @@ describe('the protocol', () => {
       await soon()
       // A message that ends between two of its parts is a shorter one.
       if (session.closed === null) expect(session.asked.length).toBeLessThanOrEqual(1)
-      else expect(session.closed).toEqual([1002, 'quorate: these bytes are no ClientMessage'])
+      else expect(session.closed).toEqual([1002, 'quorate: malformed ClientMessage'])
       session.hangUp()
     }
   })
@@ -378,9 +379,7 @@ describe('keepalives', () => {
   })
 
   it('all get a response when many of them wait for the window', async () => {
-    const session = new Client((call) =>
-      call.method === Member.LEASE_KEEP_ALIVES ? { code: Code.Unimplemented } : healthy(call),
-    )
+    const session = new Client()
     const ids = Array.from({ length: 50 }, (_, i) => i + 1)
     session.say({ hello: { version: 1, window: 100 } })
     say(session, ids)
@@ -412,18 +411,18 @@ describe('keepalives', () => {
     expect(session.closed).toBeNull()
   })
 
-  it('are asked one by one where one is refused, or the member knows no better', async () => {
-    for (const code of [Code.PermissionDenied, Code.Unimplemented]) {
-      const session = new Client((call) => {
-        if (call.method === Member.LEASE_KEEP_ALIVES) return { code, message: 'not all' }
-        if (code === Code.PermissionDenied && convert.decodeLeaseKeepAlive(call.body) === 9n)
-          return { code, message: 'not this one' }
-        return healthy(call)
-      })
-      say(session, [7, 8, 9])
-      await soon()
-      expect(renewed(session)).toEqual([7, 8, code === Code.PermissionDenied ? code : 9])
-    }
+  it('are renewed up to the first lease that the caller may not use', async () => {
+    const denied = { code: Code.PermissionDenied, message: 'denied' }
+    const session = new Client((call) => {
+      const isBatch = call.method === Member.LEASE_KEEP_ALIVES
+      const requests = isBatch ? Keepalives.decode(call.body).messages : [call.body]
+      return requests.map(convert.decodeLeaseKeepAlive).includes(leaseId(14n))
+        ? denied
+        : healthy(call)
+    })
+    say(session, [10, 11, 12, 13, 14, 15])
+    await soon()
+    expect(renewed(session)).toEqual([10, 11, 12, 13, Code.PermissionDenied])
   })
 })
 
@@ -437,26 +436,20 @@ describe('watches', () => {
   }
 
   it.each([
-    ['a repeated key', [0x0a, 6, 0x0a, 1, 0x62, 0x0a, 1, 0x61], {}],
-    ['a cancel before the create', [0x12, 0, 0x0a, 3, 0x0a, 1, 0x61], {}],
-    ['a known field of another wire type', [0x0a, 5, 0x08, 1, 0x0a, 1, 0x61], {}],
-    [
-      'split filters',
-      [0x0a, 7, 0x28, 0, 0x0a, 1, 0x61, 0x28, 1],
-      { filters: ['NOPUT', 'NODELETE'] },
-    ],
-  ])('accept a request with %s', async (_, request, rest) => {
+    ['a repeated key', [0x0a, 6, 0x0a, 1, 0x62, 0x0a, 1, 0x61]],
+    ['a cancel before the create', [0x12, 0, 0x0a, 3, 0x0a, 1, 0x61]],
+    ['a known field of another wire type', [0x0a, 5, 0x08, 1, 0x0a, 1, 0x61]],
+    ['split filters', [0x0a, 7, 0x28, 0, 0x0a, 1, 0x61, 0x28, 1]],
+  ])('pass on a request with %s unchanged', async (_, request) => {
     const session = await open(...request)
-    expect(session.watch.sent).toEqual([
-      JSON.stringify({ create_request: { key: 'YQ==', ...rest } }),
-    ])
+    expect(session.watch.requests).toEqual([Uint8Array.from(request)])
   })
 
-  it.each(['{"error":', '{"result":{"events":7}}'])(
+  it.each(['{"error":', Uint8Array.of(0, 0, 0, 0, 9)])(
     'end alone when the member sends %s',
-    async (line) => {
+    async (message) => {
       const session = await open(0x0a, 3, 0x0a, 1, 0x61)
-      session.watch.say(line)
+      session.watch.receive(message)
       await soon()
       expect(session.answers.map(({ code }) => Boolean(code))).toEqual([true])
       expect([session.watch.closed, session.closed]).toEqual([true, null])
@@ -582,7 +575,9 @@ describe('the end', () => {
     expect(session.sent.at(-1)?.drain).toMatchObject({ ms: SESSION_DRAIN_MS })
     session.say({ calls: [{ id: 2, method: RPCS.Put.id, request: put('a') }] })
     await soon()
-    expect(session.refusals()).toEqual(['2: 14 quorate: this session ends: begin another'])
+    expect(session.refusals()).toEqual([
+      '2: 14 quorate: the stream has expired: open a new one to continue',
+    ])
     answered({ body: Uint8Array.of(10, 0) })
     await soon()
     expect(session.answers[1]).toMatchObject({ call: 1, code: 0 })
