@@ -45,7 +45,7 @@ export class GrpcCall implements Caller {
   readonly #pings: Pings
   readonly #abort = new AbortController()
   /** Aborted when the call ends, except by `respond`, after which nothing is left to stop. */
-  readonly signal = this.#abort.signal
+  readonly signal: AbortSignal = this.#abort.signal
   readonly #timer: NodeJS.Timeout | undefined
   #wakeReader: (() => void) | null = null
   #isHalfClosed = false
