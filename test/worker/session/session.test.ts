@@ -390,6 +390,18 @@ describe('keepalives', () => {
     expect(renewed(session)).toEqual(ids)
   })
 
+  it('use credit that the client has granted in advance', async () => {
+    const session = new Client(({ body }) => ({ body }))
+    const ids = Array.from({ length: 50 }, (_, i) => i + 1)
+    session.say({ hello: { version: 1, window: 10 } })
+    say(session, ids)
+    await soon()
+    expect(renewed(session).length).toBeLessThan(10)
+    session.say({ taken: [{ call: 1, bytes: 1000 }] })
+    await soon()
+    expect(renewed(session)).toHaveLength(ids.length)
+  })
+
   it('are all renewed when a client sends 25,000 at once', async () => {
     const session = new Client(({ body }) => ({ body }))
     say(
