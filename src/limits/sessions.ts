@@ -77,6 +77,9 @@ export const SESSION_MS = 3_600_000
  */
 export const SUBREQUEST_LIMIT = 1000
 
+/** Subrequests: of one request under `npm start` and `quorate etcd`, as on the paid plan. */
+export const LOCAL_SUBREQUEST_LIMIT = 10_000
+
 /** Subrequests: the lowest QUORATE_SUBREQUEST_LIMIT. Beyond it: the default applies. */
 export const MIN_SUBREQUEST_LIMIT = 100
 

@@ -61,7 +61,9 @@ export const Method = {
 
 const NOTHING: Uint8Array = new Uint8Array(0)
 
-/** One call, as session.proto describes it. Its bytes are copies, because it outlives the message. */
+/**
+ * One call, as session.proto describes it. Its bytes are copies, because it outlives the message.
+ */
 export interface Call {
   id: number
   method: number

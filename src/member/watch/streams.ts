@@ -228,9 +228,8 @@ export class Watches implements StreamOwner {
   onAcknowledgement(socket: ClientSocket, data: Encoded, turn: () => void): boolean {
     const stream = this.#streams.get(socket)
     if (stream === undefined || !stream.record.identity.acks) return false
-    const total = acknowledgedIn(stream.record.identity.encoding, data)
-    if (total === null) return false
-    stream.outbound.acknowledge(total)
+    if (typeof data !== 'string' || !/^\d{1,16}$/.test(data)) return false
+    stream.outbound.acknowledge(Number(data))
     if (this.#scheduler.update(stream)) turn()
     else if (stream.outbound.buffered === 0 && !this.#touched.has(stream)) stream.attach()
     return true
@@ -346,12 +345,4 @@ export class Watches implements StreamOwner {
 
 function beingRestored(): EtcdError {
   return new EtcdError(Code.Unavailable, 'quorate: this member is being restored from a snapshot')
-}
-
-/** Returns the total in an acknowledgement, or null if the message is not one. */
-function acknowledgedIn(encoding: WatchEncoding, data: Encoded): number | null {
-  if (typeof data === 'string')
-    return encoding === 'protobuf' && /^\d{1,16}$/.test(data) ? Number(data) : null
-  if (encoding !== 'json' || data.length !== 8) return null
-  return Number(new DataView(data.buffer, data.byteOffset, 8).getBigUint64(0))
 }

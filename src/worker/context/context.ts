@@ -117,8 +117,8 @@ export interface EdgePorts<E> {
   /** Returns a client for unary calls: `clusterClient` in routing/cluster-client.ts. */
   client(target: Target, scope: RequestScope<E>): MemberClient
   /**
-   * Opens a watch socket: `membersWatch` in routing/watch-client.ts. Rejects with an EtcdError if no
-   * member accepts it.
+   * Opens a watch socket: `membersWatch` in routing/watch-client.ts. Rejects with an EtcdError if
+   * no member accepts it.
    */
   watch(target: Target, scope: RequestScope<E>, call: WatchCall): Promise<MemberSocket>
   /**

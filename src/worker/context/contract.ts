@@ -98,8 +98,8 @@ export interface WatchCall {
   /** JSON in text messages, or protobuf in binary messages (proto/frames.ts). */
   readonly encoding: WatchEncoding
   /**
-   * The opener acknowledges what its own reader has consumed. On a protobuf socket it sends text
-   * messages with the decimal total of binary bytes; on a JSON socket, the total as 8 bytes.
+   * The opener acknowledges what its own reader has consumed, in text messages with the decimal
+   * total of bytes. Otherwise the member watches the socket's buffer.
    */
   readonly acks: boolean
   /** The caller's token, without `Bearer`. */
@@ -111,8 +111,7 @@ export interface WatchCall {
 }
 
 /**
- * A WebSocket whose other end is in the member. Each request is a text message, and so is each
- * answer.
+ * A WebSocket whose other end is in a member. It carries one watch stream.
  */
 export interface MemberSocket {
   binaryType: string

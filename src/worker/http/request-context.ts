@@ -25,8 +25,8 @@ export interface RequestContext<E = unknown> extends RequestScope<E> {
 export type GatewayEnv = ServiceEnv & IdentityEnv
 
 /**
- * Identifies the caller and returns the context for the service layer. For a WebSocket (`isSocket`),
- * a subprotocol or a cookie may carry the token. Throws like {@link readCallOptions}.
+ * Identifies the caller and returns the context for the service layer. For a WebSocket
+ * (`isSocket`), a subprotocol or a cookie may carry the token. Throws like {@link readCallOptions}.
  */
 export async function callContext<E extends IdentityEnv>(
   http: RequestContext<E>,

@@ -384,11 +384,7 @@ describe('a stream whose client is slow', () => {
     const edge = m1.watchWith({ acks: true })
     m1.say(edge, create('a'))
     const bytes = () => edge.taken.reduce((n, t) => n + Buffer.byteLength(t), 0)
-    const acknowledge = (total: number) => {
-      const message = new Uint8Array(8)
-      new DataView(message.buffer).setBigUint64(0, BigInt(total))
-      m1.instance.onSocketMessage(edge, message)
-    }
+    const acknowledge = (total: number) => m1.instance.onSocketMessage(edge, String(total))
     const value = Buffer.alloc(100_000, 'x')
     for (let i = 0; i < 100; i++) m1.put('a', value)
     expect(bytes()).toBeLessThan(1_500_000)

@@ -1,7 +1,9 @@
 /** `npm start`: a cluster on this machine, from nothing to the first curl. */
+
 import { randomBytes } from 'node:crypto'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { LOCAL_SUBREQUEST_LIMIT } from '../../../../src/limits.ts'
 import { bundle, compatibility } from '../runtime/bundle.ts'
 import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../runtime/config.ts'
 import { makeDir, writeRunFile } from '../runtime/data-dir.ts'
@@ -187,6 +189,7 @@ function prepare(
         ...(data.separate ? { QUORATE_PROCESS: name } : {}),
         QUORATE_QUOTA_BACKEND_BYTES: String(options.quotaBytes),
         QUORATE_MEMORY_BUDGET_BYTES: String(options.memoryBytes),
+        QUORATE_SUBREQUEST_LIMIT: String(LOCAL_SUBREQUEST_LIMIT),
         QUORATE_CORRUPT_CHECK_TIME: options.corruptCheckTime,
         QUORATE_LEADERS: options.leaders,
         QUORATE_TRACE_URL: '', // there is no way out of this machine, and nothing to learn

@@ -1,8 +1,10 @@
 /** What flags mean to the Worker: its variables, and those of them that are secret. */
+
 import { createPrivateKey, createPublicKey, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { Machine } from '../../../../src/cluster/machine.ts'
 import {
+  LOCAL_SUBREQUEST_LIMIT,
   MAX_REQUEST_BYTES,
   MIN_ROOT_PASSWORD_CHARS,
   MIN_SECRET_CHARS,
@@ -79,6 +81,7 @@ export function settingsOf(
       QUORATE_AUTO_COMPACTION_MODE: flags['auto-compaction-mode'],
       QUORATE_AUTO_COMPACTION_RETENTION: flags['auto-compaction-retention'],
       QUORATE_QUOTA_BACKEND_BYTES: quota,
+      QUORATE_SUBREQUEST_LIMIT: String(LOCAL_SUBREQUEST_LIMIT),
       QUORATE_MEMORY_BUDGET_BYTES:
         env.QUORATE_MEMORY_BUDGET_BYTES || String(SELF_HOSTED_MEMORY_BUDGET_BYTES),
       QUORATE_CORRUPT_CHECK_TIME: flags['corrupt-check-time'],
