@@ -201,7 +201,8 @@ export class Session {
       new Uint8Array(data as ArrayBuffer),
     )
     if (welcome !== undefined) this.#maxBytes = welcome.max_message_bytes
-    if (drain !== undefined) this.#isEnding = true
+    if (drain !== undefined || answers.some(({ reason }) => reason === 'streamExpired'))
+      this.#isEnding = true
     for (const answer of answers) this.#onAnswer(answer)
     if (drain !== undefined) this.#expireKeepAlives()
     this.#restIfIdle()

@@ -84,6 +84,14 @@ test('a keepalive that waits in a draining session moves to a new one at once', 
   expect(server.sessionCount).toBe(2)
 })
 
+test('a session in which a call has expired gets no more calls', async () => {
+  const { server, q } = await started('session')
+  await q.lease(9)
+  server.expiringKeepAlives = 1
+  await settle(4000)
+  expect([server.renewals, server.sessionCount]).toEqual([[3050], 2])
+})
+
 test('a raw keepalive stream ends with streamExpired when its session drains', async () => {
   const { server, q } = await started('session')
   const listener = { onMessage: vi.fn(), onEnd: vi.fn() }
