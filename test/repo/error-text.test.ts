@@ -17,7 +17,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
 const TEXT = String.raw`\bmessage\b(?:\(\))?(?:\s*\?\?\s*'')?\)?`
 const TEXT_COMPARED = new RegExp(
   [
-    String.raw`${TEXT}\s*[!=]==?\s`,
+    String.raw`(?<!typeof )${TEXT}\s*[!=]==?\s(?!undefined\b|null\b)`,
     String.raw`[!=]==?\s*(?!Kind\.)[\w.?()]*\.message\b`,
     String.raw`${TEXT}\??\.(?:startsWith|endsWith|includes|match|search|indexOf)\(`,
     String.raw`\.(?:test|exec|has|get|includes)\([^()]*\bmessage\b(?!\??\.)`,
@@ -52,6 +52,8 @@ test.each([
 test.each([
   'const body = JSON.stringify({ error: error.message })',
   'if (!step.header?.length || !step.message) {',
+  "const data = typeof message === 'string' ? encode(message) : message",
+  'if (message === undefined) return',
   'const known = this.#peers.get(message.from)',
   '// `error.message === GONE` is what nobody writes.',
 ])('%s is none', (line) => expect(comparisons(line)).toEqual([]))
