@@ -99,6 +99,10 @@ export function encodeRangeRequest(q: RangeRequest): Uint8Array {
   return w.finish()
 }
 
+/**
+ * The edge puts only inside transactions. Tests use this to check `writePut` on its own.
+ * @internal
+ */
 export function encodePutRequest(q: PutRequest): Uint8Array {
   const w = new ReverseWriter(q.key.length + q.value.length + 40)
   writePut(w, q)

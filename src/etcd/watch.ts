@@ -1,8 +1,3 @@
-/**
- * Decodes watch requests and encodes watch responses, as protobuf or as the JSON of etcd's gateway.
- * A response is assembled from parts that watchers share: headers and events are encoded once.
- */
-import { base64 } from '../base/base64.ts'
 import { concat } from '../base/bytes.ts'
 import type { EncodedEvent, Event, KeyValue, WatchSpec } from '../mvcc/model/types.ts'
 import { framePrefix } from '../proto/frames.ts'
@@ -52,31 +47,6 @@ export function decodeWatchRequest(message: Uint8Array): WatchRequest {
     } else r.skip(tag & 7)
   }
   return request
-}
-
-/**
- * Converts a WatchRequest to the JSON that a member reads. It decodes the request first: protobuf
- * may repeat a field or set several members of a oneof, and JSON may not.
- */
-export function watchRequestJSON(message: Uint8Array): string {
-  const request = decodeWatchRequest(message)
-  if (request.kind === 'none') return '{}'
-  if (request.kind === 'progress') return '{"progress_request":{}}'
-  if (request.kind === 'cancel') return `{"cancel_request":{"watch_id":"${request.id}"}}`
-  const { spec } = request
-  const filters = [...(spec.noPut ? ['NOPUT'] : []), ...(spec.noDelete ? ['NODELETE'] : [])]
-  return JSON.stringify({
-    create_request: {
-      key: base64(spec.key),
-      ...(spec.rangeEnd.length > 0 && { range_end: base64(spec.rangeEnd) }),
-      ...(spec.startRevision !== 0 && { start_revision: String(spec.startRevision) }),
-      ...(spec.progressNotify && { progress_notify: true }),
-      ...(filters.length > 0 && { filters }),
-      ...(spec.prevKv && { prev_kv: true }),
-      ...(spec.id !== 0n && { watch_id: String(spec.id) }),
-      ...(spec.fragment && { fragment: true }),
-    },
-  })
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }

@@ -9,7 +9,6 @@ export { ranged } from './model/range-defaults.ts'
 export { errorOf, Result } from './model/results.ts'
 export * from './model/types.ts'
 export { bounds, isReadOnly } from './model/validate.ts'
-export type { Events } from './read/past-events.ts'
 export { hasPages } from './read/range.ts'
 export {
   BACKUP_FORMAT,

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest'
 import { concat } from '../../src/base/bytes.ts'
 import { EtcdError } from '../../src/errors.ts'
 import { RPCS } from '../../src/etcd/generated/rpcs.ts'
-import { watchRequestJSON } from '../../src/etcd/watch.ts'
 import { MAX_TOKEN_CHARS } from '../../src/limits.ts'
+import { frame } from '../../src/proto/frames.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { checkEncoded } from '../../src/proto/json/encoded.ts'
 import { Kind, type MessageName, message } from '../../src/proto/json/schema.ts'
@@ -91,7 +91,9 @@ fuzz('a member can read every watch request of a session', 300, 20_000, (_, time
   const cluster = new Cluster({ size: 1, seed })
   cluster.m1.put('a')
   for (let i = 0; i < times; i++) {
-    const socket = cluster.m1.watch(JSON.parse(watchRequestJSON(unusual('WatchRequest', prng))))
+    const socket = cluster.m1.watchWith({ encoding: 'protobuf' })
+    const request = frame(unusual('WatchRequest', prng))
+    cluster.m1.node.event('watch', (member) => member.onSocketMessage(socket, request))
     cluster.run(1)
     expect(socket.closed).toBeNull()
     cluster.m1.node.event('close', (member) => member.onSocketClose(socket))

@@ -16,7 +16,7 @@ export function log(level: Level, event: string, fields: Readonly<Record<string,
  * Logs a mistake of Quorate's own. The caller is told only the request's name, which the line has
  * too.
  */
-export function logMistake(e: unknown, trace: string): void {
+function logMistake(e: unknown, trace: string): void {
   log('error', 'mistake', { trace, error: e instanceof Error ? (e.stack ?? e.message) : String(e) })
 }
 

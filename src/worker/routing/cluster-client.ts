@@ -22,7 +22,6 @@ import {
   type ClusterLocation,
   forgetLocation,
   knownLocation,
-  remember,
   rememberLocation,
 } from './cluster-locations.ts'
 import {
@@ -37,6 +36,7 @@ import {
 import { askable, knownVersion, type MemberAddress } from './member-addresses.ts'
 import { inOrder, presentMembers, refresh, SHORTEST_TRY_MS, send } from './member-call.ts'
 import { pointOf } from './nearness.ts'
+import { remember } from './remember.ts'
 
 const { Method } = quorate.member
 

@@ -3,13 +3,15 @@
  * list names the founders of every other cluster, and an isolate remembers them. What it remembers
  * is right until the members themselves say otherwise, since no object's name is used twice.
  */
+
 import { parseClientURLs } from '../../cluster/address.ts'
 import type { ClusterRecord } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER, keyOf, listed } from '../../cluster/names.ts'
 import { ANYWHERE } from '../../cluster/regions.ts'
-import { ABSENT_CLUSTER_MS, MAX_REMEMBERED } from '../../limits.ts'
+import { ABSENT_CLUSTER_MS } from '../../limits.ts'
 import { clusterId } from '../../types.ts'
 import type { MemberAddress } from './member-addresses.ts'
+import { remember } from './remember.ts'
 
 /** The Worker's configuration: the default cluster's founders. */
 export interface FoundersEnv {
@@ -44,12 +46,6 @@ const locations = new Map<string, ClusterLocation>()
 const absent = new Map<string, number>()
 /** By configuration. */
 const homes = new Map<string, ClusterLocation>()
-
-/** Names come from outside, so what is remembered by name is bounded. */
-export function remember<V>(map: Map<string, V>, key: string, value: V): void {
-  if (map.size >= MAX_REMEMBERED && !map.has(key)) map.clear()
-  map.set(key, value)
-}
 
 /** Null: the default cluster has to be asked. */
 export function knownLocation(cluster: string, env: FoundersEnv): ClusterLocation | null {

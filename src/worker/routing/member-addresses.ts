@@ -6,7 +6,7 @@
  */
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { remember } from './cluster-locations.ts'
+import { remember } from './remember.ts'
 
 /** A member and its object. */
 export interface MemberAddress {

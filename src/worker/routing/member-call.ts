@@ -13,9 +13,10 @@ import { countLimited, type EdgeCounts, takeCounts } from '../transport/edge-cou
 import { type Lane, laneOf } from '../transport/lanes.ts'
 import type { Caller } from './caller.ts'
 import { CircuitBreaker } from './circuit-breaker.ts'
-import { type ClusterLocation, remember } from './cluster-locations.ts'
+import type { ClusterLocation } from './cluster-locations.ts'
 import { knownMembers, knownVersion, learnMembers, type MemberAddress } from './member-addresses.ts'
 import { distance, type pointOf } from './nearness.ts'
+import { remember } from './remember.ts'
 
 const { Method } = quorate.member
 

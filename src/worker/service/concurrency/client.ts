@@ -9,12 +9,7 @@ import * as wire from '../../../etcd/concurrency.ts'
 import * as convert from '../../../etcd/convert.ts'
 import { checkDeleteRange, checkTxn } from '../../../etcd/rpcs.ts'
 import { PLACE_LOOK_MS, PROPOSAL_TIMEOUT_MS, WATCH_AGAIN_MS } from '../../../limits.ts'
-import type {
-  DeleteRangeRequest,
-  PutRequest,
-  RangeRequest,
-  TxnRequest,
-} from '../../../mvcc/model/types.ts'
+import type { RangeRequest, TxnRequest } from '../../../mvcc/model/types.ts'
 import { type LeaseId, NO_LEASE } from '../../../types.ts'
 import type { CallContext, CallOptions } from '../../context/context.ts'
 import { type Answer, type ClientCall, type MemberClient, Method } from '../../context/contract.ts'
@@ -23,7 +18,7 @@ import { callMember, callOf, errorOf } from '../members.ts'
 import type { RunningCall } from '../running-call.ts'
 import { MemberWatchStream } from '../watch.ts'
 import { Place } from './queue-places.ts'
-import { giveUp } from './waiters.ts'
+import { deletion, giveUp } from './requests.ts'
 
 const NOTHING = new Uint8Array(0)
 /**
@@ -280,12 +275,4 @@ function encodeChecked(request: TxnRequest): Uint8Array {
     throw e instanceof EtcdError ? withoutCode(e) : e
   }
   return body
-}
-
-export function putting(key: Uint8Array, value: Uint8Array, lease: LeaseId): PutRequest {
-  return { kind: 'put', key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false }
-}
-
-export function deletion(key: Uint8Array): DeleteRangeRequest {
-  return { kind: 'deleteRange', key, rangeEnd: NOTHING, prevKv: false }
 }

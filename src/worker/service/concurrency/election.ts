@@ -21,16 +21,9 @@ import type { LeaseId } from '../../../types.ts'
 import type { MessageStream } from '../responses.ts'
 import { onlyRequest } from '../responses.ts'
 import type { RunningCall } from '../running-call.ts'
-import { Client, deletion, putting } from './client.ts'
-import {
-  enter,
-  firstOf,
-  ifCreatedAt,
-  type Keys,
-  keysBelow,
-  placeOfLease,
-  untilFirst,
-} from './waiters.ts'
+import { Client } from './client.ts'
+import { deletion, ifCreatedAt, putting } from './requests.ts'
+import { enter, firstOf, type Keys, keysBelow, placeOfLease, untilFirst } from './waiters.ts'
 
 const EMPTY = new Uint8Array(0)
 

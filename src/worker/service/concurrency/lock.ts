@@ -10,7 +10,8 @@ import {
   encodeHeaderAlone,
   encodeLockResponse,
 } from '../../../etcd/concurrency.ts'
-import { type Client, putting } from './client.ts'
+import type { Client } from './client.ts'
+import { putting } from './requests.ts'
 import { enter, keysBelow, placeOfLease, untilFirst } from './waiters.ts'
 
 const EMPTY = new Uint8Array(0)

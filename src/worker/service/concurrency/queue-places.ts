@@ -24,7 +24,10 @@ interface Standing {
 /** By cluster and key. An entry lives as long as a call at the key, or what the call left there. */
 const standings = new Map<string, Standing>()
 
-/** How many keys have an entry; for tests. */
+/**
+ * Returns how many keys have an entry. Tests use it to detect leaks.
+ * @internal
+ */
 export function standingCount(): number {
   return standings.size
 }

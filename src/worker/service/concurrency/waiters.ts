@@ -7,18 +7,14 @@
 import type { Found } from '../../../etcd/concurrency.ts'
 import { ranged } from '../../../mvcc/index.ts'
 import {
-  type Compare,
-  CompareResult,
-  CompareTarget,
   type PutRequest,
   type RangeRequest,
-  type RequestOp,
   SortOrder,
   SortTarget,
-  type TxnRequest,
 } from '../../../mvcc/model/types.ts'
 import type { LeaseId } from '../../../types.ts'
-import { type Client, deletion } from './client.ts'
+import type { Client } from './client.ts'
+import { ifCreatedAt } from './requests.ts'
 
 const encoder = new TextEncoder()
 const EMPTY = new Uint8Array(0)
@@ -53,29 +49,6 @@ export function firstOf(keys: Keys): RangeRequest {
   return ranged({ ...keys, limit: 1, sortTarget: SortTarget.Create, sortOrder: SortOrder.Ascend })
 }
 
-function createdAt(key: Uint8Array, revision: bigint): Compare {
-  return {
-    result: CompareResult.Equal,
-    target: CompareTarget.Create,
-    key,
-    rangeEnd: EMPTY,
-    operand: revision,
-  }
-}
-
-/**
- * A transaction that does `success` if the key was created at `revision`, else `failure`. Revision
- * 0: the key does not exist.
- */
-export function ifCreatedAt(
-  key: Uint8Array,
-  revision: bigint,
-  success: RequestOp[],
-  failure: RequestOp[] = [],
-): TxnRequest {
-  return { kind: 'txn', compare: [createdAt(key, revision)], success, failure }
-}
-
 interface Entered {
   /** Create revision of the place's key. */
   readonly revision: bigint
@@ -104,11 +77,6 @@ export async function enter(client: Client, keys: Keys, put: PutRequest): Promis
   // A caller that had the first place before this call keeps it if it leaves now.
   client.stand(revision, stood === undefined || !first)
   return { revision, first, stood, header: entered.header }
-}
-
-/** A transaction that gives a place up, if its key is still the same one. */
-export function giveUp(key: Uint8Array, revision: bigint): TxnRequest {
-  return ifCreatedAt(key, revision, [deletion(key)])
 }
 
 /**

@@ -1,0 +1,49 @@
+/** The key-value requests that locks and elections are made of. */
+import {
+  type Compare,
+  CompareResult,
+  CompareTarget,
+  type DeleteRangeRequest,
+  type PutRequest,
+  type RequestOp,
+  type TxnRequest,
+} from '../../../mvcc/model/types.ts'
+import type { LeaseId } from '../../../types.ts'
+
+const NOTHING = new Uint8Array(0)
+
+export function putting(key: Uint8Array, value: Uint8Array, lease: LeaseId): PutRequest {
+  return { kind: 'put', key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false }
+}
+
+export function deletion(key: Uint8Array): DeleteRangeRequest {
+  return { kind: 'deleteRange', key, rangeEnd: NOTHING, prevKv: false }
+}
+
+function createdAt(key: Uint8Array, revision: bigint): Compare {
+  return {
+    result: CompareResult.Equal,
+    target: CompareTarget.Create,
+    key,
+    rangeEnd: NOTHING,
+    operand: revision,
+  }
+}
+
+/**
+ * A transaction that does `success` if the key was created at `revision`, else `failure`. Revision
+ * 0: the key does not exist.
+ */
+export function ifCreatedAt(
+  key: Uint8Array,
+  revision: bigint,
+  success: RequestOp[],
+  failure: RequestOp[] = [],
+): TxnRequest {
+  return { kind: 'txn', compare: [createdAt(key, revision)], success, failure }
+}
+
+/** A transaction that gives a place up, if its key is still the same one. */
+export function giveUp(key: Uint8Array, revision: bigint): TxnRequest {
+  return ifCreatedAt(key, revision, [deletion(key)])
+}
