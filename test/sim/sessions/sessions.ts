@@ -71,6 +71,7 @@ export class Sessions {
       env: {
         QUORATE_OPEN: 'true',
         QUORATE_CLIENT_CERT_AUTH: 'true',
+        QUORATE_SUBREQUEST_LIMIT: prng.pick(['100', '1000']),
         QUORATE_MEMBERS: nodes.map(nameOf).join(),
         QUORATE_REGIONS: nodes.map(() => 'wnam').join(),
       },
@@ -79,7 +80,8 @@ export class Sessions {
         SESSION_MS: prng.pick([1000, 4000, 3_600_000]),
         SESSION_DRAIN_MS: prng.pick([50, 1000]),
         SESSION_PIECE_BYTES: prng.pick([1000, 262_144]),
-        SESSION_BUFFER_BYTES: prng.pick([2000, 1_000_000]),
+        // Must exceed SOCKET_IDLE_BYTES, below which the edge does not poll the socket.
+        SESSION_BUFFER_BYTES: prng.pick([5000, 1_000_000]),
         SESSION_STALL_MS: prng.pick([1000, 30_000]),
       },
       object: (name) => net.nodes.get(name),

@@ -540,6 +540,27 @@ describe('limits', () => {
     expect(session.closed?.[0]).toBe(1002)
   })
 
+  it('a large range waits for a slow client, and small calls do not wait for it', async () => {
+    const deployment = Deployment.single()
+    const value = btoa('x'.repeat(900_000))
+    for (let i = 0; i < 5; i++) await deployment.ok('/v3/kv/put', { key: btoa(`l${i}`), value })
+    const session = new Client(deployment)
+    const request = requestFromJSON('RangeRequest', json({ key: btoa('l'), range_end: btoa('m') }))
+    session.bufferedAmount = SESSION_BUFFER_BYTES + 1
+    session.say({ calls: [{ id: 1, method: RPCS.Range.id, request }] })
+    await vi.advanceTimersByTimeAsync(1000)
+    session.say({ calls: [{ id: 2, method: RPCS.Range.id, request: range('a') }] })
+    await vi.advanceTimersByTimeAsync(1000)
+    expect(session.refusals()).toEqual(['2: 0 '])
+
+    session.bufferedAmount = 0
+    await vi.advanceTimersByTimeAsync(1000)
+    const chunks = session.answers.flatMap(({ call, message }) => (call === 1 && message) || [])
+    const { kvs } = etcd.RangeResponse.decode(Buffer.concat(chunks))
+    expect(kvs.map((kv) => kv.value?.length)).toEqual(Array(5).fill(900_000))
+    expect(session.answers.at(-1)).toMatchObject({ call: 1, code: 0, partial: false })
+  })
+
   it('a client that takes nothing is waited for, and cut off after SESSION_STALL_MS', async () => {
     const session = new Client()
     session.say({ calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a') }] })
