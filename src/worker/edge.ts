@@ -1,10 +1,11 @@
 /** Connects the edge to the members. */
 
-import { createApp, type EdgeEnv } from './app.ts'
+import { App } from './app.ts'
 import type { EdgePorts } from './context/context.ts'
 import type { MemberClient, Target } from './context/contract.ts'
 import type { Pages } from './http/pages.ts'
 import { scheduledBackups } from './owner/backups.ts'
+import type { EdgeEnv } from './routes.ts'
 import type { MembersEnv } from './routing/caller.ts'
 import { clusterClient } from './routing/cluster-client.ts'
 import { createCluster, founderClient } from './routing/cluster-creation.ts'
@@ -24,8 +25,10 @@ export const ports: EdgePorts<Env> = {
 
 /** Creates the handlers that the platform calls. They serve `pages` beside the API. */
 export function createEdge(pages?: Pages) {
+  const app = new App<Env>(ports, pages)
   return {
-    fetch: createApp<Env>(ports, pages).fetch,
+    fetch: (request: Request, env: Env, ctx?: Pick<ExecutionContext, 'waitUntil'>) =>
+      app.fetch(request, env, ctx),
     scheduled(controller, env, ctx) {
       const caller = {
         env,

@@ -7,7 +7,7 @@ import { bytesOfBase64 } from '../../src/base/base64.ts'
 import { REGIONS } from '../../src/cluster/regions.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
-import { createApp } from '../../src/worker/app.ts'
+import { App } from '../../src/worker/app.ts'
 import type { EdgePorts, RequestScope } from '../../src/worker/context/context.ts'
 import type { Answer, ClientCall, MemberClient, Target } from '../../src/worker/context/contract.ts'
 import type { Caller } from '../../src/worker/routing/caller.ts'
@@ -114,7 +114,7 @@ export class Deployment {
       founder: (record, scope) => founderClient(record, callerOf({ ...scope, autoCreate: false })),
       forget: (cluster) => forgetLocation(cluster, null),
     }
-    this.#app = createApp(this.ports)
+    this.#app = new App(this.ports)
   }
 
   /** A deployment whose clusters have one member, which is several times faster. */

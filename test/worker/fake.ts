@@ -11,7 +11,7 @@ import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
 import { requestFromJSON, writeJSON } from '../../src/proto/json/protojson.ts'
 import { clusterId, memberId, revision, term } from '../../src/types.ts'
-import { createApp, type EdgeEnv } from '../../src/worker/app.ts'
+import { App } from '../../src/worker/app.ts'
 import type { EdgePorts } from '../../src/worker/context/context.ts'
 import {
   type Answer,
@@ -22,6 +22,7 @@ import {
   type WatchCall,
 } from '../../src/worker/context/contract.ts'
 import { errorOfRefusal } from '../../src/worker/context/reason.ts'
+import type { EdgeEnv } from '../../src/worker/routes.ts'
 import type { Caller } from '../../src/worker/routing/caller.ts'
 import type { Call } from '../../src/worker/transport/call-batcher.ts'
 import { text } from '../harness/encoding.ts'
@@ -291,7 +292,7 @@ export function edge(script: Script = healthy, socket = new FakeSocket()) {
   const fake = new Fake(script)
   fake.accept = () => socket
   const { asked, watched, ports } = fake
-  const app = createApp<Env>(ports)
+  const app = new App<Env>(ports)
   const fetch = (path: string, init: RequestInit = {}, env: Env = {}) =>
     app.fetch(
       new Request(path.startsWith('http') ? path : `http://localhost:2379${path}`, init),

@@ -17,7 +17,7 @@ import type { RequestHeaders } from './request-headers.ts'
 export interface RequestContext<E = unknown> extends RequestScope<E> {
   readonly request: Request
   readonly headers: RequestHeaders
-  /** The path without the prefix that named the target. */
+  /** The path without the prefix that named the target. Empty if there is only the prefix. */
   readonly path: string
 }
 

@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
 import { REFUSALS_PER_CALLER } from '../../../src/limits.ts'
-import { createApp } from '../../../src/worker/app.ts'
+import { App } from '../../../src/worker/app.ts'
 import { CLIENT_HEADER } from '../../../src/worker/identity/client-address.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
@@ -23,7 +23,7 @@ afterEach(() => void vi.useRealTimers())
 async function addressBy(assertion: string, env: Env = CLOSED): Promise<string | null> {
   const members = new Fake(healthy)
   let address: string | null = null
-  const app = createApp<Env>({
+  const app = new App<Env>({
     ...members.ports,
     client(target, scope) {
       address = scope.address

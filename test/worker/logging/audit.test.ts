@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
-import { createApp } from '../../../src/worker/app.ts'
+import { App } from '../../../src/worker/app.ts'
 import { type Answer, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
@@ -251,7 +251,7 @@ it('a mistake of ours is told to the log with the name that the caller sees, and
   const mistaken = (): never => {
     throw new TypeError('not as it was meant')
   }
-  const app = createApp<Env>({
+  const app = new App<Env>({
     client: mistaken,
     watch: mistaken,
     create: mistaken,

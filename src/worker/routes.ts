@@ -1,0 +1,165 @@
+/** The edge's HTTP routes. */
+
+import { Hono } from 'hono'
+import { DEFAULT_CLUSTER } from '../cluster/names.ts'
+import type { MemoryEnv } from '../durable/memory.ts'
+import { Code } from '../errors.ts'
+import type { Rpc } from '../etcd/generated/rpcs.ts'
+import { RPCS } from '../etcd/generated/rpcs.ts'
+import {
+  ETCD_CLUSTER_VERSION,
+  ETCD_STORAGE_VERSION,
+  ETCD_VERSION,
+  QUORATE_VERSION,
+} from '../version.ts'
+import { keepAliveSocket, watchSocket } from './gateway/sockets.ts'
+import { postStream } from './gateway/streams.ts'
+import { postUnary } from './gateway/unary.ts'
+import {
+  errorAnswer,
+  gatewayError,
+  getOnly,
+  jsonAnswer,
+  pageNotFound,
+  redirect,
+} from './http/answer.ts'
+import type { Pages } from './http/pages.ts'
+import { pageAnswer } from './http/pages.ts'
+import type { RequestContext } from './http/request-context.ts'
+import { cleanPath, splitURL } from './http/target.ts'
+import { toEtcdError } from './logging/log.ts'
+import type { BackupsEnv } from './owner/backups.ts'
+import { backupNow, listBackups } from './owner/backups.ts'
+import type { ClustersEnv } from './owner/cluster-making.ts'
+import { cluster, clusters } from './owner/clusters.ts'
+import { events } from './owner/events.ts'
+import { CHECKS, checks, health } from './owner/health.ts'
+import { metrics } from './owner/metrics.ts'
+import type { OwnersCall } from './owner/proof.ts'
+import { ownerOf } from './owner/proof.ts'
+import { recover } from './owner/recover.ts'
+import { restore } from './owner/restore.ts'
+import { snapshotFile } from './owner/snapshot.ts'
+import type { SessionEnv } from './session/session.ts'
+import { sessionSocket } from './session/upgrade.ts'
+
+/** The configuration of the edge. */
+export type EdgeEnv = SessionEnv & MemoryEnv & BackupsEnv & ClustersEnv
+
+type Context = RequestContext<EdgeEnv>
+type Handler = (context: Context) => Response | Promise<Response>
+
+const RPCS_BY_PATH = new Map<string, Rpc>(
+  Object.values(RPCS).flatMap((rpc) => rpc.paths.map((path) => [path, rpc] as const)),
+)
+
+const SOCKET_ROUTES: Readonly<Record<string, Handler>> = {
+  '/v3/watch': watchSocket,
+  '/v3/lease/keepalive': keepAliveSocket,
+  '/v3/session': sessionSocket,
+}
+
+const POST_ROUTES: Readonly<Record<string, Handler>> = {
+  '/recover': recover,
+  '/restore': restore,
+  '/backup': backupNow,
+}
+
+const GET_ROUTES: Readonly<Record<string, Handler>> = {
+  '/backups': ownerOnly('GET /backups', listBackups),
+  '/events': events,
+  '/snapshot': snapshotFile,
+  '/version': version,
+  '/health': ownerOnly('GET /health', health),
+  '/metrics': ownerOnly('GET /metrics', metrics),
+  ...checkRoutes('livez'),
+  ...checkRoutes('readyz'),
+}
+
+/** Every path that has a route. */
+export const PATHS: ReadonlySet<string> = new Set([
+  ...RPCS_BY_PATH.keys(),
+  ...Object.keys({ ...SOCKET_ROUTES, ...POST_ROUTES, ...GET_ROUTES }),
+])
+
+export class Router {
+  /** The context takes the place of Hono's bindings, so that every handler has it. */
+  readonly #hono = new Hono<{ Bindings: Context }>({
+    getPath: (_, options) => (options as { env: Context }).env.path,
+  })
+
+  /** `pages` are static files, such as the dashboard. */
+  constructor(pages: Pages) {
+    const hono = this.#hono
+    for (const [path, serve] of Object.entries(SOCKET_ROUTES))
+      hono.get(path, ({ env }, next) => (isUpgrade(env) ? serve(env) : next()))
+    for (const [path, serve] of Object.entries(POST_ROUTES))
+      hono.post(path, ({ env }) => serve(env))
+    // Hono treats HEAD like GET, but etcd rejects it.
+    for (const [path, serve] of Object.entries(GET_ROUTES))
+      hono.all(path, ({ env }) => (env.request.method === 'GET' ? serve(env) : getOnly()))
+    hono.notFound(({ env }) => noRoute(env, pages))
+    hono.onError((e, { env }) => errorAnswer(toEtcdError(e, env.trace)))
+  }
+
+  /** Serves a request. Rejects with an EtcdError if an RPC fails. */
+  route(context: Context): Response | Promise<Response> {
+    const { request, path, target } = context
+    // Nearly all requests are RPCs, and a map finds those faster than a router.
+    const rpc = request.method === 'POST' ? RPCS_BY_PATH.get(path) : undefined
+    if (rpc?.responseStream) return postStream(rpc, context)
+    if (rpc !== undefined) return postUnary(rpc, context)
+    if (splitURL(request.url).path === '/clusters') return clusters(context)
+    if (path === '' && target.member === null) return cluster(context)
+    return this.#hono.fetch(request, path === '' ? { ...context, path: '/' } : context)
+  }
+}
+
+function isUpgrade({ headers }: Context): boolean {
+  return headers.get('upgrade')?.toLowerCase() === 'websocket'
+}
+
+/** Serves a static file, or responds as etcd's gateway and Go's mux do to an unknown route. */
+function noRoute({ request, path }: Context, pages: Pages): Response {
+  if (PATHS.has(path)) return gatewayError(Code.Unimplemented)
+  const fullPath = splitURL(request.url).path
+  const page = pageAnswer(pages, request.method, path, fullPath)
+  if (page !== null) return page
+  const { search } = new URL(request.url)
+  const clean = cleanPath(fullPath)
+  if (clean !== fullPath) return redirect(clean + search)
+  if (path === '/v3') return redirect(`${fullPath}/${search}`)
+  return path.startsWith('/v3/') ? gatewayError(Code.NotFound) : pageNotFound()
+}
+
+function version(): Response {
+  const versions = {
+    etcdserver: ETCD_VERSION,
+    etcdcluster: ETCD_CLUSTER_VERSION,
+    storage: ETCD_STORAGE_VERSION,
+  }
+  return jsonAnswer(versions, { 'quorate-version': QUORATE_VERSION })
+}
+
+/** Restricts a handler to the deployment's owner (owner/proof.ts). */
+function ownerOnly(call: OwnersCall, serve: Handler): Handler {
+  return async (context) => {
+    const owner = await ownerOf(call, context)
+    return owner instanceof Response ? owner : serve(context)
+  }
+}
+
+/** Returns the routes of `/livez` or `/readyz` and of each of its checks. */
+function checkRoutes(kind: keyof typeof CHECKS): Record<string, Handler> {
+  const routes: Record<string, Handler> = {}
+  for (const name of [null, ...CHECKS[kind]]) {
+    const serve: Handler = (context) => checks(context, kind, name)
+    routes[name === null ? `/${kind}` : `/${kind}/${name}`] = (context) => {
+      // Anyone may check that the deployment is alive. Which clusters and members exist is secret.
+      const { cluster, member } = context.target
+      const isPublic = kind === 'livez' && cluster === DEFAULT_CLUSTER && member === null
+      return isPublic ? serve(context) : ownerOnly(`GET /${kind}`, serve)(context)
+    }
+  }
+  return routes
+}
