@@ -268,6 +268,10 @@ export interface Reservation {
 export interface Memory {
   /** The size of the whole budget in bytes. */
   readonly limit: number
+  /** Bytes that are reserved now. */
+  readonly used: number
+  /** Bytes that can be reserved before any caller reaches its share. For optional uses. */
+  readonly spare: number
   /**
    * With `onEvict`, the reservation is evicted if memory is short and it has held bytes for
    * STALLED_MS without a `touch`. It is released first. `onEvict` runs inside another
@@ -279,7 +283,10 @@ export interface Memory {
 
 /** The budget as one incarnation of a member sees it. */
 export interface MemberMemory extends Memory {
-  /** The member's cluster, for {@link Owner.cluster}. */
+  /**
+   * The {@link Owner.cluster} of the member's reservations. It differs from the name that the edge
+   * uses: requests that fill the edge's share must still fit into a member in the same isolate.
+   */
   readonly cluster: string
 }
 

@@ -68,9 +68,12 @@ export class MemoryBudget implements Memory {
     this.#edge = this.#memoryOf(null)
   }
 
-  /** Bytes that are reserved now. */
   get used(): number {
     return this.#ledger.used
+  }
+
+  get spare(): number {
+    return this.#ledger.spare
   }
 
   /** Opens a reservation of the edge. See {@link ABANDONED_MS}. */
@@ -82,7 +85,8 @@ export class MemoryBudget implements Memory {
   forMember(object: string): MemberMemory {
     for (const entry of this.#ledger.entries) if (entry.holder.object === object) entry.release()
     // An object's name is `<cluster>[.<generation>]/<member>`.
-    return { ...this.#memoryOf(object), cluster: object.split(/[./]/, 1)[0] ?? '' }
+    const cluster = `${object.split(/[./]/, 1)[0]}/members`
+    return Object.assign(this.#memoryOf(object), { cluster })
   }
 
   #memoryOf(object: string | null): Memory {
@@ -91,6 +95,12 @@ export class MemoryBudget implements Memory {
     const holder = { object, callbacks: new WeakRef(callbacks) }
     return {
       limit: this.limit,
+      get used() {
+        return ledger.used
+      },
+      get spare() {
+        return ledger.spare
+      },
       open(owner, onEvict) {
         const entry = new Entry(ledger, holder, owner)
         if (onEvict !== undefined) callbacks.set(entry, onEvict)
@@ -165,6 +175,10 @@ class Ledger {
   constructor(limit: number, clock: BudgetClock) {
     this.#limit = limit
     this.clock = clock
+  }
+
+  get spare(): number {
+    return Math.max(0, 0.75 * this.#limit - this.used)
   }
 
   charge(entry: Entry, bytes: number): void {

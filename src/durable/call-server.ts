@@ -1,238 +1,241 @@
 /**
- * What the Worker asks of a member: a list of calls, answered by a list of answers. Calls of many
- * callers share a list, so a slow call must not hold up the others. A call that has no answer
- * shortly after the first answers gets a ticket instead. So does a call that the member says it is
- * at work on. Whoever asks with such a ticket hears every few seconds that the work goes on. So
- * work whose length the data decide needs no timeout, and a lost member is soon noticed. A call
- * that waits for others' large answers gets a ticket as well, even if no call has its answer yet.
+ * Serves the edge's batches of calls. Calls of many clients share a batch, so a slow or large
+ * response must not hold up the others. Such a response is deferred: the batch carries
+ * `{next, size}` instead, and the edge fetches the response with NEXT after reserving memory for
+ * it.
+ *
+ * While the member works on a deferred call, NEXT returns every few seconds to say so. Work whose
+ * length depends on the data then needs no timeout, and the edge still notices a lost member.
  */
 import { Errors } from '../errors.ts'
 import {
-  DOOR_LINGER_MS,
-  DOOR_LIST_BYTES,
-  DOOR_TICKET_BYTES,
-  DOOR_TICKET_MS,
-  DOOR_UNCLAIMED_MS,
-  DOOR_WORKING_MS,
-  MAX_WAITING_CALLS,
+  BATCH_LINGER_MS,
+  CALL_OVERHEAD_BYTES,
   SMALL_ANSWER_BYTES,
+  UNCLAIMED_RESPONSE_MS,
+  WORKING_POLL_MS,
 } from '../limits.ts'
 import { type Member, sizeOf } from '../member/index.ts'
-import type { Clock } from '../ports.ts'
+import type { Clock, Memory, Owner, Reservation } from '../ports.ts'
 import { quorate } from '../proto/generated/member.js'
-import { fromU64 } from '../proto/int64.ts'
-import { leaving } from './leaving.ts'
+import { fromU64, toNumber, toU64 } from '../proto/int64.ts'
 
-const { CallList, Method } = quorate.member
+const { AnswerList, CallList, Continuation, Method } = quorate.member
 type Answer = quorate.member.IAnswer
+type Call = quorate.member.ICall
+type Timer = ReturnType<typeof setTimeout>
 
-interface Open {
-  answer: Answer | null
-  /** The member is at work on the call. */
-  working: boolean
-  /** When it was made or last asked for, milliseconds since the epoch. */
-  askedAt: number
-  /** Wakes the asker that waits for it. A later asker replaces an earlier one. */
-  wake: (() => void) | null
-  ticket: bigint
-  /** Drops an answer that nobody asks for. */
-  expiry: ReturnType<typeof setTimeout> | null
+/** A response up to this size is covered by its call's reservation, and is never deferred. */
+const TINY_BYTES = CALL_OVERHEAD_BYTES / 2
+/** A batch above this size is streamed in chunks of this size. */
+const CHUNK_BYTES = 1024 * 1024
+
+/** The state of one call, until its response has been sent. */
+class Slot {
+  answer: Answer | null = null
+  owner: Owner | null = null
+  reservation: Reservation | null = null
+  working = false
+  /** Identifies the call once it has been deferred. */
+  ticket = 0n
+  /** Wakes the NEXT that waits for this call. A later NEXT replaces an earlier one. */
+  wake: (() => void) | null = null
+  expiry: Timer | null = null
 }
 
-function newTicket(working: boolean): Open {
-  return { answer: null, working, askedAt: Date.now(), wake: null, ticket: 0n, expiry: null }
-}
-
-/** Guards the tickets of one life of the member. */
+/** One per incarnation of a member. */
 export class CallServer {
   readonly #member: Member
+  readonly #memory: Memory
   readonly #clock: Pick<Clock, 'now'>
-  readonly #tickets = new Map<bigint, Open>()
-  /** Begins at a random number, so a ticket of an earlier life fits none of this life. */
-  #next = new DataView(crypto.getRandomValues(new Uint8Array(8)).buffer).getBigUint64(0) >> 1n
+  readonly #deferred = new Map<bigint, Slot>()
+  /** Starts at a random number, so that a ticket of an earlier incarnation matches nothing. */
+  #lastTicket = new DataView(crypto.getRandomValues(new Uint8Array(8)).buffer).getBigUint64(0) >> 1n
 
   /** `clock` is the member's, which tests can set apart from the machine's. */
   constructor(member: Member, clock: Pick<Clock, 'now'> = Date) {
     this.#member = member
+    this.#memory = member.memory
     this.#clock = clock
   }
 
+  /** Handles an encoded CallList and returns the encoded AnswerList. */
   async list(body: Uint8Array): Promise<Response> {
-    const { calls, counts, limited } = CallList.decode(body)
+    const { calls, counts, limited, acceptBytes } = CallList.decode(body)
     if (counts.length > 0 || limited > 0) this.#member.onEdgeCounts(counts, limited)
-    const only = calls[0]
-    const answers =
-      calls.length === 1 && only?.method === Method.WAIT
-        ? [await this.#wait(only.body)]
-        : await this.#answer(calls)
-    const said = {
+    const ticket = ticketOf(calls)
+    const slots =
+      ticket === 0n
+        ? await this.#run(withOwnBuffers(calls, body.length))
+        : [await this.#poll(ticket)]
+    let left = toNumber(acceptBytes)
+    let largest: Slot | undefined
+    let largestBytes = 0
+    const answers = slots.map((slot) => {
+      const { answer } = slot
+      const size = answer === null ? 0 : sizeOf(answer)
+      if (answer === null || size > Math.max(left, TINY_BYTES)) return this.#defer(slot, size)
+      if (size > TINY_BYTES) left -= size
+      if (size > largestBytes) [largest, largestBytes] = [slot, size]
+      this.#forget(slot)
+      return answer
+    })
+    const bytes = AnswerList.encode({
+      answers,
       leader: this.#member.leaderName,
       boot: fromU64(this.#member.boot),
       membersVersion: this.#member.membersVersion,
       now: this.#clock.now(),
-    }
-    return leaving({ answers, ...said }, (bytes) => this.#member.room.remove(bytes))
+    }).finish() as Uint8Array<ArrayBuffer>
+    const owner = bytes.length > CHUNK_BYTES ? largest?.owner : null
+    return new Response(owner ? streamOf(bytes, this.#memory, owner) : bytes)
   }
 
-  #answer(calls: readonly quorate.member.ICall[]): Promise<Answer[]> {
-    const { promise, resolve } = Promise.withResolvers<Answer[]>()
-    const answers: Answer[] = new Array(calls.length)
-    const open = new Map<number, Open>()
-    const working = new Set<number>()
+  /** Resolves when all calls have a response, or when waiting longer would delay those that do. */
+  #run(calls: readonly Call[]): Promise<Slot[]> {
+    const { promise, resolve } = Promise.withResolvers<Slot[]>()
+    const slots = calls.map(() => new Slot())
     let waiting = calls.length
-    let left = false
-    let linger: ReturnType<typeof setTimeout> | null = null
-    const leave = (): void => {
-      if (left) return
-      left = true
+    let isSent = false
+    let linger: Timer | null = null
+    const send = (): void => {
+      isSent = true
       if (linger !== null) clearTimeout(linger)
-      let bytes = 0
-      for (let i = 0; i < calls.length; i++) {
-        const answer = answers[i]
-        if (answer !== undefined) {
-          const size = sizeOf(answer)
-          bytes += size
-          // A large answer is asked for alone, by a caller that has room for it. The others need
-          // not wait for that.
-          if (size > SMALL_ANSWER_BYTES && bytes > DOOR_LIST_BYTES && calls.length > 1) {
-            bytes -= size
-            answers[i] = this.#kept(answer)
-          }
-          continue
-        }
-        const late = newTicket(working.has(i))
-        open.set(i, late)
-        answers[i] = ticketAnswer(this.#ticket(late), late)
-      }
-      resolve(answers)
+      resolve(slots)
     }
-    /** Notes that the member is at work on a call. Whether its list has left already. */
-    const isWorking = (i: number): boolean => {
-      const late = open.get(i)
-      if (late === undefined) working.add(i)
-      else if (!late.working) {
-        late.working = true
-        late.wake?.()
-      }
-      return left
+    const sendSoon = (): void => {
+      if (!isSent) linger ??= setTimeout(send, BATCH_LINGER_MS)
     }
-    if (waiting === 0) leave()
+    if (waiting === 0) send()
     else
       this.#member.calls(
         calls,
-        (i, answer) => {
-          if (left) {
-            const late = open.get(i)
-            if (late !== undefined) this.#onAnswer(late, answer)
-            return
-          }
-          this.#member.room.add(sizeOf(answer))
-          answers[i] = answer
-          waiting--
-          if (waiting === 0) leave()
-          else linger ??= setTimeout(leave, DOOR_LINGER_MS)
+        (i, answer, owner) => {
+          this.#onAnswer(slots[i] as Slot, answer, owner)
+          if (--waiting === 0) send()
+          else sendSoon()
         },
         (i) => {
-          if (!isWorking(i)) leave()
+          onWorking(slots[i] as Slot)
+          send()
         },
-        // The member will refuse it in time, so the asker need not turn to another member.
+        // The member rejects a queued call in time, so the edge need not try another member.
         (i) => {
-          if (!isWorking(i) && calls.length > 1) linger ??= setTimeout(leave, DOOR_LINGER_MS)
+          onWorking(slots[i] as Slot)
+          if (calls.length > 1) sendSoon()
         },
       )
     return promise
   }
 
-  #ticket(open: Open): bigint {
-    const ticket = ++this.#next
-    open.ticket = ticket
-    this.#tickets.set(ticket, open)
-    // The ticket that was asked for longest ago comes first.
-    for (const oldest of this.#tickets.values()) {
-      const { askedAt, wake } = oldest
-      if (
-        this.#tickets.size <= MAX_WAITING_CALLS &&
-        (wake !== null || open.askedAt - askedAt < DOOR_TICKET_MS)
-      )
-        break
-      this.#drop(oldest)
+  #onAnswer(slot: Slot, answer: Answer, owner: Owner): void {
+    slot.answer = answer
+    slot.owner = owner
+    if (slot.ticket !== 0n || sizeOf(answer) > TINY_BYTES) this.#charge(slot)
+    if (slot.wake !== null) slot.wake()
+    else if (slot.ticket !== 0n) this.#expireLater(slot)
+  }
+
+  /** Takes over the memory that the member has just released for this response. */
+  #charge(slot: Slot): void {
+    if (slot.answer === null || slot.owner === null) return
+    // The expiry timer belongs to this object's request context, so eviction leaves it alone.
+    slot.reservation = this.#memory.open(slot.owner, () => {
+      slot.answer = LOST
+    })
+    slot.reservation.resize(CALL_OVERHEAD_BYTES + sizeOf(slot.answer))
+  }
+
+  /** Returns the placeholder for a response that is not ready (`size` 0) or does not fit. */
+  #defer(slot: Slot, size: number): Answer {
+    if (slot.ticket === 0n) {
+      slot.ticket = ++this.#lastTicket
+      this.#deferred.set(slot.ticket, slot)
     }
-    return ticket
+    if (slot.answer !== null) this.#expireLater(slot)
+    const next = Continuation.encode({ ticket: fromU64(slot.ticket) }).finish()
+    return { deferred: true, next, size, working: slot.working }
   }
 
-  /**
-   * Keeps an answer that was late or waits to be asked for. Its asker comes in a moment or is gone,
-   * so a large answer is kept no longer than that.
-   */
-  #onAnswer(open: Open, answer: Answer): void {
-    if (this.#tickets.get(open.ticket) !== open) return
-    open.answer = answer
-    const size = sizeOf(answer)
-    this.#member.room.add(size)
-    if (open.wake !== null) open.wake()
-    else if (size > DOOR_TICKET_BYTES)
-      open.expiry = setTimeout(() => this.#drop(open), DOOR_UNCLAIMED_MS)
+  #expireLater(slot: Slot): void {
+    if (slot.expiry !== null) clearTimeout(slot.expiry)
+    slot.expiry = setTimeout(() => this.#forget(slot), UNCLAIMED_RESPONSE_MS)
   }
 
-  /** A ticket in place of an answer that is already there and counted. */
-  #kept(answer: Answer): Answer {
-    const open = newTicket(true)
-    const ticket = this.#ticket(open)
-    this.#member.room.remove(sizeOf(answer))
-    this.#onAnswer(open, answer)
-    return ticketAnswer(ticket, open)
+  #forget(slot: Slot): void {
+    slot.answer = null
+    slot.reservation?.release()
+    if (slot.ticket !== 0n) this.#deferred.delete(slot.ticket)
+    if (slot.expiry !== null) clearTimeout(slot.expiry)
   }
 
-  /** Drops a ticket and its answer: nobody gets it. */
-  #drop(open: Open): void {
-    this.#tickets.delete(open.ticket)
-    if (open.answer !== null) this.#member.room.remove(sizeOf(open.answer))
-    open.answer = null
-    if (open.expiry !== null) clearTimeout(open.expiry)
-  }
-
-  /** The answer for the caller that asks for it. It stays counted until it has left. */
-  #take(open: Open): Answer | null {
-    if (open.answer === null) return null
-    this.#tickets.delete(open.ticket)
-    if (open.expiry !== null) clearTimeout(open.expiry)
-    return open.answer
-  }
-
-  #wait(body: Uint8Array | null | undefined): Promise<Answer> {
-    const { promise, resolve } = Promise.withResolvers<Answer>()
-    const ticket =
-      body?.length === 8 ? new DataView(body.buffer, body.byteOffset, 8).getBigUint64(0) : 0n
-    const open = this.#tickets.get(ticket)
-    if (open === undefined) {
-      // The ticket is of another life of the member, or too old: nobody knows the outcome.
-      resolve({ ...Errors.timeout().fields, unknown: true })
-      return promise
-    }
-    const there = this.#take(open)
-    if (there !== null) {
-      resolve(there)
-      return promise
-    }
-    this.#tickets.delete(ticket)
-    this.#tickets.set(ticket, open)
-    open.askedAt = Date.now()
-    // A timer keeps the object from hibernating, which costs its owner money. So there is one only
-    // while the member is at work.
-    let timer: ReturnType<typeof setTimeout> | null = null
-    const end = (): void => {
-      if (timer !== null) clearTimeout(timer)
-      const superseded = open.wake !== end
-      if (!superseded) open.wake = null
-      resolve((superseded ? null : this.#take(open)) ?? ticketAnswer(ticket, open))
-    }
-    open.wake = end
-    if (open.working) timer = setTimeout(end, DOOR_WORKING_MS)
-    return promise
+  /** Resolves when a deferred call has a response, or when it is time for a sign of life. */
+  async #poll(ticket: bigint): Promise<Slot> {
+    const slot = this.#deferred.get(ticket)
+    if (slot === undefined) return Object.assign(new Slot(), { answer: LOST })
+    if (slot.answer !== null) return slot
+    const { promise, resolve } = Promise.withResolvers<void>()
+    slot.wake?.()
+    slot.wake = resolve
+    // A timer prevents hibernation, which costs money. There is one only while the member works.
+    const timer = slot.working ? setTimeout(resolve, WORKING_POLL_MS) : null
+    await promise
+    if (timer !== null) clearTimeout(timer)
+    if (slot.wake === resolve) slot.wake = null
+    return slot
   }
 }
 
-/** The answer to a call without an answer yet. */
-function ticketAnswer(ticket: bigint, { working }: Open): Answer {
-  return { ticket: fromU64(ticket), ...(working ? { working } : {}) }
+/** The response was evicted, has expired, or belongs to an earlier incarnation. */
+const LOST: Answer = { ...Errors.timeout().fields, unknown: true }
+
+function onWorking(slot: Slot): void {
+  if (slot.working) return
+  slot.working = true
+  slot.wake?.()
+}
+
+/** The ticket that a batch asks for, or 0. The member itself handles a NEXT for a range cursor. */
+function ticketOf(calls: readonly Call[]): bigint {
+  const [call] = calls
+  if (calls.length !== 1 || call?.method !== Method.NEXT || !call.body) return 0n
+  try {
+    return toU64(Continuation.decode(call.body).ticket)
+  } catch {
+    return 0n
+  }
+}
+
+/**
+ * Decoded fields are views into the batch. Without a copy, one small call that waits would keep a
+ * large batch in memory and be charged only for itself.
+ */
+function withOwnBuffers(calls: readonly Call[], batchBytes: number): readonly Call[] {
+  if (calls.length === 1 || batchBytes <= SMALL_ANSWER_BYTES) return calls
+  for (const call of calls) {
+    if (call.body?.length) call.body = new Uint8Array(call.body)
+    if (call.requestId?.length) call.requestId = new Uint8Array(call.requestId)
+  }
+  return calls
+}
+
+/** Streams `bytes`, which stay charged to `owner` until the edge has read them or stalls. */
+function streamOf(bytes: Uint8Array, memory: Memory, owner: Owner): ReadableStream<Uint8Array> {
+  let rest: Uint8Array | null = bytes
+  const drop = (): void => {
+    rest = null
+    reservation.release()
+  }
+  const reservation = memory.open(owner, drop)
+  reservation.resize(bytes.length)
+  const pull = (controller: ReadableStreamDefaultController<Uint8Array>): void => {
+    if (rest === null) throw new Error('the response was evicted: the edge stopped reading it')
+    reservation.touch()
+    controller.enqueue(rest.subarray(0, CHUNK_BYTES))
+    rest = rest.subarray(CHUNK_BYTES)
+    if (rest.length > 0) return
+    drop()
+    controller.close()
+  }
+  return new ReadableStream({ pull, cancel: drop }, { highWaterMark: 0 })
 }

@@ -12,34 +12,28 @@ export const PAGE_BYTES = 1 * MiB
 export const SHORT_PAGE_BYTES = 16 * KiB
 
 /**
- * Bytes: an answer that is not cut into pages (a transaction, sorted, filtered, `prev_kv`), with
- * 200 bytes for each key; gRPC's limit is 2 GiB.
+ * Bytes: one page with its last value, which can be as large as a request.
+ * Beyond it: the page is deferred, and the edge reserves more memory for it.
+ */
+export const MAX_PAGE_BYTES = 2.5 * MiB + 64 * KiB
+
+/**
+ * Bytes: a response that is not paged (a transaction, sorted, filtered, `prev_kv`), counting 200
+ * bytes for each key, and at most a fifth of the memory budget: 16 MiB on Cloudflare.
  * Beyond it: 429, 8 `etcdserver: the answer is larger than …`; to a write `quorate: it was done, …`
  * and `quorate-outcome: done`.
- * Test: `test/member/turn/answer-room.test.ts: too large for any`
+ * Test: `test/member/turn/jobs.test.ts: too large for any`
  */
 export const MAX_ANSWER_BYTES = 32 * MiB
 
+/** Share: of the memory budget that such a response may have. Beyond it: as of MAX_ANSWER_BYTES. */
+export const MAX_ANSWER_SHARE = 0.2
+
 /**
- * Bytes: an answer that never waits behind a larger one.
- * Beyond it: it has the room of ANSWERS_BYTES.
+ * Bytes: a response that never waits behind a larger one.
+ * Beyond it: the member builds such responses one at a time, round-robin by user.
  */
 export const SMALL_ANSWER_BYTES = 64 * KiB
-
-/**
- * Bytes: answers above SMALL_ANSWER_BYTES that a member makes, or that nobody has taken from it.
- * Beyond it: the next waits, for `ROOM_WAIT_SHARE` of its time, then 503, 14 `quorate: too many
- * requests`; a write's outcome is unknown.
- * Test: `test/member/turn/answer-room.test.ts: where there is no room`
- */
-export const ANSWERS_BYTES = 32 * MiB
-
-/**
- * Bytes: answers up to SMALL_ANSWER_BYTES that a member makes, or that nobody has taken from it.
- * Beyond it: as of ANSWERS_BYTES.
- * Test: `test/member/turn/answer-room.test.ts: very many small answers`
- */
-export const SMALL_ANSWERS_BYTES = 8 * MiB
 
 /**
  * Share: of its caller's time that an answer waits for room at most.
@@ -69,14 +63,6 @@ export const PAGE_AGAIN_MS = 100
 export const NEXT_PAGE_TIMEOUT_MS = 30_000
 
 /**
- * Pages: of answers that an isolate has made at once.
- * Beyond it: the next waits for its turn, caller by caller.
- * Test: `test/worker/transport/page-turns.test.ts`
- */
-export const PAGES_AT_ONCE = 4
-/** Milliseconds: that a page keeps others waiting. Beyond it: the next is made beside it. */
-export const PAGE_TURN_MS = 1000
-/**
  * Milliseconds: until the client has taken an answer in pages, or a snapshot's MiB.
  * Beyond it: broken off.
  * Test: `test/worker/service/long-answer.test.ts`
@@ -89,48 +75,15 @@ export const LONG_ANSWER_MS = 900_000
  */
 export const LONG_ANSWER_FROM_BYTES = 64 * KiB
 
-/** Bytes: one of those pieces. */
+/** Bytes: what such a response is charged in addition to its current page. */
+export const LONG_ANSWER_OVERHEAD_BYTES = 32 * KiB
+
+/** Bytes: one of its pieces. */
 export const LONG_ANSWER_PIECE_BYTES = 64 * KiB
 
 /**
- * Bytes: large answers that come, or that clients have not taken, in an isolate.
- * Beyond it: who takes nothing for `LONG_ANSWER_STALL_MS` is broken off; else the next waits, and
- * in the end 503, 14 `quorate: too many requests`.
- * Test: `test/worker/service/long-answer.test.ts`
+ * Milliseconds: how long the edge waits for memory before it fetches a deferred response.
+ * Beyond it: 503, 14 `quorate: too many requests`; the outcome of a write is unknown.
+ * Test: `test/worker/transport/continuation.test.ts`
  */
-export const LONG_ANSWER_BYTES = 64 * MiB
-
-/**
- * Bytes: those of one network.
- * Beyond it: as of LONG_ANSWER_BYTES.
- * Test: `test/worker/service/long-answer.test.ts`
- */
-export const LONG_ANSWER_NETWORK_BYTES = 32 * MiB
-
-/**
- * Answers: large ones that come, or that clients have not taken whole, in an isolate. One network
- * has half of them.
- * Beyond it: as of LONG_ANSWER_BYTES.
- * Test: `test/worker/service/long-answer.test.ts`
- */
-export const LONG_ANSWERS = 256
-
-/**
- * Milliseconds: between two looks whether there is room for an answer that found none; then it is
- * asked for anew.
- */
-export const LONG_ANSWER_ROOM_MS = 50
-
-/**
- * Milliseconds: that a large answer waits at its member for room in an isolate.
- * Beyond it: 503, 14; a write's outcome is unknown.
- * Test: `test/worker/transport/arriving-answers.test.ts`
- */
-export const ARRIVAL_WAIT_MS = 6000
-
-/**
- * Milliseconds: that the client of a large answer takes nothing, where others need the room.
- * Beyond it: broken off.
- * Test: `test/worker/service/long-answer.test.ts`
- */
-export const LONG_ANSWER_STALL_MS = 5000
+export const RESPONSE_WAIT_MS = 6000

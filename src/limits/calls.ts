@@ -42,22 +42,11 @@ export const MIN_REVISION_WAIT_MS = 5000
  */
 export const MAX_APPLY_LAG = 5000
 
-/** Calls: that wait at one member. Beyond it: 503, 14 `quorate: too many requests`. */
+/**
+ * Requests: about leases that wait at one member for the leader.
+ * Beyond it: 503, 14 `quorate: too many requests`.
+ */
 export const MAX_WAITING_CALLS = 10_000
-
-/**
- * Bytes: bodies that are being read in an isolate; the same of calls that wait at a member.
- * Beyond it: 503, 14 `quorate: too many requests`.
- * Test: `test/integration/workerd/memory-limits.test.ts`
- */
-export const MAX_WAITING_BYTES = 64 * MiB
-
-/**
- * Bytes: bodies that are being read from one network, in an isolate.
- * Beyond it: 503, 14 `quorate: too many requests`.
- * Test: `test/limits/limits.test.ts`
- */
-export const MAX_NETWORK_BYTES = 16 * MiB
 
 /**
  * Calls: of a member to others that wait for response headers: the platform queues the seventh.
@@ -71,32 +60,26 @@ export const MAX_CALLS_IN_FLIGHT = 5
  */
 export const MAX_REMEMBERED = 1000
 
-/** Milliseconds: that the answers of a list which are there wait for the others. */
-export const DOOR_LINGER_MS = 50
+/**
+ * Milliseconds: how long the ready responses of a batch wait for the others.
+ * Beyond it: the others are deferred.
+ */
+export const BATCH_LINGER_MS = 50
 
-/** Bytes: answers in one list of several. Beyond it: a large one is asked for by itself. */
-export const DOOR_LIST_BYTES = 1 * MiB
-
-/** Bytes: one piece of a large answer. */
-export const DOOR_PIECE_BYTES = 1 * MiB
+/** Bytes: the requests in one batch. Beyond it: the next batch has the rest. */
+export const BATCH_REQUEST_BYTES = 4 * MiB
 
 /**
- * Bytes: a late answer that is kept for as long as DOOR_TICKET_MS.
- * Beyond it: it is let go after DOOR_UNCLAIMED_MS.
+ * Bytes: the responses in one batch, or less if the edge is short of memory.
+ * Beyond it: the others are deferred.
  */
-export const DOOR_TICKET_BYTES = 512
+export const BATCH_RESPONSE_BYTES = 1.5 * MiB
 
 /**
- * Milliseconds: that a late answer above DOOR_TICKET_BYTES is kept where nobody asks for it.
- * Beyond it: it is let go.
+ * Milliseconds: how long a member keeps a deferred response that the edge does not fetch.
+ * Beyond it: the response is dropped.
  */
-export const DOOR_UNCLAIMED_MS = 5000
+export const UNCLAIMED_RESPONSE_MS = 10_000
 
-/** Milliseconds: in which nobody takes anything of a large answer. Beyond it: it is let go. */
-export const DOOR_STALL_MS = 10_000
-
-/** Milliseconds: that an answer is kept where nobody asks for it. Beyond it: it is let go. */
-export const DOOR_TICKET_MS = 120_000
-
-/** Milliseconds: that who asks for an answer under way waits before he is told so again. */
-export const DOOR_WORKING_MS = 5000
+/** Milliseconds: how long a poll for a running call blocks before the member replies. */
+export const WORKING_POLL_MS = 5000

@@ -6,7 +6,7 @@ import { KiB, MiB } from './units.ts'
  * unless `QUORATE_MEMORY_BUDGET_BYTES` sets another size.
  * Beyond it: stalled readers are evicted, and callers wait or get 503, 14 `quorate: too many
  * requests`.
- * Test: `test/base/memory-budget.test.ts: shares`
+ * Test: `test/limits/limits.test.ts`
  */
 export const MEMORY_BUDGET_BYTES = 80 * MiB
 
@@ -20,4 +20,13 @@ export const SELF_HOSTED_MEMORY_BUDGET_BYTES = 256 * MiB
 export const MIN_MEMORY_BUDGET_BYTES = 32 * MiB
 
 /** Bytes: what a waiting call is charged in addition to its request. */
-export const CALL_OVERHEAD_BYTES = 2 * KiB
+export const CALL_OVERHEAD_BYTES = 8 * KiB
+
+/** Bytes: what an idle member is charged. */
+export const MEMBER_OVERHEAD_BYTES = 256 * KiB
+
+/**
+ * Copies: of a large response that are reserved while it is built. The member keeps one. The edge
+ * needs the other two, so an edge in the same isolate can always fetch the response.
+ */
+export const RESPONSE_COPIES = 3

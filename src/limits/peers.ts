@@ -2,7 +2,7 @@
 import { MiB } from './units.ts'
 
 /**
- * Bytes: what waits for one other member.
+ * Bytes: what waits for one other member, or what is free in the memory budget if that is less.
  * Beyond it: appends to it are dropped, and sent again later.
  */
 export const MAX_PEER_BYTES = 16 * MiB

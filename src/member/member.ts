@@ -11,7 +11,14 @@ import { invariant } from '../base/invariant.ts'
 import { membersVersion } from '../cluster/membership.ts'
 import { BLANK, Code, Errors, EtcdError } from '../errors.ts'
 import { StoreFormatError } from '../mvcc/index.ts'
-import type { ClientSocket, PeerStream, Ports, StreamEvents } from '../ports.ts'
+import type {
+  ClientSocket,
+  MemberMemory,
+  Owner,
+  PeerStream,
+  Ports,
+  StreamEvents,
+} from '../ports.ts'
 import { quorate } from '../proto/generated/member.js'
 import { toU64 } from '../proto/int64.ts'
 import { type LogIndex, memberId, type Term } from '../types.ts'
@@ -30,7 +37,6 @@ import { isBlank, loadRemovedMember, NewerDataError } from './storage/member-tab
 import { PeerAnswer, peerBatch, WIRE_VERSION } from './storage/peer-codec.ts'
 import type { RemovalReason } from './storage/removal.ts'
 import { type Answer, type Reply, refusal, refusing } from './turn/answer.ts'
-import type { Room } from './turn/answer-room.ts'
 import { standing } from './turn/logger.ts'
 import { Turn } from './turn/turn.ts'
 import { refuseSocket, refuseSockets } from './watch/closing.ts'
@@ -70,7 +76,7 @@ export class Member {
       onTransactionDone: () => this.#onTransactionDone(),
       onFlushed: () => this.#onFlushed(),
     })
-    this.#openCalls = new OpenCalls(this.#turn)
+    this.#openCalls = new OpenCalls(this.#turn, ports.memory)
     this.#ports = { ...ports, host: standing(ports.host, () => this.#standing()) }
     const self = this
     this.#bootstrap = new Bootstrap(this.#ports, config, this.#knows, {
@@ -112,9 +118,8 @@ export class Member {
     this.replica?.counters.countAtEdge(counts, limited)
   }
 
-  /** Room for answers that have not left the object yet. */
-  get room(): Room {
-    return this.#openCalls.room
+  get memory(): MemberMemory {
+    return this.#ports.memory
   }
 
   get #living(): Living | null {
@@ -135,7 +140,6 @@ export class Member {
     const replica: Replica = new Replica(
       this.#ports,
       {
-        room: this.room,
         turn: (fn) => {
           // An event of a replica that was removed, or began anew, has no replica to come back to.
           if (this.replica === replica) this.#run(fn)
@@ -246,17 +250,19 @@ export class Member {
   /**
    * Takes calls that the edge sends. `reply` is called once for each, in this turn or later. Before
    * that, `working` may be called again and again for a call that is under way and takes long;
-   * `queued` is called when a call begins to wait for others' large answers.
+   * `queued` is called when a call begins to wait for memory or for other large responses. `owner`
+   * is the account to charge if the response is kept.
    */
   calls(
     list: readonly Call[],
-    reply: (i: number, answer: Answer) => void,
+    reply: (i: number, answer: Answer, owner: Owner) => void,
     working?: (i: number) => void,
     queued?: (i: number) => void,
   ): void {
     this.#run(() => {
       list.forEach((call, i) => {
-        const open = this.#openCalls.add(call, (answer) => reply(i, answer))
+        const user = this.replica?.access.principalOf(call) ?? ''
+        const open = this.#openCalls.add(call, user, (answer, owner) => reply(i, answer, owner))
         if (working !== undefined) open.working = () => working(i)
         if (queued !== undefined) open.queued = () => queued(i)
         this.#call(call, open)

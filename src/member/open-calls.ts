@@ -1,7 +1,8 @@
-import type { EtcdError } from '../errors.ts'
-import type { quorate } from '../proto/generated/member.js'
-import { type Answer, type Reply, refusal } from './turn/answer.ts'
-import { Room, sizeOf } from './turn/answer-room.ts'
+import { Errors, type EtcdError } from '../errors.ts'
+import { callOwner } from '../etcd/call-owner.ts'
+import type { MemberMemory, Owner } from '../ports.ts'
+import type { AskedCall } from './api/call-meter.ts'
+import { type Answer, type Reply, refusal, sizeOf } from './turn/answer.ts'
 import type { Turn } from './turn/turn.ts'
 
 interface OpenCall {
@@ -9,37 +10,44 @@ interface OpenCall {
   readonly reply: Reply
 }
 
-/** Guards the calls from the edge that have no answer yet, in all lives of the object. */
+/**
+ * The calls from the edge that have no response yet. Each holds one reservation, first for its
+ * request (api/admission.ts) and then for its response.
+ */
 export class OpenCalls {
-  /**
-   * Room for answers, until they have left the turn, or until the call server, which takes them
-   * over, has let go of them.
-   */
-  readonly room = new Room()
   readonly #turn: Pick<Turn, 'reply'>
+  readonly #memory: MemberMemory
   readonly #open = new Set<OpenCall>()
 
-  constructor(turn: Pick<Turn, 'reply'>) {
+  constructor(turn: Pick<Turn, 'reply'>, memory: MemberMemory) {
     this.#turn = turn
+    this.#memory = memory
   }
 
-  /** Returns what answers the call: only the first answer counts, and it leaves after the turn. */
-  add(call: quorate.member.ICall, leave: (answer: Answer) => void): Reply {
+  /**
+   * Opens the reservation of a call of `user`, and returns the function that responds to it. Only
+   * the first response counts, and `send` gets it after the turn.
+   */
+  add(call: AskedCall, user: string, send: (answer: Answer, owner: Owner) => void): Reply {
+    const owner = callOwner({ cluster: this.#memory.cluster, principal: user }, call.method)
+    const reservation = this.#memory.open(owner)
+    const isWrite = (call.requestId?.length ?? 0) > 0
     const reply: Reply = (answer) => {
       if (!this.#open.delete(open)) return
-      const bytes = sizeOf(answer)
-      this.room.add(bytes)
+      const fits = reservation.tryResize(sizeOf(answer))
+      const response = fits ? answer : { ...refusal(Errors.tooManyRequests()), unknown: isWrite }
       this.#turn.reply(() => {
-        leave(answer)
-        this.room.remove(bytes)
+        reservation.release()
+        send(response, owner)
       })
     }
-    const open: OpenCall = { isWrite: (call.requestId?.length ?? 0) > 0, reply }
+    const open: OpenCall = { isWrite, reply }
     this.#open.add(open)
+    call.reservation = reservation
     return reply
   }
 
-  /** Refuses all of them: nobody else will answer. A write may have been done all the same. */
+  /** Fails all open calls. A write may have been applied nevertheless. */
   refuse(error: EtcdError): void {
     for (const { isWrite, reply } of [...this.#open]) reply({ ...refusal(error), unknown: isWrite })
   }

@@ -108,7 +108,7 @@ describe('eviction', () => {
 
   test('an idle member keeps its reservations until its next incarnation starts', () => {
     const memory = budget.forMember('a.2/m1')
-    expect(memory.cluster).toBe('a')
+    expect(memory.cluster).toBe('a/members')
     budget.forMember('a.2/m2').open(bob).resize(KiB)
     fill(ann, MiB, memory)
     vi.advanceTimersByTime(10 * ABANDONED_MS)

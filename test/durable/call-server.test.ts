@@ -1,108 +1,153 @@
-import { afterEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { MemoryBudget, STALLED_MS } from '../../src/base/memory-budget.ts'
 import { CallServer } from '../../src/durable/call-server.ts'
-import { DOOR_TICKET_MS, DOOR_WORKING_MS } from '../../src/limits.ts'
-import { Room } from '../../src/member/turn/answer-room.ts'
+import { durableClock } from '../../src/durable/ports.ts'
+import { BATCH_LINGER_MS, UNCLAIMED_RESPONSE_MS, WORKING_POLL_MS } from '../../src/limits.ts'
+import type { Member } from '../../src/member/index.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 
 const { AnswerList, CallList, Method } = quorate.member
-const list = async (
-  server: CallServer,
-  ...calls: quorate.member.ICall[]
-): Promise<quorate.member.AnswerList> =>
-  AnswerList.decode(
-    new Uint8Array(await (await server.list(CallList.encode({ calls }).finish())).arrayBuffer()),
-  )
-type Reply = (i: number, answer: quorate.member.IAnswer) => void
+type Answer = quorate.member.IAnswer
+type Call = quorate.member.ICall
 
-afterEach(() => {
-  vi.useRealTimers()
+const MiB = 1024 * 1024
+const OWNER = { cluster: 'a', principal: 'ann' }
+const RANGE = { method: Method.RANGE }
+const PUT = { method: Method.PUT }
+
+let budget: MemoryBudget
+let server: CallServer
+/** The last batch that the scripted member received. */
+let batch: {
+  calls: readonly Call[]
+  reply(i: number, answer: Answer): void
+  working(i: number): void
+}
+
+beforeEach(() => {
+  vi.useFakeTimers()
+  budget = new MemoryBudget(80 * MiB, durableClock)
+  const calls: Member['calls'] = (list, reply, working = () => {}) => {
+    batch = { calls: list, reply: (i, answer) => reply(i, answer, OWNER), working }
+  }
+  const member = { leaderName: 'm1', boot: 1n, memory: budget.forMember('a/m1'), calls }
+  server = new CallServer(member as never, { now: () => 1_800_000_000_123 })
+})
+afterEach(() => void vi.useRealTimers())
+
+function post(calls: Call[], acceptBytes = 0): Promise<Response> {
+  return server.list(CallList.encode({ calls, acceptBytes }).finish())
+}
+
+async function send(calls: Call[], acceptBytes = 0): Promise<Answer[]> {
+  const response = await post(calls, acceptBytes)
+  return AnswerList.decode(new Uint8Array(await response.arrayBuffer())).answers
+}
+
+const nextOf = (deferred: Answer | undefined): Call => ({
+  method: Method.NEXT,
+  body: deferred?.next ?? null,
 })
 
-test('a call that was slow leaves no timer behind: it would keep the object awake', async () => {
-  vi.useFakeTimers()
-  let reply: Reply = () => {}
-  const member = {
-    leaderName: 'm1',
-    boot: 1n,
-    room: new Room(),
-    calls: (_: unknown, answer: Reply) => (reply = answer),
-  }
-  const server = new CallServer(member as never)
-  const ask = (...calls: quorate.member.ICall[]) => list(server, ...calls)
+async function next(deferred: Answer | undefined, acceptBytes = 0): Promise<Answer | undefined> {
+  return (await send([nextOf(deferred)], acceptBytes))[0]
+}
 
-  const both = ask({ method: Method.RANGE }, { method: Method.PUT })
-  reply(0, {})
-  await vi.advanceTimersByTimeAsync(100)
-  const { answers } = await both
-  const ticket = BigInt(String(answers[1]?.ticket))
-  expect(ticket).not.toBe(0n)
+/** Returns the placeholder of a response of `bytes`. */
+async function deferLarge(bytes: number): Promise<Answer | undefined> {
+  const sent = send([RANGE])
+  batch.reply(0, { body: new Uint8Array(bytes) })
+  return (await sent)[0]
+}
 
-  const body = new Uint8Array(8)
-  new DataView(body.buffer).setBigUint64(0, ticket)
-  const late = ask({ method: Method.WAIT, body })
+test('a slow call is deferred, and leaves no timer that would keep the object awake', async () => {
+  const both = send([RANGE, PUT])
+  batch.reply(0, {})
+  await vi.advanceTimersByTimeAsync(BATCH_LINGER_MS)
+  const [range, put] = await both
+  expect([range?.deferred, put?.deferred]).toEqual([false, true])
+
+  const late = next(put)
   expect(vi.getTimerCount()).toBe(0)
-  reply(1, { message: 'done' })
-  expect((await late).answers[0]?.message).toBe('done')
-  expect(vi.getTimerCount()).toBe(0)
+  batch.reply(1, { message: 'done' })
+  expect((await late)?.message).toBe('done')
+  expect([vi.getTimerCount(), budget.used]).toEqual([0, 0])
 })
 
-test('what a member is at work on is told so again and again, until it is there', async () => {
-  vi.useFakeTimers()
-  let reply: Reply = () => {}
-  let working: (i: number) => void = () => {}
-  const calls = (_: unknown, answer: Reply, works: (i: number) => void) => {
-    reply = answer
-    working = works
-  }
-  const server = new CallServer({ leaderName: 'm1', boot: 1n, room: new Room(), calls } as never)
-  const ask = async (...calls: quorate.member.ICall[]) => (await list(server, ...calls)).answers
-  const body = new Uint8Array(8)
-  const wait = () => ask({ method: Method.WAIT, body })
-
-  const both = ask({ method: Method.HASH_KV }, { method: Method.PUT })
-  working(0)
+test('NEXT reports again and again that the member is working, until the response is ready', async () => {
+  const both = send([{ method: Method.HASH_KV }, PUT])
+  batch.working(0)
   const [hash, put] = await both
   expect([hash?.working, put?.working]).toEqual([true, false])
-  new DataView(body.buffer).setBigUint64(0, BigInt(String(hash?.ticket)))
   for (let n = 0; n < 100; n++) {
-    const said = wait()
-    await vi.advanceTimersByTimeAsync(DOOR_WORKING_MS)
-    expect((await said)[0]).toMatchObject({ working: true, ticket: hash?.ticket })
-    working(0)
+    const poll = next(hash)
+    await vi.advanceTimersByTimeAsync(WORKING_POLL_MS)
+    expect(await poll).toMatchObject({ deferred: true, working: true, next: hash?.next })
+    batch.working(0)
   }
-  const last = wait()
-  reply(0, { message: 'done' })
-  expect((await last)[0]?.message).toBe('done')
-  expect((await wait())[0]?.unknown).toBe(true)
+  const last = next(hash)
+  batch.reply(0, { message: 'done' })
+  expect((await last)?.message).toBe('done')
+  expect((await next(hash))?.unknown).toBe(true)
   expect(vi.getTimerCount()).toBe(0)
 
-  // One whose work begins while somebody waits for it hears so at once.
-  new DataView(body.buffer).setBigUint64(0, BigInt(String(put?.ticket)))
-  const late = wait()
-  working(1)
-  expect((await late)[0]).toMatchObject({ working: true, ticket: put?.ticket })
+  // A poll returns at once when the work starts.
+  const late = next(put)
+  batch.working(1)
+  expect(await late).toMatchObject({ working: true, next: put?.next })
 })
 
-test('answers that nobody asks for are let go', async () => {
-  vi.useFakeTimers()
-  const replies: Reply[] = []
-  const calls = (_: unknown, answer: Reply, works: (i: number) => void) => {
-    replies.push(answer)
-    works(0)
-  }
-  const server = new CallServer({ leaderName: 'm1', boot: 1n, room: new Room(), calls } as never)
-  const ask = async (call: quorate.member.ICall) => (await list(server, call)).answers[0]
-  const body = new Uint8Array(8)
-  const first = await ask({ method: Method.HASH_KV })
-  replies[0]?.(0, { message: 'done' })
-  await vi.advanceTimersByTimeAsync(DOOR_TICKET_MS + 1)
-  await ask({ method: Method.HASH_KV })
-  new DataView(body.buffer).setBigUint64(0, BigInt(String(first?.ticket)))
-  expect((await ask({ method: Method.WAIT, body }))?.unknown).toBe(true)
+test('a batch carries only what the edge accepts, and reports the size of the rest', async () => {
+  const sent = send([RANGE, RANGE, PUT], MiB)
+  for (const [i, bytes] of [MiB, MiB, 30].entries()) batch.reply(i, { body: new Uint8Array(bytes) })
+  const answers = await sent
+  expect(answers.map(({ body, size }) => [body?.length, size])).toEqual([
+    [MiB, 0],
+    [0, MiB],
+    [30, 0],
+  ])
+  expect(await next(answers[1], MiB - 1)).toMatchObject({ deferred: true, size: MiB })
+  expect(budget.used).toBeGreaterThan(MiB)
+  expect((await next(answers[1], MiB))?.body?.length).toBe(MiB)
+  expect([vi.getTimerCount(), budget.used]).toEqual([0, 0])
+})
+
+test('a response that the edge never fetches is dropped', async () => {
+  const deferred = await deferLarge(MiB)
+  await vi.advanceTimersByTimeAsync(UNCLAIMED_RESPONSE_MS)
+  expect(budget.used).toBe(0)
+  expect((await next(deferred, MiB))?.unknown).toBe(true)
+})
+
+test('it is dropped sooner if other callers need the memory', async () => {
+  const deferred = await deferLarge(10 * MiB)
+  await vi.advanceTimersByTimeAsync(STALLED_MS)
+  expect(budget.open(OWNER).tryResize(60 * MiB)).toBe(true)
+  expect((await next(deferred, 10 * MiB))?.unknown).toBe(true)
+})
+
+test('a response stays charged while it is sent, until the edge cancels or stalls', async () => {
+  const cancelled = await post([nextOf(await deferLarge(10 * MiB))], 10 * MiB)
+  expect(budget.used).toBeGreaterThan(10 * MiB)
+  await cancelled.body?.cancel()
+  expect(budget.used).toBe(0)
+
+  const stalled = await post([nextOf(await deferLarge(10 * MiB))], 10 * MiB)
+  await vi.advanceTimersByTimeAsync(STALLED_MS)
+  expect(budget.open(OWNER).tryResize(60 * MiB)).toBe(true)
+  await expect(stalled.arrayBuffer()).rejects.toThrow('evicted')
+})
+
+test('a small call does not keep a large batch in memory', () => {
+  void post([
+    { ...PUT, body: new Uint8Array(MiB) },
+    { ...PUT, body: new Uint8Array(10), requestId: new Uint8Array(16) },
+  ])
+  const { body, requestId } = batch.calls[1] ?? {}
+  expect([body?.buffer.byteLength, requestId?.buffer.byteLength]).toEqual([10, 16])
 })
 
 test("a response reports the member's clock, from which the edge measures skew", async () => {
-  const member = { leaderName: 'm1', boot: 1n, room: new Room() }
-  const { now } = await list(new CallServer(member as never, { now: () => 1_800_000_000_123 }))
+  const { now } = AnswerList.decode(new Uint8Array(await (await post([])).arrayBuffer()))
   expect(String(now)).toBe('1800000000123')
 })

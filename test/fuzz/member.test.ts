@@ -55,7 +55,7 @@ fuzz(
       const made: Call = {
         method: chance(80)
           ? (call.method ?? 0)
-          : pick<quorate.member.Method>(0, 200 as quorate.member.Method, 17, ...METHODS),
+          : pick<quorate.member.Method>(0, 200 as quorate.member.Method, ...METHODS),
         body: chance(80) ? mutator.bytes(call.body ?? new Uint8Array(0)) : (call.body ?? null),
         ...(chance(90)
           ? { requestId: Uint8Array.from({ length: chance(95) ? 16 : int(40) }, () => int(256)) }
@@ -85,8 +85,7 @@ fuzz(
       })
       expect(m1.aborts, what).toEqual([])
       for (let ms = 0; code === -1 && ms < 70_000; ms += 50) cluster.run(50)
-      // A page or a ticket of another life waits for nobody here.
-      if (made.method !== Method.WAIT) expect(code, what).not.toBe(-1)
+      expect(code, what).not.toBe(-1)
       codes.set(code, (codes.get(code) ?? 0) + 1)
     }
     expect(codes.size).toBeGreaterThan(4)

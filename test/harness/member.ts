@@ -2,7 +2,7 @@
  * One member of a cluster, as a test holds it: what a client asks of it, what befalls it, and what
  * can be seen of it.
  */
-import { MAX_WAITING_CALLS } from '../../src/limits.ts'
+import { CALL_OVERHEAD_BYTES } from '../../src/limits.ts'
 import type { Member, WatchOptions } from '../../src/member/index.ts'
 import type { Replica } from '../../src/member/replica/replica.ts'
 import type { Ports } from '../../src/ports.ts'
@@ -245,11 +245,22 @@ export class ClusterMember {
     return this.ask(call).body ?? NOTHING
   }
 
-  /** As many callers as it lets wait are there, for the next seconds: each wants a later revision. */
+  /** Fills the anonymous user's share of memory with reads that wait a few seconds. */
   crowd(): void {
     const later = { ...requests.get('a', { serializable: true }), minRevision: 1_000_000 }
-    const calls = Array.from({ length: MAX_WAITING_CALLS }, () => later)
-    this.node.call(calls, () => {})
+    const length = this.node.memoryBytes / CALL_OVERHEAD_BYTES
+    this.node.call(
+      Array.from({ length }, () => ({ ...later })),
+      () => {},
+    )
+  }
+
+  /** Leaves memory only for small reservations. Returns the function that frees it again. */
+  fillMemory(): () => void {
+    const { memory } = this.instance
+    const reservation = memory.open({ cluster: memory.cluster, principal: 'others' })
+    reservation.resize(Math.ceil(0.89 * memory.limit))
+    return () => reservation.release()
   }
 
   // ---- calls of a client ----

@@ -178,7 +178,7 @@ describe('at its edge', () => {
     }
   })
 
-  it('MAX_NETWORK_BYTES: so much of one network waits, not a piece more; and none of it for ever', async () => {
+  it("MEMORY_BUDGET_BYTES: one network's bodies get four fifths, and free them when they end", async () => {
     const env = { QUORATE_OPEN: 'true' }
     const { app } = edge()
     const piece = 64 * KiB
@@ -209,7 +209,7 @@ describe('at its edge', () => {
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())
     const settled = () => vi.advanceTimersByTimeAsync(100)
-    const held = Array.from({ length: limits.MAX_NETWORK_BYTES / MiB }, (_, i) =>
+    const held = Array.from({ length: (0.8 * limits.MEMORY_BUDGET_BYTES) / MiB }, (_, i) =>
       open(`2001:db8::${i}`),
     )
     await settled()

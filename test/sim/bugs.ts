@@ -20,8 +20,8 @@ function bug(name: string, within: number, file: string, find: string, replace: 
 /** What a caller names goes into the log as it is. */
 const UNBOUND: Mutation = {
   file: 'member/api/dispatch.ts',
-  find: 'const call = asked.named\n',
-  replace: 'const call = false\n',
+  find: 'if (!call.named) return call',
+  replace: 'if (call) return call',
 }
 
 /** Lets denied writes into the log. The check before proposing hides most bugs of the one at apply. */
@@ -226,8 +226,8 @@ export const BUGS: readonly Bug[] = [
     'keep leases alive without a quorum round',
     400,
     'member/lease/leader-leases.ts',
-    '    host.reads.addOwn({',
-    '    if (requests.length > 0) this.#confirmed.push(...requests)\n    else host.reads.addOwn({',
+    '    host.reads.add({',
+    '    if (requests.length > 0) this.#confirmed.push(...requests)\n    else host.reads.add({',
   ),
   bug(
     'append without comparing the entry before',
@@ -512,15 +512,15 @@ export const BUGS: readonly Bug[] = [
     'bind request ids at one member only',
     20,
     'member/api/dispatch.ts',
-    'const call = asked.named\n',
-    "const call = asked.named && this.#replica.nameOf(this.#replica.identity.id) === 'm1'\n",
+    'if (!call.named) return call',
+    "if (!call.named || this.#replica.nameOf(this.#replica.identity.id) !== 'm1') return call",
   ),
   bug(
     'bind a request id to the member that is asked',
     20,
     'member/api/dispatch.ts',
-    'access.nameIn(asked)',
-    '[access.nameIn(asked), this.#replica.identity.id].join()',
+    'this.#replica.access.nameIn(call)',
+    '[this.#replica.access.nameIn(call), this.#replica.identity.id].join()',
   ),
   bug(
     'let compaction take what a backup is of',

@@ -245,7 +245,7 @@ function turnPages(
   send(
     world,
     node,
-    { method: quorate.member.Method.PAGE, body: next, timeoutMs: 4000 },
+    { method: quorate.member.Method.NEXT, body: next, timeoutMs: 4000 },
     (answer) => {
       if (over) return
       if (answer === null || (answer.code ?? 0) !== 0) return end(false)

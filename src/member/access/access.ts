@@ -29,7 +29,7 @@ export type Credentials = Pick<quorate.member.ICall, 'token' | 'verified' | 'clo
 const PLACE_MS = 5000
 /** A token's use is proposed again if nothing came of it in this time. */
 const USE_RETRY_MS = 5000
-/** The most tokens whose proposed use is remembered. */
+/** The most tokens whose proposed use, or whose user, is remembered. */
 const MAX_USES = 1000
 
 export interface AccessOwner {
@@ -50,6 +50,8 @@ export class Access {
   readonly #owner: AccessOwner
   /** When a token's use was proposed, by the token's index. */
   readonly #uses = new Map<number, number>()
+  /** The user of each recently seen token. */
+  readonly #principals = new Map<string, string>()
   /** How long a simple token lasts, in milliseconds. */
   readonly tokenTtlMs: number
   /** Shortens PLACE_MS and USE_RETRY_MS for a short TTL, so that a token is renewed in time. */
@@ -131,13 +133,18 @@ export class Access {
   }
 
   /**
-   * The user whose share of memory a call draws from; empty if unknown. It checks no permission and
-   * does not renew the token, so it may run outside a turn.
+   * The user that a call is charged to, or the empty string. The result may be stale and grants
+   * nothing. It is cached, because looking up a token reads a row. It may run outside a turn.
    */
-  principalOf({ verified, token }: Credentials): string {
-    const { store, now } = this.#owner
-    if (verified || !token || store.restoring) return verified?.user ?? ''
-    return store.auth.token(token, now())?.user ?? ''
+  principalOf({ token, verified }: Credentials): string {
+    const { auth } = this.#owner.store
+    if (verified) return verified.user ?? ''
+    if (!token || this.#owner.store.restoring || !auth.enabled) return ''
+    const user = this.#principals.get(token) ?? auth.token(token, this.#owner.now())?.user
+    if (user === undefined) return ''
+    if (this.#principals.size >= MAX_USES) this.#principals.clear()
+    this.#principals.set(token, user)
+    return user
   }
 
   #onUse(use: TokenUse, now: number): void {

@@ -3,7 +3,7 @@
 import { hexOf } from '../../base/hex.ts'
 import type { Reason } from '../../errors.ts'
 import { SLOW_CALL_MS } from '../../limits.ts'
-import type { Clock } from '../../ports.ts'
+import type { Clock, Reservation } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { Answer } from '../turn/answer.ts'
 import type { Counters } from '../turn/counters.ts'
@@ -13,7 +13,7 @@ import { Waits } from '../turn/waits.ts'
 const Method = quorate.member.Method
 
 /** A call on its way through the member. */
-export type AskedCall = quorate.member.ICall & { waits?: Waits }
+export type AskedCall = quorate.member.ICall & { waits?: Waits; reservation?: Reservation }
 
 /** A call that came from the edge. */
 type Metered = quorate.member.ICall & { waits: Waits }

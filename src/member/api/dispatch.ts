@@ -6,7 +6,7 @@ import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
 import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { errorOf, isReadOnly, type RecentEntry } from '../../mvcc/index.ts'
-import type { Clock, Host, Random, Sql } from '../../ports.ts'
+import type { Clock, Host, Memory, Random, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { logIndex, type RequestId, type Revision, revision } from '../../types.ts'
@@ -18,6 +18,7 @@ import { decodeWrite, type EntryRequest, isStateRequest } from '../storage/log-e
 import { type Answer, type Reply, refusal, refusing } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
 import { Logger } from '../turn/logger.ts'
+import { reserveOperations, reserveRequest } from './admission.ts'
 import { AuthCalls } from './auth.ts'
 import { type AskedCall, CallMeter } from './call-meter.ts'
 import { ClusterCalls } from './clusters.ts'
@@ -36,12 +37,14 @@ const Method = quorate.member.Method
 type Method = quorate.member.Method
 type Call = AskedCall
 const NOTHING = new Uint8Array(0)
+
 /**
  * Guards nothing of its own: turns calls into work of the replica, and its results into answers.
  */
 export class Calls {
   readonly #replica: Replica
   readonly #clock: Clock
+  readonly #memory: Memory
   readonly #meter: CallMeter
   readonly #authCalls: AuthCalls
   readonly #maintenance: Maintenance
@@ -54,10 +57,17 @@ export class Calls {
 
   constructor(
     replica: Replica,
-    ports: { clock: Clock; random: Random; host: Host; sql: Pick<Sql, 'size' | 'rows'> },
+    ports: {
+      clock: Clock
+      random: Random
+      host: Host
+      memory: Memory
+      sql: Pick<Sql, 'size' | 'rows'>
+    },
   ) {
     this.#replica = replica
     this.#clock = ports.clock
+    this.#memory = ports.memory
     this.#meter = new CallMeter(replica.counters, ports.clock, new Logger(ports.host, ports.clock))
     this.#authCalls = new AuthCalls(replica, ports, () => this.#header())
     this.#backups = new Backups(replica, ports)
@@ -101,6 +111,10 @@ export class Calls {
     if (leave.working !== undefined) reply.working = leave.working
     if (leave.queued !== undefined) reply.queued = leave.queued
     refusing(reply, () => {
+      if (!reserveRequest(call, this.#memory)) {
+        reply({ ...refusal(Errors.tooManyRequests()), unknown: this.#isPending(call) })
+        return
+      }
       if (this.#goesOn(call, reply)) return
       if (call.requireLeader && !this.#replica.mayHaveLeader) throw Errors.noLeader()
       // Another member may have made the token just now: after a quorum round it is known here.
@@ -113,6 +127,18 @@ export class Calls {
     })
   }
 
+  /** Whether an earlier attempt of this write is waiting here. */
+  #isPending(call: Call): boolean {
+    if (!call.retry || !call.requestId?.length || this.#replica.store.restoring) return false
+    return this.#replica.writes.get(idOfWrite(this.#scoped(call))) !== undefined
+  }
+
+  /** The call with its request ID scoped to its caller, if the caller chose the ID. */
+  #scoped(call: Call): Call {
+    if (!call.named) return call
+    return { ...call, requestId: idOfNamed(call, this.#replica.access.nameIn(call)) }
+  }
+
   /**
    * Answers a call for the rest of an answer; false: it is another call. The caller was checked
    * once, when the answer began, as in etcd. Only the edge can make such a call: no cursor ever
@@ -120,7 +146,7 @@ export class Calls {
    */
   #goesOn(call: Call, reply: Reply): boolean {
     const body = call.body ?? NOTHING
-    if (call.method === Method.PAGE) this.#readCalls.page(body, call, reply)
+    if (call.method === Method.NEXT) this.#readCalls.page(body, call, reply)
     else if (call.method === Method.HOLD) this.#readCalls.hold(body, reply)
     else if (call.method === Method.SNAPSHOT && continuesBackup(body)) {
       this.#needState()
@@ -142,9 +168,7 @@ export class Calls {
     const method = asked.method ?? Method.METHOD_UNSPECIFIED
     const rule = ruleOf(method)
     if (rule?.withoutState !== true) this.#needState()
-    const call = asked.named
-      ? { ...asked, requestId: idOfNamed(asked, access.nameIn(asked)) }
-      : asked
+    const call = this.#scoped(asked)
     if (rule === undefined) {
       reply({ code: Code.Unimplemented, message: 'quorate: this member does not know the method' })
       return
@@ -197,6 +221,7 @@ export class Calls {
       this.#readCalls.hash(revision(convert.decodeHashKV(body)), reply)
     else {
       const request = convert.decodeTxn(body)
+      reserveOperations(call, request)
       if (isReadOnly(request)) this.#readCalls.txn(request, call, reply)
       else this.#write(call, method, body, reply)
     }
@@ -355,7 +380,7 @@ export class Calls {
       fail: (error) => reply(refusal(error)),
       deadline: this.#deadline(call),
       queued: reply.queued,
-      user: () => this.#replica.access.nameOf(call),
+      user: this.#replica.access.principalOf(call),
     })
   }
 }

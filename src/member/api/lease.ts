@@ -6,7 +6,7 @@
 import { invariant } from '../../base/invariant.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
-import { MAX_ANSWER_BYTES, MAX_LEASE_TTL, MIN_LEASE_TTL } from '../../limits.ts'
+import { MAX_LEASE_TTL, MIN_LEASE_TTL } from '../../limits.ts'
 import type { Clock } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
@@ -123,12 +123,17 @@ export class LeaseCalls {
     if (ids.length === 0) reply({})
   }
 
+  #checkSize(bytes: number): void {
+    const { maxBytes } = this.#replica.jobs
+    if (bytes > maxBytes) throw Errors.responseTooLarge(maxBytes)
+  }
+
   #leases(call: AskedCall): Answer {
     const ids: LeaseId[] = []
     for (;;) {
       const some = this.#replica.store.leases(ids.at(-1) ?? null, PAGE_ROWS)
       for (const lease of some) ids.push(lease.id)
-      if (ids.length * ID_BYTES > MAX_ANSWER_BYTES) throw Errors.responseTooLarge(MAX_ANSWER_BYTES)
+      this.#checkSize(ids.length * ID_BYTES)
       if (some.length < PAGE_ROWS) break
     }
     this.#replica.access.leases(call, ids, 'read')
@@ -174,7 +179,7 @@ export class LeaseCalls {
       for (const key of request.keys ? store.leaseKeys(id) : []) {
         keys.push(key)
         bytes += key.length + ID_BYTES
-        if (bytes > MAX_ANSWER_BYTES) throw Errors.responseTooLarge(MAX_ANSWER_BYTES)
+        this.#checkSize(bytes)
       }
       // Whole seconds, rounded towards zero as in etcd. Zero or less: expired and not revoked yet.
       const ttl = Math.trunc(remaining / 1000)

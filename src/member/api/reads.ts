@@ -123,7 +123,7 @@ export class ReadCalls {
       deadline: this.#owner.deadline(call),
       working: reply.working,
       queued: reply.queued,
-      user: () => access.nameOf(call),
+      user: access.principalOf(call),
       long: request.rangeEnd.length > 0 && !request.countOnly && !hasPages(request),
     })
   }
@@ -147,7 +147,7 @@ export class ReadCalls {
         fail: gone,
         deadline: this.#owner.deadline(call),
         queued: reply.queued,
-        user: () => access.nameOf(call),
+        user: access.principalOf(call),
         long: true,
         goesOn: true,
       }),
@@ -162,9 +162,9 @@ export class ReadCalls {
     reply({})
   }
 
-  /** What a PAGE or HOLD asks for. */
+  /** What a NEXT or HOLD asks for. */
   #rest(body: Uint8Array): { readonly request: Uint8Array; readonly cursor: RangeCursor } {
-    const { request, cluster, cursor } = decodeMessage(quorate.member.PageRequest, body)
+    const { request, cluster, cursor } = decodeMessage(quorate.member.Continuation, body)
     // A cluster that began anew from one member may have written other things at these revisions.
     const of = toU64(cluster)
     if (of !== 0n && of !== this.#replica.identity.cluster) throw Errors.continuationExpired()
@@ -178,7 +178,7 @@ export class ReadCalls {
     const { cluster } = this.#replica.identity
     return {
       body,
-      next: quorate.member.PageRequest.encode({
+      next: quorate.member.Continuation.encode({
         request,
         cursor: encodeCursor(next),
         cluster: fromU64(cluster),
@@ -205,7 +205,7 @@ export class ReadCalls {
       deadline: this.#owner.deadline(call),
       working: reply.working,
       queued: reply.queued,
-      user: () => access.nameOf(call),
+      user: access.principalOf(call),
     })
   }
 

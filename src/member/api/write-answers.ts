@@ -79,7 +79,7 @@ export class WriteAnswers {
         queued: () => {
           for (const r of write.replies) r.queued?.()
         },
-        user: () => write.who?.user ?? '',
+        user: write.who?.user ?? '',
       })
     if (request.kind !== 'compaction' || !request.physical) {
       answer()
@@ -136,7 +136,7 @@ export class WriteAnswers {
       queued: () => {
         for (const r of write.replies) r.queued?.()
       },
-      user: () => write.who?.user ?? '',
+      user: write.who?.user ?? '',
     })
   }
 

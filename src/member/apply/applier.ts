@@ -104,6 +104,10 @@ export class Applier {
     return this.#backlog.size
   }
 
+  get heldBytes(): number {
+    return this.#backlog.bytes
+  }
+
   wakeReason(): WakeReason | null {
     return this.#store.pendingJob === null ? null : 'halfAppliedEntry'
   }

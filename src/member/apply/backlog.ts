@@ -30,6 +30,10 @@ export class Backlog {
     return this.#entries.length - this.#head
   }
 
+  get bytes(): number {
+    return this.#bytes
+  }
+
   /** Index of the first of them; undefined: there is none. */
   get from(): LogIndex | undefined {
     return this.#entries[this.#head]?.index

@@ -4,7 +4,6 @@ import {
   HASH_PAUSE_MS,
   HASH_SLICE_ROWS,
   MAX_HASHES,
-  MAX_WAITING_CALLS,
   PIN_MS,
   SLICE_BYTES,
   SLICE_ROWS,
@@ -155,8 +154,7 @@ export class HashRuns {
     if (asked === undefined) {
       if (this.#queue.length >= MAX_HASHES) throw Errors.tooManyRequests()
       this.#queue.push({ revision: at, waits: [wait], since: this.#clock.now() })
-    } else if (asked.waits.length >= MAX_WAITING_CALLS) throw Errors.tooManyRequests()
-    else asked.waits.push(wait)
+    } else asked.waits.push(wait)
     // A hash is being made, this one or one before it: nobody knows for how long.
     if (this.#running !== null) wait.working?.()
     this.#begin()

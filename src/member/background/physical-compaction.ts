@@ -1,15 +1,8 @@
-/**
- * Removes what was compacted from the disk, in slices with pauses between, and tells the callers
- * that wait for it. Pins hold the removal back. They are lost with the memory, and made again
- * within seconds: until then a new life removes nothing, unless a caller waits for it.
- */
-import { Errors } from '../../errors.ts'
 import {
   APPLY_SLICE_ROWS,
   COMPACTION_GRACE_MS,
   COMPACTION_HELD_MS,
   COMPACTION_PAUSE_MS,
-  MAX_WAITING_CALLS,
 } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
 import type { Clock, Timer } from '../../ports.ts'
@@ -77,11 +70,9 @@ export class PhysicalCompaction {
   /**
    * Calls `done` once what a compaction removed is gone from this member's disk, however long that
    * takes.
-   * @throws EtcdError too many requests
    */
   wait(wait: PhysicalWait): void {
     if (this.#store.physicalDone(wait.revision)) wait.done()
-    else if (this.#waits.length >= MAX_WAITING_CALLS) throw Errors.tooManyRequests()
     else {
       this.#waits.push(wait)
       if (this.#planned !== null) this.#clock.clearTimer(this.#planned)

@@ -260,7 +260,7 @@ export class LeaderLeases implements LeaseRole {
     if (requests.length === 0) return
     const { host, ports } = this.#parts
     const drop = (): void => this.#drop(requests)
-    host.reads.addOwn({
+    host.reads.add({
       // The round may have been another leader's, or of another term of this one: then it confirms
       // nothing.
       serve: () => {

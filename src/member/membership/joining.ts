@@ -131,6 +131,6 @@ export class Joining {
       raft.reportBlank(id)
       introduce(this.#ports, identity, membership, conf, peer, { incarnation }, done)
     }
-    reads.addOwn({ serve, fail: end, deadline: this.#ports.clock.now() + PROPOSAL_TIMEOUT_MS })
+    reads.add({ serve, fail: end, deadline: this.#ports.clock.now() + PROPOSAL_TIMEOUT_MS })
   }
 }

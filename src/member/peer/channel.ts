@@ -5,13 +5,21 @@
  */
 import type { MemberInfo } from '../../cluster/membership.ts'
 import {
+  MAX_APPEND_BYTES,
   MAX_PEER_BYTES,
   PIPELINE_TIMEOUT_MS,
   STREAM_BUFFER_BYTES,
   STREAM_RETRY_MS,
   STREAM_SILENCE_MS,
 } from '../../limits.ts'
-import type { Clock, PeerStream, StreamEvents, Transport, TransportResult } from '../../ports.ts'
+import type {
+  Clock,
+  Memory,
+  PeerStream,
+  StreamEvents,
+  Transport,
+  TransportResult,
+} from '../../ports.ts'
 import { type Message, MessageType } from '../../raft/index.ts'
 import type { MemberId } from '../../types.ts'
 import {
@@ -34,6 +42,7 @@ const NO_ANSWER = 'bytes that are no answer'
 export interface ChannelHost {
   readonly transport: Transport
   readonly clock: Clock
+  readonly memory: Memory
   readonly id: MemberId
   /** The member is asleep, or is none any more: it has no use for a stream. */
   readonly isResting: boolean
@@ -121,11 +130,12 @@ export class Channel {
   add(m: Message): boolean {
     let bytes = 64
     for (const e of m.entries) bytes += e.data.length + 16
-    if (
-      this.#bytes + bytes > MAX_PEER_BYTES &&
-      (m.type === MessageType.App || m.type === MessageType.Prop)
-    )
-      return false
+    const { limit, used } = this.#host.memory
+    // One full append is always allowed, so that clients cannot stop replication.
+    const isFull =
+      this.#bytes >= MAX_APPEND_BYTES &&
+      this.#bytes + bytes > Math.min(MAX_PEER_BYTES, limit - used)
+    if (isFull && (m.type === MessageType.App || m.type === MessageType.Prop)) return false
     this.#outbox.push(m)
     this.#bytes += bytes
     return true

@@ -4,7 +4,7 @@
  */
 import type { MemberInfo } from '../../cluster/membership.ts'
 import { COMMIT_PUSH_MS } from '../../limits.ts'
-import type { Clock, PeerStream, StreamEvents, Transport } from '../../ports.ts'
+import type { Clock, PeerStream, Ports, StreamEvents } from '../../ports.ts'
 import { type Message, MessageType } from '../../raft/index.ts'
 import type { BootId, ClusterId, MemberId } from '../../types.ts'
 import { idToWire, type PeerAnswer, type PeerBatch } from '../storage/peer-codec.ts'
@@ -72,13 +72,17 @@ export class Peers {
   #isStopped = false
   readonly sent: SentCounts = { requests: 0, streamMessages: 0, messages: 0, snapshotPieces: 0 }
 
-  constructor(transport: Transport, clock: Clock, owner: PeersOwner) {
+  constructor(
+    { transport, clock, memory }: Pick<Ports, 'transport' | 'clock' | 'memory'>,
+    owner: PeersOwner,
+  ) {
     this.#clock = clock
     this.#owner = owner
     const self = this
     this.#host = {
       transport,
       clock,
+      memory,
       id: owner.id,
       streams: this.#streams,
       sent: this.sent,
@@ -110,6 +114,13 @@ export class Peers {
       this.#channels.delete(id)
       this.#dirty.delete(channel)
     }
+  }
+
+  /** Bytes that wait to be sent to any peer. */
+  get heldBytes(): number {
+    let bytes = 0
+    for (const channel of this.#channels.values()) bytes += channel.waitingBytes
+    return bytes
   }
 
   /** Counts of what went to and came from each peer, for metrics. */

@@ -4,7 +4,7 @@
  * revision wait only for that revision.
  */
 import { Errors, type EtcdError } from '../../errors.ts'
-import { MAX_WAITING_CALLS, READ_INDEX_RETRY_TICKS } from '../../limits.ts'
+import { READ_INDEX_RETRY_TICKS } from '../../limits.ts'
 import type { ReadState } from '../../raft/index.ts'
 import type { BootId, LogIndex, Revision } from '../../types.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
@@ -64,30 +64,15 @@ export class PendingReads {
     return this.#count > 0 ? 'linearizableRead' : null
   }
 
-  /** @throws EtcdError too many requests */
+  /** A caller's read is bounded by its call's reservation (member/api/admission.ts). */
   add(read: PendingRead): void {
-    this.#admit()
-    this.#waiting.push(read)
-  }
-
-  /**
-   * Adds a read of the member itself. It is never refused, since members join and leases are kept
-   * alive under load too: who adds it has to bound the number of such reads.
-   */
-  addOwn(read: PendingRead): void {
     this.#count++
     this.#waiting.push(read)
   }
 
-  /** @throws EtcdError too many requests */
   addAtRevision(revision: Revision, read: PendingRead): void {
-    this.#admit()
-    this.#atRevision.push({ revision, read })
-  }
-
-  #admit(): void {
-    if (this.#count >= MAX_WAITING_CALLS) throw Errors.tooManyRequests()
     this.#count++
+    this.#atRevision.push({ revision, read })
   }
 
   /** The context of a round to start now, or null when none is wanted. */

@@ -5,7 +5,7 @@
  */
 import type { Principal } from '../../auth/index.ts'
 import { Errors } from '../../errors.ts'
-import { MAX_WAITING_BYTES, MAX_WAITING_CALLS, REPROPOSE_TICKS } from '../../limits.ts'
+import { REPROPOSE_TICKS } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
 import type { Random } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
@@ -27,8 +27,6 @@ export interface PendingWrite {
   readonly who: Principal | null
   readonly request: EntryRequest
   readonly replies: Reply[]
-  /** Bytes that callers hold who have joined the first: see `join`. */
-  joined?: number
   /** On the member's clock, milliseconds. */
   deadline: number
   /** The caller says that this is another try, or the write has left this member before. */
@@ -46,9 +44,6 @@ export interface PendingWrite {
   proposedAt: number | null
 }
 
-/** Bytes: about what a call that waits takes beside its body. */
-const CALL_BYTES = 1024
-
 /** A write that a member makes by itself, under an id of its own. */
 export function ownWrite(
   random: Random,
@@ -65,10 +60,9 @@ export function ownWrite(
   return { id, method, body, who, request, replies, deadline, ...first }
 }
 
-/** Guards the waiting writes, bounded in number and bytes. */
+/** The waiting writes. The reservations of their calls bound them (member/api/admission.ts). */
 export class PendingWrites {
   readonly #pending = new Map<RequestId, PendingWrite>()
-  #bytes = 0
   /** When the last tick was, in milliseconds. */
   #tickedAt = 0
   /** Some write has not been proposed to the present leader. */
@@ -86,36 +80,16 @@ export class PendingWrites {
     return this.#pending.size > 0 ? 'write' : null
   }
 
-  /** @throws EtcdError too many requests, or another request waits under this id */
+  /** @throws EtcdError another request waits under this id */
   add(write: PendingWrite): void {
     const known = this.#pending.get(write.id)
     if (known !== undefined) {
       if (!isSameRequest(known, write)) throw Errors.requestIdInUse()
-      for (const reply of write.replies)
-        if (!this.join(known, reply, write.body.length))
-          reply({ ...Errors.tooManyRequests().fields, unknown: true })
+      known.replies.push(...write.replies)
       return
     }
-    if (
-      this.#pending.size >= MAX_WAITING_CALLS ||
-      this.#bytes + write.body.length > MAX_WAITING_BYTES
-    )
-      throw Errors.tooManyRequests()
     this.asked++
     this.addOwn(write)
-  }
-
-  /**
-   * Has one more caller wait for a write that waits already. His reply keeps what he has sent in
-   * memory, `bytes` of it. False: there is no room for that, and he does not wait.
-   */
-  join(write: PendingWrite, reply: Reply, bytes: number): boolean {
-    const held = bytes + CALL_BYTES
-    if (this.#bytes + held > MAX_WAITING_BYTES) return false
-    write.replies.push(reply)
-    write.joined = (write.joined ?? 0) + held
-    this.#bytes += held
-    return true
   }
 
   /**
@@ -124,7 +98,6 @@ export class PendingWrites {
    */
   addOwn(write: PendingWrite): void {
     this.#pending.set(write.id, write)
-    this.#bytes += write.body.length
     this.unproposed = true
   }
 
@@ -137,7 +110,6 @@ export class PendingWrites {
     const write = this.#pending.get(id)
     if (write === undefined) return undefined
     this.#pending.delete(id)
-    this.#bytes -= write.body.length + (write.joined ?? 0)
     return write
   }
 

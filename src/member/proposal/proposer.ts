@@ -6,9 +6,9 @@
 import {
   FORWARD_BYTES,
   MAX_UNCOMMITTED_BYTES,
-  MAX_WAITING_CALLS,
   PROPOSAL_TIMEOUT_MS,
   REPROPOSE_TICKS,
+  REQUEST_WINDOW_ENTRIES,
 } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
 import type { Random } from '../../ports.ts'
@@ -146,7 +146,7 @@ export class Proposer {
    */
   proposeTokenUse(index: LogIndex, now: number, expires: number): void {
     const { isLearner, store, writes } = this.#host
-    if (isLearner || store.restoring || writes.size >= MAX_WAITING_CALLS / 2) return
+    if (isLearner || store.restoring || writes.size >= REQUEST_WINDOW_ENTRIES / 2) return
     const body = quorate.member.AuthTokenUse.encode({ index, now, expires }).finish()
     const method = quorate.member.Method.AUTH_TOKEN_USE
     const request = decodeWrite(method, body)

@@ -51,7 +51,7 @@ export class Quota {
       this.#admitted += cost
       return false
     }
-    this.#raise(() => reply(refusal(Errors.noSpace())), cost)
+    this.#raise(() => reply(refusal(Errors.noSpace())))
     return true
   }
 
@@ -66,8 +66,7 @@ export class Quota {
     this.#admitted = 0
   }
 
-  /** `bytes`: what `then` keeps in memory. */
-  #raise(then: () => void, bytes: number): void {
+  #raise(then: () => void): void {
     const { identity, flags, writes } = this.#host
     if (flags.alarms.some((a) => a.member === identity.id && a.type === AlarmType.NoSpace)) {
       then()
@@ -75,7 +74,7 @@ export class Quota {
     }
     const raising = this.#raising === null ? undefined : writes.get(this.#raising)
     if (raising !== undefined) {
-      if (!writes.join(raising, then, bytes)) then()
+      raising.replies.push(then)
       return
     }
     this.#raising = raiseAlarm(writes, this.#ports, identity.id, AlarmType.NoSpace, then)

@@ -16,7 +16,6 @@ import type { Retention } from '../background/retention.ts'
 import type { Preference } from '../leadership/placement.ts'
 import type { RemovalReason } from '../storage/removal.ts'
 import type { LogLimits } from '../storage/sql-log.ts'
-import type { Room } from '../turn/answer-room.ts'
 
 /** What the deployment configures, and the intervals and bounds that a test may change. */
 export interface ReplicaOptions {
@@ -48,8 +47,6 @@ export interface ReplicaOptions {
 }
 
 export interface ReplicaOwner {
-  /** Room for answers, in this life of the object. */
-  readonly room: Room
   /** Runs `fn` as one turn: one transaction, then what it sends. */
   turn(fn: () => void): void
   /** A peer says that it is blank. */

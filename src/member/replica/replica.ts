@@ -73,6 +73,7 @@ import { applyConfChange, onMembershipChange } from './membership-change.ts'
 import { type ReplicaOptions, type ReplicaOwner, withDefaults } from './options.ts'
 import { TickTimer } from './tick-timer.ts'
 import { openAccess, openConsensus, openPeers, openPhysical, openWatches } from './wiring.ts'
+import { WorkingMemory } from './working-memory.ts'
 
 /** Guards one member's life between two losses of memory. */
 export class Replica implements ReplicaHost {
@@ -155,12 +156,7 @@ export class Replica implements ReplicaHost {
     this.reads = new PendingReads(this.boot, () => ports.clock.now())
     this.#logger = new Logger(ports.host, ports.clock)
     this.applyMeter = new ApplyMeter(this.counters, ports.clock, this.#logger)
-    this.jobs = new Jobs(
-      this.store,
-      () => ports.clock.now(),
-      owner.room,
-      () => this.runTurnSoon(),
-    )
+    this.jobs = new Jobs(this.store, ports, (fn) => this.turn(fn))
     this.pagePins = new PagePins(this.store, () => ports.clock.now())
     this.hashes = new HashRuns(this.store, ports.clock, (fn) => this.turn(fn))
     this.physical = openPhysical(this, ports)
@@ -231,6 +227,11 @@ export class Replica implements ReplicaHost {
       this.campaignTimer,
       this.ownMachine,
       this.sleeper,
+      new WorkingMemory(
+        this.#ports.memory,
+        [this.store, this.log],
+        [this.store, this.applier, this.peers],
+      ),
     ])
   }
 

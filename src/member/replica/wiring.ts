@@ -68,12 +68,9 @@ export function openPhysical(replica: ReplicaHost, { clock, host }: Ports): Phys
   })
 }
 
-export function openPeers(
-  replica: ReplicaHost & { readonly inbox: Inbox },
-  { transport, clock }: Ports,
-): Peers {
+export function openPeers(replica: ReplicaHost & { readonly inbox: Inbox }, ports: Ports): Peers {
   const { identity, boot } = replica
-  return new Peers(transport, clock, {
+  return new Peers(ports, {
     get wantsSnapshot() {
       return replica.catchUp.wantsSnapshot
     },

@@ -6,12 +6,19 @@ import type { LogIndex } from '../../types.ts'
 /** The newest entries are kept for peers that are not far behind: so many bytes and entries. */
 const MAX_BYTES = 4 * 1024 * 1024
 const MAX_ENTRIES = 8192
+/** The memory of an entry without its data. */
+const ENTRY_BYTES = 200
 
 /** Guards the newest entries of the log, and the row that was read last. */
 export class LogCache {
   #newest: Entry[] = []
   #bytes = 0
   #row: readonly Entry[] = []
+  #rowBytes = 0
+
+  get bytes(): number {
+    return this.#bytes + this.#rowBytes + (this.#newest.length + this.#row.length) * ENTRY_BYTES
+  }
 
   /** Undefined: the entry is not in memory. */
   get(index: LogIndex): Entry | undefined {
@@ -37,12 +44,13 @@ export class LogCache {
   /** A row was read: its neighbours are asked for next. */
   keepRow(entries: readonly Entry[]): void {
     this.#row = entries
+    this.#rowBytes = entries.reduce((sum, { data }) => sum + data.length, 0)
   }
 
   clear(): void {
     this.#newest = []
     this.#bytes = 0
-    this.#row = []
+    this.keepRow([])
   }
 }
 

@@ -126,6 +126,14 @@ export class SqlLog implements LogStorage {
     return entry
   }
 
+  get cacheBytes(): number {
+    return this.#cache.bytes
+  }
+
+  clearCache(): void {
+    this.#cache.clear()
+  }
+
   // ---- writing ----
 
   /** So much is held for the store alone that it should write what it has applied. */

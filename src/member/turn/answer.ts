@@ -17,6 +17,12 @@ export interface Reply {
    */
   queued?: () => void
 }
+
+/** The bytes of a response that depend on the data. */
+export function sizeOf({ body, next }: Answer): number {
+  return (body?.length ?? 0) + (next?.length ?? 0)
+}
+
 export function refusal(error: EtcdError): Answer {
   return error.fields
 }

@@ -1,14 +1,20 @@
 /**
- * Reads that may take longer than a turn: cut into slices, and pinned at their revision while they
- * wait for their next turn. Jobs also keep the order in which answers find room
- * (member/turn/answer-room.ts). An answer's size is not known before it is made. So a first slice
- * is tried at once, and an answer that comes out small leaves. An answer that comes out large and
- * finds no room is dropped, waits in order and is made anew, one at a time.
+ * Builds responses that may take longer than a turn or need much memory. A job runs in slices, and
+ * its revision is pinned while it waits for the next one.
+ *
+ * The size of a response is unknown until it has been built, so the first slice runs at once, and
+ * most jobs end there. Large responses are built one at a time. A job that exceeds its user's share
+ * of the memory budget drops its partial result, and starts again when the memory is available.
  */
 import { Errors, EtcdError } from '../../errors.ts'
 import {
+  CALL_OVERHEAD_BYTES,
+  MAX_ANSWER_BYTES,
+  MAX_ANSWER_SHARE,
   MAX_SLICES_PER_TURN,
   PIN_MS,
+  PROPOSAL_TIMEOUT_MS,
+  RESPONSE_COPIES,
   ROOM_WAIT_SHARE,
   SLICE_BYTES,
   SLICE_ROWS,
@@ -16,268 +22,266 @@ import {
   WORKING_MS,
 } from '../../limits.ts'
 import type { Job, Pin, Store } from '../../mvcc/index.ts'
+import type { Clock, MemberMemory, Ports, Reservation } from '../../ports.ts'
 import { type Revision, revision } from '../../types.ts'
-import type { Room } from './answer-room.ts'
 import type { BusyReason } from './awake-reason.ts'
 import { isOver } from './caller-deadline.ts'
 
-/** What is asked for, and who gets the result. `done` or `fail` is called once. */
+/** Milliseconds between two attempts of blocked jobs to reserve their memory. */
+const POLL_MS = 25
+
+/** A job and the receiver of its result. `done` or `fail` is called once. */
 export interface Asked<T> {
   /**
-   * May be called again, later. `short`: others wait, so an answer that can be cut into pages is to
-   * begin with a short one.
+   * Creates the job, possibly more than once. `short`: other jobs are waiting, so a paged response
+   * should start with a short page.
    */
   readonly make: (short: boolean) => Job<T>
   readonly done: (result: T) => void
   readonly fail: (error: EtcdError) => void
-  /**
-   * The caller's deadline, on the member's clock. The task waits for room for a share of the time
-   * till then, and then fails with too many requests.
-   */
+  /** The caller's deadline on the member's clock. The job waits for ROOM_WAIT_SHARE of it. */
   readonly deadline: number
-  /** Tells the caller that the task is under way; from then on no deadline counts. */
+  /** Reports that the job is running. From then on, the deadline does not apply. */
   readonly working?: (() => void) | undefined
-  /** Tells the caller that the task waits for room. */
+  /** Reports that the job is queued. */
   readonly queued?: (() => void) | undefined
-  /** The caller's user; empty: nobody. Tasks that wait for room begin in turn, user by user. */
-  readonly user?: () => string
-  /** It may be long: of many that come together, most begin in later turns. */
+  /** The user that is charged. Queued jobs start round-robin by user. */
+  readonly user: string
+  /** The job may be long. If many such jobs arrive together, most start in later turns. */
   readonly long?: boolean
-  /** It is for an answer that has begun: it goes before the user's others. */
+  /** The job continues a response, so it starts before the user's other jobs. */
   readonly goesOn?: boolean
 }
 
-/** Guards one piece of work: its result so far, and what it holds. */
+/** One job, its partial result and its reservation. */
 class Task<T> {
-  readonly #asked: Asked<T>
-  readonly #room: Room
+  readonly asked: Asked<T>
+  readonly reservation: Reservation
   #job: Job<T> | null = null
   #result: T | null = null
-  /** How many of its bytes the room counts. */
-  counted = 0
+  /** The bytes that the task must reserve before it leaves the queue. */
+  needs = 0
+  /** When the task first had to continue in a later turn. */
   since = 0
-  /** The time until which the task waits for room. */
+  /** When the task stops waiting and fails. */
   until = 0
   pin: Pin | null = null
-  told = false
-  /** It has taken a slice. */
-  begun = false
-  /** Known once the task waits for room. */
-  user = ''
+  reportedWorking = false
+  hasRun = false
 
-  constructor(asked: Asked<T>, room: Room) {
-    this.#asked = asked
-    this.#room = room
+  constructor(asked: Asked<T>, memory: MemberMemory) {
+    this.asked = asked
+    this.reservation = memory.open({ cluster: memory.cluster, principal: asked.user })
   }
 
-  get goesOn(): boolean {
-    return this.#asked.goesOn ?? false
-  }
-
-  /** The task begins to wait for room. */
-  queue(): void {
-    this.user = this.#asked.user?.() ?? ''
-    this.#asked.queued?.()
-  }
-
-  get deadline(): number {
-    return this.#asked.deadline
+  /** The size of the result so far. */
+  get bytes(): number {
+    return this.#job?.bytes ?? 0
   }
 
   get pinRevision(): Revision | null {
     return this.#job === null ? null : revision(this.#job.pinRevision)
   }
 
-  /** Takes one slice, of no bytes: none yet. `failed`: the task has failed, and has said so. */
-  step(bytes: number, short = false): 'more' | 'made' | 'failed' {
+  /** Runs one slice of `bytes`; 0 only creates the job. `failed`: the caller has the error. */
+  step(bytes: number, maxBytes: number, short = false): 'more' | 'made' | 'failed' {
     try {
-      this.#job ??= this.#asked.make(short)
+      this.#job ??= this.asked.make(short)
       if (bytes > 0) {
-        this.begun = true
+        this.hasRun = true
         this.#result = this.#job.step(SLICE_ROWS, bytes)
       }
+      if (this.bytes > maxBytes) throw Errors.responseTooLarge(maxBytes)
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
       this.fail(e)
       return 'failed'
     }
-    this.#count(this.#job.bytes)
     return this.#result === null ? 'more' : 'made'
   }
 
-  #count(bytes: number): void {
-    this.#room.recount(this.counted, bytes)
-    this.counted = bytes
+  /** Reserves memory for the result so far. */
+  reserve(): boolean {
+    const { bytes, reservation } = this
+    if (bytes <= CALL_OVERHEAD_BYTES) return true
+    const needed = bytes > SMALL_ANSWER_BYTES ? RESPONSE_COPIES * bytes : bytes
+    return needed <= reservation.bytes || reservation.tryResize(needed)
   }
 
   deliver(): void {
     const result = this.#result
     this.drop()
-    if (result !== null) this.#asked.done(result)
+    if (result !== null) this.asked.done(result)
   }
 
-  /** Forgets the result so far. */
+  /** Discards the result so far. */
   drop(): void {
     this.#job = null
     this.#result = null
-    this.#count(0)
+    this.reservation.release()
   }
 
   fail(error: EtcdError): void {
     this.drop()
-    this.#asked.fail(error)
+    this.asked.fail(error)
   }
 
   working(): void {
-    if (this.#asked.working === undefined) return
-    this.told = true
-    this.#asked.working()
+    if (this.asked.working === undefined) return
+    this.reportedWorking = true
+    this.asked.working()
   }
 }
 
-/** Guards the jobs that are not finished. */
+type AnyTask = Task<unknown>
+
+/** The unfinished jobs of one member. */
 export class Jobs {
+  /** The size of the largest response that is not paged. */
+  readonly maxBytes: number
   readonly #store: Store
-  readonly #now: () => number
-  readonly #room: Room
-  readonly #wake: () => void
-  /** Tasks that have begun and are small so far, and the large one. */
-  #running: Task<unknown>[] = []
-  /** The large task that is being made. */
-  #large: Task<unknown> | null = null
-  /** Tasks that wait for room, in order; nothing that they made is kept. */
-  #waiting: Task<unknown>[] = []
-  /** When a task of each user that waits, or waited just now, last began: the count of `#begun`. */
-  readonly #served = new Map<string, number>()
-  #begun = 0
-  /** How many tasks of this turn were not done with their first slice, or made a large answer. */
+  readonly #clock: Clock
+  readonly #turn: (fn: () => void) => void
+  readonly #memory: MemberMemory
+  /** The started tasks: the large one, and those that are small so far. */
+  #running: AnyTask[] = []
+  #large: AnyTask | null = null
+  /** The waiting tasks by user. The first user is served next. No queue is empty. */
+  readonly #queues = new Map<string, AnyTask[]>()
+  /** No queued task could reserve its memory. */
+  #isBlocked = false
+  #isPollScheduled = false
+  /** How many tasks in this turn were large or unfinished after their first slice. */
   #startedLarge = 0
 
-  /** `wake`: has `run` called soon. */
-  constructor(store: Store, now: () => number, room: Room, wake: () => void) {
+  constructor(
+    store: Store,
+    { clock, memory }: Pick<Ports, 'clock' | 'memory'>,
+    turn: (fn: () => void) => void,
+  ) {
     this.#store = store
-    this.#now = now
-    this.#room = room
-    this.#wake = wake
+    this.#clock = clock
+    this.#turn = turn
+    this.#memory = memory
+    this.maxBytes = Math.min(MAX_ANSWER_BYTES, Math.floor(MAX_ANSWER_SHARE * memory.limit))
   }
 
   get pending(): number {
-    return this.#running.length + this.#waiting.length
+    return this.#running.length + this.#queued.length
+  }
+
+  get #queued(): AnyTask[] {
+    return [...this.#queues.values()].flat()
   }
 
   busyReason(): BusyReason | null {
-    return this.pending > 0 ? 'longRead' : null
+    return this.#running.length > 0 || this.#queues.size > 0 ? 'longRead' : null
   }
 
-  /** There is something to do, and room to do it. */
+  /** Whether `run` has something to do. */
   get ready(): boolean {
-    const parked = this.#large !== null && !this.#room.takesLarge(this.#large.counted)
-    return this.#running.length > (parked ? 1 : 0) || this.#mayBegin
+    return this.#running.length > 0 || this.#mayDequeue
   }
 
-  get #mayBegin(): boolean {
-    return (
-      this.#waiting.length > 0 &&
-      this.#large === null &&
-      this.#room.takesSmall &&
-      this.#room.takesLarge()
-    )
+  get #mayDequeue(): boolean {
+    return this.#queues.size > 0 && this.#large === null && !this.#isBlocked
   }
 
-  /**
-   * Takes the first slice at once: most reads end there, in this turn. Of very many large reads
-   * that come together, most take it in later turns.
-   */
+  /** Runs the first slice in this turn, unless many large jobs have already done so. */
   start<T>(asked: Asked<T>): void {
-    const task = new Task(asked, this.#room)
+    const task = new Task(asked, this.#memory) as AnyTask
     if (asked.long === true && this.#startedLarge >= MAX_SLICES_PER_TURN) {
-      if (task.step(0) === 'failed') return
-      this.#limit(task as Task<unknown>)
-      this.#later(task as Task<unknown>)
+      if (task.step(0, this.maxBytes) === 'failed') return
+      this.#limitWait(task)
+      this.#continueLater(task)
       return
     }
     const calm =
-      this.#startedLarge < MAX_SLICES_PER_TURN &&
-      this.#waiting.length === 0 &&
-      this.#room.takesLarge()
-    // Nearly all pages are large: to try one first would only read it twice.
-    if (!calm && task.goesOn) {
-      this.#wait(task as Task<unknown>)
+      this.#startedLarge < MAX_SLICES_PER_TURN && this.#queues.size === 0 && this.#memory.spare > 0
+    // Nearly all pages are large, so a trial slice would only read them twice.
+    if (!calm && asked.goesOn === true) {
+      this.#enqueue(task)
       return
     }
-    const came = task.step(calm ? SLICE_BYTES : SMALL_ANSWER_BYTES, !calm)
-    if (came === 'failed') return
-    if (came === 'more' || task.counted > SMALL_ANSWER_BYTES) this.#startedLarge++
-    if (came === 'made' && task.counted === 0) task.deliver()
-    else this.#place(task as Task<unknown>, came)
+    const state = task.step(calm ? SLICE_BYTES : SMALL_ANSWER_BYTES, this.maxBytes, !calm)
+    if (state === 'failed') return
+    if (state === 'more' || task.bytes > SMALL_ANSWER_BYTES) this.#startedLarge++
+    this.#afterSlice(task, state)
   }
 
-  /** The task goes on in a later turn. */
-  #later(task: Task<unknown>): void {
-    if (task.since === 0) task.since = this.#now()
-    this.#hold(task)
-    this.#running.push(task)
-  }
-
-  /**
-   * Builds an answer that comes in one piece and may be large; `build` hands it to the caller.
-   * Waits for room first.
-   */
+  /** Calls `build`, which sends a possibly large response in one step, when memory is available. */
   whenRoom(
     build: () => void,
     asked: Pick<Asked<unknown>, 'fail' | 'deadline' | 'queued' | 'user'>,
   ): void {
     const step = (): true => {
+      task.reservation.release()
       build()
       return true
     }
     const make = (): Job<unknown> => ({ pinRevision: this.#store.revision, bytes: 0, step })
-    const task = new Task<unknown>({ ...asked, make, done: () => {} }, this.#room)
-    if (this.#waiting.length > 0 || !this.#room.takesSmall || !this.#room.takesLarge())
-      this.#wait(task)
-    else if (task.step(SLICE_BYTES) === 'made') task.deliver()
+    const task: AnyTask = new Task({ ...asked, make, done: () => {} }, this.#memory)
+    if (this.#queues.has(asked.user) || !task.reservation.tryResize(SLICE_BYTES))
+      this.#enqueue(task)
+    else task.step(SLICE_BYTES, this.maxBytes)
   }
 
-  /** Decides where a task goes after a slice. */
-  #place(task: Task<unknown>, came: 'more' | 'made'): void {
-    const small = task.counted <= SMALL_ANSWER_BYTES
-    const own = task === this.#large
-    const first = this.#waiting.length === 0 && this.#room.takesLarge(task.counted)
-    const fitsSmall = task.counted === 0 || this.#room.takesSmall
-    const fits = own || (small ? fitsSmall : first && (came === 'made' || this.#large === null))
-    if (!fits) {
-      this.#wait(task)
-      task.drop()
-    } else if (came === 'made') {
-      if (own) this.#large = null
+  /** Delivers, continues or queues a task. */
+  #afterSlice(task: AnyTask, state: 'more' | 'made'): void {
+    const isLarge = task.bytes > SMALL_ANSWER_BYTES
+    const hasTurn =
+      !isLarge ||
+      task === this.#large ||
+      (this.#queues.size === 0 && (state === 'made' || this.#large === null))
+    if (task === this.#large) this.#large = null
+    if (!hasTurn || !task.reserve()) this.#enqueue(task, state === 'made')
+    else if (state === 'made') {
       this.#unpin(task)
       task.deliver()
     } else {
-      if (!small) this.#large = task
-      this.#later(task)
+      // A dequeued task keeps its turn even while it is small, or it could be queued for ever.
+      if (isLarge || task.needs > 0) this.#large ??= task
+      this.#continueLater(task)
     }
   }
 
-  #wait(task: Task<unknown>): void {
-    this.#hold(task)
-    this.#limit(task)
-    task.queue()
-    this.#waiting.push(task)
-    this.#room.wanted = this.#wake
+  #continueLater(task: AnyTask): void {
+    if (task.since === 0) task.since = this.#clock.now()
+    this.#pin(task)
+    this.#running.push(task)
   }
 
-  /** The caller must still be there to hear the answer. */
-  #limit(task: Task<unknown>): void {
-    const now = this.#now()
-    if (task.until === 0) task.until = now + (task.deadline - now) * ROOM_WAIT_SHARE
+  /** Drops the task's result and queues it. `isComplete`: that result had its final size. */
+  #enqueue(task: AnyTask, isComplete = false): void {
+    // Doubling limits the work that is wasted on restarts.
+    const expected = isComplete ? task.bytes : Math.max(2 * task.bytes, SLICE_BYTES)
+    const copies = expected > SMALL_ANSWER_BYTES ? RESPONSE_COPIES : 1
+    task.needs = copies * Math.min(expected, this.maxBytes)
+    this.#pin(task)
+    task.drop()
+    this.#limitWait(task)
+    task.asked.queued?.()
+    const { user, goesOn } = task.asked
+    const queue = this.#queues.get(user) ?? []
+    const before = goesOn === true ? queue.findIndex(({ asked }) => asked.goesOn !== true) : -1
+    queue.splice(before < 0 ? queue.length : before, 0, task)
+    if (queue[0] === task) this.#isBlocked = false
+    this.#queues.set(user, queue)
+  }
+
+  /** The caller must still be there to receive the response. */
+  #limitWait(task: AnyTask): void {
+    const now = this.#clock.now()
+    if (task.reportedWorking) task.until = now + PROPOSAL_TIMEOUT_MS
+    else if (task.until === 0) task.until = now + (task.asked.deadline - now) * ROOM_WAIT_SHARE
   }
 
   /**
-   * Pins the revision that the task reads, or read before it was dropped: a write's answer is of
-   * its own revision.
+   * Pins the revision that the task reads, or read before it was dropped. The response to a write
+   * must be of the write's own revision.
    */
-  #hold(task: Task<unknown>): void {
-    const until = this.#now() + PIN_MS
+  #pin(task: AnyTask): void {
+    const until = this.#clock.now() + PIN_MS
     const at = task.pinRevision
     if (task.pin === null) task.pin = this.#store.pin(at ?? this.#store.revision, until)
     else if (at === null || task.pin.revision === at) this.#store.renew(task.pin, until)
@@ -288,92 +292,85 @@ export class Jobs {
     }
   }
 
-  #unpin(task: Task<unknown>): void {
+  #unpin(task: AnyTask): void {
     if (task.pin !== null) this.#store.unpin(task.pin)
     task.pin = null
   }
 
-  /** Tells callers whose tasks take long; refuses those that have waited too long for room. */
+  /** Reports tasks that take long, and fails those that have waited too long. */
   tick(now: number): void {
-    this.#tell(now)
-    const late: Task<unknown>[] = []
-    for (const task of this.#waiting) {
-      if (task.told) task.working()
-      else if (isOver(task.until, now)) late.push(task)
+    this.#isBlocked = false
+    this.#reportWorking(now)
+    const keepWaiting = (task: AnyTask, isWaiting: boolean): boolean => {
+      if (isWaiting && isOver(task.until, now)) {
+        this.#unpin(task)
+        task.fail(Errors.tooManyRequests())
+        return false
+      }
+      if (task.pin !== null) this.#store.renew(task.pin, now + PIN_MS)
+      return true
     }
-    for (const { pin } of [...this.#running, ...this.#waiting])
-      if (pin !== null) this.#store.renew(pin, now + PIN_MS)
-    for (const task of this.#running)
-      if (!task.begun && !task.told && isOver(task.until, now)) late.push(task)
-    if (late.length === 0) return
-    this.#running = this.#running.filter((task) => !late.includes(task))
-    this.#waiting = this.#waiting.filter((task) => !late.includes(task))
-    for (const task of late) {
-      this.#unpin(task)
-      task.fail(Errors.tooManyRequests())
+    this.#running = this.#running.filter((task) =>
+      keepWaiting(task, !task.hasRun && !task.reportedWorking),
+    )
+    for (const [user, queue] of this.#queues) {
+      const left = queue.filter((task) => keepWaiting(task, true))
+      if (left.length > 0) this.#queues.set(user, left)
+      else this.#queues.delete(user)
     }
   }
 
-  /** Takes some slices, oldest task first, each task in its turn. */
+  /** Runs a few slices, one task after the other. */
   run(): void {
     this.#startedLarge = 0
     for (let n = 0; n < MAX_SLICES_PER_TURN; n++) {
-      const task = this.#next()
-      if (task === null) break
-      const came = task.step(SLICE_BYTES)
-      if (came !== 'failed') this.#place(task, came)
+      const task = (this.#mayDequeue ? this.#dequeue() : null) ?? this.#running.shift()
+      if (task === undefined) break
+      const state = task.step(SLICE_BYTES, this.maxBytes)
+      if (state !== 'failed') this.#afterSlice(task, state)
       else {
         if (task === this.#large) this.#large = null
         this.#unpin(task)
       }
     }
-    this.#room.wanted = this.#waiting.length > 0 || this.#large !== null ? this.#wake : null
-    if (this.#running.length > 0) this.#tell(this.#now())
+    if (this.#running.length > 0) this.#reportWorking(this.#clock.now())
   }
 
-  /** Drops all tasks: no caller is left to answer. */
+  /** Drops all tasks. Their callers are gone. */
   stop(): void {
-    for (const task of [...this.#running, ...this.#waiting]) task.drop()
+    for (const task of this.#running) task.drop()
     this.#running = []
-    this.#waiting = []
+    this.#queues.clear()
     this.#large = null
-    this.#room.wanted = null
   }
 
-  #tell(now: number): void {
+  #reportWorking(now: number): void {
     for (const task of this.#running) if (now - task.since >= WORKING_MS) task.working()
   }
 
-  /**
-   * Takes the task whose turn it is: of the user whose last one began the longest ago, so that
-   * nobody's many hold up another's few. There is one that waits.
-   */
-  #takeWaiting(): Task<unknown> | null {
-    const servedAt = ({ user }: Task<unknown>): number => this.#served.get(user) ?? 0
-    const next = this.#waiting.reduce((best, task) => {
-      const apart = servedAt(task) - servedAt(best)
-      return apart < 0 || (apart === 0 && task.goesOn && !best.goesOn) ? task : best
-    })
-    this.#waiting.splice(this.#waiting.indexOf(next), 1)
-    if (this.#waiting.length === 0) this.#served.clear()
-    else this.#served.set(next.user, ++this.#begun)
-    return next
+  /** Starts the first task of the first user whose share allows it. That user moves to the end. */
+  #dequeue(): AnyTask | null {
+    for (const [user, queue] of this.#queues) {
+      const [task] = queue
+      if (task === undefined || !task.reservation.tryResize(task.needs)) continue
+      queue.shift()
+      this.#queues.delete(user)
+      if (queue.length > 0) this.#queues.set(user, queue)
+      this.#large = task
+      return task
+    }
+    this.#isBlocked = true
+    this.#pollLater()
+    return null
   }
 
-  /**
-   * The next task that may go on. A task that waits for room begins if no large task is being made.
-   */
-  #next(): Task<unknown> | null {
-    if (this.#mayBegin) {
-      this.#large = this.#takeWaiting()
-      return this.#large
-    }
-    for (let i = this.#running.length; i > 0; i--) {
-      const task = this.#running.shift()
-      if (task === undefined) break
-      if (task !== this.#large || this.#room.takesLarge(task.counted)) return task
-      this.#running.push(task)
-    }
-    return null
+  /** The budget does not report when memory is freed, and a sleeping member does not tick. */
+  #pollLater(): void {
+    if (this.#isPollScheduled) return
+    this.#isPollScheduled = true
+    this.#clock.setTimer(POLL_MS, () => {
+      this.#isPollScheduled = false
+      this.#turn(() => this.tick(this.#clock.now()))
+    })
   }
 }

@@ -5,8 +5,6 @@
 
 import { compareBytes } from '../../base/bytes.ts'
 import { broken } from '../../base/invariant.ts'
-import { Errors } from '../../errors.ts'
-import { MAX_ANSWER_BYTES } from '../../limits.ts'
 import { NO_LEASE, type Revision } from '../../types.ts'
 import { type Span, spanOf } from '../model/keys.ts'
 import type { KeyValue, RangeAnswer, RangeCursor, RangePage, RangeRequest } from '../model/types.ts'
@@ -87,14 +85,11 @@ function compareBy(target: SortTarget): (a: KeyValue, b: KeyValue) => number {
   }
 }
 
-/**
- * Counts a pair of an answer. Throws EtcdError ResourceExhausted where the answer gets too large.
- */
+/** Counts a pair of a response. The job's runner limits the total. */
 export function gather(gathered: Gathered, budget: Budget, kv: KeyValue): number {
   const bytes = kv.key.length + kv.value.length + PAIR_BYTES
   gathered.bytes += bytes
   budget.bytes -= bytes
-  if (gathered.bytes > MAX_ANSWER_BYTES) throw Errors.responseTooLarge(MAX_ANSWER_BYTES)
   return bytes
 }
 

@@ -27,6 +27,11 @@ export class RequestWindow {
     this.size = size
   }
 
+  /** The approximate memory of the remembered entries. */
+  get bytes(): number {
+    return ((this.#known?.size ?? 0) + this.#older.size) * 150
+  }
+
   /** `applied`: the index of the last entry applied. */
   find(id: RequestId, applied: LogIndex): RecentEntry | null {
     this.#known ??= this.#load(applied)

@@ -119,6 +119,20 @@ export class Store {
     return this.#state.isUnwrittenWithin(entries, bytes)
   }
 
+  /** The approximate memory that `clearCache` frees. */
+  get cacheBytes(): number {
+    return this.#state.versions.cacheBytes
+  }
+
+  clearCache(): void {
+    this.#state.versions.clearCache()
+  }
+
+  /** The approximate memory of unwritten versions and of the deduplication window. */
+  get heldBytes(): number {
+    return this.#state.versions.unwrittenBytes + this.#state.window.bytes
+  }
+
   /** There is no state until a full snapshot has come, so every read throws. */
   get restoring(): boolean {
     return this.#state.restoring

@@ -311,9 +311,7 @@ export class Versions {
     // The rest of the entry belongs to the same transaction.
     this.#host.wroteRows = true
     // To look for each of them among the known keys would take longer than to ask for those again.
-    this.#known = new Map()
-    this.#older = new Map()
-    this.#knownBytes = 0
+    this.clearCache()
   }
 
   /**
@@ -374,6 +372,17 @@ export class Versions {
     this.#knownBytes = 0
   }
 
+  /** The approximate memory of the known keys. */
+  get cacheBytes(): number {
+    return this.#knownBytes + (this.#older.size > 0 ? KNOWN_BYTES / 2 : 0)
+  }
+
+  clearCache(): void {
+    this.#known = new Map()
+    this.#older = new Map()
+    this.#knownBytes = 0
+  }
+
   /** The row of a key is gone, or another version is the newest again. */
   forgetKey(key: Uint8Array): void {
     const name = byteString(key)
@@ -386,8 +395,6 @@ export class Versions {
     this.#unwritten = []
     this.#unwrittenBytes = 0
     this.#newest = new Map()
-    this.#known = new Map()
-    this.#older = new Map()
-    this.#knownBytes = 0
+    this.clearCache()
   }
 }

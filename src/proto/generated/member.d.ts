@@ -59,14 +59,11 @@ export namespace quorate {
             /** CREATE value */
             CREATE = 14,
 
-            /** PAGE value */
-            PAGE = 15,
+            /** NEXT value */
+            NEXT = 15,
 
             /** MEMBER_LIST value */
             MEMBER_LIST = 16,
-
-            /** WAIT value */
-            WAIT = 17,
 
             /** METRICS value */
             METRICS = 18,
@@ -2115,6 +2112,9 @@ export namespace quorate {
             /** CallList calls. */
             calls: quorate.member.Call.$Properties[];
 
+            /** CallList acceptBytes. */
+            acceptBytes: number;
+
             /** CallList counts. */
             counts: quorate.member.EdgeCount.$Properties[];
 
@@ -2147,6 +2147,9 @@ export namespace quorate {
 
                 /** CallList calls */
                 calls?: (quorate.member.Call.$Properties[]|null);
+
+                /** CallList acceptBytes */
+                acceptBytes?: (number|null);
 
                 /** CallList counts */
                 counts?: (quorate.member.EdgeCount.$Properties[]|null);
@@ -2265,8 +2268,11 @@ export namespace quorate {
             /** Answer unknown. */
             unknown: boolean;
 
-            /** Answer ticket. */
-            ticket: (number|Long);
+            /** Answer deferred. */
+            deferred: boolean;
+
+            /** Answer size. */
+            size: number;
 
             /** Answer working. */
             working: boolean;
@@ -2328,8 +2334,11 @@ export namespace quorate {
                 /** Answer unknown */
                 unknown?: (boolean|null);
 
-                /** Answer ticket */
-                ticket?: (number|Long|null);
+                /** Answer deferred */
+                deferred?: (boolean|null);
+
+                /** Answer size */
+                size?: (number|null);
 
                 /** Answer working */
                 working?: (boolean|null);
@@ -2361,72 +2370,78 @@ export namespace quorate {
         }
 
         /**
-         * Properties of a PageRequest.
-         * @deprecated Use quorate.member.PageRequest.$Properties instead.
+         * Properties of a Continuation.
+         * @deprecated Use quorate.member.Continuation.$Properties instead.
          */
-        interface IPageRequest extends quorate.member.PageRequest.$Properties {
+        interface IContinuation extends quorate.member.Continuation.$Properties {
         }
 
-        /** Represents a PageRequest. */
-        class PageRequest {
+        /** Represents a Continuation. */
+        class Continuation {
 
             /**
-             * Constructs a new PageRequest.
+             * Constructs a new Continuation.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.member.PageRequest.$Properties);
+            constructor(properties?: quorate.member.Continuation.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** PageRequest request. */
+            /** Continuation ticket. */
+            ticket: (number|Long);
+
+            /** Continuation request. */
             request: Uint8Array;
 
-            /** PageRequest cursor. */
+            /** Continuation cursor. */
             cursor: Uint8Array;
 
-            /** PageRequest cluster. */
+            /** Continuation cluster. */
             cluster: (number|Long);
 
             /**
-             * Encodes the specified PageRequest message. Does not implicitly {@link quorate.member.PageRequest.verify|verify} messages.
-             * @param message PageRequest message or plain object to encode
+             * Encodes the specified Continuation message. Does not implicitly {@link quorate.member.Continuation.verify|verify} messages.
+             * @param message Continuation message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.member.PageRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.member.Continuation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a PageRequest message from the specified reader or buffer.
+             * Decodes a Continuation message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.member.PageRequest & quorate.member.PageRequest.$Shape} PageRequest
+             * @returns {quorate.member.Continuation & quorate.member.Continuation.$Shape} Continuation
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.PageRequest & quorate.member.PageRequest.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.Continuation & quorate.member.Continuation.$Shape;
         }
 
-        namespace PageRequest {
+        namespace Continuation {
 
-            /** Properties of a PageRequest. */
+            /** Properties of a Continuation. */
             interface $Properties {
 
-                /** PageRequest request */
+                /** Continuation ticket */
+                ticket?: (number|Long|null);
+
+                /** Continuation request */
                 request?: (Uint8Array|null);
 
-                /** PageRequest cursor */
+                /** Continuation cursor */
                 cursor?: (Uint8Array|null);
 
-                /** PageRequest cluster */
+                /** Continuation cluster */
                 cluster?: (number|Long|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a PageRequest. */
-            type $Shape = quorate.member.PageRequest.$Properties;
+            /** Shape of a Continuation. */
+            type $Shape = quorate.member.Continuation.$Properties;
         }
 
         /**

@@ -47,9 +47,8 @@ export const quorate = $root.quorate = (() => {
          * @property {number} HASH_KV=12 HASH_KV value
          * @property {number} CHECK=13 CHECK value
          * @property {number} CREATE=14 CREATE value
-         * @property {number} PAGE=15 PAGE value
+         * @property {number} NEXT=15 NEXT value
          * @property {number} MEMBER_LIST=16 MEMBER_LIST value
-         * @property {number} WAIT=17 WAIT value
          * @property {number} METRICS=18 METRICS value
          * @property {number} EVENTS=20 EVENTS value
          * @property {number} ALARM=30 ALARM value
@@ -112,9 +111,8 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[12] = "HASH_KV"] = 12;
             values[valuesById[13] = "CHECK"] = 13;
             values[valuesById[14] = "CREATE"] = 14;
-            values[valuesById[15] = "PAGE"] = 15;
+            values[valuesById[15] = "NEXT"] = 15;
             values[valuesById[16] = "MEMBER_LIST"] = 16;
-            values[valuesById[17] = "WAIT"] = 17;
             values[valuesById[18] = "METRICS"] = 18;
             values[valuesById[20] = "EVENTS"] = 20;
             values[valuesById[30] = "ALARM"] = 30;
@@ -5212,6 +5210,7 @@ export const quorate = $root.quorate = (() => {
              * Properties of a CallList.
              * @typedef {Object} quorate.member.CallList.$Properties
              * @property {Array.<quorate.member.Call.$Properties>|null} [calls] CallList calls
+             * @property {number|null} [acceptBytes] CallList acceptBytes
              * @property {Array.<quorate.member.EdgeCount.$Properties>|null} [counts] CallList counts
              * @property {number|null} [limited] CallList limited
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -5256,6 +5255,14 @@ export const quorate = $root.quorate = (() => {
             CallList.prototype.calls = $util.emptyArray;
 
             /**
+             * CallList acceptBytes.
+             * @member {number} acceptBytes
+             * @memberof quorate.member.CallList
+             * @instance
+             */
+            CallList.prototype.acceptBytes = 0;
+
+            /**
              * CallList counts.
              * @member {Array.<quorate.member.EdgeCount.$Properties>} counts
              * @memberof quorate.member.CallList
@@ -5290,6 +5297,8 @@ export const quorate = $root.quorate = (() => {
                 if (message.calls != null && message.calls.length)
                     for (let i = 0; i < message.calls.length; ++i)
                         $root.quorate.member.Call.encode(message.calls[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.acceptBytes != null && $Object.hasOwnProperty.call(message, "acceptBytes") && message.acceptBytes !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.acceptBytes);
                 if (message.counts != null && message.counts.length)
                     for (let i = 0; i < message.counts.length; ++i)
                         $root.quorate.member.EdgeCount.encode(message.counts[i], writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
@@ -5345,6 +5354,15 @@ export const quorate = $root.quorate = (() => {
                             if (!(message.calls && message.calls.length))
                                 message.calls = [];
                             message.calls.push($root.quorate.member.Call.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.acceptBytes = value;
+                            else
+                                delete message.acceptBytes;
                             continue;
                         }
                     case 40: {
@@ -5570,7 +5588,8 @@ export const quorate = $root.quorate = (() => {
              * @property {Uint8Array|null} [body] Answer body
              * @property {Uint8Array|null} [next] Answer next
              * @property {boolean|null} [unknown] Answer unknown
-             * @property {number|Long|null} [ticket] Answer ticket
+             * @property {boolean|null} [deferred] Answer deferred
+             * @property {number|null} [size] Answer size
              * @property {boolean|null} [working] Answer working
              * @property {string|null} [reason] Answer reason
              * @property {number|null} [commitMs] Answer commitMs
@@ -5650,12 +5669,20 @@ export const quorate = $root.quorate = (() => {
             Answer.prototype.unknown = false;
 
             /**
-             * Answer ticket.
-             * @member {number|Long} ticket
+             * Answer deferred.
+             * @member {boolean} deferred
              * @memberof quorate.member.Answer
              * @instance
              */
-            Answer.prototype.ticket = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Answer.prototype.deferred = false;
+
+            /**
+             * Answer size.
+             * @member {number} size
+             * @memberof quorate.member.Answer
+             * @instance
+             */
+            Answer.prototype.size = 0;
 
             /**
              * Answer working.
@@ -5739,12 +5766,14 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.next);
                 if (message.unknown != null && $Object.hasOwnProperty.call(message, "unknown") && message.unknown !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.unknown);
-                if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && (typeof message.ticket === "object" ? message.ticket.low || message.ticket.high : message.ticket !== 0))
-                    writer.uint32(/* id 6, wireType 1 =*/49).fixed64(message.ticket);
                 if (message.working != null && $Object.hasOwnProperty.call(message, "working") && message.working !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.working);
                 if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.reason);
+                if (message.deferred != null && $Object.hasOwnProperty.call(message, "deferred") && message.deferred !== false)
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.deferred);
+                if (message.size != null && $Object.hasOwnProperty.call(message, "size") && message.size !== 0)
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.size);
                 if (message.commitMs != null && $Object.hasOwnProperty.call(message, "commitMs") && message.commitMs !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.commitMs);
                 if (message.readIndexMs != null && $Object.hasOwnProperty.call(message, "readIndexMs") && message.readIndexMs !== 0)
@@ -5844,13 +5873,22 @@ export const quorate = $root.quorate = (() => {
                                 delete message.unknown;
                             continue;
                         }
-                    case 6: {
-                            if (wireType !== 1)
+                    case 9: {
+                            if (wireType !== 0)
                                 break;
-                            if (typeof (value = reader.fixed64()) === "object" ? value.low || value.high : value !== 0)
-                                message.ticket = value;
+                            if (value = reader.bool())
+                                message.deferred = value;
                             else
-                                delete message.ticket;
+                                delete message.deferred;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.size = value;
+                            else
+                                delete message.size;
                             continue;
                         }
                     case 7: {
@@ -5936,39 +5974,40 @@ export const quorate = $root.quorate = (() => {
             return Answer;
         })();
 
-        member.PageRequest = (function() {
+        member.Continuation = (function() {
 
             /**
-             * Properties of a PageRequest.
-             * @typedef {Object} quorate.member.PageRequest.$Properties
-             * @property {Uint8Array|null} [request] PageRequest request
-             * @property {Uint8Array|null} [cursor] PageRequest cursor
-             * @property {number|Long|null} [cluster] PageRequest cluster
+             * Properties of a Continuation.
+             * @typedef {Object} quorate.member.Continuation.$Properties
+             * @property {number|Long|null} [ticket] Continuation ticket
+             * @property {Uint8Array|null} [request] Continuation request
+             * @property {Uint8Array|null} [cursor] Continuation cursor
+             * @property {number|Long|null} [cluster] Continuation cluster
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of a PageRequest.
+             * Properties of a Continuation.
              * @memberof quorate.member
-             * @interface IPageRequest
-             * @augments quorate.member.PageRequest.$Properties
-             * @deprecated Use quorate.member.PageRequest.$Properties instead.
+             * @interface IContinuation
+             * @augments quorate.member.Continuation.$Properties
+             * @deprecated Use quorate.member.Continuation.$Properties instead.
              */
 
             /**
-             * Shape of a PageRequest.
-             * @typedef {quorate.member.PageRequest.$Properties} quorate.member.PageRequest.$Shape
+             * Shape of a Continuation.
+             * @typedef {quorate.member.Continuation.$Properties} quorate.member.Continuation.$Shape
              */
 
             /**
-             * Constructs a new PageRequest.
+             * Constructs a new Continuation.
              * @memberof quorate.member
-             * @classdesc Represents a PageRequest.
+             * @classdesc Represents a Continuation.
              * @constructor
-             * @param {quorate.member.PageRequest.$Properties=} [properties] Properties to set
+             * @param {quorate.member.Continuation.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const PageRequest = function (properties) {
+            const Continuation = function (properties) {
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -5976,39 +6015,47 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * PageRequest request.
+             * Continuation ticket.
+             * @member {number|Long} ticket
+             * @memberof quorate.member.Continuation
+             * @instance
+             */
+            Continuation.prototype.ticket = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Continuation request.
              * @member {Uint8Array} request
-             * @memberof quorate.member.PageRequest
+             * @memberof quorate.member.Continuation
              * @instance
              */
-            PageRequest.prototype.request = $util.newBuffer([]);
+            Continuation.prototype.request = $util.newBuffer([]);
 
             /**
-             * PageRequest cursor.
+             * Continuation cursor.
              * @member {Uint8Array} cursor
-             * @memberof quorate.member.PageRequest
+             * @memberof quorate.member.Continuation
              * @instance
              */
-            PageRequest.prototype.cursor = $util.newBuffer([]);
+            Continuation.prototype.cursor = $util.newBuffer([]);
 
             /**
-             * PageRequest cluster.
+             * Continuation cluster.
              * @member {number|Long} cluster
-             * @memberof quorate.member.PageRequest
+             * @memberof quorate.member.Continuation
              * @instance
              */
-            PageRequest.prototype.cluster = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Continuation.prototype.cluster = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * Encodes the specified PageRequest message. Does not implicitly {@link quorate.member.PageRequest.verify|verify} messages.
+             * Encodes the specified Continuation message. Does not implicitly {@link quorate.member.Continuation.verify|verify} messages.
              * @function encode
-             * @memberof quorate.member.PageRequest
+             * @memberof quorate.member.Continuation
              * @static
-             * @param {quorate.member.PageRequest.$Properties} message PageRequest message or plain object to encode
+             * @param {quorate.member.Continuation.$Properties} message Continuation message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            PageRequest.encode = function (message, writer, _depth) {
+            Continuation.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -6021,6 +6068,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.cursor);
                 if (message.cluster != null && $Object.hasOwnProperty.call(message, "cluster") && (typeof message.cluster === "object" ? message.cluster.low || message.cluster.high : message.cluster !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.cluster);
+                if (message.ticket != null && $Object.hasOwnProperty.call(message, "ticket") && (typeof message.ticket === "object" ? message.ticket.low || message.ticket.high : message.ticket !== 0))
+                    writer.uint32(/* id 4, wireType 1 =*/33).fixed64(message.ticket);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6028,17 +6077,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes a PageRequest message from the specified reader or buffer.
+             * Decodes a Continuation message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.member.PageRequest
+             * @memberof quorate.member.Continuation
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.PageRequest & quorate.member.PageRequest.$Shape} PageRequest
+             * @returns {quorate.member.Continuation & quorate.member.Continuation.$Shape} Continuation
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            PageRequest.decode = function (reader, length, _end, _depth, _target) {
+            Continuation.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -6055,7 +6104,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.member.PageRequest();
+                message = _target || new $root.quorate.member.Continuation();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -6065,6 +6114,15 @@ export const quorate = $root.quorate = (() => {
                     }
                     let wireType = tag & 7;
                     switch (tag >>>= 3) {
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (typeof (value = reader.fixed64()) === "object" ? value.low || value.high : value !== 0)
+                                message.ticket = value;
+                            else
+                                delete message.ticket;
+                            continue;
+                        }
                     case 1: {
                             if (wireType !== 2)
                                 break;
@@ -6109,7 +6167,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return PageRequest;
+            return Continuation;
         })();
 
         member.AnswerList = (function() {

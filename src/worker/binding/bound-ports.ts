@@ -129,7 +129,7 @@ function keysIn(response: Uint8Array): Uint8Array[] {
 const WITHOUT_KEYS: readonly Method[] = [
   Method.LEASE_GRANT,
   Method.AUTH_ADMIT,
-  Method.PAGE,
+  Method.NEXT,
   Method.HOLD,
 ]
 

@@ -97,18 +97,6 @@ export interface CallContext<E = unknown> extends RequestScope<E> {
   readonly options: CallOptions
 }
 
-/** Returns who is charged for the memory that a caller's calls use. */
-export function memoryOwner(
-  { target, network, authRequired }: Pick<RequestScope, 'target' | 'network' | 'authRequired'>,
-  { token, verified }: Identity,
-): Owner {
-  const user = verified === null ? token : `user ${verified.user}`
-  return {
-    cluster: user === null && authRequired ? '' : target.cluster,
-    principal: user ?? network ?? '',
-  }
-}
-
 /**
  * How the edge reaches members. `ports` in edge.ts is the implementation. A binding wraps it to
  * enforce its user and prefix (binding/bound-ports.ts).

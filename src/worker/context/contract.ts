@@ -85,7 +85,7 @@ export interface ClientCall {
  * The way to one target, for one request. `call` resolves with an answer even when the member
  * refuses. If there is no answer, it rejects: with an EtcdError where the reason is known, with any
  * other error where it is not. Then the outcome of a write is unknown. A call for the rest of an
- * answer (PAGE) goes first to the member that gave the part before.
+ * answer (NEXT) goes first to the member that gave the part before.
  */
 export interface MemberClient {
   call(call: ClientCall): Promise<Answer>

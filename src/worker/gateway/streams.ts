@@ -24,7 +24,9 @@ const encoder = new TextEncoder()
 /** Serves a stream. Rejects with an EtcdError if the headers or an only request are invalid. */
 export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
   const context = await callContext(http)
-  const request = rpc.requestStream ? null : requestFromJSON(rpc.request, await readBody(http))
+  const request = rpc.requestStream
+    ? null
+    : requestFromJSON(rpc.request, await readBody(http, context.owner))
   try {
     if (request !== null) {
       receivable(request)
@@ -33,7 +35,7 @@ export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Pr
     let { body } = http.request
     if (isUnary(rpc) && http.headers.has('content-length')) {
       // Most keepalives are a single request. Its response needs no chunked encoding.
-      const json = await readBody(http)
+      const json = await readBody(http, context.owner)
       const only = onlyDocument(rpc, json)
       if (only !== null)
         return rpcAnswer((await unary(rpc, only, context, JSON_FORM)).body as BodyInit)

@@ -16,7 +16,7 @@ import { JSON_FORM } from './json.ts'
 /** Serves one JSON request. Rejects with an EtcdError, which app.ts turns into a response. */
 export async function postUnary(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
   const context = await callContext(http)
-  const request = requestFromJSON(rpc.request, await readBody(http))
+  const request = requestFromJSON(rpc.request, await readBody(http, context.owner))
   const { body, length, onDelivery } = await unary(rpc, request, context, JSON_FORM)
   if (body instanceof ReadableStream)
     return rpcAnswer(length === null ? body : withLength(body, length))

@@ -70,8 +70,7 @@ export async function tryEach(
 
 /**
  * Milliseconds for one try: the other members get a share of the time that is left. A call that is
- * under way when they are over is waited for all the same (worker/transport/deferred-answers.ts,
- * awaitDeferred).
+ * under way when they are over is waited for all the same (worker/transport/continuation.ts).
  */
 function budgetOf({ left, waiting }: Try): number {
   const most = Math.min(left, MAX_CALL_TIMEOUT_MS)

@@ -11,6 +11,7 @@ import { Code, Errors, EtcdError } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { ClientCall, MemberClient, Target, Verified } from '../context/contract.ts'
+import { rememberUser, userOfToken } from '../context/owner.ts'
 import { reasonOf } from '../context/reason.ts'
 import { askKnown, askStranger, mayTry, rememberIssued, wasGood } from '../identity/token-tries.ts'
 import type { Answer, Call } from '../transport/call-batcher.ts'
@@ -61,7 +62,7 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
       const { method, requestId, named, token, closed } = fields
       const trace = caller.trace?.nameOf(named ? undefined : requestId)
       if (trace) call.trace = trace
-      const asking = (): Promise<Answer> =>
+      const carry = (): Promise<Answer> =>
         new ClusterCall(call, target, caller, {
           verified,
           firstSentAt,
@@ -69,6 +70,8 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
           forAll: forAll ?? false,
           way,
         }).carry()
+      const isNewToken = token && userOfToken(target.cluster, token) === undefined
+      const asking = isNewToken ? () => learnUser(target.cluster, token, call, carry) : carry
       if (closed && method === Method.AUTHENTICATE)
         return rememberIssued(target.cluster, await asking())
       if (!closed || !token) return asking()
@@ -77,6 +80,19 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
       return askKnown(target.cluster, token, caller, asking)
     },
   }
+}
+
+/** Has the member name the token's user, whose share of memory later calls will use. */
+async function learnUser(
+  cluster: string,
+  token: string,
+  call: Call,
+  carry: () => Promise<Answer>,
+): Promise<Answer> {
+  call.audited = true
+  const answer = await carry()
+  if (answer.user) rememberUser(cluster, token, answer.user)
+  return answer
 }
 
 /** What a caller wants of one call, beside what its member is told. */
@@ -121,7 +137,7 @@ class ClusterCall {
     this.#deadline = Date.now() + (wanted.timeoutMs || PROPOSAL_TIMEOUT_MS)
     const { method } = call
     this.#continues =
-      (method === Method.PAGE || method === Method.SNAPSHOT) && wanted.way.last !== undefined
+      (method === Method.NEXT || method === Method.SNAPSHOT) && wanted.way.last !== undefined
   }
 
   /** Carries the call to the place where the cluster is, or turns out to be. */

@@ -3,12 +3,14 @@
  * and who was a member. This decides which member is asked first.
  */
 import { hintOf } from '../../cluster/regions.ts'
+import { isolateMemory } from '../../durable/memory.ts'
 import { Code } from '../../errors.ts'
+import { callOwner } from '../../etcd/call-owner.ts'
 import { MAX_REMEMBERED } from '../../limits.ts'
+import type { Memory, Owner } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { type Arrival, readArriving } from '../transport/arriving-answers.ts'
 import { type Call, CallBatcher, type Outcome, type Sender } from '../transport/call-batcher.ts'
-import { awaitDeferred, isDeferred } from '../transport/deferred-answers.ts'
+import { fetchDeferred } from '../transport/continuation.ts'
 import { countLimited, type EdgeCounts, takeCounts } from '../transport/edge-counts.ts'
 import { type Lane, laneOf } from '../transport/lanes.ts'
 import type { Caller } from './caller.ts'
@@ -81,10 +83,13 @@ export async function send(
   const { cluster, key } = location
   const lane = `${address.object} ${laneOf(call)}`
   const began = Date.now()
-  const batcher = alone ? new CallBatcher() : batcherOf(lane)
-  const own = new RequestSender(address, cluster, caller, call.method === Method.METRICS)
+  const batcher = alone || call.method === Method.NEXT ? new CallBatcher() : batcherOf(lane)
+  const own = new RequestSender(address, cluster, caller, call)
   const first = await batcher.send(call, deadline, own)
-  const outcome = isDeferred(first) ? await awaitDeferred(call, first, deadline, own) : first
+  const outcome =
+    first.kind === 'answered' && first.answer.deferred
+      ? await fetchDeferred(call, first, deadline, own)
+      : first
   if (outcome.kind === 'answered') {
     caller.trace?.took(
       address.name,
@@ -144,16 +149,20 @@ function batcherOf(key: string): CallBatcher {
  * not read.
  */
 class RequestSender implements Sender {
+  readonly memory: Memory
+  readonly owner: Owner
   readonly #address: MemberAddress
   readonly #cluster: string
   readonly #caller: Caller
   readonly #allCounts: boolean
 
-  constructor(address: MemberAddress, cluster: string, caller: Caller, allCounts: boolean) {
+  constructor(address: MemberAddress, cluster: string, caller: Caller, call: Call) {
+    this.memory = caller.memory ?? isolateMemory(caller.env)
+    this.owner = callOwner(caller.owner ?? { cluster, principal: '' }, call.method)
     this.#address = address
     this.#cluster = cluster
     this.#caller = caller
-    this.#allCounts = allCounts
+    this.#allCounts = call.method === Method.METRICS
   }
 
   get signal() {
@@ -180,7 +189,7 @@ class RequestSender implements Sender {
     this.#caller.waitUntil(promise)
   }
 
-  async post(body: Uint8Array<ArrayBuffer>, arrival: Arrival, until: number): Promise<Uint8Array> {
+  async post(body: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
     const { object, region } = this.#address
     const { MEMBERS } = this.#caller.env
     this.#caller.subrequests?.add()
@@ -194,7 +203,7 @@ class RequestSender implements Sender {
       await answer.body?.cancel()
       throw new Error(`the door of ${object} answered ${answer.status}`)
     }
-    return readArriving(answer, Number(answer.headers.get('quorate-bytes') ?? 0), arrival, until)
+    return new Uint8Array(await answer.arrayBuffer())
   }
 }
 

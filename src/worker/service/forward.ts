@@ -1,6 +1,5 @@
 /** RPCs that a member implements. The edge validates, audits and forwards them. */
 
-import { unknownOutcome } from '../../errors.ts'
 import type { Rpc, RpcName } from '../../etcd/generated/rpcs.ts'
 import { checkDeleteRange, checkPut, checkRange, checkTxn, proposable } from '../../etcd/rpcs.ts'
 import type { CallContext } from '../context/context.ts'
@@ -50,14 +49,11 @@ export async function forward(
   form: Form,
 ): Promise<EncodedResponse> {
   validate(rpc, request)
-  const { options, network, signal } = context
+  const { options, memory, owner } = context
   const client = context.ports.client(context.target, context)
-  const paging = { client, options, network, wanted: () => !signal?.aborted }
-  const done = await respond(rpc, () => send(rpc, method, request, client, context), paging, form)
-  if (done.kind === 'refused') throw done.unknown ? unknownOutcome(done.error) : done.error
-  return done.kind === 'whole'
-    ? { body: done.message, length: null }
-    : { body: done.stream, length: done.length }
+  const answer = await send(rpc, method, request, client, context)
+  const wanted = (): boolean => !context.signal?.aborted
+  return respond(rpc, answer, { client, options, memory, owner, wanted }, form)
 }
 
 function send(

@@ -1,94 +1,121 @@
-/**
- * Answers too long for one piece. Their client gets them as it takes them, however slow it is,
- * whole or broken off.
- */
+/** Streams a large response at the pace of its client. It ends complete or with an error. */
+import { STALLED_MS } from '../../base/memory-budget.ts'
 import { Errors } from '../../errors.ts'
 import {
   LONG_ANSWER_MS,
+  LONG_ANSWER_OVERHEAD_BYTES,
   LONG_ANSWER_PIECE_BYTES,
-  LONG_ANSWER_ROOM_MS,
+  MAX_PAGE_BYTES,
+  NEXT_PAGE_TIMEOUT_MS,
   PAGE_FIRST_HOLD_MS,
   PAGE_HOLD_MS,
 } from '../../limits.ts'
-import { inTurn } from '../transport/page-turns.ts'
-import { pause } from '../transport/pause.ts'
-import { closeUnsent, openUnsent, refillUnsent, type Unsent } from '../transport/unsent-answers.ts'
+import type { Memory, Owner } from '../../ports.ts'
 import { brokenOff } from './broken.ts'
 
-/** Where a long answer comes from. */
+const NOTHING = new Uint8Array(0)
+/** The largest page as JSON. Base64 needs four bytes for three. */
+const PAGE_JSON_BYTES = Math.ceil((MAX_PAGE_BYTES * 4) / 3)
+const EVICTED = 'the client stopped reading, and other callers need the memory'
+
+/** The rest of a response. */
 export interface Source {
-  /** The next bytes; null: the answer is whole. Called when everything before has been taken. */
+  /** Returns the next bytes, or null at the end. Called once the client has read all before. */
   next(): Promise<Uint8Array | null>
-  /** Whether another page is to come. It waits for its turn, and for room. */
-  readonly hasPage: boolean
-  /**
-   * The client is still taking the bytes before: the source is to keep the next ones. Never
-   * rejects.
-   */
+  /** The size of the cursor for the next page, or 0 if `next` has no page to fetch. */
+  readonly cursorBytes: number
+  /** Asks the members to keep the history that later pages need. Never rejects. */
   hold(): Promise<void>
 }
 
+/** The memory account of a response's client. */
+export interface Account {
+  readonly memory: Memory
+  readonly owner: Owner
+}
+
 /**
- * Guards one answer under way. Memory holds at most the last page, and the platform a piece of it;
- * nothing while the next page waits, so many more answers go on than there is room for pages. The
- * answer ends when it is whole, when its client leaves, when its source breaks, or when its time is
- * up. It also ends when its client takes nothing and others need the room. `caller`: who shares
- * turns with his other answers. Null: there is no room for it.
+ * Returns the response as a stream, or null if it exceeds the owner's share. The stream holds one
+ * page at a time, and none while it waits for memory for the next. It fails if the source fails,
+ * after LONG_ANSWER_MS, or if the client stalls while other callers need the memory.
+ * `admitted` is what the transport had reserved for `first`, which is not checked again.
  */
 export function longAnswer(
   first: Uint8Array,
+  admitted: number,
   source: Source,
-  network: string | null,
-  caller = network ?? '',
+  { memory, owner }: Account,
 ): ReadableStream<Uint8Array> | null {
-  const began = Date.now()
+  const deadline = Date.now() + LONG_ANSWER_MS
+  const ended = new AbortController()
   let rest = first
-  let over = false
+  let isEvicted = false
   let controller: ReadableStreamDefaultController<Uint8Array> | null = null
-  const end = (): void => {
-    over = true
-    rest = new Uint8Array(0)
-    clearTimeout(soon)
-    clearInterval(timer)
-    closeUnsent(unsent)
+  const reservation = memory.open(owner, () => {
+    isEvicted = true
+    rest = NOTHING
+  })
+  const overhead = (): number => LONG_ANSWER_OVERHEAD_BYTES + source.cursorBytes
+  reservation.resize(LONG_ANSWER_OVERHEAD_BYTES + admitted)
+  if (!reservation.tryResize(overhead() + rest.length)) {
+    reservation.release()
+    return null
   }
-  const breakOff = (why: unknown): void => {
-    if (over) return
+
+  const end = (): void => {
+    ended.abort()
+    rest = NOTHING
+    clearTimeout(firstHold)
+    clearInterval(laterHolds)
+    reservation.release()
+  }
+  const fail = (why: unknown): void => {
+    if (ended.signal.aborted) return
     end()
     controller?.error(brokenOff(why))
   }
-  const unsent: Unsent = {
-    network,
-    bytes: first.length,
-    movedAt: began,
-    cut: () => breakOff('its client took nothing of it, and others need the room'),
-  }
-  if (!openUnsent(unsent)) return null
   const hold = (): void => {
-    if (Date.now() - began >= LONG_ANSWER_MS) breakOff(Errors.timeout())
+    if (isEvicted) fail(EVICTED)
+    else if (Date.now() >= deadline) fail(Errors.timeout())
     else void source.hold()
   }
-  const soon = setTimeout(hold, PAGE_FIRST_HOLD_MS)
-  const timer = setInterval(hold, PAGE_HOLD_MS)
-  let longest = first.length
+  const firstHold = setTimeout(hold, PAGE_FIRST_HOLD_MS)
+  const laterHolds = setInterval(hold, PAGE_HOLD_MS)
 
-  /** Room comes first: one that waits for it must not keep a turn from others. */
-  async function page(): Promise<Uint8Array | null> {
-    while (!over && !refillUnsent(unsent, longest)) await pause(LONG_ANSWER_ROOM_MS)
-    return inTurn(caller, began, async () => (over ? null : source.next()))
+  /** Reserves memory for the next page before asking for it. */
+  async function next(): Promise<Uint8Array | null> {
+    if (source.cursorBytes === 0) return source.next()
+    reservation.resize(overhead())
+    // The client is waiting for the edge, so it is not stalled.
+    const touching = setInterval(() => reservation.touch(), STALLED_MS / 5)
+    try {
+      const until = Date.now() + NEXT_PAGE_TIMEOUT_MS
+      if (await reservation.waitResize(overhead() + PAGE_JSON_BYTES, until, ended.signal))
+        return await source.next()
+      throw Errors.tooManyRequests()
+    } finally {
+      clearInterval(touching)
+    }
   }
 
-  async function more(): Promise<boolean> {
-    unsent.bytes = 0
-    // While the next page waits, or is made, the client does not stall.
-    unsent.movedAt = began + LONG_ANSWER_MS
-    const next = source.hasPage ? await page() : await source.next()
-    unsent.movedAt = Date.now()
-    if (next === null) return false
-    rest = next
-    unsent.bytes = rest.length
-    longest = Math.max(longest, rest.length)
-    return true
+  async function pull(c: ReadableStreamDefaultController<Uint8Array>): Promise<void> {
+    reservation.touch()
+    while (rest.length === 0) {
+      if (isEvicted) throw new Error(EVICTED)
+      const bytes = await next()
+      if (ended.signal.aborted) return
+      if (bytes === null) {
+        end()
+        c.close()
+        return
+      }
+      rest = bytes
+      reservation.resize(overhead() + rest.length)
+      reservation.touch()
+    }
+    // A copy: while the client stalls, a view would keep the whole page from being freed.
+    c.enqueue(new Uint8Array(rest.subarray(0, LONG_ANSWER_PIECE_BYTES)))
+    rest = rest.length > LONG_ANSWER_PIECE_BYTES ? rest.subarray(LONG_ANSWER_PIECE_BYTES) : NOTHING
   }
 
   return new ReadableStream<Uint8Array>(
@@ -96,24 +123,7 @@ export function longAnswer(
       start(c) {
         controller = c
       },
-      async pull(c) {
-        unsent.movedAt = Date.now()
-        try {
-          while (rest.length === 0) {
-            if (await more()) continue
-            if (over) return
-            end()
-            c.close()
-            return
-          }
-        } catch (e) {
-          breakOff(e)
-          return
-        }
-        if (over) return
-        c.enqueue(rest.subarray(0, LONG_ANSWER_PIECE_BYTES))
-        rest = rest.subarray(LONG_ANSWER_PIECE_BYTES)
-      },
+      pull: (c) => pull(c).catch(fail),
       cancel: end,
     },
     { highWaterMark: 0 },

@@ -1,27 +1,26 @@
 /** Responses that are too large to send at once. They are fetched and sent page by page. */
 
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError, unknownOutcome } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import {
   LONG_ANSWER_FROM_BYTES,
-  LONG_ANSWER_ROOM_MS,
-  LONG_ANSWER_STALL_MS,
   NEXT_PAGE_TIMEOUT_MS,
   PAGE_AGAIN_MS,
   PROPOSAL_TIMEOUT_MS,
+  RESPONSE_COPIES,
 } from '../../limits.ts'
 import type { PagedJSON } from '../../proto/json/protojson.ts'
 import type { CallOptions } from '../context/context.ts'
 import type { Answer, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
 import { pause } from '../transport/pause.ts'
-import { hasRoom } from '../transport/unsent-answers.ts'
-import { longAnswer, type Source } from './long-answer.ts'
+import { type Account, longAnswer, type Source } from './long-answer.ts'
 import { callOf, errorOf } from './members.ts'
+import type { EncodedResponse } from './responses.ts'
 
 const NOTHING = new Uint8Array(0)
-/** Refusals that may not come again at the next try. */
-const PASSING: readonly Code[] = [
+/** Transient errors: a retry may succeed. */
+const TRANSIENT: readonly Code[] = [
   Code.Unavailable,
   Code.Unknown,
   Code.ResourceExhausted,
@@ -29,8 +28,8 @@ const PASSING: readonly Code[] = [
 ]
 
 /**
- * Asks for the next part of an answer as long as a member may have it: all of them may just be
- * starting anew. Throws the last refusal.
+ * Fetches the next part of a response. It retries transient errors, because all members may be
+ * restarting, and throws the last error.
  */
 export async function askForRest(
   client: MemberClient,
@@ -46,16 +45,13 @@ export async function askForRest(
     })
     const error = errorOf(answer)
     if (error === null) return answer
-    const passing = PASSING.includes(error.code) && error.reason !== 'snapshotExpired'
-    if (!passing || Date.now() + wait >= until || !wanted()) throw error
+    const isTransient = TRANSIENT.includes(error.code) && error.reason !== 'snapshotExpired'
+    if (!isTransient || Date.now() + wait >= until || !wanted()) throw error
     await pause(wait)
   }
 }
 
-/**
- * A caller's timeout counts until its answer begins, because etcd's answer is there as a whole
- * then.
- */
+/** The caller's timeout applies only to the first part, because etcd responds all at once. */
 function restOf(method: Method, body: Uint8Array, options: CallOptions): ClientCall {
   return callOf(method, body, false, {
     ...options,
@@ -64,137 +60,74 @@ function restOf(method: Method, body: Uint8Array, options: CallOptions): ClientC
   })
 }
 
-/** How an answer's message is written, whole or page by page. */
+/** The encoding of a response for the client, whole or page by page. */
 export interface Form {
   whole(rpc: Rpc, message: Uint8Array): Uint8Array
   /** `field`: the repeated field that comes in pages. */
   paged(rpc: Rpc, field: string): Pick<PagedJSON, 'first' | 'more' | 'last'>
 }
 
-/** What came of a call. `stream` gives a long answer as its client takes it. */
-export type Performed =
-  | { readonly kind: 'refused'; readonly error: EtcdError; readonly unknown: boolean }
-  | { readonly kind: 'whole'; readonly message: Uint8Array }
-  | {
-      readonly kind: 'long'
-      readonly stream: ReadableStream<Uint8Array>
-      /** Bytes of the answer; null: it comes in pages, and nobody knows yet. */
-      readonly length: number | null
-    }
-
-/**
- * The pages of an answer from the second on. Each is asked for when the one before has left, so
- * only one page is held at a time.
- */
+/** The pages after the first. Each is fetched when the client has read the one before. */
 function pages(
   paged: Pick<PagedJSON, 'more' | 'last'>,
   next: Uint8Array,
-  client: MemberClient,
-  options: CallOptions,
-  wanted: () => boolean,
+  { client, options, wanted }: Paging,
 ): Source {
-  let cursor: Uint8Array | null = next
+  // A copy, because a view would keep the whole page in memory.
+  let cursor = new Uint8Array(next)
   let ended = false
   return {
-    get hasPage() {
-      return cursor !== null
+    get cursorBytes() {
+      return cursor.length
     },
     async next() {
       if (ended) return null
-      if (cursor === null) {
+      if (cursor.length === 0) {
         ended = true
         return paged.last()
       }
-      const page = await askForRest(client, Method.PAGE, cursor, options, wanted)
-      cursor = page.next && page.next.length > 0 ? page.next : null
+      const page = await askForRest(client, Method.NEXT, cursor, options, wanted)
+      cursor = new Uint8Array(page.next ?? NOTHING)
       return paged.more(page.body ?? NOTHING)
     },
     async hold() {
-      if (cursor === null) return
-      // All members: any may be asked for the next page if this page's member does not answer. If
-      // this fails, the next page says so.
+      if (cursor.length === 0) return
+      // Any member may be asked for the next page. If this fails, that page reports the error.
       await client.call({ ...restOf(Method.HOLD, cursor, options), forAll: true }).catch(() => {})
     },
   }
 }
 
-/** A source that ends after the first piece. */
-const NO_MORE: Source = {
-  hasPage: false,
+const NO_PAGES: Source = {
+  cursorBytes: 0,
   next: () => Promise.resolve(null),
   hold: () => Promise.resolve(),
 }
 
-/**
- * Waits for room for an answer that found none, and holds none of its bytes meanwhile. False: no
- * room came in time.
- */
-async function roomComes(bytes: number, network: string | null, until: number): Promise<boolean> {
-  // By then the next attempt may break off answers that stall.
-  const stalled = Date.now() + LONG_ANSWER_STALL_MS
-  do {
-    if (Date.now() + LONG_ANSWER_ROOM_MS >= until) return false
-    await pause(LONG_ANSWER_ROOM_MS)
-  } while (!hasRoom(bytes, network) && Date.now() < stalled)
-  return true
-}
-
 /** The call whose response is being sent. */
-export interface Paging {
+export interface Paging extends Account {
   readonly client: MemberClient
   readonly options: CallOptions
-  /** The caller's network, or null if it is unknown. */
-  readonly network: string | null
   /** Whether the caller still waits for the rest of the response. */
   readonly wanted: () => boolean
 }
 
-/** Runs `send` and returns its response, as a stream if it is large. */
-export async function respond(
-  rpc: Rpc,
-  send: () => Promise<Answer>,
-  paging: Paging,
-  form: Form,
-): Promise<Performed> {
-  const until = Date.now() + paging.options.timeoutMs
-  for (;;) {
-    const begun = begin(rpc, await send(), paging, form)
-    if ('kind' in begun) return begun
-    // A write has been done by then, but its caller does not know that.
-    if (rpc.write || !(await roomComes(begun.bytes, begun.network, until))) {
-      const error = rpc.write ? Errors.timeout() : Errors.tooManyRequests()
-      return { kind: 'refused', error, unknown: rpc.write }
-    }
-  }
-}
-
-/** An answer found no room at the edge: its bytes, and its client's network. */
-interface NoRoom {
-  readonly bytes: number
-  readonly network: string | null
-}
-
-/** Begins the answer; or returns how much room it needs, if there is none. */
-function begin(
-  rpc: Rpc,
-  answer: Answer,
-  { client, options, network, wanted }: Paging,
-  form: Form,
-): Performed | NoRoom {
+/**
+ * Encodes a member's response for the client, as a stream if it is large. Call it as soon as the
+ * response arrives: it takes over the memory that the transport had reserved. Throws the
+ * member's error, if it is one.
+ */
+export function respond(rpc: Rpc, answer: Answer, paging: Paging, form: Form): EncodedResponse {
   const error = errorOf(answer)
-  if (error !== null) return { kind: 'refused', error, unknown: answer.unknown ?? false }
-  const { next } = answer
+  if (error !== null) throw answer.unknown ? unknownOutcome(error) : error
   const body = answer.body ?? NOTHING
-  const long = (first: Uint8Array, source: Source, length: number | null): Performed | NoRoom => {
-    const caller = network ?? options.token ?? options.verified?.user ?? ''
-    const stream = longAnswer(first, source, network, caller)
-    return stream === null ? { bytes: first.length, network } : { kind: 'long', stream, length }
-  }
-  if (rpc.pages === null || !next || next.length === 0) {
-    const message = form.whole(rpc, body)
-    if (message.length < LONG_ANSWER_FROM_BYTES) return { kind: 'whole', message }
-    return long(message, NO_MORE, message.length)
-  }
-  const paged = form.paged(rpc, rpc.pages)
-  return long(paged.first(body), pages(paged, next, client, options, wanted), null)
+  const next = answer.next ?? NOTHING
+  const paged = rpc.pages === null || next.length === 0 ? null : form.paged(rpc, rpc.pages)
+  const first = paged === null ? form.whole(rpc, body) : paged.first(body)
+  if (paged === null && first.length < LONG_ANSWER_FROM_BYTES) return { body: first, length: null }
+  const admitted = (RESPONSE_COPIES - 1) * (body.length + next.length)
+  const stream = longAnswer(first, admitted, paged ? pages(paged, next, paging) : NO_PAGES, paging)
+  if (stream !== null) return { body: stream, length: paged ? null : first.length }
+  // The JSON of many small keys is several times their size. A write has been applied by now.
+  throw rpc.write ? unknownOutcome(Errors.tooManyRequests()) : Errors.tooManyRequests()
 }

@@ -28,7 +28,8 @@ import {
   VERSION,
 } from '../../proto/session.ts'
 import type { Identity, RequestScope } from '../context/context.ts'
-import { DEFAULT_OPTIONS, memoryOwner } from '../context/context.ts'
+import { DEFAULT_OPTIONS } from '../context/context.ts'
+import { memoryOwner } from '../context/owner.ts'
 import { SharedTimers } from '../context/shared-timers.ts'
 import type { SubrequestEnv } from '../context/subrequests.ts'
 import { Subrequests } from '../context/subrequests.ts'

@@ -1,6 +1,7 @@
 /** Opens the WebSocket of a session. */
 
 import type { Identity, RequestScope } from '../context/context.ts'
+import { memoryOwner } from '../context/owner.ts'
 import { socketAnswer } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
@@ -16,7 +17,9 @@ export async function sessionSocket(http: RequestContext<SessionEnv>): Promise<R
     return socketAnswer(openSession(http, 'port'), http.headers)
   const context = await callContext(http, true)
   await checkCredentials(context)
-  return socketAnswer(openSession(context, context.options), http.headers)
+  // The check has told the edge whose token it is.
+  const owner = memoryOwner(context, context.options)
+  return socketAnswer(openSession({ ...context, owner }, context.options), http.headers)
 }
 
 /** Starts a session and returns the client's end of its socket. Throws an EtcdError. */

@@ -14,23 +14,27 @@
  *    back as `lost`. The asker decides whether to send it again, with the same request id, marked
  *    as a second try.
  */
-import { Errors } from '../../errors.ts'
-import { MAX_WAITING_BYTES, MAX_WAITING_CALLS } from '../../limits.ts'
+import {
+  BATCH_REQUEST_BYTES,
+  BATCH_RESPONSE_BYTES,
+  CALL_OVERHEAD_BYTES,
+  MAX_PAGE_BYTES,
+  RESPONSE_COPIES,
+} from '../../limits.ts'
+import type { Memory, Owner, Reservation } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import type { SharedTimers } from '../context/shared-timers.ts'
-import { type Arrival, arrivalOf, NoRoom } from './arriving-answers.ts'
 import type { EdgeCounts } from './edge-counts.ts'
 import { pause } from './pause.ts'
 
-const { CallList, AnswerList } = quorate.member
+const { CallList, AnswerList, Method } = quorate.member
 
 export type Call = quorate.member.ICall
 export type Answer = quorate.member.IAnswer
 
 /** A list of calls holds no more than this. */
 const LIST_CALLS = 512
-const LIST_BYTES = 4 * 1024 * 1024
 /** How many lists one request sends for others before it hands over. */
 const LISTS_PER_SENDER = 32
 /**
@@ -81,11 +85,11 @@ export type Outcome =
 
 /** The I/O that a request lends to the queue. Only the request that is sending may use its own. */
 export interface Sender {
-  /**
-   * Sends one list of calls to the object; resolves with the answer's bytes. Rejects with NoRoom
-   * where the isolate has no room for the answer by `until`.
-   */
-  post(body: Uint8Array<ArrayBuffer>, arrival: Arrival, until: number): Promise<Uint8Array>
+  readonly memory: Memory
+  /** Who is charged for the call. */
+  readonly owner: Owner
+  /** Sends one batch of calls to the object and resolves with the bytes of the response. */
+  post(body: Uint8Array<ArrayBuffer>): Promise<Uint8Array>
   waitUntil(promise: Promise<unknown>): void
   /** Milliseconds by which the member's clock is ahead of the edge's. Each response updates it. */
   clockOffset: number
@@ -100,6 +104,7 @@ export interface Sender {
 interface Waiter {
   readonly call: Call
   readonly bytes: number
+  readonly reservation: Reservation
   /** When the list that it travels in must be given up, milliseconds since the epoch. */
   readonly expires: number
   state: 'queued' | 'out' | 'done'
@@ -111,12 +116,11 @@ interface List {
   readonly waiters: readonly Waiter[]
   readonly sentAt: number
   readonly expires: number
+  /** The memory for the responses. */
+  readonly reservation: Reservation
 }
 
 export const LOST: Outcome = { kind: 'lost' }
-
-/** Over all queues of this isolate. */
-const waiting = { calls: 0, bytes: 0 }
 
 /** Guards the calls on their way to one object. All requests of an isolate share it. */
 export class CallBatcher {
@@ -138,19 +142,19 @@ export class CallBatcher {
    * epoch).
    */
   async send(call: Call, deadline: number, sender: Sender): Promise<Outcome> {
-    const bytes = (call.body?.length ?? 0) + 64
-    if (waiting.calls >= MAX_WAITING_CALLS || waiting.bytes + bytes > MAX_WAITING_BYTES)
-      return { kind: 'refused' }
+    const bytes = (call.body?.length ?? 0) + (call.token?.length ?? 0) + 64
+    const reservation = sender.memory.open(sender.owner)
+    // The request is copied into its batch.
+    if (!reservation.tryResize(CALL_OVERHEAD_BYTES + 2 * bytes)) return { kind: 'refused' }
     const waiter: Waiter = {
       call,
       bytes,
+      reservation,
       expires: deadline + GRACE_MS,
       state: 'queued',
       outcome: undefined,
       wake: ignore,
     }
-    waiting.calls++
-    waiting.bytes += bytes
     this.#queue.push(waiter)
     const gone = (): void => this.#drop(waiter)
     let signal: AbortSignal | undefined
@@ -251,6 +255,7 @@ export class CallBatcher {
       waiters,
       sentAt: Date.now(),
       expires: Math.max(...waiters.map((waiter) => waiter.expires)),
+      reservation: sender.memory.open(sender.owner),
     }
     this.#out.add(list)
     for (const waiter of waiters) waiter.state = 'out'
@@ -258,9 +263,10 @@ export class CallBatcher {
       const told = sender.counts?.(list.sentAt)
       const { clockOffset } = sender
       const calls = waiters.map(({ call }) => withSendTime(call, list.sentAt, clockOffset))
-      const body = CallList.encode({ calls, ...told }).finish() as Uint8Array<ArrayBuffer>
+      const acceptBytes = reserveResponses(calls, list.reservation, sender.memory)
+      const body = CallList.encode({ calls, acceptBytes, ...told }).finish()
       const { answers, leader, boot, membersVersion, now } = AnswerList.decode(
-        await sender.post(body, arrivalOf(calls), list.expires - GRACE_MS),
+        await sender.post(body as Uint8Array<ArrayBuffer>),
       )
       // The response's travel time lowers the estimate. Writes then look older, which is safe.
       if (toNumber(now) > 0) sender.clockOffset = toNumber(now) - Date.now()
@@ -278,16 +284,15 @@ export class CallBatcher {
             }
           : LOST
       })
-    } catch (e) {
-      this.#end(list, (i) =>
-        e instanceof NoRoom ? noRoomOutcome(waiters[i]?.call, list.sentAt) : LOST,
-      )
+    } catch {
+      this.#end(list, () => LOST)
     }
     this.#expected = waiters.length + this.#queue.length
   }
 
   #end(list: List, outcome: (i: number) => Outcome): void {
     this.#out.delete(list)
+    list.reservation.release()
     list.waiters.forEach((waiter, i) => {
       if (waiter.state === 'done') return
       release(waiter)
@@ -300,7 +305,7 @@ export class CallBatcher {
     let bytes = 0
     let n = 0
     for (const waiter of this.#queue) {
-      if (n > 0 && (n >= LIST_CALLS || bytes + waiter.bytes > LIST_BYTES)) break
+      if (n > 0 && (n >= LIST_CALLS || bytes + waiter.bytes > BATCH_REQUEST_BYTES)) break
       bytes += waiter.bytes
       n++
     }
@@ -340,15 +345,24 @@ function withSendTime(call: Call, now: number, clockOffset: number): Call {
  */
 function release(waiter: Waiter): void {
   waiter.state = 'done'
-  waiting.calls--
-  waiting.bytes -= waiter.bytes
+  waiter.reservation.release()
 }
 
-/** The answer came, but this isolate had no room for it: a write may have been done. */
-export function noRoomOutcome(call: Call | undefined, sentAt: number): Outcome {
-  const unknown = (call?.requestId?.length ?? 0) > 0
-  const answer = { ...Errors.tooManyRequests().fields, unknown }
-  return { kind: 'answered', answer, leader: '', boot: 0n, sentAt, membersVersion: 0 }
+/**
+ * Reserves memory for the responses of a batch, and returns how many bytes the member may send
+ * without deferring. The sizes are not known yet, so this takes only a part of what is spare: it
+ * shrinks to nothing before any caller reaches its share.
+ */
+function reserveResponses(
+  calls: readonly Call[],
+  reservation: Reservation,
+  memory: Memory,
+): number {
+  // The reader of a paged response has reserved the next page itself (service/long-answer.ts).
+  if (calls[0]?.method === Method.NEXT) return MAX_PAGE_BYTES
+  const bytes = Math.min(BATCH_RESPONSE_BYTES, Math.floor(memory.spare / 16))
+  reservation.resize((RESPONSE_COPIES - 1) * bytes)
+  return bytes
 }
 
 function ignore(): void {}

@@ -1,5 +1,6 @@
 /** Which calls travel together. */
 import { quorate } from '../../proto/generated/member.js'
+import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
 import type { Call } from './call-batcher.ts'
 
 const { Method } = quorate.member
@@ -12,12 +13,12 @@ export type Lane = 'quorum' | 'ranges' | 'local' | 'localRanges' | 'slow'
  * Calls that may take long travel apart from the others, because a list comes back only when its
  * last answer is there. A member answers `local` calls alone, so they must not wait for a quorum
  * that isn't there. `slow` calls wait by nature. Answers to `ranges` of many keys may be large, and
- * wait for each other; so do those to `localRanges`, the later pages of ranges among them.
+ * wait for each other; so do those to `localRanges`.
  */
 export function laneOf({ method, body, minRevision }: Call): Lane {
   if (minRevision !== undefined && minRevision !== null && Number(minRevision) > 0) return 'slow'
   switch (method) {
-    case Method.PAGE:
+    case Method.NEXT:
       return 'localRanges'
     case Method.HOLD:
     case Method.METRICS:
@@ -41,35 +42,24 @@ export function laneOf({ method, body, minRevision }: Call): Lane {
   }
 }
 
-/** By `serializable` and `range_end` of an encoded RangeRequest, as far as it can be read. */
+/** The lane of a valid RangeRequest, by its fields `range_end` and `serializable`. */
 function laneOfRange(body: Uint8Array): Lane {
-  let lane: Lane = 'quorum'
-  let at = 0
-  const varint = (): number => {
-    let value = 0
-    for (let shift = 1; at < body.length; shift *= 128) {
-      const byte = body[at++] ?? 0
-      value += (byte & 127) * shift
-      if (byte < 128) return value
-    }
-    return value
+  let isRange = false
+  let isLocal = false
+  for (const reader = new WireReader(body); !reader.done; ) {
+    const tag = reader.tag()
+    if (tag === ((2 << 3) | BYTES)) isRange = reader.bytes().length > 0
+    else if (tag === ((7 << 3) | VARINT)) isLocal = reader.bool()
+    else reader.skip(tag & 7)
   }
-  while (at < body.length) {
-    const tag = varint()
-    const value = (tag & 7) === 0 || (tag & 7) === 2 ? varint() : 0
-    if (tag === 7 << 3 && value !== 0) return lane === 'ranges' ? 'localRanges' : 'local'
-    if (tag === 7 << 3) return lane
-    if (tag === ((2 << 3) | 2) && value > 0) lane = 'ranges'
-    if ((tag & 7) === 2) at += value
-    else if ((tag & 7) !== 0) break
-  }
-  return lane
+  if (isLocal) return isRange ? 'localRanges' : 'local'
+  return isRange ? 'ranges' : 'quorum'
 }
 
 /** Whether a member answers the call by itself, even if it is a learner. */
 export function servedAlone(call: Call): boolean {
   if (
-    call.method === Method.PAGE ||
+    call.method === Method.NEXT ||
     call.method === Method.HOLD ||
     call.method === Method.CLUSTER_FIND
   )

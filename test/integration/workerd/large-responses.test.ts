@@ -6,13 +6,13 @@ import { createHash } from 'node:crypto'
 import { connect, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { LONG_ANSWER_STALL_MS } from '../../../src/limits.ts'
+import { STALLED_MS } from '../../../src/base/memory-budget.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { post } from '../../harness/processes.ts'
 import { rounds } from '../../harness/seed.ts'
 import { createCluster } from '../../harness/shared-deployment.ts'
 import { MEMBERS, statesOf, untilAsleep } from './metrics.ts'
-import { useServer, WAIT_MS } from './server.ts'
+import { CLOUDFLARE_BUDGET, useServer, WAIT_MS } from './server.ts'
 
 const KEYS = 45
 const SIZE = 300_000
@@ -22,7 +22,7 @@ const VALUE = Buffer.alloc(SIZE, 'x').toString('base64')
 // clusters. Tests that need the default cluster and run at the same time need a server each.
 const mortal = useServer('--entry', 'test/integration/workerd/mortal.worker.ts')
 const regular = useServer()
-const crowded = useServer('--members', '1')
+const crowded = useServer('--members', '1', ...CLOUDFLARE_BUDGET)
 const sockets: Socket[] = []
 
 afterAll(() => {
@@ -225,7 +225,7 @@ describe.concurrent('after the client has read the first bytes', () => {
   })
 })
 
-/** With one page of 1.9 MB each, these clients exceed LONG_ANSWER_BYTES. */
+/** With one page of 1.9 MB each, these clients exceed their share of the memory budget. */
 const STALLED = rounds(40, 60)
 
 test.concurrent(`${STALLED} clients that read nothing do not block one that reads, and can tell if they were cut off`, {
@@ -243,7 +243,7 @@ test.concurrent(`${STALLED} clients that read nothing do not block one that read
   // Older responses are served first, so the others have stalled when this one is complete.
   await readAll()
   // The edge cuts off a stalled response only after this long.
-  await sleep(LONG_ANSWER_STALL_MS)
+  await sleep(STALLED_MS)
   await readAll()
   const ends = await Promise.all(slow.map((one) => one.rest()))
   const refused = ends.filter(({ status }) => status !== 200)

@@ -4,13 +4,13 @@
  */
 import { connect, type Socket } from 'node:net'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
-import { MAX_BODY_BYTES, MAX_TXN_OPS, MAX_WAITING_BYTES } from '../../../src/limits.ts'
+import { MAX_BODY_BYTES, MAX_TXN_OPS, MEMORY_BUDGET_BYTES } from '../../../src/limits.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { post, waitFor } from '../../harness/processes.ts'
-import { memoryGrowth, useServer, WAIT_MS } from './server.ts'
+import { CLOUDFLARE_BUDGET, memoryGrowth, useServer, WAIT_MS } from './server.ts'
 
 const MB = 1_000_000
-const server = useServer('--members', '1')
+const server = useServer('--members', '1', ...CLOUDFLARE_BUDGET)
 
 beforeAll(async () => {
   for (let i = 0; i < 50; i++) await put(`warm${i}`, 'x'.repeat(100_000))
@@ -60,9 +60,9 @@ async function untilResponded(callers: readonly Caller[]): Promise<void> {
   expect(await waitFor(haveResponses, WAIT_MS), 'every client has a response').toBe(true)
 }
 
-test('bodies that come and never end: all of them together hold what MAX_WAITING_BYTES says, the others are refused', async () => {
+test('bodies that never end stay within the memory budget, and the rest are rejected', async () => {
   const bytes = 2 * MB
-  const count = Math.ceil((3 * MAX_WAITING_BYTES) / bytes)
+  const count = Math.ceil((3 * MEMORY_BUDGET_BYTES) / bytes)
   const callers = await many(count)
   const more = await memoryGrowth(server, async () => {
     const request = Buffer.from(`${head(bytes + 1000)}{"key":"${'A'.repeat(bytes)}`)
@@ -74,13 +74,13 @@ test('bodies that come and never end: all of them together hold what MAX_WAITING
   )
   expect(refused.length).toBeGreaterThan(count / 2)
   expect(callers.filter(({ answer }) => answer === '').length).toBeGreaterThan(
-    MAX_WAITING_BYTES / bytes / 2,
+    (0.4 * MEMORY_BUDGET_BYTES) / bytes,
   )
   expect(
     callers.filter(({ answer }) => answer !== '' && !answer.includes('too many requests')),
   ).toEqual([])
   // What the kernel and workerd have read of a body before it is taken comes on top.
-  expect(more).toBeLessThan(MAX_WAITING_BYTES + 200 * MB)
+  expect(more).toBeLessThan(MEMORY_BUDGET_BYTES + 184 * MB)
   // Small calls are answered meanwhile, and large ones again when those are gone.
   expect(await put('meanwhile', 'x')).toBe(200)
   for (const { socket } of callers) socket.resetAndDestroy()

@@ -1,12 +1,14 @@
 /** Many concurrent large responses take no more of workerd's memory than a few. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { LONG_ANSWER_STALL_MS } from '../../../src/limits.ts'
+import { STALLED_MS } from '../../../src/base/memory-budget.ts'
 import { Api } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { address, find, start, temporaryDir } from '../../harness/processes.ts'
+import { CLOUDFLARE_BUDGET } from './server.ts'
 
-const KEYS = 24
+/** Together just below the largest response that the budget allows. */
+const KEYS = 16
 const CLIENTS = 16
 const VALUE = b64('x'.repeat(1_000_000))
 const RANGE = { key: b64('k'), range_end: b64('l') }
@@ -23,7 +25,7 @@ const dir = temporaryDir(afterAll)
 let api: Api
 
 beforeAll(async () => {
-  const args = ['--port', '0', '--data-dir', dir, '--members', '1']
+  const args = ['--port', '0', '--data-dir', dir, '--members', '1', ...CLOUDFLARE_BUDGET]
   api = Api.at(await address(start(args, { direct: true })))
   await fill()
 })
@@ -93,12 +95,12 @@ test.each([
 test('puts of one key with prev_kv', async () => {
   await api.ok('/v3/kv/put', { key: b64('one'), value: VALUE })
   const put = () => drain('put', { key: b64('one'), ignore_value: true, prev_kv: true })
-  // On a busy machine a client may read nothing for LONG_ANSWER_STALL_MS, and the edge then aborts
+  // On a busy machine a client may read nothing for STALLED_MS, and the edge then aborts
   // its response. No earlier abort is acceptable.
   const putOrStall = async () => {
     const started = performance.now()
     const outcome = await put().catch(() => 'aborted')
-    const stalled = performance.now() - started >= LONG_ANSWER_STALL_MS
+    const stalled = performance.now() - started >= STALLED_MS
     return stalled && /^(200 truncated|aborted)$/.test(outcome) ? 'stalled' : outcome
   }
   const outcomes = await withBoundedMemory(() =>

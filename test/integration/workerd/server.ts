@@ -1,10 +1,14 @@
 /** Starts a server for a test or a test file, and measures the memory of its workerd. */
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll } from 'vitest'
+import { MEMORY_BUDGET_BYTES } from '../../../src/limits.ts'
 import { address, find, start, temporaryDir } from '../../harness/processes.ts'
 
 /** Timeout for an event that must happen, in milliseconds. Only a failing test waits this long. */
 export const WAIT_MS = 60_000
+
+/** The flags that give a server the memory budget that it would have on Cloudflare. */
+export const CLOUDFLARE_BUDGET = ['--memory-budget-bytes', String(MEMORY_BUDGET_BYTES)]
 
 export type OnFinished = (cleanUp: () => Promise<void>) => void
 

@@ -6,7 +6,6 @@ import {
   AUTH_ROW_BYTES,
   MAX_TOKENS,
   MAX_USER_NAME_BYTES,
-  MAX_WAITING_BYTES,
   TOKEN_TTL_MS,
   TRIES_PER_USER,
 } from '../../../src/limits.ts'
@@ -135,7 +134,7 @@ describe('a token', () => {
     cluster.run(0.6 * TOKEN_TTL_MS)
     m2.cut()
     m3.cut()
-    for (const size of [MAX_WAITING_BYTES / 64, 32_768, 1024, 16, 1])
+    for (const size of [1_000_000, 32_768, 1024, 16, 1])
       for (let i = 0; i < 64; i++) m1.as(root).begin(put('k', new Uint8Array(size)))
     expect(m1.as(ann).has('a')).toBe(false)
   })

@@ -51,8 +51,12 @@ describe('alarms', () => {
     const large = Array.from({ length: 100 }, () => m1.begin(put('a', new Uint8Array(2 ** 20))))
     cluster.run(100)
     const refused = large.filter(({ answer }) => answer !== undefined)
-    expect(refused).toHaveLength(100 - 64)
-    for (const { answer } of refused) expect(answer?.message).toBe(NO_SPACE)
+    // Each is charged twice its size, and one user gets four fifths of the budget.
+    expect(refused).toHaveLength(100 - 31)
+    for (const { answer } of refused) expect(answer?.reason).toBe('tooManyRequests')
+    for (const member of [m2, m3]) member.heal()
+    cluster.run(5000)
+    expect(large.filter(({ answer }) => answer?.message === NO_SPACE)).toHaveLength(31)
   })
 
   test('the quota of one member stops writes at all of them, until it is disarmed by its very id', () => {

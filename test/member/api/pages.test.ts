@@ -62,7 +62,7 @@ function begin(member: ClusterMember): Reading {
 
 function page(member: ClusterMember, { next }: Reading): IAnswer {
   if (next === null) throw new Error('there is no more')
-  return member.ask({ method: Method.PAGE, body: next })
+  return member.ask({ method: Method.NEXT, body: next })
 }
 
 /** As the edge does while its client takes what it has. */
@@ -117,7 +117,7 @@ test('a member that is behind goes on with it once it has come as far', () => {
   behind.cut()
   leader.put('last')
   const reading = begin(leader)
-  const call = behind.begin({ method: Method.PAGE, body: reading.next, timeoutMs: 5000 })
+  const call = behind.begin({ method: Method.NEXT, body: reading.next, timeoutMs: 5000 })
   cluster.run(500)
   expect(call.answer).toBe(undefined)
   behind.heal()
@@ -202,9 +202,9 @@ test('it needs no leader, nor a majority', () => {
 test('of another cluster nobody goes on with it', () => {
   const cluster = filled()
   const reading = begin(cluster.m2)
-  const wire = quorate.member.PageRequest.decode(reading.next ?? bytes(''))
-  const body = quorate.member.PageRequest.encode({ ...wire, cluster: 77 }).finish()
-  for (const method of [Method.PAGE, Method.HOLD]) {
+  const wire = quorate.member.Continuation.decode(reading.next ?? bytes(''))
+  const body = quorate.member.Continuation.encode({ ...wire, cluster: 77 }).finish()
+  for (const method of [Method.NEXT, Method.HOLD]) {
     expect(outcome(() => cluster.m2.ask({ method, body }))).toMatch(/^14 /)
   }
 })

@@ -64,7 +64,7 @@ test('tries of a large write wait while there is room; beyond that their outcome
     const tries = Array.from({ length: 100 }, () => m1.begin(large))
     cluster.run(100)
     const refused = tries.filter(({ answer }) => answer !== undefined)
-    expect(refused).toHaveLength(100 - 63)
+    expect(refused).toHaveLength(100 - 31)
     for (const { answer } of refused)
       expect(answer).toMatchObject({
         message: 'quorate: too many requests: retry later',
@@ -72,7 +72,7 @@ test('tries of a large write wait while there is room; beyond that their outcome
       })
     for (const member of [m2, m3]) member.heal()
     cluster.run(5000)
-    expect(tries.filter(({ answer }) => answer?.body)).toHaveLength(63)
+    expect(tries.filter(({ answer }) => answer?.body)).toHaveLength(31)
   }
 })
 

@@ -1,5 +1,4 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { ANSWERS_BYTES } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import { lifetimeOf, type Pending, ttlOf } from '../../harness/member.ts'
@@ -31,13 +30,6 @@ function rest(): void {
       while (awake.leases.beforeSleep() === false);
     })
   })
-}
-
-/** Answers that nobody takes fill the leader's room, until what is returned is called. */
-function fillRoom(): () => void {
-  const room = cluster.leader.life?.member.room
-  room?.add(ANSWERS_BYTES)
-  return () => room?.remove(ANSWERS_BYTES)
 }
 
 describe('a lease', () => {
@@ -107,7 +99,9 @@ describe('a lease', () => {
     cluster = Cluster.sleepless(4)
     cluster.m1.grant(7, 5)
     cluster.leader.crowd()
+    expect(refusal(() => cluster.leader.get('a'))).toContain('too many requests')
     expect(cluster.follower.keepAlive(7)).toBe(5)
+    expect(cluster.leader.keepAlive(7)).toBe(5)
   })
 
   it('is answered 0 once its revoke is on its way', () => {
@@ -143,7 +137,7 @@ describe('a lease', () => {
     cluster = new Cluster({ size: 1, sleepless: true })
     const { m1 } = cluster
     m1.grant(7, 600)
-    const release = fillRoom()
+    const release = m1.fillMemory()
     const asked = m1.begin(timeToLive(7))
     cluster.run(100)
     m1.revoke(7)
@@ -161,7 +155,7 @@ describe('a lease', () => {
     const leased = (key: string) => ({ requestPut: { key: bytes(key), lease: 7 } })
     for (let k = 0; k < 30; k++) m1.txn(Array.from({ length: 100 }, (_, i) => leased(`k${k}-${i}`)))
     cluster.run(1000)
-    const release = fillRoom()
+    const release = m1.fillMemory()
     const asked = m1.begin(timeToLive(7))
     cluster.run(100)
     m1.begin(revoke(7))

@@ -7,7 +7,7 @@ import {
   MAX_BODY_BYTES,
   MAX_JSON_BYTES,
   MAX_REQUEST_BYTES,
-  MAX_WAITING_BYTES,
+  MEMORY_BUDGET_BYTES,
   PROPOSAL_TIMEOUT_MS,
 } from '../../../src/limits.ts'
 import { leaseId } from '../../../src/types.ts'
@@ -438,7 +438,7 @@ describe('size', () => {
           },
         }),
       )
-    const most = MAX_WAITING_BYTES / each
+    const most = (0.8 * MEMORY_BUDGET_BYTES) / each
     const waiting = Array.from({ length: most }, stall)
     await pause(50)
     const beyond = await stall()
@@ -516,8 +516,8 @@ describe('pages', () => {
     expect(said.kvs.map((k) => k.key)).toEqual(kvs.map((k) => b64(k.key)))
     expect(asked.map((a) => [a.method, a.token])).toEqual([
       [Method.RANGE, 't'],
-      [Method.PAGE, 't'],
-      [Method.PAGE, 't'],
+      [Method.NEXT, 't'],
+      [Method.NEXT, 't'],
     ])
   })
 
@@ -543,7 +543,7 @@ describe('pages', () => {
     ],
     ['lost', (): Promise<Answer> => Promise.reject(new Error('lost'))],
   ])('an answer whose page is %s breaks off and never looks whole', async (_, page) => {
-    const { post } = edge((call) => (call.method === Method.PAGE ? page() : answer(call)))
+    const { post } = edge((call) => (call.method === Method.NEXT ? page() : answer(call)))
     const response = await post('/v3/kv/range', { key: KEY })
     expect(response.status).toBe(200)
     await expect(response.text()).rejects.toThrow()

@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { REGIONS } from '../../../src/cluster/regions.ts'
 import { Errors } from '../../../src/errors.ts'
-import { MAX_WAITING_CALLS } from '../../../src/limits.ts'
-import { fromU64 } from '../../../src/proto/int64.ts'
+import { CALL_OVERHEAD_BYTES, MEMORY_BUDGET_BYTES } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { rememberLocation } from '../../../src/worker/routing/cluster-locations.ts'
@@ -113,14 +112,22 @@ describe('lists', () => {
       await held
       return calls.map(() => ({}))
     })
-    const waiting = Array.from({ length: MAX_WAITING_CALLS }, () =>
+    const waiting = Array.from({ length: MEMORY_BUDGET_BYTES / CALL_OVERHEAD_BYTES }, () =>
       clusterClient(target, fake.caller).call(read(Method.LEASE_LEASES)),
     )
     expect(await clusterClient(target, fake.caller).call(read(Method.LEASE_LEASES))).toEqual(
       Errors.tooManyRequests().fields,
     )
+    // Neither the same caller's keepalives nor another caller's calls are rejected.
+    const others = Promise.all([
+      clusterClient(target, fake.caller).call(read(Method.LEASE_KEEP_ALIVE)),
+      clusterClient(target, { ...fake.caller, owner: { ...target, principal: 'other' } }).call(
+        read(Method.LEASE_LEASES),
+      ),
+    ])
     release()
     await Promise.all(waiting)
+    expect(await others).toMatchObject([{ code: 0 }, { code: 0 }])
     expect(await clusterClient(target, fake.caller).call(read(Method.LEASE_LEASES))).toMatchObject({
       code: 0,
     })
@@ -138,9 +145,8 @@ describe('lists', () => {
       0,
       'localRanges',
     ],
-    ['the next page of one', Method.PAGE, [], 0, 'localRanges'],
+    ['the next page of one', Method.NEXT, [], 0, 'localRanges'],
     ['a range whose key looks like the flag', Method.RANGE, [0x0a, 2, 0x38, 1], 0, 'quorum'],
-    ['a range that can not be read', Method.RANGE, [0x0b], 0, 'quorum'],
     ['a range that waits for a revision', Method.RANGE, [0x38, 1], 5, 'slow'],
     ['a compaction', Method.COMPACT, [], 0, 'slow'],
     ['a status', Method.STATUS, [], 0, 'local'],
@@ -251,7 +257,7 @@ describe('members', () => {
     await client.call(read(Method.RANGE))
     fake.members.delete(`${target.cluster}/m1`)
     fake.leader = 'm3'
-    await client.call(read(Method.PAGE))
+    await client.call(read(Method.NEXT))
     expect(fake.sent.at(-1)?.object).toBe(`${target.cluster}/m2`)
   })
 
@@ -266,10 +272,10 @@ describe('members', () => {
     const gone = { code: 14, message: 'quorate: the rest of the answer is gone from this member' }
     for (const member of ['m1', 'm2'])
       fake.members.set(`${target.cluster}/${member}`, (calls) => calls.map(() => gone))
-    expect((await client.call(read(Method.PAGE))).code ?? 0).toBe(0)
+    expect((await client.call(read(Method.NEXT))).code ?? 0).toBe(0)
     expect(asked()).toEqual(['m1', 'm2', 'm3'])
     // From then on of the one that had it.
-    await client.call(read(Method.PAGE))
+    await client.call(read(Method.NEXT))
     expect(asked()).toEqual(['m3'])
     fake.members.set(`${target.cluster}/m3`, (calls) => calls.map(() => gone))
     expect(await client.call(read(Method.SNAPSHOT))).toMatchObject(gone)
@@ -305,18 +311,18 @@ describe('tickets', () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, (calls) => {
-      if (calls[0]?.method !== Method.WAIT) return [{ ticket: fromU64(77n) }]
+      if (calls[0]?.method !== Method.NEXT) return [{ deferred: true, next: Uint8Array.of(77) }]
       return [{ body: calls[0].body ?? new Uint8Array(0) }]
     })
     const answer = await clusterClient(target, fake.caller).call(write(Method.PUT, 1))
-    expect([...(answer.body ?? [])]).toEqual([0, 0, 0, 0, 0, 0, 0, 77])
+    expect([...(answer.body ?? [])]).toEqual([77])
   })
 
   test('a ticket of another life is worth nothing: the call is tried again', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, (calls) => {
-      if (calls[0]?.method !== Method.WAIT) return [{ ticket: fromU64(77n) }]
+      if (calls[0]?.method !== Method.NEXT) return [{ deferred: true, next: Uint8Array.of(77) }]
       fake.boot = 2n
       return [{ body: Uint8Array.of(9) }]
     })

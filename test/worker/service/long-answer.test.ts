@@ -1,28 +1,20 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { MemoryBudget, STALLED_MS } from '../../../src/base/memory-budget.ts'
+import { durableClock } from '../../../src/durable/ports.ts'
 import {
-  LONG_ANSWER_BYTES,
   LONG_ANSWER_MS,
-  LONG_ANSWER_NETWORK_BYTES,
   LONG_ANSWER_PIECE_BYTES,
-  LONG_ANSWER_STALL_MS,
-  LONG_ANSWERS,
   PAGE_FIRST_HOLD_MS,
   PAGE_HOLD_MS,
 } from '../../../src/limits.ts'
 import { longAnswer, type Source } from '../../../src/worker/service/long-answer.ts'
 
-// An eighth of the real limits: the time to fill them grows quadratically.
-vi.mock('../../../src/limits.ts', async (original) => ({
-  ...(await original<object>()),
-  LONG_ANSWERS: 32,
-  LONG_ANSWER_BYTES: 8 * 1024 * 1024,
-  LONG_ANSWER_NETWORK_BYTES: 4 * 1024 * 1024,
-}))
-
 const MiB = 1024 * 1024
 const opened: ReadableStream<Uint8Array>[] = []
+let memory: MemoryBudget
 
 beforeEach(() => {
+  memory = new MemoryBudget(16 * MiB, durableClock)
   vi.useFakeTimers()
 })
 afterEach(async () => {
@@ -35,8 +27,8 @@ function source(pages: number, bytes = MiB): Source & { holds: number; asked: nu
   const of = {
     holds: 0,
     asked: 0,
-    get hasPage() {
-      return of.asked < pages
+    get cursorBytes() {
+      return of.asked < pages ? 100 : 0
     },
     next: async () => (of.asked++ < pages ? new Uint8Array(bytes) : null),
     hold: async () => {
@@ -46,12 +38,11 @@ function source(pages: number, bytes = MiB): Source & { holds: number; asked: nu
   return of
 }
 
-function answer(
-  from: Source,
-  bytes = MiB,
-  network: string | null = null,
-): ReadableStream<Uint8Array> {
-  const stream = longAnswer(new Uint8Array(bytes), from, network)
+function answer(from: Source, bytes = MiB, principal = 'ann'): ReadableStream<Uint8Array> {
+  const stream = longAnswer(new Uint8Array(bytes), 0, from, {
+    memory,
+    owner: { cluster: 'a', principal },
+  })
   if (stream === null) throw new Error('no room')
   opened.push(stream)
   return stream
@@ -104,7 +95,7 @@ test('its time is bounded: a client that takes too long has it broken off, and n
 
 test('a source that fails breaks it off, as a connection that is lost', async () => {
   const reader = answer({
-    hasPage: true,
+    cursorBytes: 1,
     next: () => Promise.reject(new Error('gone')),
     hold: async () => {},
   }).getReader()
@@ -114,53 +105,66 @@ test('a source that fails breaks it off, as a connection that is lost', async ()
   })
 })
 
-test('what is not taken is bounded: one more is refused, or takes the place of one whose client takes nothing', async () => {
-  const all = Array.from({ length: LONG_ANSWER_BYTES / MiB }, () => answer(source(3)))
+/** Opens responses of 1 MiB that their client does not read, until one is rejected. */
+function fillShare(): ReadableStream<Uint8Array>[] {
+  const all = Array.from({ length: 12 }, () => answer(source(3)))
   expect(() => answer(source(3))).toThrow('no room')
-  await vi.advanceTimersByTimeAsync(LONG_ANSWER_STALL_MS - 1)
+  return all
+}
+
+test('a client that stalls is evicted when the memory is needed, and one that reads is not', async () => {
+  const all = fillShare()
+  await vi.advanceTimersByTimeAsync(STALLED_MS - 1)
   const second = all[1]?.getReader()
   await second?.read()
-  await vi.advanceTimersByTimeAsync(1)
+  await vi.advanceTimersByTimeAsync(200)
   const late = answer(source(3)).getReader()
-  await expect(all[0]?.getReader().read()).rejects.toThrow('its client took nothing of it')
-  expect((await second?.read())?.done).toBe(false)
+  await expect(all[0]?.getReader().read()).rejects.toThrow('the client stopped reading')
   expect(await drain(late)).toBe(4 * MiB)
-  // It has left: there is room for one.
-  answer(source(3))
-  expect(() => answer(source(3), LONG_ANSWER_BYTES)).toThrow('no room')
+  expect((await second?.read())?.done).toBe(false)
   await second?.cancel()
 })
 
-test('many more go on than there is room for pages, and none holds any while its next page waits', async () => {
-  const readers = Array.from({ length: LONG_ANSWERS }, () => answer(source(2), 1).getReader())
-  expect(() => answer(source(2), 1)).toThrow('no room')
-  let held = 0
+test('a client that waits for a slow page is not evicted', async () => {
+  const page = Promise.withResolvers<Uint8Array | null>()
+  const reader = answer(
+    { cursorBytes: 1, next: () => page.promise, hold: async () => {} },
+    1,
+  ).getReader()
+  await reader.read()
+  const next = reader.read()
+  await vi.advanceTimersByTimeAsync(3 * STALLED_MS)
+  expect(() => answer(source(0), 12 * MiB)).toThrow('no room')
+  page.resolve(new Uint8Array(5))
+  expect((await next).value).toHaveLength(5)
+})
+
+test('many more responses continue than there is memory for pages', async () => {
   let most = 0
-  const read = async (reader: ReadableStreamDefaultReader<Uint8Array>): Promise<number> => {
+  const read = async (stream: ReadableStream<Uint8Array>): Promise<number> => {
     let total = 0
-    for (let next = await reader.read(); !next.done; next = await reader.read()) {
-      if (total % MiB === 1) most = Math.max(most, ++held)
-      total += next.value.length
-      await new Promise((resolve) => setTimeout(resolve, 100))
-      if (total % MiB === 1 && total > 1) held--
+    for await (const piece of stream) {
+      most = Math.max(most, memory.used)
+      total += piece.length
+      await new Promise((resolve) => setTimeout(resolve, 50))
     }
     return total
   }
-  const all = Promise.all(readers.map(read))
+  const all = Promise.all(Array.from({ length: 48 }, () => read(answer(source(2), 1))))
   await vi.advanceTimersByTimeAsync(60_000)
   expect(new Set(await all)).toEqual(new Set([2 * MiB + 1]))
-  expect(most).toBeLessThanOrEqual(LONG_ANSWER_BYTES / MiB)
+  expect(most).toBeLessThan(memory.limit)
+  expect(memory.used).toBe(0)
 })
 
-test('one network can have half of it', async () => {
-  for (let n = 0; n < LONG_ANSWER_NETWORK_BYTES / MiB; n++) answer(source(1), MiB, '192.0.2.1')
-  expect(() => answer(source(1), MiB, '192.0.2.1')).toThrow('no room')
-  answer(source(1), MiB, '192.0.2.2')
+test("one client's unread responses leave memory for another's", () => {
+  fillShare()
+  expect(() => answer(source(1), MiB, 'bob')).not.toThrow()
 })
 
 test('a page that is asked for in vain is not waited for once the client has left', async () => {
   const waiting = Promise.withResolvers<Uint8Array | null>()
-  const stream = answer({ hasPage: true, next: () => waiting.promise, hold: async () => {} }, 1)
+  const stream = answer({ cursorBytes: 1, next: () => waiting.promise, hold: async () => {} }, 1)
   const reader = stream.getReader()
   await reader.read()
   const next = reader.read()

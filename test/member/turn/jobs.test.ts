@@ -1,25 +1,15 @@
-/**
- * Large answers: however many are asked for at once, a member holds few of them, and nobody hears
- * what is not true.
- */
+/** Large responses at a member: it holds few at a time, and never reports a wrong outcome. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { CallServer } from '../../../src/durable/call-server.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import {
-  ANSWERS_BYTES,
-  DOOR_STALL_MS,
-  DOOR_UNCLAIMED_MS,
-  MAX_ANSWER_BYTES,
   MAX_SLICES_PER_TURN,
+  MEMORY_BUDGET_BYTES,
   SMALL_ANSWER_BYTES,
+  UNCLAIMED_RESPONSE_MS,
 } from '../../../src/limits.ts'
 import { BACKUP_FORMAT, ranged } from '../../../src/mvcc/index.ts'
-import type {
-  PutRequest,
-  RangeRequest,
-  RequestOp,
-  TxnRequest,
-} from '../../../src/mvcc/model/types.ts'
+import type { PutRequest, RequestOp, TxnRequest } from '../../../src/mvcc/model/types.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { toNumber } from '../../../src/proto/int64.ts'
 import { leaseId, NO_LEASE } from '../../../src/types.ts'
@@ -32,15 +22,12 @@ import { etcd } from '../../proto/generated/etcd.js'
 vi.mock('../../../src/limits.ts', async (original) => {
   const real = await original<typeof import('../../../src/limits.ts')>()
   const scaled = [
-    'ANSWERS_BYTES',
-    'DOOR_LIST_BYTES',
-    'DOOR_TICKET_BYTES',
-    'MAX_ANSWER_BYTES',
+    'CALL_OVERHEAD_BYTES',
+    'MEMORY_BUDGET_BYTES',
     'PAGE_BYTES',
     'SHORT_PAGE_BYTES',
     'SLICE_BYTES',
     'SMALL_ANSWER_BYTES',
-    'SMALL_ANSWERS_BYTES',
   ] as const
   return { ...real, ...Object.fromEntries(scaled.map((name) => [name, real[name] / 8])) }
 })
@@ -58,6 +45,7 @@ let cluster: Cluster
 let m1: ClusterMember
 let server: CallServer
 let ids = 0
+let idleBytes = 0
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
@@ -66,6 +54,9 @@ beforeEach(() => {
   cluster.run(1000)
   for (let i = 0; i < KEYS; i++) m1.put(`k${String(i).padStart(2, '0')}`, LARGE)
   server = new CallServer(m1.instance)
+  m1.liveReplica.log.clearCache()
+  cluster.run(11_000)
+  idleBytes = m1.instance.memory.used
 })
 afterEach(() => {
   cluster.dispose()
@@ -110,35 +101,23 @@ function ask(call: quorate.member.ICall): Asked {
   return asked
 }
 
-/** The room is full of what others have not taken. */
-function crowd(): () => void {
-  m1.instance.room.add(ANSWERS_BYTES)
-  return () => m1.instance.room.remove(ANSWERS_BYTES)
-}
-
-async function list(...calls: quorate.member.ICall[]): Promise<Response> {
-  const response = server.list(CallList.encode({ calls }).finish())
-  await settled()
-  return response
+/** The bytes that are reserved beyond the member's own. */
+function reserved(): number {
+  return m1.instance.memory.used - idleBytes
 }
 
 /** Some time goes by, in which nobody takes anything. */
 async function settled(ms = 60): Promise<void> {
   for (let n = 0; n < 20; n++) {
-    cluster.run(1)
+    cluster.run(10)
     await Promise.resolve()
   }
   await vi.advanceTimersByTimeAsync(ms)
 }
 
-async function take(response: Response): Promise<Answer[]> {
-  return AnswerList.decode(new Uint8Array(await response.arrayBuffer())).answers
-}
-
-function waitFor(answer: Answer | undefined): quorate.member.ICall {
-  const body = new Uint8Array(8)
-  new DataView(body.buffer).setBigUint64(0, BigInt(String(answer?.ticket ?? 0)))
-  return { method: Method.WAIT, body }
+async function send(call: quorate.member.ICall, acceptBytes = 0): Promise<Answer> {
+  const response = await server.list(CallList.encode({ calls: [call], acceptBytes }).finish())
+  return AnswerList.decode(new Uint8Array(await response.arrayBuffer())).answers[0] ?? {}
 }
 
 /** Each of its ranges, by how many keys it has. */
@@ -149,48 +128,39 @@ function ranges({ answer }: Asked): number[] {
   )
 }
 
-test('many large answers at once: a member holds a few of them, and gives all, as they are taken', async () => {
-  const there: Response[] = []
-  for (let i = 0; i < 8; i++) {
-    const body = CallList.encode({ calls: [reads(txn(ALL), 60_000)] }).finish()
-    void server.list(body).then((response) => there.push(response))
-  }
+test('of many large responses a member holds a few, and builds the rest as they are fetched', async () => {
+  const ready: Answer[] = []
+  for (let i = 0; i < 12; i++) void send(reads(txn(ALL), 60_000)).then((one) => ready.push(one))
   await settled()
-  let taken = 0
-  for (; there.length > 0; taken++) {
-    const held = there.reduce(
-      (sum, response) => sum + Number(response.headers.get('quorate-bytes') ?? 0),
-      0,
-    )
-    expect(held).toBeGreaterThan(KEYS * SIZE)
-    expect(held).toBeLessThanOrEqual(ANSWERS_BYTES)
-    expect(m1.instance.room.bytes).toBeLessThanOrEqual(ANSWERS_BYTES + 2 * SIZE)
-    const [answer] = await take(there.shift() as Response)
-    expect(ranges({ answer: answer ?? null })).toEqual([KEYS])
+  expect(ready.length).toBeLessThan(12)
+  let fetched = 0
+  for (let one = ready.shift(); one !== undefined; one = ready.shift(), fetched++) {
+    expect(m1.instance.memory.used).toBeLessThan(MEMORY_BUDGET_BYTES)
+    // An edge in the same isolate must be able to reserve memory for the response.
+    const atEdge = m1.instance.memory.open({ cluster: 'default', principal: '' })
+    expect(atEdge.tryResize(2 * (one.size ?? 0))).toBe(true)
+    const answer = await send({ method: Method.NEXT, body: one.next ?? EMPTY }, one.size ?? 0)
+    atEdge.release()
+    expect(ranges({ answer })).toEqual([KEYS])
     await settled()
   }
-  expect(taken).toBe(8)
-  expect(m1.instance.room.bytes).toBe(0)
+  expect(fetched).toBe(12)
+  expect(reserved()).toBeLessThan(SIZE)
 })
 
-test('a list of several calls has a large answer or two in it, and how to ask for the others', async () => {
-  const one: RangeRequest = ranged({ key: bytes('k00') })
-  const body = convert.encodeRangeRequest(one)
-  const answers = await take(
-    await list(...Array.from({ length: 8 }, () => callOf(Method.RANGE, body))),
-  )
-  expect(answers.filter((answer) => (answer.body?.length ?? 0) > SIZE).length).toBe(1)
-  for (const answer of answers) {
-    const [whole] =
-      (answer.body?.length ?? 0) > 0 ? [answer] : await take(await list(waitFor(answer)))
-    expect(etcd.RangeResponse.decode(whole?.body ?? EMPTY).kvs[0]?.value?.length).toBe(SIZE)
-  }
-  expect(m1.instance.room.bytes).toBe(0)
+test('responses that the edge never fetches make way for others', async () => {
+  for (let i = 0; i < 4; i++) void send(reads(txn(ALL), 60_000))
+  const asked = ask(reads(txn(ALL), 60_000))
+  await settled()
+  expect(asked.answer).toBe(null)
+  await settled(UNCLAIMED_RESPONSE_MS)
+  await settled()
+  expect(ranges(asked)).toEqual([KEYS])
 })
 
-describe('where there is no room', () => {
+describe('when memory is short', () => {
   test('small reads and writes are answered at once', () => {
-    crowd()
+    m1.fillMemory()
     m1.put('small', 'v')
     const answers = [
       ask(callOf(Method.RANGE, convert.encodeRangeRequest(ranged({ key: bytes('small') })))),
@@ -224,18 +194,18 @@ describe('where there is no room', () => {
   ]
 
   test.each(large)('%s waits for some', (_, call) => {
-    const free = crowd()
+    const free = m1.fillMemory()
     const asked = ask(call())
     cluster.run(TIMEOUT_MS / 2)
     expect(asked.answer).toBe(null)
     free()
-    cluster.run(100)
+    cluster.run(200)
     expect(asked.answer?.message ?? '').toBe('')
     expect(asked.answer?.body?.length).toBeGreaterThan(0)
   })
 
   test.each(large)('%s is refused in its time', (_, call) => {
-    const free = crowd()
+    const free = m1.fillMemory()
     const asked = ask(call())
     cluster.run(TIMEOUT_MS + 200)
     expect(asked.answer).toMatchObject({
@@ -244,17 +214,17 @@ describe('where there is no room', () => {
     })
     expect(asked.answer?.unknown ?? false).toBe(false)
     free()
-    expect(m1.instance.room.bytes).toBe(0)
+    expect(reserved()).toBeLessThan(SIZE)
   })
 
   test('a range in pages begins at once: its first page is short, and has no large value', () => {
-    crowd()
+    m1.fillMemory()
     const asked = ask(callOf(Method.RANGE, convert.encodeRangeRequest(ALL)))
     cluster.run(50)
     const page = etcd.RangeResponse.decode(asked.answer?.body ?? EMPTY)
     expect([asked.answer?.code ?? 0, Number(page.count), page.kvs.length]).toEqual([0, KEYS, 0])
     expect(asked.answer?.next?.length).toBeGreaterThan(0)
-    const rest = ask({ method: Method.PAGE, body: asked.answer?.next ?? EMPTY, timeoutMs: 1000 })
+    const rest = ask({ method: Method.NEXT, body: asked.answer?.next ?? EMPTY, timeoutMs: 1000 })
     cluster.run(500)
     expect(rest.answer).toBe(null)
   })
@@ -279,7 +249,7 @@ describe('where there is no room', () => {
 
   test.each(writes)('%s is done, and its answer waits', (name, call) => {
     const wrote = !name.includes('of ranges')
-    const free = crowd()
+    const free = m1.fillMemory()
     const { revision } = m1
     const asked = ask(call())
     cluster.run(TIMEOUT_MS / 2)
@@ -287,7 +257,7 @@ describe('where there is no room', () => {
     expect(m1.revision).toBe(wrote ? revision + 1 : revision)
     m1.put('k01', 'later')
     free()
-    cluster.run(100)
+    cluster.run(200)
     expect(asked.answer?.message ?? '').toBe('')
     expect(asked.answer?.body?.length).toBeGreaterThan(SIZE)
   })
@@ -296,7 +266,7 @@ describe('where there is no room', () => {
     '%s is never told that it was not done, and its second try hears what came of it',
     (name, call) => {
       const wrote = !name.includes('of ranges')
-      const free = crowd()
+      const free = m1.fillMemory()
       const { revision } = m1
       const write = call()
       const asked = ask(write)
@@ -367,7 +337,7 @@ describe('very many ranges of many keys at once', () => {
       Method.USER_GRANT_ROLE,
       etcd.AuthUserGrantRoleRequest.encode({ user: 'ann', role: 'root' }),
     )
-    const free = crowd()
+    const free = m1.fillMemory()
     const answered = askAll([
       ...Array.from({ length: 20 }, () => as('root', range())),
       as('ann', range()),
@@ -389,9 +359,9 @@ describe('an answer that is too large for any member', () => {
     cluster.run(500)
     expect(asked.answer).toMatchObject({
       code: 8,
-      message: `etcdserver: the answer is larger than ${MAX_ANSWER_BYTES} bytes: ask with a limit`,
+      message: `etcdserver: the answer is larger than ${MEMORY_BUDGET_BYTES / 5} bytes: ask with a limit`,
     })
-    expect(m1.instance.room.bytes).toBe(0)
+    expect(reserved()).toBeLessThan(SIZE)
   })
 
   test('to a write says that it was done, at each of its tries', () => {
@@ -405,63 +375,28 @@ describe('an answer that is too large for any member', () => {
         message: 'quorate: it was done, and its answer is too large to be told',
       })
       expect(m1.revision).toBe(revision + 1)
-      expect(m1.instance.room.bytes).toBe(0)
+      expect(reserved()).toBeLessThan(SIZE)
     }
   })
 })
 
-describe('an answer that nobody takes', () => {
-  test('makes room for others when who asked has gone away without a word', async () => {
-    await list(reads(txn(ALL), 60_000))
-    await list(reads(txn(ALL), 60_000))
-    const asked = ask(reads(txn(ALL), 60_000))
-    await settled()
-    expect(asked.answer).toBe(null)
-    await settled(DOOR_STALL_MS)
-    await settled()
-    await settled()
-    expect(ranges(asked)).toEqual([KEYS])
-  })
-
-  test('makes room for others when who asked says that it is gone', async () => {
-    const responses = [await list(reads(txn(ALL), 60_000)), await list(reads(txn(ALL), 60_000))]
-    for (const response of responses) await response.body?.cancel()
-    const asked = ask(reads(txn(ALL), 60_000))
-    await settled()
-    expect(ranges(asked)).toEqual([KEYS])
-    expect(m1.instance.room.bytes).toBe(0)
-  })
-
-  test('is let go where nobody comes with its ticket', async () => {
-    const free = crowd()
-    const [told] = await take(
-      await list(reads(txn(ALL), 60_000), callOf(Method.MEMBER_LIST, EMPTY)),
-    )
-    free()
-    await settled()
-    expect(m1.instance.room.bytes).toBeGreaterThan(KEYS * SIZE)
-    await settled(DOOR_UNCLAIMED_MS)
-    expect(m1.instance.room.bytes).toBe(0)
-    const [gone] = await take(await list(waitFor(told)))
-    expect(gone?.unknown).toBe(true)
-  })
-})
-
-test('very many small answers that nobody takes leave room for those without a body', () => {
+test('a user whose share is used up by small responses can still write', () => {
   m1.put('small', 'v'.repeat(SMALL_ANSWER_BYTES / 2))
-  const get = () =>
-    callOf(Method.RANGE, convert.encodeRangeRequest(ranged({ key: bytes('small') })))
-  const { room } = m1.instance
-  while (room.takesSmall) room.add(SMALL_ANSWER_BYTES)
-  const full = room.bytes
-  const asked = ask(get())
-  m1.put('other', 'v')
+  const { memory } = m1.instance
+  const unread = Array.from({ length: memory.limit / 1024 }, () =>
+    memory.open({ cluster: memory.cluster, principal: '' }),
+  ).filter((reservation) => reservation.tryResize(1024))
+  // This leaves enough for both calls, but not for the response to the read.
+  for (const reservation of unread.slice(0, 4)) reservation.release()
+  const asked = ask(
+    callOf(Method.RANGE, convert.encodeRangeRequest(ranged({ key: bytes('small') }))),
+  )
   const lease = { kind: 'leaseGrant', id: leaseId(7n), ttl: 60 } as const
   const granted = ask(callOf(Method.LEASE_GRANT, convert.encodeLeaseGrantRequest(lease)))
   cluster.run(200)
   expect(asked.answer).toBe(null)
   expect(toNumber(etcd.LeaseGrantResponse.decode(granted.answer?.body ?? EMPTY).ID)).toBe(7)
-  for (let left = full; left > 0; left -= SMALL_ANSWER_BYTES) room.remove(SMALL_ANSWER_BYTES)
-  cluster.run(100)
+  for (const reservation of unread) reservation.release()
+  cluster.run(200)
   expect(etcd.RangeResponse.decode(asked.answer?.body ?? EMPTY).kvs.length).toBe(1)
 })

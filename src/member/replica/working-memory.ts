@@ -1,0 +1,65 @@
+/** Charges a member's own memory to the budget: its caches, and what Raft needs for progress. */
+import { MEMBER_OVERHEAD_BYTES } from '../../limits.ts'
+import type { MemberMemory, Reservation } from '../../ports.ts'
+import type { Part } from '../turn/part.ts'
+
+interface Cache {
+  readonly cacheBytes: number
+  clearCache(): void
+}
+
+interface Holder {
+  /** Bytes that cannot be dropped. Each holder has a fixed bound for them. */
+  readonly heldBytes: number
+}
+
+/** Sizes are rounded up to this, so that most turns change no reservation. */
+const STEP_BYTES = 64 * 1024
+
+export class WorkingMemory implements Part {
+  readonly #memory: MemberMemory
+  readonly #caches: readonly Cache[]
+  readonly #holders: readonly Holder[]
+  readonly #cached: Reservation
+  readonly #held: Reservation
+
+  constructor(memory: MemberMemory, caches: readonly Cache[], holders: readonly Holder[]) {
+    this.#memory = memory
+    this.#caches = caches
+    this.#holders = holders
+    // No user name contains a line break, so this principal shares with no caller.
+    const owner = { cluster: memory.cluster, principal: '\nmember' }
+    this.#cached = memory.open(owner, () => this.#clearCaches())
+    this.#held = memory.open(owner)
+  }
+
+  flush(): void {
+    let held = MEMBER_OVERHEAD_BYTES
+    for (const holder of this.#holders) held += holder.heldBytes
+    // Unconditional: clients must not be able to stop replication.
+    this.#held.resize(roundUp(held))
+
+    let cached = 0
+    for (const cache of this.#caches) cached += cache.cacheBytes
+    const growth = roundUp(cached) - this.#cached.bytes
+    // Caches grow only into the first half of the budget, so they never displace a caller.
+    const { used, limit } = this.#memory
+    if (growth <= 0 || cached <= STEP_BYTES || used + growth <= limit / 2)
+      this.#cached.resize(roundUp(cached))
+    else this.#clearCaches()
+  }
+
+  stop(): void {
+    this.#held.release()
+    this.#cached.release()
+  }
+
+  #clearCaches(): void {
+    for (const cache of this.#caches) cache.clearCache()
+    this.#cached.release()
+  }
+}
+
+function roundUp(bytes: number): number {
+  return Math.ceil(bytes / STEP_BYTES) * STEP_BYTES
+}

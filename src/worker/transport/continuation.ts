@@ -1,0 +1,87 @@
+/**
+ * Fetches deferred responses. A member defers a response that is slow or larger than the edge has
+ * agreed to accept (durable/call-server.ts). The edge reserves its size, then asks with NEXT.
+ */
+import { Errors } from '../../errors.ts'
+import {
+  CALL_OVERHEAD_BYTES,
+  RESPONSE_COPIES,
+  RESPONSE_WAIT_MS,
+  WORKING_POLL_MS,
+} from '../../limits.ts'
+import { quorate } from '../../proto/generated/member.js'
+import { toNumber, toU64 } from '../../proto/int64.ts'
+import { type Call, GRACE_MS, LOST, type Outcome, type Sender } from './call-batcher.ts'
+
+const { AnswerList, CallList, Method } = quorate.member
+
+/** How long a working member may be silent. Its sign of life has to wait for its turns. */
+const LONGEST_SILENCE_MS = WORKING_POLL_MS + 10_000
+
+/**
+ * Returns the final outcome of a call whose first outcome was deferred. As long as the member
+ * reports that it is working on the call, `deadline` does not apply.
+ */
+export async function fetchDeferred(
+  call: Call,
+  first: Extract<Outcome, { kind: 'answered' }>,
+  deadline: number,
+  sender: Sender,
+): Promise<Outcome> {
+  const { signal } = sender
+  const reservation = sender.memory.open(sender.owner)
+  // The request stays in memory, because it may have to be sent to another member.
+  const requestBytes = CALL_OVERHEAD_BYTES + (call.body?.length ?? 0)
+  reservation.resize(requestBytes)
+  const release = (): void => reservation.release()
+  signal?.addEventListener('abort', release, { once: true })
+  let outcome = first
+  let worked = false
+  try {
+    while (outcome.answer.deferred) {
+      const { next, working } = outcome.answer
+      const size = toNumber(outcome.answer.size)
+      worked ||= working === true || size > 0
+      if (worked && signal?.aborted) return LOST
+      reservation.touch()
+      // The member holds one of the copies.
+      const bytes = requestBytes + (RESPONSE_COPIES - 1) * size
+      if (!(await reservation.waitResize(bytes, Date.now() + RESPONSE_WAIT_MS, signal))) {
+        const unknown = (call.requestId?.length ?? 0) > 0
+        return { ...outcome, answer: { ...Errors.tooManyRequests().fields, unknown } }
+      }
+      const until = worked ? Date.now() + LONGEST_SILENCE_MS : deadline + GRACE_MS
+      const list = await sendNext(next ?? null, size, until, sender)
+      const answer = list?.answers[0]
+      // Another incarnation of the member knows nothing about the call.
+      if (!list || !answer || toU64(list.boot) !== outcome.boot) return { kind: 'lost', worked }
+      const membersVersion = toNumber(list.membersVersion)
+      outcome = { ...outcome, answer, leader: list.leader, membersVersion }
+    }
+    return { ...outcome, worked }
+  } finally {
+    signal?.removeEventListener('abort', release)
+    release()
+  }
+}
+
+/** Returns the member's reply to NEXT, or null if there is none by `until`. */
+async function sendNext(
+  next: Uint8Array | null,
+  acceptBytes: number,
+  until: number,
+  sender: Sender,
+): Promise<quorate.member.AnswerList | null> {
+  const { promise: timeout, resolve } = Promise.withResolvers<null>()
+  const timer = setTimeout(() => resolve(null), until - Date.now())
+  try {
+    const list = CallList.encode({ calls: [{ method: Method.NEXT, body: next }], acceptBytes })
+    const response = sender.post(list.finish() as Uint8Array<ArrayBuffer>)
+    const bytes = await Promise.race([response, timeout])
+    return bytes === null ? null : AnswerList.decode(bytes)
+  } catch {
+    return null
+  } finally {
+    clearTimeout(timer)
+  }
+}

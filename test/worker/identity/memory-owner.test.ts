@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest'
+import { memoryOwner } from '../../../src/worker/context/owner.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { secured, withToken } from '../deployment.ts'
+
+const NETWORK = '192.0.2.1'
+const ownerOf = (token: string, cluster = 'default') =>
+  memoryOwner(
+    { target: { cluster, member: null }, network: NETWORK, authRequired: true },
+    { token, verified: null },
+  )
+
+test("all of a user's tokens draw from one share", async () => {
+  const { d, root } = await secured()
+  const tokens = [root, await d.login('root', 'rootpw')]
+  for (const token of tokens) await d.ok('/v3/kv/range', { key: b64('k') }, withToken(token))
+  const owner = { cluster: 'default', principal: 'user root' }
+  expect(tokens.map((token) => ownerOf(token))).toEqual([owner, owner])
+  expect(ownerOf(root, 'other')).toEqual({ cluster: '', principal: NETWORK })
+})
+
+test("invented tokens draw from their network's share", async () => {
+  const { d } = await secured()
+  await d.refused('/v3/kv/range', { key: b64('k') }, withToken('invented.1'))
+  expect(ownerOf('invented.1')).toEqual({ cluster: '', principal: NETWORK })
+})

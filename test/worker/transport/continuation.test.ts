@@ -1,0 +1,111 @@
+/** The edge's transport against a real CallServer. Both draw from the same memory budget. */
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { MemoryBudget } from '../../../src/base/memory-budget.ts'
+import { CallServer } from '../../../src/durable/call-server.ts'
+import { durableClock } from '../../../src/durable/ports.ts'
+import { RESPONSE_WAIT_MS } from '../../../src/limits.ts'
+import type { Member } from '../../../src/member/index.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
+import {
+  type Answer,
+  type Call,
+  CallBatcher,
+  type Sender,
+} from '../../../src/worker/transport/call-batcher.ts'
+import { fetchDeferred } from '../../../src/worker/transport/continuation.ts'
+
+const { Method } = quorate.member
+const MiB = 1024 * 1024
+const OWNER = { cluster: 'a', principal: 'ann' }
+
+let budget: MemoryBudget
+let responseBytes: number
+/** The calls that the member executed. */
+let executed: number
+/** The size of each response, and what was reserved when it arrived. */
+let arrivals: { bytes: number; reserved: number }[]
+let sender: Sender
+let batcher: CallBatcher
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
+  budget = new MemoryBudget(80 * MiB, durableClock)
+  batcher = new CallBatcher()
+  executed = 0
+  arrivals = []
+  const calls: Member['calls'] = (list, reply) => {
+    executed += list.length
+    for (const i of list.keys())
+      reply(i, { body: new Uint8Array(responseBytes) }, { cluster: 'a/members', principal: '' })
+  }
+  const server = new CallServer({ boot: 1n, memory: budget.forMember('a/m1'), calls } as never)
+  const post = async (body: Uint8Array): Promise<Uint8Array> => {
+    const bytes = new Uint8Array(await (await server.list(body)).arrayBuffer())
+    arrivals.push({ bytes: bytes.length, reserved: budget.used })
+    return bytes
+  }
+  sender = { memory: budget, owner: OWNER, clockOffset: 0, waitUntil: () => {}, post }
+})
+afterEach(() => void vi.useRealTimers())
+
+async function send(call: Call = { method: Method.RANGE }): Promise<Answer> {
+  const deadline = Date.now() + 7000
+  const first = await batcher.send(call, deadline, sender)
+  const isDeferred = first.kind === 'answered' && first.answer.deferred
+  const outcome = isDeferred ? await fetchDeferred(call, first, deadline, sender) : first
+  if (outcome.kind !== 'answered') throw new Error(outcome.kind)
+  return outcome.answer
+}
+
+/** Uses up the caller's share for large reservations. Returns the function that frees it. */
+function useUpShare(): () => void {
+  const reservation = budget.open(OWNER)
+  reservation.resize(64 * MiB)
+  return () => reservation.release()
+}
+
+test.each([
+  { bytes: MiB, requests: 1 },
+  { bytes: 16 * MiB, requests: 2 },
+])('$bytes bytes take $requests request(s), and arrive in reserved memory', async (sizes) => {
+  responseBytes = sizes.bytes
+  expect((await send()).body?.length).toBe(sizes.bytes)
+  expect(arrivals).toHaveLength(sizes.requests)
+  for (const { bytes, reserved } of arrivals) expect(reserved).toBeGreaterThan(bytes)
+  expect(budget.used).toBe(0)
+})
+
+test('a response stays at the member until the edge has memory, and is not built again', async () => {
+  responseBytes = MiB
+  const free = useUpShare()
+  const answer = send()
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(arrivals.map(({ bytes }) => bytes < 100)).toEqual([true])
+  free()
+  await vi.advanceTimersByTimeAsync(100)
+  expect([(await answer).body?.length, executed]).toEqual([MiB, 1])
+})
+
+test('small responses still arrive when the caller has used up its share', async () => {
+  useUpShare()
+  for (responseBytes of [100, 20_000]) expect((await send()).body?.length).toBe(responseBytes)
+})
+
+test.each([
+  { call: { method: Method.RANGE }, unknown: false },
+  { call: { method: Method.PUT, requestId: new Uint8Array(16) }, unknown: true },
+])('without memory the call fails in time (unknown outcome: $unknown)', async (one) => {
+  responseBytes = MiB
+  useUpShare()
+  const answer = send(one.call)
+  await vi.advanceTimersByTimeAsync(RESPONSE_WAIT_MS + 100)
+  expect(await answer).toMatchObject({ reason: 'tooManyRequests', unknown: one.unknown })
+})
+
+test('many large responses at once all arrive, although they exceed the caller’s share', async () => {
+  responseBytes = MiB
+  const answers = Promise.all(Array.from({ length: 40 }, () => send()))
+  await vi.advanceTimersByTimeAsync(RESPONSE_WAIT_MS)
+  expect((await answers).map(({ body }) => body?.length)).toEqual(Array(40).fill(MiB))
+  expect(budget.used).toBe(0)
+})
