@@ -1,6 +1,6 @@
 /**
- * Arrows go down only: refuses every import of src/ that goes up the house, and a drawing that
- * shows another house. Refuses casts to a brand too: only src/types.ts makes one. `npm run layers`.
+ * `npm run layers`: checks that imports follow the layers of house.ts and form no cycles, that
+ * docs/design.md draws the same layers, and that only src/types.ts casts to a branded type.
  */
 import { globSync, readFileSync } from 'node:fs'
 import {
@@ -8,28 +8,26 @@ import {
   brandsOf,
   drawingOf,
   drawn,
+  importCycles,
   importsOf,
   packageRefusal,
   refusal,
 } from './house.ts'
 
 const wrong: string[] = []
-function check(
-  pattern: string,
-  refusalOf: (file: string, target: string) => string | undefined,
-): void {
-  for (const file of globSync(pattern).sort())
-    for (const target of importsOf(readFileSync(file, 'utf8'))) {
-      const why = refusalOf(file, target)
-      if (why !== undefined) wrong.push(`${file} imports ${target}: ${why}`)
-    }
-}
-check('src/**/*.ts', refusal)
-check('packages/*/src/**/*.{ts,tsx}', packageRefusal)
+const files = globSync('{src,packages/*/src}/**/*.{ts,tsx}').sort()
+const sources = new Map(files.map((file) => [file, readFileSync(file, 'utf8')]))
 const brands = brandsOf(readFileSync('src/types.ts', 'utf8'))
-for (const file of globSync('src/**/*.ts').sort())
-  for (const cast of brandCasts(file, readFileSync(file, 'utf8'), brands))
+for (const [file, source] of sources) {
+  const isPackage = file.startsWith('packages/')
+  for (const target of importsOf(source)) {
+    const why = isPackage ? packageRefusal(file, target) : refusal(file, target)
+    if (why !== undefined) wrong.push(`${file} imports ${target}: ${why}`)
+  }
+  for (const cast of isPackage ? [] : brandCasts(file, source, brands))
     wrong.push(`${file} casts ${cast}: brands are made by the constructors of src/types.ts`)
+}
+for (const cycle of importCycles(sources)) wrong.push(`import cycle: ${cycle.join(' -> ')}`)
 const drawing = drawingOf(readFileSync('docs/design.md', 'utf8'))
 const house = drawn()
 for (let i = 0; i < Math.max(house.length, drawing.length); i++)

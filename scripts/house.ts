@@ -167,6 +167,25 @@ export function packageRefusal(file: string, target: string): string | undefined
     : "a package knows its own files, and of the root what that exports ('quorate/…')"
 }
 
+/**
+ * Returns import cycles, each as the files along it with the first one repeated at the end. The
+ * result is empty only if there is no cycle. Type-only and dynamic imports count.
+ */
+export function importCycles(sources: ReadonlyMap<string, string>): string[][] {
+  const cycles: string[][] = []
+  const finished = new Set<string>()
+  const visit = (file: string, path: readonly string[]): void => {
+    if (path.includes(file)) cycles.push([...path.slice(path.indexOf(file)), file])
+    else if (!finished.has(file)) {
+      for (const target of new Set(importsOf(sources.get(file) ?? '')))
+        if (target.startsWith('.')) visit(join(dirname(file), target), [...path, file])
+      finished.add(file)
+    }
+  }
+  for (const file of sources.keys()) visit(file, [])
+  return cycles
+}
+
 function roomRefusal(folder: string, from: string, to: string): string | undefined {
   const rooms = ROOMS[folder]
   if (from === to) return undefined

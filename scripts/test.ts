@@ -63,7 +63,7 @@ const SUITES: Readonly<Record<string, readonly Stage[]>> = {
         script('lint'),
         script('check:proto'),
       ],
-      [script('types')],
+      [script('types'), script('unused')],
     ],
     [[smoke], [simSeeds(10)]],
     [[unit]],

@@ -1,8 +1,6 @@
 /**
- * What a reader may count on, as far as a program can see it: files and classes that can be held in
- * mind, comments and pages as narrow as the code, links that lead somewhere, no export that nobody
- * imports, one style of private members, and no word that this project has given up. `npm run
- * tidy`. (The length of functions is Biome's, see biome.json.)
+ * `npm run tidy`: checks the size of files and classes, the width of comments and pages, links, the
+ * style of private members, and retired terms. Biome checks the length of functions.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { CONTENTS } from '../site/contents.ts'
@@ -19,7 +17,6 @@ const GIVEN_UP =
 const COMMENT_LINE = /^\s*(?:\/\*|\*|\/\/)/
 const GENERATED = /\/generated\//
 
-const everywhere = read('{src,packages,test,bench,scripts}/**/*.{ts,tsx,mjs,cjs}')
 const house = read('{src,packages/*/src}/**/*.{ts,tsx}')
 const wrong: string[] = []
 
@@ -63,43 +60,8 @@ function looksAtPage(file: string, text: string): void {
   })
 }
 
-/**
- * Values that a file exports, where it declares them. (A type may be exported for the signatures it
- * stands in.)
- */
-function exportsOf(text: string): string[] {
-  const declared = /^export (?:async )?(?:function\*?|class|const|let|enum) (\w+)/gm
-  return [...text.matchAll(declared)].map((match) => match[1] ?? '')
-}
-
-/** Exports that no other file names, by file: a name counts wherever it stands as a word. */
-function deadExports(): void {
-  const words = new Map<string, Set<string>>()
-  for (const [file, text] of everywhere) {
-    for (const [word] of text.matchAll(/\w+/g)) {
-      const files = words.get(word)
-      if (files === undefined) words.set(word, new Set([file]))
-      else files.add(file)
-    }
-  }
-  for (const [file, text] of house) {
-    for (const name of exportsOf(text)) {
-      if ((words.get(name)?.size ?? 0) < 2 && !isEntry(file))
-        wrong.push(`${file}: nobody imports ${name}`)
-    }
-  }
-}
-
-/** What package.json exports is for others. */
-function isEntry(file: string): boolean {
-  return /^src\/(?:worker|durable)\/index\.ts$|^packages\/[^/]+\/src\/(?:(?:testing\/)?index|main|rpc)\.ts$/.test(
-    file,
-  )
-}
-
 for (const [file, text] of house) looksAtLines(file, text)
 for (const [file, text] of read('{*,docs/*,bench/*,packages/*}.md')) looksAtPage(file, text)
-deadExports()
 wrong.push(...readPages('.').wrong)
 const listed = CONTENTS.flatMap(({ pages }) => pages)
 for (const page of globSync('docs/*.md'))

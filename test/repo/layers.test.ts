@@ -6,6 +6,7 @@ import {
   brandsOf,
   drawingOf,
   drawn,
+  importCycles,
   importsOf,
   packageRefusal,
   refusal,
@@ -32,6 +33,7 @@ test.each([
   ['src/worker/logging/audit.ts', '../identity/gate.ts'],
   ['src/mvcc/store/store.ts', '../../etcd/convert.ts'],
   ['src/mvcc/model/types.ts', '../../member/turn/ids.ts'],
+  ['src/mvcc/tables/meta.ts', '../snapshot/fill.ts'],
   ['src/auth/store.ts', '../cluster/list.ts'],
   ['src/auth/store.ts', '../member/api/types.ts'],
   ['src/raft/core.ts', '../proto/wire.ts'],
@@ -99,6 +101,23 @@ test.each([
 ])('a package that imports %s: %s', (target, may) =>
   expect(packageRefusal('packages/client/src/index.ts', target) === undefined).toBe(may),
 )
+
+test('a cycle is found even if a type-only import closes it, and a diamond is not a cycle', () => {
+  const sources = new Map([
+    ['src/a.ts', "import { b } from './x/b.ts'\nimport { c } from './c.ts'"],
+    ['src/x/b.ts', "export { c as b } from '../c.ts'"],
+    ['src/c.ts', ''],
+  ])
+  expect(importCycles(sources)).toEqual([])
+  sources.set('src/c.ts', "import type { B } from './x/b.ts'")
+  expect(importCycles(sources)).toEqual([['src/x/b.ts', 'src/c.ts', 'src/x/b.ts']])
+})
+
+test('the server package may import src/, but other packages only by name', () => {
+  const file = 'packages/server/src/index.ts'
+  expect(packageRefusal(file, '../../../src/version.ts')).toBe(undefined)
+  expect(packageRefusal(file, '../../grpc/src/index.ts')).toEqual(expect.any(String))
+})
 
 const BRANDS = brandsOf(readFileSync('src/types.ts', 'utf8'))
 
