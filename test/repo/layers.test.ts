@@ -91,7 +91,7 @@ test('a drawing that leaves out a room, or has one more, is another house', () =
 })
 
 test.each([
-  ['../../../src/errors.ts', false],
+  ['../../../src/ports.ts', false],
   ['../../cli/src/index.ts', false],
   ['../../server/src/index.ts', false],
   ['../../../src/proto/etcd.proto', true],

@@ -18,7 +18,7 @@ const CHECK = './scripts/installed.cjs'
 function run({ modules, typeScript }: { modules: boolean; typeScript: boolean }) {
   const dir = temporaryDir(onTestFinished)
   const args = (scripts.start ?? '').replace(/^exec node /, '').split(' ')
-  for (const file of ['package.json', CHECK, args.at(-1) ?? ''])
+  for (const file of ['package.json', CHECK, args.find((arg) => arg.endsWith('.ts')) ?? ''])
     cpSync(join(root, file), join(dir, file))
   if (modules) mkdirSync(join(dir, 'node_modules/workerd'), { recursive: true })
   const env = typeScript ? {} : { NODE_OPTIONS: '--no-experimental-strip-types' }
