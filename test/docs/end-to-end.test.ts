@@ -15,7 +15,7 @@ test.each(stations)('%s has %s', (file, name) => {
   const called = name.replace(/^#/, '\\#')
   expect(source).toMatch(
     new RegExp(
-      `^(?:export )?(?:async )?function\\*? ${called}\\b|^ +(?:override )?(?:async )?${called}(?:<[^>]*>)?\\(.*\\{$|^ +${called}\\(\\n`,
+      `^(?:export )?(?:async )?function\\*? ${called}\\b|^ +(?:override )?(?:async )?${called}(?:<[^>]*>)?\\(.*\\{$|^ +(?:async )?${called}\\(\\n`,
       'm',
     ),
   )
