@@ -10,6 +10,8 @@ import { frame, MessageReader, prefixOf } from './messages.ts'
 import { MAX_TIMER_MS, type Pings } from './pings.ts'
 
 const HEADERS = { ':status': 200, 'content-type': 'application/grpc' }
+/** grpc-go sends no Date header either. */
+const RESPOND_OPTIONS = { waitForTrailers: true, sendDate: false }
 export const TIMEOUT_HEADER = /^(\d{1,8})([HMSmun])$/
 const UNITS_MS = { H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 0.001, n: 0.000_001 } as const
 /** The largest request: etcd's --max-request-bytes plus 512 KiB. */
@@ -194,7 +196,7 @@ export class GrpcCall implements Caller {
   /** Returns false if the stream has backpressure. */
   #write(frames: Uint8Array): boolean {
     const [stream, pings] = [this.#stream, this.#pings]
-    if (!stream.headersSent) stream.respond(HEADERS, { waitForTrailers: true })
+    if (!stream.headersSent) stream.respond(HEADERS, RESPOND_OPTIONS)
     pings.sending++
     return stream.write(frames, () => {
       pings.sending--
