@@ -12,7 +12,7 @@ export { createMixedPort, createTlsListener } from './listener.ts'
 export { selfSigned } from './tls/certificates.ts'
 export { revokedSerials, serialOf } from './tls/revocation.ts'
 export { SecurePort, TlsFileError, type TlsFiles, type TlsOptions } from './tls/secure-port.ts'
-export type { Upstream } from './upstream/link.ts'
+export type { TcpRoute, Upstream } from './upstream/link.ts'
 
 export interface Port {
   /** Not listening yet. */

@@ -1,11 +1,24 @@
 /** The ports of `npm start`. */
 import { once } from 'node:events'
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { describe, expect } from 'vitest'
 import { MAX_MEMBERS } from '../../../packages/server/src/cluster/options.ts'
+import { WATCH_HEADER } from '../../../packages/server/src/runtime/config.ts'
 import { freePorts } from '../../harness/ports.ts'
-import { address } from '../../harness/processes.ts'
+import { address, find } from '../../harness/processes.ts'
 import { startStub, test } from './fixtures.ts'
+
+/** Returns the IPv4 TCP ports on which a process listens. */
+function listeningPorts(pid: number): number[] {
+  const fds = `/proc/${pid}/fd`
+  const open = new Set(readdirSync(fds).map((fd) => readlinkSync(`${fds}/${fd}`)))
+  return readFileSync('/proc/net/tcp', 'latin1')
+    .split('\n')
+    .map((line) => line.trim().split(/ +/))
+    .filter((fields) => fields[3] === '0A' && open.has(`socket:[${fields[9]}]`))
+    .map((fields) => Number.parseInt(fields[1]?.split(':')[1] ?? '', 16))
+}
 
 describe.concurrent('ports', () => {
   test.for([
@@ -35,6 +48,16 @@ describe.concurrent('ports', () => {
       expect(started.output().match(/^ {2}m\d /gm)).toHaveLength(members)
     },
   )
+
+  test("workerd's only TCP port rejects requests without its key", async ({ dir }) => {
+    await address(startStub(dir))
+    const ports = listeningPorts(find(dir, 'workerd'))
+    expect(ports).toHaveLength(1)
+    for (const value of ['', ' cluster', `${'0'.repeat(64)} cluster`]) {
+      const headers = value === '' ? {} : { [WATCH_HEADER]: value }
+      expect((await fetch(`http://127.0.0.1:${ports[0]}/health`, { headers })).status).toBe(403)
+    }
+  })
 
   test('a caller can not forge request.cf', async ({ dir }) => {
     const url = await address(startStub(dir))

@@ -7,12 +7,20 @@ import type { Caller, Client } from '../client.ts'
 import { parseError, StatusError, unreachable } from '../status.ts'
 import { type Assertions, CLIENT_HEADER } from './assertions.ts'
 
+/** A TCP port on 127.0.0.1, and the headers that it requires. */
+export interface TcpRoute {
+  readonly port: number
+  readonly headers: Readonly<Record<string, string>>
+}
+
 /** Where the cluster is. */
 export interface Upstream {
   /** For example `http://127.0.0.1:2379` or `https://worker/clusters/prod`. */
   readonly url: URL
   /** A Unix socket to connect to instead. The URL's host is then only the Host header. */
   readonly socketPath?: string
+  /** Returns where watch streams connect instead of `socketPath`, whose buffer is small. */
+  readonly watchRoute?: () => TcpRoute | null
   /** The certificate authorities (PEM) to trust for an `https` URL, instead of Node's. */
   readonly ca?: string
   /** Extra headers for the WebSockets and logins that the port makes. */
@@ -110,14 +118,17 @@ export class Link {
     path: string,
     { token, address }: { readonly token: string; readonly address: string },
     headers: Readonly<Record<string, string>> = {},
+    route: TcpRoute | null = null,
   ): Promise<WebSocket> {
     const { url, socketPath, ca } = this.upstream
     const assertion = this.assertAddress(address)
     const socket = new WebSocket(`${url.href.replace(/\/+$/, '')}${path}`, {
       ...(socketPath !== undefined && { createConnection: () => connect(socketPath) }),
+      ...(route !== null && { createConnection: () => connect(route.port, '127.0.0.1') }),
       ...(ca !== undefined && { ca }),
       headers: {
         ...this.upstream.headers,
+        ...route?.headers,
         ...headers,
         ...(token !== '' && { authorization: token }),
         ...(assertion !== '' && { [CLIENT_HEADER]: assertion }),

@@ -76,7 +76,8 @@ async function connect(link: Link, caller: Caller, requireLeader: boolean): Prom
   try {
     releaseStream = STREAMS.take(client)
     const identity = { token: link.tokenOf(caller), address: client.address }
-    const socket = await link.openWebSocket(PATH, identity, requireLeader ? REQUIRE_LEADER : {})
+    const headers = requireLeader ? REQUIRE_LEADER : {}
+    const socket = await link.openWebSocket(PATH, identity, headers, link.upstream.watchRoute?.())
     return socket.once('close', releaseStream)
   } catch (error) {
     releaseStream()

@@ -6,6 +6,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { openPort, type Port, type PortOptions } from '@quorate/grpc'
 import { portSocket } from '../runtime/config.ts'
+import type { Runtime } from '../runtime/runtime.ts'
 import type { DataDir } from './data.ts'
 import { HOST, type Ports } from './ports.ts'
 
@@ -13,7 +14,12 @@ import { HOST, type Ports } from './ports.ts'
 export type Servers = ReadonlyMap<number, Port>
 
 /** Throws where the files of TLS can't be used. */
-export function openPorts(ports: Ports, { path }: DataDir, options: PortOptions): Servers {
+export function openPorts(
+  ports: Ports,
+  { path }: DataDir,
+  options: PortOptions,
+  runtimes: readonly Runtime[],
+): Servers {
   // Where the sockets of workerd lie: a path to one may have 107 bytes.
   process.chdir(join(path, 'run'))
   const all = [{ name: 'cluster', port: ports.common }, ...ports.members]
@@ -21,7 +27,9 @@ export function openPorts(ports: Ports, { path }: DataDir, options: PortOptions)
     all.map(({ name, port }) => {
       // Behind the port there is no TLS.
       const url = new URL(`http://${HOST}:${port}`)
-      return [port, openPort({ url, socketPath: portSocket(name) }, options)]
+      const runtime = runtimes.find((one) => one.serves(name))
+      const watchRoute = () => runtime?.watchRoute(name) ?? null
+      return [port, openPort({ url, socketPath: portSocket(name), watchRoute }, options)]
     }),
   )
 }

@@ -5,7 +5,14 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { LOCAL_SUBREQUEST_LIMIT } from '../../../../src/limits.ts'
 import { bundle, compatibility } from '../runtime/bundle.ts'
-import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../runtime/config.ts'
+import {
+  insideSocket,
+  portSocket,
+  type Socket,
+  UNIX,
+  WATCH_SOCKET,
+  workerdConfig,
+} from '../runtime/config.ts'
 import { makeDir, writeRunFile } from '../runtime/data-dir.ts'
 import { GRPC_SECRET, shutDown } from '../runtime/ports.ts'
 import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
@@ -50,7 +57,7 @@ export async function startCluster(options: Options): Promise<void> {
   const pids = new Map<string, number>()
   const place = relative('', data.path) || '.'
   const runtimes = prepare(options, data, ports, env, pids).map((one) => new Runtime(one))
-  const servers = options.front ? open(options, data, ports, env) : null
+  const servers = options.front ? open(options, data, ports, env, runtimes) : null
   if (servers !== null) await serveProcessMetrics(() => pids.values())
   let stopping = false
   const stop = async () => {
@@ -110,10 +117,11 @@ function open(
   data: DataDir,
   ports: Ports,
   { [GRPC_SECRET]: secret = '' }: Readonly<Record<string, string>>,
+  runtimes: readonly Runtime[],
 ): Servers {
-  if (tls === undefined) return openPorts(ports, data, { secret })
+  if (tls === undefined) return openPorts(ports, data, { secret }, runtimes)
   try {
-    return openPorts(ports, data, { tls: tlsOptions(data.path, tls), secret })
+    return openPorts(ports, data, { tls: tlsOptions(data.path, tls), secret }, runtimes)
   } catch (error) {
     unfoundDataDir(data)
     const why = error instanceof Error ? error.message : error
@@ -141,19 +149,20 @@ function processesOf(
   const own = ports.members.map(({ name, port }): Socket => {
     return { name, address: addressOf(name, port), entrypoint: name }
   })
-  if (!separate) return [{ name: 'workerd', sockets: [cluster, ...own], member: null }]
+  const watch = front ? [WATCH_SOCKET] : []
+  if (!separate) return [{ name: 'workerd', sockets: [cluster, ...own, ...watch], member: null }]
   const inside = (process: string): Socket => {
     return { name: 'inside', address: `${UNIX}${insideSocket(process)}`, entrypoint: 'inside' }
   }
   const isFounder = (name: string): boolean => founders.some((founder) => founder.name === name)
   const shared = own.filter(({ name }) => !isFounder(name))
   return [
-    { name: EDGE, sockets: [cluster, ...shared, inside(EDGE)], member: null },
+    { name: EDGE, sockets: [cluster, ...shared, inside(EDGE), ...watch], member: null },
     ...own
       .filter(({ name }) => isFounder(name))
       .map((socket) => {
         const { name } = socket
-        return { name, sockets: [socket, inside(name)], member: name }
+        return { name, sockets: [socket, inside(name), ...watch], member: name }
       }),
   ]
 }

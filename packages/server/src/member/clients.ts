@@ -1,6 +1,12 @@
 /** `--listen-client-urls`: ports with gRPC and JSON. */
 import type { Server } from 'node:net'
-import { createMixedPort, openPort, type Port, type PortOptions } from '@quorate/grpc'
+import {
+  createMixedPort,
+  openPort,
+  type Port,
+  type PortOptions,
+  type Upstream,
+} from '@quorate/grpc'
 import { parseDuration } from '../../../../src/member/background/retention.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { listen } from './listen.ts'
@@ -8,13 +14,13 @@ import type { Log } from './log.ts'
 import type { Address, ListenURL } from './urls.ts'
 
 /**
- * `socketPath`: where the member's Worker answers. `options.tls` applies to URLs with TLS. An
+ * `upstream`: where the member's Worker answers. `options.tls` applies to URLs with TLS. An
  * address that is named with TLS and without speaks both, as in etcd. Adds each port to `ports`,
  * for the shutdown. Throws if one is taken.
  */
 export async function serveClients(
   urls: readonly ListenURL[],
-  socketPath: string,
+  upstream: Omit<Upstream, 'url'>,
   options: PortOptions,
   ports: Pick<Port, 'shutdown'>[],
   log: Log,
@@ -24,7 +30,7 @@ export async function serveClients(
     // Behind the port there is no TLS.
     const url = new URL(`http://localhost${'port' in address ? `:${address.port}` : ''}`)
     const open = (options: PortOptions): Server => {
-      const port = openPort({ url, socketPath }, options)
+      const port = openPort({ ...upstream, url }, options)
       ports.push(port)
       return port.server
     }

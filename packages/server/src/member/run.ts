@@ -8,7 +8,14 @@ import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Port, TlsFiles } from '@quorate/grpc'
 import { bundle, compatibility } from '../runtime/bundle.ts'
-import { insideSocket, portSocket, type Socket, UNIX, workerdConfig } from '../runtime/config.ts'
+import {
+  insideSocket,
+  portSocket,
+  type Socket,
+  UNIX,
+  WATCH_SOCKET,
+  workerdConfig,
+} from '../runtime/config.ts'
 import { lockDir, makeDir, writeRunFile } from '../runtime/data-dir.ts'
 import { GRPC_SECRET, shutDown } from '../runtime/ports.ts'
 import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
@@ -92,7 +99,8 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
   }
   if (flags['force-new-cluster']) await forceNewCluster(charge, path, start)
   await acceptPeers(peers, insideSocket(INSIDE), security, log)
-  await serveClients(clients, portSocket(CLIENT), options, ports, log)
+  const upstream = { socketPath: portSocket(CLIENT), watchRoute: () => runtime.watchRoute(CLIENT) }
+  await serveClients(clients, upstream, options, ports, log)
   await serveMetrics(metrics, portSocket(CLIENT), tls, log)
   // As in etcd, the operator's umask decides who may connect to a Unix socket.
   for (const { address } of [...clients, ...metrics])
@@ -190,7 +198,7 @@ function prepare(
   ]
   const config = workerdConfig({
     compatibility: compatibility(),
-    sockets,
+    sockets: [...sockets, WATCH_SOCKET],
     vars,
     secrets: [...Object.keys(secrets), 'QUORATE_POSITION'],
     others: [PEERS, METRICS],
@@ -209,7 +217,7 @@ function prepare(
     dataPath: makeDir(path, MEMBER_DIR),
     backupsPath: makeDir(path, 'backups'),
     lock,
-    sockets: sockets.map(({ name }) => name),
+    sockets: [...sockets, WATCH_SOCKET].map(({ name }) => name),
     env: secrets,
     beforeStart: (exitCode) => {
       if (exitCode) storage.onFailure(`workerd exited with code ${exitCode}`)

@@ -30,6 +30,7 @@ export function bundle(entry: string, members: readonly string[], separate = fal
   updateAssets()
   const contents = [
     `import { memberPort } from ${beside('member-port.worker.ts')}`,
+    `import { watchPortOf } from ${beside('watch-port.worker.ts')}`,
     `export * from ${name(entry)}`,
     ...(separate
       ? [
@@ -42,6 +43,7 @@ export function bundle(entry: string, members: readonly string[], separate = fal
       : [`import app from ${name(entry)}`]),
     `export default app`,
     ...members.map((member) => `export const ${member} = memberPort(app, ${name(member)})`),
+    `export const watchPort = watchPortOf(app, { ${members.join(', ')} })`,
   ].join('\n')
   const { outputFiles } = buildSync({
     ...asWorker,

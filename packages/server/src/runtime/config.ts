@@ -32,6 +32,20 @@ export function portSocket(name: string): string {
   return `${name}.port.sock`
 }
 
+/**
+ * The socket for gRPC watch streams, and the only one behind a port that is TCP. workerd cannot
+ * enlarge the 208 KiB buffer of a Unix socket, so a busy workerd sends no more than that per
+ * event-loop iteration. Writers get the same rate, and a watch with `prev_kv` needs twice as much.
+ */
+export const WATCH_SOCKET: Socket = {
+  name: 'watch',
+  address: '127.0.0.1:0',
+  entrypoint: 'watchPort',
+}
+/** The variable with the watch socket's key, and the header that must carry it. */
+export const WATCH_KEY = 'WATCH_SOCKET_KEY'
+export const WATCH_HEADER = 'quorate-watch-socket'
+
 /** Name under which `--directory-path` gives workerd the data directory. */
 export const DATA_SERVICE = 'data'
 /**
@@ -48,7 +62,9 @@ export function workerdConfig(setup: Setup): string {
   const { compatibility, sockets, vars, secrets, others, pinned = false } = setup
   const bindings = [
     ...Object.entries(vars).map(([name, value]) => `(name = ${text(name)}, text = ${text(value)})`),
-    ...secrets.map((name) => `(name = ${text(name)}, fromEnvironment = ${text(name)})`),
+    ...[...secrets, WATCH_KEY].map(
+      (name) => `(name = ${text(name)}, fromEnvironment = ${text(name)})`,
+    ),
     ...others.map((name) => `(name = ${text(`PROCESS_${name}`)}, service = ${text(name)})`),
   ]
   const doors = sockets.map(({ name, address, entrypoint }) => {

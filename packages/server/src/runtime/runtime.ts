@@ -1,12 +1,14 @@
 /** Runs workerd under its guard, and again whenever it dies. */
 import { type ChildProcess, spawn } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
-import { BACKUPS_SERVICE, DATA_SERVICE } from './config.ts'
+import type { TcpRoute } from '@quorate/grpc'
+import { BACKUPS_SERVICE, DATA_SERVICE, WATCH_HEADER, WATCH_KEY, WATCH_SOCKET } from './config.ts'
 
 export interface RuntimeOptions {
   /** What it is called in what is logged of it. */
@@ -55,6 +57,8 @@ interface Life {
   readonly ready: Promise<boolean>
   /** Settles when guard and workerd are both gone. */
   readonly gone: Promise<void>
+  /** The watch socket. `port` is null unless workerd is listening. Each life has a new key. */
+  readonly watch: { port: number | null; readonly key: string }
 }
 
 /** Guards the one workerd that serves a data directory. */
@@ -79,6 +83,16 @@ export class Runtime {
     }
     this.#finished = this.#keepAlive(life)
     return true
+  }
+
+  serves(socket: string): boolean {
+    return this.#options.sockets.includes(socket)
+  }
+
+  /** Returns how the port with this name reaches the watch socket; null while workerd is down. */
+  watchRoute(name: string): TcpRoute | null {
+    const { port = null, key } = this.#life?.watch ?? {}
+    return port === null ? null : { port, headers: { [WATCH_HEADER]: `${key} ${name}` } }
   }
 
   /** Kills workerd, which stays dead until {@link revive}. */
@@ -170,6 +184,7 @@ function begin({
   const workerd = require('workerd').default as string
   const args = ['serve', '--control-fd=3', `--directory-path=${DATA_SERVICE}=${dataPath}`]
   args.push(`--directory-path=${BACKUPS_SERVICE}=${backupsPath}`, configFile)
+  const watch: Life['watch'] = { port: null, key: randomBytes(32).toString('hex') }
   // A session of its own: Ctrl-C in a terminal is for the starter, which ends the rest in order.
   const guard = spawn(
     '/bin/sh',
@@ -179,7 +194,7 @@ function begin({
       detached: true,
       // Where the sockets of processes lie: a path to one may have 107 bytes.
       cwd: dirname(configFile),
-      env: { PATH: process.env.PATH, TZ: 'UTC', ...env },
+      env: { PATH: process.env.PATH, TZ: 'UTC', ...env, [WATCH_KEY]: watch.key },
     },
   )
   let child: number | undefined
@@ -187,14 +202,17 @@ function begin({
   const ready = Promise.withResolvers<boolean>()
   const control = createInterface({ input: guard.stdio[3] as Readable })
   control.on('line', (line) => {
-    const event: { event?: string; pid?: number; socket?: string } = JSON.parse(line)
+    const event: { event?: string; pid?: number; socket?: string; port?: number } = JSON.parse(line)
     if (event.event === 'child' && event.pid !== undefined) {
       child = event.pid
       onBegin(child)
     }
     if (event.event === 'listen' && event.socket !== undefined) waiting.delete(event.socket)
+    if (event.socket === WATCH_SOCKET.name) watch.port = event.port ?? null
     if (waiting.size === 0) ready.resolve(true)
   })
+  // Another process may take the port as soon as workerd is gone.
+  control.once('close', () => (watch.port = null))
   const gone = Promise.all([
     ended(guard.stdout, log),
     ended(guard.stderr, log),
@@ -213,7 +231,7 @@ function begin({
   }, START_MS)
   void gone.then(() => ready.resolve(false))
   void ready.promise.then(() => clearTimeout(timeout))
-  return { guard, ready: ready.promise, gone }
+  return { guard, ready: ready.promise, gone, watch }
 }
 
 function ended(stream: Readable | null, log: (line: string) => void): Promise<void> {
