@@ -106,8 +106,12 @@ export class Outbound implements ResponseMemory {
   canResume(): boolean {
     if (this.exceedsWindow(0.5) || !this.#tryCharge(GATHERED_COPIES * this.#deniedBytes))
       return false
-    this.#deniedBytes = 0
+    this.stopWaitingForMemory()
     return true
+  }
+
+  stopWaitingForMemory(): void {
+    this.#deniedBytes = 0
   }
 
   /** Returns why the stream must end, if it has made no progress for too long. */

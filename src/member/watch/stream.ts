@@ -302,6 +302,7 @@ export class WatchStream implements WatchOutlet {
     this.#maybeBehind.delete(watcher)
     this.#keyBytes -= watcher.spec.key.length + watcher.spec.rangeEnd.length
     this.record.delete(id)
+    if (!this.#owner.hub.waitsFor(this)) this.outbound.stopWaitingForMemory()
     this.#notify({ id, canceled: true, cancelReason })
   }
 
@@ -429,13 +430,12 @@ export class WatchStream implements WatchOutlet {
   flush(): void {
     const { responses, bytes } = this.outbound.flush()
     this.#owner.onSent(responses, bytes)
-    if (this.#error === null) {
-      this.attach()
-      return
+    if (this.#error === null) this.attach()
+    else {
+      this.releaseMemory()
+      this.socket.attach(ENDED)
+      this.socket.close(closeCode(this.#error), closeReason(this.#error))
     }
-    this.releaseMemory()
-    this.socket.attach(ENDED)
-    this.socket.close(closeCode(this.#error), closeReason(this.#error))
   }
 
   /** Updates the socket's attachment. Call it only between turns, when everything is saved. */

@@ -1,6 +1,6 @@
 /** A stream's send window follows its reader. */
 import { expect, it } from 'vitest'
-import { STALLED_MS } from '../../../src/base/memory-budget.ts'
+import { type MemoryBudget, STALLED_MS } from '../../../src/base/memory-budget.ts'
 import {
   MEMORY_BUDGET_BYTES,
   SLICE_BYTES,
@@ -34,7 +34,17 @@ function watching(acks: boolean) {
         received.events += etcd.WatchResponse.decode(wire).events.length
     }
   }
-  return { cluster, m1, socket, create, received, read }
+  /** Another cluster takes all but 100 kB of the free memory. */
+  const exhaustMemory = () => {
+    const memory = m1.node.memory as MemoryBudget
+    const other = memory.open({ cluster: 'other', principal: '' })
+    // This fails, after evicting the member's caches.
+    cluster.run(STALLED_MS)
+    other.tryResize(memory.limit)
+    other.resize(memory.limit - memory.used - 100_000)
+    return other
+  }
+  return { cluster, m1, socket, create, received, read, exhaustMemory }
 }
 
 it.each([true, false])('a reader 200 ms away keeps up with 20 MB/s (acks: %s)', (acks) => {
@@ -100,21 +110,33 @@ it('a stalled reader is evicted early if another caller needs its memory', () =>
 })
 
 it('a watcher waits for memory, and gets a retryable error if none is freed', () => {
-  const { cluster, m1, socket, create, received, read } = watching(false)
-  const other = m1.node.memory?.open({ cluster: 'other', principal: '' })
+  const { cluster, m1, socket, create, received, read, exhaustMemory } = watching(false)
   m1.put('a', VALUE)
-  const starve = (): void => {
-    other?.resize(MEMORY_BUDGET_BYTES - 100_000)
+  const starve = () => {
+    const other = exhaustMemory()
     create(1)
     cluster.run(WATCH_STALL_MS - 1000)
     read()
+    return other
   }
-  starve()
+  const other = starve()
   expect([received.events, socket.closed]).toEqual([0, null])
-  other?.release()
+  other.release()
   cluster.run(100)
   starve()
   expect([received.events, socket.closed]).toEqual([1, null])
   cluster.run(2000)
   expect(JSON.parse(socket.taken[0] ?? '').error).toMatchObject({ code: 14 })
+})
+
+it('a stream stops waiting for memory when the starved watch is cancelled', () => {
+  const { cluster, m1, socket, create, exhaustMemory } = watching(false)
+  m1.put('a', VALUE)
+  exhaustMemory()
+  create(1)
+  expect(m1.liveReplica.watches.hub.census.slow).toBe(1)
+  m1.instance.onSocketMessage(socket, encodeRequests('protobuf', [{ cancel_request: {} }]))
+  cluster.run(2 * WATCH_STALL_MS)
+  create()
+  expect(socket.closed).toBeNull()
 })
