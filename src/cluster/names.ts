@@ -23,3 +23,9 @@ export function listed(text: string): string[] {
     .map((item) => item.trim())
     .filter((item) => item !== '')
 }
+
+/**
+ * The origin of the edge's requests to a member, which `QuorateMember.fetch` in durable/index.ts
+ * serves. Peers use another origin.
+ */
+export const EDGE_ORIGIN = 'http://door.quorate.internal'

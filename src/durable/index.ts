@@ -4,9 +4,11 @@
  * other; reserved host names tell them apart. The internet reaches neither, since the Worker builds
  * every request to an object anew.
  */
+
 import { DurableObject } from 'cloudflare:workers'
 import { parseClientURLs } from '../cluster/address.ts'
 import { parseMachine } from '../cluster/machine.ts'
+import { EDGE_ORIGIN } from '../cluster/names.ts'
 import { Errors } from '../errors.ts'
 import { DEFAULT_QUOTA_BYTES } from '../limits.ts'
 import {
@@ -34,7 +36,7 @@ import {
 } from './ports.ts'
 import { Slots } from './slots.ts'
 import { ClientSockets } from './sockets.ts'
-import { acceptStream, DOOR_ORIGIN, durableTransport, PEER_ORIGIN } from './transport.ts'
+import { acceptStream, durableTransport, PEER_ORIGIN } from './transport.ts'
 
 export interface MemberEnv extends MemoryEnv {
   readonly MEMBERS: DurableObjectNamespace
@@ -154,7 +156,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     const url = new URL(request.url)
     const { member, server } = this.#get(decodeURIComponent(url.pathname.slice(1)))
     const upgrade = request.headers.get('upgrade') === 'websocket'
-    if (url.origin === DOOR_ORIGIN) {
+    if (url.origin === EDGE_ORIGIN) {
       if (upgrade) return this.#acceptClient(member, url.searchParams, request.headers)
       return server.list(new Uint8Array(await request.arrayBuffer()))
     }

@@ -16,7 +16,6 @@ import {
 import type { Slots } from './slots.ts'
 
 export const PEER_ORIGIN = 'http://peer.quorate.internal'
-export const DOOR_ORIGIN = 'http://door.quorate.internal'
 
 export function durableTransport(namespace: DurableObjectNamespace, slots: Slots): Transport {
   return new DurableTransport(namespace, slots)

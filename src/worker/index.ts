@@ -35,4 +35,5 @@ export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
   }
 }
 
+/** The edge without the dashboard, for tests. main.ts exports the one that is deployed. */
 export default edge

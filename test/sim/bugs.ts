@@ -667,9 +667,13 @@ export const BUGS: readonly Bug[] = [
     'send a response to another call of the same session',
     200,
     'worker/session/session.ts',
-    'await serveCall(rpc, fields, call, {',
+    'await serveCall(rpc, call, {',
     `const oldest = [...this.#calls.values()].find((open) => open.rpc === rpc && !rpc.requestStream)
-    await serveCall(rpc, fields, oldest ?? call, {`,
+    if (oldest !== undefined && oldest !== call) {
+      const request = call.takeRequest(rpc)
+      oldest.takeRequest = () => request
+    }
+    await serveCall(rpc, oldest ?? call, {`,
   ),
   bug(
     'keep a watch stream in a session open after its member is lost',
@@ -689,8 +693,8 @@ export const BUGS: readonly Bug[] = [
     'respond to a put in a session before it is applied',
     100,
     'worker/session/serve.ts',
-    '  const message = json ?',
-    "  if (rpc.name === 'Put') call.finish()\n  const message = json ?",
+    '  const encoding = call.isJSON',
+    "  if (rpc.name === 'Put') call.finish()\n  const encoding = call.isJSON",
   ),
   bug(
     'report an unknown outcome in a session as a failure',

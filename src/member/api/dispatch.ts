@@ -300,6 +300,8 @@ export class Calls {
       )
       return
     }
+    // `proposeAndApply` proposes it when this turn ends. `WriteAnswers` responds once it is
+    // applied.
     replica.writes.add({
       id,
       method,
@@ -362,8 +364,6 @@ export class Calls {
   #timed(request: EntryRequest): EntryRequest {
     return request.kind === 'leaseGrant' ? { ...request, time: this.#clock.now() } : request
   }
-
-  // ---- reads ----
 
   #needState(): void {
     if (!this.#replica.store.restoring) return

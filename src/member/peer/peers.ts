@@ -2,12 +2,14 @@
  * The channels to the other members. What a turn sends is gathered and leaves after the turn's
  * transaction (member/peer/channel.ts says by which way).
  */
+
 import type { MemberInfo } from '../../cluster/membership.ts'
 import { COMMIT_PUSH_MS } from '../../limits.ts'
 import type { Clock, PeerStream, Ports, StreamEvents } from '../../ports.ts'
 import { type Message, MessageType } from '../../raft/index.ts'
 import type { BootId, ClusterId, MemberId } from '../../types.ts'
 import { idToWire, type PeerAnswer, type PeerBatch } from '../storage/peer-codec.ts'
+import type { Part } from '../turn/part.ts'
 import { ASLEEP, Channel, type ChannelHost, type SentCounts } from './channel.ts'
 import type { PeerCounts } from './peer-counts.ts'
 
@@ -60,7 +62,7 @@ const UNKNOWN_PEER: Omit<MemberInfo, 'id'> = {
 }
 
 /** Guards which channels there are, and which of them have something to send. */
-export class Peers {
+export class Peers implements Part {
   readonly #clock: Clock
   readonly #owner: PeersOwner
   readonly #host: ChannelHost

@@ -18,7 +18,10 @@ export interface Part {
   wakeReason?(): WakeReason | null
   /** What is being done here, and keeps the member awake. Null: nothing. */
   busyReason?(): BusyReason | null
-  /** Called after the turn's transaction: sends what the turn has left to send. */
+  /**
+   * Sends what the turn has queued, after its transaction. `Peers` sends Raft messages, and
+   * `Watches` sends watch responses.
+   */
   flush?(): void
   /** This life ends. `reason`: for everything that is connected. */
   stop?(reason: string): void

@@ -12,6 +12,7 @@ import type { ClientSocket, Clock, MemberMemory, Sockets, Sql } from '../../port
 import type { AuthRevision, Revision, Term } from '../../types.ts'
 import type { Access, Credentials } from '../access/access.ts'
 import type { BusyReason, WakeReason } from '../turn/awake-reason.ts'
+import type { Part } from '../turn/part.ts'
 import { WatchMemory } from './memory.ts'
 import { ProgressReports, type ReportsEnvironment } from './progress-reports.ts'
 import { ScanPace } from './scan-pace.ts'
@@ -26,7 +27,7 @@ export interface WatchOptions {
   readonly encoding: WatchEncoding
   /**
    * The socket is the edge's own, and the edge acknowledges the bytes that its reader has consumed:
-   * as a decimal total in a text message (protobuf), or as 8 bytes, big-endian (JSON).
+   * as a decimal total in a text message.
    */
   readonly acks: boolean
   /** The client's credentials, if any. */
@@ -51,7 +52,7 @@ export interface WatchesEnvironment extends ReportsEnvironment {
 }
 
 /** `flush`, `beforeSleep`, `onAcknowledgement` and `stop` run between turns, the rest in turns. */
-export class Watches implements StreamOwner {
+export class Watches implements Part, StreamOwner {
   readonly hub: WatchHub
   readonly memory: WatchMemory
   readonly clock: Clock

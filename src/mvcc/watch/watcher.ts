@@ -25,13 +25,16 @@ export interface WatchResponse {
   finish(): readonly (readonly EncodedEvent['data'][])[]
 }
 
-/** The target of a watcher's responses: one client's stream. None of these functions may throw. */
+/**
+ * The target of a watcher's responses: one client's `WatchStream` (member/watch/stream.ts). None of
+ * these functions may throw.
+ */
 export interface WatchOutlet {
   /** It takes no more for now. What a watcher is not told now it is told later, from history. */
   readonly full: boolean
   /** A response to the watcher, without events yet. */
   respond(watcher: Watcher): WatchResponse
-  /** Sends a response: whole revisions, in order. `revision` is the header's. */
+  /** Queues a response: whole revisions, in order. `revision` is the header's. */
   tell(watcher: Watcher, response: WatchResponse, revision: Revision): void
   /** One revision has more for the watcher than a response may hold: the stream must end. */
   overflowed(watcher: Watcher): void

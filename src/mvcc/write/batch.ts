@@ -306,6 +306,7 @@ class ApplyBatch implements Batch {
       last: store.revision,
       events: this.#events,
     }
+    // Watches listen here: `WatchHub.#applied` in watch/watch-hub.ts.
     for (const listener of store.listeners) listener(applied)
   }
 

@@ -37,7 +37,7 @@ export class Documents {
     return this.#end
   }
 
-  /** The size of the buffer, which does not shrink. */
+  /** The size of the buffer. */
   get capacity(): number {
     return this.#bytes.length
   }
@@ -73,7 +73,7 @@ export class Documents {
         from = this.#at + 1
       }
     }
-    this.#bytes.copyWithin(0, from, this.#end)
+    if (from > 0) this.#bytes.copyWithin(0, from, this.#end)
     this.#end -= from
     this.#at -= from
     // One large document must not leave a large buffer behind.

@@ -20,7 +20,7 @@ import { closedToStrangers } from '../identity/access-mode.ts'
 import { toEtcdError } from '../logging/log.ts'
 import type { MembersEnv } from '../routing/caller.ts'
 import { unary } from '../service/service.ts'
-import { checkRequestMessage, optionsOfCall, PROTOBUF_FORM } from '../session/protobuf.ts'
+import { checkRequestMessage, optionsOfCall, PROTOBUF_ENCODING } from '../session/protobuf.ts'
 import type { SessionEnv } from '../session/session.ts'
 import { openSession } from '../session/upgrade.ts'
 import { type Bound, boundPorts } from './bound-ports.ts'
@@ -67,7 +67,6 @@ export interface Bindings<E> {
 type BindingEnv = SessionEnv & MemoryEnv
 
 const NOTHING = new Uint8Array(0)
-const NO_FIELDS = { timeoutMs: 0, requireLeader: false, told: NOTHING }
 const encoder = new TextEncoder()
 
 /** Runs one unary RPC, given by its number in services.proto. Never rejects. */
@@ -91,9 +90,15 @@ export async function callByBinding(
     if (rpc === undefined || rpc.member === null)
       throw new EtcdError(Code.Unimplemented, `quorate: method ${method} needs a session`)
     checkRequestMessage(rpc, request)
-    const fields = { ...NO_FIELDS, requestId, ageMs, minRevision: Number(minRevision) }
-    const options = optionsOfCall(fields, DEFAULT_OPTIONS, false)
-    const { body } = await unary(rpc, request, { ...scope, options }, PROTOBUF_FORM)
+    const fields = {
+      timeoutMs: 0,
+      requireLeader: false,
+      requestId,
+      ageMs,
+      minRevision: Number(minRevision),
+    }
+    const options = optionsOfCall(fields)
+    const { body } = await unary(rpc, request, { ...scope, options }, PROTOBUF_ENCODING)
     // A copy, because RPC would send the whole buffer, which holds other callers' responses.
     return body instanceof ReadableStream ? new Response(body) : new Uint8Array(body)
   } catch (e) {

@@ -82,10 +82,11 @@ export interface ClientCall {
 }
 
 /**
- * The way to one target, for one request. `call` resolves with an answer even when the member
- * refuses. If there is no answer, it rejects: with an EtcdError where the reason is known, with any
- * other error where it is not. Then the outcome of a write is unknown. A call for the rest of an
- * answer (NEXT) goes first to the member that gave the part before.
+ * Calls one target; `clusterClient` in routing/cluster-client.ts implements it. `call` resolves
+ * with an answer even when the member refuses. If there is no answer, it rejects: with an EtcdError
+ * where the reason is known, with any other error where it is not. Then the outcome of a write is
+ * unknown. A call for the rest of an answer (NEXT) goes first to the member that gave the part
+ * before.
  */
 export interface MemberClient {
   call(call: ClientCall): Promise<Answer>

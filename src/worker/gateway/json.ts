@@ -2,8 +2,11 @@
 
 import { concat } from '../../base/bytes.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
-import { PagedJSON, writeJSON } from '../../proto/json/protojson.ts'
-import type { Form } from '../service/paging.ts'
+import type { Owner } from '../../ports.ts'
+import { PagedJSON, requestFromJSON, writeJSON } from '../../proto/json/protojson.ts'
+import { readBody } from '../http/body.ts'
+import type { RequestContext } from '../http/request-context.ts'
+import type { ResponseEncoding } from '../service/paging.ts'
 
 const RESULT_START = new TextEncoder().encode('{"result":')
 const RESULT_END = new TextEncoder().encode('}\n')
@@ -14,8 +17,17 @@ export function resultLine(rpc: Rpc, response: Uint8Array): Uint8Array {
 }
 
 /** Encodes a response as JSON. A single keepalive looks like a stream of one response. */
-export const JSON_FORM: Form = {
+export const JSON_ENCODING: ResponseEncoding = {
   whole: (rpc, message) =>
     rpc.responseStream ? resultLine(rpc, message) : writeJSON(rpc.response, message),
   paged: (rpc, field) => new PagedJSON(rpc.response, field),
+}
+
+/** Reads the body of a request with one message, and converts it. Rejects with an EtcdError. */
+export async function readRequest(
+  rpc: Rpc,
+  http: RequestContext,
+  owner: Owner,
+): Promise<Uint8Array> {
+  return requestFromJSON(rpc.request, await readBody(http, owner))
 }

@@ -10,16 +10,24 @@ import { requestFromJSON } from '../../proto/json/protojson.ts'
 import type { RequestScope } from '../context/context.ts'
 import { inTime, jsonTooLarge } from '../http/body.ts'
 import type { Batch, MessageStream } from '../service/responses.ts'
+import { sizeOfBatch } from '../service/responses.ts'
+
+/** Bytes that are parsed at a time. It bounds a batch, however small its documents are. */
+const SLICE_BYTES = 4096
+const EMPTY = new Uint8Array(0)
 
 /**
  * The JSON documents of a body, converted to protobuf. The first document, and any document that
- * has started, must arrive within BODY_TIMEOUT_MS. An incomplete one is charged to the budget.
+ * has started, must arrive within BODY_TIMEOUT_MS. What it holds is charged to the budget.
  */
 export class RequestBody implements MessageStream {
   readonly #rpc: Rpc
   readonly #reader: ReadableStreamDefaultReader<Uint8Array> | null
   readonly #reservation: Reservation
   readonly #documents = new Documents(MAX_JSON_BYTES, jsonTooLarge)
+  /** The part of the last chunk that has not been parsed, and that chunk's size. */
+  #unparsed: Uint8Array = EMPTY
+  #chunkBytes = 0
 
   constructor(rpc: Rpc, body: ReadableStream<Uint8Array> | null, { memory, owner }: RequestScope) {
     this.#rpc = rpc
@@ -33,11 +41,17 @@ export class RequestBody implements MessageStream {
       const documents = await (isFirst ? inTime(this.#readDocuments()) : this.#waitForDocuments())
       if (documents === null) return
       const { requests, error } = this.#parse(documents)
-      if (requests.length > 0) yield requests
+      documents.length = 0
+      const isEmpty = requests.length === 0
+      this.#charge(sizeOfBatch(requests))
+      if (!isEmpty) yield requests
+      requests.length = 0
+      this.#charge(0)
       if (error === null) continue
-      if (this.#rpc !== RPCS.Watch || (isFirst && requests.length === 0)) throw error
+      if (this.#rpc !== RPCS.Watch || (isFirst && isEmpty)) throw error
       // As in etcd, watches continue after an invalid request, and later requests are ignored. The
       // body is still read, because that is how the edge notices a disconnect.
+      this.#unparsed = EMPTY
       this.#reservation.release()
       while ((await this.#readChunk()) !== null);
       return
@@ -79,14 +93,27 @@ export class RequestBody implements MessageStream {
     }
   }
 
-  /** Returns the documents that the next chunk completes, or null at the end of the body. */
+  /** Returns the documents that the next slice completes, or null at the end of the body. */
   async #readOnce(): Promise<Uint8Array[] | null> {
-    const chunk = await this.#readChunk()
-    // The parser reports what is wrong with a document that the end of the body cut short.
-    if (chunk === null) return this.#documents.waiting === 0 ? null : [this.#documents.takeRest()]
-    const documents = this.#documents.push(chunk)
-    if (!this.#reservation.tryResize(this.#documents.waiting)) throw Errors.tooManyRequests()
+    if (this.#unparsed.length === 0) {
+      const chunk = await this.#readChunk()
+      // The parser reports what is wrong with a document that the end of the body cut short.
+      if (chunk === null) return this.#documents.waiting === 0 ? null : [this.#documents.takeRest()]
+      this.#unparsed = chunk
+      this.#chunkBytes = chunk.length
+    }
+    const unparsed = this.#unparsed
+    this.#unparsed = unparsed.length > SLICE_BYTES ? unparsed.subarray(SLICE_BYTES) : EMPTY
+    const documents = this.#documents.push(unparsed.subarray(0, SLICE_BYTES))
+    this.#charge(0)
     return documents
+  }
+
+  #charge(batchBytes: number): void {
+    const chunkBytes = this.#unparsed.length > 0 ? this.#chunkBytes : 0
+    if (!this.#reservation.tryResize(chunkBytes + this.#documents.waiting + batchBytes))
+      throw Errors.tooManyRequests()
+    this.#reservation.touch()
   }
 
   async #readChunk(): Promise<Uint8Array | null> {

@@ -6,7 +6,7 @@
 import { streamError } from '../../base/status.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { receivable } from '../../etcd/rpcs.ts'
-import { readJSON, requestFromJSON } from '../../proto/json/protojson.ts'
+import { readJSON } from '../../proto/json/protojson.ts'
 import type { CallContext } from '../context/context.ts'
 import { rpcAnswer, streamAnswer, streamErrorAnswer } from '../http/answer.ts'
 import { readBody } from '../http/body.ts'
@@ -16,29 +16,29 @@ import { toEtcdError } from '../logging/log.ts'
 import type { Batch, MessageStream } from '../service/responses.ts'
 import { type ResponseStream, streamOfOne } from '../service/responses.ts'
 import { isUnary, openStream, unary } from '../service/service.ts'
-import { JSON_FORM, resultLine } from './json.ts'
+import { JSON_ENCODING, readRequest, resultLine } from './json.ts'
 import { RequestBody } from './request-body.ts'
 
 const encoder = new TextEncoder()
+const SHORT_BODY_BYTES = 1024
 
 /** Serves a stream. Rejects with an EtcdError if the headers or an only request are invalid. */
 export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
   const context = await callContext(http)
-  const request = rpc.requestStream
-    ? null
-    : requestFromJSON(rpc.request, await readBody(http, context.owner))
+  const request = rpc.requestStream ? null : await readRequest(rpc, http, context.owner)
   try {
     if (request !== null) {
       receivable(request)
       return await respondWithLines(rpc, streamOfOne(request), context, () => {})
     }
+    const isShort = Number(http.headers.get('content-length') ?? Infinity) <= SHORT_BODY_BYTES
     let { body } = http.request
-    if (isUnary(rpc) && http.headers.has('content-length')) {
+    if (isShort && isUnary(rpc)) {
       // Most keepalives are a single request. Its response needs no chunked encoding.
       const json = await readBody(http, context.owner)
       const only = onlyDocument(rpc, json)
       if (only !== null)
-        return rpcAnswer((await unary(rpc, only, context, JSON_FORM)).body as BodyInit)
+        return rpcAnswer((await unary(rpc, only, context, JSON_ENCODING)).body as BodyInit)
       body = new Response(json as BodyInit).body
     }
     const requests = new RequestBody(rpc, body, context)

@@ -2,22 +2,20 @@
 
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { ANSWER_TAKEN_MS, DEPARTURE_LOOK_MS, DEPARTURE_LOOKS } from '../../limits.ts'
-import { requestFromJSON } from '../../proto/json/protojson.ts'
 import type { CallContext } from '../context/context.ts'
 import { rpcAnswer, streamAnswer } from '../http/answer.ts'
-import { readBody } from '../http/body.ts'
 import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
 import { withLength } from '../service/broken.ts'
 import { unary } from '../service/service.ts'
 import { pause } from '../transport/pause.ts'
-import { JSON_FORM } from './json.ts'
+import { JSON_ENCODING, readRequest } from './json.ts'
 
 /** Serves one JSON request. Rejects with an EtcdError, which app.ts turns into a response. */
 export async function postUnary(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
   const context = await callContext(http)
-  const request = requestFromJSON(rpc.request, await readBody(http, context.owner))
-  const { body, length, onDelivery } = await unary(rpc, request, context, JSON_FORM)
+  const request = await readRequest(rpc, http, context.owner)
+  const { body, length, onDelivery } = await unary(rpc, request, context, JSON_ENCODING)
   if (body instanceof ReadableStream)
     return rpcAnswer(length === null ? body : withLength(body, length))
   if (onDelivery !== undefined) return streamAnswer(confirmDelivery(body, onDelivery, context))

@@ -10,7 +10,7 @@ import type { Caller } from './caller.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
 import { backoffMs, type Retries, type Try, tryInTurn } from './failover.ts'
 import type { MemberAddress } from './member-addresses.ts'
-import { SHORTEST_TRY_MS, send } from './member-call.ts'
+import { SHORTEST_TRY_MS, sendToMember } from './member-call.ts'
 
 const RETRIES: Retries = { triesAtOne: 4, pauseMs: backoffMs }
 
@@ -51,7 +51,7 @@ export async function tryEach(
     const budget = budgetOf(one)
     // From the third try on, the call travels in a list of its own: if it breaks the member, other
     // calls are not lost with it.
-    const outcome = await send(
+    const outcome = await sendToMember(
       tries.callFor(budget),
       address,
       location,

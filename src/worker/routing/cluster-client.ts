@@ -35,7 +35,7 @@ import {
   verifiedAt,
 } from './hidden.ts'
 import { askable, knownVersion, type MemberAddress } from './member-addresses.ts'
-import { inOrder, presentMembers, refresh, SHORTEST_TRY_MS, send } from './member-call.ts'
+import { inOrder, presentMembers, refresh, SHORTEST_TRY_MS, sendToMember } from './member-call.ts'
 import { pointOf } from './nearness.ts'
 import { remember } from './remember.ts'
 
@@ -197,7 +197,7 @@ class ClusterCall {
     if (verified) call.verified = verifiedAt(place, verified)
     if (forAll) {
       const tell = (address: MemberAddress) =>
-        send({ ...call, timeoutMs }, address, place, deadline, caller)
+        sendToMember({ ...call, timeoutMs }, address, place, deadline, caller)
       await Promise.all(addresses.map(tell))
       return { answer: {} }
     }

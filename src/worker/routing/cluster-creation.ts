@@ -14,7 +14,7 @@ import { pause } from '../transport/pause.ts'
 import type { Caller } from './caller.ts'
 import { homeRecord, locationOfRecord, rememberLocation } from './cluster-locations.ts'
 import { backoffMs, type Retries, tryInTurn } from './failover.ts'
-import { send } from './member-call.ts'
+import { sendToMember } from './member-call.ts'
 
 const { Method } = quorate.member
 
@@ -60,7 +60,13 @@ export async function createCluster(
   }
   const body = quorate.member.CreateRequest.encode(made).finish()
   const call: Call = { method: Method.CREATE, body, timeoutMs: PROPOSAL_TIMEOUT_MS }
-  const outcome = await send(call, first, location, Date.now() + PROPOSAL_TIMEOUT_MS, caller)
+  const outcome = await sendToMember(
+    call,
+    first,
+    location,
+    Date.now() + PROPOSAL_TIMEOUT_MS,
+    caller,
+  )
   return outcome.kind === 'answered' ? outcome.answer : TIMEOUT
 }
 
@@ -76,7 +82,7 @@ export function founderClient(record: ClusterRecord, caller: Caller): MemberClie
       if (!first) return NO_FOUNDERS
       const time = { deadline: Date.now() + timeoutMs, caller }
       const answer = await tryInTurn([first], STEP_RETRIES, time, async ({ address }) => {
-        const outcome = await send(
+        const outcome = await sendToMember(
           { method, body, timeoutMs },
           address,
           location,

@@ -21,7 +21,7 @@ import {
   rememberAbsent,
   rememberLocation,
 } from './cluster-locations.ts'
-import { inOrder, presentMembers, SHORTEST_TRY_MS, send } from './member-call.ts'
+import { inOrder, presentMembers, SHORTEST_TRY_MS, sendToMember } from './member-call.ts'
 import { pointOf } from './nearness.ts'
 
 const { Method } = quorate.member
@@ -66,7 +66,7 @@ export async function findQuietly(
   for (const address of inOrder(presentMembers(home), home.key, pointOf(caller.cf), 'local')) {
     const until = Math.min(deadline, Date.now() + SHORTEST_TRY_MS)
     const call = { method: Method.CLUSTER_FIND, body, timeoutMs: Math.max(1, until - Date.now()) }
-    const outcome = await send(call, address, home, until, caller)
+    const outcome = await sendToMember(call, address, home, until, caller)
     if (outcome.kind !== 'answered') continue
     const { code, message, body: found } = outcome.answer
     if (code) {

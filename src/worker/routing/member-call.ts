@@ -2,6 +2,7 @@
  * One call to one member, and what the isolate remembers of the members: how each answers, who led
  * and who was a member. This decides which member is asked first.
  */
+import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { hintOf } from '../../cluster/regions.ts'
 import { isolateMemory } from '../../durable/memory.ts'
 import { Code } from '../../errors.ts'
@@ -72,7 +73,7 @@ export function inOrder(
 }
 
 /** One try, however it ends. `alone`: the call travels in a list of its own. */
-export async function send(
+export async function sendToMember(
   call: Call,
   address: MemberAddress,
   location: ClusterLocation,
@@ -196,7 +197,7 @@ class RequestSender implements Sender {
     // The edge counts the tries and their time itself, so the platform must not send a list again.
     const options = { ...hintOf(region), retry: { maxRetries: 0 } }
     const answer = await MEMBERS.get(MEMBERS.idFromName(object), options).fetch(
-      `http://door.quorate.internal/${object}`,
+      `${EDGE_ORIGIN}/${object}`,
       { method: 'POST', body },
     )
     if (answer.status !== 200) {
@@ -220,7 +221,13 @@ export async function refresh(
 ): Promise<void> {
   const call: Call = { method: Method.MEMBER_ADDRESSES, timeoutMs: SHORTEST_TRY_MS }
   for (const address of addresses) {
-    const outcome = await send(call, address, location, Date.now() + SHORTEST_TRY_MS, caller)
+    const outcome = await sendToMember(
+      call,
+      address,
+      location,
+      Date.now() + SHORTEST_TRY_MS,
+      caller,
+    )
     if (outcome.kind !== 'answered' || outcome.answer.code) continue
     learnMembers(location.key, outcome.answer.body ?? new Uint8Array(0))
     return

@@ -2,6 +2,7 @@
  * Opens a stream of watches at the nearest member that takes it. The edge makes the request to the
  * member anew.
  */
+import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { hintOf } from '../../cluster/regions.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { WATCH_OPEN_MS } from '../../limits.ts'
@@ -161,7 +162,7 @@ async function open(
   // Sockets of callers with an identity do not count as sockets of their network.
   if (network && !token && !verified) headers['quorate-network'] = encodeURIComponent(network)
   const opening = env.MEMBERS.get(id, options)
-    .fetch(`http://door.quorate.internal/${address.object}?${query}`, { headers })
+    .fetch(`${EDGE_ORIGIN}/${address.object}?${query}`, { headers })
     .then(read, (): Opened => ({ kind: 'lost' }))
   const timeUp = Promise.withResolvers<null>()
   const timer = setTimeout(() => timeUp.resolve(null), ms)

@@ -13,7 +13,7 @@ import {
 import type { PasswordEnv } from '../identity/password.ts'
 import { audit, changeOf, proofOf } from '../logging/audit.ts'
 import { admission, callMember, callOf, errorOf } from './members.ts'
-import type { Form } from './paging.ts'
+import type { ResponseEncoding } from './paging.ts'
 import { respond } from './paging.ts'
 import type { EncodedResponse } from './responses.ts'
 
@@ -46,17 +46,17 @@ export async function forward(
   method: Method,
   request: Uint8Array,
   context: CallContext<PasswordEnv>,
-  form: Form,
+  encoding: ResponseEncoding,
 ): Promise<EncodedResponse> {
   validate(rpc, request)
   const { options, memory, owner } = context
   const client = context.ports.client(context.target, context)
-  const answer = await send(rpc, method, request, client, context)
+  const answer = await auditAndCall(rpc, method, request, client, context)
   const wanted = (): boolean => !context.signal?.aborted
-  return respond(rpc, answer, { client, options, memory, owner, wanted }, form)
+  return respond(rpc, answer, { client, options, memory, owner, wanted }, encoding)
 }
 
-function send(
+function auditAndCall(
   rpc: Rpc,
   method: Method,
   request: Uint8Array,

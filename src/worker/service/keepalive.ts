@@ -22,7 +22,10 @@ export async function* keepAlive(requests: MessageStream, { context }: RunningCa
   for await (const batch of requests) {
     for (let at = 0; at < batch.length; at += KEEPALIVE_BATCH) {
       if (context.subrequests.isLow) throw Errors.streamExpired()
-      yield* renewAll(batch.slice(at, at + KEEPALIVE_BATCH), renew)
+      const part = batch.slice(at, at + KEEPALIVE_BATCH)
+      yield* renewAll(part, renew)
+      // An idle stream must not keep its last requests in memory.
+      part.length = 0
     }
   }
 }

@@ -2,19 +2,19 @@
 
 import { Errors, type EtcdError } from '../../errors.ts'
 import { STREAM_BATCH_BYTES } from '../../limits.ts'
-import type { Reservation } from '../../ports.ts'
+import type { Memory, Owner, Reservation } from '../../ports.ts'
 import type { RequestScope } from '../context/context.ts'
 import type { Batch, MessageStream } from './responses.ts'
-
-/** What a queued message costs in memory besides its bytes. */
-const MESSAGE_OVERHEAD_BYTES = 160
+import { MESSAGE_OVERHEAD_BYTES } from './responses.ts'
 
 /**
  * A queue with one reader. A message is charged to the memory budget from `push` until the reader
  * requests the batch after it, so a slow reader holds only its share.
  */
 export class MessageQueue implements MessageStream {
-  readonly #reservation: Reservation
+  readonly #memory: Memory
+  readonly #evict: () => void
+  #reservation: Reservation
   #messages: Uint8Array[] = []
   #bytes = 0
   /** Set once no more messages will arrive. */
@@ -29,10 +29,19 @@ export class MessageQueue implements MessageStream {
     // Another request evicts. The promise moves the callback into this one, where it may do I/O.
     const evicted = Promise.withResolvers<void>()
     void evicted.promise.then(() => onEvict(Errors.tooManyRequests()))
-    this.#reservation = memory.open(owner, () => {
+    this.#evict = () => {
       this.abort(Errors.tooManyRequests())
       evicted.resolve()
-    })
+    }
+    this.#memory = memory
+    this.#reservation = memory.open(owner, this.#evict)
+  }
+
+  /** Moves the queue to another owner's share. */
+  chargeTo(owner: Owner): void {
+    this.#reservation.release()
+    this.#reservation = this.#memory.open(owner, this.#evict)
+    if (!this.#reservation.tryResize(this.#bytes)) this.abort(Errors.tooManyRequests())
   }
 
   get isEmpty(): boolean {
@@ -81,7 +90,9 @@ export class MessageQueue implements MessageStream {
         })
       }
       const { count, bytes } = this.#nextBatch()
-      yield this.#messages.splice(0, count)
+      const batch = this.#messages.splice(0, count)
+      yield batch
+      batch.length = 0
       this.#bytes = Math.max(0, this.#bytes - bytes)
       this.#reservation.resize(this.#bytes)
       this.#reservation.touch()

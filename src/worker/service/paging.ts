@@ -61,7 +61,7 @@ function restOf(method: Method, body: Uint8Array, options: CallOptions): ClientC
 }
 
 /** The encoding of a response for the client, whole or page by page. */
-export interface Form {
+export interface ResponseEncoding {
   whole(rpc: Rpc, message: Uint8Array): Uint8Array
   /** `field`: the repeated field that comes in pages. */
   paged(rpc: Rpc, field: string): Pick<PagedJSON, 'first' | 'more' | 'last'>
@@ -117,13 +117,18 @@ export interface Paging extends Account {
  * response arrives: it takes over the memory that the transport had reserved. Throws the
  * member's error, if it is one.
  */
-export function respond(rpc: Rpc, answer: Answer, paging: Paging, form: Form): EncodedResponse {
+export function respond(
+  rpc: Rpc,
+  answer: Answer,
+  paging: Paging,
+  encoding: ResponseEncoding,
+): EncodedResponse {
   const error = errorOf(answer)
   if (error !== null) throw answer.unknown ? unknownOutcome(error) : error
   const body = answer.body ?? NOTHING
   const next = answer.next ?? NOTHING
-  const paged = rpc.pages === null || next.length === 0 ? null : form.paged(rpc, rpc.pages)
-  const first = paged === null ? form.whole(rpc, body) : paged.first(body)
+  const paged = rpc.pages === null || next.length === 0 ? null : encoding.paged(rpc, rpc.pages)
+  const first = paged === null ? encoding.whole(rpc, body) : paged.first(body)
   if (paged === null && first.length < LONG_ANSWER_FROM_BYTES) return { body: first, length: null }
   const admitted = (RESPONSE_COPIES - 1) * (body.length + next.length)
   const stream = longAnswer(first, admitted, paged ? pages(paged, next, paging) : NO_PAGES, paging)

@@ -23,10 +23,19 @@ export interface EncodedResponse extends Pick<UnaryResponse, 'onDelivery'> {
 
 /**
  * The protobuf messages of one direction of a stream. Messages that are available together form a
- * batch, so that they can share a call to a member or a WebSocket message.
+ * batch, so that they can share a call to a member or a WebSocket message. A producer may empty a
+ * batch once the next one is requested, so that an idle stream does not keep it in memory.
  */
 export type MessageStream = AsyncIterable<Batch>
 export type Batch = readonly Uint8Array[]
+
+/** What a message costs in memory besides its bytes. */
+export const MESSAGE_OVERHEAD_BYTES = 160
+
+/** Returns the memory that a batch takes. */
+export function sizeOfBatch(batch: Batch): number {
+  return batch.reduce((sum, { length }) => sum + length + MESSAGE_OVERHEAD_BYTES, 0)
+}
 
 /**
  * The responses of a stream. Unlike a bare async generator, it ends at once when its call is
@@ -75,9 +84,13 @@ export class ResponseStream implements AsyncIterableIterator<Batch> {
   }
 }
 
-/** Returns the only request of an RPC whose requests are not a stream. */
-export async function onlyRequest(requests: MessageStream): Promise<Uint8Array> {
-  for await (const [request] of requests) if (request !== undefined) return request
+/** Returns the only request of an RPC whose requests are not a stream, and charges it to `call`. */
+export async function onlyRequest(requests: MessageStream, call: RunningCall): Promise<Uint8Array> {
+  for await (const [request] of requests) {
+    if (request === undefined) continue
+    call.charge('request', request.length)
+    return request
+  }
   return new Uint8Array(0)
 }
 

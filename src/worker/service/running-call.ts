@@ -5,9 +5,12 @@ import { RESERVATION_TOUCH_MS, RUNNING_CALL_BYTES } from '../../limits.ts'
 import type { Reservation } from '../../ports.ts'
 import type { CallContext } from '../context/context.ts'
 
+/** A handler derives keys and requests from a message, so it holds several copies of it. */
+const COPIES = 4
+
 /**
  * Combines everything that can end a call early into one signal: the caller's departure, its
- * deadline, and eviction from the memory budget. It also holds the call's reservations.
+ * deadline, and eviction from the memory budget. It also holds the call's reservation.
  */
 export class RunningCall<E = unknown> {
   /** The caller's context, with `signal` as its signal. */
@@ -19,14 +22,16 @@ export class RunningCall<E = unknown> {
   readonly #controller = new AbortController()
   readonly #callerSignal: AbortSignal | undefined
   readonly #reservation: Reservation
+  readonly #charged = { request: 0, response: 0 }
+  #isClosed = false
   #timer: ReturnType<typeof setTimeout> | null = null
 
   /** Throws an EtcdError if the caller is over its memory budget. */
   constructor(context: CallContext<E>, requestBytes = 0) {
     this.#reservation = context.memory.open(context.owner)
-    if (!this.#reservation.tryResize(RUNNING_CALL_BYTES + requestBytes))
-      throw Errors.tooManyRequests()
-    const { ownTimeout, timeoutMs } = context.options
+    const { ownTimeout, timeoutMs, resumeAfter } = context.options
+    this.#charged.response = resumeAfter?.length ?? 0
+    this.charge('request', requestBytes)
     this.deadline = ownTimeout ? Date.now() + timeoutMs : Number.POSITIVE_INFINITY
     this.signal = this.#controller.signal
     this.context = { ...context, signal: this.signal }
@@ -34,6 +39,18 @@ export class RunningCall<E = unknown> {
     this.#startTimer()
     if (context.signal?.aborted) this.#onCallerAbort()
     else context.signal?.addEventListener('abort', this.#onCallerAbort)
+  }
+
+  /**
+   * Charges the call for its request, or for the latest member response that it keeps. Throws an
+   * EtcdError if the caller is over its memory budget.
+   */
+  charge(what: 'request' | 'response', bytes: number): void {
+    if (this.#isClosed) return
+    this.#charged[what] = bytes
+    const { request, response } = this.#charged
+    if (!this.#reservation.tryResize(RUNNING_CALL_BYTES + COPIES * (request + response)))
+      throw Errors.tooManyRequests()
   }
 
   /** Ends the call early. Only the first error counts. */
@@ -49,8 +66,9 @@ export class RunningCall<E = unknown> {
     else signal.addEventListener('abort', () => listener(signal.reason), { once: true })
   }
 
-  /** Frees the call's timer and its fixed share of the memory budget. */
+  /** Frees the call's timer and its share of the memory budget. */
   close(): void {
+    this.#isClosed = true
     if (this.#timer !== null) clearTimeout(this.#timer)
     this.#callerSignal?.removeEventListener('abort', this.#onCallerAbort)
     this.#reservation.release()

@@ -17,7 +17,7 @@ import { withClient } from './concurrency/handler.ts'
 import { lock, unlock } from './concurrency/lock.ts'
 import { forward } from './forward.ts'
 import { keepAlive } from './keepalive.ts'
-import type { Form } from './paging.ts'
+import type { ResponseEncoding } from './paging.ts'
 import type { EncodedResponse, MessageStream, UnaryResponse } from './responses.ts'
 import { ResponseStream } from './responses.ts'
 import { RunningCall } from './running-call.ts'
@@ -45,6 +45,7 @@ const UNARY_HANDLERS: Readonly<Record<UnaryName, UnaryHandler>> = {
 }
 
 const STREAM_HANDLERS: Readonly<Record<StreamName, StreamHandler>> = {
+  // WebSocket and gRPC watches skip this relay: see `openDirectWatch`.
   Watch: watch,
   LeaseKeepAlive: keepAlive,
   Observe: observe,
@@ -57,21 +58,21 @@ export function isUnary(rpc: Rpc): boolean {
 }
 
 /**
- * Runs an RPC with one request and one response, which is encoded with `form`. Rejects with an
+ * Runs an RPC with one request and one response, which is encoded with `encoding`. Rejects with an
  * EtcdError, or with an UnknownOutcome if a write may have been applied.
  */
 export async function unary(
   rpc: Rpc,
   request: Uint8Array,
   context: CallContext<ServiceEnv>,
-  form: Form,
+  encoding: ResponseEncoding,
 ): Promise<EncodedResponse> {
   receivable(request)
-  if (rpc.member !== null) return forward(rpc, rpc.member, request, context, form)
+  if (rpc.member !== null) return forward(rpc, rpc.member, request, context, encoding)
   const call = new RunningCall(context, request.length)
   try {
     const { message, onDelivery } = await UNARY_HANDLERS[rpc.name as UnaryName](request, call)
-    return { body: form.whole(rpc, message), length: null, onDelivery }
+    return { body: encoding.whole(rpc, message), length: null, onDelivery }
   } finally {
     call.close()
   }

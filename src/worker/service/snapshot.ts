@@ -5,10 +5,13 @@ import { ReverseWriter } from '../../proto/wire.ts'
 import { ETCD_STORAGE_VERSION } from '../../version.ts'
 import { openBackup } from './backup.ts'
 import type { MessageStream } from './responses.ts'
+import { onlyRequest } from './responses.ts'
 import type { RunningCall } from './running-call.ts'
 
 /** Streams a snapshot as etcd does: the database file in blobs, then its SHA-256. */
-export async function* snapshot(_: MessageStream, { context }: RunningCall): MessageStream {
+export async function* snapshot(requests: MessageStream, call: RunningCall): MessageStream {
+  const { context } = call
+  await onlyRequest(requests, call)
   const backup = await openBackup(context.ports.client(context.target, context), context.options)
   yield []
   let remaining = backup.databaseBytes

@@ -110,8 +110,10 @@ export class MemberWatchStream implements MessageStream {
     let consumed = 0
     let acknowledged = 0
     for await (const messages of this.#received) {
-      for (const message of messages) consumed += message.length
-      yield messages.flatMap(unframe)
+      consumed = messages.reduce((sum, { length }) => sum + length, consumed)
+      const responses = messages.flatMap(unframe)
+      yield responses
+      responses.length = 0
       if (!this.#received.isEmpty && consumed - acknowledged < WATCH_ACK_BYTES) continue
       acknowledged = consumed
       this.#send(String(consumed))

@@ -3,7 +3,8 @@
 import { Code, type EtcdError, UnknownOutcome } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { SESSION_PIECE_BYTES } from '../../limits.ts'
-import type { Answer as SessionAnswer } from '../../proto/session.ts'
+import { requestFromJSON } from '../../proto/json/protojson.ts'
+import type { Call, Answer as SessionAnswer } from '../../proto/session.ts'
 import { Trace } from '../context/trace.ts'
 import { toEtcdError } from '../logging/log.ts'
 import type { MessageQueue } from '../service/message-queue.ts'
@@ -12,6 +13,8 @@ import type { Outbox } from './outbox.ts'
 import { checkRequestMessage } from './protobuf.ts'
 
 const EMPTY = new Uint8Array(0)
+/** A response of this size takes about as much memory as the error that would replace it. */
+const TINY_RESPONSE_BYTES = 256
 
 /** What a call needs from its session. */
 export interface CallOwner {
@@ -30,10 +33,12 @@ export class OpenCall {
   readonly id: number
   /** Undefined if this version does not know the method. */
   readonly rpc: Rpc | undefined
+  readonly isJSON: boolean
   readonly trace = new Trace(null)
   /** The requests of a stream. Null for an RPC with a single request. */
   requests: MessageQueue | null = null
   readonly #session: CallOwner
+  #request: Uint8Array
   /** A JSON call reports Server-Timing with its first response. */
   #owesTiming: boolean
   #unacknowledged = 0
@@ -42,11 +47,32 @@ export class OpenCall {
   #error: EtcdError | null = null
   #isOver = false
 
-  constructor(id: number, rpc: Rpc | undefined, isJSON: boolean, session: CallOwner) {
+  constructor({ id, json, request }: Call, rpc: Rpc | undefined, session: CallOwner) {
     this.id = id
     this.rpc = rpc
-    this.#owesTiming = isJSON
+    this.isJSON = json
+    this.#request = request
+    this.#owesTiming = json
     this.#session = session
+  }
+
+  /**
+   * Returns the first request in protobuf, and lets go of it: the service layer charges the budget
+   * only for what it keeps. Throws an EtcdError if it is malformed.
+   */
+  takeRequest(rpc: Rpc): Uint8Array {
+    const request = this.#request
+    this.#request = EMPTY
+    if (this.isJSON) return requestFromJSON(rpc.request, request)
+    checkRequestMessage(rpc, request)
+    return request
+  }
+
+  /**
+   * Whether a response may be sent without waiting. An over-budget session takes only tiny ones.
+   */
+  canBuffer(response: Uint8Array): boolean {
+    return response.length <= TINY_RESPONSE_BYTES || !this.#session.outbox.isOverBudget
   }
 
   get isOver(): boolean {

@@ -73,8 +73,8 @@ export class Outbox {
     }
   }
 
-  /** Sends an encoded ServerMessage after the responses queued so far. */
-  sendControl(message: Uint8Array): void {
+  /** Sends a ServerMessage or a pong after the responses queued so far. */
+  sendControl(message: Uint8Array | string): void {
     this.#flush()
     this.#send(message)
   }
@@ -106,7 +106,7 @@ export class Outbox {
     this.#send(message)
   }
 
-  #send(message: Uint8Array): void {
+  #send(message: Uint8Array | string): void {
     if (this.#isOver) return
     try {
       this.#socket.send(message)
@@ -121,9 +121,11 @@ export class Outbox {
   /** Charges the buffered bytes that the session's fixed reservation does not cover. */
   #charge(): number {
     const bytes = Math.max(0, this.#buffered - SOCKET_IDLE_BYTES)
-    const fits = this.#reservation.tryResize(bytes)
-    if (!fits) this.#reservation.resize(bytes)
-    this.#isOverBudget = !fits
+    // Shrinking always succeeds. The outbox is within its share again only when it may grow.
+    const isBehind = this.#isOverBudget && bytes > 0
+    if (isBehind) this.#reservation.resize(bytes)
+    this.#isOverBudget = !this.#reservation.tryResize(isBehind ? bytes + 1 : bytes)
+    this.#reservation.resize(bytes)
     return bytes
   }
 

@@ -7,13 +7,13 @@ import { MAX_STREAM_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { checkEncoded } from '../../proto/json/encoded.ts'
 import type { Call } from '../../proto/session.ts'
 import { REQUEST_ID_BYTES } from '../../types.ts'
-import type { CallOptions, Identity } from '../context/context.ts'
-import type { Form } from '../service/paging.ts'
+import type { CallOptions } from '../context/context.ts'
+import type { ResponseEncoding } from '../service/paging.ts'
 
 const EMPTY = new Uint8Array(0)
 
 /** Leaves responses as members encode them. Concatenated pages are one valid message. */
-export const PROTOBUF_FORM: Form = {
+export const PROTOBUF_ENCODING: ResponseEncoding = {
   whole: (_, message) => message,
   paged: () => ({
     first: (page) => page as Uint8Array<ArrayBuffer>,
@@ -30,32 +30,23 @@ export function checkRequestMessage(rpc: Rpc, message: Uint8Array): void {
 
 type OptionFields = Pick<
   Call,
-  'timeoutMs' | 'requestId' | 'ageMs' | 'minRevision' | 'requireLeader' | 'told'
+  'timeoutMs' | 'requestId' | 'ageMs' | 'minRevision' | 'requireLeader'
 >
 
-/** Converts the fields of a session's `Call` to options. Throws an EtcdError for an invalid one. */
-export function optionsOfCall(
-  call: OptionFields,
-  identity: Identity,
-  closed: boolean,
-): CallOptions {
-  const { timeoutMs, requestId, told } = call
+/** Converts the fields of a session's `Call` to an anonymous caller's options. May throw. */
+export function optionsOfCall(call: OptionFields): CallOptions {
+  const { timeoutMs, requestId } = call
   if (requestId.length !== 0 && requestId.length !== REQUEST_ID_BYTES)
     throw new EtcdError(Code.InvalidArgument, 'quorate: request_id must be 16 random bytes')
-  if (told.length > 0) {
-    receivable(told)
-    checkEncoded('KeyValue', told)
-  }
   return {
-    token: identity.token,
-    verified: identity.verified,
+    token: null,
+    verified: null,
     timeoutMs: timeoutMs > 0 ? Math.min(timeoutMs, MAX_STREAM_TIMEOUT_MS) : PROPOSAL_TIMEOUT_MS,
     ownTimeout: timeoutMs > 0,
     minRevision: Math.max(0, call.minRevision),
     requestId: requestId.length === 0 ? null : requestId,
     ageMs: call.ageMs,
-    closed,
+    closed: false,
     requireLeader: call.requireLeader,
-    resumeAfter: told,
   }
 }

@@ -1,33 +1,33 @@
 /** Passes one call of a session to the service layer, and sends the result. */
 
-import { Code, EtcdError, unknownOutcome } from '../../errors.ts'
+import { Code, Errors, EtcdError, unknownOutcome } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
-import { requestFromJSON } from '../../proto/json/protojson.ts'
-import type { Call } from '../../proto/session.ts'
 import type { CallContext } from '../context/context.ts'
-import { JSON_FORM } from '../gateway/json.ts'
+import { JSON_ENCODING } from '../gateway/json.ts'
 import { type ResponseStream, streamOfOne } from '../service/responses.ts'
 import type { ServiceEnv } from '../service/service.ts'
 import { openStream, unary } from '../service/service.ts'
 import type { OpenCall } from './open-call.ts'
-import { checkRequestMessage, PROTOBUF_FORM } from './protobuf.ts'
+import { PROTOBUF_ENCODING } from './protobuf.ts'
 
 /** Resolves when the call has ended. Rejects with the error that the caller must receive. */
 export async function serveCall(
   rpc: Rpc,
-  { request, json }: Pick<Call, 'request' | 'json'>,
   call: OpenCall,
   context: CallContext<ServiceEnv>,
 ): Promise<void> {
-  if (json && rpc.member === null)
+  if (call.isJSON && rpc.member === null)
     throw new EtcdError(Code.Unimplemented, 'quorate: this method has no JSON in a session')
-  if (rpc.responseStream && !json) {
-    checkRequestMessage(rpc, request)
-    return sendStream(openStream(rpc, call.requests ?? streamOfOne(request), context), call)
+  if (rpc.responseStream && !call.isJSON) {
+    const requests = call.requests ?? streamOfOne(call.takeRequest(rpc))
+    return sendStream(openStream(rpc, requests, context), call)
   }
-  if (!json) checkRequestMessage(rpc, request)
-  const message = json ? requestFromJSON(rpc.request, request) : request
-  const { body, onDelivery } = await unary(rpc, message, context, json ? JSON_FORM : PROTOBUF_FORM)
+  const encoding = call.isJSON ? JSON_ENCODING : PROTOBUF_ENCODING
+  const { body, onDelivery } = await unary(rpc, call.takeRequest(rpc), context, encoding)
+  if (body instanceof Uint8Array && !call.canBuffer(body)) {
+    onDelivery?.(false)
+    throw rpc.write ? unknownOutcome(Errors.tooManyRequests()) : Errors.tooManyRequests()
+  }
   onDelivery?.(!call.isOver)
   if (body instanceof ReadableStream) await sendLarge(body, call, rpc.write)
   else call.finish(body)

@@ -7,6 +7,7 @@
 import { httpStatus } from '../../base/status.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
+import { RPCS } from '../../etcd/generated/rpcs.ts'
 import { rpcById } from '../../etcd/rpcs.ts'
 import {
   RESERVATION_TOUCH_MS,
@@ -19,6 +20,7 @@ import {
   SESSION_MS,
 } from '../../limits.ts'
 import type { Reservation } from '../../ports.ts'
+import { checkEncoded } from '../../proto/json/encoded.ts'
 import {
   type Call,
   type ClientMessageReader,
@@ -27,7 +29,7 @@ import {
   readClientMessage,
   VERSION,
 } from '../../proto/session.ts'
-import type { Identity, RequestScope } from '../context/context.ts'
+import type { CallOptions, Identity, RequestScope } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'
 import { memoryOwner } from '../context/owner.ts'
 import { SharedTimers } from '../context/shared-timers.ts'
@@ -73,6 +75,10 @@ export class Session implements ClientMessageReader, CallOwner {
   readonly #calls = new Map<number, OpenCall>()
   /** The calls and logins in the current message. They bound the work that it can cause. */
   #inMessage = { calls: 0, logins: 0 }
+  /** The open calls that may hold a socket to a member. */
+  readonly #socketCalls = new Set<OpenCall>()
+  /** The calls rejected since the outbox went over budget. */
+  #rejected = 0
   #isDraining = false
   #isOver = false
 
@@ -90,9 +96,7 @@ export class Session implements ClientMessageReader, CallOwner {
       else if (subrequests.isLow) this.drain('it is near the subrequest limit')
     })
     this.#scope = { ...scope, subrequests, timers: this.#timers }
-    this.outbox = new Outbox(socket, scope, () =>
-      this.close(GOING_AWAY, 'the client stopped reading responses'),
-    )
+    this.outbox = new Outbox(socket, scope, () => this.#onStalled())
     const identity = opener === 'port' ? Errors.userEmpty() : opener
     this.#logins.set(0, { identity, scope: this.#scope })
   }
@@ -115,8 +119,8 @@ export class Session implements ClientMessageReader, CallOwner {
   onMessage(data: string | Uint8Array): void {
     if (this.#isOver) return
     if (typeof data === 'string') {
-      if (data === 'ping') this.#socket.send('pong')
-      else this.close(PROTOCOL_ERROR, 'session messages must be binary')
+      if (data !== 'ping') this.close(PROTOCOL_ERROR, 'session messages must be binary')
+      else if (!this.outbox.isOverBudget) this.outbox.sendControl('pong')
       return
     }
     if (data.length > SESSION_MESSAGE_BYTES) {
@@ -164,16 +168,14 @@ export class Session implements ClientMessageReader, CallOwner {
       if (token === '' && scope.authRequired) throw Errors.userEmpty()
       const bare = token.startsWith('Bearer ') ? token.slice(7) : token
       const identity = token === '' ? DEFAULT_OPTIONS : await identityOf(bare, scope)
-      // Only the port's logins are separate clients. Others could multiply their share by tokens.
-      const owner = this.#isPort ? memoryOwner(scope, identity) : scope.owner
-      return { identity, scope: { ...scope, owner } }
+      return { identity, scope }
     } catch (e) {
       return { identity: toEtcdError(e, scope.trace), scope }
     }
   }
 
   call(fields: Call): void {
-    const { id, method, json } = fields
+    const { id, method } = fields
     if (id === 0 || this.#calls.has(id)) {
       this.close(PROTOCOL_ERROR, id === 0 ? 'a call has no ID' : `call ${id} is already open`)
       return
@@ -183,34 +185,55 @@ export class Session implements ClientMessageReader, CallOwner {
       return
     }
     const rpc = rpcById(method)
-    const call = new OpenCall(id, rpc, json, this)
+    const call = new OpenCall(fields, rpc, this)
     if (this.#scope.authRequired) call.trace.serveStrangers()
-    if (this.#isDraining) call.fail(Errors.streamExpired())
-    else if (this.#calls.size >= SESSION_CALLS || this.outbox.isOverBudget)
-      call.fail(Errors.tooManyRequests())
-    else if (rpc === undefined)
-      call.fail(new EtcdError(Code.Unimplemented, `quorate: no method ${method}`))
-    else {
+    try {
+      this.#admit()
+      if (rpc === undefined) throw new EtcdError(Code.Unimplemented, `quorate: no method ${method}`)
       this.#calls.set(id, call)
-      this.#serve(rpc, fields, call).catch((e: unknown) => call.fail(e))
+      // Without `fields`, which would keep the request in memory for as long as the call lasts.
+      this.#serve(rpc, call, fields.login, optionsOf(rpc, fields)).catch((e: unknown) =>
+        call.fail(e),
+      )
+      if (holdsSocket(rpc)) this.#socketCalls.add(call)
+    } catch (e) {
+      call.fail(e)
     }
+    // Each of these calls needs a subrequest. Too many would exhaust every session they move to.
+    if (this.#socketCalls.size >= this.#scope.subrequests.limit / 4)
+      this.drain('it has too many waiting calls')
   }
 
-  async #serve(rpc: Rpc, fields: Call, call: OpenCall): Promise<void> {
-    const login = this.#logins.get(fields.login)
+  /** Throws an EtcdError if the session cannot take another call. */
+  #admit(): void {
+    if (this.outbox.isOverBudget) {
+      // Errors take memory too. The port keeps to SESSION_CALLS, and others depend on its session.
+      if (++this.#rejected > SESSION_CALLS && !this.#isPort) this.#onStalled()
+      throw Errors.tooManyRequests()
+    }
+    this.#rejected = 0
+    if (this.#isDraining) throw Errors.streamExpired()
+    if (this.#calls.size >= SESSION_CALLS) throw Errors.tooManyRequests()
+  }
+
+  async #serve(rpc: Rpc, call: OpenCall, loginId: number, given: CallOptions): Promise<void> {
+    const login = this.#logins.get(loginId)
     if (login === undefined) throw Errors.invalidAuthToken()
-    if (rpc.requestStream && !fields.json) {
+    if (rpc.requestStream && !call.isJSON) {
       // More requests may follow in this very message, before the login has been verified.
-      const payer = login instanceof Promise ? this.#scope : login.scope
-      call.requests = new MessageQueue(payer, (error) => call.fail(error))
-      call.onRequest(fields.request, false)
+      call.requests = new MessageQueue(this.#scope, (error) => call.fail(error))
+      call.onRequest(call.takeRequest(rpc), false)
     }
     const { identity, scope } = login instanceof Promise ? await login : login
     if (identity instanceof EtcdError) throw identity
-    const options = optionsOfCall(fields, identityAtStart(identity), scope.authRequired)
+    const { token, verified } = identityAtStart(identity)
+    const options = { ...given, token, verified, closed: scope.authRequired }
+    // Only the port's logins are separate clients. Others could multiply their share by tokens.
+    const owner = this.#isPort ? memoryOwner(scope, options) : scope.owner
+    call.requests?.chargeTo(owner)
     // A signal is expensive in workerd, and a forwarded call ends by its timeout anyway.
     const signal = rpc.member === null || call.requests !== null ? call.signal : undefined
-    await serveCall(rpc, fields, call, { ...scope, trace: call.trace, signal, options })
+    await serveCall(rpc, call, { ...scope, owner, trace: call.trace, signal, options })
   }
 
   request(id: number, message: Uint8Array, isLast: boolean): void {
@@ -225,8 +248,10 @@ export class Session implements ClientMessageReader, CallOwner {
     this.#calls.get(id)?.fail(Errors.canceled())
   }
 
-  onCallEnd({ id, rpc }: OpenCall, code: Code): void {
+  onCallEnd(call: OpenCall, code: Code): void {
+    const { id, rpc } = call
     this.#calls.delete(id)
+    this.#socketCalls.delete(call)
     countRequest(this.#scope.target.cluster, rpc?.paths[0] ?? 'other', httpStatus(code))
   }
 
@@ -236,6 +261,10 @@ export class Session implements ClientMessageReader, CallOwner {
     this.#isDraining = true
     this.outbox.sendControl(encodeDrain(why, SESSION_DRAIN_MS))
     this.#timers.set(() => this.#expire(), SESSION_DRAIN_MS)
+  }
+
+  #onStalled(): void {
+    this.close(GOING_AWAY, 'the client stopped reading responses')
   }
 
   /** Ends a drained session. Lock waiters keep their positions, because their clients retry. */
@@ -258,4 +287,16 @@ export class Session implements ClientMessageReader, CallOwner {
       // The client closed it first.
     }
   }
+}
+
+function holdsSocket(rpc: Rpc): boolean {
+  return rpc.blocking || rpc === RPCS.Watch || rpc === RPCS.Observe
+}
+
+/** Returns a call's options, without its identity. Throws an EtcdError if one is invalid. */
+function optionsOf(rpc: Rpc, fields: Call): CallOptions {
+  const options = optionsOfCall(fields)
+  if (rpc !== RPCS.Observe) return options
+  checkEncoded('KeyValue', fields.told)
+  return { ...options, resumeAfter: fields.told }
 }

@@ -11,6 +11,7 @@ import type { CallContext } from '../../../src/worker/context/context.ts'
 import { DEFAULT_OPTIONS } from '../../../src/worker/context/context.ts'
 import { Subrequests } from '../../../src/worker/context/subrequests.ts'
 import { ports } from '../../../src/worker/edge.ts'
+import { RequestBody } from '../../../src/worker/gateway/request-body.ts'
 import type { MessageStream } from '../../../src/worker/service/responses.ts'
 import { streamOfOne } from '../../../src/worker/service/responses.ts'
 import { openStream } from '../../../src/worker/service/service.ts'
@@ -136,4 +137,23 @@ describe('the memory budget', () => {
       expect([memory.used, vi.getTimerCount(), socket.closed]).toEqual([0, 0, true])
     },
   )
+})
+
+it('converts a body of many tiny requests in small batches, and charges what waits', async () => {
+  const memory = testBudget()
+  const context = testContext(new Fake(healthy).ports, { memory })
+  const { body } = new Response('{}'.repeat(500_000))
+  const batches = new RequestBody(RPCS.LeaseKeepAlive, body, context)[Symbol.asyncIterator]()
+  expect((await batches.next()).value.length).toBeLessThan(5000)
+  expect(memory.used).toBeGreaterThan(1_000_000)
+})
+
+it('does not keep the last responses of an idle watch', async () => {
+  const { socket, responses } = await openWatch()
+  socket.receive(frame(new Uint8Array(MiB)))
+  const { value: batch } = await responses.next()
+  expect(batch).toHaveLength(1)
+  void responses.next()
+  await vi.advanceTimersByTimeAsync(0)
+  expect(batch).toHaveLength(0)
 })

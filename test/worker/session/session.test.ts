@@ -8,6 +8,7 @@ import * as convert from '../../../src/etcd/convert.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import {
   SESSION_BUFFER_BYTES,
+  SESSION_BYTES,
   SESSION_CALLS,
   SESSION_DRAIN_MS,
   SESSION_LOGINS,
@@ -585,7 +586,63 @@ describe('limits', () => {
 const watchRequest = (key: string) =>
   requestFromJSON('WatchRequest', json({ create_request: { key: btoa(key) } }))
 
+describe('the memory budget', () => {
+  const MiB = 1 << 20
+
+  it('rejects sessions beyond the share of their owner, and frees that of a closed one', () => {
+    const memory = testBudget(10 * SESSION_BYTES)
+    const sessions: Client[] = []
+    expect(() => {
+      for (let i = 0; i < 10; i++) sessions.push(new Client(healthy, { memory }))
+    }).toThrow('too many requests')
+    for (const session of sessions) session.hangUp()
+    expect(memory.used).toBe(0)
+  })
+
+  it('charges an observer for the name and the position that it keeps', async () => {
+    const memory = testBudget()
+    const session = new Client(() => new Promise(() => {}), { memory })
+    const large = requestFromJSON('LeaderRequest', json({ name: btoa('x'.repeat(MiB)) }))
+    session.say({ calls: [{ id: 1, method: RPCS.Observe.id, request: large, told: large }] })
+    await soon()
+    expect(memory.used).toBeGreaterThan(2 * MiB)
+  })
+
+  it('drops responses for a client that does not read, and then closes its session', async () => {
+    const memory = testBudget(8 * MiB)
+    const session = new Client(() => ({ body: new Uint8Array(10_000) }), { memory })
+    const send = session.send.bind(session)
+    session.send = (data) => {
+      session.bufferedAmount += data.length
+      send(data)
+    }
+    const calls = Array.from({ length: SESSION_CALLS }, (_, i) => ({
+      id: i + 1,
+      method: RPCS.Range.id,
+      request: range('a'),
+    }))
+    session.say({ calls })
+    await vi.advanceTimersByTimeAsync(100)
+    expect(session.answers.at(-1)).toMatchObject({ code: 14, reason: 'tooManyRequests' })
+    for (let i = 0; i < 2; i++) session.say({ calls })
+    expect(session.closed?.[0]).toBe(1001)
+    expect(session.bufferedAmount).toBeLessThan(8 * MiB)
+  })
+})
+
 describe('the end', () => {
+  it('comes in time if many calls wait, so that they spread over several sessions', async () => {
+    const session = new Client()
+    const call = { method: RPCS.Watch.id, request: watchRequest('a') }
+    session.say({
+      calls: Array.from({ length: SUBREQUEST_LIMIT }, (_, i) => ({ ...call, id: i + 1 })),
+    })
+    await soon()
+    expect(session.sent.some(({ drain }) => drain)).toBe(true)
+    const moved = session.answers.filter(({ reason }) => reason === 'streamExpired')
+    expect([moved.length, session.closed]).toEqual([0.75 * SUBREQUEST_LIMIT, null])
+  })
+
   it.each([
     ['for long', (_: Client) => vi.advanceTimersByTimeAsync(SESSION_MS + 100)],
     [

@@ -38,6 +38,7 @@ export async function dispatch(call: GrpcCall, cluster: Cluster): Promise<void> 
     else if (rpc.name === 'Observe') await observe(call, cluster)
     else if (rpc.name === 'Snapshot') await snapshot(call, cluster)
     else if (rpc.name === 'Authenticate') call.respond(await authenticate(call, cluster))
+    else if (rpc.responseStream) unimplemented(call)
     else call.respond(await unary(call, rpc, cluster))
   } finally {
     release()

@@ -11,6 +11,7 @@ import { parseError, STOPPED, StatusError } from '../status.ts'
 import { Attempts } from './attempts.ts'
 import type { Link } from './link.ts'
 
+/** Served by `watchSocket` in src/worker/gateway/sockets.ts. */
 const PATH = '/v3/watch?encoding=protobuf'
 const REQUIRE_LEADER = { 'grpc-metadata-hasleader': 'true' }
 

@@ -3,10 +3,11 @@
  * other members are reached by their peer URLs, which the membership has; the starter (peers.ts)
  * carries what is said there and back. Nothing in src/ knows of the way.
  */
+
 import { parseMachine } from '../../../../src/cluster/machine.ts'
-import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
+import { DEFAULT_CLUSTER, EDGE_ORIGIN } from '../../../../src/cluster/names.ts'
 import { durableSql } from '../../../../src/durable/ports.ts'
-import { DOOR_ORIGIN, PEER_ORIGIN } from '../../../../src/durable/transport.ts'
+import { PEER_ORIGIN } from '../../../../src/durable/transport.ts'
 import { Code, EtcdError } from '../../../../src/errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../../../src/limits.ts'
 import { bounds } from '../../../../src/mvcc/index.ts'
@@ -252,7 +253,7 @@ function hasOtherToken({ headers }: Request, { QUORATE_CLUSTER_TOKEN: own }: Own
 export const inside: ExportedHandler<OwnEnv> = {
   async fetch(request, env) {
     const { origin, pathname } = new URL(request.url)
-    const isOfMember = origin === PEER_ORIGIN || origin === DOOR_ORIGIN
+    const isOfMember = origin === PEER_ORIGIN || origin === EDGE_ORIGIN
     if (!isOfMember || !pathname.startsWith(`/${DEFAULT_CLUSTER}/`))
       return new Response('no member of this cluster is here', { status: 404 })
     if (hasOtherToken(request, env)) {

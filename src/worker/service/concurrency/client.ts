@@ -15,6 +15,7 @@ import type { CallContext, CallOptions } from '../../context/context.ts'
 import { type Answer, type ClientCall, type MemberClient, Method } from '../../context/contract.ts'
 import { pause } from '../../transport/pause.ts'
 import { callMember, callOf, errorOf } from '../members.ts'
+import { sizeOfBatch } from '../responses.ts'
 import type { RunningCall } from '../running-call.ts'
 import { MemberWatchStream } from '../watch.ts'
 import { Place } from './queue-places.ts'
@@ -85,7 +86,11 @@ export class Client {
     const answer = await callMember(this.#client, call, this.#options.ownTimeout)
     const error = errorOf(answer)
     if (error !== null) throw withoutCode(error)
-    return answer.body ?? NOTHING
+    // A copy, because a view would keep the whole batch of responses in memory while the call
+    // waits.
+    const response = new Uint8Array(answer.body ?? NOTHING)
+    if (!write) this.#running.charge('response', response.length)
+    return response
   }
 
   async txn(request: TxnRequest): Promise<wire.TxnResult> {
@@ -143,6 +148,7 @@ export class Client {
       try {
         await stream.send([wire.encodeWatchCreate(key, rangeEnd, next)])
         for await (const batch of stream) {
+          this.#running.charge('response', sizeOfBatch(batch))
           for (const response of batch.map(wire.decodeWatchResponse)) {
             canceled ||= response.canceled
             yield* response.events

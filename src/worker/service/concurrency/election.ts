@@ -97,7 +97,7 @@ export async function leader(client: Client, message: Uint8Array): Promise<Uint8
  */
 export async function* observe(requests: MessageStream, call: RunningCall): MessageStream {
   const client = new Client(call)
-  const keys = keysBelow(decodeLeader(await onlyRequest(requests)))
+  const keys = keysBelow(decodeLeader(await onlyRequest(requests, call)))
   const { resumeAfter = EMPTY } = call.context.options
   let sent = decodeFound(resumeAfter)
   yield []
