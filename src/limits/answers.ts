@@ -36,7 +36,7 @@ export const MAX_ANSWER_SHARE = 0.2
 export const SMALL_ANSWER_BYTES = 64 * KiB
 
 /**
- * Share: of its caller's time that an answer waits for room at most.
+ * Share: of its caller's timeout that a response waits for memory at a member.
  * Beyond it: 503, 14 `quorate: too many requests`.
  */
 export const ROOM_WAIT_SHARE = 0.8

@@ -16,8 +16,8 @@ export const MEMORY_BUDGET_BYTES = 80 * MiB
  */
 export const SELF_HOSTED_MEMORY_BUDGET_BYTES = 256 * MiB
 
-/** Bytes: the smallest valid `QUORATE_MEMORY_BUDGET_BYTES`. */
-export const MIN_MEMORY_BUDGET_BYTES = 32 * MiB
+/** Bytes: the smallest valid `QUORATE_MEMORY_BUDGET_BYTES`. A restore must fit into it. */
+export const MIN_MEMORY_BUDGET_BYTES = 48 * MiB
 
 /** Bytes: what a waiting call is charged in addition to its request. */
 export const CALL_OVERHEAD_BYTES = 8 * KiB

@@ -61,3 +61,9 @@ export const MAX_INFLIGHT_BYTES = 8 * MiB
  * Beyond it: a proposal is dropped, and made again later.
  */
 export const MAX_UNCOMMITTED_BYTES = 32 * MiB
+
+/**
+ * Bytes: committed entries that wait in memory to be applied.
+ * Beyond it: their data is read from the log again.
+ */
+export const APPLY_BACKLOG_BYTES = 2 * MiB

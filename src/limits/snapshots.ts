@@ -87,6 +87,19 @@ export const MAX_RESTORED_REVISION = 2 ** 39
  */
 export const RESTORE_PAGE_BYTES = 16 * MiB
 
+/**
+ * Bytes: what a restore reserves at the edge, for its block cache, one page and one step.
+ * Beyond it: 503, 14 `quorate: too many requests`.
+ */
+export const RESTORE_MEMORY_BYTES =
+  RESTORE_CACHE_BLOCKS * RESTORE_BLOCK_BYTES + RESTORE_PAGE_BYTES + 4 * MiB
+
+/**
+ * Bytes: what a backup reserves at the edge, for two chunks and the pages made from them.
+ * Beyond it: 503, 14 `quorate: too many requests`.
+ */
+export const BACKUP_MEMORY_BYTES = 8 * MiB
+
 /** Buckets: of a file; etcd has eleven. Beyond it: 400. */
 export const RESTORE_BUCKETS = 1000
 

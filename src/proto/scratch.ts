@@ -18,7 +18,9 @@ export class Scratch {
 
   /** What was written since `start`, in a buffer of its own; the scratch is empty afterwards. */
   take(): Uint8Array<ArrayBuffer> {
-    const taken = this.buf.slice(0, this.pos)
+    // `reset` drops a large buffer anyway, so one that is nearly full is handed over, not copied.
+    const isFull = this.buf.length > KEEP && this.pos > 0.9 * this.buf.length
+    const taken = isFull ? this.buf.subarray(0, this.pos) : this.buf.slice(0, this.pos)
     this.reset()
     return taken
   }

@@ -5,7 +5,8 @@
 
 import { MemoryBudget } from '../../src/base/memory-budget.ts'
 import { LEASE_CLOCK_STEP_MS, MEMORY_BUDGET_BYTES } from '../../src/limits.ts'
-import type { ClientSocket, Host, Ports, Timer } from '../../src/ports.ts'
+import { MEMBER_PRINCIPAL } from '../../src/member/replica/working-memory.ts'
+import type { ClientSocket, Host, Ports, Reservation, Timer } from '../../src/ports.ts'
 import { Disk } from './disk.ts'
 import type { IAnswer, ICall, SimMember } from './door.ts'
 import { type Fault, type FaultCounts, Violation, violated } from './faults.ts'
@@ -71,8 +72,8 @@ export class SimNode {
   readonly disk = new Disk()
   /** The size of the memory budget that the next incarnation gets. */
   memoryBytes = MEMORY_BUDGET_BYTES
-  /** The budget of the latest incarnation, which has an isolate to itself. */
-  memory: MemoryBudget | null = null
+  /** The bytes that the latest incarnation has reserved for callers, without its own. */
+  callerBytes = (): number => 0
   /** Clients' sockets that are open: they outlive an eviction. */
   readonly sockets = new Set<NodeSocket>()
   life: Life | null = null
@@ -334,11 +335,10 @@ export class SimNode {
         loop.cancel(planned)
       },
     }
-    this.memory = new MemoryBudget(this.memoryBytes, clock)
     return {
       sql: this.disk,
       clock,
-      memory: this.memory.forMember(this.object),
+      memory: this.openMemory(clock),
       random: { bytes: (n) => prng.bytes(n), int: (n) => prng.int(n) },
       transport: this.env.transportOf(this),
       alarm: {
@@ -353,6 +353,20 @@ export class SimNode {
       place: { colo: (done) => this.lookAround(life, done) },
       host: this.host,
     }
+  }
+
+  /** Each incarnation has an isolate, and so a budget, to itself. */
+  private openMemory(clock: Ports['clock']): Ports['memory'] {
+    const memory = new MemoryBudget(this.memoryBytes, clock).forMember(this.object)
+    const { open } = memory
+    const own: Reservation[] = []
+    memory.open = (owner, onEvict) => {
+      const reservation = open(owner, onEvict)
+      if (owner.principal === MEMBER_PRINCIPAL) own.push(reservation)
+      return reservation
+    }
+    this.callerBytes = () => own.reduce((used, { bytes }) => used - bytes, memory.used)
+    return memory
   }
 
   /** An answer, late perhaps, or none: nothing may wait for it. */

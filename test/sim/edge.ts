@@ -12,7 +12,7 @@ import { callOptions } from '../../src/worker/http/headers.ts'
 import { restore } from '../../src/worker/owner/restore.ts'
 import { notCreated } from '../../src/worker/routing/cluster-creation.ts'
 import { openBackup } from '../../src/worker/service/backup.ts'
-import { testRequest } from '../worker/scope.ts'
+import { testBudget, testRequest } from '../worker/scope.ts'
 import type { Edge } from './edge-door.ts'
 
 const BLOB_BYTES = 32 * 1024
@@ -20,7 +20,8 @@ const BLOB_BYTES = 32 * 1024
 export const edge: Edge = {
   async snapshot(client) {
     const pieces: Uint8Array[] = []
-    const backup = await openBackup({ call: (call) => client(call) }, callOptions(new Headers()))
+    const account = { memory: testBudget(), owner: { cluster: DEFAULT_CLUSTER, principal: '' } }
+    const backup = await openBackup({ call: client }, callOptions(new Headers()), account)
     for await (const piece of backup.pieces(BLOB_BYTES)) pieces.push(piece)
     return concat(pieces)
   },

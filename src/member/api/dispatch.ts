@@ -252,9 +252,11 @@ export class Calls {
         this.#authCalls.onUnread(method, body, call)
         reply(answer)
       }
-      this.#readCalls.whenReadable(call, true, unread, () =>
-        this.#whenRoom(call, reply, () => ({ body: read() })),
-      )
+      this.#readCalls.whenReadable(call, true, unread, () => {
+        // A login's record is small, and must not wait behind large responses.
+        if (method === Method.AUTH_RECORD) reply({ body: read() })
+        else this.#whenRoom(call, reply, () => ({ body: read() }))
+      })
       return
     }
     const write = this.#authCalls.write(method, body, call)

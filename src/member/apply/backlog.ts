@@ -1,9 +1,7 @@
+import { APPLY_BACKLOG_BYTES } from '../../limits.ts'
 import { type Entry, EntryType } from '../../raft/index.ts'
 import type { LogIndex } from '../../types.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
-
-/** Bytes: entries that wait in memory; of those beyond, the log alone has the data. */
-const HELD_BYTES = 4 * 1024 * 1024
 
 /** An entry whose data is read from the log again when its turn comes. */
 interface Left extends Pick<Entry, 'index' | 'type'> {
@@ -49,7 +47,7 @@ export class Backlog {
 
   push(entry: Entry): void {
     const { index, type, data } = entry
-    const held = this.#bytes + data.length <= HELD_BYTES
+    const held = this.#bytes + data.length <= APPLY_BACKLOG_BYTES
     if (held) this.#bytes += data.length
     this.#entries.push(held ? entry : { index, type, data: null })
   }

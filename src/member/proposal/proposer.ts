@@ -66,14 +66,22 @@ export class Proposer {
     this.#random = random
   }
 
-  /** Keeps the writes of a member that gave this candidate its vote, until it is elected. */
+  /**
+   * Keeps the writes of a member that voted for this candidate, until it is elected. The voter
+   * proposes those that do not fit again.
+   */
   keep(data: readonly Uint8Array[]): void {
     const { term } = this.#host
     if (this.#kept?.term !== term) this.#kept = { term, bytes: 0, data: [] }
     for (const entry of data) {
+      if (this.#kept.bytes + entry.length > FORWARD_BYTES) return
       this.#kept.bytes += entry.length
-      if (this.#kept.bytes <= MAX_UNCOMMITTED_BYTES) this.#kept.data.push(entry)
+      this.#kept.data.push(entry)
     }
+  }
+
+  get heldBytes(): number {
+    return this.#kept?.bytes ?? 0
   }
 
   /**

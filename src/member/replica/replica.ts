@@ -230,7 +230,7 @@ export class Replica implements ReplicaHost {
       new WorkingMemory(
         this.#ports.memory,
         [this.store, this.log],
-        [this.store, this.applier, this.peers],
+        [this.store, this.applier, this.peers, this.proposals],
       ),
     ])
   }

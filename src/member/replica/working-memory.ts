@@ -13,6 +13,9 @@ interface Holder {
   readonly heldBytes: number
 }
 
+/** The account of the member itself, apart from its users. */
+export const MEMBER_PRINCIPAL = '\nmember'
+
 /** Sizes are rounded up to this, so that most turns change no reservation. */
 const STEP_BYTES = 64 * 1024
 
@@ -27,8 +30,7 @@ export class WorkingMemory implements Part {
     this.#memory = memory
     this.#caches = caches
     this.#holders = holders
-    // No user name contains a line break, so this principal shares with no caller.
-    const owner = { cluster: memory.cluster, principal: '\nmember' }
+    const owner = { cluster: memory.cluster, principal: MEMBER_PRINCIPAL }
     this.#cached = memory.open(owner, () => this.#clearCaches())
     this.#held = memory.open(owner)
   }

@@ -55,6 +55,8 @@ export const COUNTS_SHARED = 32
  */
 export const KNOWN_BYTES = 16 * KiB * KiB
 export const KNOWN_KEY_BYTES = 128
+/** The approximate memory of one entry in the deduplication window. */
+export const REQUEST_ENTRY_BYTES = 150
 /**
  * A write that changes more keys than this may take several turns on some member. So it shows on no
  * member before all know of it. The number is part of what an entry means: never change it without

@@ -1,6 +1,7 @@
 import { blob, type Sql } from '../../ports.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
 import { requestIdOf } from '../model/keys.ts'
+import { REQUEST_ENTRY_BYTES } from '../model/limits.ts'
 import type { RecentEntry } from '../model/types.ts'
 import { decodeEntries, type EntryRecord } from '../tables/entries.ts'
 
@@ -29,7 +30,7 @@ export class RequestWindow {
 
   /** The approximate memory of the remembered entries. */
   get bytes(): number {
-    return ((this.#known?.size ?? 0) + this.#older.size) * 150
+    return ((this.#known?.size ?? 0) + this.#older.size) * REQUEST_ENTRY_BYTES
   }
 
   /** `applied`: the index of the last entry applied. */

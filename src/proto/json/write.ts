@@ -264,6 +264,8 @@ function object(r: WireReader, type: Message): void {
 
 function write(type: Message, wire: Uint8Array, from: number, to: number): Uint8Array<ArrayBuffer> {
   try {
+    // Large messages are mostly base64. Growing by doubling would need three times their memory.
+    out.room(Math.ceil((to - from) * 1.4))
     object(new WireReader(wire, from, to), type)
     return out.take()
   } finally {

@@ -4,12 +4,14 @@
  */
 
 import { DEFAULT_CLUSTER, listed } from '../../cluster/names.ts'
+import { isolateMemory, type MemoryEnv } from '../../durable/memory.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import {
   ADMIN_BACKUP_INTERVAL_MS,
   ADMIN_BACKUP_MIN_AGE_MS,
   DEFAULT_BACKUPS_KEPT,
 } from '../../limits.ts'
+import type { Memory } from '../../ports.ts'
 import { logIndex } from '../../types.ts'
 import type { CallOptions } from '../context/context.ts'
 import { AS_OWNER } from '../context/context.ts'
@@ -123,7 +125,9 @@ async function backUp(
     keep,
     now,
     byAdmin,
+    memory,
   }: {
+    readonly memory: Memory
     readonly options: CallOptions
     readonly keep: number
     readonly now: Date
@@ -144,7 +148,7 @@ async function backUp(
   if (byAdmin) checkTurnover(isCut ? own.slice(0, -1) : own, keep, now)
   const begun = await beginBackup(clientOf(null), { ...options, minRevision: 0 }, true)
   const revision = String(begun.revision)
-  const backup = await layOut(begun)
+  const backup = await layOut(begun, { memory, owner: { cluster, principal: 'backups' } })
   const key = `${cluster}/${nameOf(begun, now, byAdmin)}`
   await bucket.put(key, () => backup.pieces(FILE_PIECE_BYTES), backup.databaseBytes + SHA_BYTES)
   const parts = own.filter((other) => isCut && other === newest)
@@ -183,6 +187,7 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
       options,
       keep,
       now: new Date(),
+      memory: context.memory,
       byAdmin,
     })
     return jsonAnswer({ cluster, ...made })
@@ -214,7 +219,7 @@ function inTurn(clusters: readonly string[], now: Date): readonly string[] {
  * Throws where a cluster could not be backed up.
  */
 export async function scheduledBackups(
-  env: BackupsEnv,
+  env: BackupsEnv & MemoryEnv,
   clientOf: (target: Target) => MemberClient,
   now: Date,
 ): Promise<void> {
@@ -226,6 +231,7 @@ export async function scheduledBackups(
         options: AS_OWNER,
         byAdmin: false,
         keep: keptOf(env),
+        memory: isolateMemory(env),
         now,
       })
       log('info', 'backup', { cluster, ...made })

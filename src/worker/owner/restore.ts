@@ -16,6 +16,7 @@ import {
   RESTORE_CHUNK_BYTES,
   RESTORE_CHUNK_ROWS,
   RESTORE_MAX_BYTES,
+  RESTORE_MEMORY_BYTES,
 } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber } from '../../proto/int64.ts'
@@ -25,6 +26,7 @@ import { jsonAnswer } from '../http/answer.ts'
 import { inTime } from '../http/body.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { queryOf } from '../http/target.ts'
+import { holdMemory } from '../service/hold-memory.ts'
 import { pause } from '../transport/pause.ts'
 import { type Bucket, type BucketEnv, bucketOf, checkKey } from './bucket.ts'
 import { foundersOf, wishOf } from './cluster-json.ts'
@@ -156,7 +158,11 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
       owner,
       wish,
       beside: JSON.stringify({ from, bump, skipHashCheck }),
-      create: (begun) => bring(new Restore(context, begun), cluster, what),
+      create: async (begun) => {
+        const account = { memory: context.memory, owner: { cluster, principal: 'restore' } }
+        const release = await holdMemory(account, RESTORE_MEMORY_BYTES)
+        return bring(new Restore(context, begun), cluster, what).finally(release)
+      },
     })
     const { revision, compacted } =
       created ?? (await createdBefore(new Restore(context, record), source, record))

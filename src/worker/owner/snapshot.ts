@@ -1,6 +1,7 @@
 /** `GET …/snapshot`: the snapshot as a file, as `etcdctl snapshot save` writes it. */
 
 import { EtcdError } from '../../errors.ts'
+import { memoryOwner } from '../context/owner.ts'
 import { errorAnswer, fileAnswer } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
@@ -14,7 +15,10 @@ export async function snapshotFile<E extends JwtEnv>(
 ): Promise<Response> {
   try {
     const options = await readCallOptions(context)
-    const backup = await openBackup(context.ports.client(context.target, context), options)
+    const backup = await openBackup(context.ports.client(context.target, context), options, {
+      memory: context.memory,
+      owner: memoryOwner(context, options),
+    })
     const name = `${context.target.cluster}-${backup.revision}.db`
     return fileAnswer(
       withLength(streamOf(backup.pieces(FILE_PIECE_BYTES)), backup.databaseBytes + SHA_BYTES),

@@ -8,7 +8,7 @@ import { type ClusterState, Filling, putKeys, putSizes } from '../../backup/inde
 import { layout, PAGE_BYTES, Writer } from '../../bbolt/index.ts'
 import { membershipFromWire } from '../../cluster/membership.ts'
 import { EtcdError } from '../../errors.ts'
-import { LONG_ANSWER_MS, PAGE_HOLD_MS } from '../../limits.ts'
+import { BACKUP_MEMORY_BYTES, LONG_ANSWER_MS, PAGE_HOLD_MS } from '../../limits.ts'
 import { BACKUP_FORMAT } from '../../mvcc/index.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
@@ -16,6 +16,8 @@ import { type LogIndex, logIndex, memberId, type Revision, revision, term } from
 import { ETCD_CLUSTER_VERSION, ETCD_STORAGE_VERSION } from '../../version.ts'
 import type { CallOptions } from '../context/context.ts'
 import { type MemberClient, Method } from '../context/contract.ts'
+import { holdMemory } from './hold-memory.ts'
+import type { Account } from './long-answer.ts'
 import { callMember, callOf, errorOf } from './members.ts'
 import { askForRest } from './paging.ts'
 import { Sha256 } from './sha256.ts'
@@ -60,8 +62,12 @@ export interface Backup {
 }
 
 /** Throws the member's refusal. */
-export async function openBackup(client: MemberClient, options: CallOptions): Promise<Backup> {
-  return layOut(await beginBackup(client, options))
+export async function openBackup(
+  client: MemberClient,
+  options: CallOptions,
+  account: Account,
+): Promise<Backup> {
+  return layOut(await beginBackup(client, options), account)
 }
 
 /**
@@ -152,17 +158,26 @@ export async function isUnchanged(
 }
 
 /** The first pass: it finds the size of everything. */
-export async function layOut(begun: Begun): Promise<Backup> {
+export async function layOut(begun: Begun, account: Account): Promise<Backup> {
+  async function* pass(sizes: boolean): AsyncGenerator<Uint8Array> {
+    const release = await holdMemory(account, BACKUP_MEMORY_BYTES)
+    try {
+      yield* begun.rows(sizes)
+    } finally {
+      release()
+    }
+  }
+
   const layingOut = layout()
   const sizes = new Filling(layingOut, putSizes)
-  for await (const piece of begun.rows(true)) sizes.take(piece)
+  for await (const piece of pass(true)) sizes.take(piece)
   sizes.end(begun.state)
   const plan = layingOut.finish()
 
   async function* database(size: number): AsyncGenerator<Uint8Array> {
     const writer = new Writer(plan, size)
     const filling = new Filling(writer.database, putKeys)
-    for await (const piece of begun.rows(false)) {
+    for await (const piece of pass(false)) {
       filling.take(piece)
       yield* writer.ready()
     }

@@ -56,7 +56,7 @@ export function longAnswer(
     rest = NOTHING
   })
   const overhead = (): number => LONG_ANSWER_OVERHEAD_BYTES + source.cursorBytes
-  reservation.resize(LONG_ANSWER_OVERHEAD_BYTES + admitted)
+  reservation.resize(admitted)
   if (!reservation.tryResize(overhead() + rest.length)) {
     reservation.release()
     return null

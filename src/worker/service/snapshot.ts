@@ -12,7 +12,11 @@ import type { RunningCall } from './running-call.ts'
 export async function* snapshot(requests: MessageStream, call: RunningCall): MessageStream {
   const { context } = call
   await onlyRequest(requests, call)
-  const backup = await openBackup(context.ports.client(context.target, context), context.options)
+  const backup = await openBackup(
+    context.ports.client(context.target, context),
+    context.options,
+    context,
+  )
   yield []
   let remaining = backup.databaseBytes
   for await (const blob of backup.pieces(SNAPSHOT_BLOB_BYTES)) {

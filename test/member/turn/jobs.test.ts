@@ -45,7 +45,6 @@ let cluster: Cluster
 let m1: ClusterMember
 let server: CallServer
 let ids = 0
-let idleBytes = 0
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
@@ -54,9 +53,8 @@ beforeEach(() => {
   cluster.run(1000)
   for (let i = 0; i < KEYS; i++) m1.put(`k${String(i).padStart(2, '0')}`, LARGE)
   server = new CallServer(m1.instance)
-  m1.liveReplica.log.clearCache()
+  // A sleeping member does not tick, and must still resume and time out its queued jobs.
   cluster.run(11_000)
-  idleBytes = m1.instance.memory.used
 })
 afterEach(() => {
   cluster.dispose()
@@ -101,11 +99,6 @@ function ask(call: quorate.member.ICall): Asked {
   return asked
 }
 
-/** The bytes that are reserved beyond the member's own. */
-function reserved(): number {
-  return m1.instance.memory.used - idleBytes
-}
-
 /** Some time goes by, in which nobody takes anything. */
 async function settled(ms = 60): Promise<void> {
   for (let n = 0; n < 20; n++) {
@@ -145,7 +138,7 @@ test('of many large responses a member holds a few, and builds the rest as they 
     await settled()
   }
   expect(fetched).toBe(12)
-  expect(reserved()).toBeLessThan(SIZE)
+  expect(m1.node.callerBytes()).toBe(0)
 })
 
 test('responses that the edge never fetches make way for others', async () => {
@@ -172,6 +165,15 @@ describe('when memory is short', () => {
     cluster.run(50)
     for (const { answer } of answers)
       expect([answer?.code ?? 0, (answer?.body?.length ?? 0) > 0]).toEqual([0, true])
+  })
+
+  test('a login does not wait', () => {
+    ask(callOf(Method.AUTH_BOOTSTRAP, bytes('a hash')))
+    cluster.run(50)
+    m1.fillMemory()
+    const asked = ask(callOf(Method.AUTH_RECORD, bytes('root')))
+    cluster.run(50)
+    expect(asked.answer?.body?.length).toBeGreaterThan(0)
   })
 
   const large: [string, () => quorate.member.ICall][] = [
@@ -214,7 +216,7 @@ describe('when memory is short', () => {
     })
     expect(asked.answer?.unknown ?? false).toBe(false)
     free()
-    expect(reserved()).toBeLessThan(SIZE)
+    expect(m1.node.callerBytes()).toBe(0)
   })
 
   test('a range in pages begins at once: its first page is short, and has no large value', () => {
@@ -361,7 +363,7 @@ describe('an answer that is too large for any member', () => {
       code: 8,
       message: `etcdserver: the answer is larger than ${MEMORY_BUDGET_BYTES / 5} bytes: ask with a limit`,
     })
-    expect(reserved()).toBeLessThan(SIZE)
+    expect(m1.node.callerBytes()).toBe(0)
   })
 
   test('to a write says that it was done, at each of its tries', () => {
@@ -375,7 +377,7 @@ describe('an answer that is too large for any member', () => {
         message: 'quorate: it was done, and its answer is too large to be told',
       })
       expect(m1.revision).toBe(revision + 1)
-      expect(reserved()).toBeLessThan(SIZE)
+      expect(m1.node.callerBytes()).toBe(0)
     }
   })
 })

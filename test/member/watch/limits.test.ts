@@ -49,7 +49,7 @@ describe('a client that asks', () => {
     expect(socket.closed).toMatchObject({ code: 1013 })
     expect(sent).toBeGreaterThan(WATCH_BACKLOG_BYTES)
     expect(socket.most).toBeLessThan(WATCH_BUFFER_BYTES + 1000)
-    expect(m1.node.memory?.used).toBe(0)
+    expect(m1.node.callerBytes()).toBe(0)
     expect(m1.replica?.watches.size).toBe(0)
     expect(m1.aborts).toEqual([])
   })
@@ -130,8 +130,8 @@ describe('a client that asks', () => {
       return socket
     })
     const held = sockets.findIndex((socket) => socket.closed !== null)
-    expect(m1.node.memory?.used).toBeGreaterThan(held * MAX_BODY_BYTES)
-    expect(m1.node.memory?.used).toBeLessThan(MEMORY_BUDGET_BYTES / 2)
+    expect(m1.node.callerBytes()).toBeGreaterThan(held * MAX_BODY_BYTES)
+    expect(m1.node.callerBytes()).toBeLessThan(MEMORY_BUDGET_BYTES / 2)
     expect(sockets.map((socket) => socket.closed !== null)).toEqual(
       sockets.map((_, i) => i >= held),
     )

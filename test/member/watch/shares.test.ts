@@ -36,7 +36,7 @@ it('one user can have 10,000 streams with a watch each, also after a restart', (
   cluster.run(1000)
   expect(sockets.filter((s) => s.taken.length !== 2 || s.closed !== null)).toHaveLength(0)
   for (const socket of sockets) m1.instance.onSocketClose(socket)
-  expect(m1.node.memory?.used).toBe(0)
+  expect(m1.node.callerBytes()).toBe(0)
 })
 
 it('a user whose watches have used up their share still gets events and can cancel', () => {
@@ -47,7 +47,7 @@ it('a user whose watches have used up their share still gets events and can canc
     const request = create('k'.repeat(bytes))
     while (m1.watch(request).taken[0]?.endsWith('"created":true}}'));
   }
-  expect(m1.node.memory?.used).toBeLessThan(MEMORY_BUDGET_BYTES / 2)
+  expect(m1.node.callerBytes()).toBeLessThan(MEMORY_BUDGET_BYTES / 2)
   m1.say(socket, create('k'.repeat(10_000)))
   m1.put('a', LARGE)
   m1.say(socket, { cancel_request: { watch_id: 0 } })

@@ -1,6 +1,6 @@
 /** A stream's send window follows its reader. */
 import { expect, it } from 'vitest'
-import { type MemoryBudget, STALLED_MS } from '../../../src/base/memory-budget.ts'
+import { STALLED_MS } from '../../../src/base/memory-budget.ts'
 import {
   MEMORY_BUDGET_BYTES,
   SLICE_BYTES,
@@ -36,7 +36,7 @@ function watching(acks: boolean) {
   }
   /** Another cluster takes all but 100 kB of the free memory. */
   const exhaustMemory = () => {
-    const memory = m1.node.memory as MemoryBudget
+    const { memory } = m1.instance
     const other = memory.open({ cluster: 'other', principal: '' })
     // This fails, after evicting the member's caches.
     cluster.run(STALLED_MS)
@@ -93,8 +93,8 @@ it('a reader that stopped while idle pins only the initial window, whatever it r
   for (let i = 0; i < 10; i++) m1.put('a', VALUE)
   cluster.run(1000)
   expect(socket.most).toBeLessThan(WATCH_BUFFER_BYTES + VALUE.length + 1000)
-  expect(m1.node.memory?.used).toBeGreaterThan(WATCH_BUFFER_BYTES)
-  expect(m1.node.memory?.used).toBeLessThan(2 * WATCH_BUFFER_BYTES)
+  expect(m1.node.callerBytes()).toBeGreaterThan(WATCH_BUFFER_BYTES)
+  expect(m1.node.callerBytes()).toBeLessThan(2 * WATCH_BUFFER_BYTES)
 })
 
 it('a stalled reader is evicted early if another caller needs its memory', () => {
@@ -104,7 +104,7 @@ it('a stalled reader is evicted early if another caller needs its memory', () =>
   m1.put('a', VALUE)
   cluster.run(STALLED_MS + 1000)
   expect(socket.closed).toBeNull()
-  m1.node.memory?.open({ cluster: 'other', principal: '' }).tryResize(MEMORY_BUDGET_BYTES)
+  m1.instance.memory.open({ cluster: 'other', principal: '' }).tryResize(MEMORY_BUDGET_BYTES)
   cluster.run(1000)
   expect(socket.closed).toMatchObject({ code: 1013 })
 })

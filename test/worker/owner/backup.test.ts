@@ -7,6 +7,7 @@ import { describe, expect, test } from 'vitest'
 import { Filling, putSizes } from '../../../src/backup/index.ts'
 import { concat } from '../../../src/base/bytes.ts'
 import { layout, PAGE_BYTES, Reader, Writer } from '../../../src/bbolt/index.ts'
+import { BACKUP_MEMORY_BYTES } from '../../../src/limits.ts'
 import type { quorate } from '../../../src/proto/generated/member.js'
 import { quorate as stored } from '../../../src/proto/generated/storage.js'
 import type { EdgePorts } from '../../../src/worker/context/context.ts'
@@ -23,9 +24,10 @@ import { outcome } from '../../harness/refused.ts'
 import { call, Method, put } from '../../harness/requests.ts'
 import { versionsOn } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { testRequest } from '../scope.ts'
+import { testBudget, testRequest } from '../scope.ts'
 
 const { storage } = stored
+const ACCOUNT = { memory: testBudget(), owner: { cluster: 'default', principal: '' } }
 const OPTIONS = callOptions(new Headers())
 
 /** What a member says to the edge; `before` may do something to it first. */
@@ -78,7 +80,9 @@ function filled(): Cluster {
 
 async function fileOf(client: MemberClient): Promise<Uint8Array> {
   const pieces: Uint8Array[] = []
-  for await (const piece of (await layOut(await beginBackup(client, OPTIONS))).pieces(4096))
+  for await (const piece of (await layOut(await beginBackup(client, OPTIONS), ACCOUNT)).pieces(
+    4096,
+  ))
     pieces.push(piece)
   return concat(pieces)
 }
@@ -149,7 +153,7 @@ describe('a snapshot', () => {
     // The same state, read through a client behind which much happens.
     const moved = { ...begun, rows: (sizes: boolean) => throughDoor(begun.rows(sizes), busy) }
     const pieces: Uint8Array[] = []
-    for await (const piece of (await layOut(moved)).pieces(4096)) pieces.push(piece)
+    for await (const piece of (await layOut(moved, ACCOUNT)).pieces(4096)) pieces.push(piece)
     expect(i).toBeGreaterThan(3)
     expect(Buffer.from(concat(pieces)).equals(Buffer.from(still))).toBe(true)
   })
@@ -168,6 +172,16 @@ describe('a snapshot', () => {
       cluster.m2.evict()
     })
     await expect(fileOf(late)).rejects.toThrow('begin again')
+  })
+
+  test('is charged to the memory budget while it is read', async () => {
+    const account = { ...ACCOUNT, memory: testBudget() }
+    const backup = await layOut(await beginBackup(clientOf(filled().m2), OPTIONS), account)
+    const pieces = backup.pieces(4096)
+    await pieces.next()
+    expect(account.memory.used).toBe(BACKUP_MEMORY_BYTES)
+    await pieces.return(undefined)
+    expect(account.memory.used).toBe(0)
   })
 
   test('comes a piece ahead of its reader, and what failed to come is asked for again', async () => {
