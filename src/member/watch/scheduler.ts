@@ -48,7 +48,6 @@ export class Scheduler {
 
   /** Does one turn's share of the work. The caller must `update` the streams that it touched. */
   run(): void {
-    this.#poll()
     let allowance = WATCH_REQUESTS_PER_TURN
     for (const stream of this.#ready) {
       if (allowance <= 0) return
@@ -63,7 +62,7 @@ export class Scheduler {
   }
 
   /** Checks the streams that have been blocked longest, and moves them to the back. */
-  #poll(): void {
+  poll(): void {
     let left = Math.min(this.#blocked.size, POLLED_STREAMS)
     for (const stream of this.#blocked) {
       if (left-- === 0) return
@@ -81,7 +80,7 @@ export class Scheduler {
     this.#isPollScheduled = true
     this.#clock.setTimer(WATCH_DRAIN_MS, () => {
       this.#isPollScheduled = false
-      this.#poll()
+      this.poll()
       if (this.hasBlocked) this.#schedulePoll()
       if (this.hasReady) this.#turn()
     })

@@ -264,6 +264,8 @@ export class Watches implements Part, StreamOwner {
     if (!store.restoring) this.#reviewAuth()
     this.#scheduler.run()
     const isScanning = this.#scanPace.run()
+    // After the scan: a progress request that waited for a restart must find its watchers synced.
+    this.#scheduler.poll()
     if (store.compactRevision !== this.#compactRevision) {
       // Otherwise an idle watch would resume below the compacted revision after a restart.
       this.#compactRevision = store.compactRevision
