@@ -421,6 +421,20 @@ describe('a stream whose member loses its memory', () => {
     ])
   })
 
+  it('responds to the progress request that wakes the member', () => {
+    const cluster = Cluster.single()
+    const { m1 } = cluster
+    const socket = m1.watch(create('a'))
+    m1.put('b', '1')
+    m1.node.die('eviction')
+    m1.say(socket, { progress_request: {} })
+    cluster.run(1000)
+    expect(heard(socket)).toEqual([
+      { at: '1', created: true },
+      { at: '2', watch_id: '-1' },
+    ])
+  })
+
   it('that is quiet while history is compacted wakes up where it was', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
