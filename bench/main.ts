@@ -13,6 +13,7 @@ import { grpc } from './parts/grpc.ts'
 import { history } from './parts/history.ts'
 import { keepalive } from './parts/keepalive.ts'
 import { reconnect } from './parts/reconnect.ts'
+import { routes } from './parts/routes.ts'
 import { rows } from './parts/rows.ts'
 import { scale } from './parts/scale.ts'
 import { session } from './parts/session.ts'
@@ -31,6 +32,7 @@ function chosen({ parts }: Options): Part[] {
     ...(parts.has('session') ? [session] : []),
     ...(parts.has('client') ? [client] : []),
     ...(parts.has('grpc') ? [grpc] : []),
+    ...(parts.has('routes') ? [routes] : []),
     ...(parts.has('rows') ? [rows] : []),
     ...(parts.has('memory') || parts.has('size') ? [size] : []),
     ...(parts.has('watch') ? [watch] : []),

@@ -7,6 +7,7 @@ export const PARTS = [
   'session',
   'client',
   'grpc',
+  'routes',
   'rows',
   'memory',
   'size',
@@ -50,6 +51,7 @@ Parts (all, if none is named):
   gets      linearizable and serializable gets against the same
   session   gets and puts on one session against as many HTTP connections, and against the same etcd
   grpc      gets and puts by gRPC against the same etcd, by etcd's own benchmark (Go builds it, once)
+  routes    CPU time per put and get in workerd alone, by JSON through the port, and by gRPC
   client    a call from a Worker by URL, by binding and embedded, against a plain JSON call
   rows      rows written and read for a put, per member
   memory    resident memory and restarts, at few keys and at many
@@ -72,7 +74,7 @@ Parts (all, if none is named):
   --keys N             keys of the member of scale        1000000
   --puts N             puts counted in rows              10000 (--long: 100000)
   --soak N             seconds of the soak               15 (--long: 120)
-  --before DIR         puts and gets beside those of another checkout, installed there (git worktree add, npm ci)
+  --before DIR         routes and deletion beside another checkout, installed there (git worktree add, npm ci)
   --long               the full counts: more than half an hour
   --json               figures for programs on stdout; what people read goes to stderr
 

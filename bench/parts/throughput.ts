@@ -3,7 +3,6 @@
  * turns.
  */
 import { tmpdir } from 'node:os'
-import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { fsyncMs } from '../disk.ts'
 import { type Measured, run, type Work } from '../load.ts'
@@ -38,9 +37,6 @@ const SERIALIZABLE: Operation = {
   work: (port) => gets(port, KEYS, true),
 }
 
-/** Of the checkout that `--before` names. */
-const BEFORE = 'before'
-
 /** One operation at one number of connections on one target, round by round. */
 interface Cell {
   readonly operation: string
@@ -74,7 +70,6 @@ export async function throughput(options: Options, say: (text: string) => void):
       entry: fileURLToPath(new URL('../targets/empty.worker.ts', import.meta.url)),
     }),
     ...(etcd === null ? [] : [await startEtcd(etcd.binary)]),
-    ...(options.before === null ? [] : [await startQuorate(BEFORE, resolve(options.before))]),
   ]
   try {
     for (const target of targets) {
@@ -120,8 +115,8 @@ export async function throughput(options: Options, say: (text: string) => void):
   }
 }
 
-async function startQuorate(name = 'quorate', root?: string): Promise<Target> {
-  const cluster = await startCluster({ name, members: 3, ...(root === undefined ? {} : { root }) })
+async function startQuorate(): Promise<Target> {
+  const cluster = await startCluster({ name: 'quorate', members: 3 })
   await awaitLeader(cluster)
   return cluster
 }
@@ -258,7 +253,6 @@ function tables(
   }
   const rounded = `${rounds} rounds of ${seconds} s; median of the rounds' ratios (lowest–highest)`
   return [
-    ...comparison(cells, operations, connections, rounded),
     {
       title: `Answers a second, as a ratio (${rounded})`,
       head: [
@@ -294,27 +288,6 @@ function tables(
       ],
     },
   ]
-}
-
-/** Beside the checkout before, if there is one. */
-function comparison(
-  cells: readonly Cell[],
-  operations: readonly Operation[],
-  connections: readonly number[],
-  rounded: string,
-): Table[] {
-  const rows = operations.flatMap(({ name }) =>
-    connections.flatMap((n) => {
-      const [ours, before] = ['quorate', BEFORE].map((target) => find(cells, name, n, target))
-      if (!ours || !before) return []
-      const ratio = (of: 'rates' | 'cpu' | 'p50') => spreadText(ratios(ours[of], before[of]))
-      return [[`${name}, ${n}`, ratio('rates'), ratio('cpu'), ratio('p50')]]
-    }),
-  )
-  const head = ['operation, connections', 'answers a second', 'processor time', 'p50']
-  return rows.length === 0
-    ? []
-    : [{ title: `This checkout ÷ the one before (${rounded})`, head, rows }]
 }
 
 function latency(cell: Cell | undefined): string[] {

@@ -3,7 +3,8 @@
  * in its place.
  */
 import { spawn } from 'node:child_process'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { atEnd, temporaryDir } from '../cleanup.ts'
@@ -47,7 +48,6 @@ export async function startCluster({
   args: more = [],
 }: ClusterOptions): Promise<Cluster> {
   const dir = temporaryDir(name)
-  const main = join(root, 'packages/server/src/main.ts')
   const args = [
     '--port',
     '0',
@@ -59,12 +59,14 @@ export async function startCluster({
   ]
   if (separate) args.push('--separate', '--no-front')
   if (entry !== undefined) args.push('--entry', entry)
-  const flags = ['--disable-warning=ExperimentalWarning', '--conditions=@quorate/source']
-  const child = spawn(process.execPath, [...flags, main, 'cluster', ...args], {
+  // The checkout's own `npm start`, which replaces the shell with Node.
+  const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  const child = spawn('sh', ['-c', `${scripts.start} "$@"`, 'sh', ...args], {
     cwd: root,
     // As under npm: it watches its parent, so that nothing is left should the bench be killed.
     env: {
       ...process.env,
+      PATH: `${dirname(process.execPath)}:${process.env.PATH}`,
       PORT: '',
       DATA_DIR: '',
       MEMBERS: '',

@@ -96,6 +96,7 @@ export class MemoryBudget implements Memory {
     return {
       limit: this.limit,
       get used() {
+        ledger.reclaimDiscarded()
         return ledger.used
       },
       get spare() {
@@ -171,6 +172,7 @@ class Ledger {
   /** The waiter that is served next: the one whose owner would hold the least. */
   #waiter: { readonly entry: Entry; readonly bytes: number; readonly seenAt: number } | null = null
   #searchedAt = Number.NEGATIVE_INFINITY
+  #reclaimedAt = Number.NEGATIVE_INFINITY
 
   constructor(limit: number, clock: BudgetClock) {
     this.#limit = limit
@@ -178,7 +180,17 @@ class Ledger {
   }
 
   get spare(): number {
+    this.reclaimDiscarded()
     return Math.max(0, 0.75 * this.#limit - this.used)
+  }
+
+  /** Releases what discarded members hold, before it crowds out caches and other optional uses. */
+  reclaimDiscarded(): void {
+    if (this.used < this.#limit / 4) return
+    const now = this.clock.now()
+    if (Math.abs(now - this.#reclaimedAt) < STALLED_MS) return
+    this.#reclaimedAt = now
+    for (const entry of this.entries) if (!entry.holder.callbacks.deref()) entry.release()
   }
 
   charge(entry: Entry, bytes: number): void {

@@ -35,6 +35,13 @@ export const RESERVATION_TOUCH_MS = 30_000
 export const SESSION_CALLS = 4096
 
 /**
+ * Calls: locks, campaigns, observers and watch streams in one session. Each needs a subrequest.
+ * Beyond it: the session is drained, and further calls go to another one.
+ * Test: `test/worker/session/session.test.ts`
+ */
+export const SESSION_WAITING_CALLS = 250
+
+/**
  * Bytes: one message of a session's client.
  * Beyond it: the session is closed: 1009.
  * Test: `test/worker/session/session.test.ts`

@@ -118,7 +118,10 @@ describe('eviction', () => {
     expect(memory.limit).toBe(budget.limit)
   })
 
-  test('reclaims the reservations of a member that was garbage collected', async () => {
+  test.each([
+    ['for a caller', () => fits(ann, 60 * MiB)],
+    ['for optional uses', () => budget.spare > 50 * MiB],
+  ])('reclaims what a garbage-collected member held: %s', async (_, isReclaimed) => {
     const startMember = (): void => {
       const memory = budget.forMember('a/m1')
       memory.open(ann, () => memory.open(ann)).resize(MiB)
@@ -129,7 +132,7 @@ describe('eviction', () => {
     setFlagsFromString('--expose-gc')
     runInNewContext('gc')()
     vi.advanceTimersByTime(STALLED_MS)
-    expect(fits(ann, 60 * MiB)).toBe(true)
+    expect(isReclaimed()).toBe(true)
     expect(budget.used).toBe(0)
   })
 })

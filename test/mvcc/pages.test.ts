@@ -262,7 +262,7 @@ describe('the last keys', () => {
 })
 
 describe('a range that must see everything', () => {
-  it('is refused where its answer would not fit into memory, and the store goes on', () => {
+  it('reports its size, so that the member can reject a response that does not fit into memory', () => {
     const replica = new Replica()
     const big = 'x'.repeat(1_400_000)
     replica.applyAll(
@@ -271,8 +271,11 @@ describe('a range that must see everything', () => {
     )
     const read = (more: object) =>
       outcomeOf(() => finish(replica.store.read(range('b/', 'c', more)), 10, 1_000_000))
-    expect(read({ sortOrder: 2, sortTarget: 3 })).toMatchObject({ code: 8 })
-    expect(read({})).toMatchObject({ code: 8 })
+    for (const more of [{ sortOrder: 2, sortTarget: 3 }, {}] as object[]) {
+      const job = replica.store.read(range('b/', 'c', more))
+      finish(job, 10, 1_000_000)
+      expect(job.bytes).toBeGreaterThan(26 * big.length)
+    }
     const sorted = read({ sortOrder: 2, sortTarget: 3, limit: 2 })
     expect('kvs' in sorted && sorted.kvs.map((kv) => kv.key)).toEqual([
       bytes('b/25'),

@@ -1,6 +1,12 @@
 /** No client can make the port exceed a limit at which the cluster closes a shared session. */
 import { expect, onTestFinished, test } from 'vitest'
-import { SESSION_CALLS, SESSION_LOGINS, SESSION_MESSAGE_BYTES } from '../../../src/limits.ts'
+import {
+  SESSION_CALLS,
+  SESSION_LOGINS,
+  SESSION_MESSAGE_BYTES,
+  SESSION_WAITING_CALLS,
+} from '../../../src/limits.ts'
+import { RPCS } from '../src/generated/rpcs.ts'
 import { Attempts } from '../src/upstream/attempts.ts'
 import { Link } from '../src/upstream/link.ts'
 import { Session } from '../src/upstream/session.ts'
@@ -74,4 +80,16 @@ test('a timeout beyond 32 bits does not wrap around', async () => {
   const { client, calls, until } = await fakePort()
   void client().call('/etcdserverpb.KV/Range', Buffer.alloc(0), { 'grpc-timeout': '4294968S' })
   expect((await until(() => calls[0])).timeoutMs).toBe(2 ** 31 - 1)
+})
+
+test('observers are spread over sessions, so that the cluster drains none of them', async () => {
+  const { link, calls, until } = await linked()
+  const pool = new SessionPool(link)
+  onTestFinished(() => pool.close())
+  const count = 10 * SESSION_WAITING_CALLS
+  const start = () => pool.start({ method: RPCS.Observe.id }, callerOf(), new Attempts(100_000))
+  await Promise.all(Array.from({ length: count }, start))
+  await until(() => calls.length === count)
+  const sizes = [...Map.groupBy(calls, ({ socket }) => socket).values()].map(({ length }) => length)
+  expect(Math.max(...sizes)).toBeLessThan(SESSION_WAITING_CALLS)
 })

@@ -155,6 +155,8 @@ export class Outbound implements ResponseMemory {
 
   shrink(bytes: number): void {
     this.#gatheredBytes -= bytes
+    // A denied response frees its memory at once, so that a competing stream can finish its own.
+    if (this.#deniedBytes > 0) this.#charge.set(this.#bytesToCharge(0))
   }
 
   #bytesToCharge(extra: number): number {

@@ -12,14 +12,14 @@ export interface SubrequestEnv {
 
 /** Counts the subrequests of one platform request. */
 export class Subrequests {
-  readonly limit: number
+  readonly #limit: number
   readonly #onAdd: (() => void) | undefined
   #used = 0
 
   /** `onAdd` is called after each subrequest is counted. */
   constructor(env: SubrequestEnv, onAdd?: () => void) {
     const limit = Number(env.QUORATE_SUBREQUEST_LIMIT)
-    this.limit = limit >= MIN_SUBREQUEST_LIMIT ? limit : SUBREQUEST_LIMIT
+    this.#limit = limit >= MIN_SUBREQUEST_LIMIT ? limit : SUBREQUEST_LIMIT
     this.#onAdd = onAdd
   }
 
@@ -30,11 +30,11 @@ export class Subrequests {
 
   /** Whether streams that are cheap to reopen should end: keepalives, and a session's new calls. */
   get isLow(): boolean {
-    return this.#used >= 0.9 * this.limit
+    return this.#used >= 0.9 * this.#limit
   }
 
   /** Whether everything must end. The rest is for batches in flight and for cleanup. */
   get isExhausted(): boolean {
-    return this.#used >= 0.95 * this.limit
+    return this.#used >= 0.95 * this.#limit
   }
 }

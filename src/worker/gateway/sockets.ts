@@ -2,6 +2,7 @@
 
 import { closeCode, closeReason, streamError } from '../../base/status.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
+import { callOwner } from '../../etcd/call-owner.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import { KEEPALIVE_SOCKET_BYTES, SOCKET_IDLE_BYTES, SOCKET_POLL_MS } from '../../limits.ts'
@@ -9,6 +10,7 @@ import type { Reservation } from '../../ports.ts'
 import { Joined } from '../../proto/json/joined.ts'
 import type { CallContext } from '../context/context.ts'
 import type { MemberSocket } from '../context/contract.ts'
+import { memoryOwner } from '../context/owner.ts'
 import { socketAnswer } from '../http/answer.ts'
 import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
@@ -41,7 +43,9 @@ export async function watchSocket(http: RequestContext<GatewayEnv>): Promise<Res
 export async function keepAliveSocket(http: RequestContext<GatewayEnv>): Promise<Response> {
   const context = await callContext(http, true)
   await checkCredentials(context)
-  const stream = new SocketStream(RPCS.LeaseKeepAlive, context)
+  const rpc = RPCS.LeaseKeepAlive
+  const owner = callOwner(memoryOwner(context, context.options), rpc.member)
+  const stream = new SocketStream(rpc, { ...context, owner })
   const { 0: client, 1: server } = new WebSocketPair()
   server.binaryType = 'arraybuffer'
   server.accept()

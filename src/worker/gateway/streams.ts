@@ -4,6 +4,7 @@
  */
 
 import { streamError } from '../../base/status.ts'
+import { callOwner } from '../../etcd/call-owner.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { receivable } from '../../etcd/rpcs.ts'
 import { readJSON } from '../../proto/json/protojson.ts'
@@ -24,7 +25,8 @@ const SHORT_BODY_BYTES = 1024
 
 /** Serves a stream. Rejects with an EtcdError if the headers or an only request are invalid. */
 export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
-  const context = await callContext(http)
+  const caller = await callContext(http)
+  const context = { ...caller, owner: callOwner(caller.owner, rpc.member) }
   const request = rpc.requestStream ? null : await readRequest(rpc, http, context.owner)
   try {
     if (request !== null) {

@@ -6,6 +6,7 @@
 
 import { httpStatus } from '../../base/status.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
+import { callOwner } from '../../etcd/call-owner.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import { rpcById } from '../../etcd/rpcs.ts'
@@ -18,6 +19,7 @@ import {
   SESSION_LOGINS,
   SESSION_MESSAGE_BYTES,
   SESSION_MS,
+  SESSION_WAITING_CALLS,
 } from '../../limits.ts'
 import type { Reservation } from '../../ports.ts'
 import { checkEncoded } from '../../proto/json/encoded.ts'
@@ -200,8 +202,7 @@ export class Session implements ClientMessageReader, CallOwner {
       call.fail(e)
     }
     // Each of these calls needs a subrequest. Too many would exhaust every session they move to.
-    if (this.#socketCalls.size >= this.#scope.subrequests.limit / 4)
-      this.drain('it has too many waiting calls')
+    if (this.#socketCalls.size >= SESSION_WAITING_CALLS) this.drain('it has too many waiting calls')
   }
 
   /** Throws an EtcdError if the session cannot take another call. */
@@ -221,7 +222,10 @@ export class Session implements ClientMessageReader, CallOwner {
     if (login === undefined) throw Errors.invalidAuthToken()
     if (rpc.requestStream && !call.isJSON) {
       // More requests may follow in this very message, before the login has been verified.
-      call.requests = new MessageQueue(this.#scope, (error) => call.fail(error))
+      const { memory, owner } = this.#scope
+      call.requests = new MessageQueue({ memory, owner: callOwner(owner, rpc.member) }, (error) =>
+        call.fail(error),
+      )
       call.onRequest(call.takeRequest(rpc), false)
     }
     const { identity, scope } = login instanceof Promise ? await login : login
@@ -229,7 +233,7 @@ export class Session implements ClientMessageReader, CallOwner {
     const { token, verified } = identityAtStart(identity)
     const options = { ...given, token, verified, closed: scope.authRequired }
     // Only the port's logins are separate clients. Others could multiply their share by tokens.
-    const owner = this.#isPort ? memoryOwner(scope, options) : scope.owner
+    const owner = callOwner(this.#isPort ? memoryOwner(scope, options) : scope.owner, rpc.member)
     call.requests?.chargeTo(owner)
     // A signal is expensive in workerd, and a forwarded call ends by its timeout anyway.
     const signal = rpc.member === null || call.requests !== null ? call.signal : undefined

@@ -15,6 +15,7 @@ import {
   SESSION_MESSAGE_BYTES,
   SESSION_MS,
   SESSION_STALL_MS,
+  SESSION_WAITING_CALLS,
   SUBREQUEST_LIMIT,
 } from '../../../src/limits.ts'
 import { quorate as internal } from '../../../src/proto/generated/member.js'
@@ -599,6 +600,25 @@ describe('the memory budget', () => {
     expect(memory.used).toBe(0)
   })
 
+  it('renews the leases of a client whose other calls have used up its share', async () => {
+    const memory = testBudget(MiB)
+    const session = new Client(healthy, { memory })
+    const owner = { cluster: 'default', principal: '' }
+    while (memory.open(owner).tryResize(1024));
+    const request = requestFromJSON('LeaseKeepAliveRequest', json({ ID: 7 }))
+    session.say({
+      calls: [
+        { id: 1, method: RPCS.Watch.id, request: watchRequest('a') },
+        { id: 2, method: RPCS.LeaseKeepAlive.id, request },
+      ],
+    })
+    await soon()
+    expect(session.answers.map(({ call, code }) => [call, code])).toEqual([
+      [1, Code.Unavailable],
+      [2, Code.OK],
+    ])
+  })
+
   it('charges an observer for the name and the position that it keeps', async () => {
     const memory = testBudget()
     const session = new Client(() => new Promise(() => {}), { memory })
@@ -640,7 +660,7 @@ describe('the end', () => {
     await soon()
     expect(session.sent.some(({ drain }) => drain)).toBe(true)
     const moved = session.answers.filter(({ reason }) => reason === 'streamExpired')
-    expect([moved.length, session.closed]).toEqual([0.75 * SUBREQUEST_LIMIT, null])
+    expect([moved.length, session.closed]).toEqual([SUBREQUEST_LIMIT - SESSION_WAITING_CALLS, null])
   })
 
   it.each([

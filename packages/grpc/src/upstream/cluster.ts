@@ -4,6 +4,7 @@ import { RPCS } from '../generated/rpcs.ts'
 import { Attempts } from './attempts.ts'
 import { LeaderMonitors } from './leader-monitor.ts'
 import type { Link } from './link.ts'
+import { SessionLost } from './session.ts'
 import { SessionPool } from './session-pool.ts'
 
 /**
@@ -29,13 +30,15 @@ export class Cluster {
 
   /** Whether authentication is enabled. Assumes so if the cluster rejects an anonymous call. */
   async isAuthEnabled(client: Client, signal: AbortSignal): Promise<boolean> {
-    try {
-      const caller = { client, token: '', signal }
-      const call = await this.sessions.start({ method: RPCS.AuthStatus.id }, caller, new Attempts())
-      const response = await call.receive()
-      return response !== null && etcd.AuthStatusResponse.decode(response).enabled === true
-    } catch {
-      return true
+    const caller = { client, token: '', signal }
+    for (const attempts = new Attempts(); ; ) {
+      try {
+        const call = await this.sessions.start({ method: RPCS.AuthStatus.id }, caller, attempts)
+        const response = await call.receive()
+        return response !== null && etcd.AuthStatusResponse.decode(response).enabled === true
+      } catch (error) {
+        if (!(error instanceof SessionLost) || attempts.isExpired) return true
+      }
     }
   }
 

@@ -33,13 +33,16 @@ export class SessionPool {
 
   /** Starts a call in a shared session, which it opens if necessary. Throws a StatusError. */
   async start(request: SessionRequest, caller: Caller, attempts: Attempts): Promise<SessionCall> {
-    let session = this.#available()
+    let session = this.#available(request)
     while (session === undefined) {
       const failure = await this.#openShared(caller).catch(transient)
-      session = this.#available()
+      session = this.#available(request)
       if (session !== undefined) break
+      // Other waiting calls have filled the new session. The next one can be opened at once.
+      const isFilled = failure === undefined && this.#available() !== undefined
+      if (isFilled && !attempts.isExpired && !caller.signal.aborted) continue
       await attempts.backOff(failure ?? unreachable('no session was opened in time'), caller.signal)
-      session = this.#available()
+      session = this.#available(request)
     }
     // No await since the check, so no other caller can have used up the session's capacity.
     return session.start(request, caller, attempts.onSend())
@@ -93,8 +96,8 @@ export class SessionPool {
     for (const session of this.#sessions) session.close()
   }
 
-  #available(): Session | undefined {
-    for (const session of this.#sessions) if (session.hasCapacity) return session
+  #available({ method }: SessionRequest = {}): Session | undefined {
+    for (const session of this.#sessions) if (session.hasCapacity(method)) return session
     return undefined
   }
 

@@ -2,8 +2,10 @@
  * A session with the cluster (docs/session.md): one WebSocket that carries many calls. Everything
  * that is queued within one turn of the event loop is sent as one message.
  */
+
 import { WebSocket } from 'ws'
 import type { Caller } from '../client.ts'
+import { RPCS } from '../generated/rpcs.ts'
 import { quorate } from '../generated/session.js'
 import { guard } from '../guard.ts'
 import { Code, STOPPED, StatusError } from '../status.ts'
@@ -26,6 +28,11 @@ const PART_BYTES = 96
 /** Below the server's limits of 4096 calls and 1024 logins per session. */
 const MAX_CALLS = 4000
 const MAX_LOGINS = 1000
+/** Locks, campaigns and observers. The server drains a session that has 250 of them. */
+const MAX_WAITING_CALLS = 200
+const WAITING_METHODS: ReadonlySet<number | null | undefined> = new Set(
+  [RPCS.Lock, RPCS.Campaign, RPCS.Observe].map(({ id }) => id),
+)
 /** A session with open calls is pinged at this interval, and closed if it stays silent. */
 const PING_MS = 15_000
 const EMPTY = new Uint8Array(0)
@@ -55,6 +62,8 @@ export class Session {
   readonly #socket: WebSocket
   readonly #link: Link
   readonly #calls = new Map<number, SessionCall>()
+  /** The IDs of the open calls that count toward MAX_WAITING_CALLS. */
+  readonly #waiting = new Set<number>()
   readonly #logins = new Map<string, number>()
   #lastId = 0
   #isRetired = false
@@ -100,8 +109,9 @@ export class Session {
     this.#sendSoon(0)
   }
 
-  /** Whether the session can accept another call. */
-  get hasCapacity(): boolean {
+  /** Whether the session can accept another call of this method. */
+  hasCapacity(method?: number | null): boolean {
+    if (this.#waiting.size >= MAX_WAITING_CALLS && WAITING_METHODS.has(method)) return false
     return !this.#isRetired && this.#calls.size < MAX_CALLS
   }
 
@@ -114,11 +124,14 @@ export class Session {
   start(request: SessionRequest, caller: Caller, ageMs = 0): SessionCall {
     caller.signal.throwIfAborted()
     // The server reads a message's calls before its cancels, so it still counts cancelled calls.
-    if (this.#calls.size + this.#message.cancels.length >= MAX_CALLS) this.#flush()
+    const cancels = this.#message.cancels.length
+    const isWaiting = WAITING_METHODS.has(request.method)
+    if (this.#calls.size + cancels >= MAX_CALLS || (isWaiting && cancels > 0)) this.#flush()
     const login = this.#login(caller)
     const id = ++this.#lastId
     const call = new SessionCall(this, id, caller.signal, request.isMovable === true)
     this.#calls.set(id, call)
+    if (isWaiting) this.#waiting.add(id)
     this.#message.calls.push({ id, login, ageMs, ...request })
     this.#sendSoon((request.request?.length ?? 0) + (request.told?.length ?? 0))
     return call
@@ -149,7 +162,7 @@ export class Session {
   }
 
   sendCancel(call: number): void {
-    this.#calls.delete(call)
+    this.#forget(call)
     this.#message.cancels.push(call)
     this.#sendSoon(0)
     this.#closeIfDone()
@@ -211,13 +224,18 @@ export class Session {
     for (const answer of answers) {
       const id = answer.call ?? 0
       const call = this.#calls.get(id)
-      if (!answer.more && !answer.partial) this.#calls.delete(id)
+      if (!answer.more && !answer.partial) this.#forget(id)
       // A draining session rejects new calls and expires old ones with this code.
       if (answer.code === Code.Unavailable && this.#isDraining)
         call?.fail(new SessionLost(answer.unknown === true))
       else call?.onAnswer(answer)
     }
     this.#closeIfDone()
+  }
+
+  #forget(id: number): void {
+    this.#calls.delete(id)
+    this.#waiting.delete(id)
   }
 
   #drain(): void {
