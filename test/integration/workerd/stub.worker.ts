@@ -18,6 +18,9 @@ interface Ask {
   readonly poison?: boolean
 }
 
+/** Not RANGE, whose body the edge decodes as protobuf. The bodies here are JSON. */
+const READ = Method.LEASE_LEASES
+
 export class QuorateMember extends DurableObject {
   readonly #boot = Math.floor(Math.random() * 2 ** 31)
 
@@ -49,7 +52,7 @@ export class QuorateMember extends DurableObject {
     if (poison) throw new Error('poison')
     if (abort && !retry) this.ctx.abort('asked to')
     if (abort) return {}
-    if (method === Method.RANGE) {
+    if (method === READ) {
       const rows = sql.exec('SELECT value, version FROM kv WHERE key = ?', key).toArray()
       return { body: new TextEncoder().encode(JSON.stringify(rows)) }
     }
@@ -84,7 +87,7 @@ export default {
     const body = new TextEncoder().encode(JSON.stringify(ask))
     const write = ask.key === undefined || ask.value !== undefined
     const answer = await door.call({
-      method: write ? Method.PUT : Method.RANGE,
+      method: write ? Method.PUT : READ,
       body,
       timeoutMs: 5000,
       minRevision: 0,
