@@ -105,7 +105,7 @@ function refusalHere(request: Entering, env: GateEnv): EtcdError | null {
 
 /**
  * Whether a foreign page may have sent the request although everything fits. Then the answer
- * depends on where the request comes from (worker/identity/rebound.ts). Where there is an owner,
+ * depends on where the request comes from (worker/http/rebound.ts). Where there is an owner,
  * the caller's identity counts, and a page has none.
  */
 export function isDoubtful(request: Entering, authority: string, env: GateEnv): boolean {

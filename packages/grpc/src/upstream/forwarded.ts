@@ -1,6 +1,6 @@
 /**
  * The headers in which a proxy names the client that it forwards a call for. The Worker checks the
- * same headers (src/worker/identity/gate.ts), and its test compares the two.
+ * same headers (src/worker/http/gate.ts), and its test compares the two.
  */
 import type { IncomingHttpHeaders } from 'node:http2'
 
