@@ -1,24 +1,50 @@
 import { afterEach, beforeEach, vi } from 'vitest'
 
+/** The WebCrypto methods that the edge calls. They run on other threads and take real time. */
+const CRYPTO_METHODS = ['digest', 'sign', 'verify', 'importKey', 'deriveBits'] as const
+
+/** Stops the fake clock while a WebCrypto call is pending. Returns a function that undoes this. */
+function pauseClockForCrypto(): () => void {
+  const { subtle } = crypto
+  let pending = 0
+  const originals = CRYPTO_METHODS.map((name) => [name, subtle[name]] as const)
+  for (const [name, original] of originals) {
+    Reflect.set(subtle, name, async (...args: unknown[]) => {
+      if (pending++ === 0 && vi.isFakeTimers()) vi.setTimerTickMode('manual')
+      try {
+        return await Reflect.apply(original, subtle, args)
+      } finally {
+        if (--pending === 0 && vi.isFakeTimers()) vi.setTimerTickMode('nextTimerAsync')
+      }
+    })
+  }
+  return () => {
+    for (const [name, original] of originals) Reflect.set(subtle, name, original)
+  }
+}
+
 /**
- * The tests of this file wait as if in real time, but the clock stands while anything is computed,
- * and then jumps to the next timer. So timers go off in their order, however the machine stalls.
- * Not for tests that wait for a socket or for WebCrypto: the clock would not wait with them.
+ * Runs this file's tests on a fake clock that stands still during computation and then jumps to the
+ * next timer. Timers therefore fire in order, however slow the machine is. The clock waits for
+ * WebCrypto, but not for sockets.
  *
  * Each test starts ten minutes after the previous one ended, so time-limited module state, such as
  * the edge's circuit breaker, has expired.
  */
 export function useJumpingClock(): void {
   let now = Date.now()
+  let restoreCrypto = (): void => {}
   beforeEach(() => {
     vi.useFakeTimers({
       now,
       toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date'],
     })
     vi.setTimerTickMode('nextTimerAsync')
+    restoreCrypto = pauseClockForCrypto()
   })
   afterEach(() => {
     now = Date.now() + 600_000
+    restoreCrypto()
     vi.useRealTimers()
   })
 }
