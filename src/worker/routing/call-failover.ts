@@ -132,6 +132,8 @@ class CallTries {
     // A token that this isolate has not seen to be good may be known to another member, which made
     // it just now.
     else if (answer.code === Code.Unauthenticated && isUnknown(this.#call)) this.#refusal = answer
+    // The member was promoted but has not applied that entry yet, or this edge's list is stale.
+    else if (reason === 'learnerNotSupported') this.#refusal = answer
     // Passing an overloaded member's calls on to the others would multiply the load.
     else if (answer.code !== Code.Unavailable || reason === 'tooManyRequests')
       return { answer, address, maybeDone: this.#maybeDone }
@@ -170,12 +172,13 @@ function isUnknown({ token, closed, seen }: Call): boolean {
   return (token ?? '') !== '' && closed === true && seen !== true
 }
 
-/** Whether a member may return this error without proposing the write: load, quota or auth. */
+/** Whether a member may return this error without proposing the write. */
 function isTurnedAway(answer: Answer): boolean {
   const { code } = answer
   const reason = reasonOf(answer)
   return (
     code === Code.ResourceExhausted ||
+    code === Code.DataLoss ||
     code === Code.Unauthenticated ||
     code === Code.PermissionDenied ||
     reason === 'tooManyRequests' ||

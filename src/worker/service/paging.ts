@@ -15,7 +15,7 @@ import type { Answer, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
 import { pause } from '../transport/pause.ts'
 import { type Account, longAnswer, type Source } from './long-answer.ts'
-import { callOf, errorOf } from './members.ts'
+import { bodyOf, callOf, errorOf } from './members.ts'
 import type { EncodedResponse } from './responses.ts'
 
 const NOTHING = new Uint8Array(0)
@@ -123,9 +123,7 @@ export function respond(
   paging: Paging,
   encoding: ResponseEncoding,
 ): EncodedResponse {
-  const error = errorOf(answer)
-  if (error !== null) throw answer.unknown ? unknownOutcome(error) : error
-  const body = answer.body ?? NOTHING
+  const body = bodyOf(answer)
   const next = answer.next ?? NOTHING
   const paged = rpc.pages === null || next.length === 0 ? null : encoding.paged(rpc, rpc.pages)
   const first = paged === null ? encoding.whole(rpc, body) : paged.first(body)

@@ -193,6 +193,8 @@ describe('a write', () => {
     ['a token it does not know', Errors.invalidAuthToken().fields],
     ['a token of an old auth revision', Errors.authOldRevision().fields],
     ['a missing permission', Errors.permissionDenied().fields],
+    ['a corruption alarm', Errors.corrupt().fields],
+    ['it is still a learner', Errors.learnerNotSupported().fields],
   ])(
     'that may be done is not said to be refused by a second member that turns it away: %s',
     async (_, refusal) => {
@@ -207,6 +209,12 @@ describe('a write', () => {
       expect((await timed(put('other'))).answer).toMatchObject(refusal)
     },
   )
+
+  test('goes to the next voter if a member has not yet applied its promotion', async () => {
+    behave('m1', answering(Errors.learnerNotSupported().fields))
+    expect((await timed(put('k'))).answer.code ?? 0).toBe(0)
+    expect(version('k')).toBe(1)
+  })
 
   test('whatever members do, is done at most once; exactly once where it is said to be done; not where it is refused', async () => {
     const prng = new Prng(7n, 'failover')
