@@ -1,6 +1,6 @@
 /**
  * `npm run bench:cost`: what an hour costs, and what one wake costs, on virtual time (bill.ts).
- * GB-seconds are computed from the time awake; nothing here was billed by anybody. docs/cost.md
+ * GB-seconds are computed from the time awake; nothing here was billed by anybody. docs/reference/pricing.md
  * keeps the tables.
  */
 import { get, grant, keepAlive, metrics, put } from '../test/harness/requests.ts'

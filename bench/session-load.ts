@@ -1,4 +1,4 @@
-/** Gets and puts on one session (docs/session.md), as many outstanding as one wants. */
+/** Gets and puts on one session (docs/reference/session-protocol.md), as many outstanding as one wants. */
 
 import { randomBytes, randomInt } from 'node:crypto'
 import { RPCS } from '../src/etcd/generated/rpcs.ts'

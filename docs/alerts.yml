@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. docs/metrics.md says what each metric means and how members are scraped: one target a member.
+# Alert rules for Prometheus. docs/reference/metrics.md says what each metric means and how members are scraped: one target a member.
 # Members sleep when there is nothing to do; a rule that would mistake that for trouble is written so that it does not.
 groups:
   - name: quorate
@@ -75,7 +75,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.member }} has lost its data and stays out"
-          description: Remove it, then add another (docs/operations.md, Replace).
+          description: Remove it, then add another (docs/guides/operations.md, Replace).
 
       - alert: QuoratePeerUnreachable
         expr: quorate_peer_up == 0

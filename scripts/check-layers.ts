@@ -1,6 +1,6 @@
 /**
  * `npm run layers`: checks that imports follow the layers of house.ts and form no cycles, that
- * docs/design.md draws the same layers, and that only src/types.ts casts to a branded type.
+ * docs/internals/architecture.md draws the same layers, and that only src/types.ts casts to a branded type.
  */
 import { globSync, readFileSync } from 'node:fs'
 import {
@@ -28,12 +28,12 @@ for (const [file, source] of sources) {
     wrong.push(`${file} casts ${cast}: brands are made by the constructors of src/types.ts`)
 }
 for (const cycle of importCycles(sources)) wrong.push(`import cycle: ${cycle.join(' -> ')}`)
-const drawing = drawingOf(readFileSync('docs/design.md', 'utf8'))
+const drawing = drawingOf(readFileSync('docs/internals/architecture.md', 'utf8'))
 const house = drawn()
 for (let i = 0; i < Math.max(house.length, drawing.length); i++)
   if (drawing[i] !== house[i])
     wrong.push(
-      `docs/design.md draws ${drawing[i] ?? 'nothing'} where the house has ${house[i] ?? 'nothing'}`,
+      `docs/internals/architecture.md draws ${drawing[i] ?? 'nothing'} where the house has ${house[i] ?? 'nothing'}`,
     )
 for (const line of wrong) console.error(line)
 process.exit(wrong.length > 0 ? 1 : 0)

@@ -1,7 +1,7 @@
 /**
  * The house: which folder of src/ may import which. Arrows go down only, between folders and
  * between the rooms of one. `npm run layers` checks every import by these tables, and that
- * docs/design.md draws the same.
+ * docs/internals/architecture.md draws the same.
  */
 import { dirname, join, relative } from 'node:path'
 
@@ -209,7 +209,7 @@ function rowOf(rows: readonly (readonly string[])[], name: string): number {
 }
 
 /**
- * What the drawing in docs/design.md must say: the folders of each floor, and after each the rooms
+ * What the drawing in docs/internals/architecture.md must say: the folders of each floor, and after each the rooms
  * of each row.
  */
 export function drawn(): string[] {

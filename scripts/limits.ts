@@ -1,5 +1,5 @@
 /**
- * The tables of docs/limits.md, from the comments of src/limits/. `node scripts/limits.ts` writes
+ * The tables of docs/reference/limits.md, from the comments of src/limits/. `node scripts/limits.ts` writes
  * them; test/limits/limits.test.ts refuses a page that says something else.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -99,6 +99,6 @@ export function pageOf(page: string, limits: readonly Limit[]): string {
 }
 
 if (import.meta.main) {
-  const page = readFileSync('docs/limits.md', 'utf8')
-  writeFileSync('docs/limits.md', pageOf(page, limitsOf(limitsSource())))
+  const page = readFileSync('docs/reference/limits.md', 'utf8')
+  writeFileSync('docs/reference/limits.md', pageOf(page, limitsOf(limitsSource())))
 }

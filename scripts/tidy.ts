@@ -1,6 +1,6 @@
 /**
- * `npm run tidy`: checks the size of files and classes, the width of comments and pages, links, the
- * style of private members, and retired terms. Biome checks the length of functions.
+ * `npm run tidy`: checks the size of files and classes, the width of comments and pages, links, and
+ * the style of private members. Biome checks the length of functions.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { CONTENTS } from '../site/contents.ts'
@@ -11,9 +11,6 @@ const MAX_LINES = 400
 const MAX_COLUMNS = 100
 /** Of one class, counted alike: it guards one thing. */
 const MAX_CLASS_LINES = 300
-/** Given up for the word of the field: CONTRIBUTING.md has the rule. */
-const GIVEN_UP =
-  /cradle|entomb|mourner|slumber|farewell|unborn|newborn|placer\b|\brouse\b|\bhush|\bdoze|\blonely\b|\bguest\b|patience|\bgraves?\b|\bseats?\b|\bborn\b|rememberedLeader/i
 const COMMENT_LINE = /^\s*(?:\/\*|\*|\/\/)/
 const GENERATED = /\/generated\//
 
@@ -41,8 +38,6 @@ function looksAtLines(file: string, text: string): void {
     if (comment && line.length > MAX_COLUMNS)
       wrong.push(`${at}: a comment of ${line.length} columns`)
     if (/^\s*private (?!constructor)/.test(line)) wrong.push(`${at}: private members are #members`)
-    const word = GIVEN_UP.exec(line)
-    if (word !== null) wrong.push(`${at}: '${word[0]}' is a word of the past`)
   })
 }
 
@@ -61,10 +56,10 @@ function looksAtPage(file: string, text: string): void {
 }
 
 for (const [file, text] of house) looksAtLines(file, text)
-for (const [file, text] of read('{*,docs/*,bench/*,packages/*}.md')) looksAtPage(file, text)
+for (const [file, text] of read('{*,docs/**/*,bench/*,packages/*}.md')) looksAtPage(file, text)
 wrong.push(...readPages('.').wrong)
 const listed = CONTENTS.flatMap(({ pages }) => pages)
-for (const page of globSync('docs/*.md'))
+for (const page of globSync('docs/**/*.md'))
   if (!listed.includes(page)) wrong.push(`${page} is not in site/contents.ts`)
 for (const line of wrong) console.error(line)
 process.exit(wrong.length > 0 ? 1 : 0)

@@ -1,7 +1,7 @@
 /**
  * The errors that a client can receive. Those that etcd also has use etcd's code and text (etcd
  * api/v3rpc/rpctypes/error.go). Each has a reason: a stable name that identifies it. Reasons are
- * public API and are listed in docs/errors.md.
+ * public API and are listed in docs/reference/errors.md.
  */
 import { MAX_MEMBERS, MAX_REMOVED_MEMBERS } from './limits.ts'
 

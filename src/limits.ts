@@ -2,7 +2,7 @@
  * A limit on everything that a caller can meet or that several rooms share, by subject. A limit's
  * comment says the unit and what is bounded; "Beyond it" says what happens then; "Test" says which
  * test goes to the edge of a limit that a caller can meet. etcd's flag is named where there is one.
- * `node scripts/limits.ts` writes the tables of docs/limits.md from these comments.
+ * `node scripts/limits.ts` writes the tables of docs/reference/limits.md from these comments.
  */
 
 export * from './limits/answers.ts'

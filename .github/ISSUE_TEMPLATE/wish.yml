@@ -13,4 +13,4 @@ body:
     id: today
     attributes:
       label: How do you do it today?
-      description: With Quorate, etcd or anything else. Is it one of docs/differences.md?
+      description: With Quorate, etcd or anything else. Is it one of docs/reference/etcd-differences.md?

@@ -1,5 +1,5 @@
 /**
- * Writes docs/openapi.json, and of it the calls of docs/http.md. Its examples stay as they were recorded; `--record` makes them anew, on a
+ * Writes docs/openapi.json, and of it the calls of docs/reference/http.md. Its examples stay as they were recorded; `--record` makes them anew, on a
  * cluster that it starts. `--check` fails where the document is stale.
  */
 import { spawn } from 'node:child_process'
@@ -12,7 +12,7 @@ import { documentOf, type Recorded } from './document.ts'
 import { type Document, pageOf } from './page.ts'
 import { record } from './record.ts'
 
-const [FILE = '', PAGE = ''] = ['openapi.json', 'http.md'].map((name) =>
+const [FILE = '', PAGE = ''] = ['openapi.json', 'reference/http.md'].map((name) =>
   fileURLToPath(new URL(`../../docs/${name}`, import.meta.url).href),
 )
 

@@ -1,4 +1,4 @@
-/** The calls of docs/http.md, from the document of the API: each with its fields and an example. */
+/** The calls of docs/reference/http.md, from the document of the API: each with its fields and an example. */
 import {
   type Body,
   nameOf,

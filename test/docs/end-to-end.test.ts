@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 
-const page = readFileSync(new URL('../../docs/end-to-end.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../docs/internals/end-to-end.md', import.meta.url), 'utf8')
 const stations = [...page.matchAll(/`([\w/-]+\.ts)`\s`([#\w]+)`/g)].map(
   ([, file = '', name = '']) => [file, name] as const,
 )

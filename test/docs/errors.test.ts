@@ -2,14 +2,16 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { Code, Errors, type EtcdError, REASONS } from '../../src/errors.ts'
 
-const rows = [...readFileSync('docs/errors.md', 'utf8').matchAll(/^\| `(\w+)` +\| (\w+) /gm)]
+const rows = [
+  ...readFileSync('docs/reference/errors.md', 'utf8').matchAll(/^\| `(\w+)` +\| (\w+) /gm),
+]
 const documented = new Map(rows.map(([, reason, code]) => [reason, code as keyof typeof Code]))
 
-test('docs/errors.md lists every reason once', () => {
+test('docs/reference/errors.md lists every reason once', () => {
   expect(rows.map(([, reason]) => reason).sort()).toEqual([...REASONS].sort())
 })
 
-test('docs/errors.md has the code of every named error', () => {
+test('docs/reference/errors.md has the code of every named error', () => {
   for (const [name, make] of Object.entries(Errors)) {
     const { code, reason } = (make as () => EtcdError)()
     const listed = documented.get(reason)

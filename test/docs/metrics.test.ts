@@ -1,5 +1,5 @@
 /**
- * docs/alerts.yml, docs/dashboard.json and docs/metrics.md speak of metrics: they must be those
+ * docs/alerts.yml, docs/dashboard.json and docs/reference/metrics.md speak of metrics: they must be those
  * that `/metrics` prints.
  */
 import { readFileSync } from 'node:fs'
@@ -95,14 +95,14 @@ test.each(['alerts.yml', 'dashboard.json'])(
 )
 
 test('what is printed is described, each name once, and nothing is described as printed that is not', () => {
-  const text = read('metrics.md')
+  const text = read('reference/metrics.md')
   const ours = text.slice(0, text.indexOf('## What of etcd is not here'))
   const described = [...ours.matchAll(/^\| `([a-z0-9_]+)`/gm)].map(([, name]) => name)
   expect(described.toSorted()).toEqual([...printed.keys()].toSorted())
 })
 
 test('what etcd prints and a member does not is listed with why', () => {
-  const text = read('metrics.md')
+  const text = read('reference/metrics.md')
   const left = text.slice(text.indexOf('## What of etcd is not here'))
   const names = [...left.matchAll(/^\| (`[^|]*) \|/gm)].flatMap(
     ([, cell = '']) => cell.match(NAME) ?? [],

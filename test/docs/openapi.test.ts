@@ -13,6 +13,6 @@ test('docs/openapi.json is OpenAPI 3.1, and current', async () => {
   expect(await new Validator().validate(JSON.parse(text))).toMatchObject({ valid: true })
   const bare = JSON.parse(text, (key, value) => (key === 'example' ? undefined : value))
   expect(bare, 'npm run openapi makes it anew').toEqual(documentOf({}))
-  const page = read('http.md')
+  const page = read('reference/http.md')
   expect(page, 'npm run openapi makes it anew').toBe(pageOf(page, JSON.parse(text)))
 })

@@ -2,7 +2,7 @@
  * node test/etcd/headers.ts ETCD_URL [QUORATE_URL] [--record]: what a new etcd, and a new Quorate,
  * make of the headers in test/worker/http/recorded-headers.ts, with auth on. The last line is "N passed,
  * N failed". `--record` prints the rows as etcd answers them. workerd drops an empty Authorization
- * (docs/differences.md), so what Quorate makes of one is not asked here but by
+ * (docs/reference/etcd-differences.md), so what Quorate makes of one is not asked here but by
  * test/worker/http/headers.test.ts.
  */
 import { request } from 'node:http'

@@ -35,7 +35,7 @@ type Json = Record<string, unknown>
 
 /**
  * The answer's text. Who leaves resets its connection: etcd hears of a polite goodbye as well,
- * workerd by itself does not before it writes (docs/differences.md; test/integration/workerd/lock.test.ts has
+ * workerd by itself does not before it writes (docs/reference/etcd-differences.md; test/integration/workerd/lock.test.ts has
  * those that leave politely).
  */
 function post(
@@ -214,7 +214,7 @@ const locks = new Set<number>()
 const stood = new Map<number, string>()
 /**
  * Somebody else with the same lease waits there too: etcd deletes the key under them when one
- * leaves, we keep it for those who stay (docs/differences.md).
+ * leaves, we keep it for those who stay (docs/reference/etcd-differences.md).
  */
 function isShared(place: string, besides = -1): boolean {
   return [...servers[0].ends.keys()].some((n) => n !== besides && stood.get(n) === place)

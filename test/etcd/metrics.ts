@@ -1,6 +1,6 @@
 /**
  * `/metrics` of Quorate against those of a real etcd: families of the same name have its type,
- * help, labels and buckets, and every name that is not ours stands in docs/metrics.md with the
+ * help, labels and buckets, and every name that is not ours stands in docs/reference/metrics.md with the
  * reason. Arguments: the URLs of both.
  */
 import { readFileSync } from 'node:fs'
@@ -50,12 +50,12 @@ const bucketsOf = (family: Family): string =>
 
 for (const base of [etcd, quorate]) await use(base)
 const [theirs, ours] = [await look(etcd), await look(quorate)]
-const document = readFileSync(new URL('../../docs/metrics.md', import.meta.url), 'utf8')
+const document = readFileSync(new URL('../../docs/reference/metrics.md', import.meta.url), 'utf8')
 for (const [name, their] of theirs) {
   const our = ours.get(name)
   if (our === undefined) {
     const group = name.replace(/^(go|process)_.*/, '$1_')
-    check(name, document.includes(group), 'is neither ours nor in docs/metrics.md')
+    check(name, document.includes(group), 'is neither ours nor in docs/reference/metrics.md')
     continue
   }
   check(

@@ -23,7 +23,7 @@ const NOT_ASKED =
   /^\/v3\/(watch|lock|election\/(campaign|observe)|maintenance\/(alarm|snapshot|downgrade|transfer-leadership)|cluster\/member\/(add|remove|update|promote)|auth\/enable)/
 /** Whose answers are the same on both, ids of servers left out. */
 const SAME = /^\/v3(beta)?\/(kv\/(range|put|deleterange|txn|compaction)|lease\/keepalive)$/
-/** Beyond what we take at all (docs/limits.md). */
+/** Beyond what we take at all (docs/reference/limits.md). */
 function isTooDeep(body: Uint8Array): boolean {
   let depth = 0
   let deepest = 0

@@ -1,5 +1,5 @@
 /**
- * A client of sessions (docs/session.md) as small as one can be: calls of one event leave in one
+ * A client of sessions (docs/reference/session-protocol.md) as small as one can be: calls of one event leave in one
  * message, and answers find their calls. It says nothing again by itself.
  */
 import { connect, type Socket } from 'node:net'

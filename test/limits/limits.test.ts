@@ -1,5 +1,5 @@
 /**
- * docs/limits.md: that it says what the code does, and that each limit a caller can meet is where
+ * docs/reference/limits.md: that it says what the code does, and that each limit a caller can meet is where
  * it says: exactly so much passes, one more does not.
  */
 import { existsSync, readFileSync } from 'node:fs'
@@ -18,11 +18,11 @@ import { edge } from '../worker/fake.ts'
 const KiB = 1024
 const MiB = 1024 * KiB
 const known: Record<string, number> = { ...limits }
-const doc = readFileSync('docs/limits.md', 'utf8')
+const doc = readFileSync('docs/reference/limits.md', 'utf8')
 const source = limitsSource()
 const all = limitsOf(source)
 
-describe('docs/limits.md', () => {
+describe('docs/reference/limits.md', () => {
   it('says of every limit what its comment says, and its value', () => {
     const names = [...source.matchAll(/^export const (\w+)/gm)].map((m) => m[1])
     expect(all.map(({ name }) => name)).toEqual(names)

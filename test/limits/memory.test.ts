@@ -1,4 +1,4 @@
-/** Adds up the worst case of an isolate's memory. docs/design.md, "Memory", explains the terms. */
+/** Adds up the worst case of an isolate's memory. docs/internals/architecture.md, "Memory", explains the terms. */
 import { expect, test } from 'vitest'
 import * as limits from '../../src/limits.ts'
 import * as storeLimits from '../../src/mvcc/model/limits.ts'

@@ -1,5 +1,5 @@
 /**
- * Writes docs/cli.md from the program's own help: `npm run docs`. With --check it only says whether
+ * Writes docs/reference/cli.md from the program's own help: `npm run docs`. With --check it only says whether
  * that has been done, and `npm run tidy` asks.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import type { Command } from 'commander'
 import { programWith } from '../src/program.ts'
 
-const FILE = new URL('../../../docs/cli.md', import.meta.url)
+const FILE = new URL('../../../docs/reference/cli.md', import.meta.url)
 
 /** What stands above this in the page is written by hand. */
 const MARK = '<!-- From here on by npm run docs: not to be edited. -->\n'
@@ -66,7 +66,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const fresh = await manual(page)
   if (!process.argv.includes('--check')) writeFileSync(FILE, fresh)
   else if (page !== fresh) {
-    console.error('docs/cli.md is not what the commands say of themselves: npm run docs')
+    console.error('docs/reference/cli.md is not what the commands say of themselves: npm run docs')
     process.exitCode = 1
   }
 }

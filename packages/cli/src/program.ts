@@ -5,7 +5,7 @@
  *    commander's methods, ends its help with `example(…)`, and gives it an action.
  * 2. Name it in `COMMANDS` below, under its heading in the help. Its file is loaded only when the
  *    command is called, so it imports at its top what it needs.
- * 3. `npm run docs` writes its help into docs/cli.md.
+ * 3. `npm run docs` writes its help into docs/reference/cli.md.
  *
  * An action gets its client from `connect(command)` (connect.ts) and says what came of it by
  * `show(command, answer)` (output/show.ts), which knows `--write-out`. What goes wrong it throws: a

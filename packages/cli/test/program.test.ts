@@ -44,7 +44,7 @@ test('a value that the client rejects is reported as a bad argument', async () =
 const COMMAND = /^(?:npx )?(?:quorate|etcdctl) (?!etcd )(.*?)(?= [|<>]| +#| {3,}|$)/
 
 test('every command in the documentation is one that it takes', async () => {
-  const pages = globSync('{README,docs/*}.md', { cwd: root }).map((file) =>
+  const pages = globSync('{README,docs/**/*}.md', { cwd: root }).map((file) =>
     readFileSync(join(root, file), 'utf8'),
   )
   const code = pages.flatMap((page) => [...page.matchAll(/^```(\w*)\n(.*?)^```$/gms)])

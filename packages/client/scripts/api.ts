@@ -1,5 +1,5 @@
 /**
- * Writes docs/api.md from the declarations that the build makes: `npm run api`.
+ * Writes docs/reference/client-api.md from the declarations that the build makes: `npm run api`.
  * test/integration/package.test.ts sees to it that it is fresh, and that each function has an example.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -15,7 +15,7 @@ interface Declaration {
   readonly code: string
 }
 
-export const PAGE = new URL('../../../docs/api.md', import.meta.url)
+export const PAGE = new URL('../../../docs/reference/client-api.md', import.meta.url)
 
 const HEAD = `# API of the client
 
@@ -25,7 +25,7 @@ manual](client.md) shows how the parts go together.
 
 const TESTING = `# For tests
 
-What \`@quorate/client/testing\` exports: [how to use it](testing.md).
+What \`@quorate/client/testing\` exports: [how to use it](../guides/testing.md).
 `
 
 /** What apps have no use for: how the parts of the client call each other. */

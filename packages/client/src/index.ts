@@ -1,6 +1,6 @@
 // Whoever compiles against an older library has no type for `await using` otherwise.
 /// <reference lib="esnext.disposable" preserve="true" />
-/** A client of Quorate and of etcd. docs/client.md is its manual. */
+/** A client of Quorate and of etcd. docs/reference/client.md is its manual. */
 
 export type { Cached } from './cached.ts'
 export type { CallOptions, Credentials, ReadOptions } from './caller.ts'

@@ -1,5 +1,5 @@
 /**
- * Sessions (docs/session.md): many calls on one WebSocket, as protocol buffers. This file is loaded
+ * Sessions (docs/reference/session-protocol.md): many calls on one WebSocket, as protocol buffers. This file is loaded
  * when the first session is opened.
  */
 import { codeOf, QuorateError, serverError } from './errors.ts'

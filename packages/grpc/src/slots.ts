@@ -1,6 +1,6 @@
 /**
  * Bounds on what clients can make the port open to the cluster. They apply to the process, not to
- * one port, because file descriptors do. docs/grpc.md lists them.
+ * one port, because file descriptors do. docs/guides/etcd-clients.md lists them.
  */
 import type { Client } from './client.ts'
 import { Code, StatusError } from './status.ts'

@@ -52,8 +52,8 @@ test('adds up what members do, also of one that has begun to count anew', () => 
   expect(look(3_601_500, 'b', 31)).toMatchObject({ usage: { rowsWritten: 1 } })
 })
 
-test('knows the prices that docs/cost.md has', () => {
-  const text = readFileSync(new URL('../../../docs/cost.md', import.meta.url), 'utf8')
+test('knows the prices that docs/reference/pricing.md has', () => {
+  const text = readFileSync(new URL('../../../docs/reference/pricing.md', import.meta.url), 'utf8')
   const priceOf = (what: string) =>
     Number(new RegExp(`^\\| ${what} +\\| +([\\d.]+) `, 'm').exec(text)?.[1])
   expect(PRICES).toEqual({

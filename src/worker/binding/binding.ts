@@ -1,7 +1,7 @@
 /**
  * The adapter for service bindings and embedded use: unary calls by RPC, and a session for streams
  * and locks. There are no tokens here. The user, cluster and key prefix come from the binding's
- * `props`, which no request can change (docs/security.md).
+ * `props`, which no request can change (docs/guides/security.md).
  */
 
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
@@ -28,7 +28,7 @@ import { type BindingProps, problemOfProps } from './props.ts'
 
 export type { BindingProps }
 
-/** What goes with a call beside its request, as in a session (docs/session.md). */
+/** What goes with a call beside its request, as in a session (docs/reference/session-protocol.md). */
 export interface BindingCallOptions {
   /** 16 random bytes: a write that is sent again under the same ones is done once. */
   readonly requestId?: Uint8Array | undefined
@@ -46,7 +46,7 @@ export interface BindingRefusal {
   readonly code: number
   /** etcd's own words. */
   readonly text: string
-  /** The error's stable name (docs/errors.md). */
+  /** The error's stable name (docs/reference/errors.md). */
   readonly reason: string
   /** The write may have been done. */
   readonly unknown: boolean
@@ -108,7 +108,7 @@ export async function callByBinding(
   }
 }
 
-/** Opens a session (docs/session.md). Its calls run as the binding's user, whatever their login. */
+/** Opens a session (docs/reference/session-protocol.md). Its calls run as the binding's user, whatever their login. */
 export async function sessionByBinding(
   binding: Bindings<BindingEnv>,
   near: object | undefined,

@@ -1,5 +1,5 @@
 /**
- * A session: many calls on one WebSocket that ends at the edge (docs/session.md). It holds no state
+ * A session: many calls on one WebSocket that ends at the edge (docs/reference/session-protocol.md). It holds no state
  * that a client could lose. After a disconnect the client opens a new session and retries its open
  * calls, writes under the same request IDs.
  */

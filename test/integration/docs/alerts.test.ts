@@ -146,7 +146,8 @@ describe('promtool', () => {
   })
 
   test('takes the configuration that the manual has', () => {
-    const [, config = ''] = /```yaml\n(scrape_configs:.*?)```/s.exec(read('metrics.md')) ?? []
+    const [, config = ''] =
+      /```yaml\n(scrape_configs:.*?)```/s.exec(read('reference/metrics.md')) ?? []
     promtool(['check', 'config'], config)
   })
 })

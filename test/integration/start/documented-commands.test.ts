@@ -62,8 +62,13 @@ test.concurrent('commands of the documentation do what it says', async ({ onTest
   const options = { cwd: dir, env }
   const here = (code: string) => SHELL + code.replaceAll('127.0.0.1:2379', host)
 
-  const whole = ['start.md', 'http.md', 'operations.md', 'backup.md'].flatMap(commandsOf)
-  const all = [...whole, ...['cli.md', 'grpc.md'].flatMap(linesOf)]
+  const whole = [
+    'getting-started/quickstart.md',
+    'reference/http.md',
+    'guides/operations.md',
+    'guides/backup.md',
+  ].flatMap(commandsOf)
+  const all = [...whole, ...['reference/cli.md', 'guides/etcd-clients.md'].flatMap(linesOf)]
   const endless = all.filter((code) => ENDLESS.test(code))
   expect(endless).toHaveLength(5)
   expect(all.length).toBeGreaterThan(endless.length + 18)
@@ -114,18 +119,24 @@ test.concurrent('so do those for a deployment with a password, and by TLS', asyn
       .replaceAll('<token>', token)
     return bash(SHELL + here, { cwd: dir, env })
   }
-  const [deployed = ''] = blocksOf('deploy.md').filter((code) => code.includes('curl -u root'))
+  const [deployed = ''] = blocksOf('guides/deploying.md').filter((code) =>
+    code.includes('curl -u root'),
+  )
   const [make = '', logIn = '', put = ''] = deployed.match(/^curl .*$/gm) ?? []
   expect(await run(make)).toContain('"state":"ready"')
   token = JSON.parse(await run(logIn)).token
   expect(await run(put)).toContain('"revision":"2"')
 
-  const [moved = ''] = blocksOf('own-machines.md').filter((code) => code.includes('<worker>'))
+  const [moved = ''] = blocksOf('guides/self-hosting.md').filter((code) =>
+    code.includes('<worker>'),
+  )
   const [toYourMachines = ''] = moved.match(/^.*# to your machines$/m) ?? []
   await run(toYourMachines)
   expect(await run('quorate snapshot status moved.db -w json')).toContain('"revision":2')
 
-  const [tls = ''] = blocksOf('grpc.md').filter((code) => code.includes('--auto-tls\n'))
+  const [tls = ''] = blocksOf('guides/etcd-clients.md').filter((code) =>
+    code.includes('--auto-tls\n'),
+  )
   const [, byClient = '', byCurl = ''] = tls.split('\n')
   expect(await run(byClient)).toBe('OK\n')
   expect(await run(byClient.replace('etcdctl', 'quorate'))).toBe('OK\n')

@@ -1,4 +1,4 @@
-/** Sessions with a real cluster in workerd: docs/session.md, paragraph by paragraph. */
+/** Sessions with a real cluster in workerd: docs/reference/session-protocol.md, paragraph by paragraph. */
 
 import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'

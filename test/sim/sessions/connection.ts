@@ -1,4 +1,4 @@
-/** The client's end of one session (docs/session.md). It speaks only the wire protocol. */
+/** The client's end of one session (docs/reference/session-protocol.md). It speaks only the wire protocol. */
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
 import { type FaultCounts, violated } from '../../harness/faults.ts'
 import type { Loop } from '../../harness/loop.ts'

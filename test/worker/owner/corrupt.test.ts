@@ -1,5 +1,5 @@
 /**
- * The way out of CORRUPT that docs/operations.md tells, walked by somebody who has nothing but a
+ * The way out of CORRUPT that docs/guides/operations.md tells, walked by somebody who has nothing but a
  * password: every token has ended.
  */
 import { describe, expect, test } from 'vitest'
@@ -62,7 +62,7 @@ describe.each([
 ] as const)(
   'a cluster that is CORRUPT, with auth on and every token ended, in a deployment that is %s',
   (_, closed, env, host) => {
-    test('is put right by the steps of docs/operations.md', async () => {
+    test('is put right by the steps of docs/guides/operations.md', async () => {
       const d = new Deployment(env, host)
       const { at, third } = await corrupt(d, closed)
       const root = await login(d, at)

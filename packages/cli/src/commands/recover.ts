@@ -1,4 +1,4 @@
-/** The way out of a lost majority: docs/operations.md says what it costs. */
+/** The way out of a lost majority: docs/guides/operations.md says what it costs. */
 import type { Command } from 'commander'
 import { clusterPath, ownersCall } from '../clusters.ts'
 import { CommandError } from '../errors.ts'

@@ -1,4 +1,4 @@
-/** An app's Worker with a client at the top of its module, as docs/client.md says. */
+/** An app's Worker with a client at the top of its module, as docs/reference/client.md says. */
 import { env } from 'cloudflare:workers'
 import { type Client, connect, op } from '../../src/index.ts'
 

@@ -169,8 +169,8 @@ test('the page of the API is fresh, and each function has an example there', () 
 
 test('all code in the documentation is right', () => {
   // Those of the API are looked at as they stand in its sources; @quorate/grpc is not installed.
-  const pages = globSync(['README.md', 'docs/*.md'], { cwd: root }).filter(
-    (page) => !/(?:api|grpc)\.md$/.test(page),
+  const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root }).filter(
+    (page) => !/(?:client-api|etcd-clients)\.md$/.test(page),
   )
   const manual = pages.map((page) => readFileSync(join(root, page), 'utf8')).join('\n')
   const ofManual = [...manual.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code]) => code ?? '')

@@ -1,5 +1,5 @@
 /**
- * A session with the cluster (docs/session.md): one WebSocket that carries many calls. Everything
+ * A session with the cluster (docs/reference/session-protocol.md): one WebSocket that carries many calls. Everything
  * that is queued within one turn of the event loop is sent as one message.
  */
 

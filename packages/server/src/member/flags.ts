@@ -366,7 +366,7 @@ function flagText(name: string, text: string): string {
 export const HELP = `quorate etcd [flags]
 
 Runs one member of a cluster, as etcd does: with etcd's flags, its ETCD_* variables and its
---config-file, on 127.0.0.1:2379 if you say nothing. docs/own-machines.md has whole clusters.
+--config-file, on 127.0.0.1:2379 if you say nothing. docs/guides/self-hosting.md has whole clusters.
 
 Flags as in etcd:
 

@@ -124,7 +124,7 @@ export class StorageGuard {
         'if the other members have a quorum, run "etcdctl member remove" and "etcdctl member add" ' +
         'for this member, then start it with an empty --data-dir and --initial-cluster-state existing. ' +
         'Otherwise start an intact member with --force-new-cluster, or restore a snapshot with ' +
-        '--initial-snapshot and an empty --data-dir. See "Lost or damaged storage" in docs/own-machines.md',
+        '--initial-snapshot and an empty --data-dir. See "Lost or damaged storage" in docs/guides/self-hosting.md',
     )
   }
 

@@ -127,7 +127,7 @@ test('code, help and manual agree on how many members and ports there may be', (
     'Ten',
   ]
   const manual = readFileSync(
-    new URL('../../../../docs/local.md', import.meta.url),
+    new URL('../../../../docs/guides/local-development.md', import.meta.url),
     'utf8',
   ).replaceAll('\n', ' ')
   expect(manual).toContain(`One to ${words[MAX_MEMBERS]?.toLowerCase()} members.`)

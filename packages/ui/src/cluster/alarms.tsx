@@ -40,7 +40,7 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
           <p>
             {alarm.alarm === 'NOSPACE'
               ? `${nameOf(alarm.memberID)} has reached its quota. What would add bytes is refused; reads and deletes go on. Delete what nobody needs, then make room.`
-              : `${alarm.memberID === 0n ? 'Nobody can say which member is right' : `${nameOf(alarm.memberID)} holds other data than the rest`}. Writes are refused. Take a snapshot, replace that member, then disarm (docs/operations.md).`}
+              : `${alarm.memberID === 0n ? 'Nobody can say which member is right' : `${nameOf(alarm.memberID)} holds other data than the rest`}. Writes are refused. Take a snapshot, replace that member, then disarm (docs/guides/operations.md).`}
           </p>
           <button type="button" onClick={() => setChosen(alarm)}>
             {alarm.alarm === 'NOSPACE' ? 'Make room and disarm' : 'Disarm'}

@@ -5,7 +5,7 @@ import type { Usage, Vitals } from './vitals.ts'
 const NONE: Usage = { requests: 0, awakeSeconds: 0, rowsRead: 0, rowsWritten: 0 }
 /** An object is billed by a flat 128 MB. */
 export const GB = 0.128
-/** Dollars for a million, of a paid plan beyond what it includes: docs/cost.md. */
+/** Dollars for a million, of a paid plan beyond what it includes: docs/reference/pricing.md. */
 export const PRICES = { requests: 0.15, gbSeconds: 12.5, rowsRead: 0.001, rowsWritten: 1 } as const
 
 export function dollarsOf({ requests, awakeSeconds, rowsRead, rowsWritten }: Usage): number {

@@ -1,5 +1,5 @@
 /**
- * `/openapi.json`, as far as its pages read it (this one, and docs/http.md), and what is in
+ * `/openapi.json`, as far as its pages read it (this one, and docs/reference/http.md), and what is in
  * messages that it describes.
  */
 
