@@ -1,52 +1,47 @@
-/** What the site has, in the order in which one would read it. Files of the repository. */
+/** The site's sidebar, in reading order. Paths are relative to the repository root. */
 export const CONTENTS: readonly { readonly title: string; readonly pages: readonly string[] }[] = [
   {
-    title: 'Begin',
+    title: 'Getting started',
     pages: [
       'docs/getting-started/quickstart.md',
+      'docs/getting-started/workers.md',
       'docs/getting-started/concepts.md',
       'docs/getting-started/comparison.md',
-      'docs/guides/migrating-from-etcd.md',
     ],
   },
   {
-    title: 'Build',
+    title: 'Guides',
     pages: [
-      'docs/reference/client.md',
-      'docs/getting-started/workers.md',
       'docs/guides/testing.md',
-      'examples/README.md',
-    ],
-  },
-  {
-    title: 'Run',
-    pages: [
       'docs/guides/local-development.md',
+      'docs/guides/dashboard.md',
       'docs/guides/deploying.md',
       'docs/guides/self-hosting.md',
       'docs/guides/security.md',
       'docs/guides/operations.md',
       'docs/guides/backup.md',
-      'docs/reference/metrics.md',
-      'docs/guides/dashboard.md',
-      'docs/reference/pricing.md',
+      'docs/guides/etcd-clients.md',
+      'docs/guides/migrating-from-etcd.md',
+      'examples/README.md',
     ],
   },
   {
-    title: 'Look up',
+    title: 'Reference',
     pages: [
-      'docs/reference/cli.md',
+      'docs/reference/client.md',
       'docs/reference/client-api.md',
+      'docs/reference/cli.md',
       'docs/reference/http.md',
-      'docs/reference/session-protocol.md',
-      'docs/guides/etcd-clients.md',
       'docs/reference/errors.md',
       'docs/reference/limits.md',
+      'docs/reference/pricing.md',
+      'docs/reference/metrics.md',
       'docs/reference/etcd-differences.md',
+      'docs/reference/session-protocol.md',
     ],
   },
   {
-    title: 'Look inside',
+    title: 'Internals',
     pages: [
       'docs/internals/architecture.md',
       'docs/internals/end-to-end.md',
