@@ -9,6 +9,9 @@ interface Locked {
   readonly integrity?: string
   readonly resolved?: string
   readonly link?: boolean
+  readonly dev?: boolean
+  readonly optional?: boolean
+  readonly engines?: { readonly node?: string }
   readonly libc?: readonly string[]
   readonly os?: readonly string[]
   readonly cpu?: readonly string[]
@@ -74,4 +77,31 @@ test('each has its sum and no address: whichever registry is asked, it must be t
 // npm 11 writes it for what it adds, npm 10 takes it out; left out, either leaves the lock alone.
 test('no package says which libc it is for', () => {
   expect(installed.filter(([, { libc }]) => libc !== undefined).map(([path]) => path)).toEqual([])
+})
+
+/** Checks major versions only. Supports the range forms `>=18`, `^20.9.0`, `20` and `*`. */
+function allowsNode20(range: string): boolean {
+  return range.split('||').some((alternative) => {
+    const [, atLeast, major] = /^\s*(>=)?[\s^~v]*(\d+)/.exec(alternative) ?? []
+    return atLeast ? Number(major) <= 20 : major === '20' || alternative.trim() === '*'
+  })
+}
+
+// npm compares the `engines` in the lock file with the Node that runs npm. Our dev tools never run
+// on that Node: npm scripts and npx use the one that the `node` dev dependency installs. So we
+// delete `engines` from the lock entry of a dev tool that needs more than Node 20, after checking
+// that the `node` dev dependency satisfies it. npm adds the field back when it updates the entry.
+test('npm install prints no engine warnings on Node 20', () => {
+  const warnings = Object.entries(packages)
+    .filter(([, { optional, engines }]) => !optional && !allowsNode20(engines?.node ?? '*'))
+    .map(([path]) => path)
+  expect(warnings, 'delete "engines" from these dev tools in package-lock.json').toEqual([])
+})
+
+test('the lock file omits the engines of dev tools only', () => {
+  const omitted = installed.filter(([path, { dev, optional, engines }]) => {
+    if (dev || optional || engines !== undefined) return false
+    return (read(`${path}/package.json`) as Locked).engines?.node !== undefined
+  })
+  expect(omitted.map(([path]) => path)).toEqual([])
 })
