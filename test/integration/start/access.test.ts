@@ -98,7 +98,8 @@ describe('with a password', () => {
       (await ask(`${url}/v3/auth/authenticate`, { body: '{"name":"root","password":"x"}' })).text,
     ).toMatch(/has not been made yet/)
     // What it says to do first, with the password that is asked for.
-    const calls = [...run.output().matchAll(/^ {2}npx quorate (.*)$/gm)].map(([, args = '']) =>
+    const banner = run.output().replaceAll(/\\\n +/g, '')
+    const calls = [...banner.matchAll(/^ {2}npx quorate (.*)$/gm)].map(([, args = '']) =>
       args.split(' ').map((arg) => (arg === 'root' ? `root:${PASSWORD}` : arg)),
     )
     const quorate = join(root, 'packages/cli/bin/quorate.js')

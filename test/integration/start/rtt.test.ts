@@ -12,7 +12,7 @@ test('a cluster that is far away is felt so: the nearest member answers its own,
   const args = ['--port', '0', '--data-dir', join(dir, 'data'), '--rtt', rtt]
   const started = start(args, { direct: true })
   const url = await address(started)
-  expect(started.output()).toContain(`rtt     ${rtt}: messages take as long`)
+  expect(started.output()).toContain(`emulated from ${rtt}`)
   const call = async (
     path: string,
     body: unknown,

@@ -1,4 +1,4 @@
-/** What `npm start` says when the cluster serves. */
+/** The banner that `npm start` and `quorate dev` print once the cluster is ready. */
 
 import { join } from 'node:path'
 import { QUORATE_VERSION } from '../../../../src/version.ts'
@@ -7,66 +7,99 @@ import type { DataDir } from './data.ts'
 import type { Options } from './options.ts'
 import { type Ports, urlAt } from './ports.ts'
 
-/** `place`: the data directory, as it is called from where we are. */
+const COLUMNS = 80
+
+type Cluster = Pick<DataDir, 'founders' | 'separate'>
+
+interface Mode extends Pick<Options, 'rtt' | 'tls'> {
+  /** True if QUORATE_ROOT_PASSWORD is set, so clients must authenticate. */
+  readonly authRequired: boolean
+}
+
+/**
+ * Returns the banner. `dir` is the data directory, relative to the user's working directory.
+ * Scripts and tests read the cluster's URL from the "serves etcd's v3 API on" line.
+ */
 export function greeting(
-  data: DataDir,
+  cluster: Cluster,
   ports: Ports,
   pids: ReadonlyMap<string, number>,
-  place: string,
-  { rtt, tls, isClosed }: Pick<Options, 'rtt' | 'tls'> & { readonly isClosed: boolean },
+  dir: string,
+  mode: Mode,
 ): string {
   const url = urlAt(ports, ports.common)
-  const rows = data.founders.map(({ name, region }) => {
-    const port = ports.members.find((member) => member.name === name)?.port
-    const url = urlAt(ports, port)
-    const pid = data.separate ? `${url.padEnd(26)}${pids.get(name)}` : url
-    return `  ${name.padEnd(8)}${region.padEnd(10)}${pid}`
-  })
-  const spare = ports.members.slice(data.founders.length).map((member) => member.port)
-  const far =
-    rtt === undefined ? '' : `\n  rtt     ${rtt}: messages take as long as over that distance`
-  const trust = tls === undefined ? '' : trustIn(tls, place)
+  const spare = ports.members.slice(cluster.founders.length).map(({ port }) => port)
+  const details = [`Dashboard    ${url}/ui`, `Data         ${dir}`]
+  if (spare.length > 0) details.push(`Spare ports  ${spare[0]}-${spare.at(-1)}, for new members`)
+  if (mode.rtt !== undefined) details.push(`Latency      emulated from ${mode.rtt}`)
   return `
 Quorate ${QUORATE_VERSION} serves etcd's v3 API on ${url}
 
-  member  region    address${data.separate ? '                   process' : ''}
-${rows.join('\n')}
+  ${details.join('\n  ')}
 
-  data    ${place}${spare.length > 0 ? `\n  spare   ports ${spare[0]} to ${spare.at(-1)}, for members added later` : ''}${far}
+  ${memberTable(cluster, ports, pids).join('\n  ')}
 
-${isClosed ? ownerCalls(url, trust) : firstCalls(url, trust)}
+${examples(url, dir, mode)}
 
-Ctrl-C stops it; the data stays.
+Press Ctrl-C to stop. Your data is kept.
 `
 }
 
-function firstCalls(url: string, trust: string): string {
-  const { key, value } = { key: btoa('hello'), value: btoa('world') }
-  const grpc = url.startsWith('http:')
-    ? ''
-    : `\n\n  etcdctl --endpoints ${url}${trust} get --prefix ''`
-  return `Put a key and read it (keys and values are base64: hello is ${key}, world is ${value}):
-
-  curl${trust} ${url}/v3/kv/put -d '{"key":"${key}","value":"${value}"}'
-  curl${trust} ${url}/v3/kv/range -d '{"key":"${key}"}'${grpc}`
+function memberTable(
+  { founders, separate }: Cluster,
+  ports: Ports,
+  pids: ReadonlyMap<string, number>,
+): string[] {
+  const row = (name: string, region: string, url: string, pid: unknown) =>
+    `${name.padEnd(8)}${region.padEnd(10)}${separate ? `${url.padEnd(26)}${pid}` : url}`
+  const rows = founders.map(({ name, region }) => {
+    const port = ports.members.find((member) => member.name === name)?.port
+    return row(name, region, urlAt(ports, port), pids.get(name))
+  })
+  return [row('Member', 'Region', 'URL', 'PID'), ...rows]
 }
 
-/** Where a password is set, no call makes the cluster by itself. */
-function ownerCalls(url: string, trust: string): string {
-  const quorate = `npx quorate --endpoints ${url}${trust} --user root`
-  return `Make the cluster, once, and put a key (you are asked for QUORATE_ROOT_PASSWORD):
-
-  ${quorate} clusters create default
-  ${quorate} put hello world`
+function examples(url: string, dir: string, { tls, authRequired }: Mode): string {
+  // Even the default endpoint is spelled out: QUORATE_ENDPOINTS may point to another cluster.
+  const flags = [`--endpoints ${url}`]
+  const notes: string[] = []
+  if (tls?.pair === null) flags.push(`--cacert ${shellQuote(join(dir, TLS_DIR, 'cert.pem'))}`)
+  else if (tls !== undefined)
+    notes.push('If a private CA signed your certificate, add --cacert FILE.')
+  if (tls?.clientCertAuth || tls?.trustedCa !== undefined) {
+    flags.push('--cert client.pem', '--key client.key')
+    notes.push('Replace client.pem and client.key with your client certificate and key.')
+  }
+  if (authRequired) {
+    flags.push('--user root')
+    notes.push('When prompted, enter the password from QUORATE_ROOT_PASSWORD.')
+  }
+  // A cluster that requires authentication is not created automatically by the first request.
+  const [intro, ...commands] = authRequired
+    ? [
+        'In another terminal, create the cluster (first run only) and write a key:',
+        'clusters create default',
+        'put hello world',
+      ]
+    : ['Try it in another terminal:', 'put hello world', 'get hello']
+  const lines = commands.map((command) => wrapCommand(`npx quorate ${command}`, flags))
+  return [intro, lines.join('\n'), notes.join('\n')].join('\n\n').trimEnd()
 }
 
-/** What curl and etcdctl are told, both in the same words. */
-function trustIn(
-  { pair, trustedCa, clientCertAuth }: NonNullable<Options['tls']>,
-  place: string,
-): string {
-  // Of a certificate that was given, whoever gave it knows the authority.
-  const server = pair === null ? ` --cacert ${join(place, TLS_DIR, 'cert.pem')}` : ''
-  const isAsked = trustedCa !== undefined || clientCertAuth
-  return isAsked ? `${server} --cert you.pem --key you.key` : server
+/** Appends flags to a shell command, with backslash continuations to keep lines within COLUMNS. */
+function wrapCommand(command: string, flags: readonly string[]): string {
+  const lines: string[] = []
+  let line = `  ${command}`
+  for (const flag of flags) {
+    if (`${line} ${flag} \\`.length <= COLUMNS) line += ` ${flag}`
+    else {
+      lines.push(`${line} \\`)
+      line = `    ${flag}`
+    }
+  }
+  return [...lines, line].join('\n')
+}
+
+function shellQuote(word: string): string {
+  return /^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`
 }

@@ -87,8 +87,8 @@ export async function startCluster(options: Options): Promise<void> {
     return
   }
   if (stopping) return
-  const isClosed = 'QUORATE_ROOT_PASSWORD' in env
-  process.stdout.write(greeting(data, ports, pids, place, { ...options, isClosed }))
+  const authRequired = 'QUORATE_ROOT_PASSWORD' in env
+  process.stdout.write(greeting(data, ports, pids, place, { ...options, authRequired }))
   if (data.separate) takeFaults(options, data, ports, pids, runtimes)
 }
 

@@ -1,0 +1,41 @@
+/** The start banner. test/integration/start/banner.test.ts runs the commands that it prints. */
+import { expect, test } from 'vitest'
+import { greeting } from '../../src/cluster/greeting.ts'
+import { DEFAULT_REGIONS, MAX_MEMBERS, parseOptions } from '../../src/cluster/options.ts'
+
+function banner(flags: string, authRequired = false, dir = '.quorate'): string {
+  const options = parseOptions(flags.split(' ').filter(Boolean), {})
+  if (options === 'help') throw new Error('expected options')
+  const { port, tls, members: count = 3, separate = false } = options
+  const members = DEFAULT_REGIONS.map((region, i) => ({
+    name: `m${i + 1}`,
+    region,
+    port: port + 2 + i,
+  }))
+  return greeting(
+    { founders: members.slice(0, count), separate },
+    { scheme: tls === undefined ? 'http' : 'https', common: port, members },
+    new Map(members.map(({ name }) => [name, 4_194_304])),
+    dir,
+    { ...options, authRequired },
+  )
+}
+
+test.each([
+  '',
+  `--separate --members ${MAX_MEMBERS} --port 65000 --rtt world:apac-ne`,
+  '--auto-tls',
+  '--cert-file a.pem --key-file a.key',
+  '--auto-tls --client-cert-auth --trusted-ca-file ca.pem --separate --port 65000',
+])('shows the dashboard and a put within 80 columns, with flags "%s"', (flags) => {
+  for (const text of [banner(flags), banner(flags, true)]) {
+    const url = /serves etcd's v3 API on (\S+)/.exec(text)?.[1]
+    expect(text).toContain(`${url}/ui\n`)
+    expect(text).toContain(`npx quorate put hello world --endpoints ${url}`)
+    expect(text.split('\n').filter((line) => line.length > 80)).toEqual([])
+  }
+})
+
+test('quotes the path of the certificate for the shell', () => {
+  expect(banner('--auto-tls', false, "Ann's data")).toContain(`--cacert 'Ann'\\''s data/`)
+})
