@@ -119,12 +119,20 @@ function isUpgrade({ headers }: Context): boolean {
   return headers.get('upgrade')?.toLowerCase() === 'websocket'
 }
 
-/** Serves a static file, or responds as etcd's gateway and Go's mux do to an unknown route. */
-function noRoute({ request, path }: Context, pages: Pages): Response {
+/**
+ * Serves a static file, or redirects a browser from `/` to the dashboard. Otherwise responds as
+ * etcd's gateway and Go's mux do to an unknown route.
+ */
+function noRoute({ request, headers, path }: Context, pages: Pages): Response {
   if (PATHS.has(path)) return gatewayError(Code.Unimplemented)
   const fullPath = splitURL(request.url).path
   const page = pageAnswer(pages, request.method, path, fullPath)
   if (page !== null) return page
+  const isRoot = path === '/' && fullPath.endsWith('/')
+  const isBrowser = request.method === 'GET' && headers.get('accept')?.includes('text/html')
+  // The location is relative so that it keeps a cluster's prefix, and so that it omits the prefix
+  // that a member's own port adds to the path.
+  if (isRoot && isBrowser && Object.hasOwn(pages, '/ui')) return redirect('./ui')
   const { search } = new URL(request.url)
   const clean = cleanPath(fullPath)
   if (clean !== fullPath) return redirect(clean + search)

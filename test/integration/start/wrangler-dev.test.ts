@@ -41,6 +41,13 @@ test('wrangler dev makes a cluster without a word of an error, whether there is 
   expect(metrics).not.toMatch(/^quorate_member_colo\{/m)
 })
 
+test('the deployed Worker redirects a browser from / to the dashboard', async () => {
+  const headers = { accept: 'text/html', 'sec-fetch-site': 'none' }
+  const page = await fetch(`${url}/`, { headers })
+  expect([page.url, page.status]).toEqual([`${url}/ui`, 200])
+  await page.body?.cancel()
+})
+
 const HOST = `Host: page.example:${port}`
 /**
  * What a page of such a name can have its browser send: any header but those that are the browser's

@@ -21,6 +21,8 @@ test('an app goes on when a member is killed from the terminal, and when two are
     child.stdin.write(lines)
   }
 
+  const page = await fetch(`${url}/`, { headers: { accept: 'text/html' } })
+  expect([page.url, page.status]).toEqual([`${url}/ui`, 200])
   expect(await waitFor(put, 60_000)).toBe(true)
   type('k m2\n')
   expect(await waitFor(() => /m2 .* killed\n.*(m1|m3) leads/s.test(output), 60_000)).toBe(true)
