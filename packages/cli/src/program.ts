@@ -15,40 +15,29 @@ import { Command, CommanderError, type Option } from 'commander'
 import manifest from '../package.json' with { type: 'json' }
 import { checkText, EXIT } from './errors.ts'
 import { addGlobals, discover, isYes } from './globals.ts'
+import { overview } from './overview.ts'
 
 /** `loadAll` returns the program with every command, which shell completion needs. */
 type Load = () => Promise<{ register(program: Command, loadAll: () => Promise<Command>): void }>
 
-/** By what stands over them in the help. */
+/** The commands, grouped by their heading in the help. */
 const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
+  'Getting started:': {
+    dev: () => import('./commands/dev.ts'),
+    init: () => import('./commands/init.ts'),
+    deploy: () => import('./commands/deploy.ts'),
+    doctor: () => import('./commands/doctor.ts'),
+  },
   'Keys and values:': {
     get: () => import('./commands/get.ts'),
     put: () => import('./commands/put.ts'),
     del: () => import('./commands/del.ts'),
-    txn: () => import('./commands/txn.ts'),
-    compaction: () => import('./commands/compaction.ts'),
     watch: () => import('./commands/watch.ts'),
+    txn: () => import('./commands/txn.ts'),
     lease: () => import('./commands/lease.ts'),
+    compaction: () => import('./commands/compaction.ts'),
   },
-  'Locks and elections:': {
-    lock: () => import('./commands/lock.ts'),
-    elect: () => import('./commands/elect.ts'),
-  },
-  'The cluster:': {
-    endpoint: () => import('./commands/endpoint.ts'),
-    member: () => import('./commands/member.ts'),
-    'move-leader': () => import('./commands/move-leader.ts'),
-    alarm: () => import('./commands/alarm.ts'),
-    snapshot: () => import('./commands/snapshot.ts'),
-    defrag: () => import('./commands/defrag.ts'),
-    downgrade: () => import('./commands/downgrade.ts'),
-  },
-  'Who may do what:': {
-    auth: () => import('./commands/auth.ts'),
-    user: () => import('./commands/user.ts'),
-    role: () => import('./commands/role.ts'),
-  },
-  'For people:': {
+  'Browsing and editing:': {
     ls: () => import('./commands/ls.ts'),
     show: () => import('./commands/show.ts'),
     tail: () => import('./commands/tail.ts'),
@@ -57,27 +46,50 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     edit: () => import('./commands/edit.ts'),
     export: () => import('./commands/export.ts'),
     import: () => import('./commands/import.ts'),
-    top: () => import('./commands/top.ts'),
   },
-  'For apps and their clusters:': {
-    dev: () => import('./commands/dev.ts'),
-    etcd: () => import('./commands/etcd.ts'),
-    init: () => import('./commands/init.ts'),
-    doctor: () => import('./commands/doctor.ts'),
-    deploy: () => import('./commands/deploy.ts'),
-    migrate: () => import('./commands/migrate.ts'),
+  'Locks and elections:': {
+    lock: () => import('./commands/lock.ts'),
+    elect: () => import('./commands/elect.ts'),
+  },
+  'Clusters:': {
     clusters: () => import('./commands/clusters.ts'),
+    member: () => import('./commands/member.ts'),
+    endpoint: () => import('./commands/endpoint.ts'),
+    top: () => import('./commands/top.ts'),
+    'move-leader': () => import('./commands/move-leader.ts'),
+    alarm: () => import('./commands/alarm.ts'),
+    defrag: () => import('./commands/defrag.ts'),
+    downgrade: () => import('./commands/downgrade.ts'),
+    etcd: () => import('./commands/etcd.ts'),
+  },
+  'Backup and migration:': {
     backup: () => import('./commands/backup.ts'),
     restore: () => import('./commands/restore.ts'),
+    snapshot: () => import('./commands/snapshot.ts'),
     recover: () => import('./commands/recover.ts'),
+    migrate: () => import('./commands/migrate.ts'),
+    'make-mirror': () => import('./commands/make-mirror.ts'),
+  },
+  'Authentication:': {
+    auth: () => import('./commands/auth.ts'),
+    user: () => import('./commands/user.ts'),
+    role: () => import('./commands/role.ts'),
   },
   'Other commands:': {
-    'make-mirror': () => import('./commands/make-mirror.ts'),
     check: () => import('./commands/check.ts'),
     completion: () => import('./commands/completion.ts'),
     version: () => import('./commands/version.ts'),
   },
 }
+
+const GROUPS = Object.entries(COMMANDS).map(
+  ([heading, group]) => [heading, Object.keys(group)] as const,
+)
+
+const FULL_HELP_FOOTER = `
+You can also set global options with environment variables, such as
+QUORATE_ENDPOINTS or ETCDCTL_ENDPOINTS.
+Run "quorate help <command>" for a command's options and examples.`
 
 /** Runs a command; resolves when it is done. Throws what went wrong. */
 export async function run(given: readonly string[]): Promise<void> {
@@ -90,6 +102,8 @@ export async function run(given: readonly string[]): Promise<void> {
     const { operands } = addGlobals(new Command().exitOverride()).parseOptions([...said])
     const program = await programWith(fullName(operands[0]))
     takeShortNames(program, operands)
+    if (said.includes('--all')) program.addHelpText('after', FULL_HELP_FOOTER)
+    else program.helpInformation = () => overview(program.description(), GROUPS)
     const args = withPlainFlags(program, said)
     if (args.length === 0) program.outputHelp()
     else await program.parseAsync(args, { from: 'user' })
@@ -106,7 +120,7 @@ function theOne(names: readonly string[], begin: string): string | undefined {
   return found.length === 1 ? found[0] : found.find((name) => name === begin)
 }
 
-const NAMES = ['help', ...Object.values(COMMANDS).flatMap((group) => Object.keys(group))]
+const NAMES = ['help', ...GROUPS.flatMap(([, names]) => names)]
 
 function fullName(word: string | undefined): string | undefined {
   return word === undefined ? undefined : (theOne(NAMES, word) ?? word)
@@ -129,12 +143,12 @@ function takeShortNames(program: Command, words: readonly string[]): void {
 /** The program with this command, or with all where there is none of the name. */
 export async function programWith(name?: string): Promise<Command> {
   const program = addGlobals(new Command('quorate'))
-    .description('Keys, watches, leases and locks of a Quorate cluster, or of an etcd.')
+    .description('Run, deploy and query Quorate, an etcd-compatible key-value store.')
     .version(manifest.version, '--version', 'print the version of this program')
     .addHelpCommand(
       new Command('help')
         .argument('[command]')
-        .description('Say what a command does.')
+        .description('Show help for a command.')
         .helpGroup('Other commands:'),
     )
     .exitOverride()
@@ -145,12 +159,6 @@ export async function programWith(name?: string): Promise<Command> {
       subcommandTerm: (command) => command.name(),
       subcommandDescription: (command) => command.description().split(/(?<=\.)\s/, 1)[0] ?? '',
     })
-    .addHelpText(
-      'after',
-      `
-The flags above may stand in the environment: QUORATE_ENDPOINTS, or
-ETCDCTL_ENDPOINTS. What a command does and takes: quorate help get`,
-    )
   for (const [heading, group] of Object.entries(COMMANDS)) {
     const files = Object.entries(group).filter(([own]) => name === undefined || own === name)
     for (const { register } of await Promise.all(files.map(([, load]) => load()))) {
