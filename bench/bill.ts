@@ -50,7 +50,7 @@ export function dollars(usage: Usage, times: number, allowance: boolean): number
   return sum
 }
 
-interface Life {
+interface Incarnation {
   readonly number: number
   readonly ms: number
   readonly wakes: number
@@ -66,7 +66,7 @@ export class Bill {
   /** Calls that may not be answered yet. */
   #pending: Pending[] = []
   readonly #idleSince = new Map<ClusterMember, number>()
-  readonly #lives = new Map<ClusterMember, Life>()
+  readonly #lives = new Map<ClusterMember, Incarnation>()
   #awakeMs = 0
   #wakes = 0
 
@@ -114,8 +114,8 @@ export class Bill {
 
   /** No call was refused, or cut. */
   #check(): void {
-    for (const { answer } of this.#pending) if (answer !== undefined) accepted(answer)
-    this.#pending = this.#pending.filter(({ answer }) => answer === undefined)
+    for (const { response } of this.#pending) if (response !== undefined) accepted(response)
+    this.#pending = this.#pending.filter(({ response }) => response === undefined)
   }
 
   #count(): Usage {
@@ -140,14 +140,14 @@ export class Bill {
   /** Takes down how long each has been awake. */
   #meter(): void {
     for (const member of this.cluster.members) {
-      const { life } = member.node
-      if (life === null) continue
+      const { incarnation } = member.node
+      if (incarnation === null) continue
       const seen = this.#lives.get(member)
-      const { ms, times } = life.member?.awake?.() ?? { ms: 0, times: 0 }
-      const known = seen?.number === life.number ? seen : { ms: 0, wakes: 0 }
+      const { ms, times } = incarnation.member?.awake?.() ?? { ms: 0, times: 0 }
+      const known = seen?.number === incarnation.number ? seen : { ms: 0, wakes: 0 }
       this.#awakeMs += ms - known.ms
       this.#wakes += times - known.wakes
-      this.#lives.set(member, { number: life.number, ms, wakes: times })
+      this.#lives.set(member, { number: incarnation.number, ms, wakes: times })
     }
   }
 
@@ -156,9 +156,9 @@ export class Bill {
     const { loop, members } = this.cluster
     this.#meter()
     for (const member of members) {
-      const { life, timers } = member.node
-      if (life === null) continue
-      if (timers > 0 || life.unanswered > 0) this.#idleSince.delete(member)
+      const { incarnation, timers } = member.node
+      if (incarnation === null) continue
+      if (timers > 0 || incarnation.unanswered > 0) this.#idleSince.delete(member)
       else if (!this.#idleSince.has(member)) this.#idleSince.set(member, loop.now)
       else if (loop.now - (this.#idleSince.get(member) ?? 0) >= IDLE_MS) {
         this.#idleSince.delete(member)

@@ -4,7 +4,7 @@
  */
 import { connect, type Socket } from 'node:net'
 
-export interface Answer {
+export interface CallResponse {
   readonly status: number
   readonly body: Buffer
 }
@@ -31,7 +31,7 @@ export function get(port: number, path: string): Buffer {
 export class Connection {
   readonly socket: Socket
   #waiting: {
-    readonly resolve: (answer: Answer) => void
+    readonly resolve: (response: CallResponse) => void
     readonly reject: (error: Error) => void
   } | null = null
   /**
@@ -67,7 +67,7 @@ export class Connection {
     return this.#ended !== null
   }
 
-  ask(request: Uint8Array): Promise<Answer> {
+  ask(request: Uint8Array): Promise<CallResponse> {
     return new Promise((resolve, reject) => {
       if (this.#ended) return reject(this.#ended)
       if (this.#waiting) return reject(new Error('one request at a time'))
@@ -97,14 +97,14 @@ export class Connection {
     this.#append(chunk)
     if (this.#length < this.#expected) return
     const received = this.#buffer.subarray(0, this.#length)
-    const answer = this.#parse(received)
-    if (answer === null) return
+    const response = this.#parse(received)
+    if (response === null) return
     this.#buffer = NOTHING
     this.#length = 0
     this.#expected = 0
     const waiting = this.#waiting
     this.#waiting = null
-    waiting?.resolve(answer)
+    waiting?.resolve(response)
   }
 
   #append(chunk: Buffer): void {
@@ -118,7 +118,7 @@ export class Connection {
     this.#length = length
   }
 
-  #parse(bytes: Buffer): Answer | null {
+  #parse(bytes: Buffer): CallResponse | null {
     const end = bytes.indexOf(HEAD_END)
     if (end < 0) return null
     const head = bytes.toString('latin1', 0, end).toLowerCase()
@@ -157,7 +157,7 @@ function dechunk(bytes: Buffer, from: number): Buffer | null {
 }
 
 /** One request on a connection of its own. */
-export async function once(port: number, request: Uint8Array): Promise<Answer> {
+export async function once(port: number, request: Uint8Array): Promise<CallResponse> {
   const connection = await Connection.open(port)
   try {
     return await connection.ask(request)
@@ -168,8 +168,8 @@ export async function once(port: number, request: Uint8Array): Promise<Answer> {
 
 /** One JSON call whose answer must be 200. */
 export async function call<T>(port: number, path: string, body: unknown): Promise<T> {
-  const { status, body: answer } = await once(port, post(port, path, JSON.stringify(body)))
+  const { status, body: response } = await once(port, post(port, path, JSON.stringify(body)))
   if (status !== 200)
-    throw new Error(`${path} answered ${status}: ${answer.toString('utf8', 0, 300)}`)
-  return JSON.parse(answer.toString()) as T
+    throw new Error(`${path} answered ${status}: ${response.toString('utf8', 0, 300)}`)
+  return JSON.parse(response.toString()) as T
 }

@@ -1,14 +1,14 @@
 /**
  * The load: a closed loop on each connection, the same for every target. Every answer is checked.
  */
-import { type Answer, Connection } from './http.ts'
+import { type CallResponse, Connection } from './http.ts'
 import { quantile } from './stats.ts'
 
 /** Requests for one port, and what their answers must be. */
 export interface Work {
   readonly requests: readonly Buffer[]
   /** Null, or what is wrong with the answer. */
-  readonly check: (answer: Answer) => string | null
+  readonly check: (response: CallResponse) => string | null
 }
 
 export interface Load {
@@ -70,9 +70,9 @@ export async function run(load: Load): Promise<Measured> {
         const sent = performance.now()
         if (sent >= end) return
         try {
-          const answer = await connection.ask(request)
+          const response = await connection.ask(request)
           const now = performance.now()
-          const problem = check(answer)
+          const problem = check(response)
           if (problem !== null) wrong(problem)
           else {
             answered++
@@ -108,7 +108,7 @@ export async function run(load: Load): Promise<Measured> {
 }
 
 /** Answer 200 with these bytes in the body. */
-export function expect(...needles: readonly string[]): (answer: Answer) => string | null {
+export function expect(...needles: readonly string[]): (response: CallResponse) => string | null {
   const wanted = needles.map((needle) => Buffer.from(needle))
   return ({ status, body }) => {
     if (status === 200 && wanted.every((needle) => body.includes(needle))) return null

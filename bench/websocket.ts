@@ -20,7 +20,7 @@ export interface RawSocketEvents {
 export class RawSocket {
   readonly #socket: Socket
   readonly #events: RawSocketEvents
-  #pieces: Buffer[] = []
+  #chunks: Buffer[] = []
   /** Bytes in the pieces, and how many the next message takes. */
   #waiting = 0
   #needed = 0
@@ -59,14 +59,14 @@ export class RawSocket {
   }
 
   #data(bytes: Buffer): void {
-    this.#pieces.push(bytes)
+    this.#chunks.push(bytes)
     this.#waiting += bytes.length
     // Large messages come in many pieces: put together once.
     if (this.#waiting < this.#needed) return
-    this.#rest = this.#pieces.length === 1 ? bytes : Buffer.concat(this.#pieces)
+    this.#rest = this.#chunks.length === 1 ? bytes : Buffer.concat(this.#chunks)
     this.#needed = 0
     this.#messages()
-    this.#pieces = this.#rest.length === 0 ? [] : [this.#rest]
+    this.#chunks = this.#rest.length === 0 ? [] : [this.#rest]
     this.#waiting = this.#rest.length
   }
 

@@ -316,8 +316,8 @@ export const Errors = {
     ),
   /** The member belongs to no cluster. */
   uninitialized: (why: string): EtcdError =>
-    new EtcdError(Code.Unavailable, `${BLANK}: ${why}`, 'uninitialized'),
+    new EtcdError(Code.Unavailable, `${UNINITIALIZED}: ${why}`, 'uninitialized'),
 } as const
 
 /** The short form of `uninitialized`, for the close reason of a peer stream. */
-export const BLANK = 'quorate: blank member'
+export const UNINITIALIZED = 'quorate: blank member'

@@ -264,9 +264,9 @@ async function asked(side: Side, at: number, path: string, body: object): Promis
 async function ask<T>(side: Side, at: number, path: string, body: object): Promise<T> {
   const connection = side.connections[at]
   if (connection === undefined) throw new Error(`there is no member ${at}`)
-  const answer = await connection.ask(post(side.members[at] ?? 0, path, JSON.stringify(body)))
-  if (answer.status !== 200) throw new Error(`${path}: ${answer.status} ${answer.body}`)
-  return JSON.parse(answer.body.toString()) as T
+  const response = await connection.ask(post(side.members[at] ?? 0, path, JSON.stringify(body)))
+  if (response.status !== 200) throw new Error(`${path}: ${response.status} ${response.body}`)
+  return JSON.parse(response.body.toString()) as T
 }
 
 async function readOwnWrite(side: Side, at: number): Promise<number> {

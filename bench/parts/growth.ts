@@ -197,8 +197,8 @@ async function download(url: string, path: string): Promise<void> {
 
 async function upload(url: string, path: string): Promise<void> {
   const body = Readable.toWeb(createReadStream(path))
-  const answer = await fetch(url, { method: 'POST', body, duplex: 'half' } as RequestInit)
-  if (!answer.ok) throw new Error(`${url} answered ${answer.status}: ${await answer.text()}`)
+  const response = await fetch(url, { method: 'POST', body, duplex: 'half' } as RequestInit)
+  if (!response.ok) throw new Error(`${url} answered ${response.status}: ${await response.text()}`)
 }
 
 /** Runs it, and unless it is to be alone, puts and gets one after the other until it is over. */

@@ -160,7 +160,7 @@ function byPost(target: Target, ids: readonly string[], seconds: number): Promis
 }
 
 /** Guards what is known of the answers that have come. */
-class Answers {
+class Responses {
   readonly end: number
   readonly complaints: string[] = []
   readonly #seconds: number
@@ -197,7 +197,7 @@ class Answers {
 
 /** One stream on one session, on which each lease is a closed loop. */
 async function bySession(target: Target, ids: readonly string[], seconds: number): Promise<Load> {
-  const answers = new Answers(seconds)
+  const responses = new Responses(seconds)
   const client = new SessionClient(target.ports[0] ?? 0)
   const requests = new Map(
     ids.map((ID) => [
@@ -211,7 +211,7 @@ async function bySession(target: Target, ids: readonly string[], seconds: number
   const ask = (ID: string): void => {
     const now = performance.now()
     const request = requests.get(ID)
-    if (now >= answers.end || request === undefined) {
+    if (now >= responses.end || request === undefined) {
       sent.delete(ID)
       if (sent.size === 0) client.send({ requests: [{ call: stream.id, last: true }] })
       return
@@ -226,22 +226,22 @@ async function bySession(target: Target, ids: readonly string[], seconds: number
   }
   const stream = client.call(RPCS.LeaseKeepAlive.id, undefined, {}, (message) => {
     const { ID, TTL: ttl } = messages.LeaseKeepAliveResponse.decode(message)
-    if (Number(ttl) !== TTL) answers.complaints.push(`a TTL of ${ttl}`)
-    else answers.add(sent.get(String(ID)) ?? Number.NaN)
+    if (Number(ttl) !== TTL) responses.complaints.push(`a TTL of ${ttl}`)
+    else responses.add(sent.get(String(ID)) ?? Number.NaN)
     ask(String(ID))
   })
   for (const ID of ids) ask(ID)
   const { code, text } = await stream
-  if (code !== 0) answers.complaints.push(`${code} ${text}`)
+  if (code !== 0) responses.complaints.push(`${code} ${text}`)
   client.cut()
-  return answers.load()
+  return responses.load()
 }
 
 /** A socket for each lease, each a closed loop. */
 async function bySocket(target: Target, ids: readonly string[], seconds: number): Promise<Load> {
   const right = Buffer.from(`"TTL":"${TTL}"`)
-  const answers = new Answers(seconds)
-  const { end, complaints } = answers
+  const responses = new Responses(seconds)
+  const { end, complaints } = responses
   let closed = 0
   const sockets = ids.map((ID) => {
     const request = JSON.stringify({ ID })
@@ -254,7 +254,7 @@ async function bySocket(target: Target, ids: readonly string[], seconds: number)
     const socket = new RawSocket(target.ports[0] ?? 0, PATH, {
       open: ask,
       message: (text) => {
-        if (text.includes(right)) answers.add(sent)
+        if (text.includes(right)) responses.add(sent)
         else complaints.push(text.toString().slice(0, 200))
         ask()
       },
@@ -270,7 +270,7 @@ async function bySocket(target: Target, ids: readonly string[], seconds: number)
     seconds * 1000 + PATIENCE_MS,
     'not all sockets were answered',
   )
-  return answers.load()
+  return responses.load()
 }
 
 // ---- rows ----

@@ -188,7 +188,7 @@ async function restart(cluster: Cluster, failures: string[]): Promise<Restart> {
       if (complaint !== null) failures.push(`reconnect: ${complaint}`)
     const retried = clients.reduce((sum, client) => sum + client.tries, 0) - tries
     return {
-      firstPut: load.firstAnswer - killed,
+      firstPut: load.firstResponse - killed,
       created,
       served,
       puts: load.answered,
@@ -234,7 +234,7 @@ class Load {
   /** Revision of the last put of each key that was answered. */
   readonly put = new Map<number, number>()
   answered = 0
-  firstAnswer = Number.NaN
+  firstResponse = Number.NaN
   readonly #port: number
   #after = Number.POSITIVE_INFINITY
   #next = 0
@@ -267,13 +267,15 @@ class Load {
       try {
         connection ??= await Connection.open(this.#port)
         const body = JSON.stringify({ key: btoa(keyOf(i)), value: VALUE })
-        const { status, body: answer } = await connection.ask(post(this.#port, '/v3/kv/put', body))
+        const { status, body: response } = await connection.ask(
+          post(this.#port, '/v3/kv/put', body),
+        )
         if (status !== 200) continue
-        const { header } = JSON.parse(answer.toString()) as { header: { revision: string } }
+        const { header } = JSON.parse(response.toString()) as { header: { revision: string } }
         this.put.set(i, Math.max(this.put.get(i) ?? 0, Number(header.revision)))
         this.answered++
-        if (sent >= this.#after && Number.isNaN(this.firstAnswer))
-          this.firstAnswer = performance.now()
+        if (sent >= this.#after && Number.isNaN(this.firstResponse))
+          this.firstResponse = performance.now()
       } catch {
         connection?.close()
         connection = null

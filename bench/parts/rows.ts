@@ -33,7 +33,7 @@ interface Counts {
    * The same and what followed: the log's truncation, the removal of old versions by a compaction
    * to the last revision.
    */
-  readonly overLife: readonly Rows[]
+  readonly overIncarnation: readonly Rows[]
 }
 
 export async function rows(options: Options, say: (text: string) => void): Promise<Found> {
@@ -78,7 +78,7 @@ async function measure(connections: number, n: number, failures: string[]): Prom
       connections,
       puts: answered,
       atPut: difference(before, after, answered, leader),
-      overLife: difference(before, end, answered, leader),
+      overIncarnation: difference(before, end, answered, leader),
     }
   } finally {
     await cluster.stop()
@@ -125,9 +125,10 @@ function difference(
   puts: number,
   leader: string,
 ): Rows[] {
-  return to.map(({ member, life, read, written }, i) => {
+  return to.map(({ member, incarnation, read, written }, i) => {
     const start = from[i]
-    if (start?.life !== life) throw new Error(`${member} began another life: its counts are lost`)
+    if (start?.incarnation !== incarnation)
+      throw new Error(`${member} began another life: its counts are lost`)
     return {
       member,
       leads: member === leader,
@@ -151,14 +152,14 @@ function table(counts: readonly Counts[]): Table {
       'written over its life',
       'read over its life',
     ],
-    rows: counts.map(({ connections, puts, atPut, overLife }) => [
+    rows: counts.map(({ connections, puts, atPut, overIncarnation }) => [
       String(connections),
       number(puts),
       atPut.find((rows) => rows.leads)?.member ?? '',
       cells(atPut, 'written'),
       cells(atPut, 'read'),
-      cells(overLife, 'written'),
-      cells(overLife, 'read'),
+      cells(overIncarnation, 'written'),
+      cells(overIncarnation, 'read'),
     ]),
     notes: [
       `Each key is put ${PUTS_PER_KEY} times; "over its life" counts the truncation of the log and a compaction to the last revision too.`,
@@ -168,9 +169,9 @@ function table(counts: readonly Counts[]): Table {
 }
 
 function verdicts(counts: readonly Counts[]): Verdict[] {
-  return counts.map(({ connections, overLife }) => ({
+  return counts.map(({ connections, overIncarnation }) => ({
     what: `rows written for a put over its life, the member with most, ${connections} ${connections === 1 ? 'connection' : 'connections'}`,
-    value: Math.max(...overLife.map((rows) => rows.written)),
+    value: Math.max(...overIncarnation.map((rows) => rows.written)),
     wanted: connections === 1 ? 3.2 : 1.2,
     atLeast: false,
   }))

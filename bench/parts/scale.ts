@@ -49,8 +49,8 @@ function steps(keys: number, dir: string): Step[] {
   const ask = <T>({ port }: Cluster, path: string, body: object) => call<T>(port, path, body)
   const countAll = async (cluster: Cluster): Promise<string> => {
     const all = { ...ALL, count_only: true }
-    const answer = await ask<{ count?: string }>(cluster, '/v3/kv/range', all)
-    return `${count(Number(answer.count ?? 0))} keys`
+    const response = await ask<{ count?: string }>(cluster, '/v3/kv/range', all)
+    return `${count(Number(response.count ?? 0))} keys`
   }
   const again = Math.ceil(keys / AGAIN)
   const compact = async (cluster: Cluster): Promise<undefined> => {
@@ -210,8 +210,8 @@ async function restart(cluster: Cluster, keys: number, serializable: boolean): P
   cluster.killMembers()
   const [request] = gets(cluster.port, keys, serializable).requests
   while (request !== undefined) {
-    const answer = await once(cluster.port, request).catch(() => null)
-    if (answer?.status === 200) return undefined
+    const response = await once(cluster.port, request).catch(() => null)
+    if (response?.status === 200) return undefined
     await sleep(2)
   }
   return undefined

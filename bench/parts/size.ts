@@ -3,7 +3,7 @@
  * a page.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Answer, Connection, call, once, post } from '../http.ts'
+import { type CallResponse, Connection, call, once, post } from '../http.ts'
 import { run } from '../load.ts'
 import type { Options } from '../options.ts'
 import { hasProc, residentMiB } from '../processes.ts'
@@ -154,7 +154,7 @@ async function checkFilled({ port }: Cluster, keys: number): Promise<void> {
   if (Number(count) !== keys + 1) throw new Error(`${keys + 1} keys were put, ${count} are there`)
 }
 
-function ok({ status, body }: Answer, needle: string): string {
+function ok({ status, body }: CallResponse, needle: string): string {
   const text = body.toString('latin1')
   if (status !== 200 || !text.includes(needle)) throw new Error(`${status} ${text.slice(0, 300)}`)
   return text
@@ -170,7 +170,7 @@ async function reads(
   const timed = async (
     name: string,
     make: () => Buffer,
-    check: (answer: Answer) => string | null,
+    check: (response: CallResponse) => string | null,
   ) => {
     const times: number[] = []
     for (
@@ -179,9 +179,9 @@ async function reads(
     ) {
       const request = make()
       const sent = performance.now()
-      const answer = await connection.ask(request)
+      const response = await connection.ask(request)
       times.push(performance.now() - sent)
-      const problem = check(answer)
+      const problem = check(response)
       if (problem !== null) failures.push(`size: ${name}: ${problem}`)
     }
     times.sort((a, b) => a - b)
@@ -195,7 +195,7 @@ async function reads(
       const make = () => requests[i++ % requests.length] ?? Buffer.alloc(0)
       await timed(`get, ${serializable ? 'serializable' : 'linearizable'}`, make, check)
     }
-    const full = ({ status, body }: Answer): string | null =>
+    const full = ({ status, body }: CallResponse): string | null =>
       status === 200 && occurrences(body, '"value":"') === PAGE
         ? null
         : `${status}, ${body.length} bytes, ${body.toString('latin1', 0, 200)}`
@@ -218,7 +218,7 @@ async function reads(
  * From the first key to the last, page by page at the first page's revision, as Kubernetes does;
  * then again.
  */
-function walk(port: number, keys: number, full: (answer: Answer) => string | null) {
+function walk(port: number, keys: number, full: (response: CallResponse) => string | null) {
   const pages = Math.floor(keys / PAGE)
   let page = 0
   let revision = '0'
@@ -234,11 +234,11 @@ function walk(port: number, keys: number, full: (answer: Answer) => string | nul
     }
     return post(port, '/v3/kv/range', JSON.stringify(ask))
   }
-  const check = (answer: Answer): string | null => {
+  const check = (response: CallResponse): string | null => {
     if (page === 0)
-      revision = /"revision":"(\d+)"/.exec(answer.body.toString('latin1', 0, 300))?.[1] ?? '0'
+      revision = /"revision":"(\d+)"/.exec(response.body.toString('latin1', 0, 300))?.[1] ?? '0'
     page = (page + 1) % pages
-    return full(answer)
+    return full(response)
   }
   return [make, check] as const
 }

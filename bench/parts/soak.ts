@@ -3,7 +3,7 @@
  * error, nothing that was acknowledged lost, nothing applied twice.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type Answer, Connection, call, post } from '../http.ts'
+import { type CallResponse, Connection, call, post } from '../http.ts'
 import type { Options } from '../options.ts'
 import { residentMiB } from '../processes.ts'
 import { count, type Found } from '../report.ts'
@@ -123,8 +123,8 @@ async function client(port: number, id: number, end: number, seen: Seen): Promis
       continue
     }
     try {
-      const answer = await connection.ask(put)
-      if (good(answer, '"revision":"', seen)) seen.acknowledged.add(name)
+      const response = await connection.ask(put)
+      if (good(response, '"revision":"', seen)) seen.acknowledged.add(name)
       else seen.unknown.add(name)
       if (i % 4 !== 0) continue
       const serializable = i % 8 === 0
@@ -156,7 +156,7 @@ function vanish(connection: Connection, request: Buffer): boolean {
   return whole
 }
 
-function good({ status, body }: Answer, needle: string, seen: Seen): boolean {
+function good({ status, body }: CallResponse, needle: string, seen: Seen): boolean {
   if (status === 200 && body.includes(needle)) {
     seen.answered++
     return true

@@ -2,7 +2,7 @@
 export interface Counted {
   readonly member: string
   /** Since this life of the object began; another life, another number. */
-  readonly life: string
+  readonly incarnation: string
   readonly read: number
   readonly written: number
 }

@@ -14,11 +14,15 @@ const PATH = '/bench/rows'
 const ORIGIN = 'http://bench.quorate.internal'
 
 export class QuorateMember extends Member {
-  readonly #life = crypto.randomUUID()
+  readonly #incarnation = crypto.randomUUID()
 
   override async fetch(request: Request): Promise<Response> {
     if (!request.url.startsWith(ORIGIN)) return super.fetch(request)
-    return Response.json({ life: this.#life, read: this.rows.read, written: this.rows.written })
+    return Response.json({
+      incarnation: this.#incarnation,
+      read: this.rows.read,
+      written: this.rows.written,
+    })
   }
 }
 

@@ -9,7 +9,7 @@ import { DurableObject } from 'cloudflare:workers'
 /** Never called; `npm start` wants a class of this name. */
 export class QuorateMember extends DurableObject {}
 
-const ANSWER = new TextEncoder().encode(
+const RESPONSE = new TextEncoder().encode(
   JSON.stringify({
     header: {
       cluster_id: '14841639068965178418',
@@ -62,6 +62,6 @@ export default {
     const timer = setTimeout(resolve, LONGEST_WAIT_MS)
     await promise
     clearTimeout(timer)
-    return new Response(ANSWER, { headers: HEADERS })
+    return new Response(RESPONSE, { headers: HEADERS })
   },
 } satisfies ExportedHandler

@@ -11,7 +11,7 @@ import type { Target } from './target.ts'
 
 const BODY =
   '{"header":{"cluster_id":"14841639068965178418","member_id":"10276657743932975437","revision":"5","raft_term":"2"}}'
-const ANSWER = Buffer.from(
+const RESPONSE = Buffer.from(
   `HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: ${BODY.length}\r\n\r\n${BODY}`,
 )
 
@@ -19,7 +19,7 @@ const ANSWER = Buffer.from(
 function serve(): void {
   const server = createServer((socket) => {
     socket.setNoDelay(true)
-    socket.on('data', () => socket.write(ANSWER))
+    socket.on('data', () => socket.write(RESPONSE))
     socket.on('error', () => {})
   })
   server.listen(0, '127.0.0.1', () => {

@@ -1,6 +1,6 @@
 /** Calls that the document shows, in the order in which they are made on a new cluster. */
-type Answers = ReadonlyMap<string, never>
-type Body = object | ((answers: Answers) => object)
+type Responses = ReadonlyMap<string, never>
+type Body = object | ((responses: Responses) => object)
 
 const b = (text: string): string => btoa(text)
 const root = { name: 'root', password: 'a-long-password' }
@@ -29,11 +29,11 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
   '/v3/election/campaign': { name: b('boss'), lease: '1234', value: b('me') },
   '/v3/election/leader': { name: b('boss') },
   '/v3/election/observe': { name: b('boss') },
-  '/v3/election/proclaim': (answers) => ({
-    leader: leaderOf(answers),
+  '/v3/election/proclaim': (responses) => ({
+    leader: leaderOf(responses),
     value: b('still me'),
   }),
-  '/v3/election/resign': (answers) => ({ leader: leaderOf(answers) }),
+  '/v3/election/resign': (responses) => ({ leader: leaderOf(responses) }),
   '/v3/lease/revoke': { ID: '1234' },
   '/v3/cluster/member/list': {},
   '/v3/maintenance/status': {},
@@ -59,7 +59,7 @@ export const EXAMPLES: Readonly<Record<string, Body>> = {
   '/v3/auth/disable': {},
 }
 
-function leaderOf(answers: Answers): object {
-  const { leader } = answers.get('/v3/election/campaign') as unknown as { leader: object }
+function leaderOf(responses: Responses): object {
+  const { leader } = responses.get('/v3/election/campaign') as unknown as { leader: object }
   return leader
 }

@@ -60,10 +60,10 @@ export function pageOf(page: string, { tags, paths, components }: Document): str
 
 function exampleOf({ path, requestBody, responses }: Operation & { path: string }): string[] {
   const request = requestBody.content['application/json'].example
-  const answer = responses[200].content['application/json'].example
-  if (answer === undefined) return []
+  const response = responses[200].content['application/json'].example
+  if (response === undefined) return []
   const call = `curl http://127.0.0.1:2379${path} -d '${JSON.stringify(request)}'`
-  const text = JSON.stringify(answer, null, 2)
+  const text = JSON.stringify(response, null, 2)
   return [`${FENCE}sh`, call, `${FENCE}\n`, `${FENCE}json`, text, `${FENCE}\n`]
 }
 

@@ -7,13 +7,13 @@ import { EXAMPLES } from './examples.ts'
 /** `url`: a new cluster that nobody else uses. @throws Error where a call is refused */
 export async function record(url: string): Promise<Recorded> {
   const recorded: Record<string, { request: unknown; response: unknown }> = {}
-  const answers = new Map<string, never>()
+  const responses = new Map<string, never>()
   let token = ''
   for (const [path, body] of Object.entries(EXAMPLES)) {
-    const request = typeof body === 'function' ? body(answers) : body
+    const request = typeof body === 'function' ? body(responses) : body
     const streams = Object.values(RPCS).some((rpc) => rpc.paths[0] === path && rpc.responseStream)
     const response = await call(url + path, request, token, streams)
-    answers.set(path, response as never)
+    responses.set(path, response as never)
     recorded[path] = { request, response }
     if (path === '/v3/auth/authenticate') token = (response as { token: string }).token
   }

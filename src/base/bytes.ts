@@ -34,14 +34,14 @@ export function successor(key: Uint8Array): Uint8Array {
 }
 
 /** All pieces in one, copied. */
-export function concat(pieces: readonly Uint8Array[]): Uint8Array {
+export function concat(chunks: readonly Uint8Array[]): Uint8Array {
   let length = 0
-  for (const piece of pieces) length += piece.length
+  for (const chunk of chunks) length += chunk.length
   const all = new Uint8Array(length)
   let at = 0
-  for (const piece of pieces) {
-    all.set(piece, at)
-    at += piece.length
+  for (const chunk of chunks) {
+    all.set(chunk, at)
+    at += chunk.length
   }
   return all
 }

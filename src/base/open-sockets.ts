@@ -22,7 +22,7 @@ export class OpenSockets {
   }
 
   /** Why another socket is refused; null: it is not. */
-  refusal(network: string | null): EtcdError | null {
+  rejection(network: string | null): EtcdError | null {
     // Another member, or another isolate, may have room.
     if (this.full)
       return new EtcdError(

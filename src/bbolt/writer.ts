@@ -106,13 +106,13 @@ export class Writer {
   readonly #plan: Plan
   #ready: Uint8Array[] = []
   /** The piece that is being filled, and how much of it is. */
-  #piece: Uint8Array
+  #chunk: Uint8Array
   #filled = 0
 
   /** `size`: the bytes of each piece in which the file leaves; the last may be shorter. */
   constructor(plan: Plan, size: number) {
     this.#plan = plan
-    this.#piece = new Uint8Array(size)
+    this.#chunk = new Uint8Array(size)
     this.#add(metaPages(plan.root, plan.pages))
     this.database = new Database<Uint8Array>(
       (bytes) => bytes,
@@ -130,8 +130,8 @@ export class Writer {
   #write(node: Node<Uint8Array>, page: number): void {
     const bytes = node.pages * PAGE_BYTES
     const end = this.#filled + bytes
-    if (end <= this.#piece.length) {
-      writePages(this.#piece.subarray(this.#filled, end), node, page)
+    if (end <= this.#chunk.length) {
+      writePages(this.#chunk.subarray(this.#filled, end), node, page)
       this.#fillTo(end)
     } else {
       const pages = new Uint8Array(bytes)
@@ -142,8 +142,8 @@ export class Writer {
 
   #add(bytes: Uint8Array): void {
     for (let at = 0; at < bytes.length; ) {
-      const part = bytes.subarray(at, at + this.#piece.length - this.#filled)
-      this.#piece.set(part, this.#filled)
+      const part = bytes.subarray(at, at + this.#chunk.length - this.#filled)
+      this.#chunk.set(part, this.#filled)
       this.#fillTo(this.#filled + part.length)
       at += part.length
     }
@@ -151,9 +151,9 @@ export class Writer {
 
   #fillTo(end: number): void {
     this.#filled = end
-    if (end < this.#piece.length) return
-    this.#ready.push(this.#piece)
-    this.#piece = new Uint8Array(end)
+    if (end < this.#chunk.length) return
+    this.#ready.push(this.#chunk)
+    this.#chunk = new Uint8Array(end)
     this.#filled = 0
   }
 
@@ -162,7 +162,7 @@ export class Writer {
     const { root, pages } = this.database.finish()
     if (root !== this.#plan.root || pages !== this.#plan.pages)
       throw new Error('the second pass differs from the first')
-    if (this.#filled > 0) this.#ready.push(this.#piece.subarray(0, this.#filled))
+    if (this.#filled > 0) this.#ready.push(this.#chunk.subarray(0, this.#filled))
     this.#filled = 0
   }
 }

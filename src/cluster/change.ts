@@ -32,7 +32,7 @@ export type MemberChange =
   | { readonly kind: 'refused'; readonly id: MemberId; readonly reason: number }
 
 /** Refusals by reason. Their numbers are stored: never reuse one. */
-const REFUSALS = {
+const REJECTIONS = {
   memberNotFound: [1, Errors.memberNotFound],
   memberExists: [2, Errors.memberExists],
   peerURLExists: [3, Errors.peerURLExists],
@@ -46,20 +46,20 @@ const REFUSALS = {
 } as const
 
 /** Why a change is refused: an error that has a number. */
-export type ChangeError = ErrorFor<keyof typeof REFUSALS>
+export type ChangeError = ErrorFor<keyof typeof REJECTIONS>
 
 /** The number of a refusal; 0: none. */
-export function numberOfRefusal(error: ChangeError | null): number {
-  return error === null ? 0 : REFUSALS[error.reason][0]
+export function numberOfRejection(error: ChangeError | null): number {
+  return error === null ? 0 : REJECTIONS[error.reason][0]
 }
 
 /**
  * The refusal with this number; null: the number is 0. A number that only newer code knows is
  * unhealthy.
  */
-export function refusalOf(number: number): ChangeError | null {
+export function rejectionOf(number: number): ChangeError | null {
   if (number === 0) return null
-  const known = Object.values(REFUSALS).find(([n]) => n === number)
+  const known = Object.values(REJECTIONS).find(([n]) => n === number)
   return known === undefined ? Errors.unhealthy() : known[1]()
 }
 
@@ -70,7 +70,7 @@ export function checkChange(
   index: LogIndex,
 ): ChangeError | null {
   if (index <= m.voidUpTo) return Errors.unhealthy()
-  if (change.kind === 'refused') return refusalOf(change.reason)
+  if (change.kind === 'refused') return rejectionOf(change.reason)
   const member = m.members.find(({ id }) => id === change.id)
   if (change.kind === 'add') {
     if (m.removed.includes(change.id)) return Errors.memberNotFound()

@@ -3,7 +3,13 @@ import { quorate } from '../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../proto/int64.ts'
 import { decodeMessage } from '../proto/wire.ts'
 import { clusterId } from '../types.ts'
-import type { ClusterList, ClusterRecord, DeletedCluster, Founder, ListChange } from './list.ts'
+import type {
+  ClusterList,
+  ClusterRecord,
+  DeletedCluster,
+  InitialMember,
+  ListChange,
+} from './list.ts'
 
 export function listToWire({ made, clusters, deleted }: ClusterList): quorate.member.IClusters {
   return { made, clusters: clusters.map(recordToWire), deleted: deleted.map(deletedToWire) }
@@ -36,9 +42,14 @@ export function decodeListChange(bytes: Uint8Array): ListChange {
 function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
   switch (change.kind) {
     case 'make': {
-      const { name, id, restored, founders } = change
+      const { name, id, restored, initialMembers } = change
       return {
-        make: { name, id: fromU64(id), restored, founders: founders.map((f) => ({ ...f })) },
+        make: {
+          name,
+          id: fromU64(id),
+          restored,
+          initialMembers: initialMembers.map((f) => ({ ...f })),
+        },
       }
     }
     case 'ready':
@@ -55,8 +66,8 @@ function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
 /** A change that this code does not know makes nothing, and so does nothing. */
 export function listChangeFromWire(wire: quorate.member.IClusterChange): ListChange {
   if (wire.make) {
-    const { name, id, restored, founders } = recordFromWire(wire.make)
-    return { kind: 'make', name, id, restored, founders }
+    const { name, id, restored, initialMembers } = recordFromWire(wire.make)
+    return { kind: 'make', name, id, restored, initialMembers }
   }
   if (wire.deletionRound) {
     const { generation, wiped, found, tries, next } = wire.deletionRound
@@ -73,7 +84,7 @@ function recordToWire({
   id,
   ready,
   restored,
-  founders,
+  initialMembers,
 }: ClusterRecord): quorate.member.IClusterRecord {
   return {
     name,
@@ -81,7 +92,7 @@ function recordToWire({
     id: fromU64(id),
     ready,
     restored,
-    founders: founders.map((f) => ({ ...f })),
+    initialMembers: initialMembers.map((f) => ({ ...f })),
   }
 }
 
@@ -92,11 +103,11 @@ function recordFromWire(wire: quorate.member.IClusterRecord): ClusterRecord {
     id: clusterId(toU64(wire.id)),
     ready: wire.ready ?? false,
     restored: wire.restored ?? false,
-    founders: (wire.founders ?? []).map(founderFromWire),
+    initialMembers: (wire.initialMembers ?? []).map(initialMemberFromWire),
   }
 }
 
-function founderFromWire(wire: quorate.member.IFounder): Founder {
+function initialMemberFromWire(wire: quorate.member.IInitialMember): InitialMember {
   return { name: wire.name ?? '', region: wire.region ?? '', clientUrl: wire.clientUrl ?? '' }
 }
 

@@ -9,7 +9,7 @@ import type { ClusterId } from '../types.ts'
 import { DEFAULT_CLUSTER, isName, keyOf } from './names.ts'
 
 /** A member as its cluster was created with. */
-export interface Founder {
+export interface InitialMember {
   readonly name: string
   /** Location hint of its object; empty: the first call decides. */
   readonly region: string
@@ -26,7 +26,7 @@ export interface ClusterRecord {
   readonly ready: boolean
   /** It begins with the state of a snapshot. */
   readonly restored: boolean
-  readonly founders: readonly Founder[]
+  readonly initialMembers: readonly InitialMember[]
 }
 
 /** A deleted cluster with members that may not know it yet. */
@@ -55,7 +55,7 @@ export type ListChange =
       readonly name: string
       readonly id: ClusterId
       readonly restored: boolean
-      readonly founders: readonly Founder[]
+      readonly initialMembers: readonly InitialMember[]
     }
   | { readonly kind: 'ready'; readonly generation: number }
   | { readonly kind: 'remove'; readonly name: string }
@@ -107,7 +107,7 @@ export function noSuchCluster(name: string): EtcdError {
 }
 
 /** The refusal with this number; null: the number is 0. */
-export function refusalOfList(reason: number, change: ListChange): EtcdError | null {
+export function rejectionOfList(reason: number, change: ListChange): EtcdError | null {
   const name = 'name' in change ? change.name : ''
   return reason === 0
     ? null
@@ -118,18 +118,20 @@ export function refusalOfList(reason: number, change: ListChange): EtcdError | n
 export function checkList(list: ClusterList, change: ListChange): number {
   switch (change.kind) {
     case 'make': {
-      const { name, id, restored, founders } = change
-      if (!isName(name) || name === DEFAULT_CLUSTER || founders.length === 0) return 6
+      const { name, id, restored, initialMembers } = change
+      if (!isName(name) || name === DEFAULT_CLUSTER || initialMembers.length === 0) return 6
       const record = list.clusters.find((c) => c.name === name)
       if (record !== undefined) {
         if (record.id === id) return 0
         if (record.ready) return 1
         if (record.restored !== restored) return restored ? 8 : 7
-        return sameFounders(record.founders, founders) ? 0 : 2
+        return sameInitialMembers(record.initialMembers, initialMembers) ? 0 : 2
       }
       if (list.deleted.some((g) => g.id === id)) return 5
       if (list.clusters.length + list.deleted.length >= MAX_CLUSTERS) return 4
-      return bytesOf(list) + bytesOfFounders(name, founders) > MAX_CLUSTER_LIST_BYTES ? 4 : 0
+      return bytesOf(list) + bytesOfInitialMembers(name, initialMembers) > MAX_CLUSTER_LIST_BYTES
+        ? 4
+        : 0
     }
     case 'ready':
       return list.clusters.some((c) => c.generation === change.generation) ? 0 : 5
@@ -144,9 +146,9 @@ export function checkList(list: ClusterList, change: ListChange): number {
 export function changedList(list: ClusterList, change: ListChange): ClusterList {
   switch (change.kind) {
     case 'make': {
-      const { name, id, restored, founders } = change
+      const { name, id, restored, initialMembers } = change
       if (list.clusters.some((c) => c.name === name)) return list
-      const record = { name, generation: list.made + 1, id, ready: false, restored, founders }
+      const record = { name, generation: list.made + 1, id, ready: false, restored, initialMembers }
       const clusters = [...list.clusters, record].sort((a, b) => (a.name < b.name ? -1 : 1))
       return { ...list, made: record.generation, clusters }
     }
@@ -182,8 +184,8 @@ export function changedList(list: ClusterList, change: ListChange): ClusterList 
 }
 
 /** The members' objects, in the order of the record. */
-function objectsOf({ name, generation, founders }: ClusterRecord): string[] {
-  return founders.map((f) => `${keyOf(name, generation)}/${f.name}`)
+function objectsOf({ name, generation, initialMembers }: ClusterRecord): string[] {
+  return initialMembers.map((f) => `${keyOf(name, generation)}/${f.name}`)
 }
 
 function deletionOf(record: ClusterRecord): DeletedCluster {
@@ -216,26 +218,27 @@ function afterRound(
   return { ...cluster, objects, tries, next }
 }
 
-function sameFounders(a: readonly Founder[], b: readonly Founder[]): boolean {
+function sameInitialMembers(a: readonly InitialMember[], b: readonly InitialMember[]): boolean {
   return (
     a.length === b.length && a.every((f, i) => f.name === b[i]?.name && f.region === b[i]?.region)
   )
 }
 
 const RECORD_BYTES = 48
-const FOUNDER_BYTES = 8
+const INITIAL_MEMBER_BYTES = 8
 const OBJECT_BYTES = 8
 
-function bytesOfFounders(name: string, founders: readonly Founder[]): number {
-  const bytes = (f: Founder): number =>
-    FOUNDER_BYTES + f.name.length + f.region.length + f.clientUrl.length
-  return founders.reduce((sum, f) => sum + bytes(f), RECORD_BYTES + name.length)
+function bytesOfInitialMembers(name: string, initialMembers: readonly InitialMember[]): number {
+  const bytes = (f: InitialMember): number =>
+    INITIAL_MEMBER_BYTES + f.name.length + f.region.length + f.clientUrl.length
+  return initialMembers.reduce((sum, f) => sum + bytes(f), RECORD_BYTES + name.length)
 }
 
 /** About how many bytes the list takes on disk. */
 function bytesOf({ clusters, deleted }: ClusterList): number {
   let sum = 0
-  for (const { name, founders } of clusters) sum += bytesOfFounders(name, founders)
+  for (const { name, initialMembers } of clusters)
+    sum += bytesOfInitialMembers(name, initialMembers)
   for (const { name, objects } of deleted) {
     sum += RECORD_BYTES + name.length
     for (const { object } of objects) sum += OBJECT_BYTES + object.length

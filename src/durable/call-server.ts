@@ -11,7 +11,7 @@ import { Errors } from '../errors.ts'
 import {
   BATCH_LINGER_MS,
   CALL_OVERHEAD_BYTES,
-  SMALL_ANSWER_BYTES,
+  SMALL_RESPONSE_BYTES,
   UNCLAIMED_RESPONSE_MS,
   WORKING_POLL_MS,
 } from '../limits.ts'
@@ -20,8 +20,8 @@ import type { Clock, Memory, Owner, Reservation } from '../ports.ts'
 import { quorate } from '../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../proto/int64.ts'
 
-const { AnswerList, CallList, Continuation, Method } = quorate.member
-type Answer = quorate.member.IAnswer
+const { ResponseBatch, CallBatch, Continuation, Method } = quorate.member
+type CallResponse = quorate.member.ICallResponse
 type Call = quorate.member.ICall
 type Timer = ReturnType<typeof setTimeout>
 
@@ -32,7 +32,7 @@ const CHUNK_BYTES = 1024 * 1024
 
 /** The state of one call, until its response has been sent. */
 class Slot {
-  answer: Answer | null = null
+  response: CallResponse | null = null
   owner: Owner | null = null
   reservation: Reservation | null = null
   working = false
@@ -61,7 +61,7 @@ export class CallServer {
 
   /** Handles an encoded CallList and returns the encoded AnswerList. */
   async list(body: Uint8Array): Promise<Response> {
-    const { calls, counts, limited, acceptBytes } = CallList.decode(body)
+    const { calls, counts, limited, acceptBytes } = CallBatch.decode(body)
     if (counts.length > 0 || limited > 0) this.#member.onEdgeCounts(counts, limited)
     const ticket = ticketOf(calls)
     const slots =
@@ -71,17 +71,17 @@ export class CallServer {
     let left = toNumber(acceptBytes)
     let largest: Slot | undefined
     let largestBytes = 0
-    const answers = slots.map((slot) => {
-      const { answer } = slot
-      const size = answer === null ? 0 : sizeOf(answer)
-      if (answer === null || size > Math.max(left, TINY_BYTES)) return this.#defer(slot, size)
+    const responses = slots.map((slot) => {
+      const { response } = slot
+      const size = response === null ? 0 : sizeOf(response)
+      if (response === null || size > Math.max(left, TINY_BYTES)) return this.#defer(slot, size)
       if (size > TINY_BYTES) left -= size
       if (size > largestBytes) [largest, largestBytes] = [slot, size]
       this.#forget(slot)
-      return answer
+      return response
     })
-    const bytes = AnswerList.encode({
-      answers,
+    const bytes = ResponseBatch.encode({
+      responses,
       leader: this.#member.leaderName,
       boot: fromU64(this.#member.boot),
       membersVersion: this.#member.membersVersion,
@@ -110,8 +110,8 @@ export class CallServer {
     else
       this.#member.calls(
         calls,
-        (i, answer, owner) => {
-          this.#onAnswer(slots[i] as Slot, answer, owner)
+        (i, response, owner) => {
+          this.#onResponse(slots[i] as Slot, response, owner)
           if (--waiting === 0) send()
           else sendSoon()
         },
@@ -128,31 +128,31 @@ export class CallServer {
     return promise
   }
 
-  #onAnswer(slot: Slot, answer: Answer, owner: Owner): void {
-    slot.answer = answer
+  #onResponse(slot: Slot, response: CallResponse, owner: Owner): void {
+    slot.response = response
     slot.owner = owner
-    if (slot.ticket !== 0n || sizeOf(answer) > TINY_BYTES) this.#charge(slot)
+    if (slot.ticket !== 0n || sizeOf(response) > TINY_BYTES) this.#charge(slot)
     if (slot.wake !== null) slot.wake()
     else if (slot.ticket !== 0n) this.#expireLater(slot)
   }
 
   /** Takes over the memory that the member has just released for this response. */
   #charge(slot: Slot): void {
-    if (slot.answer === null || slot.owner === null) return
+    if (slot.response === null || slot.owner === null) return
     // The expiry timer belongs to this object's request context, so eviction leaves it alone.
     slot.reservation = this.#memory.open(slot.owner, () => {
-      slot.answer = LOST
+      slot.response = LOST
     })
-    slot.reservation.resize(CALL_OVERHEAD_BYTES + sizeOf(slot.answer))
+    slot.reservation.resize(CALL_OVERHEAD_BYTES + sizeOf(slot.response))
   }
 
   /** Returns the placeholder for a response that is not ready (`size` 0) or does not fit. */
-  #defer(slot: Slot, size: number): Answer {
+  #defer(slot: Slot, size: number): CallResponse {
     if (slot.ticket === 0n) {
       slot.ticket = ++this.#lastTicket
       this.#deferred.set(slot.ticket, slot)
     }
-    if (slot.answer !== null) this.#expireLater(slot)
+    if (slot.response !== null) this.#expireLater(slot)
     const next = Continuation.encode({ ticket: fromU64(slot.ticket) }).finish()
     return { deferred: true, next, size, working: slot.working }
   }
@@ -163,7 +163,7 @@ export class CallServer {
   }
 
   #forget(slot: Slot): void {
-    slot.answer = null
+    slot.response = null
     slot.reservation?.release()
     if (slot.ticket !== 0n) this.#deferred.delete(slot.ticket)
     if (slot.expiry !== null) clearTimeout(slot.expiry)
@@ -172,8 +172,8 @@ export class CallServer {
   /** Resolves when a deferred call has a response, or when it is time for a sign of life. */
   async #poll(ticket: bigint): Promise<Slot> {
     const slot = this.#deferred.get(ticket)
-    if (slot === undefined) return Object.assign(new Slot(), { answer: LOST })
-    if (slot.answer !== null) return slot
+    if (slot === undefined) return Object.assign(new Slot(), { response: LOST })
+    if (slot.response !== null) return slot
     const { promise, resolve } = Promise.withResolvers<void>()
     slot.wake?.()
     slot.wake = resolve
@@ -187,7 +187,7 @@ export class CallServer {
 }
 
 /** The response was evicted, has expired, or belongs to an earlier incarnation. */
-const LOST: Answer = { ...Errors.timeout().fields, unknown: true }
+const LOST: CallResponse = { ...Errors.timeout().fields, unknown: true }
 
 function onWorking(slot: Slot): void {
   if (slot.working) return
@@ -211,7 +211,7 @@ function ticketOf(calls: readonly Call[]): bigint {
  * large batch in memory and be charged only for itself.
  */
 function withOwnBuffers(calls: readonly Call[], batchBytes: number): readonly Call[] {
-  if (calls.length === 1 || batchBytes <= SMALL_ANSWER_BYTES) return calls
+  if (calls.length === 1 || batchBytes <= SMALL_RESPONSE_BYTES) return calls
   for (const call of calls) {
     if (call.body?.length) call.body = new Uint8Array(call.body)
     if (call.requestId?.length) call.requestId = new Uint8Array(call.requestId)

@@ -65,7 +65,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
   protected readonly rows: Counter = { read: 0, written: 0 }
   readonly #sockets = new ClientSockets(this.ctx)
   readonly #alarm = new DurableAlarm(this.ctx.storage)
-  #life: { readonly member: Member; readonly server: CallServer } | null = null
+  #incarnation: { readonly member: Member; readonly server: CallServer } | null = null
 
   constructor(ctx: DurableObjectState, env: MemberEnv) {
     super(ctx, env)
@@ -74,7 +74,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
 
   /** Null: this life has not been asked for anything yet. */
   protected get member(): Member | null {
-    return this.#life?.member ?? null
+    return this.#incarnation?.member ?? null
   }
 
   /** The region that the member was first placed in; empty: unknown. */
@@ -144,12 +144,12 @@ export class QuorateMember extends DurableObject<MemberEnv> {
   }
 
   #get(object: string): { readonly member: Member; readonly server: CallServer } {
-    if (this.#life === null) {
+    if (this.#incarnation === null) {
       const ports = this.ports(object)
       const member = new Member(ports, this.config(object))
-      this.#life = { member, server: new CallServer(member, ports.clock) }
+      this.#incarnation = { member, server: new CallServer(member, ports.clock) }
     }
-    return this.#life
+    return this.#incarnation
   }
 
   override async fetch(request: Request): Promise<Response> {
@@ -162,8 +162,8 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     }
     if (url.origin !== PEER_ORIGIN) return new Response('no such door', { status: 404 })
     if (upgrade) {
-      const { refusal } = member
-      if (refusal !== null) return Response.json(refusal.fields, { status: 503 })
+      const { rejection } = member
+      if (rejection !== null) return Response.json(rejection.fields, { status: 503 })
       return acceptStream((stream) => member.acceptStream(stream))
     }
     return new Response(member.peer(new Uint8Array(await request.arrayBuffer())))
@@ -181,9 +181,10 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     const holder =
       network === null ? { user: member.replica?.access.principalOf(who) ?? '' } : { network }
     const isOfNoUse = options.has('leader') && member.replica?.mayHaveLeader === false
-    const refusal =
-      member.refusal ?? (isOfNoUse ? Errors.noLeader() : this.#sockets.refusal(holder, Date.now()))
-    if (refusal !== null) return Response.json(refusal.fields, { status: 503 })
+    const rejection =
+      member.rejection ??
+      (isOfNoUse ? Errors.noLeader() : this.#sockets.rejection(holder, Date.now()))
+    if (rejection !== null) return Response.json(rejection.fields, { status: 503 })
     const { socket, response } = this.#sockets.accept(holder)
     member.openWatch(socket, {
       requireLeader: options.has('leader'),

@@ -57,9 +57,9 @@ export class ClientSockets implements Sockets {
    * client counts: the platform holds it until the client is gone, and it can't be cut off.
    * `now` is in milliseconds.
    */
-  refusal(holder: SocketHolder, now: number): EtcdError | null {
-    const refusal = this.#check(holder, now)
-    if (refusal === null || now - (this.#count?.at ?? now) < SOCKETS_COUNT_MS) return refusal
+  rejection(holder: SocketHolder, now: number): EtcdError | null {
+    const rejection = this.#check(holder, now)
+    if (rejection === null || now - (this.#count?.at ?? now) < SOCKETS_COUNT_MS) return rejection
     // Some sockets may have gone without an event.
     this.#count = null
     return this.#check(holder, now)
@@ -68,8 +68,8 @@ export class ClientSockets implements Sockets {
   #check(holder: SocketHolder, now: number): EtcdError | null {
     const open = this.#counted(now)
     const tag = tagOf(holder)
-    const refusal = open.refusal('network' in holder ? tag : null)
-    return refusal ?? (open.hasUsedShare(tag) ? Errors.tooManyRequests() : null)
+    const rejection = open.rejection('network' in holder ? tag : null)
+    return rejection ?? (open.hasUsedShare(tag) ? Errors.tooManyRequests() : null)
   }
 
   #counted(now: number): OpenSockets {

@@ -3,12 +3,12 @@
  * The headers of a transaction's operations are the store's own (`headerRevision`).
  */
 import type {
-  DeleteRangeAnswer,
+  DeleteRangeResponse,
   KeyValue,
-  OpAnswer,
-  PutAnswer,
-  RangeAnswer,
-  TxnAnswer,
+  OpResponse,
+  PutResponse,
+  RangeResponse,
+  TxnResponse,
 } from '../mvcc/model/types.ts'
 import { ReverseWriter } from '../proto/wire.ts'
 import {
@@ -66,9 +66,9 @@ function writeKeyValues(w: ReverseWriter, field: number, kvs: readonly KeyValue[
 }
 
 /** Writes an answer without its header. */
-function writeAnswer(
+function writeResponse(
   w: ReverseWriter,
-  a: RangeAnswer | PutAnswer | DeleteRangeAnswer | TxnAnswer,
+  a: RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse,
 ): void {
   if (a.kind === 'range') {
     w.number(4, a.count)
@@ -80,16 +80,16 @@ function writeAnswer(
     writeKeyValues(w, 3, a.prevKvs)
     w.number(2, a.deleted)
   } else {
-    for (let i = a.responses.length - 1; i >= 0; i--) writeOp(w, a.responses[i] as OpAnswer)
+    for (let i = a.responses.length - 1; i >= 0; i--) writeOp(w, a.responses[i] as OpResponse)
     w.bool(2, a.succeeded)
   }
 }
 
 const OP_FIELD = { range: 1, put: 2, deleteRange: 3, txn: 4 } as const
 
-function writeOp(w: ReverseWriter, a: OpAnswer): void {
+function writeOp(w: ReverseWriter, a: OpResponse): void {
   const op = w.mark
-  writeAnswer(w, a)
+  writeResponse(w, a)
   writeOpHeader(w, a.headerRevision)
   w.submessage(OP_FIELD[a.kind], op)
   w.submessage(3, op)
@@ -103,29 +103,29 @@ function roomFor(kvs: readonly KeyValue[]): number {
 }
 
 /** The same for the answer of an operation. */
-function roomForOp(a: OpAnswer): number {
+function roomForOp(a: OpResponse): number {
   if (a.kind === 'range') return roomFor(a.kvs)
   if (a.kind === 'deleteRange') return roomFor(a.prevKvs)
   if (a.kind === 'put') return a.prevKv === null ? 96 : roomFor([a.prevKv])
   return roomForTxn(a)
 }
 
-function roomForTxn({ responses }: TxnAnswer): number {
+function roomForTxn({ responses }: TxnResponse): number {
   return responses.reduce((n, a) => n + roomForOp(a), 96)
 }
 
 function encode(
   h: Header,
-  a: RangeAnswer | PutAnswer | DeleteRangeAnswer | TxnAnswer,
+  a: RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse,
   capacity: number,
 ): Uint8Array {
   const w = new ReverseWriter(capacity)
-  writeAnswer(w, a)
+  writeResponse(w, a)
   writeHeader(w, h)
   return w.view()
 }
 
-export function encodeRangeResponse(h: Header, a: RangeAnswer): Uint8Array {
+export function encodeRangeResponse(h: Header, a: RangeResponse): Uint8Array {
   return encode(h, a, roomFor(a.kvs))
 }
 
@@ -136,15 +136,15 @@ export function encodeRangePage(kvs: readonly KeyValue[]): Uint8Array {
   return w.view()
 }
 
-export function encodePutResponse(h: Header, a: PutAnswer): Uint8Array {
+export function encodePutResponse(h: Header, a: PutResponse): Uint8Array {
   return encode(h, a, a.prevKv === null ? 64 : roomFor([a.prevKv]))
 }
 
-export function encodeDeleteRangeResponse(h: Header, a: DeleteRangeAnswer): Uint8Array {
+export function encodeDeleteRangeResponse(h: Header, a: DeleteRangeResponse): Uint8Array {
   return encode(h, a, roomFor(a.prevKvs))
 }
 
-export function encodeTxnResponse(h: Header, a: TxnAnswer): Uint8Array {
+export function encodeTxnResponse(h: Header, a: TxnResponse): Uint8Array {
   return encode(h, a, roomForTxn(a))
 }
 
@@ -181,7 +181,7 @@ export function encodeLeaseKeepAliveResponse(h: Header, id: LeaseId, ttl: number
   return encodeLease(h, id, ttl)
 }
 
-export interface LeaseTimeToLiveAnswer {
+export interface LeaseTimeToLiveResponse {
   readonly id: LeaseId
   /** Seconds left; -1: no such lease. */
   readonly ttl: number
@@ -189,7 +189,7 @@ export interface LeaseTimeToLiveAnswer {
   readonly keys: readonly Uint8Array[]
 }
 
-export function encodeLeaseTimeToLiveResponse(h: Header, a: LeaseTimeToLiveAnswer): Uint8Array {
+export function encodeLeaseTimeToLiveResponse(h: Header, a: LeaseTimeToLiveResponse): Uint8Array {
   const w = new ReverseWriter()
   for (let i = a.keys.length - 1; i >= 0; i--) w.bytesPresent(5, a.keys[i] as Uint8Array)
   w.number(4, a.grantedTtl)
@@ -210,7 +210,7 @@ export function encodeLeaseLeasesResponse(h: Header, ids: readonly LeaseId[]): U
   return w.finish()
 }
 
-export interface StatusAnswer {
+export interface StatusResponse {
   readonly version: string
   readonly dbSize: number
   readonly leader: MemberId
@@ -226,7 +226,7 @@ export interface StatusAnswer {
   readonly downgradeTarget: string | null
 }
 
-export function encodeStatusResponse(h: Header, a: StatusAnswer): Uint8Array {
+export function encodeStatusResponse(h: Header, a: StatusResponse): Uint8Array {
   const w = new ReverseWriter()
   const mark = w.mark
   if (a.downgradeTarget !== null) {
@@ -249,7 +249,7 @@ export function encodeStatusResponse(h: Header, a: StatusAnswer): Uint8Array {
   return w.finish()
 }
 
-export interface HashKVAnswer {
+export interface HashKVResponse {
   /** Unsigned, 32 bits. */
   readonly hash: number
   /** −1: nothing was ever compacted. */
@@ -257,7 +257,7 @@ export interface HashKVAnswer {
   readonly hashRevision: Revision
 }
 
-export function encodeHashKVResponse(h: Header, a: HashKVAnswer): Uint8Array {
+export function encodeHashKVResponse(h: Header, a: HashKVResponse): Uint8Array {
   const w = new ReverseWriter(96)
   w.number(4, a.hashRevision)
   w.number(3, a.compactRevision)

@@ -24,16 +24,16 @@ export const MAX_PAGE_BYTES = 2.5 * MiB + 64 * KiB
  * and `quorate-outcome: done`.
  * Test: `test/member/turn/jobs.test.ts: too large for any`
  */
-export const MAX_ANSWER_BYTES = 32 * MiB
+export const MAX_RESPONSE_BYTES = 32 * MiB
 
 /** Share: of the memory budget that such a response may have. Beyond it: as of MAX_ANSWER_BYTES. */
-export const MAX_ANSWER_SHARE = 0.2
+export const MAX_RESPONSE_SHARE = 0.2
 
 /**
  * Bytes: a response that never waits behind a larger one.
  * Beyond it: the member builds such responses one at a time, round-robin by user.
  */
-export const SMALL_ANSWER_BYTES = 64 * KiB
+export const SMALL_RESPONSE_BYTES = 64 * KiB
 
 /**
  * Share: of its caller's timeout that a response waits for memory at a member.
@@ -67,19 +67,19 @@ export const NEXT_PAGE_TIMEOUT_MS = 30_000
  * Beyond it: broken off.
  * Test: `test/worker/service/long-answer.test.ts`
  */
-export const LONG_ANSWER_MS = 900_000
+export const LONG_RESPONSE_MS = 900_000
 
 /**
  * Bytes: the JSON of an answer in one piece.
  * Beyond it: it is given to its client piece by piece.
  */
-export const LONG_ANSWER_FROM_BYTES = 64 * KiB
+export const LONG_RESPONSE_FROM_BYTES = 64 * KiB
 
 /** Bytes: what such a response is charged in addition to its current page. */
-export const LONG_ANSWER_OVERHEAD_BYTES = 32 * KiB
+export const LONG_RESPONSE_OVERHEAD_BYTES = 32 * KiB
 
 /** Bytes: one of its pieces. */
-export const LONG_ANSWER_PIECE_BYTES = 64 * KiB
+export const LONG_RESPONSE_CHUNK_BYTES = 64 * KiB
 
 /**
  * Milliseconds: how long the edge waits for memory before it fetches a deferred response.

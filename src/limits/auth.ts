@@ -174,10 +174,10 @@ export const TRIES_PER_SITE_FACTOR = 8
  * Beyond it: 429, 8 `quorate: too many tries to authenticate`.
  * Test: `test/worker/identity/unauthenticated.test.ts`
  */
-export const REFUSALS_PER_CALLER = 120
+export const REJECTIONS_PER_CALLER = 120
 
 /** Tries: by which those of a network grow again each second. */
-export const REFUSALS_PER_CALLER_AND_SECOND = 4
+export const REJECTIONS_PER_CALLER_AND_SECOND = 4
 
 /** Tokens: that were good, in an isolate's memory. Beyond it: the oldest is forgotten. */
 export const MAX_SEEN_TOKENS = 10_000
@@ -200,7 +200,7 @@ export const MAX_AUDIT_CHARS = 256
  * Beyond it: the next line says how many were `left_out`.
  * Test: `test/worker/identity/unauthenticated.test.ts`
  */
-export const AUDITED_REFUSALS = 60
+export const AUDITED_REJECTIONS = 60
 
 /** Calls: by which those of a network grow again each second. */
-export const AUDITED_REFUSALS_AND_SECOND = 1
+export const AUDITED_REJECTIONS_AND_SECOND = 1

@@ -57,7 +57,7 @@ export const MAX_MEMBER_CHANGES = 100
  * Beyond it: 400, 3 `quorate: a cluster is made of one to 9 members`.
  * Test: `test/worker/owner/clusters.test.ts`
  */
-export const MAX_FOUNDERS = MAX_MEMBERS
+export const MAX_INITIAL_MEMBERS = MAX_MEMBERS
 
 /**
  * Clusters: beside the default one; deleted ones count until all their members know.

@@ -65,7 +65,7 @@ export const SESSION_BUFFER_BYTES = 1 * MiB
 export const SESSION_STALL_MS = 30_000
 
 /** Bytes: one piece of an answer. Beyond it: the answer comes in several. */
-export const SESSION_PIECE_BYTES = 256 * KiB
+export const SESSION_CHUNK_BYTES = 256 * KiB
 
 /** Bytes: in one batch of a stream's messages. Beyond it: the next batch has the rest. */
 export const STREAM_BATCH_BYTES = 256 * KiB

@@ -148,7 +148,7 @@ export const DEPARTURE_LOOKS = 3
  * Milliseconds: until the caller has taken the answer that gives a lock.
  * Beyond it: he does not have the lock.
  */
-export const ANSWER_TAKEN_MS = 10_000
+export const RESPONSE_TAKEN_MS = 10_000
 
 /**
  * Milliseconds: that other calls with the same lease wait while one's place in a queue is given up.

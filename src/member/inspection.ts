@@ -4,7 +4,7 @@ import type { Replica } from './replica/replica.ts'
 
 /** What tests and metrics may read. */
 export interface Inspection {
-  readonly blank: boolean
+  readonly uninitialized: boolean
   readonly id: MemberId
   readonly term: Term
   readonly vote: MemberId
@@ -28,7 +28,7 @@ export interface Inspection {
 
 export function inspect(r: Replica): Inspection {
   return {
-    blank: false,
+    uninitialized: false,
     id: r.identity.id,
     term: r.term,
     vote: r.vote,

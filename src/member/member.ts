@@ -9,7 +9,7 @@
 
 import { invariant } from '../base/invariant.ts'
 import { membersVersion } from '../cluster/membership.ts'
-import { BLANK, Code, Errors, EtcdError } from '../errors.ts'
+import { Code, Errors, EtcdError, UNINITIALIZED } from '../errors.ts'
 import { StoreFormatError } from '../mvcc/index.ts'
 import type {
   ClientSocket,
@@ -33,10 +33,10 @@ import { withDefaults } from './replica/options.ts'
 import { Replica } from './replica/replica.ts'
 import { proposeAndApply, resume, serveAndSchedule } from './replica/turn-order.ts'
 import type { Living, MemberConfig, State } from './state.ts'
-import { isBlank, loadRemovedMember, NewerDataError } from './storage/member-table.ts'
-import { PeerAnswer, peerBatch, WIRE_VERSION } from './storage/peer-codec.ts'
+import { isUninitialized, loadRemovedMember, NewerDataError } from './storage/member-table.ts'
+import { PeerResponse, peerBatch, WIRE_VERSION } from './storage/peer-codec.ts'
 import type { RemovalReason } from './storage/removal.ts'
-import { type Answer, type Reply, refusal, refusing } from './turn/answer.ts'
+import { type CallResponse, type Reply, refusing, rejection } from './turn/answer.ts'
 import { standing } from './turn/logger.ts'
 import { Turn } from './turn/turn.ts'
 import { refuseSocket, refuseSockets } from './watch/closing.ts'
@@ -94,7 +94,7 @@ export class Member {
 
   #openStored(): void {
     try {
-      if (!isBlank(this.#ports.sql)) {
+      if (!isUninitialized(this.#ports.sql)) {
         const row = loadRemovedMember(this.#ports.sql)
         if (row === null) this.#openReplica()
         else this.#becomeRemoved(row)
@@ -144,7 +144,7 @@ export class Member {
           // An event of a replica that was removed, or began anew, has no replica to come back to.
           if (this.replica === replica) this.#run(fn)
         },
-        blankPeer: (peer, known) => this.#bootstrap.blankPeer(peer, known),
+        uninitializedPeer: (peer, known) => this.#bootstrap.uninitializedPeer(peer, known),
         onRemoved: (why) => this.#onRemoved(why),
       },
       this.#config,
@@ -155,11 +155,11 @@ export class Member {
   // ---- a turn ----
 
   #run<T>(fn: () => T): T {
-    this.#insistOnLife()
+    this.#insistOnIncarnation()
     return this.#turn.run(fn)
   }
 
-  #insistOnLife(): void {
+  #insistOnIncarnation(): void {
     if (this.#ended) throw new Error('quorate: this life of the member has ended')
   }
 
@@ -167,7 +167,7 @@ export class Member {
     const living = this.#living
     if (living === null) return
     const { replica, calls } = living
-    calls.answer(proposeAndApply(replica))
+    calls.response(proposeAndApply(replica))
     serveAndSchedule(replica, this.#ports.clock.now())
     // This comes last: it replaces what the turn has written.
     const { ending: end } = living
@@ -213,7 +213,7 @@ export class Member {
   }
 
   /** A cluster was deleted that this object was to be in: it can't become a member any more. */
-  #onWipedBlank(wipe: quorate.member.IWipe): void {
+  #onWipedUninitialized(wipe: quorate.member.IWipe): void {
     this.#bootstrap.stop()
     writeDeletion(this.#ports, wipe)
     const row = loadRemovedMember(this.#ports.sql)
@@ -255,14 +255,14 @@ export class Member {
    */
   calls(
     list: readonly Call[],
-    reply: (i: number, answer: Answer, owner: Owner) => void,
+    reply: (i: number, response: CallResponse, owner: Owner) => void,
     working?: (i: number) => void,
     queued?: (i: number) => void,
   ): void {
     this.#run(() => {
       list.forEach((call, i) => {
         const user = this.replica?.access.principalOf(call) ?? ''
-        const open = this.#openCalls.add(call, user, (answer, owner) => reply(i, answer, owner))
+        const open = this.#openCalls.add(call, user, (response, owner) => reply(i, response, owner))
         if (working !== undefined) open.working = () => working(i)
         if (queued !== undefined) open.queued = () => queued(i)
         this.#call(call, open)
@@ -274,11 +274,11 @@ export class Member {
     const state = this.#state
     const { method } = call
     const body = call.body ?? NOTHING
-    if (state.kind === 'retired') reply(refusal(this.#unavailable()))
+    if (state.kind === 'retired') reply(rejection(this.#unavailable()))
     else if (state.kind === 'removed') reply(state.removed.call(call))
     else if (method === Method.CREATE) this.#bootstrap.create(body, reply)
     else if (method === Method.RESTORE) reply(this.#bootstrap.restore(body))
-    else if (state.kind === 'blank') reply(refusal(this.#unavailable()))
+    else if (state.kind === 'blank') reply(rejection(this.#unavailable()))
     else if (method === Method.RECOVER)
       refusing(reply, () => this.#askToRecover(state, call, reply))
     else state.calls.handle(call, reply)
@@ -293,7 +293,7 @@ export class Member {
   }
 
   /** Why this object answers nobody; null: it does answer. */
-  get refusal(): EtcdError | null {
+  get rejection(): EtcdError | null {
     if (this.#state.kind === 'removed') return this.#state.removed.error
     return this.#state.kind === 'living' ? null : this.#unavailable()
   }
@@ -301,7 +301,7 @@ export class Member {
   /** Takes a client's socket for watches, just accepted. */
   openWatch(socket: ClientSocket, options: WatchOptions): void {
     const replica = this.replica
-    if (replica === null) refuseSocket(socket, this.refusal ?? this.#unavailable())
+    if (replica === null) refuseSocket(socket, this.rejection ?? this.#unavailable())
     else this.#run(() => replica.watches.open(socket, options))
   }
 
@@ -339,15 +339,15 @@ export class Member {
   peer(body: Uint8Array): Uint8Array {
     const batch = peerBatch(body)
     if (batch === null)
-      return PeerAnswer.encode({
+      return PeerResponse.encode({
         version: WIRE_VERSION,
         refused: 'bytes that are no batch',
       }).finish()
     if (this.#state.kind === 'removed') return this.#state.removed.peer(batch)
-    this.#insistOnLife()
-    const answer = this.#turn.commit(() => answerPeer(this.#forPeers, batch))
+    this.#insistOnIncarnation()
+    const response = this.#turn.commit(() => answerPeer(this.#forPeers, batch))
     // Messages for the asker ride in the answer; the others leave by themselves.
-    const bytes = answer()
+    const bytes = response()
     const counts = this.replica?.peers.countsOf(memberId(toU64(batch.from)))
     counts?.onReceived(body.length)
     counts?.onSent(bytes.length)
@@ -362,14 +362,14 @@ export class Member {
       knows: this.#knows,
       sql: this.#ports.sql,
       onRemoved: (why) => this.#onRemoved(why),
-      onWipedBlank: (wipe) => this.#onWipedBlank(wipe),
+      onWipedUninitialized: (wipe) => this.#onWipedUninitialized(wipe),
     }
   }
 
   /** The accepting end of a stream that a peer opened. */
   acceptStream(stream: PeerStream): StreamEvents {
     if (this.replica === null) {
-      stream.close(BLANK)
+      stream.close(UNINITIALIZED)
       return { open: () => {}, message: () => {}, close: () => {} }
     }
     return this.replica.peers.accept()
@@ -396,17 +396,21 @@ export class Member {
 
   // ---- a majority is lost ----
 
-  #askToRecover({ replica, calls }: Living, call: Call, reply: (answer: Answer) => void): void {
+  #askToRecover(
+    { replica, calls }: Living,
+    call: Call,
+    reply: (response: CallResponse) => void,
+  ): void {
     askToRecover(
       replica,
       this.#ports,
       { call, refused: calls.refusesRoot(call), reply },
-      (refusalOf) =>
+      (rejectionOf) =>
         this.#run(() => {
           const living = this.#living
           const over = living?.replica !== replica || living.ending !== null
-          const error = over ? Errors.stopped() : refusalOf()
-          if (error !== null) reply(refusal(error))
+          const error = over ? Errors.stopped() : rejectionOf()
+          if (error !== null) reply(rejection(error))
           else if (!over)
             living.ending = { kind: 'anew', reply: replica.events.remembering(call, reply) }
         }),
@@ -425,7 +429,7 @@ export class Member {
     this.#run(() => this.replica?.campaign())
   }
 
-  inspect(): Inspection | { readonly blank: true } {
-    return this.replica === null ? { blank: true } : inspect(this.replica)
+  inspect(): Inspection | { readonly uninitialized: true } {
+    return this.replica === null ? { uninitialized: true } : inspect(this.replica)
   }
 }

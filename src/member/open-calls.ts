@@ -2,7 +2,7 @@ import { Errors, type EtcdError } from '../errors.ts'
 import { callOwner } from '../etcd/call-owner.ts'
 import type { MemberMemory, Owner } from '../ports.ts'
 import type { AskedCall } from './api/call-meter.ts'
-import { type Answer, type Reply, refusal, sizeOf } from './turn/answer.ts'
+import { type CallResponse, type Reply, rejection, sizeOf } from './turn/answer.ts'
 import type { Turn } from './turn/turn.ts'
 
 interface OpenCall {
@@ -28,14 +28,14 @@ export class OpenCalls {
    * Opens the reservation of a call of `user`, and returns the function that responds to it. Only
    * the first response counts, and `send` gets it after the turn.
    */
-  add(call: AskedCall, user: string, send: (answer: Answer, owner: Owner) => void): Reply {
+  add(call: AskedCall, user: string, send: (response: CallResponse, owner: Owner) => void): Reply {
     const owner = callOwner({ cluster: this.#memory.cluster, principal: user }, call.method)
     const reservation = this.#memory.open(owner)
     const isWrite = (call.requestId?.length ?? 0) > 0
     const reply: Reply = (answer) => {
       if (!this.#open.delete(open)) return
       const fits = reservation.tryResize(sizeOf(answer))
-      const response = fits ? answer : { ...refusal(Errors.tooManyRequests()), unknown: isWrite }
+      const response = fits ? answer : { ...rejection(Errors.tooManyRequests()), unknown: isWrite }
       this.#turn.reply(() => {
         reservation.release()
         send(response, owner)
@@ -49,6 +49,7 @@ export class OpenCalls {
 
   /** Fails all open calls. A write may have been applied nevertheless. */
   refuse(error: EtcdError): void {
-    for (const { isWrite, reply } of [...this.#open]) reply({ ...refusal(error), unknown: isWrite })
+    for (const { isWrite, reply } of [...this.#open])
+      reply({ ...rejection(error), unknown: isWrite })
   }
 }

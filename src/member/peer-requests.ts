@@ -2,14 +2,14 @@
  * What an object answers to a request of the pipeline, whatever it is: a member, blank, or a member
  * that is about to leave. (A removed member answers by itself: member/bootstrap/removed-member.ts.)
  */
-import { BLANK } from '../errors.ts'
+import { UNINITIALIZED } from '../errors.ts'
 import type { Sql } from '../ports.ts'
 import type { quorate } from '../proto/generated/member.js'
 import { fromU64, toU64 } from '../proto/int64.ts'
 import type { Bootstrap } from './bootstrap/bootstrap.ts'
 import type { State } from './state.ts'
 import { loadRemovedMember, removeStorageId } from './storage/member-table.ts'
-import { PeerAnswer, type PeerBatch, WIRE_VERSION } from './storage/peer-codec.ts'
+import { type PeerBatch, PeerResponse, WIRE_VERSION } from './storage/peer-codec.ts'
 import type { RemovalReason } from './storage/removal.ts'
 
 /** What it needs of the object (member.ts). */
@@ -22,28 +22,33 @@ export interface PeerRequestsOwner {
   /** The member was removed, or its cluster deleted, in this turn. */
   onRemoved(why: RemovalReason): void
   /** The object was no member, and never will be one. */
-  onWipedBlank(wipe: quorate.member.IWipe): void
+  onWipedUninitialized(wipe: quorate.member.IWipe): void
 }
 
-function say(fields: PeerAnswer): () => Uint8Array {
-  return () => PeerAnswer.encode({ version: WIRE_VERSION, ...fields }).finish()
+function say(fields: PeerResponse): () => Uint8Array {
+  return () => PeerResponse.encode({ version: WIRE_VERSION, ...fields }).finish()
 }
 
 /** Takes a request, in a turn. Returns the function that builds the answer after the turn. */
 export function answerPeer(owner: PeerRequestsOwner, batch: PeerBatch): () => Uint8Array {
   const { state, bootstrap, knows } = owner
   if (state.kind === 'retired') return say({ refused: state.why })
-  if (batch.blank) return say({ blank: state.kind !== 'living' && !bootstrap.creating, knows })
+  if (batch.uninitialized)
+    return say({ uninitialized: state.kind !== 'living' && !bootstrap.creating, knows })
   if (state.kind === 'living' && state.ending?.kind === 'removed') return say({ refused: 'leaves' })
   if (batch.wipe) return wipe(owner, batch.wipe)
   if (batch.introduce) return say(bootstrap.onIntroduction(batch.introduce))
   if (state.kind !== 'living') {
     // A founder that is removed before it was introduced is to cost nothing.
     if (batch.removal) removeStorageId(owner.sql)
-    return say({ blank: true, refused: BLANK, incarnation: fromU64(bootstrap.incarnation) })
+    return say({
+      uninitialized: true,
+      refused: UNINITIALIZED,
+      incarnation: fromU64(bootstrap.incarnation),
+    })
   }
-  const answer = state.replica.inbox.onRequest(batch)
-  return typeof answer === 'string' ? say({ refused: answer }) : answer
+  const response = state.replica.inbox.onRequest(batch)
+  return typeof response === 'string' ? say({ refused: response }) : response
 }
 
 /**
@@ -52,7 +57,7 @@ export function answerPeer(owner: PeerRequestsOwner, batch: PeerBatch): () => Ui
  */
 function wipe(owner: PeerRequestsOwner, deletion: quorate.member.IWipe): () => Uint8Array {
   const { state, sql } = owner
-  if (state.kind !== 'living') owner.onWipedBlank(deletion)
+  if (state.kind !== 'living') owner.onWipedUninitialized(deletion)
   else if (toU64(deletion.cluster) === state.replica.identity.origin) owner.onRemoved('deleted')
   else return say({ refused: 'belongs to another cluster' })
   return () => {

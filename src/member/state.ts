@@ -3,7 +3,7 @@ import type { RemovedMember } from './bootstrap/removed-member.ts'
 import type { ReplicaOptions } from './replica/options.ts'
 import type { Replica } from './replica/replica.ts'
 import type { RemovalReason } from './storage/removal.ts'
-import type { Answer } from './turn/answer.ts'
+import type { CallResponse } from './turn/answer.ts'
 
 /** What an object is in this life of its memory. */
 export type State =
@@ -34,7 +34,7 @@ export type Ending =
   /** The member was removed, or its cluster deleted. */
   | { readonly kind: 'removed'; readonly why: RemovalReason }
   /** The cluster begins anew with this member, and the caller that asked for it is answered. */
-  | { readonly kind: 'anew'; readonly reply: (answer: Answer) => void }
+  | { readonly kind: 'anew'; readonly reply: (response: CallResponse) => void }
 
 export interface MemberConfig extends Partial<ReplicaOptions> {
   /** Name of the object, e.g. `default/m1`. */

@@ -175,7 +175,7 @@ function readRequest(r: WireReader, parts: ClientMessageReader): void {
 }
 
 /** A part of the answer to a call, as session.proto describes it. */
-export interface Answer {
+export interface CallResponse {
   readonly call: number
   readonly message?: Uint8Array
   readonly partial?: boolean
@@ -188,25 +188,25 @@ export interface Answer {
 }
 
 /** About what an answer takes beside its message. */
-const ANSWER_BYTES = 16
+const RESPONSE_BYTES = 16
 
 /** A ServerMessage of answers; `bytes`: of their messages. */
-export function encodeAnswers(answers: readonly Answer[], bytes: number): Uint8Array {
-  const w = new ReverseWriter(bytes + answers.length * ANSWER_BYTES + ANSWER_BYTES)
-  for (let i = answers.length - 1; i >= 0; i--) {
-    const answer = answers[i] as Answer
+export function encodeResponses(responses: readonly CallResponse[], bytes: number): Uint8Array {
+  const w = new ReverseWriter(bytes + responses.length * RESPONSE_BYTES + RESPONSE_BYTES)
+  for (let i = responses.length - 1; i >= 0; i--) {
+    const response = responses[i] as CallResponse
     const { mark } = w
-    if (answer.reason !== undefined) w.string(9, answer.reason)
-    if (answer.timing !== undefined) w.string(8, answer.timing)
-    if (answer.code) {
-      w.bool(7, answer.unknown ?? false)
-      w.string(6, answer.text ?? '')
-      w.number(5, answer.code)
+    if (response.reason !== undefined) w.string(9, response.reason)
+    if (response.timing !== undefined) w.string(8, response.timing)
+    if (response.code) {
+      w.bool(7, response.unknown ?? false)
+      w.string(6, response.text ?? '')
+      w.number(5, response.code)
     }
-    if (answer.more) w.bool(4, true)
-    if (answer.partial) w.bool(3, true)
-    w.bytes(2, answer.message ?? NOTHING)
-    w.number(1, answer.call)
+    if (response.more) w.bool(4, true)
+    if (response.partial) w.bool(3, true)
+    w.bytes(2, response.message ?? NOTHING)
+    w.number(1, response.call)
     w.submessage(2, mark)
   }
   return w.view()

@@ -94,8 +94,9 @@ export class Core {
     this.tracker.use(membership.conf, membership.progress)
     this.isLearner = membership.progress.get(this.id)?.isLearner ?? false
 
-    const blank = hardState.term === 0 && hardState.vote === NO_MEMBER && hardState.commit === 0
-    if (!blank) {
+    const uninitialized =
+      hardState.term === 0 && hardState.vote === NO_MEMBER && hardState.commit === 0
+    if (!uninitialized) {
       const { committed, lastIndex } = this.log
       invariant(
         hardState.commit >= committed && hardState.commit <= lastIndex,
@@ -107,7 +108,7 @@ export class Core {
       this.vote = hardState.vote
     }
     invariant(
-      blank || this.term >= this.log.lastTerm,
+      uninitialized || this.term >= this.log.lastTerm,
       'the stored term is that of the log or newer',
       this.term,
       this.log.lastTerm,

@@ -221,7 +221,7 @@ export class Raft {
    * A learner has lost everything that it acknowledged. A voter's acknowledgements are not taken
    * back, because others rely on them.
    */
-  reportBlank(id: MemberId): void {
+  reportUninitialized(id: MemberId): void {
     const { tracker, log } = this.core
     const progress = new Map(tracker.progress)
     if (progress.get(id)?.isLearner !== true) return

@@ -32,13 +32,13 @@ function serve(r: Core, requests: readonly Message[]): void {
   // Being alone is not the same as "one voter": a removed leader may lead the one voter for a
   // while, and that voter can depose it.
   if (r.config.readOnly === ReadOnlyOption.LeaseBased || r.tracker.isOnlyVoter(r.id)) {
-    for (const m of requests) answer(r, m, readIndexOf(r))
+    for (const m of requests) response(r, m, readIndexOf(r))
     return
   }
   let open = false
   for (const m of requests) {
     if (isConfirmedBy(r, m.from, m.logTerm)) {
-      answer(r, m, readIndexOf(r))
+      response(r, m, readIndexOf(r))
       continue
     }
     r.readOnly.add(m, readIndexOf(r))
@@ -61,10 +61,10 @@ export function readAcknowledged(r: Core, m: Message): void {
  * itself has changed.
  */
 export function answerConfirmed(r: Core): void {
-  for (const { request, index } of r.readOnly.advance(r.tracker.conf)) answer(r, request, index)
+  for (const { request, index } of r.readOnly.advance(r.tracker.conf)) response(r, request, index)
 }
 
-function answer(r: Core, m: Message, index: LogIndex): void {
+function response(r: Core, m: Message, index: LogIndex): void {
   if (m.from === NO_MEMBER || m.from === r.id) r.readStates.push({ index, context: m.context })
   else send(r, MessageType.ReadIndexResp, m.from, { index, context: m.context })
 }

@@ -18,7 +18,7 @@ export type Command =
   /** So many milliseconds pass at once; done when the leases that ended by it are gone. */
   | { readonly do: 'advance'; readonly ms: number }
 
-export interface Answer {
+export interface CallResponse {
   /** Why it was not done. */
   readonly error?: string
   readonly cluster?: string
@@ -46,7 +46,7 @@ export class Commands {
     this.#ctx = ctx
   }
 
-  async run(cluster: string, command: Command): Promise<Answer> {
+  async run(cluster: string, command: Command): Promise<CallResponse> {
     try {
       return await this.#do(cluster, command)
     } catch (e) {
@@ -55,7 +55,7 @@ export class Commands {
     }
   }
 
-  async #do(cluster: string, command: Command): Promise<Answer> {
+  async #do(cluster: string, command: Command): Promise<CallResponse> {
     switch (command.do) {
       case 'make':
         return this.#make(command.members)
@@ -78,7 +78,7 @@ export class Commands {
     }
   }
 
-  async #make(many: number): Promise<Answer> {
+  async #make(many: number): Promise<CallResponse> {
     const cluster = `test-${++made}`
     const members = Array.from({ length: many }, (_, i) => `m${i + 1}`)
     const body = JSON.stringify({ members, regions: members.map(() => 'auto') })
@@ -87,7 +87,7 @@ export class Commands {
     return { cluster, members }
   }
 
-  async #cutOff(cluster: string, members: readonly string[]): Promise<Answer> {
+  async #cutOff(cluster: string, members: readonly string[]): Promise<CallResponse> {
     const { lost, objects } = await this.#faults(cluster)
     for (const member of members)
       if (!objects.has(member))
@@ -97,7 +97,7 @@ export class Commands {
     return {}
   }
 
-  async #killLeader(cluster: string): Promise<Answer> {
+  async #killLeader(cluster: string): Promise<CallResponse> {
     const faults = await this.#faults(cluster)
     const { lost } = faults
     const leader = await this.#leader(cluster)
@@ -110,7 +110,7 @@ export class Commands {
     return { leader }
   }
 
-  async #advance(cluster: string, ms: number): Promise<Answer> {
+  async #advance(cluster: string, ms: number): Promise<CallResponse> {
     const leader = this.#stub(cluster, await this.#leader(cluster))
     await leader.advance(ms)
     while (await leader.isExpiring) await scheduler.wait(LOOK_MS)

@@ -4,17 +4,17 @@
  */
 import { WorkerEntrypoint } from 'cloudflare:workers'
 import {
-  type BindingAnswer,
   type BindingCallOptions,
   type BindingProps,
+  type BindingResponse,
   callByBinding,
   scopeOfBinding,
   sessionByBinding,
 } from '../worker/binding/binding.ts'
 import { type Env, edge, ports } from '../worker/edge.ts'
-import { errorAnswer } from '../worker/http/answer.ts'
-import { refusalOf } from '../worker/http/gate.ts'
-import { type Answer, type Command, Commands } from './commands.ts'
+import { errorResponse } from '../worker/http/answer.ts'
+import { rejectionOf } from '../worker/http/gate.ts'
+import { type CallResponse, type Command, Commands } from './commands.ts'
 
 import { reaching } from './faults.ts'
 
@@ -28,7 +28,11 @@ const current = new Map<string, string>()
 
 /** As in a deployment, but one binding reaches one cluster after the other. */
 export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
-  call(method: number, request: Uint8Array, options?: BindingCallOptions): Promise<BindingAnswer> {
+  call(
+    method: number,
+    request: Uint8Array,
+    options?: BindingCallOptions,
+  ): Promise<BindingResponse> {
     return callByBinding(this.#binding, method, request, options)
   }
 
@@ -41,12 +45,12 @@ export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
   }
 
   /** Carries out a command for the cluster that this binding reaches. */
-  async testing(command: Command): Promise<Answer> {
-    const answer = await new Commands(this.env, this.ctx).run(this.#cluster, command)
-    if (command.do === 'make' && answer.cluster !== undefined) {
-      current.set(this.#named, answer.cluster)
+  async testing(command: Command): Promise<CallResponse> {
+    const response = await new Commands(this.env, this.ctx).run(this.#cluster, command)
+    if (command.do === 'make' && response.cluster !== undefined) {
+      current.set(this.#named, response.cluster)
     }
-    return answer
+    return response
   }
 
   get #named(): string {
@@ -69,16 +73,16 @@ export default {
     if (pathname !== '/testing' || request.method === 'OPTIONS')
       return edge.fetch(request, reaching(env), ctx)
     // Commands act as the owner, so only this machine may send them, whatever the variables allow.
-    const refusal = refusalOf(
+    const rejection = rejectionOf(
       { method: request.method, headers: request.headers, request },
       host,
       {},
     )
-    if (refusal !== null) return errorAnswer(refusal)
+    if (rejection !== null) return errorResponse(rejection)
     const command = (await request.json()) as Command
     const cluster = searchParams.get('cluster') ?? ''
-    const answer = await new Commands(env, ctx).run(cluster, command)
+    const response = await new Commands(env, ctx).run(cluster, command)
     // A test may run in what behaves as a page does, happy-dom say.
-    return Response.json(answer, { headers: { 'access-control-allow-origin': '*' } })
+    return Response.json(response, { headers: { 'access-control-allow-origin': '*' } })
   },
 } satisfies ExportedHandler<Env>

@@ -11,9 +11,9 @@ import { DEFAULT_OPTIONS } from './context/context.ts'
 import { memoryOwner } from './context/owner.ts'
 import { Subrequests } from './context/subrequests.ts'
 import { Trace } from './context/trace.ts'
-import { errorAnswer, forPage, pageNotFound, preflight, redirect } from './http/answer.ts'
+import { errorResponse, forPage, pageNotFound, preflight, redirect } from './http/answer.ts'
 import { addressOf } from './http/caller.ts'
-import { isDoubtful, refusalOf } from './http/gate.ts'
+import { isDoubtful, rejectionOf } from './http/gate.ts'
 import { isLoopback } from './http/loopback.ts'
 import type { Pages } from './http/pages.ts'
 import { detourOf } from './http/rebound.ts'
@@ -55,7 +55,7 @@ export class App<E extends EdgeEnv> {
         response = await this.#router.route(context)
       }
     } catch (e) {
-      response = errorAnswer(toEtcdError(e, trace))
+      response = errorResponse(toEtcdError(e, trace))
     }
     const path = context !== null && PATHS.has(context.path) ? context.path : 'other'
     countRequest(context?.target.cluster ?? DEFAULT_CLUSTER, path, response.status)
@@ -79,14 +79,14 @@ export class App<E extends EdgeEnv> {
     const { method, url } = request
     const { authority, path } = splitURL(url)
     const entering = { method, headers, request }
-    const rejection = refusalOf(entering, authority, env) ?? guessable(env)
-    if (rejection !== null) return errorAnswer(rejection)
+    const rejection = rejectionOf(entering, authority, env) ?? guessable(env)
+    if (rejection !== null) return errorResponse(rejection)
     const detour = isDoubtful(entering, authority, env) ? detourOf(url) : null
     if (detour !== null) return redirect(detour)
     if (method === 'OPTIONS') return preflight()
     const resolved = resolve(path, headers.get('quorate-cluster'))
     if (resolved === null)
-      return /^\/clusters\/[^/]+$/.test(path) ? errorAnswer(badName()) : pageNotFound()
+      return /^\/clusters\/[^/]+$/.test(path) ? errorResponse(badName()) : pageNotFound()
     const { target } = resolved
     const authRequired = closedToStrangers(env)
     const isLocal = isLoopback(authority)

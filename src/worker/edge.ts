@@ -8,7 +8,7 @@ import { scheduledBackups } from './owner/backups.ts'
 import type { EdgeEnv } from './routes.ts'
 import type { MembersEnv } from './routing/caller.ts'
 import { clusterClient } from './routing/cluster-client.ts'
-import { createCluster, founderClient } from './routing/cluster-creation.ts'
+import { createCluster, initialMemberClient } from './routing/cluster-creation.ts'
 import { forgetLocation } from './routing/cluster-locations.ts'
 import { membersWatch } from './routing/watch-client.ts'
 
@@ -19,7 +19,7 @@ export const ports: EdgePorts<Env> = {
   client: clusterClient,
   watch: membersWatch,
   create: createCluster,
-  founder: founderClient,
+  initialMember: initialMemberClient,
   forget: (cluster) => forgetLocation(cluster, null),
 }
 

@@ -5,9 +5,9 @@
  */
 import { waitUntil } from 'cloudflare:workers'
 import {
-  type BindingAnswer,
   type BindingCallOptions,
   type BindingProps,
+  type BindingResponse,
   callByBinding,
   scopeOfBinding,
   sessionByBinding,
@@ -31,7 +31,7 @@ export interface Quorate {
 }
 
 export interface EmbeddedBinding {
-  call(method: number, request: Uint8Array, options?: BindingCallOptions): Promise<BindingAnswer>
+  call(method: number, request: Uint8Array, options?: BindingCallOptions): Promise<BindingResponse>
   scope(): Promise<string | null>
   fetch(url: string, init?: { readonly cf?: object | undefined }): Promise<Response>
 }

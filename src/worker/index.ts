@@ -4,9 +4,9 @@
  */
 import { WorkerEntrypoint } from 'cloudflare:workers'
 import {
-  type BindingAnswer,
   type BindingCallOptions,
   type BindingProps,
+  type BindingResponse,
   callByBinding,
   scopeOfBinding,
   sessionByBinding,
@@ -18,7 +18,11 @@ export type { Env } from './edge.ts'
 
 /** What `connect(env.QUORATE)` of @quorate/client calls, with env.QUORATE bound to this class. */
 export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
-  call(method: number, request: Uint8Array, options?: BindingCallOptions): Promise<BindingAnswer> {
+  call(
+    method: number,
+    request: Uint8Array,
+    options?: BindingCallOptions,
+  ): Promise<BindingResponse> {
     return callByBinding(this.#binding, method, request, options)
   }
 

@@ -16,15 +16,15 @@ import { keepAliveSocket, watchSocket } from './gateway/sockets.ts'
 import { postStream } from './gateway/streams.ts'
 import { postUnary } from './gateway/unary.ts'
 import {
-  errorAnswer,
+  errorResponse,
   gatewayError,
   getOnly,
-  jsonAnswer,
+  jsonResponse,
   pageNotFound,
   redirect,
 } from './http/answer.ts'
 import type { Pages } from './http/pages.ts'
-import { pageAnswer } from './http/pages.ts'
+import { pageResponse } from './http/pages.ts'
 import type { RequestContext } from './http/request-context.ts'
 import { cleanPath, splitURL } from './http/target.ts'
 import { toEtcdError } from './logging/log.ts'
@@ -99,7 +99,7 @@ export class Router {
     for (const [path, serve] of Object.entries(GET_ROUTES))
       hono.all(path, ({ env }) => (env.request.method === 'GET' ? serve(env) : getOnly()))
     hono.notFound(({ env }) => noRoute(env, pages))
-    hono.onError((e, { env }) => errorAnswer(toEtcdError(e, env.trace)))
+    hono.onError((e, { env }) => errorResponse(toEtcdError(e, env.trace)))
   }
 
   /** Serves a request. Rejects with an EtcdError if an RPC fails. */
@@ -126,7 +126,7 @@ function isUpgrade({ headers }: Context): boolean {
 function noRoute({ request, headers, path }: Context, pages: Pages): Response {
   if (PATHS.has(path)) return gatewayError(Code.Unimplemented)
   const fullPath = splitURL(request.url).path
-  const page = pageAnswer(pages, request.method, path, fullPath)
+  const page = pageResponse(pages, request.method, path, fullPath)
   if (page !== null) return page
   const isRoot = path === '/' && fullPath.endsWith('/')
   const isBrowser = request.method === 'GET' && headers.get('accept')?.includes('text/html')
@@ -146,7 +146,7 @@ function version(): Response {
     etcdcluster: ETCD_CLUSTER_VERSION,
     storage: ETCD_STORAGE_VERSION,
   }
-  return jsonAnswer(versions, { 'quorate-version': QUORATE_VERSION })
+  return jsonResponse(versions, { 'quorate-version': QUORATE_VERSION })
 }
 
 /** Restricts a handler to the deployment's owner (owner/proof.ts). */

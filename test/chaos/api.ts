@@ -2,7 +2,7 @@
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { b64 } from '../harness/encoding.ts'
-import type { Answer, Change, Event, Kv, Request, State, Step } from './history.ts'
+import type { CallResponse, Change, Event, Kv, Request, State, Step } from './history.ts'
 
 export type Json = Readonly<Record<string, unknown>>
 
@@ -10,7 +10,7 @@ export type Json = Readonly<Record<string, unknown>>
 export class Refused extends Error {}
 
 /** Answers after which the same call can't be done any more: etcd's codes of gRPC. */
-const REFUSALS: ReadonlySet<unknown> = new Set([3, 5, 6, 9, 11])
+const REJECTIONS: ReadonlySet<unknown> = new Set([3, 5, 6, 9, 11])
 
 const fromB64 = (text: unknown): string => Buffer.from(String(text ?? ''), 'base64').toString()
 
@@ -25,17 +25,17 @@ export async function post<T = Json>(
   headers: Readonly<Record<string, string>> = {},
 ): Promise<T> {
   const signal = AbortSignal.timeout(ms)
-  const answer = await open(url, path, body, signal, headers)
-  const said = await text(answer)
-  if (answer.statusCode === 200) return JSON.parse(said) as T
+  const response = await open(url, path, body, signal, headers)
+  const said = await text(response)
+  if (response.statusCode === 200) return JSON.parse(said) as T
   let code: unknown
   try {
     code = (JSON.parse(said) as Json).code
   } catch {
     // It is no answer of the API.
   }
-  const why = `${path}: ${answer.statusCode} ${said.slice(0, 200)}`
-  throw REFUSALS.has(code) ? new Refused(why) : new Error(why)
+  const why = `${path}: ${response.statusCode} ${said.slice(0, 200)}`
+  throw REJECTIONS.has(code) ? new Refused(why) : new Error(why)
 }
 
 /** The answer as it comes in. */
@@ -77,16 +77,16 @@ function kvOf({ key, value, create_revision, mod_revision, version }: WireKv): K
   }
 }
 
-interface WireAnswer {
+interface WireResponse {
   readonly header?: { readonly revision?: string }
   readonly kvs?: readonly WireKv[]
   readonly prev_kv?: WireKv
   readonly prev_kvs?: readonly WireKv[]
   readonly succeeded?: boolean
-  readonly responses?: readonly Readonly<Record<string, WireAnswer>>[]
+  readonly responses?: readonly Readonly<Record<string, WireResponse>>[]
 }
 
-function kvsOf({ kvs, prev_kv, prev_kvs }: WireAnswer): readonly Kv[] {
+function kvsOf({ kvs, prev_kv, prev_kvs }: WireResponse): readonly Kv[] {
   return [...(kvs ?? []), ...(prev_kvs ?? []), ...(prev_kv ? [prev_kv] : [])].map(kvOf)
 }
 
@@ -109,12 +109,12 @@ export async function ask(
   request: Request,
   ms: number,
   headers?: Readonly<Record<string, string>>,
-): Promise<Answer> {
+): Promise<CallResponse> {
   const [first, ...others] = request.success
   if (first !== undefined && others.length === 0 && request.compare.length === 0) {
     const [path, , body] = wireOf(first)
-    const answer = await post<WireAnswer>(url, path, body, ms, headers)
-    return { revision: revisionOf(answer), succeeded: true, results: [kvsOf(answer)] }
+    const response = await post<WireResponse>(url, path, body, ms, headers)
+    return { revision: revisionOf(response), succeeded: true, results: [kvsOf(response)] }
   }
   const steps = (all: readonly Step[]) =>
     all.map((step) => {
@@ -128,9 +128,9 @@ export async function ask(
     mod_revision: String(mod),
   }))
   const body = { compare, success: steps(request.success), failure: steps(request.failure) }
-  const answer = await post<WireAnswer>(url, '/v3/kv/txn', body, ms, headers)
-  const results = (answer.responses ?? []).map((one) => kvsOf(Object.values(one)[0] ?? {}))
-  return { revision: revisionOf(answer), succeeded: answer.succeeded ?? false, results }
+  const response = await post<WireResponse>(url, '/v3/kv/txn', body, ms, headers)
+  const results = (response.responses ?? []).map((one) => kvsOf(Object.values(one)[0] ?? {}))
+  return { revision: revisionOf(response), succeeded: response.succeeded ?? false, results }
 }
 
 function revisionOf({ header }: { readonly header?: { readonly revision?: string } }): number {
@@ -140,8 +140,8 @@ function revisionOf({ header }: { readonly header?: { readonly revision?: string
 /** All keys, as this member has them: `isSerializable` for without asking the others. */
 export async function stateOf(url: string, ms: number, isSerializable = false): Promise<State> {
   const all = { key: b64('\0'), range_end: b64('\0'), serializable: isSerializable }
-  const answer = await post<WireAnswer>(url, '/v3/kv/range', all, ms)
-  return { revision: revisionOf(answer), kvs: kvsOf(answer) }
+  const response = await post<WireResponse>(url, '/v3/kv/range', all, ms)
+  return { revision: revisionOf(response), kvs: kvsOf(response) }
 }
 
 /** Forgets what was before this revision. */
@@ -170,10 +170,10 @@ export async function membersOf(url: string, ms: number): Promise<ReadonlyMap<st
 
 /** The state as a file, from this member. */
 export async function snapshotOf(url: string, ms: number): Promise<Buffer> {
-  const answer = await open(url, '/v3/maintenance/snapshot', {}, AbortSignal.timeout(ms))
-  const pieces = (await text(answer)).trim().split('\n')
+  const response = await open(url, '/v3/maintenance/snapshot', {}, AbortSignal.timeout(ms))
+  const chunks = (await text(response)).trim().split('\n')
   return Buffer.concat(
-    pieces.map((line) => {
+    chunks.map((line) => {
       const { result } = JSON.parse(line) as { readonly result?: { readonly blob?: string } }
       if (result === undefined) throw new Error(`no snapshot: ${line.slice(0, 200)}`)
       return Buffer.from(result.blob ?? '', 'base64')
@@ -203,10 +203,10 @@ export async function* watch(
   signal: AbortSignal,
 ): AsyncGenerator<Change> {
   const create_request = { key: b64('\0'), range_end: b64('\0'), start_revision: String(from) }
-  const answer = await open(url, '/v3/watch', { create_request }, signal)
+  const response = await open(url, '/v3/watch', { create_request }, signal)
   let rest = ''
-  for await (const piece of answer.setEncoding('utf8')) {
-    const lines = (rest + piece).split('\n')
+  for await (const chunk of response.setEncoding('utf8')) {
+    const lines = (rest + chunk).split('\n')
     rest = lines.pop() ?? ''
     for (const line of lines) {
       const { result, error } = JSON.parse(line) as WatchMessage

@@ -94,7 +94,7 @@ export class Member {
     if (this.#isAdded) args.push('--initial-cluster-state', 'existing')
     const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] })
     for (const stream of [child.stdout, child.stderr])
-      stream.on('data', (piece: Buffer) => appendFileSync(this.#log, piece))
+      stream.on('data', (chunk: Buffer) => appendFileSync(this.#log, chunk))
     this.#child = child
   }
 
@@ -184,9 +184,9 @@ export class Cluster {
     mkdirSync(dir, { recursive: true })
     const names = Array.from({ length: size }, (_, i) => `m${i + 1}`)
     const places = await placesOf(...names)
-    const founders = places.map(({ name, peer }) => `${name}=${urlAt(peer)}`).join()
+    const initialMembers = places.map(({ name, peer }) => `${name}=${urlAt(peer)}`).join()
     const members = places.map(
-      (place) => new Member(program, dir, place, ['--initial-cluster', founders]),
+      (place) => new Member(program, dir, place, ['--initial-cluster', initialMembers]),
     )
     return Cluster.#run(program, dir, members, places)
   }

@@ -11,7 +11,7 @@ import type { Weather } from './wire.ts'
 const START_MS = 15_000
 /** How long a cluster may take to change its members, whatever else happens to it. */
 const PERSUADE_MS = 60_000
-const ANSWER_MS = 5000
+const RESPONSE_MS = 5000
 
 export interface Kind {
   readonly name: string
@@ -100,14 +100,14 @@ async function replace({ victims, others }: World): Promise<void> {
   for (const member of victims) {
     await member.kill()
     await persuade(others, async (door) => {
-      const ID = (await membersOf(door, ANSWER_MS)).get(member.peerURL)
-      if (ID !== undefined) await post(door, '/v3/cluster/member/remove', { ID }, ANSWER_MS)
+      const ID = (await membersOf(door, RESPONSE_MS)).get(member.peerURL)
+      if (ID !== undefined) await post(door, '/v3/cluster/member/remove', { ID }, RESPONSE_MS)
     })
     member.wipe()
     await persuade(others, async (door) => {
-      const isThere = (await membersOf(door, ANSWER_MS)).has(member.peerURL)
+      const isThere = (await membersOf(door, RESPONSE_MS)).has(member.peerURL)
       const body = { peerURLs: [member.peerURL] }
-      if (!isThere) await post(door, '/v3/cluster/member/add', body, ANSWER_MS)
+      if (!isThere) await post(door, '/v3/cluster/member/add', body, RESPONSE_MS)
     })
     member.start()
     await getsWell(member)

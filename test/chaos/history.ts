@@ -24,7 +24,7 @@ export interface Request {
   readonly failure: readonly Step[]
 }
 
-export interface Answer {
+export interface CallResponse {
   readonly revision: number
   readonly succeeded: boolean
   /** For each step: what was read, deleted or there before. */
@@ -38,7 +38,7 @@ export interface Call {
   readonly begin: number
   readonly end: number
   /** null: nobody knows whether it was done, then or at any later time. */
-  readonly answer: Answer | null
+  readonly response: CallResponse | null
 }
 
 /** One revision of the cluster's history. */

@@ -7,7 +7,7 @@ import type { Load } from './load.ts'
 
 const LOCKS = 2
 const TTL_S = [2, 3] as const
-const ANSWER_MS = 2000
+const RESPONSE_MS = 2000
 /** A lock may have to be waited for. */
 const LOCK_MS = 8000
 const AGAIN_MS = 100
@@ -65,7 +65,7 @@ export class Holders {
     const door = this.#doors[at % this.#doors.length] ?? ''
     const begin = performance.now()
     const grant = { TTL: String(prng.between(...TTL_S)) }
-    const { ID, TTL } = await post<Lived>(door, '/v3/lease/grant', grant, ANSWER_MS)
+    const { ID, TTL } = await post<Lived>(door, '/v3/lease/grant', grant, RESPONSE_MS)
     const lease: Lease = { key: `lease/${ID}`, begin, until: begin + Number(TTL) * 1000 }
     const put = { put: lease.key, value: client, lease: ID }
     await this.#load.ask(client, at, { compare: [], success: [put], failure: [] })
@@ -84,10 +84,10 @@ export class Holders {
       this.holds.push(hold)
       const end = prng.float()
       // Some give back the lock, some end their lease, some just leave.
-      if (end < 0.5) await post(door, '/v3/lock/unlock', { key }, ANSWER_MS)
+      if (end < 0.5) await post(door, '/v3/lock/unlock', { key }, RESPONSE_MS)
       else if (end < 0.75) {
         lease.until = Math.min(lease.until, performance.now())
-        await post(door, '/v3/lease/revoke', { ID }, ANSWER_MS)
+        await post(door, '/v3/lease/revoke', { ID }, RESPONSE_MS)
       } else hold.until = lease.until
     } finally {
       kept.abort()
@@ -102,7 +102,7 @@ export class Holders {
           door,
           '/v3/lease/keepalive',
           { ID },
-          ANSWER_MS,
+          RESPONSE_MS,
         )
         // Without a TTL it was over before.
         const ttl = Number(result?.TTL ?? 0)

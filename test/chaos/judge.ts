@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process'
 import { text } from 'node:stream/consumers'
 import {
-  type Answer,
   type Call,
+  type CallResponse,
   type Change,
   type Event,
   type Request,
@@ -89,8 +89,8 @@ function endedEarly({ leases, calls, changes, jumps }: Observed): string[] {
     events.flatMap(({ kind, kv }) => {
       const lease = byKey.get(kv.key)
       if (lease === undefined || kind === 'put') return []
-      const seen = calls.flatMap(({ answer, end }) =>
-        answer !== null && answer.revision >= revision ? [end] : [],
+      const seen = calls.flatMap(({ response, end }) =>
+        response !== null && response.revision >= revision ? [end] : [],
       )
       const early = lease.until - Math.min(...seen) - allowance(jumps, lease.until)
       return early > 0 ? [`${kv.key} was gone ${early.toFixed()} ms before its lease ends`] : []
@@ -132,11 +132,11 @@ function place({ start, calls, changes }: Observed): {
   for (const call of calls) {
     for (const step of [...call.request.success, ...call.request.failure])
       if ('put' in step) byValue.set(step.value, call)
-    if (call.answer !== null && writes(call.request, call.answer))
-      byRevision.set(call.answer.revision, call)
+    if (call.response !== null && writes(call.request, call.response))
+      byRevision.set(call.response.revision, call)
   }
   const deletions = calls
-    .filter(({ answer, request }) => answer === null && !puts(request))
+    .filter(({ response, request }) => response === null && !puts(request))
     .sort((a, b) => a.begin - b.begin)
   /** Of two deletions whose fate nobody knows, the first that was asked can be the first done. */
   const deletes = (key: string | undefined): Call | undefined => {
@@ -169,13 +169,13 @@ function place({ start, calls, changes }: Observed): {
   const placed = calls
     .map((call) => ({ ...call, at: at.get(call) ?? 0 }))
     // All that was done is in the history: what is not there had no effect.
-    .filter(({ answer, at }) => answer !== null || at > 0)
+    .filter(({ response, at }) => response !== null || at > 0)
   return { placed: [...placed, ...own], strange }
 }
 
 const puts = ({ success }: Request): boolean => success.some((step) => 'put' in step)
 
-function writes(request: Request, { succeeded, results }: Answer): boolean {
+function writes(request: Request, { succeeded, results }: CallResponse): boolean {
   return (succeeded ? request.success : request.failure).some(
     (step, i) => 'put' in step || ('delete' in step && results[i]?.length !== 0),
   )
@@ -186,7 +186,7 @@ function ofCluster({ revision, events }: Change): Placed {
   const stepOf = ({ kind, kv }: Event): Step =>
     kind === 'put' ? { put: kv.key, value: kv.value } : { delete: kv.key }
   const request = { compare: [], success: events.map(stepOf), failure: [] }
-  return { client: 'cluster', request, begin: 0, end: 0, answer: null, at: revision }
+  return { client: 'cluster', request, begin: 0, end: 0, response: null, at: revision }
 }
 
 interface Verdict {

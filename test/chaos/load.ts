@@ -2,12 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Prng } from '../harness/prng.ts'
 import { ask, Refused, stateOf } from './api.ts'
-import type { Answer, Call, Request, State, Step } from './history.ts'
+import type { Call, CallResponse, Request, State, Step } from './history.ts'
 
 const KEYS = 8
 export const PREFIX = 'kv/'
 const PREFIX_END = 'kv0'
-const ANSWER_MS = 3000
+const RESPONSE_MS = 3000
 const THINK_MS = 25
 const AGAIN_MS = 20
 /** How many ask a member for what it has; how many writes have a name, and how often they are sent. */
@@ -53,10 +53,10 @@ export class Load {
       if (prng.chance(SERIALIZABLE)) await this.#look(this.#door(at))
       const request = draw(prng, `${name}.${turn}`, known)
       const id = this.#takesNames && prng.chance(NAMED) ? hexOf(prng) : undefined
-      const answer = await this.ask(name, at, request, id)
-      for (const { key, mod } of answer?.results.flat() ?? []) known.set(key, mod)
+      const response = await this.ask(name, at, request, id)
+      for (const { key, mod } of response?.results.flat() ?? []) known.set(key, mod)
       // Who is not answered asks elsewhere.
-      if (answer === null) at++
+      if (response === null) at++
       await sleep(prng.exponential(THINK_MS))
     }
   }
@@ -67,7 +67,7 @@ export class Load {
 
   /** What one member has, without asking the others. */
   async #look(door: string): Promise<void> {
-    const state = await stateOf(door, ANSWER_MS, true).catch(() => null)
+    const state = await stateOf(door, RESPONSE_MS, true).catch(() => null)
     if (state !== null) this.states.push(state)
   }
 
@@ -75,13 +75,18 @@ export class Load {
    * Remembers what was answered; null: nothing was. `id`: it is asked again under this name, door
    * after door, and is still one call.
    */
-  async ask(client: string, door: number, request: Request, id?: string): Promise<Answer | null> {
+  async ask(
+    client: string,
+    door: number,
+    request: Request,
+    id?: string,
+  ): Promise<CallResponse | null> {
     const begin = performance.now()
     const headers = id === undefined ? {} : { 'quorate-request-id': id }
-    let answer: Answer | null = null
-    for (let tries = 0; answer === null && tries < (id === undefined ? 1 : TRIES); tries++) {
+    let response: CallResponse | null = null
+    for (let tries = 0; response === null && tries < (id === undefined ? 1 : TRIES); tries++) {
       try {
-        answer = await ask(this.#door(door + tries), request, ANSWER_MS, headers)
+        response = await ask(this.#door(door + tries), request, RESPONSE_MS, headers)
       } catch (error) {
         // An earlier try may have been more than that.
         if (tries === 0 && error instanceof Refused) return null
@@ -90,10 +95,10 @@ export class Load {
     }
     const end = performance.now()
     const isRead = request.success.every((step) => 'get' in step)
-    if (answer !== null && !isRead) this.progress.push(end)
+    if (response !== null && !isRead) this.progress.push(end)
     // A read that was not answered says nothing.
-    if (answer !== null || !isRead) this.calls.push({ client, request, begin, end, answer })
-    return answer
+    if (response !== null || !isRead) this.calls.push({ client, request, begin, end, response })
+    return response
   }
 }
 

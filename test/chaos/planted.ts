@@ -15,8 +15,8 @@ function call(
   revision: number | null,
   ...kvs: Kv[]
 ): Call {
-  const answer = revision === null ? null : { revision, succeeded: true, results: [kvs] }
-  return { client, request: one(step), begin, end, answer }
+  const response = revision === null ? null : { revision, succeeded: true, results: [kvs] }
+  return { client, request: one(step), begin, end, response }
 }
 
 const put = (revision: number, written: Kv): Change => {

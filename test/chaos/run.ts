@@ -19,7 +19,7 @@ const HOLDERS = 4
 const FAULTS_A_ROUND = 50
 /** After healing there is progress within seconds, on a machine that does nothing else. */
 const HEALED_MS = 60_000
-const ANSWER_MS = 30_000
+const RESPONSE_MS = 30_000
 
 export interface Options {
   readonly seed: string
@@ -91,8 +91,8 @@ async function oneRound(
 ): Promise<Result> {
   const doors = cluster.members.map(({ url }) => url)
   const [door = ''] = doors
-  const start = await stateOf(door, ANSWER_MS)
-  if (start.revision > 1) await compact(door, start.revision, ANSWER_MS)
+  const start = await stateOf(door, RESPONSE_MS)
+  if (start.revision > 1) await compact(door, start.revision, RESPONSE_MS)
   const load = new Load(doors, cluster.program.name === 'quorate')
   const watches = new Watches()
   watches.start(doors, MEMBERS, start.revision + 1)
@@ -116,7 +116,7 @@ async function oneRound(
   const ill = await cluster.ill(HEALED_MS)
   await Promise.all([load.stop(), holders.stop()])
   const { calls, progress } = load
-  const unknown = calls.filter(({ answer }) => answer === null).length
+  const unknown = calls.filter(({ response }) => response === null).length
   const { leases, holds } = holders
   const result = {
     faults: faults.done,
@@ -134,7 +134,7 @@ async function oneRound(
     return { ...result, violations }
   }
 
-  const { revision } = await stateOf(door, ANSWER_MS)
+  const { revision } = await stateOf(door, RESPONSE_MS)
   const changes = await changesOfAll(cluster, start.revision + 1, revision, violations)
   await watches.stop()
   const jumps = faults.done.flatMap(({ kind, begin }) => (kind === CLOCK_AHEAD ? [begin] : []))
@@ -159,7 +159,7 @@ async function changesOfAll(
     members.map(async ({ name, url }) => ({
       name,
       changes: await changesAt(url, from, to),
-      hash: await hashOf(url, to, ANSWER_MS),
+      hash: await hashOf(url, to, RESPONSE_MS),
     })),
   )
   for (const { name, changes, hash } of others) {

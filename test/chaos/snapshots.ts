@@ -7,7 +7,7 @@ import { Cluster, type Program } from './cluster.ts'
 import { type Change, type Kv, type State, stateAfter } from './history.ts'
 import { PREFIX } from './load.ts'
 
-const ANSWER_MS = 30_000
+const RESPONSE_MS = 30_000
 const AGAIN_MS = 200
 const TRIES = 50
 
@@ -15,7 +15,7 @@ const TRIES = 50
 export async function takeSnapshot(doors: readonly string[]): Promise<Buffer | null> {
   for (let i = 0; i < TRIES; i++) {
     try {
-      return await snapshotOf(doors[i % doors.length] ?? '', ANSWER_MS)
+      return await snapshotOf(doors[i % doors.length] ?? '', RESPONSE_MS)
     } catch {
       await sleep(AGAIN_MS)
     }
@@ -37,7 +37,7 @@ export async function checkSnapshot(
   const file = join(dir, 'snapshot.db')
   writeFileSync(file, snapshot)
   const cluster = await Cluster.restore(program, place, file)
-  const restored = await stateOf(cluster.members[0]?.url ?? '', ANSWER_MS)
+  const restored = await stateOf(cluster.members[0]?.url ?? '', RESPONSE_MS)
   await cluster.end()
   // Leases go on, so their keys may be gone by now.
   const shown = (kvs: readonly Kv[]) =>

@@ -4,7 +4,7 @@ import { watch } from './api.ts'
 import type { Change } from './history.ts'
 
 const AGAIN_MS = 100
-const ANSWER_MS = 30_000
+const RESPONSE_MS = 30_000
 
 export class Watches {
   readonly heard: { readonly name: string; readonly changes: Change[] }[] = []
@@ -48,7 +48,7 @@ export class Watches {
 /** Everything from one revision to another, as this member tells it now. */
 export async function changesAt(door: string, from: number, to: number): Promise<Change[]> {
   const enough = new AbortController()
-  const signal = AbortSignal.any([enough.signal, AbortSignal.timeout(ANSWER_MS)])
+  const signal = AbortSignal.any([enough.signal, AbortSignal.timeout(RESPONSE_MS)])
   const changes: Change[] = []
   if (from > to) return changes
   for await (const change of watch(door, from, signal)) {

@@ -82,10 +82,10 @@ export class Wire {
 
   async #carry(from: Socket, to: Socket, pair: string): Promise<void> {
     const pass = () => this.#pass(pair)
-    const held = async function* (pieces: AsyncIterable<Buffer>) {
-      for await (const piece of pieces) {
+    const held = async function* (chunks: AsyncIterable<Buffer>) {
+      for await (const chunk of chunks) {
         await pass()
-        yield piece
+        yield chunk
       }
     }
     // A connection that breaks is for those at its ends.

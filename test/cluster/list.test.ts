@@ -3,10 +3,10 @@ import {
   type ClusterList,
   changedList,
   checkList,
-  type Founder,
+  type InitialMember,
   type ListChange,
   NO_CLUSTERS,
-  refusalOfList,
+  rejectionOfList,
 } from '../../src/cluster/list.ts'
 import {
   decodeList,
@@ -18,15 +18,19 @@ import { MAX_CLUSTER_LIST_BYTES, MAX_CLUSTERS } from '../../src/limits.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { clusterId } from '../../src/types.ts'
 
-const founders = (...names: string[]): Founder[] =>
+const initialMembers = (...names: string[]): InitialMember[] =>
   names.map((name) => ({ name, region: 'wnam', clientUrl: '' }))
 let ids = 0n
-const make = (name: string, members = founders('m1', 'm2', 'm3'), id = ++ids): ListChange => ({
+const make = (
+  name: string,
+  members = initialMembers('m1', 'm2', 'm3'),
+  id = ++ids,
+): ListChange => ({
   kind: 'make',
   restored: false,
   name,
   id: clusterId(id),
-  founders: members,
+  initialMembers: members,
 })
 const remove = (name: string): ListChange => ({ kind: 'remove', name })
 const ready = (generation: number): ListChange => ({ kind: 'ready', generation })
@@ -49,7 +53,7 @@ const told = (
 function applied(list: ClusterList, ...changes: ListChange[]): ClusterList {
   for (const change of changes) {
     const logged = listChangeFromWire(quorate.member.ClusterChange.decode(encodeListChange(change)))
-    expect(refusalOfList(checkList(list, logged), logged)?.message).toBeUndefined()
+    expect(rejectionOfList(checkList(list, logged), logged)?.message).toBeUndefined()
     list = decodeList(encodeList(changedList(list, logged)))
   }
   return list
@@ -57,7 +61,7 @@ function applied(list: ClusterList, ...changes: ListChange[]): ClusterList {
 
 function refused(list: ClusterList, change: ListChange): string | undefined {
   const reason = checkList(list, change)
-  return refusalOfList(reason, change)?.message
+  return rejectionOfList(reason, change)?.message
 }
 
 test('a cluster is on record before it is ready, and each that is made has a new generation, under an old name too', () => {
@@ -94,7 +98,7 @@ describe('what is refused', () => {
     ['its own first try', make('made', undefined, 100n), undefined],
     [
       'one that is being made, with other members',
-      make('half', founders('m1')),
+      make('half', initialMembers('m1')),
       'quorate: cluster half is being made with other members or regions: ask for those again, or for none, or delete it',
     ],
     ['one that is being made, with the same', make('half'), undefined],
@@ -118,7 +122,8 @@ describe('what is refused', () => {
 
   test(`the ${MAX_CLUSTERS + 1}st cluster, and as many again once one is gone for good`, () => {
     let list = NO_CLUSTERS
-    for (let i = 0; i < MAX_CLUSTERS; i++) list = changedList(list, make(`c${i}`, founders('m1')))
+    for (let i = 0; i < MAX_CLUSTERS; i++)
+      list = changedList(list, make(`c${i}`, initialMembers('m1')))
     expect(refused(list, make('more'))).toBe('quorate: too many clusters')
     list = applied(list, remove('c0'))
     expect(refused(list, make('more')), 'its member does not know yet').toBe(

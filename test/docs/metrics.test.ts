@@ -24,7 +24,7 @@ function families(): Map<string, Family> {
     const { leader } = cluster
     leader.put('', '')
     leader.alarm(AlarmAction.Activate, AlarmType.NoSpace, 1n)
-    leader.life?.member.onEdgeCounts([{ path: '/v3/kv/put', status: 200, count: 1 }], 0)
+    leader.incarnation?.member.onEdgeCounts([{ path: '/v3/kv/put', status: 200, count: 1 }], 0)
     const all = leader.metrics()
     for (const [name, family] of behind.metrics()) all.get(name)?.series.push(...family.series)
     return all

@@ -6,8 +6,8 @@ import { BATCH_LINGER_MS, UNCLAIMED_RESPONSE_MS, WORKING_POLL_MS } from '../../s
 import type { Member } from '../../src/member/index.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 
-const { AnswerList, CallList, Method } = quorate.member
-type Answer = quorate.member.IAnswer
+const { ResponseBatch, CallBatch, Method } = quorate.member
+type CallResponse = quorate.member.ICallResponse
 type Call = quorate.member.ICall
 
 const MiB = 1024 * 1024
@@ -20,7 +20,7 @@ let server: CallServer
 /** The last batch that the scripted member received. */
 let batch: {
   calls: readonly Call[]
-  reply(i: number, answer: Answer): void
+  reply(i: number, response: CallResponse): void
   working(i: number): void
 }
 
@@ -28,7 +28,7 @@ beforeEach(() => {
   vi.useFakeTimers()
   budget = new MemoryBudget(80 * MiB, durableClock)
   const calls: Member['calls'] = (list, reply, working = () => {}) => {
-    batch = { calls: list, reply: (i, answer) => reply(i, answer, OWNER), working }
+    batch = { calls: list, reply: (i, response) => reply(i, response, OWNER), working }
   }
   const member = { leaderName: 'm1', boot: 1n, memory: budget.forMember('a/m1'), calls }
   server = new CallServer(member as never, { now: () => 1_800_000_000_123 })
@@ -36,25 +36,28 @@ beforeEach(() => {
 afterEach(() => void vi.useRealTimers())
 
 function post(calls: Call[], acceptBytes = 0): Promise<Response> {
-  return server.list(CallList.encode({ calls, acceptBytes }).finish())
+  return server.list(CallBatch.encode({ calls, acceptBytes }).finish())
 }
 
-async function send(calls: Call[], acceptBytes = 0): Promise<Answer[]> {
+async function send(calls: Call[], acceptBytes = 0): Promise<CallResponse[]> {
   const response = await post(calls, acceptBytes)
-  return AnswerList.decode(new Uint8Array(await response.arrayBuffer())).answers
+  return ResponseBatch.decode(new Uint8Array(await response.arrayBuffer())).responses
 }
 
-const nextOf = (deferred: Answer | undefined): Call => ({
+const nextOf = (deferred: CallResponse | undefined): Call => ({
   method: Method.NEXT,
   body: deferred?.next ?? null,
 })
 
-async function next(deferred: Answer | undefined, acceptBytes = 0): Promise<Answer | undefined> {
+async function next(
+  deferred: CallResponse | undefined,
+  acceptBytes = 0,
+): Promise<CallResponse | undefined> {
   return (await send([nextOf(deferred)], acceptBytes))[0]
 }
 
 /** Returns the placeholder of a response of `bytes`. */
-async function deferLarge(bytes: number): Promise<Answer | undefined> {
+async function deferLarge(bytes: number): Promise<CallResponse | undefined> {
   const sent = send([RANGE])
   batch.reply(0, { body: new Uint8Array(bytes) })
   return (await sent)[0]
@@ -100,15 +103,15 @@ test('NEXT reports again and again that the member is working, until the respons
 test('a batch carries only what the edge accepts, and reports the size of the rest', async () => {
   const sent = send([RANGE, RANGE, PUT], MiB)
   for (const [i, bytes] of [MiB, MiB, 30].entries()) batch.reply(i, { body: new Uint8Array(bytes) })
-  const answers = await sent
-  expect(answers.map(({ body, size }) => [body?.length, size])).toEqual([
+  const responses = await sent
+  expect(responses.map(({ body, size }) => [body?.length, size])).toEqual([
     [MiB, 0],
     [0, MiB],
     [30, 0],
   ])
-  expect(await next(answers[1], MiB - 1)).toMatchObject({ deferred: true, size: MiB })
+  expect(await next(responses[1], MiB - 1)).toMatchObject({ deferred: true, size: MiB })
   expect(budget.used).toBeGreaterThan(MiB)
-  expect((await next(answers[1], MiB))?.body?.length).toBe(MiB)
+  expect((await next(responses[1], MiB))?.body?.length).toBe(MiB)
   expect([vi.getTimerCount(), budget.used]).toEqual([0, 0])
 })
 
@@ -148,6 +151,6 @@ test('a small call does not keep a large batch in memory', () => {
 })
 
 test("a response reports the member's clock, from which the edge measures skew", async () => {
-  const { now } = AnswerList.decode(new Uint8Array(await (await post([])).arrayBuffer()))
+  const { now } = ResponseBatch.decode(new Uint8Array(await (await post([])).arrayBuffer()))
   expect(String(now)).toBe('1800000000123')
 })

@@ -82,7 +82,7 @@ const CASES: readonly (readonly [path: string, body: Json])[] = [
 let passed = 0
 let failed = 0
 /** How often etcd refused for an alarm: a comparison in which it never did would prove nothing. */
-let refusals = 0
+let rejections = 0
 
 type Who = 'root' | 'ann' | 'nobody' | 'forged'
 const tokens = new Map<Who, [string | null, string | null]>([
@@ -92,15 +92,15 @@ const tokens = new Map<Who, [string | null, string | null]>([
 
 async function both(path: string, body: Json, who: Who, when = ''): Promise<void> {
   const [mine, ours] = tokens.get(who) ?? [null, null]
-  const answers = await Promise.all([ask(etcd, path, body, mine), ask(quorate, path, body, ours)])
-  for (const answer of answers)
-    for (const field of ['members', 'token']) if (field in answer) answer[field] = 'some'
+  const responses = await Promise.all([ask(etcd, path, body, mine), ask(quorate, path, body, ours)])
+  for (const response of responses)
+    for (const field of ['members', 'token']) if (field in response) response[field] = 'some'
   // In no order: etcd's come from a map.
-  for (const answer of answers)
-    for (const list of [answer.leases, answer.alarms])
+  for (const response of responses)
+    for (const list of [response.leases, response.alarms])
       if (Array.isArray(list)) list.sort((a, b) => (canon(a) < canon(b) ? -1 : 1))
-  const [want, got] = answers
-  if (/corrupt cluster|space exceeded/.test(String(want.message))) refusals++
+  const [want, got] = responses
+  if (/corrupt cluster|space exceeded/.test(String(want.message))) rejections++
   if (canon(want) === canon(got)) passed++
   else {
     failed++
@@ -158,6 +158,6 @@ for (const auth of [false, true]) {
     for (const one of ['NOSPACE', 'CORRUPT']) await alarm('DEACTIVATE', one, boss)
   }
 }
-console.log(`etcd refused ${refusals} times for an alarm`)
+console.log(`etcd refused ${rejections} times for an alarm`)
 console.log(`${passed} passed, ${failed} failed`)
-process.exitCode = failed === 0 && refusals > 100 ? 0 : 1
+process.exitCode = failed === 0 && rejections > 100 ? 0 : 1

@@ -148,7 +148,7 @@ async function both(path: string, body: Json, who: string | null): Promise<Json>
     ask(etcd, path, body, mine),
     ask(quorate, path, body, ours),
   ])
-  for (const answer of [want, got]) delete answer.members // each has its own
+  for (const response of [want, got]) delete response.members // each has its own
   const kind = String(want.message ?? 'granted')
   kinds.set(kind, (kinds.get(kind) ?? 0) + 1)
   judge(`${who ?? 'nobody'} ${path} ${JSON.stringify(body)}`, want, got)

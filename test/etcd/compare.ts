@@ -43,10 +43,10 @@ export async function ask(
   token: string | null = null,
 ): Promise<Json> {
   const headers: Record<string, string> = token === null ? {} : { authorization: token }
-  const answer = await fetch(base + path, { method: 'POST', body: JSON.stringify(body), headers })
-  const json = (await answer.json()) as Json
-  if (answer.status !== 200)
-    return { status: answer.status, code: json.code, message: json.message }
+  const response = await fetch(base + path, { method: 'POST', body: JSON.stringify(body), headers })
+  const json = (await response.json()) as Json
+  if (response.status !== 200)
+    return { status: response.status, code: json.code, message: json.message }
   for (const field of ['cluster_id', 'member_id', 'raft_term']) strip(json, field)
   return json
 }

@@ -27,7 +27,7 @@ function ask(
   return new Promise((resolve, reject) => {
     const call = request({ hostname, port, path, method: 'POST', headers: all }, (response) => {
       let said = ''
-      response.setEncoding('utf8').on('data', (piece: string) => (said += piece))
+      response.setEncoding('utf8').on('data', (chunk: string) => (said += chunk))
       response.on('end', () => resolve([response.statusCode ?? 0, said]))
     })
     call.on('error', reject)
@@ -35,7 +35,7 @@ function ask(
   })
 }
 
-async function answers(base: string): Promise<Recorded[]> {
+async function responses(base: string): Promise<Recorded[]> {
   const call = async (path: string, body: object): Promise<string> =>
     (await ask(base, `/v3/auth/${path}`, [], body))[1]
   await call('user/add', { name: 'root', password: 'p' })
@@ -58,7 +58,7 @@ async function answers(base: string): Promise<Recorded[]> {
 
 let [passed, failed] = [0, 0]
 for (const [server, base] of positionals.entries()) {
-  const got = await answers(base)
+  const got = await responses(base)
   for (const [i, row] of got.entries()) {
     if (server > 0 && row[0].some(([name, value]) => name === 'Authorization' && value === ''))
       continue

@@ -45,13 +45,13 @@ function post(
   leave: AbortSignal,
 ): Promise<string> {
   return new Promise((resolve, reject) => {
-    const call = request(url, { method: 'POST', headers, agent: false }, (answer) => {
+    const call = request(url, { method: 'POST', headers, agent: false }, (response) => {
       let text = ''
-      answer.setEncoding('utf8').on('data', (piece: string) => {
-        text += piece
+      response.setEncoding('utf8').on('data', (chunk: string) => {
+        text += chunk
       })
-      answer.on('end', () => resolve(text))
-      answer.on('error', reject)
+      response.on('end', () => resolve(text))
+      response.on('error', reject)
     })
     call.on('error', reject)
     leave.addEventListener('abort', () => {
@@ -84,8 +84,8 @@ class Server {
     this.ends.set(n, () => ending.abort())
     if (!/\/(lock|campaign)$/.test(path) || 'grpc-timeout' in headers) this.due.add(n)
     this.#ask(path, body, headers, ending.signal).then(
-      (answer) => {
-        this.told[n] = answer
+      (response) => {
+        this.told[n] = response
         this.ends.delete(n)
         this.due.delete(n)
       },
@@ -124,16 +124,16 @@ class Server {
     const lines: string[] = []
     this.observed.push(lines)
     void (async () => {
-      const answer = await fetch(`${this.#base}/v3/election/observe`, {
+      const response = await fetch(`${this.#base}/v3/election/observe`, {
         method: 'POST',
         body: JSON.stringify({ name: b64(name) }),
       })
       let rest = ''
       const decoder = new TextDecoder()
-      for await (const chunk of answer.body ?? []) {
-        const pieces = (rest + decoder.decode(chunk, { stream: true })).split('\n')
-        rest = pieces.pop() ?? ''
-        for (const piece of pieces) lines.push(canon(JSON.parse(piece)))
+      for await (const chunk of response.body ?? []) {
+        const chunks = (rest + decoder.decode(chunk, { stream: true })).split('\n')
+        rest = chunks.pop() ?? ''
+        for (const chunk of chunks) lines.push(canon(JSON.parse(chunk)))
       }
     })().catch(() => {})
   }

@@ -41,13 +41,13 @@ const TYPES = [
   'application/json; charset=utf-16',
 ]
 
-interface Answer {
+interface CallResponse {
   readonly status: number
   readonly text: string
 }
 
 /** Without fetch, which would tidy what is sent. */
-function ask(base: string, path: string, body: Uint8Array, type: string): Promise<Answer> {
+function ask(base: string, path: string, body: Uint8Array, type: string): Promise<CallResponse> {
   const { hostname, port } = new URL(base)
   const headers = { 'content-length': body.length, 'content-type': type }
   return new Promise((resolve, reject) => {
@@ -63,7 +63,7 @@ function ask(base: string, path: string, body: Uint8Array, type: string): Promis
   })
 }
 
-function said({ status, text: body }: Answer, path: string): string {
+function said({ status, text: body }: CallResponse, path: string): string {
   let lines: Json[]
   try {
     const written = body.trim().split('\n')
@@ -109,7 +109,7 @@ for (let step = 0; step < Number(values.steps); step++) {
     : 'application/json'
   const [want, got] = (
     await Promise.all([ask(etcd, one.path, one.body, type), ask(quorate, one.path, one.body, type)])
-  ).map((answer) => said(answer, one.path))
+  ).map((response) => said(response, one.path))
   statuses.set(want?.slice(0, 3) ?? '', (statuses.get(want?.slice(0, 3) ?? '') ?? 0) + 1)
   if (want === got || isOurs(one.path, want ?? '', got ?? '')) passed++
   else if (failed++ < SHOWN)

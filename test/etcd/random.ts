@@ -125,9 +125,9 @@ function step(): [path: string, body: Json] {
 }
 
 /** The keys of a lease: etcd has them in a map, and answers them in any order. */
-function withKeysInOrder(answer: Json): Json {
-  const { keys } = answer as { readonly keys?: readonly string[] }
-  return keys === undefined ? answer : { ...answer, keys: keys.toSorted() }
+function withKeysInOrder(response: Json): Json {
+  const { keys } = response as { readonly keys?: readonly string[] }
+  return keys === undefined ? response : { ...response, keys: keys.toSorted() }
 }
 
 let passed = 0
@@ -167,9 +167,9 @@ function atOnce(want: unknown, got: unknown): unknown {
 }
 
 for (let i = 1; i <= Number(values.steps); i++) {
-  const answer = await both(...step())
-  if (answer === null) break
-  const { header } = answer as { header?: { revision?: string } }
+  const response = await both(...step())
+  if (response === null) break
+  const { header } = response as { header?: { revision?: string } }
   revision = Number(header?.revision ?? revision)
   if (i % HASH_EVERY === 0) await both('/v3/maintenance/hashkv', { revision: String(revision) })
 }

@@ -54,7 +54,7 @@ export class Servers {
     this.#children.push(child)
     for (let i = 0; i < 1200; i++) {
       const health = await fetch(`${metrics}/readyz`).then(
-        (answer) => answer.ok,
+        (response) => response.ok,
         () => false,
       )
       if (health) return client

@@ -129,7 +129,7 @@ async function historyOf(
   token: string | null,
 ): Promise<string> {
   const leave = new AbortController()
-  const answer = await fetch(`${url}/v3/watch`, {
+  const response = await fetch(`${url}/v3/watch`, {
     method: 'POST',
     body: JSON.stringify({
       create_request: { ...ALL, start_revision: String(from), prev_kv: true },
@@ -140,7 +140,7 @@ async function historyOf(
   const events: unknown[] = []
   let text = ''
   const decoder = new TextDecoder()
-  for await (const chunk of answer.body ?? []) {
+  for await (const chunk of response.body ?? []) {
     text += decoder.decode(chunk, { stream: true })
     const lines = text.split('\n')
     text = lines.pop() ?? ''
@@ -243,27 +243,27 @@ async function passwords(what: string, url: string, names: readonly string[]): P
 /** The file that a stream of blobs is, checked as a client can. */
 async function snapshotOf(url: string, token: string | null): Promise<Buffer> {
   const headers: Record<string, string> = token === null ? {} : { authorization: token }
-  const answer = await fetch(`${url}/v3/maintenance/snapshot`, {
+  const response = await fetch(`${url}/v3/maintenance/snapshot`, {
     method: 'POST',
     body: '{}',
     headers,
   })
-  const lines = (await answer.text())
+  const lines = (await response.text())
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line).result as Json)
-  const pieces = lines.map(({ blob }) => Buffer.from(String(blob ?? ''), 'base64'))
-  let left = pieces.slice(0, -1).reduce((sum, piece) => sum + piece.length, 0)
+  const chunks = lines.map(({ blob }) => Buffer.from(String(blob ?? ''), 'base64'))
+  let left = chunks.slice(0, -1).reduce((sum, chunk) => sum + chunk.length, 0)
   const told = lines.every(({ remaining_bytes = '0', version }, i) => {
-    left -= i < lines.length - 1 ? (pieces[i]?.length ?? 0) : 0
+    left -= i < lines.length - 1 ? (chunks[i]?.length ?? 0) : 0
     return Number(remaining_bytes) === left && version === '3.7.0'
   })
   check(`a stream says what is left and its version`, told)
   check(
     `blobs are of 32 KiB`,
-    pieces.slice(0, -2).every(({ length }) => length === 32_768),
+    chunks.slice(0, -2).every(({ length }) => length === 32_768),
   )
-  return Buffer.concat(pieces)
+  return Buffer.concat(chunks)
 }
 
 /** An etcd on what etcdutl makes of a snapshot. */
@@ -303,12 +303,12 @@ async function etcdOf(name: string, file: string, ...more: readonly string[]): P
  */
 async function oursOf(name: string, snapshot: Buffer, query = ''): Promise<string> {
   const url = await servers.quorate(join(work, name), 3)
-  const answer = await fetch(`${url}/clusters/default/restore${query}`, {
+  const response = await fetch(`${url}/clusters/default/restore${query}`, {
     method: 'POST',
     body: new Uint8Array(snapshot),
   })
-  const text = await answer.text()
-  check(`${name}: restored`, answer.status === 200, text)
+  const text = await response.text()
+  check(`${name}: restored`, response.status === 200, text)
   return url
 }
 
@@ -405,14 +405,14 @@ try {
     ['one that was cut off', fromEtcd.subarray(0, 40_000)],
     ['one that is none', Buffer.alloc(1024 + 32)],
   ] as const) {
-    const answer = await fetch(`${nothing}/clusters/default/restore`, {
+    const response = await fetch(`${nothing}/clusters/default/restore`, {
       method: 'POST',
       body: new Uint8Array(file),
     })
     check(
       `${what} is refused`,
-      answer.status >= 400 && answer.status < 600,
-      `${answer.status} ${await answer.text()}`,
+      response.status >= 400 && response.status < 600,
+      `${response.status} ${await response.text()}`,
     )
   }
   const present = await snapshotOf(etcd, null)

@@ -34,7 +34,7 @@ const chance = (percent: number): boolean => int(100) < percent
 const key = (): string => b64('abcd'.charAt(int(4)) + (chance(50) ? 'xy'.charAt(int(2)) : ''))
 
 type Json = Record<string, unknown>
-interface Answer {
+interface CallResponse {
   readonly result?: {
     readonly watch_id?: string
     readonly created?: boolean
@@ -55,7 +55,7 @@ interface Stream {
 
 function take(stream: Stream, text: string): void {
   stream.count++
-  const { result, error } = JSON.parse(text) as Answer
+  const { result, error } = JSON.parse(text) as CallResponse
   const id = result?.watch_id ?? '0'
   const log = stream.told.get(id) ?? []
   stream.told.set(id, log)
@@ -77,7 +77,7 @@ function canon(json: unknown): string {
 }
 
 /** Some requests are cut where no string is, the same ones on both. */
-function piecesOf(text: string): string[] {
+function chunksOf(text: string): string[] {
   const at = text.indexOf(':') + 1
   return text.length % 3 === 0 ? [text.slice(0, at), '', text.slice(at)] : [text]
 }
@@ -95,8 +95,8 @@ async function keepAlives(base: string): Promise<string[]> {
   await new Promise((resolve) => {
     socket.onopen = resolve
   })
-  for (const piece of ['{"ID":7700}', '{"ID"', ':7701}', '{"ID":7700}{"ID":"7700"', '}', ' '])
-    socket.send(piece)
+  for (const chunk of ['{"ID":7700}', '{"ID"', ':7701}', '{"ID":7700}{"ID":"7700"', '}', ' '])
+    socket.send(chunk)
   for (let n = 0; n < 300 && said.length < 4; n++) await sleep(10)
   await sleep(QUIET_MS)
   socket.close()
@@ -109,7 +109,7 @@ async function bySocket(base: string, requests: readonly Json[]): Promise<Stream
     told: new Map(),
     count: 0,
     send: (request) => {
-      for (const piece of piecesOf(JSON.stringify(request))) socket.send(piece)
+      for (const chunk of chunksOf(JSON.stringify(request))) socket.send(chunk)
     },
     sendJunk: () => socket.send('xx'),
     end: () => socket.close(),
@@ -125,7 +125,7 @@ async function bySocket(base: string, requests: readonly Json[]): Promise<Stream
 async function byPost(base: string, requests: readonly Json[]): Promise<Stream> {
   const gone = new AbortController()
   const body = requests.map((request) => JSON.stringify(request)).join('\n')
-  const answer = await fetch(`${base}/v3/watch`, { method: 'POST', body, signal: gone.signal })
+  const response = await fetch(`${base}/v3/watch`, { method: 'POST', body, signal: gone.signal })
   const stream: Stream = {
     told: new Map(),
     count: 0,
@@ -135,8 +135,8 @@ async function byPost(base: string, requests: readonly Json[]): Promise<Stream> 
   }
   const read = async (): Promise<void> => {
     let rest = ''
-    for await (const piece of (answer.body ?? []) as AsyncIterable<Uint8Array>) {
-      const lines = (rest + Buffer.from(piece).toString()).split('\n')
+    for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
+      const lines = (rest + Buffer.from(chunk).toString()).split('\n')
       rest = lines.pop() ?? ''
       for (const line of lines) take(stream, line)
     }
@@ -146,8 +146,8 @@ async function byPost(base: string, requests: readonly Json[]): Promise<Stream> 
 }
 
 async function ask(base: string, path: string, body: Json): Promise<string> {
-  const answer = await fetch(base + path, { method: 'POST', body: JSON.stringify(body) })
-  const { header } = (await answer.json()) as { header?: { revision?: string } }
+  const response = await fetch(base + path, { method: 'POST', body: JSON.stringify(body) })
+  const { header } = (await response.json()) as { header?: { revision?: string } }
   return header?.revision ?? ''
 }
 

@@ -41,15 +41,15 @@ afterEach(() => {
   mistakes.length = 0
 })
 
-async function expectAnswer(answer: Response, what: string): Promise<void> {
-  const text = await answer.text()
-  if (answer.status === 200) {
+async function expectResponse(response: Response, what: string): Promise<void> {
+  const text = await response.text()
+  if (response.status === 200) {
     // A stream's answer is one document a line.
     for (const line of text.split('\n'))
       if (line !== '') expect(() => JSON.parse(line), what).not.toThrow()
     return
   }
-  if (answer.status === 404 && text === '404 page not found\n') return
+  if (response.status === 404 && text === '404 page not found\n') return
   const { code, message, error } = JSON.parse(text) as {
     code?: number
     message?: string
@@ -57,9 +57,9 @@ async function expectAnswer(answer: Response, what: string): Promise<void> {
   }
   const [is, says] =
     code === undefined ? [error?.code ?? -1, error?.message ?? ''] : [code, message ?? '']
-  expect(answer.status, what).toBe(httpStatus(is as never))
+  expect(response.status, what).toBe(httpStatus(is as never))
   expect([is, mistakes], what).not.toEqual([13, expect.anything()])
-  if (answer.status === 500)
+  if (response.status === 500)
     expect(
       UNKNOWN.some((known) => known.test(says)),
       `${what} -> ${says}`,
@@ -85,9 +85,13 @@ fuzz(
           ? { 'grpc-timeout': '5m' }
           : {}
       const headers = { ...token, ...wait }
-      const answer = await w.d.fetch(request.path, { method: 'POST', headers, body: request.body })
-      if (request.path !== '/v3/election/observe') await expectAnswer(answer, what)
-      else await answer.body?.cancel()
+      const response = await w.d.fetch(request.path, {
+        method: 'POST',
+        headers,
+        body: request.body,
+      })
+      if (request.path !== '/v3/election/observe') await expectResponse(response, what)
+      else await response.body?.cancel()
       expect(mistakes, what).toEqual([])
     }
   },
@@ -101,7 +105,7 @@ fuzz(
     const cluster = Cluster.single()
     const { m1 } = cluster
     let socket = m1.watch()
-    let answers = 0
+    let responses = 0
     for (let i = 0; i < times; i++) {
       const { path, body } = mutator.next()
       if (path !== '/v3/watch' && mutator.random.chance(80)) continue
@@ -119,14 +123,14 @@ fuzz(
       if (mutator.random.chance(3)) cluster.run(20)
       if (mutator.random.chance(1)) m1.restart()
       for (const text of socket.taken.splice(0)) {
-        answers++
+        responses++
         const { result, error } = JSON.parse(text) as { result?: object; error?: { code: number } }
         expect(result ?? error, what).toBeDefined()
         if (error !== undefined) expect([3, 2, 8], what).toContain(error.code)
       }
       expect(m1.aborts, what).toEqual([])
     }
-    expect(answers).toBeGreaterThan(times / 50)
+    expect(responses).toBeGreaterThan(times / 50)
   },
 )
 
@@ -140,7 +144,7 @@ fuzz(
     const door = {
       call: (call: object) =>
         new Promise<object>((resolve) => {
-          m1.instance.calls([call], (_, answer) => resolve(answer))
+          m1.instance.calls([call], (_, response) => resolve(response))
           cluster.run(50)
         }),
     }

@@ -19,7 +19,7 @@ import { Prng } from '../harness/prng.ts'
 import { numberedId } from '../harness/requests.ts'
 import { fuzz } from './fuzz.ts'
 
-const { AnswerList, CallList } = quorate.member
+const { ResponseBatch, CallBatch } = quorate.member
 const NUMBERS = [
   0n,
   1n,
@@ -79,9 +79,9 @@ fuzz('every unary call that the edge accepts gets a response', 20, 1000, (_, tim
         throw e
       }
       const named = rpc.write ? { requestId: numberedId(++id), named: prng.chance(0.5) } : {}
-      const answer = m1.relay({ method: rpc.member, body, ...named })
-      expect(answer, `${rpc.name} ${Buffer.from(body).toString('hex')}`).not.toBeNull()
-      AnswerList.decode(AnswerList.encode({ answers: [answer ?? {}] }).finish())
+      const response = m1.relay({ method: rpc.member, body, ...named })
+      expect(response, `${rpc.name} ${Buffer.from(body).toString('hex')}`).not.toBeNull()
+      ResponseBatch.decode(ResponseBatch.encode({ responses: [response ?? {}] }).finish())
     }
   }
 })
@@ -103,7 +103,7 @@ fuzz('a member can read every watch request of a session', 300, 20_000, (_, time
 
 test('a lone surrogate in one call leaves its batch readable', () => {
   const calls = [{ verified: { user: 'a\ud800' } }, { token: 'other' }]
-  expect(CallList.decode(CallList.encode({ calls }).finish()).calls).toMatchObject([
+  expect(CallBatch.decode(CallBatch.encode({ calls }).finish()).calls).toMatchObject([
     { verified: { user: 'a\ufffd' } },
     { token: 'other' },
   ])

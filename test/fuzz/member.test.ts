@@ -20,7 +20,7 @@ import { SEEDS } from './mutate.ts'
 
 useJumpingClock()
 
-const { AnswerList, CallList, Method, PeerBatch } = quorate.member
+const { ResponseBatch, CallBatch, Method, PeerBatch } = quorate.member
 type Call = quorate.member.ICall
 
 const NO_BATCH = 'bytes that are no batch'
@@ -80,8 +80,8 @@ fuzz(
       }
       const what = `seed ${seed}, call ${i}: ${JSON.stringify({ ...made, body: Buffer.from(made.body ?? []).toString('hex'), requestId: Buffer.from(made.requestId ?? []).toString('hex') })}`
       let code = -1
-      m1.instance.calls([made], (_, answer) => {
-        code = answer.code ?? 0
+      m1.instance.calls([made], (_, response) => {
+        code = response.code ?? 0
       })
       expect(m1.aborts, what).toEqual([])
       for (let ms = 0; code === -1 && ms < 70_000; ms += 50) cluster.run(50)
@@ -120,20 +120,20 @@ fuzz('lists that are none are refused at the door', 1000, 50_000, async (mutator
   const cluster = Cluster.single()
   const { m1 } = cluster
   const server = new CallServer(m1.instance)
-  const list = CallList.encode({
+  const list = CallBatch.encode({
     calls: CALLS.slice(0, 5).map((call) => ({ ...call, requestId: new Uint8Array(16) })),
   }).finish()
   let refused = 0
   for (let i = 0; i < times; i++) {
     const body = mutator.bytes(list)
-    const answer = server.list(body).then(
-      async (response) => AnswerList.decode(new Uint8Array(await response.arrayBuffer())),
+    const response = server.list(body).then(
+      async (response) => ResponseBatch.decode(new Uint8Array(await response.arrayBuffer())),
       () => null,
     )
     cluster.run(1000)
     if (
       (await Promise.race([
-        answer,
+        response,
         new Promise((resolve) => setTimeout(resolve, 300, undefined)),
       ])) === null
     )
@@ -197,9 +197,9 @@ fuzz(
       }
       const batch = PeerBatch.encode({ ...envelope, ...shapes[int(shapes.length)] }).finish()
       const body = chance(40) ? batch : mutator.bytes(batch)
-      const answer = quorate.member.PeerAnswer.decode(m1.instance.peer(body))
-      if (answer.refused === NO_BATCH) torn++
-      else if (answer.refused !== '') refused++
+      const response = quorate.member.PeerResponse.decode(m1.instance.peer(body))
+      if (response.refused === NO_BATCH) torn++
+      else if (response.refused !== '') refused++
       const what = `seed ${seed}, batch ${i}: ${Buffer.from(body).toString('hex')}`
       expect(m1.aborts, what).toEqual([])
     }
@@ -212,7 +212,7 @@ fuzz(
 
 function state(m1: ClusterMember): unknown {
   const seen = m1.instance.inspect()
-  if (seen.blank) return 'blank'
+  if (seen.uninitialized) return 'blank'
   const { term, role, commit, applied, lastIndex, revision, compactRevision, restoring } = seen
   return { term, role, commit, applied, lastIndex, revision, compactRevision, restoring }
 }

@@ -9,7 +9,7 @@ import type { Ports } from '../../src/ports.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { toU64 } from '../../src/proto/int64.ts'
 import { etcd } from '../proto/generated/etcd.js'
-import type { IAnswer, ICall, SimMember } from './door.ts'
+import type { ICall, ICallResponse, SimMember } from './door.ts'
 import { FaultCounts } from './faults.ts'
 import { Loop } from './loop.ts'
 import { ClusterMember, type MemberObject } from './member.ts'
@@ -119,7 +119,7 @@ export class Cluster {
       sockets: new FakeSockets(),
       alarmsSet: 0,
       aborts: [],
-      life: null,
+      incarnation: null,
     }
     const member = new ClusterMember(memberObject, this)
     if (options.latencyMs !== 'drawn') node.diskMs = 0.1
@@ -145,7 +145,7 @@ export class Cluster {
       ...(sleepless ? { sleepAfterTicks: Number.POSITIVE_INFINITY } : {}),
       ...(typeof config === 'function' ? config(name) : config),
     })
-    memberObject.life = { number: memberObject.node.lives, member: made, ports: counted }
+    memberObject.incarnation = { number: memberObject.node.lives, member: made, ports: counted }
     return doorOf(made, counted)
   }
 
@@ -193,12 +193,16 @@ export class Cluster {
 
   /** The call by which m1 makes the cluster; of a state, if one was brought there. */
   createCall(restored?: quorate.member.IRestored): ICall {
-    const founders = this.members.map(({ name, object }) => ({ name, object, region: 'wnam' }))
-    const request = { cluster: 'default', founders, ...(restored ? { restored } : {}) }
+    const initialMembers = this.members.map(({ name, object }) => ({
+      name,
+      object,
+      region: 'wnam',
+    }))
+    const request = { cluster: 'default', initialMembers, ...(restored ? { restored } : {}) }
     return requests.call(Method.CREATE, quorate.member.CreateRequest, request)
   }
 
-  create(restored?: quorate.member.IRestored): IAnswer | null {
+  create(restored?: quorate.member.IRestored): ICallResponse | null {
     return this.m1.answerTo(this.createCall(restored))
   }
 
@@ -366,9 +370,9 @@ export class Cluster {
    * Asks until somebody has an answer that says what became of it, as the edge does: the same
    * request at each.
    */
-  everywhere(call: ICall, at: readonly ClusterMember[] = this.members): IAnswer | null {
+  everywhere(call: ICall, at: readonly ClusterMember[] = this.members): ICallResponse | null {
     let requestId = this.mintId()
-    let last: IAnswer | null = null
+    let last: ICallResponse | null = null
     for (let round = 0; round < ROUNDS; round++) {
       for (const member of at) {
         if (!member.up) continue

@@ -8,8 +8,8 @@ class DigestStream extends WritableStream<Uint8Array> {
     const hash = createHash('sha256')
     const { promise, resolve } = Promise.withResolvers<ArrayBuffer>()
     super({
-      write: (piece) => {
-        hash.update(piece)
+      write: (chunk) => {
+        hash.update(chunk)
       },
       close: () => resolve(new Uint8Array(hash.digest()).buffer),
     })

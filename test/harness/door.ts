@@ -7,10 +7,10 @@ import type { ClientSocket, PeerStream, StreamEvents } from '../../src/ports.ts'
 import type { quorate } from '../../src/proto/generated/member.js'
 
 export type ICall = quorate.member.ICall
-export type IAnswer = quorate.member.IAnswer
+export type ICallResponse = quorate.member.ICallResponse
 
 export interface Inspection {
-  readonly blank: boolean
+  readonly uninitialized: boolean
   /** The cluster's own id; 0: blank. */
   readonly cluster: bigint
   /** SHA-256 of the file that its cluster was restored from, where it was the first founder. */
@@ -71,7 +71,7 @@ export interface Inspection {
 }
 
 export interface SimMember {
-  calls(list: readonly ICall[], reply: (i: number, answer: IAnswer) => void): void
+  calls(list: readonly ICall[], reply: (i: number, response: ICallResponse) => void): void
   peer(body: Uint8Array): Uint8Array
   acceptStream(stream: PeerStream): StreamEvents
   openWatch(socket: ClientSocket, options: WatchOptions): void

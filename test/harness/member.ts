@@ -11,7 +11,7 @@ import { Role } from '../../src/raft/index.ts'
 import { leaseId } from '../../src/types.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import type { Disk } from './disk.ts'
-import type { IAnswer, ICall, Inspection } from './door.ts'
+import type { ICall, ICallResponse, Inspection } from './door.ts'
 import type { Loop } from './loop.ts'
 import type { Network } from './network.ts'
 import type { SimNode } from './node.ts'
@@ -38,7 +38,7 @@ export interface MemberWorld {
  * was cut.
  */
 export interface Pending {
-  answer: IAnswer | null | undefined
+  response: ICallResponse | null | undefined
 }
 
 export interface Lifetime {
@@ -67,7 +67,7 @@ export interface MemberObject {
   /** The reason for each time that it aborted itself. */
   readonly aborts: string[]
   /** The newest life. */
-  life: { readonly number: number; readonly member: Member; readonly ports: Ports } | null
+  incarnation: { readonly number: number; readonly member: Member; readonly ports: Ports } | null
 }
 
 /** A handle on one object of a cluster, and on who asks it. */
@@ -120,9 +120,9 @@ export class ClusterMember {
   }
 
   /** Its present life; null: it has no memory. */
-  get life(): { readonly member: Member; readonly ports: Ports } | null {
-    const { life } = this.#memberObject
-    return this.alive && life?.number === this.node.lives ? life : null
+  get incarnation(): { readonly member: Member; readonly ports: Ports } | null {
+    const { incarnation } = this.#memberObject
+    return this.alive && incarnation?.number === this.node.lives ? incarnation : null
   }
 
   /**
@@ -131,9 +131,9 @@ export class ClusterMember {
    */
   get instance(): Member {
     if (!this.alive) this.node.event('start', () => {})
-    const { life } = this
-    if (life === null) throw new Error(`${this.object} is down or busy and cannot start`)
-    return life.member
+    const { incarnation } = this
+    if (incarnation === null) throw new Error(`${this.object} is down or busy and cannot start`)
+    return incarnation.member
   }
 
   /** The reason for each time that it aborted itself. */
@@ -153,7 +153,7 @@ export class ClusterMember {
 
   /** Null: it has no memory, or is in no cluster. */
   get replica(): Replica | null {
-    return this.life?.member.replica ?? null
+    return this.incarnation?.member.replica ?? null
   }
 
   /** Its replica, which it must have. */
@@ -165,7 +165,7 @@ export class ClusterMember {
 
   /** Null: it has no memory. */
   get inspection(): Inspection | null {
-    return this.node.life?.member?.inspect() ?? null
+    return this.node.incarnation?.member?.inspect() ?? null
   }
 
   /** 0: nobody can say. */
@@ -199,43 +199,43 @@ export class ClusterMember {
   }
 
   #send(call: ICall): Pending {
-    const pending: Pending = { answer: undefined }
-    this.node.call([call], (_, answer) => {
-      pending.answer = answer
+    const pending: Pending = { response: undefined }
+    this.node.call([call], (_, response) => {
+      pending.response = response
     })
     return pending
   }
 
-  #wait(pending: Pending): IAnswer | null {
+  #wait(pending: Pending): ICallResponse | null {
     const { loop } = this.#world
-    const done = () => pending.answer !== undefined
+    const done = () => pending.response !== undefined
     // With exact timing, a call that completes at once must not advance the clock.
     if (!(this.node.exact && done())) loop.run(loop.now + GIVE_UP_MS, done)
-    return pending.answer ?? null
+    return pending.response ?? null
   }
 
   /** The answer, a refusal too. Null: the connection was cut, or nothing came for a minute. */
-  answerTo(call: ICall): IAnswer | null {
+  answerTo(call: ICall): ICallResponse | null {
     return this.#wait(this.begin(call))
   }
 
   /** The same, of a call that an edge has made: nothing is added to it. */
-  relay(call: ICall): IAnswer | null {
+  relay(call: ICall): ICallResponse | null {
     return this.#wait(this.#send(call))
   }
 
   /** The answer. Throws Refused, or CutOff. */
-  ask(call: ICall): IAnswer {
+  ask(call: ICall): ICallResponse {
     return accepted(this.answerTo(call))
   }
 
   /** Sends the calls in one batch, so that one turn handles them all. Throws like `ask`. */
-  batch(calls: readonly ICall[]): IAnswer[] {
-    const pending = calls.map((): Pending => ({ answer: undefined }))
+  batch(calls: readonly ICall[]): ICallResponse[] {
+    const pending = calls.map((): Pending => ({ response: undefined }))
     this.node.call(
       calls.map((call) => ({ requestId: this.#world.mintId(), ...this.#about, ...call })),
-      (i, answer) => {
-        ;(pending[i] as Pending).answer = answer
+      (i, response) => {
+        ;(pending[i] as Pending).response = response
       },
     )
     return pending.map((one) => accepted(this.#wait(one)))
@@ -445,13 +445,13 @@ export class ClusterMember {
 }
 
 /** What a keepalive was answered. */
-export function ttlOf(answer: IAnswer | null | undefined): number {
-  return toNumber(etcd.LeaseKeepAliveResponse.decode(answer?.body ?? NOTHING).TTL)
+export function ttlOf(response: ICallResponse | null | undefined): number {
+  return toNumber(etcd.LeaseKeepAliveResponse.decode(response?.body ?? NOTHING).TTL)
 }
 
 /** What a question how long a lease has to live was answered. */
-export function lifetimeOf(answer: IAnswer | null | undefined): Lifetime {
-  const wire = etcd.LeaseTimeToLiveResponse.decode(answer?.body ?? NOTHING)
+export function lifetimeOf(response: ICallResponse | null | undefined): Lifetime {
+  const wire = etcd.LeaseTimeToLiveResponse.decode(response?.body ?? NOTHING)
   return {
     ttl: toNumber(wire.TTL),
     granted: toNumber(wire.grantedTTL),

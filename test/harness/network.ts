@@ -63,7 +63,7 @@ interface Jam {
   readonly growth: number
 }
 
-type NodeLife = NonNullable<SimNode['life']>
+type NodeIncarnation = NonNullable<SimNode['life']>
 
 export class Network {
   weather: Weather = { ...FAIR }
@@ -88,7 +88,7 @@ export class Network {
   messages = 0
   requests = 0
   streamMessages = 0
-  private readonly slots = new WeakMap<NodeLife, Slots>()
+  private readonly slots = new WeakMap<NodeIncarnation, Slots>()
   private readonly lastArrival = new Map<string, number>()
   readonly streams = new Set<SimStream>()
 
@@ -149,10 +149,10 @@ export class Network {
   heldUp(fault: Fault, ms: number, at: SimNode): void {
     if (ms < HELD_UP || !at.up) return
     this.faults.hit(fault)
-    const seen = at.life?.member?.inspect()
+    const seen = at.incarnation?.member?.inspect()
     if (seen?.role !== LEADER) return
     for (const node of this.nodes.values()) {
-      const other = node.life?.member?.inspect()
+      const other = node.incarnation?.member?.inspect()
       if (other?.role === LEADER && other.term > seen.term) {
         this.faults.hit('held up to a deposed leader')
         return
@@ -178,17 +178,17 @@ export class Network {
     timeoutMs: number,
     done: (r: TransportResult) => void,
   ): void {
-    const life = from.life
-    if (life === null) return
-    const slots = this.slotsOf(life)
+    const incarnation = from.incarnation
+    if (incarnation === null) return
+    const slots = this.slotsOf(incarnation)
     let state: 'queued' | 'out' | 'done' = 'queued'
     const finish = (result: TransportResult) => {
       if (state === 'done') return
       if (state === 'out') slots.release()
       state = 'done'
       this.loop.cancel(timeout)
-      if (from.life === life)
-        from.eventOf(life, result.ok ? 'answered' : 'failed', () => done(result))
+      if (from.incarnation === incarnation)
+        from.eventOf(incarnation, result.ok ? 'answered' : 'failed', () => done(result))
     }
     const timeout = this.loop.after(timeoutMs, () => finish({ ok: false, reason: TIMED_OUT }))
     const depart = () => {
@@ -196,22 +196,22 @@ export class Network {
         slots.release()
         return
       }
-      if (from.life !== life) return
+      if (from.incarnation !== incarnation) return
       state = 'out'
       this.messages++
       this.requests++
       this.tap?.leaves(from, to.object, body, 'request')
       this.send(from, to, body, finish)
     }
-    from.whenDurable(life, () => slots.take(depart))
+    from.whenDurable(incarnation, () => slots.take(depart))
   }
 
   /** The calls that a life of an object has under way: requests, and streams that it opens. */
-  slotsOf(life: NodeLife): Slots {
-    let slots = this.slots.get(life)
+  slotsOf(incarnation: NodeIncarnation): Slots {
+    let slots = this.slots.get(incarnation)
     if (slots === undefined) {
       slots = new Slots()
-      this.slots.set(life, slots)
+      this.slots.set(incarnation, slots)
     }
     return slots
   }
@@ -269,18 +269,18 @@ export class Network {
   private serve(
     from: SimNode,
     target: SimNode,
-    answer: Uint8Array,
+    response: Uint8Array,
     finish: (r: TransportResult) => void,
   ): void {
     const { loop, prng, faults, weather } = this
-    const life = target.life
-    if (life === null) return
+    const incarnation = target.incarnation
+    if (incarnation === null) return
     const cut = () => loop.after(this.latency(), () => finish({ ok: false, reason: 'cut' }))
-    life.mourners.add(cut)
-    target.whenDurable(life, () => {
-      life.mourners.delete(cut)
+    incarnation.mourners.add(cut)
+    target.whenDurable(incarnation, () => {
+      incarnation.mourners.delete(cut)
       this.messages++
-      this.tap?.leaves(target, from.object, answer, 'answer')
+      this.tap?.leaves(target, from.object, response, 'answer')
       if (this.isBlocked(target.object, from.object)) return
       if (prng.chance(weather.lose)) {
         faults.hit('answer lost')
@@ -290,7 +290,7 @@ export class Network {
       loop.after(this.travel(target.object, from.object), () => {
         if (this.isBlocked(target.object, from.object)) return
         this.heldUp('answer held up', loop.now - leaves, from)
-        finish({ ok: true, body: answer })
+        finish({ ok: true, body: response })
       })
     })
   }

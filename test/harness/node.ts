@@ -8,7 +8,7 @@ import { LEASE_CLOCK_STEP_MS, MEMORY_BUDGET_BYTES } from '../../src/limits.ts'
 import { MEMBER_PRINCIPAL } from '../../src/member/replica/working-memory.ts'
 import type { ClientSocket, Host, Ports, Reservation, Timer } from '../../src/ports.ts'
 import { Disk } from './disk.ts'
-import type { IAnswer, ICall, SimMember } from './door.ts'
+import type { ICall, ICallResponse, SimMember } from './door.ts'
 import { type Fault, type FaultCounts, Violation, violated } from './faults.ts'
 import type { Loop, Planned } from './loop.ts'
 import type { Prng } from './prng.ts'
@@ -21,7 +21,7 @@ const LATEST_ALARM = 10_000
 export type Death = 'crash' | 'throw' | 'abort' | 'eviction' | 'wipe'
 
 /** One life in memory. All that belongs to it dies with it. */
-interface Life {
+interface Incarnation {
   readonly number: number
   member: SimMember | null
   readonly timers: Set<Planned>
@@ -41,7 +41,7 @@ export interface NodeSocket {
    */
   levelWhenEvicted: boolean
   /** The member's end of it, for one life. */
-  end(life: Life): ClientSocket
+  end(incarnation: Incarnation): ClientSocket
   /** It is gone at once, for both ends. */
   cut(): void
   /** The network cuts it: the client hears of it at once, the member in a while. */
@@ -76,7 +76,7 @@ export class SimNode {
   callerBytes = (): number => 0
   /** Clients' sockets that are open: they outlive an eviction. */
   readonly sockets = new Set<NodeSocket>()
-  life: Life | null = null
+  incarnation: Incarnation | null = null
   lives = 0
   wiped = false
   /** It was a member and was removed. */
@@ -143,7 +143,7 @@ export class SimNode {
   /** A leader gives the lead away by itself: never in the midst of something. */
   private moving(): void {
     this.env.faults.hit('leader moved to its place')
-    const seen = this.life?.member?.inspect()
+    const seen = this.incarnation?.member?.inspect()
     const work = seen?.longWork ?? null
     if (
       seen !== undefined &&
@@ -207,12 +207,12 @@ export class SimNode {
   /** Timers that this life has set. */
   get timers(): number {
     let n = 0
-    for (const planned of this.life?.timers ?? []) if (planned.fn !== null) n++
+    for (const planned of this.incarnation?.timers ?? []) if (planned.fn !== null) n++
     return n
   }
 
   get alive(): boolean {
-    return this.life !== null
+    return this.incarnation !== null
   }
 
   now(): number {
@@ -238,11 +238,16 @@ export class SimNode {
   /**
    * The same, but only for the life that asked for it: a timer, an answer, a message of a stream.
    */
-  eventOf(life: Life, what: string, fn: (member: SimMember) => void, gone?: () => void): void {
+  eventOf(
+    incarnation: Incarnation,
+    what: string,
+    fn: (member: SimMember) => void,
+    gone?: () => void,
+  ): void {
     this.event(
       what,
       (member) => {
-        if (this.life === life) fn(member)
+        if (this.incarnation === incarnation) fn(member)
         else gone?.()
       },
       gone,
@@ -256,14 +261,14 @@ export class SimNode {
       return
     }
     if (this.running) violated(`${this.object}: an event inside an event`)
-    const life = this.boot()
-    if (life === null || life.member === null) {
+    const incarnation = this.boot()
+    if (incarnation === null || incarnation.member === null) {
       gone?.()
       return
     }
-    trace.event(loop.now, what, this.object, life.number)
-    this.guarded(() => fn(life.member as SimMember))
-    if (this.life !== life) return
+    trace.event(loop.now, what, this.object, incarnation.number)
+    this.guarded(() => fn(incarnation.member as SimMember))
+    if (this.incarnation !== incarnation) return
     this.env.afterEvent(this)
     if (this.disk.alarm !== this.alarmFor) this.planAlarm()
   }
@@ -293,9 +298,9 @@ export class SimNode {
     violated(`${this.object} threw: ${stack}`)
   }
 
-  private boot(): Life | null {
-    if (this.life !== null) return this.life
-    const life: Life = {
+  private boot(): Incarnation | null {
+    if (this.incarnation !== null) return this.incarnation
+    const incarnation: Incarnation = {
       number: ++this.lives,
       member: null,
       timers: new Set(),
@@ -303,35 +308,35 @@ export class SimNode {
       mourners: new Set(),
       unanswered: 0,
     }
-    this.life = life
-    this.env.trace.event(this.env.loop.now, 'boot', this.object, life.number)
+    this.incarnation = incarnation
+    this.env.trace.event(this.env.loop.now, 'boot', this.object, incarnation.number)
     this.guarded(() => {
-      life.member = this.env.make(this.ports(life), this.object)
+      incarnation.member = this.env.make(this.ports(incarnation), this.object)
     })
     for (const socket of this.sockets) socket.levelWhenEvicted = false
-    if (this.life === life) this.env.afterBoot(this)
-    return this.life
+    if (this.incarnation === incarnation) this.env.afterBoot(this)
+    return this.incarnation
   }
 
-  private ports(life: Life): Ports {
+  private ports(incarnation: Incarnation): Ports {
     const { loop, prng } = this.env
     const clock: Ports['clock'] = {
       now: () => this.now(),
       setTimer: (ms, fn): Timer => {
         const late = prng.chance(0.05) ? prng.exponential(20) : prng.float()
         const planned = loop.after(Math.max(ms, 0) + (this.exact ? 0 : late), () => {
-          life.timers.delete(planned)
-          if (this.life !== life) return
-          this.eventOf(life, 'timer', () => {
+          incarnation.timers.delete(planned)
+          if (this.incarnation !== incarnation) return
+          this.eventOf(incarnation, 'timer', () => {
             if (planned.fn !== null) fn()
           })
         })
-        life.timers.add(planned)
+        incarnation.timers.add(planned)
         return planned
       },
       clearTimer: (timer) => {
         const planned = timer as Planned
-        life.timers.delete(planned)
+        incarnation.timers.delete(planned)
         loop.cancel(planned)
       },
     }
@@ -349,8 +354,10 @@ export class SimNode {
         },
         clear: () => this.disk.setAlarm(null),
       },
-      sockets: { open: () => [...this.sockets].filter((s) => s.isOpen).map((s) => s.end(life)) },
-      place: { colo: (done) => this.lookAround(life, done) },
+      sockets: {
+        open: () => [...this.sockets].filter((s) => s.isOpen).map((s) => s.end(incarnation)),
+      },
+      place: { colo: (done) => this.lookAround(incarnation, done) },
       host: this.host,
     }
   }
@@ -370,28 +377,28 @@ export class SimNode {
   }
 
   /** An answer, late perhaps, or none: nothing may wait for it. */
-  private lookAround(life: Life, done: (colo: string | null) => void): void {
+  private lookAround(incarnation: Incarnation, done: (colo: string | null) => void): void {
     const { loop, prng } = this.env
     if (this.colo === null) done(null)
     else if (this.colo !== '')
       loop.after(prng.exponential(200), () => {
-        if (this.life === life) done(this.colo)
+        if (this.incarnation === incarnation) done(this.colo)
       })
   }
 
   // ---- The output gate ----
 
   /** Runs `leave` once all turns written so far are durable; never, if this life ends before. */
-  whenDurable(life: Life, leave: () => void): void {
+  whenDurable(incarnation: Incarnation, leave: () => void): void {
     const gate = this.disk.gate()
-    if (this.life !== life) return
-    if (gate <= this.disk.durable && life.outbox.length === 0) leave()
-    else life.outbox.push({ gate, leave })
+    if (this.incarnation !== incarnation) return
+    if (gate <= this.disk.durable && incarnation.outbox.length === 0) leave()
+    else incarnation.outbox.push({ gate, leave })
   }
 
   private turnWritten(): void {
     const { loop, prng } = this.env
-    const life = this.life
+    const incarnation = this.incarnation
     const seq = this.disk.issued
     if (this.exact) {
       this.becomeDurable(seq)
@@ -402,7 +409,8 @@ export class SimNode {
       this.diskMs * (prng.chance(0.02) ? 5 + prng.exponential(10) : 0.3 + prng.exponential(0.7))
     this.durableAt = Math.max(this.durableAt + 0.01, loop.now + delay)
     loop.at(this.durableAt, () => {
-      if (this.life !== life || seq > this.disk.issued || seq <= this.disk.durable) return
+      if (this.incarnation !== incarnation || seq > this.disk.issued || seq <= this.disk.durable)
+        return
       this.becomeDurable(seq)
     })
   }
@@ -410,7 +418,7 @@ export class SimNode {
   private becomeDurable(seq: number): void {
     this.disk.setDurable(seq)
     this.env.afterDurable(this)
-    const outbox = this.life?.outbox
+    const outbox = this.incarnation?.outbox
     if (outbox === undefined) return
     let left = 0
     while (left < outbox.length && (outbox[left] as { gate: number }).gate <= seq) {
@@ -425,7 +433,7 @@ export class SimNode {
   /** Memory is gone, and of the turns that are not durable those that chance takes. */
   die(death: Death): void {
     const { loop, prng, trace, faults } = this.env
-    const life = this.life
+    const incarnation = this.incarnation
     if (this.running) {
       this.dying = death
       return
@@ -436,7 +444,7 @@ export class SimNode {
     let keep = durable
     // The platform does not take the memory of an object that has timers; who dies all the same
     // loses its sockets, too.
-    if (death === 'eviction' && life?.member?.inspect().holdsMessages) {
+    if (death === 'eviction' && incarnation?.member?.inspect().holdsMessages) {
       this.die('crash')
       return
     }
@@ -445,21 +453,21 @@ export class SimNode {
       // left.
       if (issued > durable) this.becomeDurable(issued)
       keep = issued
-      const level = life?.member?.inspect().watchesLevel ?? false
+      const level = incarnation?.member?.inspect().watchesLevel ?? false
       for (const socket of this.sockets) socket.levelWhenEvicted = level
       if (this.sockets.size > 0) faults.hit('eviction with open watches')
     } else if (issued > durable) {
       keep = prng.between(durable, issued)
     }
     const lost = issued - keep
-    this.life = null
+    this.incarnation = null
     this.disk.crashTo(keep)
     this.durableAt = loop.now
     if (lost > 0) faults.hit('crash losing turns')
     trace.event(loop.now, death, this.object, lost)
-    if (life !== null) {
-      for (const planned of life.timers) loop.cancel(planned)
-      for (const mourn of [...life.mourners]) mourn()
+    if (incarnation !== null) {
+      for (const planned of incarnation.timers) loop.cancel(planned)
+      for (const mourn of [...incarnation.mourners]) mourn()
     }
     if (death !== 'eviction') for (const socket of [...this.sockets]) socket.cut()
     if (death === 'wipe') {
@@ -513,31 +521,34 @@ export class SimNode {
    * One list of calls; `answer` hears each call once: the answer, or null when the connection was
    * cut.
    */
-  call(list: readonly ICall[], answer: (i: number, answer: IAnswer | null) => void): void {
+  call(
+    list: readonly ICall[],
+    response: (i: number, response: ICallResponse | null) => void,
+  ): void {
     const heard = new Array<boolean>(list.length).fill(false)
     const cutAll = () => {
       for (let i = 0; i < list.length; i++) {
         if (heard[i]) continue
         heard[i] = true
-        answer(i, null)
+        response(i, null)
       }
     }
     this.event(
       'calls',
       (member) => {
-        const life = this.life as Life
+        const incarnation = this.incarnation as Incarnation
         const replied = new Array<boolean>(list.length).fill(false)
-        life.mourners.add(cutAll)
-        life.unanswered += list.length
+        incarnation.mourners.add(cutAll)
+        incarnation.unanswered += list.length
         member.calls(list, (i, a) => {
           if (replied[i]) violated(`${this.object}: call ${i} was answered twice`)
           replied[i] = true
-          life.unanswered--
-          this.whenDurable(life, () => {
+          incarnation.unanswered--
+          this.whenDurable(incarnation, () => {
             if (heard[i]) return
             heard[i] = true
-            if (heard.every((h) => h)) life.mourners.delete(cutAll)
-            answer(i, a)
+            if (heard.every((h) => h)) incarnation.mourners.delete(cutAll)
+            response(i, a)
           })
         })
       },

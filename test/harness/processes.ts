@@ -168,12 +168,12 @@ export async function post(
   ms = 2000,
 ): Promise<{ status: number; body: unknown } | undefined> {
   try {
-    const answer = await fetch(url, {
+    const response = await fetch(url, {
       method: 'POST',
       body: JSON.stringify(body),
       signal: AbortSignal.timeout(ms),
     })
-    return { status: answer.status, body: await answer.json() }
+    return { status: response.status, body: await response.json() }
   } catch {
     return undefined
   }

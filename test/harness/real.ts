@@ -16,8 +16,8 @@ import type { Inspection, SimMember } from './door.ts'
 
 const STOPPED = Errors.stopped().message
 
-const BLANK: Inspection = {
-  blank: true,
+const UNINITIALIZED: Inspection = {
+  uninitialized: true,
   cluster: 0n,
   restoredFrom: null,
   id: 0n,
@@ -50,7 +50,7 @@ const BLANK: Inspection = {
   holdsMessages: false,
 }
 
-const REMOVED: Inspection = { ...BLANK, removedMember: true }
+const REMOVED: Inspection = { ...UNINITIALIZED, removedMember: true }
 
 const REMEMBERED = 64
 /** The newest entries of each log, though it may have overwritten them. */
@@ -135,7 +135,7 @@ function unharmed<T>(sql: Sql, fn: () => T): T {
  * nobody asks for.
  */
 class Seen implements Inspection {
-  readonly blank = false
+  readonly uninitialized = false
   readonly removedMember = false
   private readonly replica: Replica
   private readonly sql: Sql
@@ -221,8 +221,8 @@ class Seen implements Inspection {
     // It has the store write what it has in memory: all of that or nothing.
     return unharmed(this.sql, () => {
       for (;;) {
-        const answer = job.step(1_000_000, Number.MAX_SAFE_INTEGER)
-        if (answer !== null) return answer.hash ^ authHash(store.auth.revision, this.sql)
+        const response = job.step(1_000_000, Number.MAX_SAFE_INTEGER)
+        if (response !== null) return response.hash ^ authHash(store.auth.revision, this.sql)
       }
     })
   }
@@ -263,7 +263,9 @@ function inspect(member: Member, ports: Ports): Inspection {
   const { replica } = member
   // An error takes time to make, and the blank are looked at after each of their events.
   if (replica === null)
-    return member.membersVersion > 0 && member.refusal?.message === STOPPED ? REMOVED : BLANK
+    return member.membersVersion > 0 && member.rejection?.message === STOPPED
+      ? REMOVED
+      : UNINITIALIZED
   let known = seen.get(replica)
   if (known === undefined) {
     known = new Seen(replica, ports.sql)

@@ -2,7 +2,7 @@
  * What becomes of a call that is not done: an error of its own kind, and ways for a test to look at
  * it.
  */
-import type { IAnswer } from './door.ts'
+import type { ICallResponse } from './door.ts'
 
 /** etcd's refusal: its message, byte for byte, and its code. */
 export class Refused extends Error {
@@ -11,7 +11,7 @@ export class Refused extends Error {
   /** It may have been done all the same. */
   readonly unknown: boolean
 
-  constructor({ code, message, unknown }: IAnswer) {
+  constructor({ code, message, unknown }: ICallResponse) {
     super(message ?? '')
     this.code = code ?? 0
     this.unknown = unknown ?? false
@@ -24,14 +24,14 @@ export class CutOff extends Error {
 }
 
 /** The answer, if it is no refusal. */
-export function accepted(answer: IAnswer | null): IAnswer {
-  if (answer === null) throw new CutOff('the call was cut')
-  if (answer.code) throw new Refused(answer)
-  return answer
+export function accepted(response: ICallResponse | null): ICallResponse {
+  if (response === null) throw new CutOff('the call was cut')
+  if (response.code) throw new Refused(response)
+  return response
 }
 
 /** etcd's message to who may not do this. Throws where it is done, or cut. */
-export function refusal(ask: () => unknown): string {
+export function rejection(ask: () => unknown): string {
   try {
     ask()
   } catch (error) {

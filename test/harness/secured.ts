@@ -4,7 +4,7 @@ import { readRows } from '../../src/auth/rows.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { etcd } from '../proto/generated/etcd.js'
 import { Cluster } from './cluster.ts'
-import type { IAnswer, ICall } from './door.ts'
+import type { ICall, ICallResponse } from './door.ts'
 import { bytes } from './encoding.ts'
 import type { ClusterMember } from './member.ts'
 import { type About, call, Method } from './requests.ts'
@@ -59,8 +59,8 @@ export function authRevision(member: ClusterMember): number {
   return Number(etcd.AuthStatusResponse.decode(body ?? bytes('')).authRevision)
 }
 
-export function tokenOf(answer: IAnswer | null | undefined): string {
-  return etcd.AuthenticateResponse.decode(answer?.body ?? bytes('')).token
+export function tokenOf(response: ICallResponse | null | undefined): string {
+  return etcd.AuthenticateResponse.decode(response?.body ?? bytes('')).token
 }
 
 /**

@@ -7,7 +7,7 @@ import { quorate } from '../../packages/grpc/src/generated/session.js'
 
 const { ClientMessage, ServerMessage } = quorate.session
 type ICall = quorate.session.Call.$Properties
-export type Answer = quorate.session.Answer & quorate.session.Answer.$Shape
+export type CallResponse = quorate.session.CallResponse & quorate.session.CallResponse.$Shape
 
 const HEAD_END = Buffer.from('\r\n\r\n')
 const NOTHING = new Uint8Array(0)
@@ -21,7 +21,7 @@ export interface Said {
 }
 
 interface Open {
-  readonly pieces: Uint8Array[]
+  readonly chunks: Uint8Array[]
   readonly messages: Uint8Array[]
   readonly onMessage: ((message: Uint8Array) => void) | undefined
   readonly done: (said: Said) => void
@@ -50,7 +50,7 @@ export class SessionClient {
   #queue: ICall[] = []
   #rest: Buffer = Buffer.alloc(0)
   #isUpgraded = false
-  #onOpened: (answer: { status: number; body: string }) => void = () => {}
+  #onOpened: (response: { status: number; body: string }) => void = () => {}
   #onClosed: (end: { code: number; reason: string }) => void = () => {}
 
   constructor(port: number, { path = '/v3/session', headers = {}, window }: SessionOptions = {}) {
@@ -82,7 +82,7 @@ export class SessionClient {
   ): Promise<Said> & { readonly id: number } {
     const id = this.#next++
     const said = new Promise<Said>((done) => {
-      this.#calls.set(id, { pieces: [], messages: [], onMessage, done })
+      this.#calls.set(id, { chunks: [], messages: [], onMessage, done })
     })
     this.#queue.push({ ...options, id, method, request })
     if (this.#queue.length === 1) setImmediate(() => this.#flush())
@@ -173,20 +173,20 @@ export class SessionClient {
 
   #onMessage(payload: Buffer): void {
     this.messages++
-    const { welcome, answers, drain } = ServerMessage.decode(new Uint8Array(payload))
+    const { welcome, responses, drain } = ServerMessage.decode(new Uint8Array(payload))
     if (welcome) this.welcomes.push(welcome)
     if (drain) this.drains.push(drain)
-    for (const answer of answers) this.#onAnswer(answer)
+    for (const response of responses) this.#onResponse(response)
   }
 
-  #onAnswer(answer: quorate.session.Answer.$Properties): void {
-    const { call = 0, message, partial, more, code, text, unknown } = answer
+  #onResponse(response: quorate.session.CallResponse.$Properties): void {
+    const { call = 0, message, partial, more, code, text, unknown } = response
     const open = this.#calls.get(call ?? 0)
     if (open === undefined) throw new Error(`an answer to ${call}, which nobody has asked`)
-    if (message && message.length > 0) open.pieces.push(message)
+    if (message && message.length > 0) open.chunks.push(message)
     if (partial) return
-    if (open.pieces.length > 0) {
-      const whole = new Uint8Array(Buffer.concat(open.pieces.splice(0)))
+    if (open.chunks.length > 0) {
+      const whole = new Uint8Array(Buffer.concat(open.chunks.splice(0)))
       if (open.onMessage === undefined) open.messages.push(whole)
       else open.onMessage(whole)
     }

@@ -5,7 +5,7 @@ import { violated } from './faults.ts'
 import type { Network } from './network.ts'
 import type { SimNode } from './node.ts'
 
-type NodeLife = NonNullable<SimNode['life']>
+type NodeIncarnation = NonNullable<SimNode['life']>
 
 /**
  * One way of a stream: in order, once. A blocked link holds it up; held up too long, the stream is
@@ -29,8 +29,8 @@ export class SimStream {
   readonly toObject: string
   private readonly net: Network
   private readonly node: SimNode
-  private readonly nearLife: NodeLife
-  private farLife: NodeLife | null = null
+  private readonly nearIncarnation: NodeIncarnation
+  private farIncarnation: NodeIncarnation | null = null
   private readonly nearEvents: StreamEvents
   private farEvents: StreamEvents | null = null
   private opened = false
@@ -52,16 +52,16 @@ export class SimStream {
     this.fromObject = node.object
     this.toObject = to
     this.nearEvents = events
-    if (node.life === null) throw new Error('a stream from nobody')
-    this.nearLife = node.life
+    if (node.incarnation === null) throw new Error('a stream from nobody')
+    this.nearIncarnation = node.incarnation
     this.near = this.end(true)
     this.far = this.end(false)
     this.nearMourner = () => this.lost('far')
     this.farMourner = () => this.lost('near')
-    this.nearLife.mourners.add(this.nearMourner)
+    this.nearIncarnation.mourners.add(this.nearMourner)
     const timeout = net.loop.after(STREAM_OPEN_MS, () => this.closeNear(TIMED_OUT))
-    const slots = net.slotsOf(this.nearLife)
-    node.whenDurable(this.nearLife, () =>
+    const slots = net.slotsOf(this.nearIncarnation)
+    node.whenDurable(this.nearIncarnation, () =>
       slots.take(() => {
         this.answered = () => {
           this.answered = () => {}
@@ -109,15 +109,15 @@ export class SimStream {
         'accept',
         (member) => {
           if (this.nearOver) return
-          const life = target.life as NodeLife
-          this.farLife = life
-          life.mourners.add(this.farMourner)
+          const incarnation = target.incarnation as NodeIncarnation
+          this.farIncarnation = incarnation
+          incarnation.mourners.add(this.farMourner)
           this.farEvents = member.acceptStream(this.far)
           this.farEvents.open(this.far)
-          target.whenDurable(life, () => {
+          target.whenDurable(incarnation, () => {
             net.loop.after(net.latency(), () => {
               if (this.nearOver) return
-              this.node.eventOf(this.nearLife, 'open', () => {
+              this.node.eventOf(this.nearIncarnation, 'open', () => {
                 if (this.nearOver) return
                 this.answered()
                 this.opened = true
@@ -136,11 +136,11 @@ export class SimStream {
     if (isNear ? this.nearOver : this.farOver) return
     if (isNear && !this.opened) violated(`${this.fromObject} sent on a stream that is not open`)
     const node = isNear ? this.node : (net.nodes.get(this.toObject) as SimNode)
-    const life = isNear ? this.nearLife : this.farLife
+    const incarnation = isNear ? this.nearIncarnation : this.farIncarnation
     const way = isNear ? this.out : this.back
     const [from, to] = isNear ? [this.fromObject, this.toObject] : [this.toObject, this.fromObject]
-    if (life === null) return
-    node.whenDurable(life, () => {
+    if (incarnation === null) return
+    node.whenDurable(incarnation, () => {
       net.messages++
       net.streamMessages++
       net.tap?.leaves(node, to, body, 'stream')
@@ -199,16 +199,16 @@ export class SimStream {
   }
 
   private toNear(what: string, fn: (events: StreamEvents) => void): void {
-    this.node.eventOf(this.nearLife, what, () => {
+    this.node.eventOf(this.nearIncarnation, what, () => {
       if (!this.nearOver) fn(this.nearEvents)
     })
   }
 
   private toFar(what: string, fn: (events: StreamEvents) => void): void {
     const node = this.net.nodes.get(this.toObject)
-    const life = this.farLife
-    if (node === undefined || life === null) return
-    node.eventOf(life, what, () => {
+    const incarnation = this.farIncarnation
+    if (node === undefined || incarnation === null) return
+    node.eventOf(incarnation, what, () => {
       if (!this.farOver && this.farEvents !== null) fn(this.farEvents)
     })
   }
@@ -250,12 +250,12 @@ export class SimStream {
     const { net } = this
     if (isNear ? this.nearOver : this.farOver) return
     const node = isNear ? this.node : (net.nodes.get(this.toObject) as SimNode)
-    const life = isNear ? this.nearLife : this.farLife
+    const incarnation = isNear ? this.nearIncarnation : this.farIncarnation
     if (isNear) this.endNear()
     else this.farOver = true
     this.done()
-    if (life === null) return
-    node.whenDurable(life, () => {
+    if (incarnation === null) return
+    node.whenDurable(incarnation, () => {
       const way = isNear ? this.out : this.back
       const at = Math.max(way.last + 0.01, net.loop.now + net.latency())
       net.loop.at(at, () => (isNear ? this.closeFar(reason) : this.closeNear(reason)))
@@ -266,7 +266,7 @@ export class SimStream {
     if (this.nearOver) return
     this.toNear('closed', (events) => {
       this.endNear()
-      this.nearLife.mourners.delete(this.nearMourner)
+      this.nearIncarnation.mourners.delete(this.nearMourner)
       this.done()
       events.close(this.near, reason)
     })
@@ -280,7 +280,7 @@ export class SimStream {
     }
     this.toFar('closed', (events) => {
       this.farOver = true
-      this.farLife?.mourners.delete(this.farMourner)
+      this.farIncarnation?.mourners.delete(this.farMourner)
       this.done()
       events.close(this.far, reason)
     })
@@ -289,8 +289,11 @@ export class SimStream {
   /** An end is open in a life that goes on: that object can't leave memory. */
   get held(): boolean {
     const far = this.net.nodes.get(this.toObject)
-    const nearHeld = !this.nearOver && this.node.life === this.nearLife
-    return nearHeld || (!this.farOver && this.farLife !== null && far?.life === this.farLife)
+    const nearHeld = !this.nearOver && this.node.incarnation === this.nearIncarnation
+    return (
+      nearHeld ||
+      (!this.farOver && this.farIncarnation !== null && far?.incarnation === this.farIncarnation)
+    )
   }
 
   private done(): void {

@@ -70,16 +70,16 @@ async function post(
   body: string,
   headers: Record<string, string> = {},
 ): Promise<readonly [number, string]> {
-  const answer = await edge().fetch(path, { method: 'POST', body, headers })
-  const json = (await answer.json()) as { message?: string; result?: unknown }
-  return [answer.status, json.message ?? '']
+  const response = await edge().fetch(path, { method: 'POST', body, headers })
+  const json = (await response.json()) as { message?: string; result?: unknown }
+  return [response.status, json.message ?? '']
 }
 
 async function member(path: string, body: object): Promise<readonly [number, string]> {
-  const answer = await Deployment.single().post(path, body)
+  const response = await Deployment.single().post(path, body)
   return [
-    answer.status,
-    ((await answer.json()) as { message?: string; TTL?: string }).message ?? '',
+    response.status,
+    ((await response.json()) as { message?: string; TTL?: string }).message ?? '',
   ]
 }
 
@@ -160,16 +160,16 @@ describe('at its edge', () => {
       const body = new ReadableStream({
         start: (controller) => controller.enqueue(new TextEncoder().encode('{'.padEnd(5000))),
       })
-      const answer = edge().post('/v3/kv/put', body)
+      const response = edge().post('/v3/kv/put', body)
       let status = 0
-      answer.then((a) => {
+      response.then((a) => {
         status = a.status
       })
       await vi.advanceTimersByTimeAsync(limits.BODY_TIMEOUT_MS - 1)
       expect(status).toBe(0)
       await vi.advanceTimersByTimeAsync(1)
       expect(status).toBe(504)
-      expect(await (await answer).json()).toMatchObject({
+      expect(await (await response).json()).toMatchObject({
         code: 4,
         message: 'context deadline exceeded',
       })
@@ -181,14 +181,14 @@ describe('at its edge', () => {
   it("MEMORY_BUDGET_BYTES: one network's bodies get four fifths, and free them when they end", async () => {
     const env = { QUORATE_OPEN: 'true' }
     const { app } = edge()
-    const piece = 64 * KiB
+    const chunk = 64 * KiB
     const ends: AbortController[] = []
     const open = (address: string) => {
       const ending = new AbortController()
       ends.push(ending)
       const body = new ReadableStream<Uint8Array>({
         start(controller) {
-          for (let n = 0; n < MiB / piece; n++) controller.enqueue(new Uint8Array(piece).fill(0x20))
+          for (let n = 0; n < MiB / chunk; n++) controller.enqueue(new Uint8Array(chunk).fill(0x20))
         },
       })
       const init = {
@@ -201,8 +201,8 @@ describe('at its edge', () => {
       const state = { status: 0 }
       app
         .fetch(new Request('https://quorate.example/v3/kv/put', init as RequestInit), env)
-        .then((answer) => {
-          state.status = answer.status
+        .then((response) => {
+          state.status = response.status
         })
       return state
     }
@@ -236,8 +236,8 @@ describe('at its edge', () => {
       )
       m1.instance.calls(
         [{ method: quorate.member.Method.RANGE, body, minRevision: 2 }],
-        (_, answer) => {
-          said = answer
+        (_, response) => {
+          said = response
         },
       )
       cluster.run(limits.MIN_REVISION_WAIT_MS - 2 * limits.TICK_MS)
@@ -256,8 +256,8 @@ describe('at its edge', () => {
     )
     m1.instance.calls(
       [{ method: quorate.member.Method.RANGE, body, minRevision: 2 }],
-      (_, answer) => {
-        at = answer.code ?? 0
+      (_, response) => {
+        at = response.code ?? 0
       },
     )
     expect(at).toBe(0)

@@ -8,7 +8,7 @@ import { BASELINE_BYTES, ISOLATE_BYTES } from './isolate.ts'
 const all: Readonly<Record<string, number>> = { ...limits, ...storeLimits }
 type Name = keyof typeof limits | keyof typeof storeLimits
 
-const largestResponse = limits.MAX_ANSWER_SHARE * limits.MEMORY_BUDGET_BYTES
+const largestResponse = limits.MAX_RESPONSE_SHARE * limits.MEMORY_BUDGET_BYTES
 const largestWatchMessage = limits.MEMORY_BUDGET_BYTES / limits.WATCH_BUDGET_DIVISOR
 
 /**
@@ -29,7 +29,7 @@ const OVERDRAFT = {
 
 /** Copies that exist only during one synchronous step. An isolate runs one step at a time. */
 const TRANSIENT = {
-  MAX_ANSWER_BYTES: Math.min(limits.MAX_ANSWER_BYTES, largestResponse),
+  MAX_RESPONSE_BYTES: Math.min(limits.MAX_RESPONSE_BYTES, largestResponse),
   MAX_WATCH_MESSAGE_BYTES: Math.min(limits.MAX_WATCH_MESSAGE_BYTES, largestWatchMessage),
   MAX_PEER_BYTES: limits.MAX_PEER_BYTES,
   MAX_INFLIGHT_BYTES: limits.MAX_INFLIGHT_BYTES,
@@ -127,7 +127,7 @@ test('the worst case fits into an isolate', () => {
 test.each([limits.MIN_MEMORY_BUDGET_BYTES, limits.MEMORY_BUDGET_BYTES])(
   "the largest single reservations fit into a lone caller's share of %d bytes",
   (budget) => {
-    const response = limits.RESPONSE_COPIES * limits.MAX_ANSWER_SHARE * budget
+    const response = limits.RESPONSE_COPIES * limits.MAX_RESPONSE_SHARE * budget
     for (const bytes of [response, limits.RESTORE_MEMORY_BYTES, limits.BACKUP_MEMORY_BYTES]) {
       const reservation = testBudget(budget).open({ cluster: 'a', principal: 'ann' })
       expect(reservation.tryResize(Math.floor(bytes))).toBe(true)

@@ -115,7 +115,9 @@ describe('work', () => {
   it('the answer to a put without prev_kv reads nothing', () => {
     const replica = new Replica()
     const outcome = replica.apply(put('a', '1'))
-    expect(statements(replica, () => finish(replica.store.answer(put('a', '1'), outcome)))).toBe(0)
+    expect(statements(replica, () => finish(replica.store.response(put('a', '1'), outcome)))).toBe(
+      0,
+    )
   })
 
   it('opening reads the same few rows, however much there is', () => {
@@ -241,8 +243,8 @@ describe('work', () => {
     const replica = new Replica()
     const few = { ...range('k/', 'l'), limit: 1 }
     const first = (more = {}) => {
-      const answer = finish(replica.store.read({ ...few, ...more }))
-      return answer.kvs.map(({ key }) => Buffer.from(key).toString())
+      const response = finish(replica.store.read({ ...few, ...more }))
+      return response.kvs.map(({ key }) => Buffer.from(key).toString())
     }
     replica.apply(put('k/z', '1'))
     const before = replica.store.revision

@@ -108,7 +108,7 @@ const ranges: [string, Partial<RangeRequest>][] = [
 it.each(ranges)('a range %s reads few long keys in a step, of the past too', (_, more) => {
   const { replica, read } = filled()
   const { revision } = replica.store
-  const answers = [false, true].map((past) => {
+  const responses = [false, true].map((past) => {
     if (past) replica.apply(del('\0', '\0'))
     read.most = 0
     const found: number[] = []
@@ -122,7 +122,7 @@ it.each(ranges)('a range %s reads few long keys in a step, of the past too', (_,
     expect(read.most).toBeLessThan(MOST)
     return found
   })
-  expect(answers[0]).toEqual(answers[1])
+  expect(responses[0]).toEqual(responses[1])
 })
 
 it('a snapshot has few long keys in a chunk, and all of them in the end', () => {

@@ -93,8 +93,8 @@ describe('a long write', () => {
         const { store } = replica
         expect(outcome.revision).toBe(want.revision)
         expect(store.pendingJob).toBe(null)
-        const { answer } = finish(store.answer(request, outcome))
-        expect(answer).toEqual(want.answer)
+        const { response } = finish(store.response(request, outcome))
+        expect(response).toEqual(want.response)
         const recent = store.recent(requestIdOf(99))
         if (recent === null) throw new Error('forgotten')
         const recovered = finish(store.recover(request, recent)).outcome

@@ -95,14 +95,14 @@ describe('the store against a naive model of etcd', () => {
             const got = outcomeOf(() => finish(store.read(step.request), step.rows, step.bytes))
             const want = errorShape(model.read(step.request))
             if ('kind' in got) {
-              const { headerRevision, next, ...answer } = got
-              expect(answer).toEqual(want)
+              const { headerRevision, next, ...response } = got
+              expect(response).toEqual(want)
               expect(headerRevision).toBe(model.revision)
               expect(next).toBe(null)
             } else expect(got).toEqual(want)
           } else if (step.do === 'txn') {
             const got = outcomeOf(() => finish(store.readTxn(step.request), step.rows))
-            expect('answer' in got ? got.answer : got).toEqual(
+            expect('answer' in got ? got.response : got).toEqual(
               errorShape(model.readTxn(step.request)),
             )
           } else if (step.do === 'hash') {
@@ -136,13 +136,17 @@ describe('the store against a naive model of etcd', () => {
               step.budget,
             ).outcome
             if (want.error === null) {
-              const answered = finish(replica.store.answer(step.request, outcome), step.budget, 200)
-              if (answered.answer !== null)
-                expect(answered).toEqual({ revision: want.revision, answer: want.answer })
+              const answered = finish(
+                replica.store.response(step.request, outcome),
+                step.budget,
+                200,
+              )
+              if (answered.response !== null)
+                expect(answered).toEqual({ revision: want.revision, response: want.response })
               else expect(before.revision).toBeLessThan(model.compacted)
               if (recovered !== null) {
-                const again = finish(replica.store.answer(step.request, recovered), step.budget)
-                if (answered.answer !== null) expect(again).toEqual(answered)
+                const again = finish(replica.store.response(step.request, recovered), step.budget)
+                if (answered.response !== null) expect(again).toEqual(answered)
               } else expect(before.revision).toBeLessThan(model.compacted)
             } else expect(errorShape(recovered?.error)).toEqual(errorShape(want.error))
           }

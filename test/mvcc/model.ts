@@ -8,14 +8,14 @@ import { errorOf, Result } from '../../src/mvcc/index.ts'
 import type {
   Compare,
   KeyValue,
-  OpAnswer,
+  OpResponse,
   PutRequest,
-  RangeAnswer,
   RangeRequest,
+  RangeResponse,
   RequestOp,
   TxnRequest,
-  WriteAnswer,
   WriteRequest,
+  WriteResponse,
 } from '../../src/mvcc/model/types.ts'
 import type { LeaseId, Revision } from '../../src/types.ts'
 import { latin1Text } from '../harness/encoding.ts'
@@ -29,7 +29,7 @@ export interface ModelResult {
   readonly error: EtcdError | null
   readonly revision: number
   readonly wrote: boolean
-  readonly answer: WriteAnswer | null
+  readonly response: WriteResponse | null
 }
 
 const compare = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b)
@@ -75,7 +75,7 @@ export class Model {
       .map((v) => v.key)
   }
 
-  range(r: RangeRequest, current: number): RangeAnswer {
+  range(r: RangeRequest, current: number): RangeResponse {
     if (r.revision > current) throw new Refused(Result.FutureRevision)
     const revision = r.revision <= 0 ? current : r.revision
     if (revision < this.compacted) throw new Refused(Result.Compacted)
@@ -112,7 +112,7 @@ export class Model {
   }
 
   /** A read of a client: the answer, or the error. */
-  read(r: RangeRequest): RangeAnswer | EtcdError {
+  read(r: RangeRequest): RangeResponse | EtcdError {
     try {
       return this.range(r, this.revision)
     } catch (e) {
@@ -120,34 +120,34 @@ export class Model {
     }
   }
 
-  readTxn(txn: TxnRequest): WriteAnswer | EtcdError {
-    const { error, answer } = this.clone().apply(txn)
-    return error ?? (answer as WriteAnswer)
+  readTxn(txn: TxnRequest): WriteResponse | EtcdError {
+    const { error, response } = this.clone().apply(txn)
+    return error ?? (response as WriteResponse)
   }
 
   apply(request: WriteRequest): ModelResult {
     const changes: ModelVersion[] = []
     try {
-      const answer = this.execute(request, changes)
+      const response = this.execute(request, changes)
       if (changes.length > 0) this.revision++
-      return { error: null, revision: this.revision, wrote: changes.length > 0, answer }
+      return { error: null, revision: this.revision, wrote: changes.length > 0, response }
     } catch (e) {
-      return { error: errorIn(e), revision: this.revision, wrote: false, answer: null }
+      return { error: errorIn(e), revision: this.revision, wrote: false, response: null }
     }
   }
 
-  private execute(request: WriteRequest, changes: ModelVersion[]): WriteAnswer {
+  private execute(request: WriteRequest, changes: ModelVersion[]): WriteResponse {
     switch (request.kind) {
       case 'put':
         this.checkPut(request)
-        return this.run(request, changes) as WriteAnswer
+        return this.run(request, changes) as WriteResponse
       case 'deleteRange':
-        return this.run(request, changes) as WriteAnswer
+        return this.run(request, changes) as WriteResponse
       case 'txn': {
         const path = this.path(request)
         this.check(request, [...path])
-        const answer = this.runTxn(request, [...path], changes)
-        return { kind: 'txn', succeeded: answer.succeeded, responses: answer.responses }
+        const response = this.runTxn(request, [...path], changes)
+        return { kind: 'txn', succeeded: response.succeeded, responses: response.responses }
       }
       case 'compaction':
         if (request.revision <= this.compacted) throw new Refused(Result.Compacted)
@@ -202,16 +202,16 @@ export class Model {
 
   private runTxn(txn: TxnRequest, path: boolean[], changes: ModelVersion[]) {
     const succeeded = path.shift() as boolean
-    const responses: OpAnswer[] = []
+    const responses: OpResponse[] = []
     for (const op of succeeded ? txn.success : txn.failure) {
       if (op.kind === 'txn')
         responses.push({ ...this.runTxn(op, path, changes), headerRevision: null })
       else {
         const before = changes.length
-        const answer = this.run(op, changes) as OpAnswer
+        const response = this.run(op, changes) as OpResponse
         const touched = op.kind === 'range' ? before > 0 : changes.length > 0
         responses.push({
-          ...answer,
+          ...response,
           headerRevision: (touched ? this.revision + 1 : this.revision) as Revision,
         })
       }

@@ -102,12 +102,12 @@ function backup(sizes: boolean): Kind {
     return {
       step(rows, bytes) {
         if (at === null) return true
-        const { data, next } = state.piece(at, sizes, rows, bytes)
-        const piece = storage.BackupChunk.decode(data)
-        for (const stretch of piece.versions) all.versions.push(...recordsOf(stretch))
-        all.sizes.push(...piece.sizes)
-        all.leases.push(...piece.leases)
-        all.auth.push(...piece.auth)
+        const { data, next } = state.chunk(at, sizes, rows, bytes)
+        const chunk = storage.BackupChunk.decode(data)
+        for (const stretch of chunk.versions) all.versions.push(...recordsOf(stretch))
+        all.sizes.push(...chunk.sizes)
+        all.leases.push(...chunk.leases)
+        all.auth.push(...chunk.auth)
         at = next
         return at === null
       },
@@ -134,9 +134,9 @@ function sent(full: boolean): Kind {
       step(rows, bytes) {
         if (cursor === null) return true
         const { data, next } = state.chunk(cursor, rows, bytes)
-        const piece = storage.SnapshotChunk.decode(data)
-        for (const row of piece.rows) versions.push(...recordsOf(row.versions ?? new Uint8Array(0)))
-        for (const lease of piece.leases) leases.add(JSON.stringify(lease))
+        const chunk = storage.SnapshotChunk.decode(data)
+        for (const row of chunk.rows) versions.push(...recordsOf(row.versions ?? new Uint8Array(0)))
+        for (const lease of chunk.leases) leases.add(JSON.stringify(lease))
         cursor = next
         return cursor === null
       },

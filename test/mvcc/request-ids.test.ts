@@ -128,12 +128,16 @@ describe('the request window', () => {
         const recent = replica.store.recent(requestIdOf(i + 1))
         if (recent === null) throw new Error('forgotten')
         const { outcome } = finish(replica.store.recover(request, recent))
-        return outcome && finish(replica.store.answer(request, outcome))
+        return outcome && finish(replica.store.response(request, outcome))
       })
-    expect(again()).toEqual(entries.map(([, answer], i) => ({ revision: i + 2, answer })))
+    expect(again()).toEqual(entries.map(([, response], i) => ({ revision: i + 2, response })))
     replica.apply(compaction(replica.store.revision))
     replica.compactAll()
-    expect(again()).toEqual([{ revision: 2, answer: null }, { revision: 3, answer: null }, null])
+    expect(again()).toEqual([
+      { revision: 2, response: null },
+      { revision: 3, response: null },
+      null,
+    ])
   })
 
   it('an answer that is built late reads the state its entry saw, or says that it is gone', () => {
@@ -142,15 +146,18 @@ describe('the request window', () => {
     const request = put('a', '2', { prevKv: true })
     const outcome = replica.apply(request)
     replica.apply(put('a', '3'))
-    const job = replica.store.answer(request, outcome)
+    const job = replica.store.response(request, outcome)
     const pin = replica.store.pin(job.pinRevision, NOW + 1)
     replica.apply(compaction(4))
     replica.compactAll()
-    expect(finish(job).answer).toMatchObject({
+    expect(finish(job).response).toMatchObject({
       prevKv: { value: new Uint8Array(Buffer.from('1')) },
     })
     replica.store.unpin(pin)
     replica.compactAll()
-    expect(finish(replica.store.answer(request, outcome))).toEqual({ revision: 3, answer: null })
+    expect(finish(replica.store.response(request, outcome))).toEqual({
+      revision: 3,
+      response: null,
+    })
   })
 })

@@ -87,11 +87,11 @@ function everything(r: Replica, ids: number): unknown {
 function backedUp(backup: Backup, rows: number, bytes: number): unknown {
   const all = { versions: [] as unknown[], leases: [] as unknown[], auth: [] as unknown[] }
   for (let at: BackupPosition | null = BACKUP_START; at !== null; ) {
-    const { data, next } = backup.piece(at, false, rows, bytes)
-    const piece = storage.BackupChunk.decode(data)
-    for (const stretch of piece.versions) all.versions.push(...recordsOf(stretch))
-    all.leases.push(...piece.leases)
-    all.auth.push(...piece.auth)
+    const { data, next } = backup.chunk(at, false, rows, bytes)
+    const chunk = storage.BackupChunk.decode(data)
+    for (const stretch of chunk.versions) all.versions.push(...recordsOf(stretch))
+    all.leases.push(...chunk.leases)
+    all.auth.push(...chunk.auth)
     at = next
   }
   return all
@@ -102,11 +102,11 @@ function exported(state: Export, rows: number, bytes: number): unknown {
   const all = { versions: [] as unknown[], leases: [] as string[] }
   for (let cursor: Uint8Array | null = new Uint8Array(0); cursor !== null; ) {
     const { data, next } = state.chunk(cursor, rows, bytes)
-    const piece = storage.SnapshotChunk.decode(data)
-    for (const { versions } of piece.rows)
+    const chunk = storage.SnapshotChunk.decode(data)
+    for (const { versions } of chunk.rows)
       all.versions.push(...recordsOf(versions ?? new Uint8Array(0)).map(versionOfRecord))
     // In any order: what was revoked meanwhile comes last.
-    all.leases.push(...piece.leases.map((lease) => JSON.stringify(lease)))
+    all.leases.push(...chunk.leases.map((lease) => JSON.stringify(lease)))
     all.leases.sort()
     cursor = next
   }

@@ -4,7 +4,7 @@ import * as convert from '../../src/etcd/convert.ts'
 import type {
   Compare,
   KeyValue,
-  OpAnswer,
+  OpResponse,
   RangeRequest,
   RequestOp,
   TxnRequest,
@@ -337,36 +337,37 @@ const kv: fc.Arbitrary<KeyValue> = fc.record({
   lease,
 })
 const kvs = fc.array(kv, { maxLength: 5 })
-const rangeAnswer = fc.record({
+const rangeResponse = fc.record({
   kind: fc.constant('range' as const),
   kvs,
   more: fc.boolean(),
   count: nat,
 })
-const putAnswer = fc.record({ kind: fc.constant('put' as const), prevKv: fc.option(kv) })
-const deleteAnswer = fc.record({
+const putResponse = fc.record({ kind: fc.constant('put' as const), prevKv: fc.option(kv) })
+const deleteResponse = fc.record({
   kind: fc.constant('deleteRange' as const),
   deleted: nat,
   prevKvs: kvs,
 })
 const headerRevision = fc.option(nat.map(revision))
-const { txnAnswer } = fc.letrec<{ op: OpAnswer; txnAnswer: Extract<OpAnswer, { kind: 'txn' }> }>(
-  (tie) => ({
-    op: fc.oneof(
-      { maxDepth: 3 },
-      fc
-        .tuple(fc.oneof(rangeAnswer, putAnswer, deleteAnswer), headerRevision)
-        .map(([a, headerRevision]) => ({ ...a, headerRevision })),
-      tie('txnAnswer'),
-    ),
-    txnAnswer: fc.record({
-      kind: fc.constant('txn' as const),
-      succeeded: fc.boolean(),
-      responses: fc.array(tie('op'), { maxLength: 3 }),
-      headerRevision,
-    }),
+const { txnResponse } = fc.letrec<{
+  op: OpResponse
+  txnResponse: Extract<OpResponse, { kind: 'txn' }>
+}>((tie) => ({
+  op: fc.oneof(
+    { maxDepth: 3 },
+    fc
+      .tuple(fc.oneof(rangeResponse, putResponse, deleteResponse), headerRevision)
+      .map(([a, headerRevision]) => ({ ...a, headerRevision })),
+    tie('txnAnswer'),
+  ),
+  txnResponse: fc.record({
+    kind: fc.constant('txn' as const),
+    succeeded: fc.boolean(),
+    responses: fc.array(tie('op'), { maxLength: 3 }),
+    headerRevision,
   }),
-)
+}))
 
 /**
  * What the generated code should read: properties without zeros, as `shown` of what it did read.
@@ -385,8 +386,8 @@ function shown(v: unknown): unknown {
   return v
 }
 const keyValue = (k: KeyValue) => plain({ ...k })
-function answer(a: OpAnswer | Omit<OpAnswer, 'headerRevision'>): Record<string, unknown> {
-  const op = a as OpAnswer
+function response(a: OpResponse | Omit<OpResponse, 'headerRevision'>): Record<string, unknown> {
+  const op = a as OpResponse
   switch (op.kind) {
     case 'range':
       return { kvs: op.kvs.map(keyValue), more: op.more, count: String(op.count) }
@@ -405,7 +406,7 @@ function answer(a: OpAnswer | Omit<OpAnswer, 'headerRevision'>): Record<string, 
             txn: 'responseTxn',
           }[r.kind]]: {
             header: r.headerRevision === null ? {} : { revision: String(r.headerRevision) },
-            ...answer(r),
+            ...response(r),
           },
         })),
       }
@@ -422,16 +423,16 @@ const strings = (v: unknown): unknown =>
 
 describe('answers', () => {
   it.each([
-    ['range', rangeAnswer, etcd.RangeResponse, convert.encodeRangeResponse],
-    ['put', putAnswer, etcd.PutResponse, convert.encodePutResponse],
-    ['deleteRange', deleteAnswer, etcd.DeleteRangeResponse, convert.encodeDeleteRangeResponse],
-    ['txn', txnAnswer, etcd.TxnResponse, convert.encodeTxnResponse],
+    ['range', rangeResponse, etcd.RangeResponse, convert.encodeRangeResponse],
+    ['put', putResponse, etcd.PutResponse, convert.encodePutResponse],
+    ['deleteRange', deleteResponse, etcd.DeleteRangeResponse, convert.encodeDeleteRangeResponse],
+    ['txn', txnResponse, etcd.TxnResponse, convert.encodeTxnResponse],
   ])('the generated code reads the answer to a %s', (_, arbitrary, Type, encode) => {
     fc.assert(
-      fc.property(header, arbitrary as fc.Arbitrary<OpAnswer>, (h, a) => {
+      fc.property(header, arbitrary as fc.Arbitrary<OpResponse>, (h, a) => {
         const read = Type.decode(encode(h, a as never))
         expect(shown(strings(plain(read)))).toEqual(
-          shown(strings({ header: plain(h), ...answer(a) })),
+          shown(strings({ header: plain(h), ...response(a) })),
         )
       }),
     )

@@ -158,12 +158,12 @@ describe('a message in JSON', () => {
       })
       const paged = new PagedJSON('RangeResponse', 'kvs')
       const [first, ...rest] = pages
-      const pieces = [
+      const chunks = [
         paged.first(read('RangeResponse', JSON.stringify({ ...whole, kvs: first }))),
         ...rest.map((kvs) => paged.more(read('RangeResponse', JSON.stringify({ kvs })))),
         paged.last(),
       ]
-      expect(pieces.map((p) => decoder.decode(p)).join('')).toBe(JSON.stringify(whole))
+      expect(chunks.map((p) => decoder.decode(p)).join('')).toBe(JSON.stringify(whole))
     }
   })
 
@@ -175,12 +175,12 @@ describe('a message in JSON', () => {
     ['{"kvs":[{}]}', [{ kvs: [{}] }], '{"kvs":[{},{}]}'],
   ])('pages that begin with %s', (first, more, whole) => {
     const paged = new PagedJSON('RangeResponse', 'kvs')
-    const pieces = [
+    const chunks = [
       paged.first(read('RangeResponse', first)),
       ...more.map((m) => paged.more(read('RangeResponse', JSON.stringify(m)))),
       paged.last(),
     ]
-    expect(pieces.map((p) => decoder.decode(p)).join('')).toBe(whole)
+    expect(chunks.map((p) => decoder.decode(p)).join('')).toBe(whole)
   })
 
   it('concatenated values are read one after the other', () => {

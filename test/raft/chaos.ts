@@ -109,12 +109,12 @@ export class Chaos {
     }
     for (let n = 1; n <= NODES; n++) {
       const storage = storageOf({})
-      const founder = n <= 3
-      if (founder) storage.applySnapshot({ index: logIndex(FIRST), term: term(1), conf })
+      const initialMember = n <= 3
+      if (initialMember) storage.applySnapshot({ index: logIndex(FIRST), term: term(1), conf })
       const node = {
         id: id(n),
         storage,
-        applied: founder ? FIRST : 0,
+        applied: initialMember ? FIRST : 0,
         conf: storage.initialState().conf,
         term: 0,
         vote: id(0),

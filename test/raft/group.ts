@@ -257,12 +257,12 @@ export class Group {
         raft.forgetLeader()
         return []
       case 'propose':
-        return refusal(raft.propose([new TextEncoder().encode(b)]))
+        return rejection(raft.propose([new TextEncoder().encode(b)]))
       case 'change': {
         const transition = { auto: 'Auto', implicit: 'JointImplicit', explicit: 'JointExplicit' }[
           c
         ] as 'Auto'
-        return refusal(
+        return rejection(
           raft.proposeConfChange(multiChange(changesOf(b), ConfChangeTransition[transition])),
         )
       }
@@ -404,7 +404,7 @@ const SNAP: Omit<Message, 'from' | 'to' | 'term' | 'snapshot'> = {
   context: new Uint8Array(0),
 }
 
-function refusal(error: string | null): string[] {
+function rejection(error: string | null): string[] {
   return error === null ? [] : [`!${error}`]
 }
 

@@ -31,12 +31,12 @@ describe('fast backtracking: after one refusal the leader probes where the logs 
       const probe = lead.lead().find((m) => m.startsWith('1>2 App')) ?? ''
       const last = leaderLog.length
       expect(probe).toMatch(`at ${last}.${leaderLog[last - 1]} `)
-      const [refusal = ''] = follower.hear(probe)
+      const [rejection = ''] = follower.hear(probe)
       const [hintIndex, hintTerm] = hint.split('.')
-      expect(refusal).toMatch(
+      expect(rejection).toMatch(
         new RegExp(`^2>1 AppResp t6 at ${last}.${hintTerm} no, try ${hintIndex}$`),
       )
-      expect(lead.hear(refusal)[0]).toMatch(`1>2 App t6 at ${next} `)
+      expect(lead.hear(rejection)[0]).toMatch(`1>2 App t6 at ${next} `)
     },
   )
 })
@@ -55,8 +55,8 @@ describe('what a follower does with an append (it holds 1.1 2.2)', () => {
     ['at 2.2 commit 4', 2, 2, true],
   ])('%s: its log ends at %d, commit %d, accepted %s', (text, last, commit, accepted) => {
     const n = new LoneNode({ log: [1, 2] })
-    const [answer = ''] = n.hear(`2>1 App t3 ${text}`)
-    expect([n.raft.core.log.lastIndex, n.commit, !answer.includes(' no')]).toEqual([
+    const [response = ''] = n.hear(`2>1 App t3 ${text}`)
+    expect([n.raft.core.log.lastIndex, n.commit, !response.includes(' no')]).toEqual([
       last,
       commit,
       accepted,

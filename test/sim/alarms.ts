@@ -61,9 +61,9 @@ export class Alarms {
     const call = { method: quorate.member.Method.ALARM, body, timeoutMs: TIMEOUT_MS }
     const nodes = world.nodes.filter((node) => node.usable)
     if (nodes.length === 0) return
-    send(world, prng.pick(nodes), { ...call, requestId: prng.bytes(16) }, (answer) => {
-      if (answer !== null && !answer.code)
-        done(etcd.AlarmResponse.decode(answer.body ?? new Uint8Array(0)).alarms)
+    send(world, prng.pick(nodes), { ...call, requestId: prng.bytes(16) }, (response) => {
+      if (response !== null && !response.code)
+        done(etcd.AlarmResponse.decode(response.body ?? new Uint8Array(0)).alarms)
     })
   }
 

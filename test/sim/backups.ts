@@ -8,7 +8,7 @@ import { MAX_HOLD_MS, PIN_MS } from '../../src/limits.ts'
 import { BACKUP_FORMAT, BACKUP_START, decodeBackupCursor } from '../../src/mvcc/index.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { quorate as stored } from '../../src/proto/generated/storage.js'
-import type { IAnswer, ICall } from '../harness/door.ts'
+import type { ICall, ICallResponse } from '../harness/door.ts'
 import { violated } from '../harness/faults.ts'
 import type { SimNode } from '../harness/node.ts'
 import type { Prng } from '../harness/prng.ts'
@@ -40,7 +40,7 @@ export interface Taken {
   /** Some alarm was raised. */
   readonly alarmed: boolean
   /** What was asked, and what of it was answered, in the edge's order. */
-  readonly heard: readonly { readonly body: Uint8Array; readonly answer: IAnswer }[]
+  readonly heard: readonly { readonly body: Uint8Array; readonly response: ICallResponse }[]
   /** HashKV at its revision, where the member still could tell it; null: it could not. */
   hash: number | null
 }
@@ -48,12 +48,12 @@ export interface Taken {
 interface Taking {
   readonly node: SimNode
   /** Which of its member's lives began it. */
-  life: number
+  incarnation: number
   /** When it was begun, in virtual milliseconds. */
   readonly at: number
   /** Its last entry. */
   index: number
-  readonly heard: { readonly body: Uint8Array; readonly answer: IAnswer }[]
+  readonly heard: { readonly body: Uint8Array; readonly response: ICallResponse }[]
   /** Mean milliseconds between two pieces: whoever reads may be slow. */
   readonly paceMs: number
   /** Everything goes wrong that can. */
@@ -118,7 +118,7 @@ export class Backups {
   ): void {
     const taking: Taking = {
       node,
-      life: 0,
+      incarnation: 0,
       at: this.world.loop.now,
       index: 0,
       heard: [],
@@ -128,8 +128,8 @@ export class Backups {
       outlived: false,
     }
     const begin = quorate.member.BackupRequest.encode({ format: BACKUP_FORMAT }).finish()
-    this.ask(taking, begin, (answer) => {
-      const state = quorate.member.BackupState.decode(answer.body ?? NOTHING)
+    this.ask(taking, begin, (response) => {
+      const state = quorate.member.BackupState.decode(response.body ?? NOTHING)
       const { index, revision, compacted } = state
       const taken: Taken = {
         member: node.object,
@@ -140,11 +140,11 @@ export class Backups {
         heard: taking.heard,
         hash: null,
       }
-      taking.life = node.lives
+      taking.incarnation = node.lives
       taking.index = taken.index
       this.hash(taken, node)
       if (rough && this.prng.chance(0.5)) this.meddle(taking)
-      const first = answer.next ?? NOTHING
+      const first = response.next ?? NOTHING
       this.pass(taking, first, true, () =>
         this.pass(taking, first, false, () => {
           this.world.faults.hit('snapshot taken')
@@ -166,9 +166,9 @@ export class Backups {
   /** Its figure goes with what was compacted then. */
   private hash(taken: Taken, node: SimNode): void {
     const body = etcd.HashKVRequest.encode({ revision: taken.revision }).finish()
-    send(this.world, node, { method: Method.HASH_KV, body, timeoutMs: TIMEOUT_MS }, (answer) => {
-      if (answer === null || answer.code) return
-      const { hash, compactRevision } = etcd.HashKVResponse.decode(answer.body ?? NOTHING)
+    send(this.world, node, { method: Method.HASH_KV, body, timeoutMs: TIMEOUT_MS }, (response) => {
+      if (response === null || response.code) return
+      const { hash, compactRevision } = etcd.HashKVResponse.decode(response.body ?? NOTHING)
       if (num(compactRevision) === taken.compacted) taken.hash = hash
     })
   }
@@ -185,14 +185,14 @@ export class Backups {
     const body = quorate.member.BackupRequest.encode(request).finish()
     world.loop.after(prng.exponential(taking.paceMs), () => {
       const { lives } = taking.node
-      this.ask(taking, body, (answer) => {
-        if (taking.node.lives > taking.life) taking.outlived = true
-        const next = answer.next ?? NOTHING
+      this.ask(taking, body, (response) => {
+        if (taking.node.lives > taking.incarnation) taking.outlived = true
+        const next = response.next ?? NOTHING
         // The last piece of all ends it at its member.
         const last = next.length === 0 && !sizes
         if (!taking.rough || last || !prng.chance(0.15)) return this.pass(taking, next, sizes, done)
         const looks = decodeBackupCursor(cursor).at.stage === BACKUP_START.stage
-        this.again(taking, body, answer, looks ? lives : null, (kept) =>
+        this.again(taking, body, response, looks ? lives : null, (kept) =>
           this.pass(taking, kept.next ?? NOTHING, sizes, done),
         )
       })
@@ -208,9 +208,9 @@ export class Backups {
   private again(
     taking: Taking,
     body: Uint8Array,
-    first: IAnswer,
+    first: ICallResponse,
     lives: number | null,
-    done: (kept: IAnswer) => void,
+    done: (kept: ICallResponse) => void,
   ): void {
     const { node, heard } = taking
     const { length } = heard
@@ -223,7 +223,7 @@ export class Backups {
       if (!isSame && (lives === null || node.lives === lives))
         violated(`${node.object} answered one piece of a snapshot in two ways`)
       heard.length = length
-      if (!isSame) heard[length - 1] = { body, answer: second }
+      if (!isSame) heard[length - 1] = { body, response: second }
       done(isSame ? first : second)
     })
   }
@@ -281,7 +281,7 @@ export class Backups {
     }
   }
 
-  private ask(taking: Taking, body: Uint8Array, done: (answer: IAnswer) => void): void {
+  private ask(taking: Taking, body: Uint8Array, done: (response: ICallResponse) => void): void {
     const { world, prng } = this
     const { node } = taking
     const call: ICall = { method: Method.SNAPSHOT, body, timeoutMs: TIMEOUT_MS }
@@ -294,13 +294,13 @@ export class Backups {
         else world.loop.after(prng.exponential(50 * 2 ** tries), () => attempt(tries + 1))
       }
       world.loop.after(TIMEOUT_MS + 500, failed)
-      send(world, node, call, (answer) => {
+      send(world, node, call, (response) => {
         if (over) return
-        if (answer === null) return failed()
+        if (response === null) return failed()
         over = true
-        if (answer.code) return this.cut(taking, answer.message ?? '')
-        taking.heard.push({ body, answer })
-        done(answer)
+        if (response.code) return this.cut(taking, response.message ?? '')
+        taking.heard.push({ body, response })
+        done(response)
       })
     }
     attempt(1)
@@ -311,7 +311,7 @@ export class Backups {
     // Somebody reads on and on: only a clock that jumps takes that for silence, or for a hold that
     // was set long before it went back; and only a state that was received takes the place of this
     // one.
-    const received = (node.life?.member?.inspect().firstIndex ?? 0) > index + 1
+    const received = (node.incarnation?.member?.inspect().firstIndex ?? 0) > index + 1
     const { forwards, backwards } = node.movedSince(at)
     if (why === COMPACTED && !received && forwards < PIN_MS / 2 && backwards < MAX_HOLD_MS - PIN_MS)
       violated(`${node.object} let what a snapshot is of be compacted while it was read`)
@@ -322,18 +322,18 @@ export class Backups {
 }
 
 /** A piece with all its versions in one: where they are cut depends on the rows that they are in. */
-function contentOf({ body }: IAnswer): Uint8Array {
+function contentOf({ body }: ICallResponse): Uint8Array {
   const chunk = storage.BackupChunk.decode(body ?? NOTHING)
   return storage.BackupChunk.encode({ ...chunk, versions: [concat(chunk.versions)] }).finish()
 }
 
 /** A member that says again what it said. */
-export function replayOf({ heard, member }: Taken): (call: ICall) => Promise<IAnswer> {
+export function replayOf({ heard, member }: Taken): (call: ICall) => Promise<ICallResponse> {
   let at = 0
   return async ({ body }) => {
     const next = heard[at++]
     if (next === undefined || !Buffer.from(next.body).equals(body ?? NOTHING))
       violated(`the edge asks ${member} for other pieces than were to come`)
-    return next.answer
+    return next.response
   }
 }

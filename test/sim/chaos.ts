@@ -135,10 +135,10 @@ export class Chaos {
   private kill(node: SimNode, death: Death): void {
     const { faults, loop } = this.world
     if (!node.alive) return
-    const work = node.life?.member?.inspect().longWork ?? null
+    const work = node.incarnation?.member?.inspect().longWork ?? null
     if (work !== null)
       faults.hit(work.includes('snapshot') ? 'snapshot cut by a crash' : 'long work cut by a crash')
-    if (node.life?.member?.inspect().role === 2) faults.hit('leader crashed')
+    if (node.incarnation?.member?.inspect().role === 2) faults.hit('leader crashed')
     faults.hit(death === 'eviction' ? 'eviction' : death === 'wipe' ? 'storage wiped' : 'crash')
     if (node.alive && node.timers === 0) faults.hit('killed asleep')
     node.die(death)
@@ -152,7 +152,9 @@ export class Chaos {
   }
 
   private crashLeader(): void {
-    const leader = this.world.nodes.find((n) => n.alive && n.life?.member?.inspect().role === 2)
+    const leader = this.world.nodes.find(
+      (n) => n.alive && n.incarnation?.member?.inspect().role === 2,
+    )
     if (leader !== undefined) this.kill(leader, 'crash')
   }
 
@@ -168,7 +170,9 @@ export class Chaos {
     let patience = 1500
     const look = () => {
       if (!this.active || patience-- === 0) return
-      const busy = nodes.find((n) => n.alive && !n.wiped && n.life?.member?.inspect().longWork)
+      const busy = nodes.find(
+        (n) => n.alive && !n.wiped && n.incarnation?.member?.inspect().longWork,
+      )
       if (busy !== undefined) this.kill(busy, 'crash')
       else loop.after(10, look)
     }
@@ -198,7 +202,7 @@ export class Chaos {
     const look = () => {
       if (!this.active || patience-- === 0) return
       const behind = nodes.find(
-        (n) => n.sockets.size > 0 && n.life?.member?.inspect().watchesLevel === false,
+        (n) => n.sockets.size > 0 && n.incarnation?.member?.inspect().watchesLevel === false,
       )
       if (behind !== undefined) {
         faults.hit('eviction with a watch behind')
@@ -274,7 +278,7 @@ export class Chaos {
    */
   private hearsLate(): void {
     const { net, loop, nodes } = this.world
-    const leader = nodes.find((n) => n.alive && n.life?.member?.inspect().role === 2)
+    const leader = nodes.find((n) => n.alive && n.incarnation?.member?.inspect().role === 2)
     const one = leader !== undefined && this.prng.chance(0.9) ? leader : this.node()
     const others = nodes.filter((n) => n !== one)
     const ms = this.prng.between(500, 2000)

@@ -5,7 +5,7 @@
 
 import { idOfNamed } from '../../src/member/api/request-id.ts'
 import { quorate } from '../../src/proto/generated/member.js'
-import type { IAnswer, ICall } from '../harness/door.ts'
+import type { ICall, ICallResponse } from '../harness/door.ts'
 import type { FaultCounts } from '../harness/faults.ts'
 import type { Loop } from '../harness/loop.ts'
 import type { Network } from '../harness/network.ts'
@@ -95,7 +95,7 @@ export class Client {
       invoked: ++world.order,
       returned: Number.POSITIVE_INFINITY,
       outcome: 'unknown',
-      answer: null,
+      response: null,
       revision: 0,
       bare: false,
       tries: 0,
@@ -151,23 +151,23 @@ export class Client {
         }
         if (write && !doubt) {
           op.outcome = 'refused'
-          op.answer = { kind: 'refused', why }
+          op.response = { kind: 'refused', why }
           op.member = member
         }
         finish()
       }
       world.loop.after(timeoutMs + 500, () => next('unknown', 'no answer'))
-      const onResponse = (answer: IAnswer | null) => {
+      const onResponse = (response: ICallResponse | null) => {
         if (over) return
-        if (answer === null) return next('unknown', 'cut')
+        if (response === null) return next('unknown', 'cut')
         const { code, message, unknown } = {
-          code: answer.code ?? 0,
-          message: answer.message ?? '',
-          unknown: answer.unknown ?? false,
+          code: response.code ?? 0,
+          message: response.message ?? '',
+          unknown: response.unknown ?? false,
         }
         if (code !== 0 && TELLING.has(message)) {
           op.outcome = 'refused'
-          op.answer = { kind: 'refused', why: message }
+          op.response = { kind: 'refused', why: message }
           op.member = member
           settled = true
           return finish()
@@ -178,13 +178,13 @@ export class Client {
           const mayBeApplied = sessions === null && /timed out|leader changed/.test(message)
           return next(unknown || mayBeApplied ? 'unknown' : 'not done', message)
         }
-        const decoded = decode(request, answer.body ?? new Uint8Array(0))
-        member ||= objectOf(world, memberIdOf(answer.body ?? new Uint8Array(0)))
+        const decoded = decode(request, response.body ?? new Uint8Array(0))
+        member ||= objectOf(world, memberIdOf(response.body ?? new Uint8Array(0)))
         const heard = () => {
           if (over) return
           settled = true
           op.outcome = 'ok'
-          op.answer = decoded.answer
+          op.response = decoded.response
           op.revision = decoded.revision
           op.bare = decoded.bare
           op.member = member
@@ -195,18 +195,23 @@ export class Client {
               sent: began,
               order: op.invoked,
             })
-          if (op.answer.kind === 'keepalive' && request.kind === 'keepalive' && op.answer.ttl > 0)
-            world.renewals.push({ id: request.id, ttl: op.answer.ttl, sent, order })
+          if (
+            op.response.kind === 'keepalive' &&
+            request.kind === 'keepalive' &&
+            op.response.ttl > 0
+          )
+            world.renewals.push({ id: request.id, ttl: op.response.ttl, sent, order })
           finish()
         }
-        if (answer.next === null || answer.next === undefined || answer.next.length === 0)
+        if (response.next === null || response.next === undefined || response.next.length === 0)
           return heard()
-        if (decoded.answer.kind !== 'range') return next('unknown', 'a cut answer that is no range')
-        const kvs = [...decoded.answer.kvs]
-        const head = decoded.answer
-        turnPages(world, node, answer.next, kvs, (ok) => {
+        if (decoded.response.kind !== 'range')
+          return next('unknown', 'a cut answer that is no range')
+        const kvs = [...decoded.response.kvs]
+        const head = decoded.response
+        turnPages(world, node, response.next, kvs, (ok) => {
           if (!ok) return next(write ? 'unknown' : 'not done', 'a page was lost')
-          Object.assign(decoded, { answer: { ...head, kvs } })
+          Object.assign(decoded, { response: { ...head, kvs } })
           heard()
         })
       }
@@ -218,14 +223,16 @@ export class Client {
 
   private learn(op: Op): void {
     this.seen = Math.max(this.seen, op.revision)
-    if (op.answer?.kind !== 'range') return
-    for (const kv of op.answer.kvs) this.known.set(kv.key, { mod: kv.mod, value: kv.value })
+    if (op.response?.kind !== 'range') return
+    for (const kv of op.response.kvs) this.known.set(kv.key, { mod: kv.mod, value: kv.value })
   }
 }
 
 /** Returns the object of the member with this ID, or the ID if that member is not in memory. */
 function objectOf({ nodes }: ClientWorld, id: bigint): string {
-  return nodes.find((node) => node.life?.member?.inspect().id === id)?.object ?? id.toString(16)
+  return (
+    nodes.find((node) => node.incarnation?.member?.inspect().id === id)?.object ?? id.toString(16)
+  )
 }
 
 /** The rest of a cut range, page by page, from the member that cut it. */
@@ -246,14 +253,14 @@ function turnPages(
     world,
     node,
     { method: quorate.member.Method.NEXT, body: next, timeoutMs: 4000 },
-    (answer) => {
+    (response) => {
       if (over) return
-      if (answer === null || (answer.code ?? 0) !== 0) return end(false)
-      const page = decode(PAGE_OF, answer.body ?? new Uint8Array(0)).answer
+      if (response === null || (response.code ?? 0) !== 0) return end(false)
+      const page = decode(PAGE_OF, response.body ?? new Uint8Array(0)).response
       if (page.kind === 'range') kvs.push(...page.kvs)
-      if (answer.next === null || answer.next === undefined || answer.next.length === 0)
+      if (response.next === null || response.next === undefined || response.next.length === 0)
         return end(true)
-      turnPages(world, node, answer.next, kvs, end)
+      turnPages(world, node, response.next, kvs, end)
     },
   )
 }
@@ -277,7 +284,7 @@ export function send(
   world: ClientWorld,
   node: SimNode,
   call: ICall,
-  answer: (a: IAnswer | null) => void,
+  response: (a: ICallResponse | null) => void,
 ): void {
   const { loop, prng, faults, net } = world
   if (prng.chance(world.loss)) {
@@ -293,7 +300,7 @@ export function send(
         faults.hit('client answer lost')
         return
       }
-      loop.after(net.latency() * 0.4, () => answer(a))
+      loop.after(net.latency() * 0.4, () => response(a))
     })
   loop.after(net.latency() * 0.4, () =>
     isWrite && world.delayed !== undefined ? world.delayed.pass(deliver) : deliver(),

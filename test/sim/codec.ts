@@ -2,7 +2,7 @@
 
 import { quorate } from '../../src/proto/generated/member.js'
 import { etcd } from '../proto/generated/etcd.js'
-import type { Compare, Kv, KvAnswer, KvOp, ModelAnswer, ModelOp } from './model.ts'
+import type { Compare, Kv, KvOp, KvResponse, ModelOp, ModelResponse } from './model.ts'
 
 type Num = number | string | { toString(): string } | null | undefined
 
@@ -148,19 +148,19 @@ function kvOf(kv: etcd.KeyValue.$Properties): Kv {
   }
 }
 
-function rangeOf(r: etcd.RangeResponse.$Properties): KvAnswer {
+function rangeOf(r: etcd.RangeResponse.$Properties): KvResponse {
   return { kind: 'range', kvs: (r.kvs ?? []).map(kvOf), more: r.more ?? false, count: num(r.count) }
 }
-function putOf(r: etcd.PutResponse.$Properties): KvAnswer {
+function putOf(r: etcd.PutResponse.$Properties): KvResponse {
   return { kind: 'put', prev: r.prevKv ? kvOf(r.prevKv) : null }
 }
-function deleteOf(r: etcd.DeleteRangeResponse.$Properties): KvAnswer {
+function deleteOf(r: etcd.DeleteRangeResponse.$Properties): KvResponse {
   return { kind: 'delete', deleted: num(r.deleted), prevs: (r.prevKvs ?? []).map(kvOf) }
 }
-function txnOf(r: etcd.TxnResponse.$Properties): KvAnswer {
+function txnOf(r: etcd.TxnResponse.$Properties): KvResponse {
   return { kind: 'txn', succeeded: r.succeeded ?? false, responses: (r.responses ?? []).map(opOf) }
 }
-function opOf(r: etcd.ResponseOp.$Properties): KvAnswer {
+function opOf(r: etcd.ResponseOp.$Properties): KvResponse {
   if (r.responseRange) return rangeOf(r.responseRange)
   if (r.responsePut) return putOf(r.responsePut)
   if (r.responseDeleteRange) return deleteOf(r.responseDeleteRange)
@@ -170,7 +170,7 @@ function opOf(r: etcd.ResponseOp.$Properties): KvAnswer {
 
 export interface Decoded {
   readonly revision: number
-  readonly answer: ModelAnswer
+  readonly response: ModelResponse
   /** Nothing but a header: what a retry of an old write may get. */
   readonly bare: boolean
 }
@@ -179,45 +179,49 @@ export function decode(op: ModelOp, body: Uint8Array): Decoded {
   switch (op.kind) {
     case 'range': {
       const r = etcd.RangeResponse.decode(body)
-      return { revision: num(r.header?.revision), answer: rangeOf(r), bare: false }
+      return { revision: num(r.header?.revision), response: rangeOf(r), bare: false }
     }
     case 'put': {
       const r = etcd.PutResponse.decode(body)
-      return { revision: num(r.header?.revision), answer: putOf(r), bare: !r.prevKv }
+      return { revision: num(r.header?.revision), response: putOf(r), bare: !r.prevKv }
     }
     case 'delete': {
       const r = etcd.DeleteRangeResponse.decode(body)
-      return { revision: num(r.header?.revision), answer: deleteOf(r), bare: num(r.deleted) === 0 }
+      return {
+        revision: num(r.header?.revision),
+        response: deleteOf(r),
+        bare: num(r.deleted) === 0,
+      }
     }
     case 'txn': {
       const r = etcd.TxnResponse.decode(body)
       return {
         revision: num(r.header?.revision),
-        answer: txnOf(r),
+        response: txnOf(r),
         bare: !r.succeeded && r.responses.length === 0,
       }
     }
     case 'compact': {
       const r = etcd.CompactionResponse.decode(body)
-      return { revision: num(r.header?.revision), answer: { kind: 'compact' }, bare: true }
+      return { revision: num(r.header?.revision), response: { kind: 'compact' }, bare: true }
     }
     case 'grant': {
       const r = etcd.LeaseGrantResponse.decode(body)
       return {
         revision: num(r.header?.revision),
-        answer: { kind: 'grant', id: String(r.ID) },
+        response: { kind: 'grant', id: String(r.ID) },
         bare: num(r.ID) === 0,
       }
     }
     case 'revoke': {
       const r = etcd.LeaseRevokeResponse.decode(body)
-      return { revision: num(r.header?.revision), answer: { kind: 'revoke' }, bare: true }
+      return { revision: num(r.header?.revision), response: { kind: 'revoke' }, bare: true }
     }
     case 'keepalive': {
       const r = etcd.LeaseKeepAliveResponse.decode(body)
       return {
         revision: num(r.header?.revision),
-        answer: { kind: 'keepalive', ttl: num(r.TTL) },
+        response: { kind: 'keepalive', ttl: num(r.TTL) },
         bare: false,
       }
     }

@@ -3,9 +3,9 @@
  * its own, and is loaded by its name.
  */
 import type { quorate } from '../../src/proto/generated/member.js'
-import type { IAnswer, ICall } from '../harness/door.ts'
+import type { ICall, ICallResponse } from '../harness/door.ts'
 
-export type Ask = (call: ICall) => Promise<IAnswer>
+export type Ask = (call: ICall) => Promise<ICallResponse>
 
 export interface Edge {
   /** The file that comes of it. Rejects where the member can't go on. */
@@ -16,8 +16,8 @@ export interface Edge {
    */
   restore(
     file: Uint8Array,
-    founder: Ask,
-    create: (restored: quorate.member.IRestored) => Promise<IAnswer>,
+    initialMember: Ask,
+    create: (restored: quorate.member.IRestored) => Promise<ICallResponse>,
     now: () => number,
   ): Promise<{ readonly code: number; readonly ok: boolean; readonly text: string }>
 }

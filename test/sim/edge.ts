@@ -19,18 +19,18 @@ const BLOB_BYTES = 32 * 1024
 
 export const edge: Edge = {
   async snapshot(client) {
-    const pieces: Uint8Array[] = []
+    const chunks: Uint8Array[] = []
     const account = { memory: testBudget(), owner: { cluster: DEFAULT_CLUSTER, principal: '' } }
     const backup = await openBackup({ call: client }, callOptions(new Headers()), account)
-    for await (const piece of backup.pieces(BLOB_BYTES)) pieces.push(piece)
-    return concat(pieces)
+    for await (const chunk of backup.chunks(BLOB_BYTES)) chunks.push(chunk)
+    return concat(chunks)
   },
 
-  async restore(file, founder, create, now) {
+  async restore(file, initialMember, create, now) {
     const ports = {
       // Nobody is root yet of what is to be made.
       client: () => ({ call: async () => notCreated(DEFAULT_CLUSTER) }),
-      founder: () => ({ call: founder }),
+      initialMember: () => ({ call: initialMember }),
       create: (_: string, __: unknown, restored: quorate.member.IRestored) => create(restored),
     } as unknown as EdgePorts<object>
     const request = new Request('http://localhost/clusters/default/restore', {
@@ -45,10 +45,10 @@ export const edge: Edge = {
     Object.assign(console, { info: () => {}, log: () => {} })
     Date.now = now
     try {
-      const answer = await restore(context)
-      const text = await answer.text()
+      const response = await restore(context)
+      const text = await response.text()
       const { code = 0 } = JSON.parse(text) as { readonly code?: number }
-      return { code, ok: answer.status === 200, text }
+      return { code, ok: response.status === 200, text }
     } catch (e) {
       // As app.ts answers it.
       if (!(e instanceof EtcdError)) throw e

@@ -1,5 +1,5 @@
 /** What clients asked and heard. Checked by check/linear.ts and check/register.ts. */
-import type { ModelAnswer, ModelOp } from './model.ts'
+import type { ModelOp, ModelResponse } from './model.ts'
 
 export interface Op {
   readonly client: number
@@ -17,7 +17,7 @@ export interface Op {
   /** unknown: it may have happened, or happen later. refused: an answer that says why not. */
   outcome: 'ok' | 'refused' | 'unknown'
   /** What was heard, also of a refusal. null while unknown. */
-  answer: ModelAnswer | null
+  response: ModelResponse | null
   /** Of the answer's header. */
   revision: number
   /** The answer held a header only. */
@@ -34,5 +34,5 @@ export function show(op: Op): string {
   const { client, requestId, invoked, returned, outcome, revision, tries, member } = op
   const head = `client ${client} [${invoked}, ${returned}] ${outcome} at revision ${revision} by ${member || 'nobody'}`
   const flags = `${op.serializable ? ' serializable' : ''}${op.minRevision > 0 ? ` min_revision ${op.minRevision}` : ''}${tries > 1 ? ` tries ${tries}` : ''}`
-  return `${head}${flags} ${requestId}\n    asked ${JSON.stringify(op.request, short)}\n    heard ${JSON.stringify(op.answer, short)}`
+  return `${head}${flags} ${requestId}\n    asked ${JSON.stringify(op.request, short)}\n    heard ${JSON.stringify(op.response, short)}`
 }

@@ -15,7 +15,7 @@ import type { Model, ModelOp } from './model.ts'
 
 const { Method, RecoverRequest, Recovered } = quorate.member
 const LEADER = 2
-const ANSWER_WITHIN = 10_000
+const RESPONSE_WITHIN = 10_000
 const RECEIVES_WITHIN = 30_000
 const RECOVERS_WITHIN = 60_000
 const HEARD_WITHIN = 120_000
@@ -40,7 +40,7 @@ export interface LostWorld {
 export function loseSender(world: LostWorld): void {
   const { clients, checker, faults, prng, members } = world
   const { loop } = clients
-  const seen = (node: SimNode) => node.life?.member?.inspect()
+  const seen = (node: SimNode) => node.incarnation?.member?.inspect()
   const leader = members.find((node) => seen(node)?.role === LEADER)
   const voters = leader === undefined ? [] : (seen(leader)?.conf.voters ?? [])
   const followers = members.filter((n) => n !== leader && voters.includes(seen(n)?.id ?? 0n))
@@ -94,18 +94,18 @@ function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): 
     loop.run(loop.now + ms, done)
     if (!done()) violated(`${receiver.object} began anew, and ${what} within ${ms / 1000} s`)
   }
-  let answer: Op['answer'] = null
+  let response: Op['answer'] = null
   client.ask(
     { request: EVERYTHING, serializable: false, minRevision: 0 },
     receiver,
     1,
     5000,
     (op) => {
-      answer = op.answer
+      response = op.response
     },
   )
-  waitFor(ANSWER_WITHIN, 'answers no read', () => answer !== null)
-  const [found, right] = [answer, model.range(EVERYTHING, model.revision)].map(keptOf)
+  waitFor(RESPONSE_WITHIN, 'answers no read', () => response !== null)
+  const [found, right] = [response, model.range(EVERYTHING, model.revision)].map(keptOf)
   if (found !== right)
     violated(`${receiver.object} began anew with ${found?.slice(0, 600)}\n  right ${right}`)
   faults.hit('lost members came back')
@@ -113,12 +113,12 @@ function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): 
     node.downUntil = 0
     node.event('look', () => {})
   }
-  const heard = (): boolean => others.every((n) => n.life?.member?.inspect().removedMember)
+  const heard = (): boolean => others.every((n) => n.incarnation?.member?.inspect().removedMember)
   waitFor(HEARD_WITHIN, 'not all that it left behind heard of it', heard)
   const add = etcd.MemberAddRequest.encode({ peerURLs: ['http://anew.weur:2380'] }).finish()
   const call = { method: Method.MEMBER_ADD, body: add, timeoutMs: 5000 }
   send(clients, receiver, { ...call, requestId: clients.prng.bytes(16) }, () => {})
-  const hash = (node?: SimNode) => node?.life?.member?.inspect().hashKV() ?? null
+  const hash = (node?: SimNode) => node?.incarnation?.member?.inspect().hashKV() ?? null
   const newcomer = () => nodes.find(({ object }) => object.startsWith('default/anew'))
   waitFor(RECOVERS_WITHIN, 'no newcomer had its state', () => {
     const own = hash(newcomer())
@@ -132,8 +132,8 @@ function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): 
 }
 
 /** As text, without what the judge has written himself. */
-function keptOf(answer: Op['answer']): string {
-  const kvs = answer?.kind === 'range' ? answer.kvs : []
+function keptOf(response: Op['answer']): string {
+  const kvs = response?.kind === 'range' ? response.kvs : []
   return JSON.stringify(kvs.filter(({ key }) => !OURS.includes(key)))
 }
 
@@ -153,7 +153,7 @@ function write(
   client.ask({ request, serializable: false, minRevision: 0 }, at, 1, 3000, (op) => {
     made = op.outcome === 'ok' ? op.revision : null
   })
-  loop.run(loop.now + ANSWER_WITHIN, () => made !== undefined || enough())
+  loop.run(loop.now + RESPONSE_WITHIN, () => made !== undefined || enough())
   return made ?? null
 }
 
@@ -166,12 +166,12 @@ function recover(clients: ClientWorld, node: SimNode): number {
     let revision: number | null = null
     const body = RecoverRequest.encode({}).finish()
     const call = { method: Method.RECOVER, body, timeoutMs: 5000, requestId: prng.bytes(16) }
-    send(clients, node, call, (answer) => {
-      told = answer?.message ?? 'cut'
-      if (answer !== null && !answer.code)
-        revision = Number(Recovered.decode(answer.body ?? new Uint8Array(0)).revision)
+    send(clients, node, call, (response) => {
+      told = response?.message ?? 'cut'
+      if (response !== null && !response.code)
+        revision = Number(Recovered.decode(response.body ?? new Uint8Array(0)).revision)
     })
-    loop.run(loop.now + ANSWER_WITHIN, () => revision !== null)
+    loop.run(loop.now + RESPONSE_WITHIN, () => revision !== null)
     if (revision !== null) return revision
   }
   violated(`${node.object} can't go on with what it had before a snapshot came: ${told}`)

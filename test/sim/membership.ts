@@ -6,7 +6,7 @@
 
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64, toU64 } from '../../src/proto/int64.ts'
-import type { IAnswer } from '../harness/door.ts'
+import type { ICallResponse } from '../harness/door.ts'
 import { violated } from '../harness/faults.ts'
 import type { SimNode } from '../harness/node.ts'
 import type { Prng } from '../harness/prng.ts'
@@ -124,8 +124,8 @@ export class MemberChanges {
       peerURLs: [`http://${name}.weur:2380`],
       isLearner: learner,
     }).finish()
-    this.ask(Method.MEMBER_ADD, body, (answer) => {
-      const id = toU64(etcd.MemberAddResponse.decode(answer.body ?? new Uint8Array(0)).member?.ID)
+    this.ask(Method.MEMBER_ADD, body, (response) => {
+      const id = toU64(etcd.MemberAddResponse.decode(response.body ?? new Uint8Array(0)).member?.ID)
       this.added.add(id)
       // Its id is as good as a draw.
       if (id % 4n === 0n) this.wipeNewcomer(id, LOOKS)
@@ -142,7 +142,7 @@ export class MemberChanges {
     if (node === undefined && looks > 0)
       world.loop.after(LOOK_MS, () => this.wipeNewcomer(id, looks - 1))
     // Who can hold two states is without one at the beginning only.
-    if (node?.life?.member?.inspect().restoring !== true || !checker.roomForTwo) return
+    if (node?.incarnation?.member?.inspect().restoring !== true || !checker.roomForTwo) return
     world.faults.hit('newcomer wiped')
     node.die('wipe')
     node.wiped = false
@@ -175,7 +175,7 @@ export class MemberChanges {
       return
     }
     const victim = prng.pick(nodes)
-    const id = victim.life?.member?.inspect().id ?? 0n
+    const id = victim.incarnation?.member?.inspect().id ?? 0n
     world.faults.hit('storage wiped')
     world.faults.hit('wiped member replaced')
     victim.die('wipe')
@@ -191,7 +191,7 @@ export class MemberChanges {
 
   /** It holds no change that is not applied, as far as one can see from outside. */
   private idle(node: SimNode, voters: readonly bigint[]): boolean {
-    const seen = node.life?.member?.inspect()
+    const seen = node.incarnation?.member?.inspect()
     if (seen === undefined || seen.restoring || seen.conf.voters.join() !== voters.join())
       return false
     for (let i = seen.applied + 1; i <= seen.lastIndex; i++)
@@ -200,8 +200,10 @@ export class MemberChanges {
   }
 
   private get leader(): bigint | null {
-    const node = this.world.nodes.find((n) => n.alive && n.life?.member?.inspect().role === 2)
-    return node?.life?.member?.inspect().id ?? null
+    const node = this.world.nodes.find(
+      (n) => n.alive && n.incarnation?.member?.inspect().role === 2,
+    )
+    return node?.incarnation?.member?.inspect().id ?? null
   }
 
   private get voters(): readonly bigint[] {
@@ -216,7 +218,7 @@ export class MemberChanges {
   private ask(
     method: quorate.member.Method,
     body: Uint8Array,
-    done?: (answer: IAnswer) => void,
+    done?: (response: ICallResponse) => void,
   ): void {
     const { world, prng } = this
     const requestId = prng.bytes(16)
@@ -235,11 +237,11 @@ export class MemberChanges {
           ageMs: world.loop.now - began,
           timeoutMs: TIMEOUT_MS,
         },
-        (answer) => {
-          if (answer !== null && !answer.code) {
+        (response) => {
+          if (response !== null && !response.code) {
             this.changes++
-            if (done !== undefined) done(answer)
-          } else if (answer === null || answer.code === 14)
+            if (done !== undefined) done(response)
+          } else if (response === null || response.code === 14)
             world.loop.after(prng.exponential(300), () => attempt(n + 1))
         },
       )
@@ -308,17 +310,17 @@ export class MemberChanges {
       for (const node of left())
         node.call(
           [{ method: Method.CHECK, body: Buffer.from('linearizable_read'), timeoutMs: 3000 }],
-          (_, answer) => {
-            if (answer !== null && !answer.code)
+          (_, response) => {
+            if (response !== null && !response.code)
               violated(`${node.object} is no member and confirms a linearizable read`)
           },
         )
       loop.run(loop.now + 2000)
     }
-    const known = new Set(members.map((n) => n.life?.member?.inspect().id))
+    const known = new Set(members.map((n) => n.incarnation?.member?.inspect().id))
     for (const node of left()) {
-      const seen = node.life?.member?.inspect()
-      if (seen !== undefined && !seen.blank && seen.conf.voters.some((id) => known.has(id)))
+      const seen = node.incarnation?.member?.inspect()
+      if (seen !== undefined && !seen.uninitialized && seen.conf.voters.some((id) => known.has(id)))
         violated(`${node.object} was removed, asks those who know, and has not heard of it`)
       node.downUntil = Number.POSITIVE_INFINITY
       node.die('crash')
@@ -328,8 +330,8 @@ export class MemberChanges {
 
   private state(): string {
     const lines = this.world.nodes.map((n) => {
-      const seen = n.life?.member?.inspect()
-      if (seen === undefined || seen.blank)
+      const seen = n.incarnation?.member?.inspect()
+      if (seen === undefined || seen.uninitialized)
         return `  ${n.object}: ${n.gone ? 'removed' : 'not in memory, or blank'}`
       const { term, role, commit, applied, lastIndex, longWork, conf } = seen
       const hex = (ids: readonly bigint[]) => ids.map((id) => id.toString(16)).join()
@@ -342,13 +344,13 @@ export class MemberChanges {
   private once(
     method: quorate.member.Method,
     body: Uint8Array,
-    done: (answer: IAnswer) => void = () => {},
+    done: (response: ICallResponse) => void = () => {},
   ): void {
     const { world, prng } = this
     const nodes = world.nodes.filter((node) => node.usable)
     const requestId = prng.bytes(16)
-    send(world, prng.pick(nodes), { method, body, requestId, timeoutMs: 3000 }, (answer) => {
-      if (answer !== null && !answer.code) done(answer)
+    send(world, prng.pick(nodes), { method, body, requestId, timeoutMs: 3000 }, (response) => {
+      if (response !== null && !response.code) done(response)
     })
   }
 
@@ -357,8 +359,8 @@ export class MemberChanges {
     this.once(
       Method.MEMBER_LIST,
       etcd.MemberListRequest.encode({ linearizable: true }).finish(),
-      (answer) => {
-        members = etcd.MemberListResponse.decode(answer.body ?? new Uint8Array(0)).members.map(
+      (response) => {
+        members = etcd.MemberListResponse.decode(response.body ?? new Uint8Array(0)).members.map(
           (m) => ({
             id: toU64(m.ID),
             name: m.name ?? '',

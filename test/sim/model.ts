@@ -59,7 +59,7 @@ export type ModelOp =
   | { readonly kind: 'revoke'; readonly id: string }
   | { readonly kind: 'keepalive'; readonly id: string }
 
-export type KvAnswer =
+export type KvResponse =
   | {
       readonly kind: 'range'
       readonly kvs: readonly Kv[]
@@ -68,9 +68,9 @@ export type KvAnswer =
     }
   | { readonly kind: 'put'; readonly prev: Kv | null }
   | { readonly kind: 'delete'; readonly deleted: number; readonly prevs: readonly Kv[] }
-  | { readonly kind: 'txn'; readonly succeeded: boolean; readonly responses: readonly KvAnswer[] }
-export type ModelAnswer =
-  | KvAnswer
+  | { readonly kind: 'txn'; readonly succeeded: boolean; readonly responses: readonly KvResponse[] }
+export type ModelResponse =
+  | KvResponse
   | { readonly kind: 'compact' }
   | { readonly kind: 'grant'; readonly id: string }
   | { readonly kind: 'revoke' }
@@ -115,7 +115,7 @@ export class Model {
   readonly leases = new Map<string, number>()
 
   /** Applies one write (or a read inside the log) and says what etcd would answer. */
-  apply(op: ModelOp): ModelAnswer {
+  apply(op: ModelOp): ModelResponse {
     switch (op.kind) {
       case 'compact':
         if (op.revision <= this.compacted) return { kind: 'refused', why: COMPACTED }
@@ -137,7 +137,7 @@ export class Model {
   }
 
   /** What a Range answers at a revision. */
-  range(op: RangeOp, at: number): KvAnswer {
+  range(op: RangeOp, at: number): KvResponse {
     const kvs: Kv[] = []
     for (const key of this.span(op.key, op.end)) {
       const kv = this.get(key, at)
@@ -158,8 +158,8 @@ export class Model {
   }
 
   /** A txn without writes, answered at a revision: as if it were the one that comes to it. */
-  readTxn(op: TxnOp, at: number): KvAnswer {
-    return this.ops(op, at - 1, this.branches(op, at)).answer
+  readTxn(op: TxnOp, at: number): KvResponse {
+    return this.ops(op, at - 1, this.branches(op, at)).response
   }
 
   get(key: string, at: number): Kv | null {
@@ -175,7 +175,7 @@ export class Model {
     return lo === 0 ? null : (versions[lo - 1] as Version).kv
   }
 
-  private revoke(id: string): ModelAnswer {
+  private revoke(id: string): ModelResponse {
     if (!this.leases.delete(id)) return { kind: 'refused', why: NO_LEASE }
     const held = this.keys.filter((key) => this.get(key, this.revision)?.lease === id)
     if (held.length > 0) {
@@ -185,14 +185,14 @@ export class Model {
     return { kind: 'revoke' }
   }
 
-  private write(op: KvOp): ModelAnswer {
+  private write(op: KvOp): ModelResponse {
     const bad = this.unknownLease(op)
     if (bad) return { kind: 'refused', why: NO_LEASE }
     const before = this.revision
     const branches = op.kind === 'txn' ? this.branches(op, before) : new Map<TxnOp, boolean>()
-    const { answer, wrote } = this.ops(op, before, branches)
+    const { response, wrote } = this.ops(op, before, branches)
     if (wrote) this.revision = before + 1
-    return answer
+    return response
   }
 
   /** A put on a lease that is not there; in a txn only the branch taken counts. */
@@ -245,11 +245,11 @@ export class Model {
     op: KvOp,
     before: number,
     branches: Map<TxnOp, boolean>,
-  ): { answer: KvAnswer; wrote: boolean } {
+  ): { response: KvResponse; wrote: boolean } {
     const main = before + 1
     switch (op.kind) {
       case 'range':
-        return { answer: this.range(op, op.revision > 0 ? op.revision : main), wrote: false }
+        return { response: this.range(op, op.revision > 0 ? op.revision : main), wrote: false }
       case 'put': {
         const prev = this.get(op.key, main)
         this.recordAt(main, op.key, {
@@ -260,7 +260,7 @@ export class Model {
           version: (prev?.version ?? 0) + 1,
           lease: op.lease,
         })
-        return { answer: { kind: 'put', prev: op.prevKv ? prev : null }, wrote: true }
+        return { response: { kind: 'put', prev: op.prevKv ? prev : null }, wrote: true }
       }
       case 'delete': {
         const prevs: Kv[] = []
@@ -271,7 +271,7 @@ export class Model {
         }
         for (const kv of prevs) this.recordAt(main, kv.key, null)
         return {
-          answer: { kind: 'delete', deleted: prevs.length, prevs: op.prevKv ? prevs : [] },
+          response: { kind: 'delete', deleted: prevs.length, prevs: op.prevKv ? prevs : [] },
           wrote: prevs.length > 0,
         }
       }
@@ -281,9 +281,9 @@ export class Model {
         const responses = (succeeded ? op.success : op.failure).map((o) => {
           const done = this.ops(o, before, branches)
           wrote ||= done.wrote
-          return done.answer
+          return done.response
         })
-        return { answer: { kind: 'txn', succeeded, responses }, wrote }
+        return { response: { kind: 'txn', succeeded, responses }, wrote }
       }
     }
   }

@@ -5,7 +5,7 @@
  */
 
 import { quorate } from '../../src/proto/generated/member.js'
-import type { IAnswer, ICall } from '../harness/door.ts'
+import type { ICall, ICallResponse } from '../harness/door.ts'
 import type { SimNode } from '../harness/node.ts'
 import type { Prng } from '../harness/prng.ts'
 import { etcd } from '../proto/generated/etcd.js'
@@ -213,21 +213,21 @@ export class NamedCalls {
       node,
       user,
       { method, body, requestId: this.names[name] ?? NOTHING, ...named },
-      (answer) => {
+      (response) => {
         // One that has been removed shows nothing any more of its last turns, in which it may have
         // heard of more.
         if (!node.gone) op.committed = Math.max(checker.lastCommit, checker.last(node).commit)
         // Who was started anew has applied what was written, and hears later what else is committed.
         if (node.lives !== lives) op.floor = written
-        op.why = answer.message ?? ''
-        const { code } = answer
+        op.why = response.message ?? ''
+        const { code } = response
         // A long answer comes in pages: what it is of is judged all the same.
         if (code)
           op.outcome =
-            answer.unknown || /timed out|leader changed/.test(op.why) ? 'unknown' : 'refused'
+            response.unknown || /timed out|leader changed/.test(op.why) ? 'unknown' : 'refused'
         else op.outcome = 'ok'
-        if (!code && request.kind !== 'auth' && !answer.next?.length)
-          op.heard = decode(request, answer.body ?? NOTHING)
+        if (!code && request.kind !== 'auth' && !response.next?.length)
+          op.heard = decode(request, response.body ?? NOTHING)
         world.trace.event(
           world.loop.now,
           `named ${op.outcome}`,
@@ -239,15 +239,20 @@ export class NamedCalls {
     )
   }
 
-  private call(node: SimNode, user: Caller, call: ICall, done: (answer: IAnswer) => void): void {
+  private call(
+    node: SimNode,
+    user: Caller,
+    call: ICall,
+    done: (response: ICallResponse) => void,
+  ): void {
     const { world } = this
     this.running++
     let over = false
-    const end = (answer: IAnswer | null): void => {
+    const end = (response: ICallResponse | null): void => {
       if (over) return
       over = true
       this.running--
-      if (answer !== null) done(answer)
+      if (response !== null) done(response)
     }
     world.loop.after(TIMEOUT_MS + 1000, () => end(null))
     send(
@@ -282,11 +287,11 @@ export class NamedCalls {
             requestId: prng.bytes(16),
           }
           for (let tries = prng.between(1, 2); tries > 0; tries--) {
-            this.call(prng.pick(nodes), '', call, (answer) => {
-              if (answer.code) return
+            this.call(prng.pick(nodes), '', call, (response) => {
+              if (response.code) return
               this.logins.push({
                 user,
-                token: etcd.AuthenticateResponse.decode(answer.body ?? NOTHING).token,
+                token: etcd.AuthenticateResponse.decode(response.body ?? NOTHING).token,
               })
             })
           }

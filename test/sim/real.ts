@@ -10,7 +10,12 @@ import type { Limits } from './limits.ts'
 
 rememberAppended()
 
-export type MakeMember = (ports: Ports, object: string, limits: Limits, life: number) => SimMember
+export type MakeMember = (
+  ports: Ports,
+  object: string,
+  limits: Limits,
+  incarnation: number,
+) => SimMember
 
 type Settable = { readonly setLimits?: (to: Readonly<Record<string, number>>) => void }
 
@@ -73,10 +78,11 @@ function set(module: object, to: Readonly<Record<string, number>>): void {
   setLimits(to)
 }
 
-export function makeReal(ports: Ports, object: string, l: Limits, life: number): SimMember {
+export function makeReal(ports: Ports, object: string, l: Limits, incarnation: number): SimMember {
   const member = new Member(ports, {
     object,
-    knows: object.endsWith('/m2') && life <= l.oldLives ? CLUSTER_FORMAT - 1 : CLUSTER_FORMAT,
+    knows:
+      object.endsWith('/m2') && incarnation <= l.oldLives ? CLUSTER_FORMAT - 1 : CLUSTER_FORMAT,
     leaders: l.leaders,
     corruptCheckMs: l.corruptCheckMs,
     oneRound: l.oneRound === 'all' || (l.oneRound === 'm1' && object.endsWith('/m1')),

@@ -6,7 +6,7 @@
 
 import { Code, Errors } from '../../src/errors.ts'
 import { quorate } from '../../src/proto/generated/member.js'
-import type { IAnswer, ICall } from '../harness/door.ts'
+import type { ICall, ICallResponse } from '../harness/door.ts'
 import { type FaultCounts, violated } from '../harness/faults.ts'
 import type { Loop } from '../harness/loop.ts'
 import { Network } from '../harness/network.ts'
@@ -106,8 +106,8 @@ export class Restoring {
     this.net = new Network(loop, new Prng(seed, 'restore network'), faults, trace)
     this.net.latencyMs = prng.pick([1, 5, 40])
     this.net.tap = { leaves: (from, to, body, kind) => checker.leaves(from, to, body, kind) }
-    const founders = prng.pick([1, 3, 3])
-    for (let i = 1; i <= founders; i++) this.blank(`again/m${i}`)
+    const initialMembers = prng.pick([1, 3, 3])
+    for (let i = 1; i <= initialMembers; i++) this.uninitialized(`again/m${i}`)
     this.clients = {
       loop,
       prng: new Prng(seed, 'restore clients'),
@@ -137,7 +137,7 @@ export class Restoring {
     )
   }
 
-  private blank(object: string): void {
+  private uninitialized(object: string): void {
     const { loop, faults, trace, make, limits, seed } = this.world
     const { checker, net } = this
     const node = new SimNode(object, {
@@ -164,14 +164,14 @@ export class Restoring {
     for (const node of this.nodes) node.disk.dispose()
   }
 
-  private get founder(): SimNode {
+  private get initialMember(): SimNode {
     return this.nodes[0] as SimNode
   }
 
   /** Nobody is a member before the state is there, and nobody has a say without it. */
   private afterEvent(node: SimNode): void {
-    const seen = node.life?.member?.inspect()
-    if (seen === undefined || seen.blank) return
+    const seen = node.incarnation?.member?.inspect()
+    if (seen === undefined || seen.uninitialized) return
     const what = `${node.object}, to be restored at revision ${this.taken.revision},`
     if (!this.creating) violated(`${what} is a member before the cluster is made`)
     if (seen.restoring) {
@@ -179,7 +179,7 @@ export class Restoring {
       if (this.killsLeft > 0 && this.prng.chance(0.3)) {
         this.killsLeft--
         this.world.loop.after(this.prng.float() * 20, () => {
-          if (node.life?.member?.inspect().restoring !== true || node.running) return
+          if (node.incarnation?.member?.inspect().restoring !== true || node.running) return
           this.world.faults.hit('died while the state came')
           node.die('crash')
           node.planAlarm()
@@ -214,13 +214,13 @@ export class Restoring {
           () => EPOCH + loop.now,
         )
         if (code === Code.InvalidArgument || code === Code.DataLoss)
-          violated(`${this.founder.object} did not keep the file: ${text}`)
+          violated(`${this.initialMember.object} did not keep the file: ${text}`)
         told = ok ? 'done' : text
       } catch (e) {
         if (!(e instanceof Gone)) throw e
         told = e.message
       }
-      trace.event(loop.now, 'restore', this.founder.object, this.attempt, told)
+      trace.event(loop.now, 'restore', this.initialMember.object, this.attempt, told)
       if (this.isMade()) return
       if (told === 'done') violated('a restore was said to be done, and there is no cluster')
       faults.hit('restore cut')
@@ -234,14 +234,14 @@ export class Restoring {
 
   /** Whatever the edge was told: what is under way has come to its end. */
   private isMade(): boolean {
-    const { founder } = this
+    const { initialMember } = this
     const { loop } = this.world
-    const made = (): boolean => founder.life?.member?.inspect().blank === false
+    const made = (): boolean => initialMember.incarnation?.member?.inspect().uninitialized === false
     loop.run(loop.now + 10_000, made)
     if (made()) return true
-    founder.downUntil = 0
-    founder.disk.throwIn = 0
-    founder.event('look', () => {})
+    initialMember.downUntil = 0
+    initialMember.disk.throwIn = 0
+    initialMember.event('look', () => {})
     // The next event may be its end.
     if (!made()) loop.run(loop.now + 100, made)
     return made()
@@ -251,7 +251,7 @@ export class Restoring {
   private left(): void {
     const { loop, faults } = this.world
     this.chaos.heal()
-    const { disk, object, clockOffset } = this.founder
+    const { disk, object, clockOffset } = this.initialMember
     // A clock that went back meanwhile has its alarms later.
     loop.run(loop.now + REMOVED_WITHIN + Math.max(0, -clockOffset))
     const tables = [...disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")]
@@ -262,15 +262,15 @@ export class Restoring {
     faults.hit('restore removed')
   }
 
-  private async create(restored: quorate.member.IRestored): Promise<IAnswer> {
-    const founders = this.nodes.map((n) => ({
+  private async create(restored: quorate.member.IRestored): Promise<ICallResponse> {
+    const initialMembers = this.nodes.map((n) => ({
       name: n.object.split('/')[1] ?? '',
       object: n.object,
       region: 'wnam',
     }))
     const body = quorate.member.CreateRequest.encode({
       cluster: 'again',
-      founders,
+      initialMembers,
       restored,
     }).finish()
     this.creating = true
@@ -279,8 +279,8 @@ export class Restoring {
   }
 
   /** A step, as often as the edge asks for it, with what may befall it and its founder. */
-  private async ask(call: ICall): Promise<IAnswer> {
-    const { prng, founder, stragglers } = this
+  private async ask(call: ICall): Promise<ICallResponse> {
+    const { prng, initialMember, stragglers } = this
     const { loop, faults } = this.world
     const rough = this.attempt < CALM_ATTEMPT
     const bad = (p = 1): boolean => rough && this.rate > 0 && prng.chance(this.rate * p)
@@ -305,20 +305,20 @@ export class Restoring {
         if (late.method === Method.CREATE) this.creating = true
         this.say(late, () => {})
       }
-      let answer: IAnswer | null | undefined
-      const { lives } = founder
+      let response: ICallResponse | null | undefined
+      const { lives } = initialMember
       this.say(call, (a) => {
-        answer ??= a
+        response ??= a
       })
-      loop.run(loop.now + STEP_MS, () => answer !== undefined)
+      loop.run(loop.now + STEP_MS, () => response !== undefined)
       if (bad(0.3)) {
         faults.hit('restore step lost')
         continue
       }
-      if (answer) {
-        if (founder.lives > lives) faults.hit('restore outlived memory')
+      if (response) {
+        if (initialMember.lives > lives) faults.hit('restore outlived memory')
         if (stragglers.length < STRAGGLERS || create) stragglers.push(call)
-        return answer
+        return response
       }
       loop.run(loop.now + 100 * 4 ** i)
     }
@@ -326,15 +326,15 @@ export class Restoring {
   }
 
   private hurt(bad: (p?: number) => boolean): void {
-    const { founder, prng } = this
-    if (bad(0.5)) founder.die('eviction')
-    if (bad(0.3)) founder.die('crash')
-    if (bad(0.3)) founder.disk.throwIn = prng.between(1, 25)
+    const { initialMember, prng } = this
+    if (bad(0.5)) initialMember.die('eviction')
+    if (bad(0.3)) initialMember.die('crash')
+    if (bad(0.3)) initialMember.disk.throwIn = prng.between(1, 25)
     if (bad(0.3)) prng.pick(this.nodes).die('crash')
   }
 
-  private say(call: ICall, done: (answer: IAnswer | null) => void): void {
-    send(this.clients, this.founder, call, done)
+  private say(call: ICall, done: (response: ICallResponse | null) => void): void {
+    send(this.clients, this.initialMember, call, done)
   }
 
   // ---- the cluster ----
@@ -353,12 +353,12 @@ export class Restoring {
     const level = (): boolean =>
       nodes.every(
         (n) =>
-          n.life?.member?.inspect().restoring === false &&
+          n.incarnation?.member?.inspect().restoring === false &&
           checker.last(n).applied === checker.lastCommit,
       )
     loop.run(loop.now + CONVERGE_WITHIN, level)
     if (!level()) violated(`restored, and the members did not come together\n${this.shown()}`)
-    const hashes = new Set(nodes.map((n) => n.life?.member?.inspect().hashKV()))
+    const hashes = new Set(nodes.map((n) => n.incarnation?.member?.inspect().hashKV()))
     if (hashes.size > 1) violated(`restored, and the members hold different data\n${this.shown()}`)
   }
 
@@ -409,11 +409,11 @@ export class Restoring {
       )
     const node = prng.pick(nodes)
     const asked = { ...EVERYTHING, revision }
-    const answer = this.read(node, { method: Method.RANGE, body: encode(asked, false) })
-    const found = JSON.stringify(decode(asked, answer.body ?? NOTHING).answer)
+    const response = this.read(node, { method: Method.RANGE, body: encode(asked, false) })
+    const found = JSON.stringify(decode(asked, response.body ?? NOTHING).response)
     const right = JSON.stringify(state.model.range(asked, revision))
     // A large answer comes in pages: the file below holds all of it.
-    if (!answer.next?.length && found !== right)
+    if (!response.next?.length && found !== right)
       violated(
         `${node.object}, restored, answers ${found.slice(0, 400)}\n  right ${right.slice(0, 400)}`,
       )
@@ -448,7 +448,7 @@ export class Restoring {
     const node = this.prng.pick(nodes)
     const asked = { ...EVERYTHING, keysOnly: true }
     const { body, next } = this.read(node, { method: Method.RANGE, body: encode(asked, false) })
-    const now = decode(asked, body ?? NOTHING).answer
+    const now = decode(asked, body ?? NOTHING).response
     const then = state.model.range({ ...EVERYTHING, revision: taken.revision }, taken.revision)
     if (now.kind !== 'range' || then.kind !== 'range' || next?.length) return
     const right = then.kvs.filter((kv) => kv.lease === '0' || long(kv.lease)).map((kv) => kv.key)
@@ -467,18 +467,18 @@ export class Restoring {
   }
 
   /** All is well: an answer comes. */
-  private read(node: SimNode, call: ICall): IAnswer {
+  private read(node: SimNode, call: ICall): ICallResponse {
     const { loop } = this.world
-    let last: IAnswer | null = null
+    let last: ICallResponse | null = null
     for (let tries = 0; tries < 5; tries++) {
-      let answer: IAnswer | null | undefined
+      let response: ICallResponse | null | undefined
       this.clients.net.loop.after(0, () =>
         send(this.clients, node, { ...call, timeoutMs: 5000 }, (a) => {
-          answer = a
+          response = a
         }),
       )
-      loop.run(loop.now + 6000, () => answer !== undefined)
-      last = answer ?? null
+      loop.run(loop.now + 6000, () => response !== undefined)
+      last = response ?? null
       if (last !== null && !last.code) return last
     }
     violated(
@@ -488,8 +488,8 @@ export class Restoring {
 
   private shown(): string {
     const lines = this.nodes.map((n) => {
-      const seen = n.life?.member?.inspect()
-      if (seen === undefined || seen.blank)
+      const seen = n.incarnation?.member?.inspect()
+      if (seen === undefined || seen.uninitialized)
         return `  ${n.object}: ${seen === undefined ? 'not in memory' : 'blank'}, up ${n.up}`
       const { term, role, commit, applied, firstIndex, lastIndex, revision, restoring } = seen
       return `  ${n.object}: ${JSON.stringify({ term, role, commit, applied, firstIndex, lastIndex, revision, restoring })}`

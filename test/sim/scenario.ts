@@ -50,7 +50,7 @@ const CREATE_WITHIN = 60_000
 const PROGRESS_WITHIN = 90_000
 const LOADED = 30_000
 const CONVERGE_WITHIN = 30_000
-const ANSWER_WITHIN = 120_000
+const RESPONSE_WITHIN = 120_000
 const SILENT_WITHIN = 200_000
 const WOKEN_WITHIN = 5000
 const WATCHED_WITHIN = 5000
@@ -100,7 +100,7 @@ const NOBODY = {
   minRevision: 0,
   returned: Number.POSITIVE_INFINITY,
   outcome: 'unknown',
-  answer: null,
+  response: null,
   revision: 0,
   bare: false,
   tries: 0,
@@ -182,8 +182,8 @@ class World {
       return node
     }
     const replaces = changes && shape.chance(0.2)
-    const founders = changes && !replaces ? shape.between(1, options.nodes) : options.nodes
-    for (let i = 1; i <= founders; i++) make(`default/m${i}`)
+    const initialMembers = changes && !replaces ? shape.between(1, options.nodes) : options.nodes
+    for (let i = 1; i <= initialMembers; i++) make(`default/m${i}`)
     net.spawn = make
     net.tap = { leaves: (from, to, body, kind) => checker.leaves(from, to, body, kind) }
     this.clientWorld = {
@@ -346,12 +346,15 @@ class World {
   /** Asks the first founder until it has made the cluster. */
   private create(rough: boolean): void {
     const { loop, nodes, clientWorld, prng } = this
-    const founders = nodes.map((n) => ({
+    const initialMembers = nodes.map((n) => ({
       name: n.object.split('/')[1] ?? '',
       object: n.object,
       region: 'wnam',
     }))
-    const body = quorate.member.CreateRequest.encode({ cluster: 'default', founders }).finish()
+    const body = quorate.member.CreateRequest.encode({
+      cluster: 'default',
+      initialMembers,
+    }).finish()
     const first = nodes[0]
     if (first === undefined) return
     let made = false
@@ -362,10 +365,10 @@ class World {
         clientWorld,
         first,
         { method: quorate.member.Method.CREATE, body, timeoutMs: 3000, requestId: prng.bytes(16) },
-        (answer) => {
-          if (answer === null) return
-          last = `${answer.code ?? 0} ${answer.message ?? ''}`
-          if ((answer.code ?? 0) === 0) made = true
+        (response) => {
+          if (response === null) return
+          last = `${response.code ?? 0} ${response.message ?? ''}`
+          if ((response.code ?? 0) === 0) made = true
         },
       )
       loop.after(1000, ask)
@@ -399,12 +402,12 @@ class World {
           clientWorld,
           prng.pick(nodes),
           { ...change, requestId, retry: true, ageMs: loop.now - began, timeoutMs: 3000 },
-          (answer) => {
+          (response) => {
             done ||=
-              answer !== null &&
-              (!answer.code || answer.message?.endsWith('already exists') === true)
+              response !== null &&
+              (!response.code || response.message?.endsWith('already exists') === true)
             // Refused for good, by a member that did not know yet that auth is on.
-            if (!done && answer !== null && !answer.unknown)
+            if (!done && response !== null && !response.unknown)
               [requestId, began] = [prng.bytes(16), loop.now]
           },
         )
@@ -503,11 +506,11 @@ class World {
       )
     // Each new leader gives a lease its whole time again, and the lead may be moved meanwhile.
     const haveEnded = () =>
-      done() && healthy.every((n) => n.life?.member?.inspect().shortLeases === 0)
+      done() && healthy.every((n) => n.incarnation?.member?.inspect().shortLeases === 0)
     loop.run(loop.now + LEASE_OVER_WITHIN, haveEnded)
     if (!haveEnded())
       violated(`leases go on ${LEASE_OVER_WITHIN / 1000} s after the last call\n${this.state()}`)
-    const alive = healthy.map((n) => ({ node: n, seen: n.life?.member?.inspect() }))
+    const alive = healthy.map((n) => ({ node: n, seen: n.incarnation?.member?.inspect() }))
     const hashes = new Map<number, string>()
     const revisions = new Set<number>()
     for (const { node, seen } of alive) {
@@ -527,13 +530,13 @@ class World {
     if (revisions.size > 1)
       violated(`in the end the members have different revisions: ${[...revisions].join(', ')}`)
     // What a member still owes an answer has a deadline of its own.
-    const owing = () => healthy.some((n) => (n.life?.unanswered ?? 0) > 0)
+    const owing = () => healthy.some((n) => (n.incarnation?.unanswered ?? 0) > 0)
     loop.run(loop.now + 15_000, () => !owing())
     // A physical compaction waits for those who still read: its answer may be the last to come.
-    const left = () => healthy.filter((n) => (n.life?.unanswered ?? 0) > 0)
-    loop.run(loop.now + ANSWER_WITHIN, () => left().length === 0)
+    const left = () => healthy.filter((n) => (n.incarnation?.unanswered ?? 0) > 0)
+    loop.run(loop.now + RESPONSE_WITHIN, () => left().length === 0)
     for (const node of left())
-      violated(`${node.object} left ${node.life?.unanswered} calls unanswered`)
+      violated(`${node.object} left ${node.incarnation?.unanswered} calls unanswered`)
   }
 
   /**
@@ -563,7 +566,7 @@ class World {
   /** Whoever watches comes to hear of everything. */
   private watch(): void {
     const { watching, nodes } = this
-    watching.settle(Math.max(...nodes.map((n) => n.life?.member?.inspect().revision ?? 0)))
+    watching.settle(Math.max(...nodes.map((n) => n.incarnation?.member?.inspect().revision ?? 0)))
     watching.level(this.write(WOKEN_KEY, '0', 'everybody is level'))
   }
 
@@ -584,7 +587,7 @@ class World {
     const offsets = healthy.map((n) => n.clockOffset)
     const agreed = Math.max(...offsets) - Math.min(...offsets) < LEASE_SLACK_MS
     // Who is missing is looked for.
-    const isWhole = healthy.length >= membersOf(healthy[0]?.life?.member?.inspect().conf)
+    const isWhole = healthy.length >= membersOf(healthy[0]?.incarnation?.member?.inspect().conf)
     if (healthy.some((n) => n.timers > 0) || (agreed && isWhole && net.messages > messages))
       violated(`an idle cluster spoke\n${this.state()}`)
     for (const node of healthy) if (prng.chance(0.5)) node.die('eviction')
@@ -637,31 +640,36 @@ class World {
     const key = new TextEncoder().encode(WOKEN_KEY)
     victim.event('rot', () =>
       disk.transaction(() => {
-        victim.life?.member?.inspect().flush() // what was written last may be in the log alone
+        victim.incarnation?.member?.inspect().flush() // what was written last may be in the log alone
         rot(disk, key, key)
       }),
     )
     this.write('rot', '0', 'after the rot')
     // Who is alone among those that are left is not known to be wrong.
-    const members = Math.max(...healthy.map((n) => membersOf(n.life?.member?.inspect().conf)))
+    const members = Math.max(
+      ...healthy.map((n) => membersOf(n.incarnation?.member?.inspect().conf)),
+    )
     const id =
-      healthy.length - 1 >= Math.floor(members / 2) + 1 ? victim.life?.member?.inspect().id : 0n
+      healthy.length - 1 >= Math.floor(members / 2) + 1
+        ? victim.incarnation?.member?.inspect().id
+        : 0n
     const alarm = `${id}:2`
     if (prng.chance(0.5)) {
       // A look that is under way, or the alarm that came of it.
       const cut = healthy.some((n) => {
-        const seen = n.life?.member?.inspect()
+        const seen = n.incarnation?.member?.inspect()
         return seen !== undefined && (seen.comparesHashes || seen.applied < seen.lastIndex)
       })
       for (const node of healthy) node.die('eviction')
       // Nobody looks again by himself.
       if (cut) this.write('rot', '0', 'after a look that was cut off')
     }
-    const told = () => healthy.filter((n) => n.life?.member?.inspect().alarms.join() === alarm)
+    const told = () =>
+      healthy.filter((n) => n.incarnation?.member?.inspect().alarms.join() === alarm)
     loop.run(loop.now + FOUND_WITHIN, () => told().length === healthy.length)
     if (told().length === healthy.length) return
     const alarms = healthy.map(
-      (n) => `${n.object} ${n.life?.member?.inspect().alarms.join() ?? 'not in memory'}`,
+      (n) => `${n.object} ${n.incarnation?.member?.inspect().alarms.join() ?? 'not in memory'}`,
     )
     violated(
       `${victim.object} (${alarm}) is corrupt; alarms: ${alarms.join(', ')}\n${this.state()}`,
@@ -678,7 +686,8 @@ class World {
       )
     }
     // What was held up on its way may wake one of them once more, as does a lease that ends.
-    const isEnding = () => healthy.some((n) => (n.life?.member?.inspect().shortLeases ?? 0) > 0)
+    const isEnding = () =>
+      healthy.some((n) => (n.incarnation?.member?.inspect().shortLeases ?? 0) > 0)
     loop.run(loop.now + 20_000)
     loop.run(loop.now + SILENT_WITHIN, () => awake().length === 0 && !isEnding())
   }
@@ -716,7 +725,7 @@ class World {
       revoked,
     )
     for (const node of healthy) {
-      const seen = node.life?.member?.inspect()
+      const seen = node.incarnation?.member?.inspect()
       if (seen !== undefined && seen.revision !== model.revision) {
         violated(
           `${node.object} is at revision ${seen.revision} in the end; the log makes ${model.revision}`,
@@ -738,7 +747,7 @@ class World {
 
   private state(): string {
     const lines = this.nodes.map((n) => {
-      const seen = n.life?.member?.inspect()
+      const seen = n.incarnation?.member?.inspect()
       if (seen === undefined)
         return `  ${n.object}: ${n.wiped ? 'wiped' : 'not in memory'}, up ${n.up}`
       const { term, role, commit, applied, firstIndex, lastIndex, revision, longWork } = seen

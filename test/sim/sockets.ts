@@ -10,7 +10,7 @@ import { violated } from '../harness/faults.ts'
 import type { SimNode } from '../harness/node.ts'
 import { asJSON } from '../harness/watch-messages.ts'
 
-type NodeLife = NonNullable<SimNode['life']>
+type NodeIncarnation = NonNullable<SimNode['life']>
 
 export interface SocketOptions {
   readonly requireLeader: boolean
@@ -46,7 +46,8 @@ export class SimSocket {
   private attached: Uint8Array | null = null
   /** Sent by the member and not taken by the client. */
   private bytes = 0
-  private handle: { readonly life: NodeLife; readonly socket: ClientSocket } | null = null
+  private handle: { readonly incarnation: NodeIncarnation; readonly socket: ClientSocket } | null =
+    null
   private lastDown = 0
   private lastUp = 0
   private arrived: Arrived[] = []
@@ -67,7 +68,7 @@ export class SimSocket {
         if (this.deaf) return
         this.state = 'open'
         node.sockets.add(this)
-        member.openWatch(this.end(node.life as NodeLife), options)
+        member.openWatch(this.end(node.incarnation as NodeIncarnation), options)
       },
       () => this.toClient({ over: 'refused' }),
     )
@@ -80,7 +81,7 @@ export class SimSocket {
       'watch message',
       (member) => {
         if (this.state === 'open')
-          member.onSocketMessage(this.end(this.node.life as NodeLife), data)
+          member.onSocketMessage(this.end(this.node.incarnation as NodeIncarnation), data)
       },
       () => this.cut(),
     )
@@ -125,17 +126,18 @@ export class SimSocket {
   }
 
   /** One object for as long as a life lasts. */
-  end(life: NodeLife): ClientSocket {
-    if (this.handle?.life === life) return this.handle.socket
-    const socket = this.endOf(life)
-    this.handle = { life, socket }
+  end(incarnation: NodeIncarnation): ClientSocket {
+    if (this.handle?.incarnation === incarnation) return this.handle.socket
+    const socket = this.endOf(incarnation)
+    this.handle = { incarnation, socket }
     return socket
   }
 
-  private endOf(life: NodeLife): ClientSocket {
+  private endOf(incarnation: NodeIncarnation): ClientSocket {
     const sim = this
     const usable = (): boolean => {
-      if (sim.node.life !== life) violated(`${sim.node.object}: a life that is over uses a socket`)
+      if (sim.node.incarnation !== incarnation)
+        violated(`${sim.node.object}: a life that is over uses a socket`)
       return sim.state === 'open'
     }
     return {
@@ -147,7 +149,7 @@ export class SimSocket {
             `${sim.node.object}: a watch that was level when memory was lost is cancelled as compacted: ${compacted}`,
           )
         sim.bytes += data.length
-        sim.node.whenDurable(life, () => sim.toClient({ data }))
+        sim.node.whenDurable(incarnation, () => sim.toClient({ data }))
       },
       get buffered() {
         return sim.bytes
@@ -155,7 +157,7 @@ export class SimSocket {
       close(_, reason) {
         if (!usable()) return
         sim.state = 'closing'
-        sim.node.whenDurable(life, () => sim.toClient({ over: reason }))
+        sim.node.whenDurable(incarnation, () => sim.toClient({ over: reason }))
       },
       get attachment() {
         return sim.attached
@@ -186,7 +188,9 @@ export class SimSocket {
       if (this.state === 'closed') return
       this.state = 'closed'
       if (!node.sockets.delete(this)) return
-      node.event('watch closed', (member) => member.onSocketClose(this.end(node.life as NodeLife)))
+      node.event('watch closed', (member) =>
+        member.onSocketClose(this.end(node.incarnation as NodeIncarnation)),
+      )
     })
   }
 

@@ -9,14 +9,19 @@ import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
 import { App } from '../../src/worker/app.ts'
 import type { EdgePorts, RequestScope } from '../../src/worker/context/context.ts'
-import type { Answer, ClientCall, MemberClient, Target } from '../../src/worker/context/contract.ts'
+import type {
+  CallResponse,
+  ClientCall,
+  MemberClient,
+  Target,
+} from '../../src/worker/context/contract.ts'
 import type { Caller } from '../../src/worker/routing/caller.ts'
 import { clusterClient } from '../../src/worker/routing/cluster-client.ts'
-import { createCluster, founderClient } from '../../src/worker/routing/cluster-creation.ts'
+import { createCluster, initialMemberClient } from '../../src/worker/routing/cluster-creation.ts'
 import { forgetLocation } from '../../src/worker/routing/cluster-locations.ts'
 import { membersWatch } from '../../src/worker/routing/watch-client.ts'
 import { Cluster } from '../harness/cluster.ts'
-import type { IAnswer, ICall } from '../harness/door.ts'
+import type { ICall, ICallResponse } from '../harness/door.ts'
 import { b64 } from '../harness/encoding.ts'
 import { Violation } from '../harness/faults.ts'
 import type { ClusterMember } from '../harness/member.ts'
@@ -24,7 +29,7 @@ import type { Env as EdgeEnv } from './fake.ts'
 import { testContext } from './scope.ts'
 import { WatchSocket } from './watch-socket.ts'
 
-const { AnswerList, CallList } = quorate.member
+const { ResponseBatch, CallBatch } = quorate.member
 
 export type Json = Record<string, unknown>
 export const AWAY = 'https://quorate.example.workers.dev'
@@ -63,14 +68,17 @@ export class Deployment {
   /** 'before': it is not delivered; 'after': its answer is lost. */
   fault: (leaving: Leaving) => 'before' | 'after' | null = () => null
   /** Replaces the delivery of a batch. By default, each call completes before the next starts. */
-  deliver: ((member: ClusterMember, calls: ICall[]) => Promise<(IAnswer | null)[]>) | null = null
+  deliver: ((member: ClusterMember, calls: ICall[]) => Promise<(ICallResponse | null)[]>) | null =
+    null
   /** What Cloudflare says of who calls. */
   cf: object | undefined
   /** The edge's calls before routing, so without lookups and retries. */
   readonly calls: ClientCall[] = []
   /** Wraps each of `calls`. `route` sends it to the members. */
-  intercept: (call: ClientCall, route: () => Promise<Answer>) => Promise<Answer> = (_, route) =>
-    route()
+  intercept: (call: ClientCall, route: () => Promise<CallResponse>) => Promise<CallResponse> = (
+    _,
+    route,
+  ) => route()
   /** Every watch stream that the edge has opened. */
   readonly sockets: WatchSocket[] = []
   readonly ports: EdgePorts<EdgeEnv>
@@ -111,7 +119,8 @@ export class Deployment {
       watch: (target, scope, call) => membersWatch(target, callerOf(scope), call),
       create: (record, scope, restored) =>
         createCluster(record, callerOf({ ...scope, autoCreate: false }), restored),
-      founder: (record, scope) => founderClient(record, callerOf({ ...scope, autoCreate: false })),
+      initialMember: (record, scope) =>
+        initialMemberClient(record, callerOf({ ...scope, autoCreate: false })),
       forget: (cluster) => forgetLocation(cluster, null),
     }
     this.#app = new App(this.ports)
@@ -119,8 +128,8 @@ export class Deployment {
 
   /** A deployment whose clusters have one member, which is several times faster. */
   static single(env: EdgeEnv = {}, host = HERE): Deployment {
-    const founder = { QUORATE_MEMBERS: 'm1', QUORATE_REGIONS: 'wnam' }
-    return new Deployment({ ...founder, ...env }, host, Cluster.single())
+    const initialMember = { QUORATE_MEMBERS: 'm1', QUORATE_REGIONS: 'wnam' }
+    return new Deployment({ ...initialMember, ...env }, host, Cluster.single())
   }
 
   #intercepted(client: MemberClient): MemberClient {
@@ -161,22 +170,22 @@ export class Deployment {
 
   #fetcher(object: string) {
     const deliver = async (body: Uint8Array): Promise<Response> => {
-      const { calls } = CallList.decode(body)
+      const { calls } = CallBatch.decode(body)
       const leaving = { object, methods: calls.map((c) => c.method ?? 0) }
       this.sent.push(leaving)
       const fault = this.lost.has(object) ? 'before' : this.fault(leaving)
       if (fault === 'before') throw new Error('it never arrived')
       const member = this.cluster.object(object)
-      const answers: IAnswer[] = []
+      const responses: ICallResponse[] = []
       const delivered = this.deliver && (await this.deliver(member, calls))
       for (const [i, call] of calls.entries()) {
-        const answer = delivered ? (delivered[i] ?? null) : member.relay(call)
-        if (answer === null) throw new Error('the connection was cut')
-        answers.push(answer)
+        const response = delivered ? (delivered[i] ?? null) : member.relay(call)
+        if (response === null) throw new Error('the connection was cut')
+        responses.push(response)
       }
       this.deliverEvents()
       if (fault === 'after') throw new Error('its answer is lost')
-      const list = AnswerList.encode({ answers, boot: fromU64(1n) }).finish()
+      const list = ResponseBatch.encode({ responses, boot: fromU64(1n) }).finish()
       return new Response(list as Uint8Array<ArrayBuffer>)
     }
     return (_: string, { body }: { body: Uint8Array }) =>
@@ -206,13 +215,13 @@ export class Deployment {
     body?: object,
     headers: Record<string, string> = {},
   ): Promise<[number, Json]> {
-    const answer = await this.fetch(path, {
+    const response = await this.fetch(path, {
       method,
       headers,
       ...(body ? { body: JSON.stringify(body) } : {}),
     })
-    const text = await answer.text()
-    return [answer.status, text.startsWith('{') ? (JSON.parse(text) as Json) : { text }]
+    const text = await response.text()
+    return [response.status, text.startsWith('{') ? (JSON.parse(text) as Json) : { text }]
   }
 
   post(path: string, body: object = {}, headers: Record<string, string> = {}): Promise<Response> {

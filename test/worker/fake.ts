@@ -14,20 +14,20 @@ import { clusterId, memberId, revision, term } from '../../src/types.ts'
 import { App } from '../../src/worker/app.ts'
 import type { EdgePorts } from '../../src/worker/context/context.ts'
 import {
-  type Answer,
+  type CallResponse,
   type ClientCall,
   type MemberSocket,
   Method,
   type Target,
   type WatchCall,
 } from '../../src/worker/context/contract.ts'
-import { errorOfRefusal } from '../../src/worker/context/reason.ts'
+import { errorOfRejection } from '../../src/worker/context/reason.ts'
 import type { EdgeEnv } from '../../src/worker/routes.ts'
 import type { Caller } from '../../src/worker/routing/caller.ts'
 import type { Call } from '../../src/worker/transport/call-batcher.ts'
 import { text } from '../harness/encoding.ts'
 
-const { AnswerList, CallList, Keepalives } = quorate.member
+const { ResponseBatch, CallBatch, Keepalives } = quorate.member
 
 const REGIONS = ['wnam', 'weur', 'apac']
 
@@ -45,7 +45,7 @@ export const HEADER_JSON = {
 }
 
 /** What a healthy member with an empty store says. */
-export function healthy(call: ClientCall): Answer {
+export function healthy(call: ClientCall): CallResponse {
   switch (call.method) {
     case Method.RANGE:
       return {
@@ -88,16 +88,16 @@ export function recordOf(
   members: readonly string[] = ['m1', 'm2', 'm3'],
   generation = 0,
 ): ClusterRecord {
-  const founders = members.map((member, i) => ({
+  const initialMembers = members.map((member, i) => ({
     name: member,
     region: REGIONS[i] ?? 'wnam',
     clientUrl: '',
   }))
-  return { name, generation, id: clusterId(1n), ready: true, restored: false, founders }
+  return { name, generation, id: clusterId(1n), ready: true, restored: false, initialMembers }
 }
 
 /** What the default cluster says of one. */
-export function foundAt(...records: readonly ClusterRecord[]): Answer {
+export function foundAt(...records: readonly ClusterRecord[]): CallResponse {
   return { body: encodeList({ made: 0, clusters: records, deleted: [] }) }
 }
 
@@ -121,9 +121,9 @@ export const broken: Behaviour = () => {
 }
 export const silent: Behaviour = () => new Promise(() => {})
 export const answering =
-  (answer: Answer): Behaviour =>
+  (response: CallResponse): Behaviour =>
   (calls) =>
-    calls.map(() => answer)
+    calls.map(() => response)
 
 export interface Sent {
   readonly object: string
@@ -131,10 +131,13 @@ export interface Sent {
 }
 
 /** What a member does with a list: answers, or throws. */
-export type Behaviour = (calls: readonly Call[], object: string) => Answer[] | Promise<Answer[]>
+export type Behaviour = (
+  calls: readonly Call[],
+  object: string,
+) => CallResponse[] | Promise<CallResponse[]>
 
 /** The response to one call. */
-type Script = (call: ClientCall) => Answer | Promise<Answer>
+type Script = (call: ClientCall) => CallResponse | Promise<CallResponse>
 
 export interface Asked extends ClientCall {
   readonly target: Target
@@ -204,7 +207,7 @@ export class Fake {
   /** Overrides the script for batches that arrive through the binding, by object name. */
   readonly members = new Map<string, Behaviour>()
   /** Returns the socket for a watch stream, or the error that rejects it. */
-  accept: (object: string) => FakeSocket | Answer = () => new FakeSocket()
+  accept: (object: string) => FakeSocket | CallResponse = () => new FakeSocket()
   leader = ''
   boot = 1n
   /** The members' clock. 0: they do not report it. */
@@ -221,13 +224,15 @@ export class Fake {
   readonly caller: Caller
   readonly ports: EdgePorts<Env> = {
     client: (target) => ({ call: (call) => this.#call(target, call) }),
-    founder: ({ name }) => ({ call: (call) => this.#call({ cluster: name, member: null }, call) }),
+    initialMember: ({ name }) => ({
+      call: (call) => this.#call({ cluster: name, member: null }, call),
+    }),
     create: ({ name }) => this.#call({ cluster: name, member: null }, read(Method.CREATE, 0)),
     watch: async (target, _, call) => {
       this.watched.push({ ...call, target })
       const accepted = this.accept(`${target.cluster}/${target.member ?? 'm1'}`)
       if (accepted instanceof FakeSocket) return accepted
-      throw errorOfRefusal(accepted)
+      throw errorOfRejection(accepted)
     },
     forget: () => {},
   }
@@ -252,13 +257,13 @@ export class Fake {
     this.caller = { env, waitUntil: () => {}, cf: undefined, autoCreate: false, ...caller }
   }
 
-  async #call(target: Target, call: ClientCall): Promise<Answer> {
+  async #call(target: Target, call: ClientCall): Promise<CallResponse> {
     this.asked.push({ ...call, target })
     return this.#script(call)
   }
 
   async #batch(object: string, body: Uint8Array): Promise<Response> {
-    const { calls, counts, limited } = CallList.decode(body)
+    const { calls, counts, limited } = CallBatch.decode(body)
     const override = this.members.get(object)
     // Every cluster exists, unless the test overrides the lookup.
     const isLookup = calls[0]?.method === Method.CLUSTER_FIND && override === undefined
@@ -267,10 +272,10 @@ export class Fake {
       this.told.push({ counts: counts.map((count) => ({ ...count })), limited })
     const respond = (call: Call) =>
       isLookup ? foundAt(recordOf(text(call.body))) : this.#script(call as ClientCall)
-    const answers = await (override?.(calls, object) ?? Promise.all(calls.map(respond)))
+    const responses = await (override?.(calls, object) ?? Promise.all(calls.map(respond)))
     const about = { leader: this.leader, boot: fromU64(this.boot), now: this.now() }
     return new Response(
-      AnswerList.encode({ answers, ...about }).finish() as Uint8Array<ArrayBuffer>,
+      ResponseBatch.encode({ responses, ...about }).finish() as Uint8Array<ArrayBuffer>,
     )
   }
 

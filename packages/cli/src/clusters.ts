@@ -31,7 +31,7 @@ export interface OwnersCall {
 }
 
 /** An error from the admin API, with its HTTP status and its reason. */
-export class Refusal extends CommandError {
+export class Rejection extends CommandError {
   readonly status: number
   readonly reason: Reason | null
 
@@ -78,7 +78,7 @@ export async function ownersCallBy(
   if (response.status === 404 && message === undefined)
     throw new CommandError(`${url} is no Quorate: it has no clusters of a name`)
   const { status, headers } = response
-  throw new Refusal(message ?? `HTTP ${status}`, status, headers.get('quorate-reason'))
+  throw new Rejection(message ?? `HTTP ${status}`, status, headers.get('quorate-reason'))
 }
 
 function jsonIn(text: string, url: string): unknown {
@@ -97,7 +97,7 @@ async function lastLineOf({ body }: Response, onLine: OnLine): Promise<unknown> 
   }
   const { error } = last
   // By the first line the status has left.
-  if (error !== undefined) throw new Refusal(error.message, error.http_code, error.reason)
+  if (error !== undefined) throw new Rejection(error.message, error.http_code, error.reason)
   return last
 }
 

@@ -42,9 +42,9 @@ export async function isAgreed(question: string): Promise<boolean> {
 /** Which of these letters somebody at a terminal says; the last one where nobody says any. */
 export async function choose(question: string, letters: string): Promise<string> {
   for (;;) {
-    const answer = await ask(`${question} [${[...letters].join('/')}] `)
-    if (answer === undefined) return letters.slice(-1)
-    const letter = answer.slice(0, 1).toLowerCase()
+    const response = await ask(`${question} [${[...letters].join('/')}] `)
+    if (response === undefined) return letters.slice(-1)
+    const letter = response.slice(0, 1).toLowerCase()
     if (letter !== '' && letters.includes(letter)) return letter
   }
 }

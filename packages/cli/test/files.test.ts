@@ -76,7 +76,7 @@ const plain = (all: readonly Item[]) =>
 
 async function thereAndBack({ read, write }: Format, all: readonly Item[]): Promise<Item[]> {
   let text = ''
-  for await (const piece of write(each(all))) text += piece
+  for await (const chunk of write(each(all))) text += chunk
   return [...read(text)]
 }
 

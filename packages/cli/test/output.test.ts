@@ -1,7 +1,7 @@
 /** What `-w` prints is etcdctl's to the byte, where etcdctl has it. */
 import { RangeResponse, TxnResponse } from '@quorate/client/rpc'
 import { expect, test, vi } from 'vitest'
-import { roleAnswer } from '../src/commands/role.ts'
+import { roleResponse } from '../src/commands/role.ts'
 import { fieldsOf, quoted } from '../src/output/fields.ts'
 import { jsonOf, structOf } from '../src/output/json.ts'
 import { write } from '../src/output/show.ts'
@@ -40,8 +40,8 @@ test('a role shows the bytes of its keys', async () => {
     { permType: 'READ' as const, key: Buffer.from([0xff]), range_end: new Uint8Array() },
   ]
   const spy = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
-  write(roleAnswer(await programWith('role'), 'r', { perm }).simple())
-  const written = Buffer.concat(spy.mock.calls.map(([piece]) => Buffer.from(piece)))
+  write(roleResponse(await programWith('role'), 'r', { perm }).simple())
+  const written = Buffer.concat(spy.mock.calls.map(([chunk]) => Buffer.from(chunk)))
   spy.mockRestore()
   expect(written.toString('latin1')).toBe('Role r\nKV Read:\n\t\xff\nKV Write:\n')
 })
@@ -69,7 +69,7 @@ test('a value can not command a terminal, and is itself everywhere else', () => 
   const spy = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   try {
     for (process.stdout.isTTY of [true, false]) write([Buffer.from('a\tb\x1b[2J'), '\n'])
-    expect(spy.mock.calls.map(([piece]) => String(piece))).toEqual([
+    expect(spy.mock.calls.map(([chunk]) => String(chunk))).toEqual([
       'a\tb\\x1b[2J\n',
       'a\tb\x1b[2J\n',
     ])

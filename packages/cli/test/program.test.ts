@@ -160,7 +160,7 @@ test('a command may be called by the beginning of its name, if no other begins s
     out.mockClear()
     err.mockClear()
     await run(words)
-    return [...out.mock.calls, ...err.mock.calls].map(([piece]) => String(piece)).join('')
+    return [...out.mock.calls, ...err.mock.calls].map(([chunk]) => String(chunk)).join('')
   }
   expect(await said('mem', 'li', '--help')).toContain('List the members')
   expect(await said('help', 'le', 'gr')).toContain('Grant a lease')

@@ -14,23 +14,23 @@ const ENDS: Readonly<Record<string, readonly [term: number, index: number] | nul
 
 test('the cluster begins anew from the log that has every acknowledged write that is left', async () => {
   const asked: string[] = []
-  const server = createServer(({ method, url = '' }, answer) => {
+  const server = createServer(({ method, url = '' }, response) => {
     const [, name = ''] = /\/members\/(\w+)\//.exec(url) ?? []
     if (method === 'POST') {
       asked.push(url)
-      answer.end(JSON.stringify({ revision: '7', lost_members: ['m1', 'm2', 'm4', 'm5'] }))
+      response.end(JSON.stringify({ revision: '7', lost_members: ['m1', 'm2', 'm4', 'm5'] }))
     } else if (name === '') {
-      answer.end(
+      response.end(
         Object.keys(ENDS)
           .map((member) => `quorate_member_region{member="${member}",region="wnam"} 1\n`)
           .join(''),
       )
     } else {
       const [term, index] = ENDS[name] ?? []
-      if (term === undefined) answer.destroy()
+      if (term === undefined) response.destroy()
       // All of them know as much to be committed, and m1 most.
       else
-        answer.end(
+        response.end(
           `etcd_server_proposals_committed_total ${name === 'm1' ? 95 : 90}\nquorate_log_last_term ${term}\nquorate_log_last_index ${index}\n`,
         )
     }

@@ -2,7 +2,7 @@
 import { errorOf, parse } from './answers.ts'
 import { describe, QuorateError, toError } from './errors.ts'
 import { decode, encode } from './protobuf.ts'
-import { refusalOf, Session } from './session.ts'
+import { rejectionOf, Session } from './session.ts'
 import type { Binding, CallContext, Place } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
@@ -14,10 +14,10 @@ interface Caller {
     options: Pick<CallContext, 'requestId' | 'ageMs' | 'minRevision'> & {
       readonly near: Place | undefined
     },
-  ): Promise<Uint8Array | globalThis.Response | Refusal>
+  ): Promise<Uint8Array | globalThis.Response | Rejection>
 }
 
-interface Refusal {
+interface Rejection {
   readonly code: number
   readonly text: string
   readonly reason: string
@@ -37,7 +37,7 @@ export async function callByBinding<Request, Response>(
     const session = await openSession(binding, near, heartbeat)
     return session.call(rpc, request, context).finally(() => session.close())
   }
-  let answer: Uint8Array | Refusal
+  let response: Uint8Array | Rejection
   try {
     const { call } = binding as unknown as Caller
     const said = await call(rpc.method, encode(rpc.request, request), {
@@ -47,14 +47,14 @@ export async function callByBinding<Request, Response>(
       near: near && placeOf(near),
     })
     if (said instanceof Response) context.onBegin?.()
-    answer = said instanceof Response ? new Uint8Array(await said.arrayBuffer()) : said
+    response = said instanceof Response ? new Uint8Array(await said.arrayBuffer()) : said
   } catch (cause) {
     if (/does not implement/.test(describe(cause)))
       throw new QuorateError('UNIMPLEMENTED', 'the binding needs the entrypoint QuorateBinding')
     throw toError(cause, rpc.writes ? 'unknown' : 'not done')
   }
-  if (answer instanceof Uint8Array) return decode(rpc.response, answer)
-  throw refusalOf(answer)
+  if (response instanceof Uint8Array) return decode(rpc.response, response)
+  throw rejectionOf(response)
 }
 
 export async function openSession(

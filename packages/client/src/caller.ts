@@ -251,12 +251,12 @@ export class Caller {
     try {
       if (typeof token === 'function') return await unless(signal, Promise.resolve(token()))
       if (token !== undefined || name === undefined) return token ?? null
-      const answer = await transport.call(
+      const response = await transport.call(
         Authenticate,
         { name, password },
         { token: undefined, signal },
       )
-      return answer.token
+      return response.token
     } catch (thrown) {
       const error = toError(thrown)
       if (error.reason === 'authNotEnabled') return null

@@ -2,7 +2,7 @@
  * The way by URL: etcd's JSON gateway, which Quorate and etcd both have.
  */
 
-import { type Answer, errorOf, parse, refusalIn } from './answers.ts'
+import { type CallResponse, errorOf, parse, rejectionIn } from './answers.ts'
 import { describe, type Outcome, QuorateError, toError } from './errors.ts'
 import { fromJSON, toJSON } from './json.ts'
 import { type Line, openPost, openSocket, type Platform } from './streams.ts'
@@ -81,11 +81,11 @@ export class HTTPTransport implements Transport {
       question: async () =>
         (await this.takesRequestIds(AbortSignal.timeout(this.#heartbeat))) ? 'ping' : PROGRESS,
       onText: (text) => {
-        const answer = parse(text)
-        if (answer?.result !== undefined)
-          return listener.onMessage(fromJSON(rpc.response, answer.result))
+        const response = parse(text)
+        if (response?.result !== undefined)
+          return listener.onMessage(fromJSON(rpc.response, response.result))
         channel.close()
-        listener.onEnd(errorOf(answer))
+        listener.onEnd(errorOf(response))
       },
       onEnd: (why) => listener.onEnd(why),
     }
@@ -127,14 +127,18 @@ export class HTTPTransport implements Transport {
   }
 
   /** Quorate says where an outcome is unknown. Of etcd one has to know. */
-  #withOutcome(error: QuorateError, answer: Answer | undefined, said: string | null): QuorateError {
+  #withOutcome(
+    error: QuorateError,
+    response: CallResponse | undefined,
+    said: string | null,
+  ): QuorateError {
     const { code, message } = error
     // A proxy may say something else instead of what Quorate has said.
-    const isOfQuorate = this.#isQuorate && refusalIn(answer) !== undefined
-    const isRefusal =
+    const isOfQuorate = this.#isQuorate && rejectionIn(response) !== undefined
+    const isRejection =
       isOfQuorate ||
       (!MAYBE_DONE.test(code) && (code !== 'UNKNOWN' || message.startsWith('etcdserver: ')))
-    const outcome: Outcome = said === null && isRefusal ? 'not done' : 'unknown'
+    const outcome: Outcome = said === null && isRejection ? 'not done' : 'unknown'
     return new QuorateError(code, message, { ...error, outcome })
   }
 }

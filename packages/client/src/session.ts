@@ -23,7 +23,7 @@ interface OpenCall {
   readonly listener: Listener<unknown>
   readonly isKeepAlive: boolean
   /** What has come of its next message. */
-  pieces: Uint8Array[]
+  chunks: Uint8Array[]
   isSent: boolean
 }
 
@@ -32,7 +32,7 @@ export class Session {
   /** Resolves when it is open; with false if it never will be. */
   readonly opened: Promise<boolean>
   readonly #socket: WebSocket
-  readonly #life: ReturnType<typeof pulse>
+  readonly #incarnation: ReturnType<typeof pulse>
   /** Milliseconds without a call after which it is closed. */
   readonly #idleMs: number
   readonly #calls = new Map<number, OpenCall>()
@@ -62,7 +62,7 @@ export class Session {
     socket.binaryType = 'arraybuffer'
     this.#socket = socket
     const lost = () => this.#end('the session was lost')
-    this.#life = pulse(heartbeat, () => socket.send('ping'), lost)
+    this.#incarnation = pulse(heartbeat, () => socket.send('ping'), lost)
     if (socket.readyState === OPEN) this.#begun()
     else socket.addEventListener('open', () => this.#begun())
     socket.addEventListener('message', ({ data }) => this.#onMessage(data))
@@ -152,7 +152,7 @@ export class Session {
       response,
       listener: listener as Listener<unknown>,
       isKeepAlive: rpc.path === 'lease/keepalive',
-      pieces: [],
+      chunks: [],
       isSent: false,
     })
     this.#notIdle()
@@ -194,16 +194,16 @@ export class Session {
 
   #onMessage(data: unknown): void {
     if (this.#isOver) return
-    this.#life.heard()
+    this.#incarnation.heard()
     if (typeof data === 'string') return
-    const { welcome, answers, drain } = decode(
+    const { welcome, responses, drain } = decode(
       wire.ServerMessage,
       new Uint8Array(data as ArrayBuffer),
     )
     if (welcome !== undefined) this.#maxBytes = welcome.max_message_bytes
-    if (drain !== undefined || answers.some(({ reason }) => reason === 'streamExpired'))
+    if (drain !== undefined || responses.some(({ reason }) => reason === 'streamExpired'))
       this.#isEnding = true
-    for (const answer of answers) this.#onAnswer(answer)
+    for (const response of responses) this.#onResponse(response)
     if (drain !== undefined) this.#expireKeepAlives()
     this.#restIfIdle()
   }
@@ -220,22 +220,22 @@ export class Session {
     }
   }
 
-  #onAnswer(answer: wire.Answer): void {
+  #onResponse(answer: wire.Answer): void {
     const { call: id, message, partial, more, code } = answer
     const call = this.#calls.get(id)
     // Nobody waits for it any more.
     if (call === undefined) return
-    if (message.length > 0) call.pieces.push(message)
+    if (message.length > 0) call.chunks.push(message)
     if (partial) {
       call.listener.onBegin?.()
       return
     }
     if (!more) this.#calls.delete(id)
-    const { response, listener, pieces } = call
-    call.pieces = []
-    if (code !== 0) listener.onEnd(refusalOf(answer))
-    else if (pieces.length === 0) listener.onEnd(ENDED)
-    else listener.onMessage(decode(response, joined(pieces)))
+    const { response, listener, chunks } = call
+    call.chunks = []
+    if (code !== 0) listener.onEnd(rejectionOf(answer))
+    else if (chunks.length === 0) listener.onEnd(ENDED)
+    else listener.onMessage(decode(response, joined(chunks)))
   }
 
   #restIfIdle(): void {
@@ -248,7 +248,7 @@ export class Session {
     if (this.#isOver) return
     this.#isOver = true
     this.#notIdle()
-    this.#life.stop()
+    this.#incarnation.stop()
     this.#onOpened(false)
     this.#socket.close()
     for (const { listener, isSent } of this.#calls.values())
@@ -271,21 +271,21 @@ function nothing() {
   }
 }
 
-export function refusalOf(
+export function rejectionOf(
   error: Pick<wire.Answer, 'code' | 'text' | 'reason' | 'unknown'>,
 ): QuorateError {
   const { code, text, reason, unknown } = error
   return serverError(codeOf(code), text, reason, unknown ? 'unknown' : 'not done')
 }
 
-function joined(pieces: readonly Uint8Array[]): Uint8Array {
-  const [first] = pieces
-  if (pieces.length === 1 && first !== undefined) return first
-  const whole = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0))
+function joined(chunks: readonly Uint8Array[]): Uint8Array {
+  const [first] = chunks
+  if (chunks.length === 1 && first !== undefined) return first
+  const whole = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0))
   let at = 0
-  for (const piece of pieces) {
-    whole.set(piece, at)
-    at += piece.length
+  for (const chunk of chunks) {
+    whole.set(chunk, at)
+    at += chunk.length
   }
   return whole
 }

@@ -57,7 +57,7 @@ export function openSocket(line: Line): Channel {
   let isOver = false
   const close = (): void => {
     isOver = true
-    life.stop()
+    incarnation.stop()
     instead?.close()
     socket.close()
   }
@@ -67,7 +67,7 @@ export function openSocket(line: Line): Channel {
       close()
       onEnd(lost(why))
     } else if (instead === undefined) {
-      life.stop()
+      incarnation.stop()
       socket.close()
       instead = openPost(line)
     }
@@ -78,15 +78,17 @@ export function openSocket(line: Line): Channel {
       () => {},
     )
   }
-  const life = pulse(heartbeat, ask, () => end('the other end of the stream does not answer'))
+  const incarnation = pulse(heartbeat, ask, () =>
+    end('the other end of the stream does not answer'),
+  )
   socket.addEventListener('open', () => {
-    life.heard()
+    incarnation.heard()
     for (const text of waiting ?? []) socket.send(text)
     waiting = undefined
   })
   socket.addEventListener('message', ({ data }) => {
     if (isOver) return
-    life.heard()
+    incarnation.heard()
     if (data !== 'pong') onText(data as string)
   })
   socket.addEventListener('error', () => end('the connection was lost'))
@@ -106,7 +108,7 @@ export function openPost(line: Line): Channel {
   const controller = new AbortController()
   const { signal } = controller
   const close = (): void => {
-    life.stop()
+    incarnation.stop()
     controller.abort()
   }
   const end = (why: QuorateError): void => {
@@ -115,7 +117,7 @@ export function openPost(line: Line): Channel {
     onEnd(why)
   }
   const silence = (): void => end(lost('the stream was silent'))
-  const life = pulse(heartbeat, silence, silence)
+  const incarnation = pulse(heartbeat, silence, silence)
   const read = async (): Promise<void> => {
     const fetch = platform.fetch ?? globalThis.fetch
     const response = await fetch(url, { method: 'POST', body: first, headers, signal })
@@ -126,7 +128,7 @@ export function openPost(line: Line): Channel {
     let rest = ''
     for (;;) {
       const { done, value } = await reader.read()
-      life.heard()
+      incarnation.heard()
       const lines = (rest + decoder.decode(value, { stream: !done })).split('\n')
       rest = done ? '' : (lines.pop() ?? '')
       for (const text of lines) if (text !== '' && !signal.aborted) onText(text)

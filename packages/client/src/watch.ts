@@ -131,7 +131,7 @@ async function* follow(
       for (;;) {
         const message = await inbox.next(signal)
         const revision = revisionOf(message)
-        if (message.canceled) throw refusalOf(message)
+        if (message.canceled) throw rejectionOf(message)
         if (message.created) {
           const { cluster_id: id } = message.header as ResponseHeader
           if (id !== cluster) {
@@ -175,7 +175,7 @@ async function* follow(
 const COMPACTED = 'etcdserver: mvcc: required revision has been compacted'
 
 /** Why the cluster has cancelled a watch. Its reason is an error of gRPC's, as a text. */
-function refusalOf({ compact_revision, cancel_reason }: WatchResponse): QuorateError {
+function rejectionOf({ compact_revision, cancel_reason }: WatchResponse): QuorateError {
   if (compact_revision > 0n)
     return new QuorateError('OUT_OF_RANGE', COMPACTED, {
       reason: 'compacted',

@@ -19,9 +19,9 @@ function client(options: { readonly session?: true } = {}) {
     if (data === 'ping') server.pings.push(now())
     if (server.isSessionSilent) return
     if (typeof data === 'string') return socket.send('pong')
-    const answers = decode(ClientMessage, data).calls.map(({ id }) => ({ call: id }))
-    server.session += answers.length
-    socket.send(encode(ServerMessage, { answers }).slice().buffer)
+    const responses = decode(ClientMessage, data).calls.map(({ id }) => ({ call: id }))
+    server.session += responses.length
+    socket.send(encode(ServerMessage, { responses }).slice().buffer)
   })
   const q = connect({ url: 'http://quorate.test', heartbeat: 9000, fetch, WebSocket, ...options })
   const read = async (times: number): Promise<void> => {

@@ -87,16 +87,16 @@ test('a session tells when an answer has begun, not only when it is whole', asyn
   onTestFinished(() => session.close())
   const part = (partial: boolean): void => {
     const message = encode(RangeResponse, partial ? { count: 7n } : { more: true })
-    const data = encode(ServerMessage, { answers: [{ call: 1, message, partial }] })
+    const data = encode(ServerMessage, { responses: [{ call: 1, message, partial }] })
     socket.dispatchEvent(new MessageEvent('message', { data: data.slice().buffer }))
   }
   const onBegin = vi.fn()
   const context = { token: undefined, signal: new AbortController().signal, onBegin }
-  const answer = session.call(Range, {}, context)
+  const response = session.call(Range, {}, context)
   part(true)
   expect(onBegin).toHaveBeenCalledOnce()
   part(false)
-  expect(await answer).toMatchObject({ count: 7n, more: true })
+  expect(await response).toMatchObject({ count: 7n, more: true })
 })
 
 test('a write may have been done where a proxy answers in the place of Quorate', async () => {
@@ -161,9 +161,9 @@ test('a call takes no longer where the clock is set back meanwhile', async () =>
 })
 
 test('who gives up a cached read ends nobody else’s', async () => {
-  let answer = (): void => {}
+  let response = (): void => {}
   const answered = new Promise<void>((resolve) => {
-    answer = resolve
+    response = resolve
   })
   const fetch = () => answered.then(() => Response.json({}))
   const flags = connect({ url: 'http://etcd.test', session: false, fetch }).cached('flags/', {
@@ -174,7 +174,7 @@ test('who gives up a cached read ends nobody else’s', async () => {
   const waiting = flags.getAll()
   controller.abort()
   await expect(gone).rejects.toMatchObject({ code: 'CANCELLED' })
-  answer()
+  response()
   expect(await waiting).toEqual([])
 })
 

@@ -157,8 +157,8 @@ export class ExpiringServer {
   #serveSession(socket: Socket): void {
     this.#sessions.push(socket)
     const sinks: Sink[] = []
-    const reply = (answer: object): void =>
-      socket.deliver(encode(ServerMessage, { answers: [answer] }).slice().buffer)
+    const reply = (response: object): void =>
+      socket.deliver(encode(ServerMessage, { responses: [response] }).slice().buffer)
     socket.onClose = () => {
       for (const sink of sinks) this.#watchers.delete(sink)
     }

@@ -8,13 +8,13 @@ afterEach(() => void vi.useRealTimers())
 /** An etcd with one queue, where one lease may have a place. */
 function etcd() {
   const own = { key: 'bC85', create_revision: 10 }
-  const cluster = { isTaken: false, isAway: false, losesAnswers: false }
+  const cluster = { isTaken: false, isAway: false, losesResponses: false }
   const fetch = async (url: string, { body }: RequestInit): Promise<Response> => {
     if (cluster.isAway) throw new TypeError('connect ECONNREFUSED')
     const succeeded = !cluster.isTaken
     if (String(body).includes('request_put')) cluster.isTaken = true
     if (String(body).includes('request_delete_range')) cluster.isTaken = false
-    if (cluster.losesAnswers && url.endsWith('/txn')) throw new TypeError('read ECONNRESET')
+    if (cluster.losesResponses && url.endsWith('/txn')) throw new TypeError('read ECONNRESET')
     const found = { response_range: { kvs: [own] } }
     const responses = [succeeded ? { response_put: {} } : found, found]
     const header = { revision: cluster.isTaken ? 10 : 9 }
@@ -40,14 +40,14 @@ test('a lock with a lease that goes on is released when the cluster is back', as
 test('a place that was taken without an answer is left by who has given it up', async () => {
   const { cluster, q } = etcd()
   const lease = await q.lease(30)
-  cluster.losesAnswers = true
+  cluster.losesResponses = true
   const given = expect(q.lock('l', { lease, timeout: 2000 })).rejects.toMatchObject({
     code: 'DEADLINE_EXCEEDED',
   })
   await vi.advanceTimersByTimeAsync(1500)
   expect(cluster.isTaken).toBe(true)
   await vi.advanceTimersByTimeAsync(1000)
-  cluster.losesAnswers = false
+  cluster.losesResponses = false
   await vi.advanceTimersByTimeAsync(3000)
   await given
   expect([cluster.isTaken, lease.lost.aborted]).toEqual([false, false])

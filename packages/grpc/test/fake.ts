@@ -13,13 +13,13 @@ import { Client } from './client.ts'
 
 const { ClientMessage, ServerMessage } = quorate.session
 
-export type Answer = Omit<quorate.session.Answer.$Properties, 'call'>
+export type CallResponse = Omit<quorate.session.CallResponse.$Properties, 'call'>
 
 /** A call that has reached the cluster. */
 export type Received = quorate.session.Call.$Shape & {
   readonly socket: WebSocket
   readonly identity: quorate.session.Login.$Shape | undefined
-  readonly respond: (answer?: Answer) => void
+  readonly respond: (response?: CallResponse) => void
 }
 
 /** A watch socket that has reached the cluster. */
@@ -116,9 +116,9 @@ export async function fakeCluster(script: Script = {}, cluster: Server = createS
       messages.push(Object.assign(message, { bytes: data.length }))
       for (const login of message.logins) logins.set(login.login, login)
       for (const call of message.calls) {
-        const respond: Received['respond'] = (answer) =>
+        const respond: Received['respond'] = (response) =>
           socket.send(
-            ServerMessage.encode({ answers: [{ ...answer, call: call.id ?? 0 }] }).finish(),
+            ServerMessage.encode({ responses: [{ ...response, call: call.id ?? 0 }] }).finish(),
           )
         const received = { ...call, socket, identity: logins.get(call.login), respond }
         calls.push(received)
@@ -162,8 +162,8 @@ export async function fakePort(script: Script = {}, options: PortOptions = {}) {
     const socket = connect(port, '127.0.0.1').on('error', () => {})
     onTestFinished(() => void socket.destroy())
     let text = ''
-    socket.on('data', (piece) => {
-      text += piece
+    socket.on('data', (chunk) => {
+      text += chunk
     })
     socket.write(bytes)
     return { socket, received: new Promise((resolve) => socket.once('close', () => resolve(text))) }

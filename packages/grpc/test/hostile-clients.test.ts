@@ -28,10 +28,10 @@ test('a refusal arrives though its request is still coming', async () => {
   stopTimers()
   for (let i = 0; i < 10; i++) {
     const socket = connect((port.address() as AddressInfo).port, '127.0.0.1')
-    let answer = ''
+    let response = ''
     socket.on('error', () => {})
     socket.on('data', (bytes) => {
-      answer += bytes
+      response += bytes
     })
     socket.write('POST / HTTP/1.1\r\nConnection: close\r\nContent-Length: 9999\r\n\r\na')
     const connected = once(behind, 'connection')
@@ -45,7 +45,7 @@ test('a refusal arrives though its request is still coming', async () => {
     upstream.write('HTTP/1.1 431 No\r\n\r\n')
     upstream.destroy()
     await once(socket, 'close')
-    expect(answer).toContain('431')
+    expect(response).toContain('431')
   }
 })
 

@@ -10,10 +10,10 @@ import { settle, stopTimers, turns } from '../../../test/harness/event-loop.ts'
 import { RPCS } from '../src/generated/rpcs.ts'
 import { HALF_CLOSED_MS } from '../src/listener.ts'
 import { Client } from './client.ts'
-import { type Answer, fakePort, type Received, type Script } from './fake.ts'
+import { type CallResponse, fakePort, type Received, type Script } from './fake.ts'
 
 /** What a session answers to a call; null: the session is cut. */
-type Serve = (call: Received, token: string) => readonly Answer[] | null
+type Serve = (call: Received, token: string) => readonly CallResponse[] | null
 
 const NOT_FOUND = 'HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n'
 
@@ -25,16 +25,16 @@ const describeCall: Serve = ({ method, request }, token) => [
 function scriptOf(serve = describeCall): Script {
   return {
     onCall(call) {
-      const answers = serve(call, call.identity?.token ?? '')
-      if (answers === null) call.socket.terminate()
-      for (const answer of answers ?? []) call.respond(answer)
+      const responses = serve(call, call.identity?.token ?? '')
+      if (responses === null) call.socket.terminate()
+      for (const response of responses ?? []) call.respond(response)
     },
-    onRequest(asked, answer) {
+    onRequest(asked, response) {
       let body = ''
-      asked.on('data', (piece) => {
-        body += piece
+      asked.on('data', (chunk) => {
+        body += chunk
       })
-      asked.on('end', () => answer.end(`as it came: ${asked.method} ${asked.url} ${body}`))
+      asked.on('end', () => response.end(`as it came: ${asked.method} ${asked.url} ${body}`))
     },
   }
 }
@@ -80,10 +80,10 @@ test('a plain call goes by a session, with its token, name and revision', async 
   })
   const id = '00112233445566778899aabbccddeeff'
   const headers = `Authorization: Bearer me\r\nQuorate-Request-Id: ${id}\r\nquorate-min-revision: 12\r\n`
-  const answer = await told(port, request('{"key":"YQ=="}', headers, '/v3/kv/put'))
-  expect(answer).toMatch(/^HTTP\/1\.1 200 OK\r\n/)
-  expect(answer).toContain('server-timing: trace;desc=abc, edge;dur=0\r\n')
-  expect(answer).toMatch(/Content-Length: 21\r\n\r\n\{"token":"Bearer me"\}$/)
+  const response = await told(port, request('{"key":"YQ=="}', headers, '/v3/kv/put'))
+  expect(response).toMatch(/^HTTP\/1\.1 200 OK\r\n/)
+  expect(response).toContain('server-timing: trace;desc=abc, edge;dur=0\r\n')
+  expect(response).toMatch(/Content-Length: 21\r\n\r\n\{"token":"Bearer me"\}$/)
   expect(calls).toMatchObject([{ method: RPCS.Put.id, json: true }])
   expect(Number(calls[0]?.minRevision)).toBe(12)
   expect(Buffer.from(calls[0]?.requestId ?? []).toString('hex')).toBe(id)
@@ -161,13 +161,13 @@ test('a refusal is what the JSON API says', async () => {
   const port = await opened(() => [
     { code: 16, text: 'etcdserver: invalid auth token', reason: 'invalidAuthToken', timing },
   ])
-  const answer = await told(port, request('{}'))
-  expect(answer).toMatch(/^HTTP\/1\.1 401 Unauthorized\r\n/)
-  expect(answer).toContain('www-authenticate: etcdserver: invalid auth token\r\n')
-  expect(answer).toContain('quorate-trace-id: abc\r\n')
-  expect(answer).toContain('quorate-reason: invalidAuthToken\r\n')
+  const response = await told(port, request('{}'))
+  expect(response).toMatch(/^HTTP\/1\.1 401 Unauthorized\r\n/)
+  expect(response).toContain('www-authenticate: etcdserver: invalid auth token\r\n')
+  expect(response).toContain('quorate-trace-id: abc\r\n')
+  expect(response).toContain('quorate-reason: invalidAuthToken\r\n')
   const text = 'etcdserver: invalid auth token'
-  expect(JSON.parse(answer.split('\r\n\r\n')[1] ?? '')).toEqual({
+  expect(JSON.parse(response.split('\r\n\r\n')[1] ?? '')).toEqual({
     error: text,
     code: 16,
     message: text,
@@ -204,16 +204,16 @@ test('one keepalive goes by a session, and its refusal is that of a stream', asy
 })
 
 test('a long answer comes in pieces, and one that breaks is no answer', async () => {
-  const piece = (text: string) => ({ message: Buffer.from(text), partial: true })
+  const chunk = (text: string) => ({ message: Buffer.from(text), partial: true })
   const port = await opened(({ request: body }) =>
     String(Buffer.from(body ?? [])) === 'whole'
-      ? [piece('ab'), piece('cd'), {}]
-      : [piece('ab'), { code: 14, text: 'gone' }],
+      ? [chunk('ab'), chunk('cd'), {}]
+      : [chunk('ab'), { code: 14, text: 'gone' }],
   )
   const post = (body: string) =>
     fetch(`http://127.0.0.1:${port}/v3/kv/range`, { method: 'POST', body })
   expect(await (await post('whole')).text()).toBe('abcd')
-  await expect(post('broken').then((answer) => answer.text())).rejects.toThrow()
+  await expect(post('broken').then((response) => response.text())).rejects.toThrow()
 })
 
 test('what is asked in a session that is cut is asked again, if that does no harm', async () => {

@@ -5,7 +5,7 @@ import { fakePort } from './fake.ts'
 /** Two keys of a RangeResponse, and its count. */
 const KEYS = [Buffer.of(0x12, 3, 0x0a, 1, 65), Buffer.of(0x12, 3, 0x0a, 1, 66)] as const
 const COUNT = Buffer.of(0x20, 2)
-const ANSWER = Buffer.concat([...KEYS, COUNT])
+const RESPONSE = Buffer.concat([...KEYS, COUNT])
 
 test('a range whose session is cut before its first chunk has left is asked for anew', async () => {
   const { client, calls, until } = await fakePort()
@@ -13,10 +13,10 @@ test('a range whose session is cut before its first chunk has left is asked for 
   call.stream.end(frame(Buffer.of(0x0a, 1, 65, 0x12, 1, 67)))
   const first = await until(() => calls[0])
   // A key, and the beginning of the next one.
-  first.respond({ message: ANSWER.subarray(0, 7), partial: true })
+  first.respond({ message: RESPONSE.subarray(0, 7), partial: true })
   first.socket.close()
   const second = await until(() => calls[1])
-  second.respond({ message: ANSWER })
+  second.respond({ message: RESPONSE })
   expect(await call.ended).toMatchObject({ code: 0 })
   expect(calls).toHaveLength(2)
   const range = Buffer.concat([COUNT, ...KEYS])

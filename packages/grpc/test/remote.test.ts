@@ -34,8 +34,8 @@ test('gRPC, JSON and WebSockets are passed on to it', async () => {
   const url = await opened({ url: new URL(`https://${host}/clusters/prod`), ca: certificate.cert })
   const post = async (): Promise<string> =>
     (await fetch(`${url}/v3/kv/range?x`, { method: 'POST', body: 'body' })).text()
-  const answer = `POST /clusters/prod/v3/kv/range?x ${host} body`
-  expect(await Promise.all([post(), post()])).toEqual([answer, answer])
+  const response = `POST /clusters/prod/v3/kv/range?x ${host} body`
+  expect(await Promise.all([post(), post()])).toEqual([response, response])
   expect(await (await fetch(`${url}/health`)).text()).toBe(`GET /clusters/prod/health ${host} `)
 
   const socket = new WebSocket(new URL(`${url}/v3/watch`), {})
@@ -53,7 +53,7 @@ test('gRPC, JSON and WebSockets are passed on to it', async () => {
 test('who calls hears why it is not reached', async () => {
   const host = await served()
   const url = await opened({ url: new URL(`https://${host}`) })
-  const answer = await fetch(`${url}/v3/kv/range`, { method: 'POST', body: 'x'.repeat(100_000) })
+  const response = await fetch(`${url}/v3/kv/range`, { method: 'POST', body: 'x'.repeat(100_000) })
   const message = expect.stringContaining("the cluster can't be reached: self-signed certificate")
-  expect([answer.status, await answer.json()]).toEqual([503, { code: 14, message }])
+  expect([response.status, await response.json()]).toEqual([503, { code: 14, message }])
 })

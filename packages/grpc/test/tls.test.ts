@@ -66,8 +66,8 @@ const userIn = (token: string): unknown =>
 /** The text that answers a POST. */
 function post(url: string, by: SecureContextOptions = {}): Promise<string> {
   return new Promise((resolve, reject) => {
-    const asked = request(url, { ...trust, ...by, method: 'POST', agent: false }, (answer) => {
-      answer.on('data', (text) => resolve(`${answer.statusCode} ${text}`))
+    const asked = request(url, { ...trust, ...by, method: 'POST', agent: false }, (response) => {
+      response.on('data', (text) => resolve(`${response.statusCode} ${text}`))
     })
     asked.on('error', reject)
     asked.end('body')
@@ -96,8 +96,8 @@ test('one port has gRPC, JSON by HTTP/1.1 and by HTTP/2, and WebSockets', async 
 
 test('who speaks no TLS is told so', async () => {
   const url = await opened({ files })
-  const answer = await fetch(url.replace('https', 'http'))
-  expect([answer.status, await answer.text()]).toEqual([
+  const response = await fetch(url.replace('https', 'http'))
+  expect([response.status, await response.text()]).toEqual([
     400,
     'quorate: this port speaks TLS: call it by https\n',
   ])
@@ -210,8 +210,8 @@ test.each(['GET', 'HEAD', 'DELETE', 'OPTIONS', 'POST'])(
 
     const headers = { 'transfer-encoding': 'chunked' }
     const first = request(`${url}/first`, { ...by, method, agent: false, headers }).end(HIDDEN)
-    const [answer] = (await once(first, 'response')) as [IncomingMessage]
-    await once(answer.resume(), 'end')
+    const [response] = (await once(first, 'response')) as [IncomingMessage]
+    await once(response.resume(), 'end')
 
     const session = connectHttp2(url, by)
     const names = { ':method': method, ':path': '/second' }

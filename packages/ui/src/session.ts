@@ -129,11 +129,11 @@ export async function ask(
     credentials: 'omit',
   })
   if (response.ok) return response
-  throw refusalOf(response.status, await response.text(), response.headers.get('quorate-reason'))
+  throw rejectionOf(response.status, await response.text(), response.headers.get('quorate-reason'))
 }
 
 /** Returns the error for an HTTP status, a JSON body and a reason. */
-export function refusalOf(status: number, text: string, reason: string | null): QuorateError {
+export function rejectionOf(status: number, text: string, reason: string | null): QuorateError {
   const code = status === 503 ? 'UNAVAILABLE' : 'UNKNOWN'
   try {
     return new QuorateError(code, JSON.parse(text).message, { reason: reason ?? undefined })
@@ -159,8 +159,8 @@ function once(token: string, onEnd: () => void): () => string {
 async function readableBy(client: Client, name: string): Promise<readonly Span[] | null> {
   const { roles } = await client.call(UserGet, { name })
   if (roles.includes('root')) return null
-  const answers = await Promise.all(roles.map((role) => client.call(RoleGet, { role })))
-  const spans = answers
+  const responses = await Promise.all(roles.map((role) => client.call(RoleGet, { role })))
+  const spans = responses
     .flatMap(({ perm }) => perm)
     .filter(({ permType }) => permType !== 'WRITE')
     .map(({ key, range_end }) => spanOf(toRaw(key), toRaw(range_end)))

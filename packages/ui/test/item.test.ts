@@ -20,12 +20,12 @@ items.push({ key: 'bytes\xff', value: new Uint8Array([0, 255]) })
 test('writes files as quorate export does, and reads them', async () => {
   let cli = ''
   const all = items.map(({ key, value }) => ({ key: toBytes(key), value }))
-  for await (const piece of json.write(
+  for await (const chunk of json.write(
     (async function* () {
       yield* all
     })(),
   ))
-    cli += piece
+    cli += chunk
   const text = `{\n${items.map(lineOf).join(',\n')}\n}\n`
   expect(text).toBe(cli)
   expect(itemsIn(text)).toEqual(items)

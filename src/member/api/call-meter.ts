@@ -5,7 +5,7 @@ import type { Reason } from '../../errors.ts'
 import { SLOW_CALL_MS } from '../../limits.ts'
 import type { Clock, Reservation } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
-import type { Answer } from '../turn/answer.ts'
+import type { CallResponse } from '../turn/answer.ts'
 import type { Counters } from '../turn/counters.ts'
 import type { Logger } from '../turn/logger.ts'
 import { Waits } from '../turn/waits.ts'
@@ -56,15 +56,15 @@ export class CallMeter {
   }
 
   /** Counts the answer before it leaves. */
-  onAnswer(call: Metered, answer: Answer): void {
+  onResponse(call: Metered, response: CallResponse): void {
     const { waits } = call
     const ms = this.#clock.now() - waits.at
-    const code = answer.code ?? 0
-    waits.counts.onAnswer(code, ms)
-    this.#counters.sentBytes += answer.body?.length ?? 0
+    const code = response.code ?? 0
+    waits.counts.onResponse(code, ms)
+    this.#counters.sentBytes += response.body?.length ?? 0
     if (code !== 0) {
-      const limit = LIMITS.get(answer.reason ?? '')
-      if (limit !== undefined) this.#counters.countRefusal(limit)
+      const limit = LIMITS.get(response.reason ?? '')
+      if (limit !== undefined) this.#counters.countRejection(limit)
     }
     waits.count(this.#counters)
     const method = call.method ?? Method.METHOD_UNSPECIFIED
@@ -77,7 +77,7 @@ export class CallMeter {
         ...namesOf(call),
       })
     }
-    waits.tell(answer)
+    waits.tell(response)
   }
 }
 

@@ -12,12 +12,12 @@ import { WIPE_WAIT_MS } from '../../limits.ts'
 import type { Clock } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { clusterId } from '../../types.ts'
-import { refusalOfResult } from '../apply/cluster-list.ts'
+import { rejectionOfResult } from '../apply/cluster-list.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import { idOfRequest } from '../storage/conf-entry.ts'
 import type { ListRequest } from '../storage/log-entry.ts'
-import { type Reply, refusal } from '../turn/answer.ts'
+import { type Reply, rejection } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
 import type { CallsOwner } from './context.ts'
 
@@ -77,12 +77,12 @@ export class ClusterCalls {
    * Answers an applied change. The caller that deletes a cluster is answered when the cluster's
    * members know of it, or after WIPE_WAIT_MS.
    */
-  answer({ replies }: Pick<PendingWrite, 'replies'>, request: ListRequest, result: number): void {
+  response({ replies }: Pick<PendingWrite, 'replies'>, request: ListRequest, result: number): void {
     const { change } = request
-    const error = refusalOfResult(result, request)
+    const error = rejectionOfResult(result, request)
     const say = (name: string): void => {
-      const answer = error === null ? { body: encodeList(this.#of(name)) } : refusal(error)
-      for (const reply of replies) reply(answer)
+      const response = error === null ? { body: encodeList(this.#of(name)) } : rejection(error)
+      for (const reply of replies) reply(response)
     }
     if (error !== null || change.kind === 'deletionRound') say('')
     else if (change.kind === 'remove') {
@@ -115,7 +115,7 @@ export class ClusterCalls {
   /** The default cluster's own record, with its present members. */
   get #own(): ClusterRecord {
     const { identity, membership } = this.#replica
-    const founders = membership.members.map(({ name, region, clientURLs }) => ({
+    const initialMembers = membership.members.map(({ name, region, clientURLs }) => ({
       name,
       region,
       clientUrl: clientURLs[0] ?? '',
@@ -126,7 +126,7 @@ export class ClusterCalls {
       id: identity.cluster,
       ready: true,
       restored: identity.restored,
-      founders,
+      initialMembers,
     }
   }
 }

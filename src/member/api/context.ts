@@ -2,7 +2,7 @@
 import type { Header } from '../../etcd/responses.ts'
 import type { Revision } from '../../types.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
-import type { Answer, Reply } from '../turn/answer.ts'
+import type { CallResponse, Reply } from '../turn/answer.ts'
 import type { AskedCall } from './call-meter.ts'
 
 export interface CallsOwner {
@@ -22,5 +22,5 @@ export interface CallsOwner {
    * Builds an answer that may be long and comes in one piece, when there is room for it. Where
    * `build` returns null, it has seen to the reply itself.
    */
-  whenRoom(call: AskedCall, reply: Reply, build: () => Answer | null): void
+  whenRoom(call: AskedCall, reply: Reply, build: () => CallResponse | null): void
 }

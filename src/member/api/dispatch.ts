@@ -15,7 +15,7 @@ import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Answered } from '../replica/turn-order.ts'
 import { decodeWrite, type EntryRequest, isStateRequest } from '../storage/log-entry.ts'
-import { type Answer, type Reply, refusal, refusing } from '../turn/answer.ts'
+import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
 import { Logger } from '../turn/logger.ts'
 import { reserveOperations, reserveRequest } from './admission.ts'
@@ -31,7 +31,7 @@ import { ReadCalls } from './reads.ts'
 import { idOfNamed } from './request-id.ts'
 import { Backups, continuesBackup, isLinearizable } from './snapshot.ts'
 import { StatusCalls } from './status.ts'
-import { WriteAnswers } from './write-answers.ts'
+import { WriteResponses } from './write-answers.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -53,7 +53,7 @@ export class Calls {
   readonly #leaseCalls: LeaseCalls
   readonly #statusCalls: StatusCalls
   readonly #readCalls: ReadCalls
-  readonly #writeAnswers: WriteAnswers
+  readonly #writeResponses: WriteResponses
 
   constructor(
     replica: Replica,
@@ -85,14 +85,17 @@ export class Calls {
     this.#clusterCalls = new ClusterCalls(replica, ports, shared)
     this.#leaseCalls = new LeaseCalls(replica, ports.clock, shared)
     this.#statusCalls = new StatusCalls(replica, ports, shared)
-    this.#writeAnswers = new WriteAnswers(replica, this.#maintenance, this.#clusterCalls, (at) =>
-      this.#header(at),
+    this.#writeResponses = new WriteResponses(
+      replica,
+      this.#maintenance,
+      this.#clusterCalls,
+      (at) => this.#header(at),
     )
   }
 
   /** Answers the writes that a turn has applied, within the turn. */
-  answer(answered: readonly Answered[]): void {
-    for (const one of answered) this.#writeAnswers.answer(one)
+  response(answered: readonly Answered[]): void {
+    for (const one of answered) this.#writeResponses.response(one)
   }
 
   /** One call, in a turn. `reply` is called once, in this turn or a later one. */
@@ -102,17 +105,17 @@ export class Calls {
     // The user is named before the call is carried out, which may end the token. If the token is
     // not known here yet, the user is named afterwards.
     const user = call.audited ? access.nameOf(call) : ''
-    const reply: Reply = (answer) => {
-      this.#meter.onAnswer(call, answer)
-      const named = call.audited ? { ...answer, user: user || access.nameOf(call) } : answer
-      this.#replica.events.onAnswer(call, named)
+    const reply: Reply = (response) => {
+      this.#meter.onResponse(call, response)
+      const named = call.audited ? { ...response, user: user || access.nameOf(call) } : response
+      this.#replica.events.onResponse(call, named)
       leave(named)
     }
     if (leave.working !== undefined) reply.working = leave.working
     if (leave.queued !== undefined) reply.queued = leave.queued
     refusing(reply, () => {
       if (!reserveRequest(call, this.#memory)) {
-        reply({ ...refusal(Errors.tooManyRequests()), unknown: this.#isPending(call) })
+        reply({ ...rejection(Errors.tooManyRequests()), unknown: this.#isPending(call) })
         return
       }
       if (this.#goesOn(call, reply)) return
@@ -150,7 +153,7 @@ export class Calls {
     else if (call.method === Method.HOLD) this.#readCalls.hold(body, reply)
     else if (call.method === Method.SNAPSHOT && continuesBackup(body)) {
       this.#needState()
-      this.#whenRoom(call, reply, () => this.#backups.answer(body))
+      this.#whenRoom(call, reply, () => this.#backups.response(body))
     } else return false
     return true
   }
@@ -210,7 +213,7 @@ export class Calls {
   }
 
   #beginBackup(call: Call, body: Uint8Array, reply: Reply): void {
-    const begin = (): void => this.#whenRoom(call, reply, () => this.#backups.answer(body))
+    const begin = (): void => this.#whenRoom(call, reply, () => this.#backups.response(body))
     if (isLinearizable(body)) this.#readCalls.whenReadable(call, true, reply, begin)
     else begin()
   }
@@ -248,9 +251,9 @@ export class Calls {
     }
     const read = this.#authCalls.read(method, body, call)
     if (read !== null) {
-      const unread = (answer: Answer): void => {
+      const unread = (response: CallResponse): void => {
         this.#authCalls.onUnread(method, body, call)
-        reply(answer)
+        reply(response)
       }
       this.#readCalls.whenReadable(call, true, unread, () => {
         // A login's record is small, and must not wait behind large responses.
@@ -373,13 +376,13 @@ export class Calls {
   }
 
   /** Builds an answer in one piece, however long, when there is room for it. */
-  #whenRoom(call: Call, reply: Reply, build: () => Answer | null): void {
-    const answer = (): void => {
+  #whenRoom(call: Call, reply: Reply, build: () => CallResponse | null): void {
+    const response = (): void => {
       const built = build()
       if (built !== null) reply(built)
     }
-    this.#replica.jobs.whenRoom(answer, {
-      fail: (error) => reply(refusal(error)),
+    this.#replica.jobs.whenRoom(response, {
+      fail: (error) => reply(rejection(error)),
       deadline: this.#deadline(call),
       queued: reply.queued,
       user: this.#replica.access.principalOf(call),

@@ -13,7 +13,7 @@ import { decodeMessage } from '../../proto/wire.ts'
 import { type LeaseId, leaseId, revision } from '../../types.ts'
 import type { LeaseResponse } from '../lease/requests.ts'
 import type { Replica } from '../replica/replica.ts'
-import { type Answer, type Reply, refusal, refusing } from '../turn/answer.ts'
+import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
 import type { AskedCall } from './call-meter.ts'
 import type { CallsOwner } from './context.ts'
 
@@ -103,20 +103,20 @@ export class LeaseCalls {
     access.leases(call, ids, 'write')
     const messages: Uint8Array[] = []
     let left = ids.length
-    const onAnswer = (i: number, answer: Answer): void => {
+    const onResponse = (i: number, response: CallResponse): void => {
       if (left <= 0) return
-      messages[i] = answer.body ?? NOTHING
-      left = answer.code ? 0 : left - 1
-      if (answer.code) reply(answer)
+      messages[i] = response.body ?? NOTHING
+      left = response.code ? 0 : left - 1
+      if (response.code) reply(response)
       else if (left === 0) reply({ body: quorate.member.Keepalives.encode({ messages }).finish() })
     }
     for (const [i, id] of ids.entries()) {
       // Metrics count each as the keepalive that it is.
       const counts = counters.countCall(Method.LEASE_KEEP_ALIVE, 0)
       const began = this.#clock.now()
-      const answered: Reply = (answer) => {
-        counts.onAnswer(answer.code ?? 0, this.#clock.now() - began)
-        onAnswer(i, answer)
+      const answered: Reply = (response) => {
+        counts.onResponse(response.code ?? 0, this.#clock.now() - began)
+        onResponse(i, response)
       }
       refusing(answered, () => this.#renew(id, call, answered))
     }
@@ -128,7 +128,7 @@ export class LeaseCalls {
     if (bytes > maxBytes) throw Errors.responseTooLarge(maxBytes)
   }
 
-  #leases(call: AskedCall): Answer {
+  #leases(call: AskedCall): CallResponse {
     const ids: LeaseId[] = []
     for (;;) {
       const some = this.#replica.store.leases(ids.at(-1) ?? null, PAGE_ROWS)
@@ -149,18 +149,18 @@ export class LeaseCalls {
     renew: boolean,
     call: AskedCall,
     reply: Reply,
-    done: (answer: LeaseResponse) => void,
+    done: (response: LeaseResponse) => void,
   ): void {
     this.#owner.needState()
     if (this.#replica.isLearner) throw Errors.learnerNotSupported()
-    const fail = (e: EtcdError): void => reply(refusal(e))
+    const fail = (e: EtcdError): void => reply(rejection(e))
     this.#replica.leases.ask({ id, renew, done, fail, deadline: this.#owner.deadline(call) })
   }
 
   #timeToLive(request: convert.LeaseTimeToLiveRequest, call: AskedCall, reply: Reply): void {
     const { store } = this.#replica
     const { id } = request
-    const answer = ({ ttl: grantedTtl, remaining, index }: LeaseResponse): Answer => {
+    const response = ({ ttl: grantedTtl, remaining, index }: LeaseResponse): CallResponse => {
       if (request.keys) this.#replica.access.leases(call, [id], 'read')
       const keys: Uint8Array[] = []
       const lease = store.lease(id)
@@ -192,15 +192,15 @@ export class LeaseCalls {
         }),
       }
     }
-    const withKeys = (lease: LeaseResponse): Answer | null => {
-      if (store.pendingJob === null) return answer(lease)
+    const withKeys = (lease: LeaseResponse): CallResponse | null => {
+      if (store.pendingJob === null) return response(lease)
       // A long entry began while the answer waited for room, and may have taken some of the keys.
       this.#timeToLive(request, call, reply)
       return null
     }
     this.#ask(id, false, call, reply, (lease) => {
       if (request.keys) this.#owner.whenRoom(call, reply, () => withKeys(lease))
-      else refusing(reply, () => reply(answer(lease)))
+      else refusing(reply, () => reply(response(lease)))
     })
   }
 }

@@ -26,7 +26,7 @@ import { FlagsResult } from '../apply/flags.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
-import { type Answer, type Reply, refusal } from '../turn/answer.ts'
+import { type CallResponse, type Reply, rejection } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
 import type { CallsOwner } from './context.ts'
 
@@ -64,7 +64,7 @@ export class Maintenance {
         this.#replica.transfers.add({
           to: decodeMoveLeader(body),
           done: () => reply({}),
-          fail: (e) => reply(refusal(e)),
+          fail: (e) => reply(rejection(e)),
           deadline: this.#owner.deadline(call),
         })
         return
@@ -74,7 +74,7 @@ export class Maintenance {
   }
 
   /** The answer to an applied change of the flags. */
-  answer(request: EntryRequest, result: number): Answer {
+  response(request: EntryRequest, result: number): CallResponse {
     const header = this.#owner.header()
     if (request.kind === 'downgrade')
       return { body: encodeDowngradeResponse(header, CLUSTER_VERSION) }
@@ -165,7 +165,7 @@ export class Maintenance {
         reply({
           body: encodeHashResponse({ ...this.#owner.header(), revision: headerRevision }, hash),
         }),
-      fail: (error) => reply(refusal(error)),
+      fail: (error) => reply(rejection(error)),
       working: reply.working,
     })
   }

@@ -16,7 +16,7 @@ import type { MemberId, RequestId } from '../../types.ts'
 import type { PendingChange } from '../membership/conf-changes.ts'
 import type { Replica } from '../replica/replica.ts'
 import { idOfRequest } from '../storage/conf-entry.ts'
-import { type Reply, refusal } from '../turn/answer.ts'
+import { type Reply, rejection } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
 
 const Method = quorate.member.Method
@@ -44,12 +44,12 @@ export function changeMembers(
   if (replica.isLearner) throw Errors.learnerNotSupported()
   if (body.length > MEMBER_CHANGE_BYTES) throw Errors.requestTooLarge()
   if (!replica.store.remembers(since)) {
-    reply({ ...refusal(Errors.writeTooOld()), unknown: true })
+    reply({ ...rejection(Errors.writeTooOld()), unknown: true })
     return
   }
   const id = idOfWrite(call)
   const change = changeOf(replica, call.method ?? Method.METHOD_UNSPECIFIED, body, id)
-  const answer = (): void => {
+  const response = (): void => {
     const members = replica.membership.members.map(shownMember)
     const added =
       change.kind === 'add' ? { ...shownMember(change.member), name: '', clientUrls: [] } : null
@@ -58,8 +58,8 @@ export function changeMembers(
     })
   }
   const done = (error: EtcdError | null, unknown: boolean): void => {
-    if (error === null) answer()
-    else reply(unknown ? { ...refusal(error), unknown } : refusal(error))
+    if (error === null) response()
+    else reply(unknown ? { ...rejection(error), unknown } : rejection(error))
   }
   replica.changes.add({ id, change, since, deadline, done }, call.retry ?? false)
 }

@@ -19,10 +19,10 @@ import { decodeMessage } from '../../proto/wire.ts'
 import { type Revision, revision } from '../../types.ts'
 import { permitsTxn } from '../access/permissions.ts'
 import type { Replica } from '../replica/replica.ts'
-import { type Answer, type Reply, refusal, refusing } from '../turn/answer.ts'
+import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
 import type { AskedCall } from './call-meter.ts'
 import type { CallsOwner } from './context.ts'
-import { encodeAnswer } from './write-answers.ts'
+import { encodeResponse } from './write-answers.ts'
 
 type Call = AskedCall
 
@@ -68,7 +68,7 @@ export class ReadCalls {
         call.waits?.onReached(this.#clock.now())
         refusing(reply, serve)
       },
-      fail: (e) => reply(refusal(e)),
+      fail: (e) => reply(rejection(e)),
       deadline:
         this.#clock.now() + Math.min(call.timeoutMs || MIN_REVISION_WAIT_MS, MIN_REVISION_WAIT_MS),
     })
@@ -83,7 +83,7 @@ export class ReadCalls {
         waits?.onReadable(this.#clock.now())
         refusing(reply, serve)
       },
-      fail: (e) => reply(refusal(e)),
+      fail: (e) => reply(rejection(e)),
       deadline: this.#owner.deadline(call),
       ...(waits ? { waits } : {}),
     })
@@ -109,7 +109,7 @@ export class ReadCalls {
       make: (short) => store.read(request, null, short ? SHORT_PAGE_BYTES : PAGE_BYTES),
       done: (page: RangePage) => {
         const stale = changed()
-        if (stale !== null) reply(refusal(stale))
+        if (stale !== null) reply(rejection(stale))
         else
           reply(
             this.#paged(
@@ -119,7 +119,7 @@ export class ReadCalls {
             ),
           )
       },
-      fail: (error) => reply(refusal(error)),
+      fail: (error) => reply(rejection(error)),
       deadline: this.#owner.deadline(call),
       working: reply.working,
       queued: reply.queued,
@@ -137,7 +137,7 @@ export class ReadCalls {
     const { access, store, jobs } = this.#replica
     const { request, cursor } = this.#rest(body)
     const gone = (error: EtcdError): void =>
-      reply(refusal(error.code === Code.OutOfRange ? Errors.continuationExpired() : error))
+      reply(rejection(error.code === Code.OutOfRange ? Errors.continuationExpired() : error))
     // A member that is behind serves the page once it has applied that revision. There all have the
     // same, also one that may have shown more in an earlier life.
     this.#atRevision(cursor.revision, { timeoutMs: call.timeoutMs ?? 0 }, reply, () =>
@@ -172,7 +172,7 @@ export class ReadCalls {
   }
 
   /** A page, and the request for the next one. What that reads must still be there then. */
-  #paged(body: Uint8Array, request: Uint8Array, { next }: RangePage): Answer {
+  #paged(body: Uint8Array, request: Uint8Array, { next }: RangePage): CallResponse {
     if (next === null) return { body }
     this.#replica.pagePins.hold(next.revision)
     const { cluster } = this.#replica.identity
@@ -194,14 +194,14 @@ export class ReadCalls {
       make: () => store.readTxn(request),
       done: (result) => {
         const stale = changed()
-        counters.countRead(result.answer)
+        counters.countRead(result.response)
         reply(
           stale !== null
-            ? refusal(stale)
-            : { body: encodeAnswer(this.#owner.header(result.revision), result.answer) },
+            ? rejection(stale)
+            : { body: encodeResponse(this.#owner.header(result.revision), result.response) },
         )
       },
-      fail: (error) => reply(refusal(error)),
+      fail: (error) => reply(rejection(error)),
       deadline: this.#owner.deadline(call),
       working: reply.working,
       queued: reply.queued,
@@ -214,7 +214,7 @@ export class ReadCalls {
     this.#replica.hashes.ask(at, {
       done: (h) =>
         reply({ body: convert.encodeHashKVResponse(this.#owner.header(h.headerRevision), h) }),
-      fail: (error) => reply(refusal(error)),
+      fail: (error) => reply(rejection(error)),
       working: reply.working,
     })
   }

@@ -21,7 +21,7 @@ import { type ConfState, EntryType } from '../../raft/index.ts'
 import { following, type LogIndex, logIndex } from '../../types.ts'
 import type { Replica } from '../replica/replica.ts'
 import { confToWire } from '../storage/peer-codec.ts'
-import type { Answer } from '../turn/answer.ts'
+import type { CallResponse } from '../turn/answer.ts'
 
 /** Of the entries since a backup: no more are read than one that is not empty. */
 const LOOK_BYTES = 1
@@ -56,7 +56,7 @@ export class Backups {
    * Begins a backup, or answers its next piece. Throws an EtcdError if the backup can't go on and
    * has to be begun again.
    */
-  answer(body: Uint8Array): Answer {
+  response(body: Uint8Array): CallResponse {
     const request = decodeMessage(quorate.member.BackupRequest, body)
     const { cursor, sizes, hold, look, since, format } = request
     if (look) return this.#look(logIndex(toNumber(since)))
@@ -67,14 +67,14 @@ export class Backups {
     const backup = this.#open.get(name) ?? this.#again(name, header)
     backup.renew(this.#clock.now() + PIN_MS)
     if (hold) return {}
-    const { data, next } = backup.piece(at, sizes, BACKUP_CHUNK_ROWS, SNAPSHOT_CHUNK_BYTES)
+    const { data, next } = backup.chunk(at, sizes, BACKUP_CHUNK_ROWS, SNAPSHOT_CHUNK_BYTES)
     if (next === null && !sizes) this.#close(name, backup)
     return next === null
       ? { body: data }
       : { body: data, next: encodeBackupCursor({ id, at: next, ...header }) }
   }
 
-  #look(since: LogIndex): Answer {
+  #look(since: LogIndex): CallResponse {
     const { log, membership, conf } = this.#replica
     const end = log.lastIndex()
     const entries = end > since ? log.entries(following(since), following(end), LOOK_BYTES) : []
@@ -86,7 +86,7 @@ export class Backups {
     return { body: quorate.member.BackupState.encode(state).finish() }
   }
 
-  #begin(): Answer {
+  #begin(): CallResponse {
     const { store, term, membership, conf, flags } = this.#replica
     const id = this.#random.bytes(8)
     const { header } = this.#add(hexOf(id))

@@ -11,7 +11,7 @@ import { NO_MEMBER, revision } from '../../types.ts'
 import { ETCD_STORAGE_VERSION, ETCD_VERSION } from '../../version.ts'
 import { metricsOf } from '../metrics/metrics.ts'
 import type { Replica } from '../replica/replica.ts'
-import { type Reply, refusal } from '../turn/answer.ts'
+import { type Reply, rejection } from '../turn/answer.ts'
 import type { AskedCall } from './call-meter.ts'
 import type { CallsOwner } from './context.ts'
 import { shownMember } from './members.ts'
@@ -123,11 +123,11 @@ export class StatusCalls {
         return
       }
       case 'non_learner':
-        if (replica.isLearner) reply(refusal(Errors.learnerNotSupported()))
+        if (replica.isLearner) reply(rejection(Errors.learnerNotSupported()))
         else reply({})
         return
       case 'leader':
-        if (!replica.mayHaveLeader) reply(refusal(Errors.noLeader()))
+        if (!replica.mayHaveLeader) reply(rejection(Errors.noLeader()))
         else reply({})
         return
       case 'serializable_read':

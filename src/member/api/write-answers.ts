@@ -8,20 +8,20 @@ import {
   errorOf,
   type Outcome,
   type RecentEntry,
-  type WriteAnswer,
   type WriteRequest,
+  type WriteResponse,
 } from '../../mvcc/index.ts'
 import { type Revision, revision } from '../../types.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Answered } from '../replica/turn-order.ts'
 import { type EntryRequest, isStateRequest, type StateRequest } from '../storage/log-entry.ts'
-import { type Answer, type Reply, refusal, refusing } from '../turn/answer.ts'
+import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
 import type { ClusterCalls } from './clusters.ts'
 import type { Maintenance } from './maintenance.ts'
 
 /** Guards nothing of its own: an answer that takes long is one of the replica's jobs. */
-export class WriteAnswers {
+export class WriteResponses {
   readonly #replica: Replica
   readonly #maintenance: Maintenance
   readonly #clusterCalls: ClusterCalls
@@ -39,7 +39,7 @@ export class WriteAnswers {
     this.#header = header
   }
 
-  answer({ write, applied }: Answered): void {
+  response({ write, applied }: Answered): void {
     switch (applied.kind) {
       case 'write':
         this.#answerApplied(write, applied.outcome, applied.request)
@@ -52,14 +52,14 @@ export class WriteAnswers {
         return
       case 'tooLate':
         for (const reply of write.replies)
-          reply({ ...refusal(Errors.writeTooOld()), unknown: true })
+          reply({ ...rejection(Errors.writeTooOld()), unknown: true })
     }
   }
 
   /** `request`: what the entry asked for. */
   #answerApplied(write: PendingWrite, outcome: Outcome, request: WriteRequest): void {
-    const reply: Reply = (answer) => {
-      for (const r of write.replies) r(answer)
+    const reply: Reply = (response) => {
+      for (const r of write.replies) r(response)
     }
     const working = (): void => {
       for (const r of write.replies) r.working?.()
@@ -68,11 +68,11 @@ export class WriteAnswers {
       reply(refused(outcome.error))
       return
     }
-    const answer = (): void =>
+    const response = (): void =>
       this.#replica.jobs.start({
-        make: () => this.#replica.store.answer(request, outcome),
+        make: () => this.#replica.store.response(request, outcome),
         done: (result) =>
-          reply({ body: encodeAnswer(this.#header(result.revision), result.answer) }),
+          reply({ body: encodeResponse(this.#header(result.revision), result.response) }),
         fail: (error) => reply(doneAnd(error)),
         deadline: write.deadline,
         working,
@@ -82,11 +82,15 @@ export class WriteAnswers {
         user: write.who?.user ?? '',
       })
     if (request.kind !== 'compaction' || !request.physical) {
-      answer()
+      response()
       return
     }
     refusing(reply, () =>
-      this.#replica.physical.wait({ revision: revision(request.revision), done: answer, working }),
+      this.#replica.physical.wait({
+        revision: revision(request.revision),
+        done: response,
+        working,
+      }),
     )
   }
 
@@ -126,7 +130,7 @@ export class WriteAnswers {
             { revision, wrote, error: null, branches: [], ops: [] },
             request,
           )
-        } else for (const r of write.replies) r({ ...refusal(Errors.timeout()), unknown: true })
+        } else for (const r of write.replies) r({ ...rejection(Errors.timeout()), unknown: true })
       },
       fail,
       deadline: write.deadline,
@@ -144,11 +148,11 @@ export class WriteAnswers {
   #answerStateChange(write: PendingWrite, result: number, request: StateRequest): void {
     if (write.replies.length === 0) return
     if (request.kind === 'clusters') {
-      this.#clusterCalls.answer(write, request, result)
+      this.#clusterCalls.response(write, request, result)
       return
     }
-    const answer = this.#maintenance.answer(request, result)
-    for (const reply of write.replies) reply(answer)
+    const response = this.#maintenance.response(request, result)
+    for (const reply of write.replies) reply(response)
   }
 }
 
@@ -156,35 +160,37 @@ export class WriteAnswers {
  * The answer that says why a write was refused. If auth has changed since the member was asked,
  * another try of the write may have been applied or may come: its outcome is unknown.
  */
-function refused(error: EtcdError): Answer {
-  return error.reason === 'authOldRevision' ? { ...refusal(error), unknown: true } : refusal(error)
+function refused(error: EtcdError): CallResponse {
+  return error.reason === 'authOldRevision'
+    ? { ...rejection(error), unknown: true }
+    : rejection(error)
 }
 
 /**
  * The answer that says why a write that was done has no answer. The next try may have one, unless
  * it is too large: that is final.
  */
-function doneAnd(error: EtcdError): Answer {
+function doneAnd(error: EtcdError): CallResponse {
   return error.code === Code.ResourceExhausted
-    ? refusal(Errors.writeResponseTooLarge())
-    : { ...refusal(error), unknown: true }
+    ? rejection(Errors.writeResponseTooLarge())
+    : { ...rejection(error), unknown: true }
 }
 
 /** Encodes the answer to a write, or to a transaction that only read; null: to a compaction. */
-export function encodeAnswer(header: Header, answer: WriteAnswer | null): Uint8Array {
-  switch (answer?.kind) {
+export function encodeResponse(header: Header, response: WriteResponse | null): Uint8Array {
+  switch (response?.kind) {
     case 'put':
-      return convert.encodePutResponse(header, answer)
+      return convert.encodePutResponse(header, response)
     case 'deleteRange':
-      return convert.encodeDeleteRangeResponse(header, answer)
+      return convert.encodeDeleteRangeResponse(header, response)
     case 'txn':
-      return convert.encodeTxnResponse(header, answer)
+      return convert.encodeTxnResponse(header, response)
     case 'leaseGrant':
-      return convert.encodeLeaseGrantResponse(header, answer.id, answer.ttl)
+      return convert.encodeLeaseGrantResponse(header, response.id, response.ttl)
     case 'leaseRevoke':
       return convert.encodeLeaseRevokeResponse(header)
     case 'auth':
-      return encodeAuthResponse(header, answer.token)
+      return encodeAuthResponse(header, response.token)
     default:
       return convert.encodeCompactionResponse(header)
   }

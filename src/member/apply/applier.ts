@@ -230,11 +230,11 @@ export class Applier {
       batch.note(index, id, result)
       return { kind: 'state', index, id, request, result }
     }
-    const refusal = goesOn ? null : flags.refuses(request)
-    if (refusal !== null) {
-      batch.note(index, id, refusal)
+    const rejection = goesOn ? null : flags.refuses(request)
+    if (rejection !== null) {
+      batch.note(index, id, rejection)
       const { revision } = this.#store
-      const outcome = { revision, wrote: false, error: errorOf(refusal), branches: [], ops: [] }
+      const outcome = { revision, wrote: false, error: errorOf(rejection), branches: [], ops: [] }
       return { kind: 'write', index, id, request, outcome }
     }
     const may = goesOn ? AuthResult.Ok : permitsWrite(this.#store, who, request)

@@ -7,7 +7,7 @@ import {
   changedList,
   checkList,
   NO_CLUSTERS,
-  refusalOfList,
+  rejectionOfList,
 } from '../../cluster/list.ts'
 import { listFromWire, listToWire } from '../../cluster/list-wire.ts'
 import type { EtcdError } from '../../errors.ts'
@@ -24,8 +24,8 @@ const FIRST_RESULT = Result.Foreign + 200
  * Why an entry changed nothing, from the result stored with its request id; null: it changed the
  * list.
  */
-export function refusalOfResult(result: number, { change }: ListRequest): EtcdError | null {
-  return refusalOfList(Math.max(0, result - FIRST_RESULT), change)
+export function rejectionOfResult(result: number, { change }: ListRequest): EtcdError | null {
+  return rejectionOfList(Math.max(0, result - FIRST_RESULT), change)
 }
 
 /** Guards the list as of what this member has applied. */

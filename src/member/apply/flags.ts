@@ -31,7 +31,7 @@ export const FlagsResult = {
   Done: Result.Foreign + 101,
 } as const
 
-type Refusal = typeof Result.Corrupt | typeof Result.NoSpace
+type Rejection = typeof Result.Corrupt | typeof Result.NoSpace
 
 /**
  * What each alarm refuses, as etcd's appliers do (server/etcdserver/apply/corrupt.go, capped.go);
@@ -94,7 +94,7 @@ export class Flags {
   }
 
   /** Why an entry must not be carried out, as a result of apply; null: it may be. */
-  refuses(request: WriteRequest): Refusal | null {
+  refuses(request: WriteRequest): Rejection | null {
     if (this.#alarms.length === 0) return null
     const { corrupt, noSpace } = REFUSED[request.kind]
     if (corrupt && this.has(AlarmType.Corrupt)) return Result.Corrupt

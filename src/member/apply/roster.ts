@@ -4,7 +4,7 @@
  */
 
 import { invariant } from '../../base/invariant.ts'
-import { changed, checkChange, numberOfRefusal } from '../../cluster/change.ts'
+import { changed, checkChange, numberOfRejection } from '../../cluster/change.ts'
 import {
   addressesOf,
   type MemberInfo,
@@ -104,7 +104,7 @@ export class Roster {
       raft.applyConfChange(voided(entry))
       return {
         reason:
-          before === null ? numberOfRefusal(error) : Math.max(0, before.result - Result.Foreign),
+          before === null ? numberOfRejection(error) : Math.max(0, before.result - Result.Foreign),
         gone: null,
       }
     }

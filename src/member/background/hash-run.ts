@@ -9,7 +9,7 @@ import {
   SLICE_ROWS,
   WORKING_MS,
 } from '../../limits.ts'
-import type { HashAnswer, Job, Pin, Store } from '../../mvcc/index.ts'
+import type { HashResponse, Job, Pin, Store } from '../../mvcc/index.ts'
 import type { Clock } from '../../ports.ts'
 import { type Revision, revision } from '../../types.ts'
 import type { BusyReason } from '../turn/awake-reason.ts'
@@ -30,7 +30,7 @@ const ASKED: Pace = { rows: SLICE_ROWS, pauseMs: 0 }
 /** Guards the job until it has ended. */
 export class HashRun {
   /** Null: the run goes on. */
-  result: HashAnswer | 'failed' | null = null
+  result: HashResponse | 'failed' | null = null
   /** Why the run failed; null: it was stopped, or has not failed. */
   error: EtcdError | null = null
   readonly revision: Revision
@@ -40,7 +40,7 @@ export class HashRun {
   readonly #turn: (fn: () => void) => void
   readonly #pace: Pace
   readonly #stepped: () => void
-  #job: Job<HashAnswer> | null = null
+  #job: Job<HashResponse> | null = null
   #pin: Pin | null = null
 
   /**
@@ -74,9 +74,9 @@ export class HashRun {
     if (this.result !== null) return
     try {
       this.#job ??= this.#store.hashKV(this.revision)
-      const answer = this.#job.step(this.#pace.rows, SLICE_BYTES)
-      if (answer !== null) {
-        this.#end(answer)
+      const response = this.#job.step(this.#pace.rows, SLICE_BYTES)
+      if (response !== null) {
+        this.#end(response)
         return
       }
     } catch (e) {
@@ -96,7 +96,7 @@ export class HashRun {
     )
   }
 
-  #end(result: HashAnswer | 'failed'): void {
+  #end(result: HashResponse | 'failed'): void {
     this.result = result
     this.#job = null
     this.#unpin()
@@ -110,7 +110,7 @@ export class HashRun {
 
 /** A caller that waits for a hash. Either `done` or `fail` is called, once. */
 export interface HashWait {
-  readonly done: (answer: HashAnswer) => void
+  readonly done: (response: HashResponse) => void
   readonly fail: (error: EtcdError) => void
   /** Tells the caller that the hash is being made. */
   readonly working: (() => void) | undefined

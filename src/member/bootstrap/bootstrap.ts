@@ -17,17 +17,17 @@ import type { ReplicaOptions } from '../replica/options.ts'
 import type { Replica } from '../replica/replica.ts'
 import {
   type Identity,
-  loadFounderStorages,
+  loadInitialMemberStorages,
   loadStorageId,
-  saveFounderStorages,
+  saveInitialMemberStorages,
   saveStorageId,
 } from '../storage/member-table.ts'
-import type { PeerAnswer } from '../storage/peer-codec.ts'
-import { type Answer, refusal, refusing } from '../turn/answer.ts'
+import type { PeerResponse } from '../storage/peer-codec.ts'
+import { type CallResponse, refusing, rejection } from '../turn/answer.ts'
 import { mintId } from '../turn/ids.ts'
 import {
-  askBlank,
-  checkFounders,
+  askUninitialized,
+  checkInitialMembers,
   drawIdentities,
   initRestoredStorage,
   initStorage,
@@ -35,7 +35,7 @@ import {
 import { isStaged, Staging } from './restore-staging.ts'
 
 /** How long machines that are to make a cluster are waited for, if most are there. */
-const FOUNDERS_WAIT_MS = 3000
+const INITIAL_MEMBERS_WAIT_MS = 3000
 
 /** Why a founder was not introduced, in the words that follow its name. */
 const FAILURES = {
@@ -100,7 +100,7 @@ export class Bootstrap {
   }
 
   /** The call that makes a cluster, in a turn. */
-  create(body: Uint8Array, reply: (answer: Answer) => void): void {
+  create(body: Uint8Array, reply: (response: CallResponse) => void): void {
     refusing(reply, () => {
       const request = decodeMessage(quorate.member.CreateRequest, body)
       const { replica } = this.#owner
@@ -113,7 +113,7 @@ export class Bootstrap {
   #createdBefore(
     { identity }: Replica,
     request: quorate.member.ICreateRequest,
-    reply: (answer: Answer) => void,
+    reply: (response: CallResponse) => void,
   ): void {
     const id = toU64(request.id)
     if (id !== 0n && id !== identity.origin) {
@@ -126,17 +126,17 @@ export class Bootstrap {
     reply({})
   }
 
-  #make(request: quorate.member.ICreateRequest, reply: (answer: Answer) => void): void {
-    checkFounders(request, this.#config.object)
+  #make(request: quorate.member.ICreateRequest, reply: (response: CallResponse) => void): void {
+    checkInitialMembers(request, this.#config.object)
     if (this.#creating || (!request.restored && this.#staging.busy)) {
       const what = this.#creating ? 'made' : 'restored'
       throw Errors.uninitialized(`the cluster is being ${what}`)
     }
     this.#creating = true
-    askBlank(this.#ports, request, this.#knows, this.#mayBeAway(request), (format) =>
+    askUninitialized(this.#ports, request, this.#knows, this.#mayBeAway(request), (format) =>
       this.#owner.turn(() => {
         this.#creating = false
-        if (format instanceof EtcdError) reply(refusal(format))
+        if (format instanceof EtcdError) reply(rejection(format))
         else if (this.#owner.replica !== null) reply({})
         else if (request.restored) this.#found(request, format, reply)
         else {
@@ -154,9 +154,9 @@ export class Bootstrap {
    * How many founders need not be there yet. On Cloudflare all are, at once. Machines are started
    * one by one: they are waited for, but after a while a majority is enough, as for an etcd.
    */
-  #mayBeAway({ founders }: quorate.member.ICreateRequest): number {
-    const isLate = this.#ports.clock.now() - this.#since > FOUNDERS_WAIT_MS
-    return this.#config.machine && isLate ? Math.ceil((founders?.length ?? 1) / 2) - 1 : 0
+  #mayBeAway({ initialMembers }: quorate.member.ICreateRequest): number {
+    const isLate = this.#ports.clock.now() - this.#since > INITIAL_MEMBERS_WAIT_MS
+    return this.#config.machine && isLate ? Math.ceil((initialMembers?.length ?? 1) / 2) - 1 : 0
   }
 
   /**
@@ -166,11 +166,11 @@ export class Bootstrap {
   #found(
     request: quorate.member.ICreateRequest,
     format: number,
-    reply: (answer: Answer) => void,
+    reply: (response: CallResponse) => void,
   ): void {
     const { removedMember } = this.#owner
     if (removedMember !== null) {
-      reply(refusal(removedMember))
+      reply(rejection(removedMember))
       return
     }
     const made = drawIdentities(this.#ports, request, format, this.#config.machine?.peerURLs)
@@ -180,7 +180,7 @@ export class Bootstrap {
         this.#staging.finish(restored)
       } catch (e) {
         if (!(e instanceof EtcdError)) throw e
-        reply(refusal(e))
+        reply(rejection(e))
         return
       }
       initRestoredStorage(this.#ports, made, restored.flags ?? {})
@@ -194,20 +194,20 @@ export class Bootstrap {
    * Takes a step of a restore, on the way to a cluster with a state. Only a blank object can be
    * restored; but after the end the call that begins a restore is answered again.
    */
-  restore(body: Uint8Array): Answer {
+  restore(body: Uint8Array): CallResponse {
     const { replica } = this.#owner
     if (replica !== null) return this.#restoredBefore(replica, body)
-    if (this.#creating) return refusal(Errors.uninitialized('the cluster is being made'))
+    if (this.#creating) return rejection(Errors.uninitialized('the cluster is being made'))
     return this.#staging.step(body)
   }
 
-  #restoredBefore({ identity, store }: Replica, body: Uint8Array): Answer {
+  #restoredBefore({ identity, store }: Replica, body: Uint8Array): CallResponse {
     let step: quorate.member.RestoreStep
     try {
       step = decodeMessage(quorate.member.RestoreStep, body)
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
-      return refusal(e)
+      return rejection(e)
     }
     const cluster = toU64(step.cluster)
     if (
@@ -218,7 +218,7 @@ export class Bootstrap {
       !identity.creator
     ) {
       const why = 'quorate: the cluster is there already: what is restored is a new one'
-      return refusal(new EtcdError(Code.FailedPrecondition, why, 'clusterExists'))
+      return rejection(new EtcdError(Code.FailedPrecondition, why, 'clusterExists'))
     }
     const { revision, compactRevision } = store
     const sum = identity.sum ?? new Uint8Array(0)
@@ -230,7 +230,7 @@ export class Bootstrap {
    * Introduces the founders that this member has not heard of yet; then campaigns, so that the
    * first write needs no election.
    */
-  #introduceRest(reply?: (answer: Answer) => void): void {
+  #introduceRest(reply?: (response: CallResponse) => void): void {
     const { replica } = this.#owner
     if (replica === null || !replica.identity.creator) return
     const others = replica.roster.unmet
@@ -267,21 +267,21 @@ export class Bootstrap {
   ): void {
     const { sql, clock } = this.#ports
     const { identity, membership, conf, roster } = replica
-    const storage = loadFounderStorages(sql).get(peer.id) ?? 0n
+    const storage = loadInitialMemberStorages(sql).get(peer.id) ?? 0n
     const again = (): void => {
       if (!roster.unmet.some(({ id }) => id === peer.id)) done('introduced')
       else if (tries <= 1 || this.#owner.replica !== replica) done('unreachable')
       else this.#introduce(replica, peer, done, tries - 1)
     }
-    introduce(this.#ports, identity, membership, conf, peer, { storage }, (answer) => {
-      const found = answer?.storage ?? null
-      if (answer?.refused === '') done('introduced')
+    introduce(this.#ports, identity, membership, conf, peer, { storage }, (response) => {
+      const found = response?.storage ?? null
+      if (response?.refused === '') done('introduced')
       else if (this.#owner.replica !== replica) done('unreachable')
       else if (found === null) clock.setTimer(INTRODUCE_RETRY_MS, again)
       else if (storage !== 0n || roster.isKnown(peer.id)) done('lost')
       else {
         this.#owner.turn(() =>
-          saveFounderStorages(sql, loadFounderStorages(sql).set(peer.id, toU64(found))),
+          saveInitialMemberStorages(sql, loadInitialMemberStorages(sql).set(peer.id, toU64(found))),
         )
         this.#introduce(replica, peer, done, tries)
       }
@@ -295,7 +295,7 @@ export class Bootstrap {
   #onIntroduced(peer: MemberInfo, outcome: Outcome): void {
     this.#introducing.delete(peer.id)
     if (outcome !== 'unreachable') this.#owner.replica?.roster.onHeard(peer.id)
-    if (outcome === 'lost') this.blankPeer(peer, true)
+    if (outcome === 'lost') this.uninitializedPeer(peer, true)
   }
 
   #logCreated({ id, creator }: Identity, { members }: Membership): void {
@@ -304,7 +304,7 @@ export class Bootstrap {
   }
 
   /** The creator of a cluster says that this object is in it. */
-  onIntroduction(wire: quorate.member.IIntroduce): PeerAnswer {
+  onIntroduction(wire: quorate.member.IIntroduce): PeerResponse {
     if ((wire.format ?? 1) > this.#knows) return { refused: 'of a newer format' }
     if (this.#creating) return { refused: 'makes a cluster itself' }
     let made: ReturnType<typeof decodeIntroduction>
@@ -355,7 +355,7 @@ export class Bootstrap {
    * and has lost its data, an error is logged: it could vote twice in a term. It stays out until it
    * is replaced under a new id.
    */
-  blankPeer(peer: MemberInfo, known: boolean): void {
+  uninitializedPeer(peer: MemberInfo, known: boolean): void {
     const { replica } = this.#owner
     if (replica === null) return
     if (known) {

@@ -25,8 +25,8 @@ import {
   saveKnown,
   saveMembership,
 } from '../storage/member-table.ts'
-import { PeerBatch, peerAnswer } from '../storage/peer-codec.ts'
-import { type Answer, refusal } from '../turn/answer.ts'
+import { PeerBatch, peerResponse } from '../storage/peer-codec.ts'
+import { type CallResponse, rejection } from '../turn/answer.ts'
 import { mintId } from '../turn/ids.ts'
 
 /** The result of a cluster's beginning anew, for the caller that asked for it. */
@@ -43,7 +43,7 @@ export interface Recovered {
 export interface RecoverCall {
   readonly call: quorate.member.ICall
   readonly refused: EtcdError | null
-  readonly reply: (answer: Answer) => void
+  readonly reply: (response: CallResponse) => void
 }
 
 /**
@@ -55,14 +55,14 @@ export function askToRecover(
   replica: Replica,
   ports: Ports,
   { call, refused, reply }: RecoverCall,
-  decide: (refusalOf: () => EtcdError | null) => void,
+  decide: (rejectionOf: () => EtcdError | null) => void,
 ): void {
   const { force } = call.body?.length
     ? decodeMessage(quorate.member.RecoverRequest, call.body)
     : { force: false }
   const error = refused ?? mayRecover(replica)
   const before = force ? null : recoveredBefore(replica)
-  if (error !== null) reply(refusal(error))
+  if (error !== null) reply(rejection(error))
   else if (before !== null) reply({ body: recoveredToWire(before) })
   else {
     countVoters(replica, ports, (live, of) =>
@@ -122,10 +122,13 @@ function countVoters(
   let waiting = others.length
   if (waiting === 0) done(live, conf.voters.length)
   for (const peer of others) {
-    const body = PeerBatch.encode({ ...replica.peers.envelope(peer.id), blank: {} }).finish()
+    const body = PeerBatch.encode({
+      ...replica.peers.envelope(peer.id),
+      uninitialized: {},
+    }).finish()
     ports.transport.request(peer, body, PIPELINE_TIMEOUT_MS, (result) => {
-      const answer = result.ok ? peerAnswer(result.body) : null
-      if (answer !== null && !answer.blank && !answer.refused) live++
+      const response = result.ok ? peerResponse(result.body) : null
+      if (response !== null && !response.uninitialized && !response.refused) live++
       if (--waiting === 0) done(live, conf.voters.length)
     })
   }

@@ -6,7 +6,7 @@
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
 import { Code, EtcdError } from '../../errors.ts'
-import { MAX_FOUNDERS, PIPELINE_TIMEOUT_MS } from '../../limits.ts'
+import { MAX_INITIAL_MEMBERS, PIPELINE_TIMEOUT_MS } from '../../limits.ts'
 import { openStore } from '../../mvcc/index.ts'
 import type { Ports, Sql } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
@@ -22,7 +22,7 @@ import {
   saveFlags,
   saveHardState,
 } from '../storage/member-table.ts'
-import { PeerBatch, peerAnswer, WIRE_VERSION } from '../storage/peer-codec.ts'
+import { PeerBatch, peerResponse, WIRE_VERSION } from '../storage/peer-codec.ts'
 import { mintId } from '../turn/ids.ts'
 import { RESTORED_INDEX } from './restore-staging.ts'
 
@@ -73,14 +73,14 @@ export function initRestoredStorage(
 const RESTORED_TERM = term(1)
 
 /** @throws EtcdError when the request names no sensible cluster */
-export function checkFounders(request: CreateRequest, self: string): void {
-  const founders = request.founders ?? []
-  const objects = new Set(founders.map((f) => f.object ?? ''))
-  const names = new Set(founders.map((f) => f.name ?? ''))
+export function checkInitialMembers(request: CreateRequest, self: string): void {
+  const initialMembers = request.initialMembers ?? []
+  const objects = new Set(initialMembers.map((f) => f.object ?? ''))
+  const names = new Set(initialMembers.map((f) => f.name ?? ''))
   if (
     !request.cluster ||
-    founders.length === 0 ||
-    founders.length > MAX_FOUNDERS ||
+    initialMembers.length === 0 ||
+    initialMembers.length > MAX_INITIAL_MEMBERS ||
     objects.has('') ||
     names.has('')
   ) {
@@ -89,10 +89,10 @@ export function checkFounders(request: CreateRequest, self: string): void {
       'quorate: a cluster needs a name and one to nine founders, each with a name and an object',
     )
   }
-  if (objects.size !== founders.length || names.size !== founders.length) {
+  if (objects.size !== initialMembers.length || names.size !== initialMembers.length) {
     throw new EtcdError(Code.InvalidArgument, 'quorate: two founders share a name')
   }
-  if (founders[0]?.object !== self) {
+  if (initialMembers[0]?.object !== self) {
     throw new EtcdError(Code.InvalidArgument, 'quorate: a cluster is made by its first founder')
   }
 }
@@ -103,14 +103,14 @@ export function checkFounders(request: CreateRequest, self: string): void {
  * reason why the cluster can't begin. `absent`: so many founders may be away, and are introduced
  * once they are there.
  */
-export function askBlank(
+export function askUninitialized(
   ports: Ports,
   request: CreateRequest,
   knows: number,
   absent: number,
   done: (found: number | EtcdError) => void,
 ): void {
-  const others = (request.founders ?? []).slice(1)
+  const others = (request.initialMembers ?? []).slice(1)
   let waiting = others.length
   let away = 0
   let problem: EtcdError | null = null
@@ -119,21 +119,21 @@ export function askBlank(
     done(format)
     return
   }
-  const body = PeerBatch.encode({ version: WIRE_VERSION, blank: {} }).finish()
-  for (const founder of others) {
-    const address = { object: founder.object ?? '', region: founder.region ?? '' }
+  const body = PeerBatch.encode({ version: WIRE_VERSION, uninitialized: {} }).finish()
+  for (const initialMember of others) {
+    const address = { object: initialMember.object ?? '', region: initialMember.region ?? '' }
     ports.transport.request(address, body, PIPELINE_TIMEOUT_MS, (result) => {
       if (!result.ok) {
         if (++away > absent)
           problem ??= new EtcdError(
             Code.Unavailable,
-            `quorate: founder ${founder.name} can't be reached: ${result.reason}`,
+            `quorate: founder ${initialMember.name} can't be reached: ${result.reason}`,
           )
       } else {
-        const answer = peerAnswer(result.body)
-        format = Math.min(format, answer?.knows || 1)
-        if (!answer?.blank) {
-          const why = `quorate: founder ${founder.name} already belongs to a cluster`
+        const response = peerResponse(result.body)
+        format = Math.min(format, response?.knows || 1)
+        if (!response?.uninitialized) {
+          const why = `quorate: founder ${initialMember.name} already belongs to a cluster`
           problem = new EtcdError(Code.FailedPrecondition, why)
         }
       }
@@ -156,7 +156,7 @@ export function drawIdentities(
   const cluster: ClusterId = clusterId(toU64(request.id) || random())
   const generation = toNumber(request.generation)
   const ids = new Set<bigint>()
-  const members: MemberInfo[] = (request.founders ?? []).map((f) => {
+  const members: MemberInfo[] = (request.initialMembers ?? []).map((f) => {
     let id = random()
     while (ids.has(id)) id = random()
     ids.add(id)

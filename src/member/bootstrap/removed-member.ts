@@ -14,9 +14,9 @@ import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import { type Identity, saveRemovedMember } from '../storage/member-table.ts'
-import { PeerAnswer, type PeerBatch, WIRE_VERSION } from '../storage/peer-codec.ts'
+import { type PeerBatch, PeerResponse, WIRE_VERSION } from '../storage/peer-codec.ts'
 import type { RemovalReason } from '../storage/removal.ts'
-import { type Answer, refusal } from '../turn/answer.ts'
+import { type CallResponse, rejection } from '../turn/answer.ts'
 import { refuseSockets } from '../watch/closing.ts'
 import { dropBlocks } from './restore-staging.ts'
 
@@ -106,10 +106,10 @@ export class RemovedMember {
     return this.#row.deleted ? Errors.clusterDeleted(this.#row.clusterName ?? '') : Errors.stopped()
   }
 
-  call(call: quorate.member.ICall): Answer {
+  call(call: quorate.member.ICall): CallResponse {
     if (call.method === Method.MEMBER_ADDRESSES && !this.#row.deleted)
       return { body: MemberAddresses.encode(this.#row.addresses ?? {}).finish() }
-    return refusal(this.error)
+    return rejection(this.error)
   }
 
   peer(batch: PeerBatch): Uint8Array {
@@ -120,10 +120,10 @@ export class RemovedMember {
       (this.#row.deleted === true && toU64(batch.cluster) === origin)
     if (batch.wipe && toU64(batch.wipe.cluster) === origin) {
       if (!this.#row.deleted) this.#turn(() => this.#delete())
-      return PeerAnswer.encode({ version: WIRE_VERSION, removedMember: this.#row }).finish()
+      return PeerResponse.encode({ version: WIRE_VERSION, removedMember: this.#row }).finish()
     }
     const wire = { version: WIRE_VERSION, refused: 'has left the cluster' }
-    return PeerAnswer.encode(known ? { ...wire, removedMember: this.#row } : wire).finish()
+    return PeerResponse.encode(known ? { ...wire, removedMember: this.#row } : wire).finish()
   }
 
   /** Notes the deletion: the member had been removed before its cluster was deleted. */

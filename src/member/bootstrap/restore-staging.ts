@@ -25,7 +25,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
 import { logIndex } from '../../types.ts'
-import { type Answer, refusal } from '../turn/answer.ts'
+import { type CallResponse, rejection } from '../turn/answer.ts'
 
 const NOTHING = new Uint8Array(0)
 /** Restores that were given up for others, as many as are remembered. */
@@ -74,7 +74,7 @@ export class Staging {
   }
 
   /** Takes one step, in a turn. */
-  step(body: Uint8Array): Answer {
+  step(body: Uint8Array): CallResponse {
     this.#stepped = this.#ports.clock.now()
     try {
       const step = decodeMessage(quorate.member.RestoreStep, body)
@@ -99,7 +99,7 @@ export class Staging {
       return {}
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
-      return refusal(e)
+      return rejection(e)
     }
   }
 
@@ -252,6 +252,6 @@ function givenUpError(): EtcdError {
   return new EtcdError(Code.Aborted, text)
 }
 
-function progress(more: boolean): Answer {
+function progress(more: boolean): CallResponse {
   return { body: quorate.member.RestoreProgress.encode({ more }).finish() }
 }

@@ -9,7 +9,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { Role, type SoftState } from '../../raft/index.ts'
 import { type MemberId, NO_MEMBER, type Term, term } from '../../types.ts'
 import { loadEvents, saveEvents } from '../storage/member-table.ts'
-import type { Answer } from '../turn/answer.ts'
+import type { CallResponse } from '../turn/answer.ts'
 
 const { Method } = quorate.member
 const { Why } = quorate.member.LeaderEvent
@@ -67,9 +67,9 @@ export class Events {
   }
 
   /** A call was answered. Refusals are in the log alone: strangers must not push changes out. */
-  onAnswer(
+  onResponse(
     { change, method = null }: Pick<quorate.member.ICall, 'change' | 'method'>,
-    { code = 0, unknown = false, user = '' }: Answer,
+    { code = 0, unknown = false, user = '' }: CallResponse,
   ): void {
     if (!change || (code !== 0 && !unknown)) return
     const { leaders, changes } = this.all
@@ -81,10 +81,10 @@ export class Events {
   }
 
   /** The same reply. If it says that the change was made, the change is remembered first. */
-  remembering(call: quorate.member.ICall, reply: (answer: Answer) => void) {
-    return (answer: Answer): void => {
-      this.onAnswer(call, answer)
-      reply(answer)
+  remembering(call: quorate.member.ICall, reply: (response: CallResponse) => void) {
+    return (response: CallResponse): void => {
+      this.onResponse(call, response)
+      reply(response)
     }
   }
 

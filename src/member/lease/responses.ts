@@ -12,7 +12,7 @@ export interface ReceivedLeaseRequest extends LeaseRequest {
 }
 
 /** What goes to this life of a member, and to no other. */
-interface Life {
+interface Incarnation {
   readonly boot: bigint
   readonly pending: Set<number>
   responses: quorate.member.ILeaseResponse[]
@@ -23,7 +23,7 @@ interface Life {
  * left.
  */
 export class LeaseResponses {
-  readonly #lives = new Map<MemberId, Life>()
+  readonly #lives = new Map<MemberId, Incarnation>()
 
   /**
    * The new requests in a list: not second tries of requests under way, nor more than a member may
@@ -34,16 +34,17 @@ export class LeaseResponses {
     boot: bigint,
     list: readonly quorate.member.ILeaseRequest[],
   ): ReceivedLeaseRequest[] {
-    let life = this.#lives.get(from)
-    if (life?.boot !== boot) {
-      life = { boot, pending: new Set(), responses: [] }
-      this.#lives.set(from, life)
+    let incarnation = this.#lives.get(from)
+    if (incarnation?.boot !== boot) {
+      incarnation = { boot, pending: new Set(), responses: [] }
+      this.#lives.set(from, incarnation)
     }
     const requests: ReceivedLeaseRequest[] = []
     for (const r of list) {
       const sequence = toNumber(r.sequence)
-      if (life.pending.has(sequence) || life.pending.size >= MAX_WAITING_CALLS) continue
-      life.pending.add(sequence)
+      if (incarnation.pending.has(sequence) || incarnation.pending.size >= MAX_WAITING_CALLS)
+        continue
+      incarnation.pending.add(sequence)
       requests.push({
         sequence,
         id: leaseId(BigInt.asIntN(64, toU64(r.id))),
@@ -57,25 +58,25 @@ export class LeaseResponses {
 
   /** This request gets no response: it will be sent again. */
   drop(from: MemberId, { boot, sequence }: ReceivedLeaseRequest): void {
-    const life = this.#lives.get(from)
-    if (life?.boot === boot) life.pending.delete(sequence)
+    const incarnation = this.#lives.get(from)
+    if (incarnation?.boot === boot) incarnation.pending.delete(sequence)
   }
 
   /** True: there is a response to send to that life. */
   add(from: MemberId, { boot, sequence }: ReceivedLeaseRequest, response: LeaseResponse): boolean {
-    const life = this.#lives.get(from)
-    if (life?.boot !== boot) return false
-    life.pending.delete(sequence)
-    life.responses.push({ sequence, ...response })
+    const incarnation = this.#lives.get(from)
+    if (incarnation?.boot !== boot) return false
+    incarnation.pending.delete(sequence)
+    incarnation.responses.push({ sequence, ...response })
     return true
   }
 
   /** The message that leaves for a member now. */
   take(to: MemberId): quorate.member.ILeaseMessage | null {
-    const life = this.#lives.get(to)
-    if (life === undefined || life.responses.length === 0) return null
-    const { responses } = life
-    life.responses = []
-    return { toBoot: fromU64(life.boot), responses }
+    const incarnation = this.#lives.get(to)
+    if (incarnation === undefined || incarnation.responses.length === 0) return null
+    const { responses } = incarnation
+    incarnation.responses = []
+    return { toBoot: fromU64(incarnation.boot), responses }
   }
 }

@@ -22,7 +22,7 @@ import { Role } from '../../raft/index.ts'
 import { type MemberId, NO_MEMBER } from '../../types.ts'
 import type { Clusters } from '../apply/cluster-list.ts'
 import { ownWrite, type PendingWrites } from '../proposal/pending-writes.ts'
-import { idToWire, PeerBatch, peerAnswer, WIRE_VERSION } from '../storage/peer-codec.ts'
+import { idToWire, PeerBatch, peerResponse, WIRE_VERSION } from '../storage/peer-codec.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
 import { isOver } from '../turn/caller-deadline.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
@@ -171,7 +171,7 @@ export class ClusterDeletion {
       this.#host.turn(() => {
         this.#out--
         if (this.#rounds.get(round.cluster.generation) !== round) return
-        const removedMember = result.ok ? peerAnswer(result.body)?.removedMember : null
+        const removedMember = result.ok ? peerResponse(result.body)?.removedMember : null
         if (removedMember?.deleted) {
           round.wiped.push(object)
           for (const member of removedMember.addresses?.members ?? [])

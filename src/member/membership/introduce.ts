@@ -16,9 +16,9 @@ import {
   confFromWire,
   confToWire,
   idToWire,
-  type PeerAnswer,
   PeerBatch,
-  peerAnswer,
+  type PeerResponse,
+  peerResponse,
   WIRE_VERSION,
 } from '../storage/peer-codec.ts'
 
@@ -43,7 +43,7 @@ export function introduce(
   conf: ConfState,
   to: MemberInfo,
   only: Addressee,
-  done: (answer: PeerAnswer | null) => void,
+  done: (response: PeerResponse | null) => void,
 ): void {
   const introduction = {
     clusterName: from.clusterName,
@@ -67,7 +67,7 @@ export function introduce(
     introduce: introduction,
   }).finish()
   ports.transport.request(to, body, PIPELINE_TIMEOUT_MS, (result) =>
-    done(result.ok ? peerAnswer(result.body) : null),
+    done(result.ok ? peerResponse(result.body) : null),
   )
 }
 

@@ -110,7 +110,7 @@ export class Joining {
    * A member that is not on record says that it is blank. `incarnation`: the number of its object's
    * life.
    */
-  onBlank(id: MemberId, incarnation: bigint): void {
+  onUninitialized(id: MemberId, incarnation: bigint): void {
     const { role, reads, raft } = this.#host
     if (role !== Role.Leader || incarnation === 0n || this.#introducing.has(id)) return
     this.#introducing.add(id)
@@ -128,7 +128,7 @@ export class Joining {
         return
       }
       const done = (): void => this.#host.turn(end)
-      raft.reportBlank(id)
+      raft.reportUninitialized(id)
       introduce(this.#ports, identity, membership, conf, peer, { incarnation }, done)
     }
     reads.add({ serve, fail: end, deadline: this.#ports.clock.now() + PROPOSAL_TIMEOUT_MS })

@@ -24,7 +24,7 @@ export interface Surroundings {
 export function metricsOf(replica: Replica, surroundings: Surroundings): string {
   return expose([
     ...ofMember(replica),
-    ...ofLife(replica, surroundings),
+    ...ofIncarnation(replica, surroundings),
     ...ofCalls(replica),
     ...ofPeers(replica),
     ...etcdFamilies(replica, surroundings.size),
@@ -92,7 +92,7 @@ function ofMember(replica: Replica): Family[] {
   ]
 }
 
-function ofLife(replica: Replica, { now, rows }: Surroundings): Family[] {
+function ofIncarnation(replica: Replica, { now, rows }: Surroundings): Family[] {
   const { counters, log } = replica
   const { meter } = replica.sleeper
   const last = log.lastIndex()
@@ -206,7 +206,7 @@ function ofPeers({ peers }: Replica): Family[] {
     counter(
       'quorate_peer_snapshot_requests_total',
       'Requests that carried snapshots to other members.',
-      peers.sent.snapshotPieces,
+      peers.sent.snapshotChunks,
     ),
     gauge(
       'quorate_peer_up',

@@ -24,10 +24,10 @@ import { type Message, MessageType } from '../../raft/index.ts'
 import type { MemberId } from '../../types.ts'
 import {
   messageToWire,
-  type PeerAnswer,
   PeerBatch,
-  peerAnswer,
+  type PeerResponse,
   peerBatch,
+  peerResponse,
 } from '../storage/peer-codec.ts'
 import { PeerCounts } from './peer-counts.ts'
 
@@ -36,7 +36,7 @@ export const ASLEEP = 'asleep'
 const SILENT = 'no answer'
 const REPLACED = 'another stream was opened'
 const NO_BATCH = 'bytes that are no batch'
-const NO_ANSWER = 'bytes that are no answer'
+const NO_RESPONSE = 'bytes that are no answer'
 
 /** What a channel needs of the member it is part of. */
 export interface ChannelHost {
@@ -57,7 +57,7 @@ export interface ChannelHost {
   /** `deliver` is to be called at the end of the turn. */
   deliverLater(channel: Channel): void
   /** A pipeline request was answered; runs as an event of its own. */
-  onAnswer(from: MemberId, answer: PeerAnswer): void
+  onResponse(from: MemberId, response: PeerResponse): void
   /** A stream brought a batch. */
   onBatch(batch: PeerBatch): void
   /** Something did not arrive, or may not have. */
@@ -69,7 +69,7 @@ export interface SentCounts {
   requests: number
   streamMessages: number
   messages: number
-  snapshotPieces: number
+  snapshotChunks: number
 }
 
 /**
@@ -202,7 +202,7 @@ export class Channel {
    * Asks something beside Raft's messages, by the pipeline; `done` hears the answer, or why there
    * is none.
    */
-  ask(ask: PeerBatch, timeoutMs: number, done: (answer: PeerAnswer | string) => void): void {
+  ask(ask: PeerBatch, timeoutMs: number, done: (response: PeerResponse | string) => void): void {
     const host = this.#host
     const { id } = this.info
     host.sent.requests++
@@ -214,7 +214,7 @@ export class Channel {
     const onResult = this.#countRequest(body)
     host.transport.request(this.info, body, timeoutMs, (result) => {
       onResult(result)
-      done(result.ok ? (peerAnswer(result.body) ?? NO_ANSWER) : result.reason)
+      done(result.ok ? (peerResponse(result.body) ?? NO_RESPONSE) : result.reason)
     })
   }
 
@@ -242,9 +242,9 @@ export class Channel {
       this.#inFlight = false
       host.deliverLater(this)
       onResult(result)
-      const answer = result.ok ? peerAnswer(result.body) : null
-      this.#isHanging = answer === null
-      if (answer !== null) host.onAnswer(id, answer)
+      const response = result.ok ? peerResponse(result.body) : null
+      this.#isHanging = response === null
+      if (response !== null) host.onResponse(id, response)
       else host.onUnreachable(id)
     })
   }
@@ -258,7 +258,7 @@ export class Channel {
     counts.onSent(body.length)
     const at = clock.now()
     return (result) => {
-      if (result.ok) counts.onAnswer(result.body.length, clock.now() - at)
+      if (result.ok) counts.onResponse(result.body.length, clock.now() - at)
       else counts.onFailure()
     }
   }

@@ -33,7 +33,7 @@ export class PeerCounts {
     this.down = false
   }
 
-  onAnswer(bytes: number, ms: number): void {
+  onResponse(bytes: number, ms: number): void {
     this.onReceived(bytes)
     this.roundTrip.observe(ms / 1000)
     this.shortestRoundTripMs = Math.min(ms, this.shortestRoundTripMs)

@@ -8,7 +8,7 @@ import { COMMIT_PUSH_MS } from '../../limits.ts'
 import type { Clock, PeerStream, Ports, StreamEvents } from '../../ports.ts'
 import { type Message, MessageType } from '../../raft/index.ts'
 import type { BootId, ClusterId, MemberId } from '../../types.ts'
-import { idToWire, type PeerAnswer, type PeerBatch } from '../storage/peer-codec.ts'
+import { idToWire, type PeerBatch, type PeerResponse } from '../storage/peer-codec.ts'
 import type { Part } from '../turn/part.ts'
 import { ASLEEP, Channel, type ChannelHost, type SentCounts } from './channel.ts'
 import type { PeerCounts } from './peer-counts.ts'
@@ -22,7 +22,7 @@ export interface PeersOwner {
   readonly wantsSnapshot: boolean
   readonly noState: boolean
   /** A pipeline request was answered; runs as an event of its own. */
-  onAnswer(from: MemberId, answer: PeerAnswer): void
+  onResponse(from: MemberId, response: PeerResponse): void
   /** A stream brought a batch. */
   onBatch(batch: PeerBatch): void
   readonly asleep: boolean
@@ -72,7 +72,7 @@ export class Peers implements Part {
   readonly #streams = new Set<PeerStream>()
   #commitTimer = false
   #isStopped = false
-  readonly sent: SentCounts = { requests: 0, streamMessages: 0, messages: 0, snapshotPieces: 0 }
+  readonly sent: SentCounts = { requests: 0, streamMessages: 0, messages: 0, snapshotChunks: 0 }
 
   constructor(
     { transport, clock, memory }: Pick<Ports, 'transport' | 'clock' | 'memory'>,
@@ -94,7 +94,7 @@ export class Peers implements Part {
       envelope: (to) => this.envelope(to),
       leaseMessage: (to) => owner.leaseMessage(to),
       deliverLater: (channel) => this.#dirty.add(channel),
-      onAnswer: (from, answer) => owner.onAnswer(from, answer),
+      onResponse: (from, response) => owner.onResponse(from, response),
       onBatch: (batch) => owner.onBatch(batch),
       onUnreachable: (id) => owner.onUnreachable(id),
     }
@@ -235,7 +235,7 @@ export class Peers implements Part {
     id: MemberId,
     ask: PeerBatch,
     timeoutMs: number,
-    done: (answer: PeerAnswer | string) => void,
+    done: (response: PeerResponse | string) => void,
   ): void {
     const channel = this.#known(id)
     if (channel === undefined) done('no member')

@@ -27,7 +27,7 @@ import type { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import type { Message, SnapshotMeta } from '../../raft/index.ts'
 import { logIndex, type MemberId, revision } from '../../types.ts'
-import { messageFromWire, messageToWire, PeerBatch, peerAnswer } from '../storage/peer-codec.ts'
+import { messageFromWire, messageToWire, PeerBatch, peerResponse } from '../storage/peer-codec.ts'
 import type { Peers } from './peers.ts'
 
 /** How long, in milliseconds, a receiver may be away while its transfer can still go on. */
@@ -131,32 +131,32 @@ export class SnapshotSender {
     }).finish()
     const counts = this.#peers.countsOf(transfer.to)
     counts?.onSent(batch.length)
-    this.#peers.sent.snapshotPieces++
+    this.#peers.sent.snapshotChunks++
     this.#transport.request(address, batch, SNAPSHOT_TIMEOUT_MS, (result) =>
       this.#owner.turn(() => {
         if (result.ok) counts?.onReceived(result.body.length)
         else counts?.onFailure()
         if (this.#transfers.get(transfer.to) !== transfer) return
-        const answer = result.ok ? peerAnswer(result.body) : null
-        if (answer === null || answer.refused || !answer.snapshot) {
+        const response = result.ok ? peerResponse(result.body) : null
+        if (response === null || response.refused || !response.snapshot) {
           transfer.failures++
-          if (answer !== null || transfer.failures > SNAPSHOT_MAX_RETRIES)
+          if (response !== null || transfer.failures > SNAPSHOT_MAX_RETRIES)
             this.#end(transfer, false)
           else this.#later(transfer)
           return
         }
         transfer.failures = 0
-        this.#next(transfer, answer.snapshot)
+        this.#next(transfer, response.snapshot)
       }),
     )
   }
 
   /** Sends a piece after a pause; without one, asks again how far the receiver is. */
-  #later(transfer: Transfer, pauseMs = SNAPSHOT_RETRY_MS, piece: Step = {}): void {
+  #later(transfer: Transfer, pauseMs = SNAPSHOT_RETRY_MS, chunk: Step = {}): void {
     this.#clock.setTimer(pauseMs, () =>
       this.#owner.turn(() => {
         if (this.#transfers.get(transfer.to) === transfer)
-          this.#ask(transfer, { ...this.#envelope(transfer), ...piece })
+          this.#ask(transfer, { ...this.#envelope(transfer), ...chunk })
       }),
     )
   }

@@ -14,8 +14,8 @@ import { RefusedError } from '../peer/snapshot-transfer.ts'
 import {
   messageFromWire,
   messageToWire,
-  PeerAnswer,
   type PeerBatch,
+  PeerResponse,
 } from '../storage/peer-codec.ts'
 import type { Logger } from '../turn/logger.ts'
 import type { ReplicaHost } from './host.ts'
@@ -80,7 +80,7 @@ export class Inbox {
    * Takes what a peer says, in a batch of its own or in an answer. `wakes`: it may wake this
    * member, whatever it says.
    */
-  #onMessages(from: MemberId, said: PeerBatch | PeerAnswer, wakes: boolean): void {
+  #onMessages(from: MemberId, said: PeerBatch | PeerResponse, wakes: boolean): void {
     const { colos, sleeper, leases, catchUp } = this.#host
     this.#onHeard(from)
     colos.onColo(from, said.colo)
@@ -101,23 +101,23 @@ export class Inbox {
     if (refused !== null) {
       const removal =
         refused === REMOVED ? this.#host.removalOf(clusterId(toU64(batch.cluster))) : null
-      return () => PeerAnswer.encode({ ...this.#format.fields, refused, removal }).finish()
+      return () => PeerResponse.encode({ ...this.#format.fields, refused, removal }).finish()
     }
     const from = memberId(toU64(batch.from))
     if (batch.removal) {
       this.#owner.onRemoved(batch.removal)
-      return () => PeerAnswer.encode(this.#format.fields).finish()
+      return () => PeerResponse.encode(this.#format.fields).finish()
     }
     if (batch.sleep) {
       this.#onHeard(from)
       if (batch.lease) this.#host.leases.onMessage(from, toU64(batch.boot), batch.lease)
       const asleep = this.#host.sleeper.onSleepRequest(from, batch.sleep)
-      return () => PeerAnswer.encode({ ...this.#format.fields, asleep }).finish()
+      return () => PeerResponse.encode({ ...this.#format.fields, asleep }).finish()
     }
     if (batch.hash) {
       this.#onHeard(from)
       const hash = this.#host.corruption.onRequest(batch.hash)
-      return () => PeerAnswer.encode({ ...this.#format.fields, hash }).finish()
+      return () => PeerResponse.encode({ ...this.#format.fields, hash }).finish()
     }
     let snapshot: quorate.member.ISnapshotProgress | null = null
     if (batch.snapshot) {
@@ -140,7 +140,7 @@ export class Inbox {
     this.onBatch(batch)
     return () => {
       const { boot = 0, from: self = 0 } = this.#host.peers.envelope(from)
-      const wire: quorate.member.IPeerAnswer = {
+      const wire: quorate.member.IPeerResponse = {
         ...this.#format.fields,
         boot,
         from: self,
@@ -151,28 +151,28 @@ export class Inbox {
         colo: this.#host.colos.own,
       }
       if (snapshot !== null) wire.snapshot = snapshot
-      return PeerAnswer.encode(wire).finish()
+      return PeerResponse.encode(wire).finish()
     }
   }
 
   /** Takes the answer to a batch of this member's, within a turn. */
-  onAnswer(from: MemberId, answer: PeerAnswer): void {
-    if (answer.blank) {
+  onResponse(from: MemberId, response: PeerResponse): void {
+    if (response.uninitialized) {
       this.#host.raft.reportUnreachable(from)
       // The roster is asked: the channel's info may be older than the peer's last change.
       const peer = this.#host.roster.get(from)
-      if (peer?.joining) this.#host.joining.onBlank(from, toU64(answer.incarnation))
-      else if (peer !== undefined) this.#owner.blankPeer(peer, this.#host.isKnown(from))
+      if (peer?.joining) this.#host.joining.onUninitialized(from, toU64(response.incarnation))
+      else if (peer !== undefined) this.#owner.uninitializedPeer(peer, this.#host.isKnown(from))
       return
     }
-    if (answer.refused) {
-      const { removedMember } = answer
+    if (response.refused) {
+      const { removedMember } = response
       if (removedMember?.deleted) {
         this.#owner.onRemoved('deleted')
         return
       }
-      if (answer.removal) {
-        this.#owner.onRemoved(answer.removal)
+      if (response.removal) {
+        this.#owner.onRemoved(response.removal)
         return
       }
       if (removedMember) {
@@ -192,12 +192,12 @@ export class Inbox {
       this.#logger.seldom(
         'warn',
         'refused by peer',
-        { peer, reason: answer.refused },
+        { peer, reason: response.refused },
         `refused by ${peer}`,
       )
       return
     }
-    this.#onMessages(from, answer, false)
+    this.#onMessages(from, response, false)
   }
 
   /** From now on this peer counts as known: if it is ever blank, it has lost its data. */

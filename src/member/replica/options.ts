@@ -50,7 +50,7 @@ export interface ReplicaOwner {
   /** Runs `fn` as one turn: one transaction, then what it sends. */
   turn(fn: () => void): void
   /** A peer says that it is blank. */
-  blankPeer(peer: MemberInfo, known: boolean): void
+  uninitializedPeer(peer: MemberInfo, known: boolean): void
   /** This member was removed, or its cluster deleted. Runs within the turn. */
   onRemoved(why: RemovalReason): void
 }

@@ -371,7 +371,7 @@ export class Replica implements ReplicaHost {
   tick(): void {
     this.#ticks++
     this.#tickTimer.tick(this)
-    if (this.identity.creator && this.#ticks % ELECTION_TICKS === 0) this.#meetFounders()
+    if (this.identity.creator && this.#ticks % ELECTION_TICKS === 0) this.#meetInitialMembers()
     const now = this.#ports.clock.now()
     if (this.#ticks % FLUSH_TICKS === 0) this.store.flush()
     this.#expireWrites(now)
@@ -419,7 +419,7 @@ export class Replica implements ReplicaHost {
    * Pings founders that this member has not heard of. They may still be blank: an answer that says
    * so gets them introduced.
    */
-  #meetFounders(): void {
+  #meetInitialMembers(): void {
     for (const { id } of this.roster.unmet) this.peers.ping(id)
   }
 

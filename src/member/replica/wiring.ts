@@ -86,7 +86,7 @@ export function openPeers(replica: ReplicaHost & { readonly inbox: Inbox }, port
     cluster: identity.cluster,
     id: identity.id,
     boot,
-    onAnswer: (from, answer) => replica.turn(() => replica.inbox.onAnswer(from, answer)),
+    onResponse: (from, response) => replica.turn(() => replica.inbox.onResponse(from, response)),
     onBatch: (batch) => replica.turn(() => replica.inbox.onBatch(batch)),
     leaseMessage: (to) => replica.leases.messageFor(to),
     inHurry: (id) => replica.forwards.inHurry(id, replica.ticks),

@@ -51,7 +51,7 @@ export interface SleepOwner {
     peer: MemberId,
     logEnd: LogEnd,
     timeoutMs: number,
-    done: (answer: 'asleep' | 'awake' | 'gone') => void,
+    done: (response: 'asleep' | 'awake' | 'gone') => void,
   ): void
   /** Called last before silence: closes streams, writes what only memory knows. */
   beforeSleep(why: SleepReason): void
@@ -190,11 +190,11 @@ export class Sleep {
     this.#asleep = new Set()
     this.#unanswered = new Set(this.#owner.alivePeers())
     for (const peer of [...this.#unanswered]) {
-      this.#owner.ask(peer, logEnd, SLEEP_TIMEOUT_MS, (answer) => {
+      this.#owner.ask(peer, logEnd, SLEEP_TIMEOUT_MS, (response) => {
         if (this.#state !== 'silent' || this.#attempt !== attempt) return
         this.#unanswered.delete(peer)
-        if (answer === 'asleep') this.#asleep.add(peer)
-        if (answer === 'awake') this.#giveUp()
+        if (response === 'asleep') this.#asleep.add(peer)
+        if (response === 'awake') this.#giveUp()
         else this.#allAsleep()
       })
     }

@@ -299,14 +299,14 @@ export class Sleeper {
     peer: MemberId,
     logEnd: LogEnd,
     timeoutMs: number,
-    done: (answer: 'asleep' | 'awake' | 'gone') => void,
+    done: (response: 'asleep' | 'awake' | 'gone') => void,
   ): void {
-    this.#host.peers.ask(peer, { sleep: logEnd }, timeoutMs, (answer) =>
+    this.#host.peers.ask(peer, { sleep: logEnd }, timeoutMs, (response) =>
       this.#host.turn(() => {
         // A member that does not answer may be awake all the same.
-        if (typeof answer === 'string') done(answer === TIMED_OUT ? 'awake' : 'gone')
-        else if (answer.refused || answer.blank) done('gone')
-        else done(answer.asleep ? 'asleep' : 'awake')
+        if (typeof response === 'string') done(response === TIMED_OUT ? 'awake' : 'gone')
+        else if (response.refused || response.uninitialized) done('gone')
+        else done(response.asleep ? 'asleep' : 'awake')
       }),
     )
   }

@@ -86,7 +86,7 @@ export class NewerDataError extends Error {
   }
 }
 
-export function isBlank(sql: Sql): boolean {
+export function isUninitialized(sql: Sql): boolean {
   return !hasTable(sql, 'member')
 }
 
@@ -256,17 +256,19 @@ export function saveKnown(sql: Sql, known: ReadonlySet<MemberId>): void {
 }
 
 /** In a cluster's creator: the id of each other founder's storage. @throws NewerDataError */
-export function loadFounderStorages(sql: Sql): Map<MemberId, bigint> {
-  const wire = quorate.member.FounderStorages.decode(read(sql, 'storages') ?? new Uint8Array(0))
+export function loadInitialMemberStorages(sql: Sql): Map<MemberId, bigint> {
+  const wire = quorate.member.InitialMemberStorages.decode(
+    read(sql, 'storages') ?? new Uint8Array(0),
+  )
   if (wire.version > STORAGE_FORMAT) throw new NewerDataError(wire.version)
   return new Map(wire.members.map((id, i) => [memberId(toU64(id)), toU64(wire.storages[i])]))
 }
 
-export function saveFounderStorages(sql: Sql, all: ReadonlyMap<MemberId, bigint>): void {
+export function saveInitialMemberStorages(sql: Sql, all: ReadonlyMap<MemberId, bigint>): void {
   const members = [...all.keys()].map((id) => fromU64(id))
   const storages = [...all.values()].map((id) => fromU64(id))
   const wire = { version: STORAGE_FORMAT, members, storages }
-  write(sql, 'storages', quorate.member.FounderStorages.encode(wire).finish())
+  write(sql, 'storages', quorate.member.InitialMemberStorages.encode(wire).finish())
 }
 
 /** What is left of a member that was removed; null: the member was not removed. */
@@ -280,7 +282,7 @@ export function loadRemovedMember(sql: Sql): quorate.member.IRemovedMember | nul
 
 /** Replaces all that this member kept of itself, if it was one. */
 export function saveRemovedMember(sql: Sql, removedMember: quorate.member.IRemovedMember): void {
-  if (isBlank(sql)) createTable(sql)
+  if (isUninitialized(sql)) createTable(sql)
   write(
     sql,
     'departed',

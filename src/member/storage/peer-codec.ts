@@ -13,9 +13,9 @@ import {
 import { logIndex, type MemberId, memberId, term } from '../../types.ts'
 
 export const PeerBatch = quorate.member.PeerBatch
-export const PeerAnswer = quorate.member.PeerAnswer
+export const PeerResponse = quorate.member.PeerResponse
 export type PeerBatch = quorate.member.IPeerBatch
-export type PeerAnswer = quorate.member.IPeerAnswer
+export type PeerResponse = quorate.member.IPeerResponse
 /**
  * The format of messages sent before there is a cluster: the first, which all code knows. Later
  * messages have the cluster's own (member/background/cluster-format.ts).
@@ -25,8 +25,8 @@ export const WIRE_VERSION = 1
 const NOTHING = new Uint8Array(0)
 
 /** Decodes a peer's answer; null: the bytes are no answer, of another version or torn. */
-export function peerAnswer(body: Uint8Array): PeerAnswer | null {
-  return orNull(() => PeerAnswer.decode(body))
+export function peerResponse(body: Uint8Array): PeerResponse | null {
+  return orNull(() => PeerResponse.decode(body))
 }
 
 /** Decodes a peer's batch; null: the bytes are no batch. */

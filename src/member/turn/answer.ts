@@ -2,10 +2,10 @@
 import { EtcdError } from '../../errors.ts'
 import type { quorate } from '../../proto/generated/member.js'
 
-export type Answer = quorate.member.IAnswer
+export type CallResponse = quorate.member.ICallResponse
 export interface Reply {
   /** Called once. */
-  (answer: Answer): void
+  (response: CallResponse): void
   /**
    * Says that the request is under way and takes long: from then on its time does not count. May be
    * called again and again.
@@ -19,11 +19,11 @@ export interface Reply {
 }
 
 /** The bytes of a response that depend on the data. */
-export function sizeOf({ body, next }: Answer): number {
+export function sizeOf({ body, next }: CallResponse): number {
   return (body?.length ?? 0) + (next?.length ?? 0)
 }
 
-export function refusal(error: EtcdError): Answer {
+export function rejection(error: EtcdError): CallResponse {
   return error.fields
 }
 
@@ -33,6 +33,6 @@ export function refusing(reply: Reply, fn: () => void): void {
     fn()
   } catch (e) {
     if (!(e instanceof EtcdError)) throw e
-    reply(refusal(e))
+    reply(rejection(e))
   }
 }

@@ -5,10 +5,10 @@
 import { exponential, Histogram } from '../../base/exposition.ts'
 import {
   leavesOf,
-  type OpAnswer,
+  type OpResponse,
   type Outcome,
-  type WriteAnswer,
   type WriteRequest,
+  type WriteResponse,
 } from '../../mvcc/index.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import type { MemberId } from '../../types.ts'
@@ -40,7 +40,7 @@ export class CallCounts {
   readonly done = new Histogram(REQUEST_SECONDS)
   readonly refused = new Histogram(REQUEST_SECONDS)
 
-  onAnswer(code: number, ms: number): void {
+  onResponse(code: number, ms: number): void {
     this.codes.set(code, (this.codes.get(code) ?? 0) + 1)
     const seconds = code === 0 ? this.done : this.refused
     seconds.observe(ms / 1000)
@@ -113,7 +113,7 @@ export class Counters {
     pair[done ? 0 : 1].observe(ms / 1000)
   }
 
-  countRefusal(limit: string): void {
+  countRejection(limit: string): void {
     this.limited.set(limit, (this.limited.get(limit) ?? 0) + 1)
   }
 
@@ -163,14 +163,14 @@ export class Counters {
   }
 
   /** Counts what a transaction that only reads has read. */
-  countRead(answer: WriteAnswer): void {
-    const count = (a: OpAnswer | WriteAnswer): number =>
+  countRead(response: WriteResponse): void {
+    const count = (a: OpResponse | WriteResponse): number =>
       a.kind === 'txn'
         ? a.responses.reduce((sum, op) => sum + count(op), 0)
         : a.kind === 'range'
           ? 1
           : 0
-    const ranges = count(answer)
+    const ranges = count(response)
     this.ranges += ranges
     if (ranges > 1) this.txns++
   }

@@ -9,8 +9,8 @@
 import { Errors, EtcdError } from '../../errors.ts'
 import {
   CALL_OVERHEAD_BYTES,
-  MAX_ANSWER_BYTES,
-  MAX_ANSWER_SHARE,
+  MAX_RESPONSE_BYTES,
+  MAX_RESPONSE_SHARE,
   MAX_SLICES_PER_TURN,
   PIN_MS,
   PROPOSAL_TIMEOUT_MS,
@@ -18,7 +18,7 @@ import {
   ROOM_WAIT_SHARE,
   SLICE_BYTES,
   SLICE_ROWS,
-  SMALL_ANSWER_BYTES,
+  SMALL_RESPONSE_BYTES,
   WORKING_MS,
 } from '../../limits.ts'
 import type { Job, Pin, Store } from '../../mvcc/index.ts'
@@ -104,7 +104,7 @@ class Task<T> {
   reserve(): boolean {
     const { bytes, reservation } = this
     if (bytes <= CALL_OVERHEAD_BYTES) return true
-    const needed = bytes > SMALL_ANSWER_BYTES ? RESPONSE_COPIES * bytes : bytes
+    const needed = bytes > SMALL_RESPONSE_BYTES ? RESPONSE_COPIES * bytes : bytes
     return needed <= reservation.bytes || reservation.tryResize(needed)
   }
 
@@ -163,7 +163,7 @@ export class Jobs {
     this.#clock = clock
     this.#turn = turn
     this.#memory = memory
-    this.maxBytes = Math.min(MAX_ANSWER_BYTES, Math.floor(MAX_ANSWER_SHARE * memory.limit))
+    this.maxBytes = Math.min(MAX_RESPONSE_BYTES, Math.floor(MAX_RESPONSE_SHARE * memory.limit))
   }
 
   get pending(): number {
@@ -203,9 +203,9 @@ export class Jobs {
       this.#enqueue(task)
       return
     }
-    const state = task.step(calm ? SLICE_BYTES : SMALL_ANSWER_BYTES, this.maxBytes, !calm)
+    const state = task.step(calm ? SLICE_BYTES : SMALL_RESPONSE_BYTES, this.maxBytes, !calm)
     if (state === 'failed') return
-    if (state === 'more' || task.bytes > SMALL_ANSWER_BYTES) this.#startedLarge++
+    if (state === 'more' || task.bytes > SMALL_RESPONSE_BYTES) this.#startedLarge++
     this.#afterSlice(task, state)
   }
 
@@ -228,7 +228,7 @@ export class Jobs {
 
   /** Delivers, continues or queues a task. */
   #afterSlice(task: AnyTask, state: 'more' | 'made'): void {
-    const isLarge = task.bytes > SMALL_ANSWER_BYTES
+    const isLarge = task.bytes > SMALL_RESPONSE_BYTES
     const hasTurn =
       !isLarge ||
       task === this.#large ||
@@ -255,7 +255,7 @@ export class Jobs {
   #enqueue(task: AnyTask, isComplete = false): void {
     // Doubling limits the work that is wasted on restarts.
     const expected = isComplete ? task.bytes : Math.max(2 * task.bytes, SLICE_BYTES)
-    const copies = expected > SMALL_ANSWER_BYTES ? RESPONSE_COPIES : 1
+    const copies = expected > SMALL_RESPONSE_BYTES ? RESPONSE_COPIES : 1
     task.needs = copies * Math.min(expected, this.maxBytes)
     this.#pin(task)
     task.drop()

@@ -3,7 +3,7 @@
  * waits for something from outside the turn are seen.
  */
 
-import type { Answer } from './answer.ts'
+import type { CallResponse } from './answer.ts'
 import type { CallCounts, Counters } from './counters.ts'
 
 /** Guards one call's waits, in milliseconds; negative: the call did not wait for that. */
@@ -54,11 +54,11 @@ export class Waits {
   }
 
   /** Writes the waits into the answer: in place, since each call has an answer of its own. */
-  tell(answer: Answer): void {
-    if (this.#commit > 0) answer.commitMs = this.#commit
-    if (this.#readIndex > 0) answer.readIndexMs = this.#readIndex
-    if (this.#apply > 0) answer.applyMs = this.#apply
-    if (this.#minRevision > 0) answer.minRevisionMs = this.#minRevision
+  tell(response: CallResponse): void {
+    if (this.#commit > 0) response.commitMs = this.#commit
+    if (this.#readIndex > 0) response.readIndexMs = this.#readIndex
+    if (this.#apply > 0) response.applyMs = this.#apply
+    if (this.#minRevision > 0) response.minRevisionMs = this.#minRevision
   }
 
   /** The waits as fields of a line in the log. */

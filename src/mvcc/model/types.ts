@@ -153,71 +153,71 @@ export type WriteRequest =
  * Answers. The header's `revision` is filled in by the caller that has it; nested headers carry
  * only `headerRevision`.
  */
-export interface RangeAnswer {
+export interface RangeResponse {
   readonly kind: 'range'
   readonly kvs: readonly KeyValue[]
   readonly more: boolean
   readonly count: number
 }
 
-export interface PutAnswer {
+export interface PutResponse {
   readonly kind: 'put'
   readonly prevKv: KeyValue | null
 }
 
-export interface DeleteRangeAnswer {
+export interface DeleteRangeResponse {
   readonly kind: 'deleteRange'
   readonly deleted: number
   readonly prevKvs: readonly KeyValue[]
 }
 
-export interface TxnAnswer {
+export interface TxnResponse {
   readonly kind: 'txn'
   readonly succeeded: boolean
-  readonly responses: readonly OpAnswer[]
+  readonly responses: readonly OpResponse[]
 }
 
-export type OpAnswer = (RangeAnswer | PutAnswer | DeleteRangeAnswer | TxnAnswer) & {
+export type OpResponse = (RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse) & {
   /** Revision in the nested header, as in etcd; null where etcd's nested header is empty. */
   readonly headerRevision: Revision | null
 }
 
 /** Answers to requests that touch no key. */
-export interface CompactionAnswer {
+export interface CompactionResponse {
   readonly kind: 'compaction'
 }
 
-export interface LeaseGrantAnswer {
+export interface LeaseGrantResponse {
   readonly kind: 'leaseGrant'
   readonly id: LeaseId
   /** Seconds, as granted. */
   readonly ttl: number
 }
 
-export interface LeaseRevokeAnswer {
+export interface LeaseRevokeResponse {
   readonly kind: 'leaseRevoke'
 }
 
-export interface AuthAnswer {
+export interface AuthResponse {
   readonly kind: 'auth'
   /** The token that was made; null: none was requested. */
   readonly token: string | null
 }
 
-export type WriteAnswer =
-  | PutAnswer
-  | DeleteRangeAnswer
-  | TxnAnswer
-  | CompactionAnswer
-  | LeaseGrantAnswer
-  | LeaseRevokeAnswer
-  | AuthAnswer
+export type WriteResponse =
+  | PutResponse
+  | DeleteRangeResponse
+  | TxnResponse
+  | CompactionResponse
+  | LeaseGrantResponse
+  | LeaseRevokeResponse
+  | AuthResponse
 
 /**
  * One page of a range; most answers are one page. The `kvs` of all pages in sequence are the
  * answer's.
  */
-export interface RangePage extends RangeAnswer {
+export interface RangePage extends RangeResponse {
   /**
    * The store's current revision at the time of the request: the header's revision, on every page.
    */
@@ -341,7 +341,7 @@ export interface AppliedBatch {
   readonly events: readonly Event[] | null
 }
 
-export interface HashAnswer {
+export interface HashResponse {
   /** CRC32C, unsigned 32 bits. */
   readonly hash: number
   readonly compactRevision: Revision

@@ -6,7 +6,7 @@ import { Errors } from '../../errors.ts'
 import { higher, MAX_REVISION, type Revision, revision } from '../../types.ts'
 import { Superseded } from '../compaction/superseded.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'
-import type { HashAnswer, Job } from '../model/types.ts'
+import type { HashResponse, Job } from '../model/types.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { used, type Work, WorkJob } from '../state/work.ts'
 import { HistoryWalk } from '../tables/history-walk.ts'
@@ -21,7 +21,7 @@ const BUCKET = new TextEncoder().encode('key')
  * `asked` 0: the current revision. Below 0, as in etcd, nothing is hashed. Throws EtcdError
  * compacted or future.
  */
-export function hashJob(store: StoreState, asked: number): Job<HashAnswer> {
+export function hashJob(store: StoreState, asked: number): Job<HashResponse> {
   store.checkReadable(MAX_REVISION)
   const { compacted } = store.compact
   const current = store.revision
@@ -34,7 +34,7 @@ export function hashJob(store: StoreState, asked: number): Job<HashAnswer> {
   return new WorkJob(
     pin,
     () => store.checkReadable(pin),
-    function* (budget): Work<HashAnswer> {
+    function* (budget): Work<HashResponse> {
       const hash = yield* hashUpTo(store, { upTo: hashed, compacted, anyKey }, budget)
       return { hash, compactRevision: compacted, hashRevision: hashed, headerRevision: current }
     },

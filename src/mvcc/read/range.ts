@@ -7,7 +7,13 @@ import { compareBytes } from '../../base/bytes.ts'
 import { broken } from '../../base/invariant.ts'
 import { NO_LEASE, type Revision } from '../../types.ts'
 import { type Span, spanOf } from '../model/keys.ts'
-import type { KeyValue, RangeAnswer, RangeCursor, RangePage, RangeRequest } from '../model/types.ts'
+import type {
+  KeyValue,
+  RangeCursor,
+  RangePage,
+  RangeRequest,
+  RangeResponse,
+} from '../model/types.ts'
 import { SortOrder, SortTarget } from '../model/types.ts'
 import { keyValueOf } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
@@ -100,7 +106,7 @@ export function* rangeWhole(
   at: At,
   budget: Budget,
   gathered: Gathered,
-): Work<RangeAnswer> {
+): Work<RangeResponse> {
   const span = spanOf(r.key, r.rangeEnd)
   if (r.countOnly) {
     return { kind: 'range', kvs: [], more: false, count: yield* store.count(span, at, budget) }
@@ -124,7 +130,7 @@ function* rangeInOrder(
   at: At,
   budget: Budget,
   gathered: Gathered,
-): Work<RangeAnswer> {
+): Work<RangeResponse> {
   const limit = r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER
   const sort = comparator(r)
   // As in etcd, it is sorted after the cut to limit + 1, so these need not be the smallest of all.
@@ -146,7 +152,7 @@ function* rangeFromTheEnd(
   at: At,
   budget: Budget,
   gathered: Gathered,
-): Work<RangeAnswer> {
+): Work<RangeResponse> {
   const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value', {
     backward: true,
   })
@@ -173,7 +179,7 @@ function* rangeOfAll(
   at: At,
   budget: Budget,
   gathered: Gathered,
-): Work<RangeAnswer> {
+): Work<RangeResponse> {
   const limit = r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER
   const sort = comparator(r)
   // Only the values of pairs that stay are read, unless values decide which pairs stay.

@@ -98,14 +98,14 @@ export function decodeBackupCursor(bytes: Uint8Array): BackupCursor {
 
 const KEYS_START = { stage: Stage.Keys, main: revision(0), sub: -1 }
 
-export interface BackupPiece {
+export interface BackupChunk {
   /** An encoded BackupChunk. */
   readonly data: Uint8Array
   /** Null after the last piece. */
   readonly next: BackupPosition | null
 }
 
-interface Piece {
+interface Chunk {
   rows: number
   bytes: number
   /** Stretches of the history's rows. */
@@ -158,10 +158,10 @@ export class Backup implements ExportHold {
   }
 
   /** Throws EtcdError `compacted` where the backup expired and its history is gone: begin again. */
-  piece(from: BackupPosition, sizes: boolean, rowBudget: number, byteBudget: number): BackupPiece {
+  chunk(from: BackupPosition, sizes: boolean, rowBudget: number, byteBudget: number): BackupChunk {
     if (!this.#store.exports.has(this)) throw Errors.compacted()
     this.#store.checkReadable(this.#pin.revision)
-    const piece: Piece = {
+    const chunk: Chunk = {
       rows: Math.max(1, rowBudget),
       bytes: Math.max(1, byteBudget),
       versions: [],
@@ -170,21 +170,21 @@ export class Backup implements ExportHold {
       auth: [],
     }
     let at: BackupPosition | null = from
-    while (at !== null && piece.rows > 0 && piece.bytes > 0) {
+    while (at !== null && chunk.rows > 0 && chunk.bytes > 0) {
       if (at.stage === Stage.Compacted) {
         at = this.#lookForCompacted(at)
         // A piece without keys: so a piece is the same whether or not there was anything to find.
         if (at.stage === Stage.Compacted) break
-      } else if (at.stage === Stage.Keys) at = this.#keys(piece, at, sizes)
-      else at = at.stage === Stage.Leases ? this.#leases(piece, at) : this.#authRows(piece, at)
+      } else if (at.stage === Stage.Keys) at = this.#keys(chunk, at, sizes)
+      else at = at.stage === Stage.Leases ? this.#leases(chunk, at) : this.#authRows(chunk, at)
     }
-    const { versions, leases, auth } = piece
+    const { versions, leases, auth } = chunk
     const rows = auth.map((row) => ({ ...row }))
     return {
       data: wire.BackupChunk.encode({
         format: BACKUP_FORMAT,
         versions,
-        sizes: piece.sizes,
+        sizes: chunk.sizes,
         leases,
         auth: rows,
       }).finish(),
@@ -200,7 +200,7 @@ export class Backup implements ExportHold {
     return main < this.header.compacted ? { ...from, main } : { ...from, ...KEYS_START }
   }
 
-  #keys(piece: Piece, from: BackupPosition, sizes: boolean): BackupPosition {
+  #keys(chunk: Chunk, from: BackupPosition, sizes: boolean): BackupPosition {
     const { sql } = this.#store
     const to = this.header.revision
     // After a loss of memory it is made anew.
@@ -211,12 +211,12 @@ export class Backup implements ExportHold {
     let ahead: HistoryRow[] = []
     while (row !== null) {
       const versions = row.versions === null ? NOTHING : blob(row.versions)
-      at = this.#row(piece, versions, at, sizes)
-      if (piece.rows <= 0 || piece.bytes <= 0) return at
+      at = this.#row(chunk, versions, at, sizes)
+      if (chunk.rows <= 0 || chunk.bytes <= 0) return at
       if (row.key.rev > to) break
       if (ahead.length === 0) {
         // Large ones come one by one: no more are read than a piece has room for.
-        const room = Math.ceil(piece.bytes / (versions.length + 1))
+        const room = Math.ceil(chunk.bytes / (versions.length + 1))
         ahead = nextRows(sql, row.key, Math.min(room, BACKUP_ROWS_AT_ONCE))
       }
       row = ahead.shift() ?? null
@@ -225,26 +225,26 @@ export class Backup implements ExportHold {
   }
 
   /** What is kept of a row, behind a position. Returns that of the last version that was taken. */
-  #row(piece: Piece, row: Uint8Array, from: BackupPosition, sizes: boolean): BackupPosition {
+  #row(chunk: Chunk, row: Uint8Array, from: BackupPosition, sizes: boolean): BackupPosition {
     const record = new RecordReader(row)
     let { main, sub } = from
     // Versions that follow each other leave in one stretch.
     let [begin, end] = [0, 0]
     const add = (): void => {
-      if (!sizes && end > begin) piece.versions.push(row.subarray(begin, end))
+      if (!sizes && end > begin) chunk.versions.push(row.subarray(begin, end))
     }
     // The budget is checked after a change, never before the first one: so the next piece begins
     // further on, whatever the budget.
-    while (piece.rows > 0 && piece.bytes > 0 && record.next()) {
+    while (chunk.rows > 0 && chunk.bytes > 0 && record.next()) {
       const { rev } = record
       if (rev > this.header.revision) break
       // Only what is kept counts: the next piece begins where it would without the rest.
       if (rev < main || (rev === main && record.sub <= sub) || !this.#kept(record)) continue
       main = rev
       sub = record.sub
-      piece.rows -= 1 / BACKUP_VERSIONS_PER_ROW
+      chunk.rows -= 1 / BACKUP_VERSIONS_PER_ROW
       if (sizes) {
-        piece.sizes.push(record.messageBytes * 2 + (record.deleted ? 1 : 0))
+        chunk.sizes.push(record.messageBytes * 2 + (record.deleted ? 1 : 0))
         continue
       }
       if (record.begin > end) {
@@ -252,7 +252,7 @@ export class Backup implements ExportHold {
         begin = record.begin
       }
       end = record.end
-      piece.bytes -= end - record.begin
+      chunk.bytes -= end - record.begin
     }
     add()
     return { ...from, main, sub }
@@ -269,7 +269,7 @@ export class Backup implements ExportHold {
    * A page of leases: those granted up to the backup, even if they were revoked since. It is the
    * same page each time.
    */
-  #leases(piece: Piece, from: BackupPosition): BackupPosition {
+  #leases(chunk: Chunk, from: BackupPosition): BackupPosition {
     const last = from.lease.length === 0 ? null : leaseOfBytes(from.lease)
     const there = listGranted(this.#store.sql, last, this.header.index, BACKUP_PAGE_LEASES)
     const page = [...there, ...this.#revoked]
@@ -277,21 +277,21 @@ export class Backup implements ExportHold {
       .filter(({ id }) => compareBytes(id, from.lease) > 0)
       .sort((a, b) => compareBytes(a.id, b.id))
       .slice(0, BACKUP_PAGE_LEASES)
-    piece.leases.push(...page)
-    piece.rows -= page.length + 1
+    chunk.leases.push(...page)
+    chunk.rows -= page.length + 1
     const newest = page.at(-1)
     if (page.length < BACKUP_PAGE_LEASES || newest === undefined)
       return { ...from, stage: Stage.Auth }
     return { ...from, lease: newest.id }
   }
 
-  #authRows(piece: Piece, from: BackupPosition): BackupPosition | null {
+  #authRows(chunk: Chunk, from: BackupPosition): BackupPosition | null {
     let { auth } = from
-    for (; auth < this.#auth.length && piece.rows > 0 && piece.bytes > 0; auth++) {
+    for (; auth < this.#auth.length && chunk.rows > 0 && chunk.bytes > 0; auth++) {
       const row = this.#auth[auth] as AuthRow
-      piece.auth.push(row)
-      piece.rows--
-      piece.bytes -= row.key.length + row.data.length
+      chunk.auth.push(row)
+      chunk.rows--
+      chunk.bytes -= row.key.length + row.data.length
     }
     return auth < this.#auth.length ? { ...from, auth } : null
   }

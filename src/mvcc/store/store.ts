@@ -18,7 +18,7 @@ import { LONG_CHANGES } from '../model/limits.ts'
 import type { Place } from '../model/older.ts'
 import type {
   AppliedBatch,
-  HashAnswer,
+  HashResponse,
   Job,
   KeyValue,
   Outcome,
@@ -28,8 +28,8 @@ import type {
   RangeRequest,
   RecentEntry,
   TxnRequest,
-  WriteAnswer,
   WriteRequest,
+  WriteResponse,
 } from '../model/types.ts'
 import { hashJob } from '../read/hash.ts'
 import { History, valueBefore } from '../read/past-events.ts'
@@ -197,7 +197,7 @@ export class Store {
   /**
    * A transaction of ranges only, at the current revision. `step` throws an error of etcd's check.
    */
-  readTxn(request: TxnRequest): Job<Answered<WriteAnswer>> {
+  readTxn(request: TxnRequest): Job<Answered<WriteResponse>> {
     return readTxnJob(this.#state, request)
   }
 
@@ -206,7 +206,7 @@ export class Store {
    * where that history is compacted; then there is only the header. Throws the outcome's error, if
    * it has one.
    */
-  answer(request: WriteRequest, outcome: Outcome): Job<Answered<WriteAnswer | null>> {
+  response(request: WriteRequest, outcome: Outcome): Job<Answered<WriteResponse | null>> {
     return answerJob(this.#state, request, outcome)
   }
 
@@ -276,7 +276,7 @@ export class Store {
   }
 
   /** etcd's HashKV; 0: at the current revision. Throws EtcdError compacted or future. */
-  hashKV(revision: number): Job<HashAnswer> {
+  hashKV(revision: number): Job<HashResponse> {
     return hashJob(this.#state, revision)
   }
 

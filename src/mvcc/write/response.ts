@@ -11,16 +11,16 @@ import type {
   DeleteRangeRequest,
   Job,
   KeyValue,
-  OpAnswer,
   OpOutcome,
+  OpResponse,
   Outcome,
   PutRequest,
   RangeRequest,
   RecentEntry,
-  TxnAnswer,
   TxnRequest,
-  WriteAnswer,
+  TxnResponse,
   WriteRequest,
+  WriteResponse,
 } from '../model/types.ts'
 import { keyValueOf } from '../model/version.ts'
 import { gather, rangeWhole } from '../read/range.ts'
@@ -33,7 +33,7 @@ import { branchesOf, checkLeaves, type LeafOp, leavesOf } from './plan.ts'
 /** An answer and the revision of its header. */
 export interface Answered<A> {
   readonly revision: Revision
-  readonly answer: A
+  readonly response: A
 }
 
 const NO_OP: OpOutcome = { sub: 0, changed: 0 }
@@ -93,9 +93,9 @@ function* answerTxn(
   s: Source,
   request: TxnRequest,
   place: { branch: number; op: number },
-): Work<TxnAnswer> {
+): Work<TxnResponse> {
   const succeeded = s.outcome.branches[place.branch++] ?? false
-  const responses: OpAnswer[] = []
+  const responses: OpResponse[] = []
   for (const op of succeeded ? request.success : request.failure) {
     if (op.kind === 'empty') continue
     if (op.kind === 'txn') {
@@ -121,7 +121,7 @@ function* answerNestedRange(s: Source, op: RangeRequest, did: OpOutcome) {
   return yield* rangeWhole(s.store, op, at, s.budget, s.gathered)
 }
 
-function* answerOf(s: Source, request: WriteRequest): Work<WriteAnswer> {
+function* answerOf(s: Source, request: WriteRequest): Work<WriteResponse> {
   switch (request.kind) {
     case 'put':
       return yield* answerPut(s, request, s.outcome.ops[0] ?? NO_OP)
@@ -164,30 +164,30 @@ export function answerJob(
   store: StoreState,
   request: WriteRequest,
   outcome: Outcome,
-): Job<Answered<WriteAnswer | null>> {
+): Job<Answered<WriteResponse | null>> {
   if (outcome.error !== null) throw outcome.error
   const lowest = lowestRead(request, outcome)
   const pin = lowest ?? outcome.revision
-  const gone = { revision: outcome.revision, answer: null }
+  const gone = { revision: outcome.revision, response: null }
   const work = new WorkJob(
     pin,
     () => lowest !== null && lowest < store.floor && compactedAway(),
-    function* (budget, gathered): Work<Answered<WriteAnswer | null>> {
+    function* (budget, gathered): Work<Answered<WriteResponse | null>> {
       const source = { store, outcome, budget, gathered }
-      return { revision: outcome.revision, answer: yield* answerOf(source, request) }
+      return { revision: outcome.revision, response: yield* answerOf(source, request) }
     },
   )
   return orElse(work, gone)
 }
 
 /** A transaction of ranges only, at the current revision. */
-export function readTxnJob(store: StoreState, request: TxnRequest): Job<Answered<WriteAnswer>> {
+export function readTxnJob(store: StoreState, request: TxnRequest): Job<Answered<WriteResponse>> {
   const current = store.readRevision(0)
   const lowest = lowestAsked(request, current, store.compact.compacted)
   return new WorkJob(
     lowest,
     () => store.checkReadable(lowest),
-    function* (budget, gathered): Work<Answered<WriteAnswer>> {
+    function* (budget, gathered): Work<Answered<WriteResponse>> {
       const at = after(current)
       const branches = yield* branchesOf(store, request, at, budget)
       const leaves = leavesOf(request, branches)
@@ -202,7 +202,7 @@ export function readTxnJob(store: StoreState, request: TxnRequest): Job<Answered
       }
       return {
         revision: current,
-        answer: yield* answerOf({ store, outcome, budget, gathered }, request),
+        response: yield* answerOf({ store, outcome, budget, gathered }, request),
       }
     },
   )

@@ -47,13 +47,13 @@ export class Documents {
    * are, so that their reader can say what is wrong. Throws an EtcdError for a document that is too
    * large.
    */
-  push(piece: Uint8Array): Uint8Array[] {
-    return [...this.split(piece)]
+  push(chunk: Uint8Array): Uint8Array[] {
+    return [...this.split(chunk)]
   }
 
   /** Like `push`, but yields the documents one at a time. The caller must consume all of them. */
-  *split(piece: Uint8Array): Generator<Uint8Array> {
-    this.#append(piece)
+  *split(chunk: Uint8Array): Generator<Uint8Array> {
+    this.#append(chunk)
     let from = 0
     for (; this.#at < this.#end; this.#at++) {
       const c = this.#bytes[this.#at] as number
@@ -101,14 +101,14 @@ export class Documents {
     return this.#depth === 0
   }
 
-  #append(piece: Uint8Array): void {
-    const size = this.#end + piece.length
+  #append(chunk: Uint8Array): void {
+    const size = this.#end + chunk.length
     if (size > this.#bytes.length) {
       const larger = new Uint8Array(Math.max(size, this.#bytes.length * 2))
       larger.set(this.#bytes.subarray(0, this.#end))
       this.#bytes = larger
     }
-    this.#bytes.set(piece, this.#end)
+    this.#bytes.set(chunk, this.#end)
     this.#end = size
   }
 }

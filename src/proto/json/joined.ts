@@ -72,8 +72,8 @@ export class Joined {
 
   *#goOn(begun: Documents, message: Uint8Array): Generator<Uint8Array> {
     this.#begun = begun
-    for (const piece of [message, NEWLINE]) {
-      for (const json of begun.split(piece)) {
+    for (const chunk of [message, NEWLINE]) {
+      for (const json of begun.split(chunk)) {
         const read = readJSON(this.#name, json)
         if (read !== null) yield read.message
       }

@@ -18,7 +18,7 @@ function lineAndColumn(json: Uint8Array, from: number, pos: number): string {
   return `(line ${lines.length}:${[...(lines.at(-1) ?? '')].length + 1})`
 }
 
-function refusal(fault: Fault, json: Uint8Array, from: number): EtcdError {
+function rejection(fault: Fault, json: Uint8Array, from: number): EtcdError {
   const scanned = scan(json, from)
   const refused = (text: string) => new EtcdError(Code.InvalidArgument, text)
   if (scanned.kind === 'cut short') return Errors.unexpectedEOF()
@@ -51,7 +51,7 @@ export function readJSON(name: MessageName, json: Uint8Array, from = 0): Read | 
     return { message: out.take(), next: cursor.pos }
   } catch (e) {
     out.reset()
-    if (e instanceof Fault) throw refusal(e, json, start)
+    if (e instanceof Fault) throw rejection(e, json, start)
     throw e
   }
 }

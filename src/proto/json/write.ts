@@ -329,10 +329,10 @@ export class PagedJSON {
       : ascii.encode(`${this.#empty ? '' : ','}"${this.#field.name}":[`)
     this.#any = true
     this.#empty = false
-    const piece = new Uint8Array(start.length + list.length)
-    piece.set(start)
-    piece.set(list, start.length)
-    return piece
+    const chunk = new Uint8Array(start.length + list.length)
+    chunk.set(start)
+    chunk.set(list, start.length)
+    return chunk
   }
 
   /** The closing of the whole. */

@@ -15,7 +15,7 @@ import { DEFAULT_OPTIONS } from '../context/context.ts'
 import { memoryOwner } from '../context/owner.ts'
 import { Subrequests } from '../context/subrequests.ts'
 import { Trace } from '../context/trace.ts'
-import { errorAnswer } from '../http/answer.ts'
+import { errorResponse } from '../http/answer.ts'
 import { closedToStrangers } from '../identity/access-mode.ts'
 import { toEtcdError } from '../logging/log.ts'
 import type { MembersEnv } from '../routing/caller.ts'
@@ -41,7 +41,7 @@ export interface BindingCallOptions {
 }
 
 /** Why a call was refused. */
-export interface BindingRefusal {
+export interface BindingRejection {
   /** gRPC's status code. */
   readonly code: number
   /** etcd's own words. */
@@ -53,7 +53,7 @@ export interface BindingRefusal {
 }
 
 /** The response's message in protobuf; a long one as the body of a Response, as it is read. */
-export type BindingAnswer = Uint8Array | Response | BindingRefusal
+export type BindingResponse = Uint8Array | Response | BindingRejection
 
 /** A binding, for one request of whoever has it. */
 export interface Bindings<E> {
@@ -75,7 +75,7 @@ export async function callByBinding(
   method: number,
   request: Uint8Array,
   given?: BindingCallOptions,
-): Promise<BindingAnswer> {
+): Promise<BindingResponse> {
   const trace = new Trace(null)
   try {
     const { requestId = NOTHING, ageMs = 0, minRevision = 0n, near } = given ?? {}
@@ -118,7 +118,7 @@ export async function sessionByBinding(
     const webSocket = openSession(requestScope(binding, near, trace), DEFAULT_OPTIONS)
     return new Response(null, { status: 101, webSocket })
   } catch (e) {
-    return errorAnswer(toEtcdError(e, trace))
+    return errorResponse(toEtcdError(e, trace))
   }
 }
 

@@ -24,7 +24,7 @@ import { BYTES, decodeMessage, VARINT, WireReader } from '../../proto/wire.ts'
 import { type LeaseId, NO_LEASE } from '../../types.ts'
 import type { CallOptions, EdgePorts } from '../context/context.ts'
 import {
-  type Answer,
+  type CallResponse,
   type ClientCall,
   type MemberClient,
   type MemberSocket,
@@ -72,7 +72,7 @@ export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
       return reach === null ? socket : boundSocket(socket, reach)
     },
     create: () => Promise.reject(ownersOnly()),
-    founder: () => ({ call: () => Promise.reject(ownersOnly()) }),
+    initialMember: () => ({ call: () => Promise.reject(ownersOnly()) }),
     forget: () => {},
   }
 }
@@ -85,24 +85,28 @@ function ownersOnly(): EtcdError {
  * Makes a call if its keys, and the keys of every lease it uses, are within reach. This is the rule
  * that etcd applies to users: a caller may use a lease only if it can access all of its keys.
  */
-async function callWithin(reach: Reach, client: MemberClient, call: ClientCall): Promise<Answer> {
+async function callWithin(
+  reach: Reach,
+  client: MemberClient,
+  call: ClientCall,
+): Promise<CallResponse> {
   const leases = new Set(reach.check(call))
   leases.delete(NO_LEASE)
   const { requestId: _id, named: _named, retry: _retry, ...lookup } = call
-  const checked = (answer: Answer): Answer => {
-    for (const key of keysIn(answer.body ?? ONE_KEY)) reach.keys({ key, rangeEnd: ONE_KEY })
-    return answer
+  const checked = (response: CallResponse): CallResponse => {
+    for (const key of keysIn(response.body ?? ONE_KEY)) reach.keys({ key, rangeEnd: ONE_KEY })
+    return response
   }
   const deadline = Date.now() + call.timeoutMs
   // One at a time, because each response may be large.
   for (const id of leases) {
-    const answer = checked(await client.call({ ...lookup, ...keysOfLease(id) }))
-    if (answer.code) return answer
+    const response = checked(await client.call({ ...lookup, ...keysOfLease(id) }))
+    if (response.code) return response
     if (Date.now() >= deadline) throw Errors.timeout()
   }
-  const answer = await client.call(call)
+  const response = await client.call(call)
   // The lease may have gained keys since the lookup.
-  return call.method === Method.LEASE_TIME_TO_LIVE ? checked(answer) : answer
+  return call.method === Method.LEASE_TIME_TO_LIVE ? checked(response) : response
 }
 
 /** The call that lists the keys of a lease. */
@@ -167,7 +171,7 @@ class Reach {
         return decodeMessage(quorate.member.Keepalives, body).messages.map(decodeLeaseKeepAlive)
       default:
         if (WITHOUT_KEYS.includes(method)) return []
-        throw this.#refusal()
+        throw this.#rejection()
     }
   }
 
@@ -177,7 +181,7 @@ class Reach {
       ? this.#end === null
       : this.#end === null || compareBytes(rangeEnd, this.#end) <= 0
     const begins = compareBytes(key.subarray(0, this.#prefix.length), this.#prefix) === 0
-    if (!begins || !isBelow) throw this.#refusal()
+    if (!begins || !isBelow) throw this.#rejection()
   }
 
   #op(op: RequestOp): LeaseId[] {
@@ -193,7 +197,7 @@ class Reach {
     return []
   }
 
-  #refusal(): EtcdError {
+  #rejection(): EtcdError {
     const prefix = new TextDecoder().decode(this.#prefix)
     return new EtcdError(
       Code.PermissionDenied,

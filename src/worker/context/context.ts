@@ -8,7 +8,14 @@ import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import type { Memory, Owner } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { authRevision } from '../../types.ts'
-import type { Answer, MemberClient, MemberSocket, Target, Verified, WatchCall } from './contract.ts'
+import type {
+  CallResponse,
+  MemberClient,
+  MemberSocket,
+  Target,
+  Verified,
+  WatchCall,
+} from './contract.ts'
 import type { SharedTimers } from './shared-timers.ts'
 import type { Subrequests } from './subrequests.ts'
 import type { Trace } from './trace.ts'
@@ -117,9 +124,9 @@ export interface EdgePorts<E> {
     record: ClusterRecord,
     scope: RequestScope<E>,
     restored?: quorate.member.IRestored,
-  ): Promise<Answer>
+  ): Promise<CallResponse>
   /** Returns a client for a cluster's first initial member, even before the cluster exists. */
-  founder(record: ClusterRecord, scope: RequestScope<E>): MemberClient
+  initialMember(record: ClusterRecord, scope: RequestScope<E>): MemberClient
   /** Drops the cached location of a deleted cluster. */
   forget(cluster: string): void
 }

@@ -6,7 +6,7 @@ export const Method = quorate.member.Method
 export type Method = quorate.member.Method
 
 /** What a member answers; a field that is absent is empty, zero or false. */
-export type Answer = quorate.member.IAnswer
+export type CallResponse = quorate.member.ICallResponse
 
 /** The cluster, and perhaps the member, that a call is for. */
 export interface Target {
@@ -89,7 +89,7 @@ export interface ClientCall {
  * before.
  */
 export interface MemberClient {
-  call(call: ClientCall): Promise<Answer>
+  call(call: ClientCall): Promise<CallResponse>
 }
 
 /** How a stream of watches is opened. */

@@ -5,7 +5,7 @@
  * isolate. The name in Quorate-Request-Id is never logged.
  */
 import { hexOf } from '../../base/hex.ts'
-import type { Answer } from './contract.ts'
+import type { CallResponse } from './contract.ts'
 
 const TRACEPARENT = /^[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-[0-9a-f]{16}-[0-9a-f]{2}/
 const HALF = 16
@@ -29,7 +29,7 @@ export class Trace {
   #member = ''
   #edgeMs = 0
   #memberMs = 0
-  #answer: Answer = {}
+  #answer: CallResponse = {}
   #forStrangers = false
 
   /** `traceparent`: the caller's header (W3C Trace Context). An invalid header counts as none. */
@@ -60,11 +60,11 @@ export class Trace {
    * Notes one call to a member: the milliseconds that it waited in the edge, and those from there
    * to the answer.
    */
-  took(member: string, edgeMs: number, memberMs: number, answer: Answer): void {
+  took(member: string, edgeMs: number, memberMs: number, response: CallResponse): void {
     this.#member = member
     this.#edgeMs += edgeMs
     this.#memberMs += memberMs
-    this.#answer = answer
+    this.#answer = response
   }
 
   /**

@@ -11,7 +11,7 @@ import { Joined } from '../../proto/json/joined.ts'
 import type { CallContext } from '../context/context.ts'
 import type { MemberSocket } from '../context/contract.ts'
 import { memoryOwner } from '../context/owner.ts'
-import { socketAnswer } from '../http/answer.ts'
+import { socketResponse } from '../http/answer.ts'
 import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
 import { queryOf } from '../http/target.ts'
@@ -36,7 +36,7 @@ export async function watchSocket(http: RequestContext<GatewayEnv>): Promise<Res
   if (encoding !== 'json' && encoding !== 'protobuf')
     throw new EtcdError(Code.InvalidArgument, 'quorate: encoding must be "json" or "protobuf"')
   const socket = await openDirectWatch(await callContext(http, true), encoding)
-  return socketAnswer(socket as WebSocket, http.headers)
+  return socketResponse(socket as WebSocket, http.headers)
 }
 
 /** Accepts a socket that carries one keepalive stream. Each response is a text message. */
@@ -53,7 +53,7 @@ export async function keepAliveSocket(http: RequestContext<GatewayEnv>): Promise
   server.addEventListener('close', () => stream.cancel())
   server.addEventListener('error', () => stream.cancel())
   void stream.sendResponses(server)
-  return socketAnswer(client, http.headers)
+  return socketResponse(client, http.headers)
 }
 
 /** A stream whose requests and responses are JSON messages on a WebSocket. */

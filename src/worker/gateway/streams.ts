@@ -9,7 +9,7 @@ import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { receivable } from '../../etcd/rpcs.ts'
 import { readJSON } from '../../proto/json/protojson.ts'
 import type { CallContext } from '../context/context.ts'
-import { rpcAnswer, streamAnswer, streamErrorAnswer } from '../http/answer.ts'
+import { rpcResponse, streamErrorResponse, streamResponse } from '../http/answer.ts'
 import { readBody } from '../http/body.ts'
 import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
@@ -40,13 +40,13 @@ export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Pr
       const json = await readBody(http, context.owner)
       const only = onlyDocument(rpc, json)
       if (only !== null)
-        return rpcAnswer((await unary(rpc, only, context, JSON_ENCODING)).body as BodyInit)
+        return rpcResponse((await unary(rpc, only, context, JSON_ENCODING)).body as BodyInit)
       body = new Response(json as BodyInit).body
     }
     const requests = new RequestBody(rpc, body, context)
     return await respondWithLines(rpc, requests, context, () => requests.cancel())
   } catch (e) {
-    return streamErrorAnswer(toEtcdError(e, context.trace))
+    return streamErrorResponse(toEtcdError(e, context.trace))
   }
 }
 
@@ -70,13 +70,13 @@ async function respondWithLines(
   try {
     const responses = openStream(rpc, requests, context)
     const first = await responses.next()
-    if (!first.done) return streamAnswer(linesOf(rpc, first.value, responses, onEnd))
+    if (!first.done) return streamResponse(linesOf(rpc, first.value, responses, onEnd))
   } catch (e) {
     onEnd()
     throw e
   }
   onEnd()
-  return rpcAnswer('')
+  return rpcResponse('')
 }
 
 /**

@@ -1,9 +1,9 @@
 /** Unary RPCs by HTTP POST. */
 
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
-import { ANSWER_TAKEN_MS, DEPARTURE_LOOK_MS, DEPARTURE_LOOKS } from '../../limits.ts'
+import { DEPARTURE_LOOK_MS, DEPARTURE_LOOKS, RESPONSE_TAKEN_MS } from '../../limits.ts'
 import type { CallContext } from '../context/context.ts'
-import { rpcAnswer, streamAnswer } from '../http/answer.ts'
+import { rpcResponse, streamResponse } from '../http/answer.ts'
 import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
 import { withLength } from '../service/broken.ts'
@@ -17,9 +17,9 @@ export async function postUnary(rpc: Rpc, http: RequestContext<GatewayEnv>): Pro
   const request = await readRequest(rpc, http, context.owner)
   const { body, length, onDelivery } = await unary(rpc, request, context, JSON_ENCODING)
   if (body instanceof ReadableStream)
-    return rpcAnswer(length === null ? body : withLength(body, length))
-  if (onDelivery !== undefined) return streamAnswer(confirmDelivery(body, onDelivery, context))
-  return rpcAnswer(body as BodyInit)
+    return rpcResponse(length === null ? body : withLength(body, length))
+  if (onDelivery !== undefined) return streamResponse(confirmDelivery(body, onDelivery, context))
+  return rpcResponse(body as BodyInit)
 }
 
 /**
@@ -42,7 +42,7 @@ function confirmDelivery(
     onDelivery(delivered)
     reported.resolve()
   }
-  const timer = setTimeout(() => report(false), ANSWER_TAKEN_MS)
+  const timer = setTimeout(() => report(false), RESPONSE_TAKEN_MS)
   signal?.addEventListener('abort', () => report(false), { once: true })
   let isStarted = false
   return new ReadableStream<Uint8Array>(

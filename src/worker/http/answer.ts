@@ -41,7 +41,7 @@ const TEXT = {
 }
 
 /** The answer to a call. */
-export function rpcAnswer(body: BodyInit): Response {
+export function rpcResponse(body: BodyInit): Response {
   return new Response(body, { headers: RPC })
 }
 
@@ -49,16 +49,16 @@ export function rpcAnswer(body: BodyInit): Response {
  * A response whose chunks must reach the client as they are written. It opts out of compression:
  * `wrangler dev` gzips JSON without flushing, so the client would receive nothing until the end.
  */
-export function streamAnswer(body: ReadableStream<Uint8Array>): Response {
+export function streamResponse(body: ReadableStream<Uint8Array>): Response {
   return new Response(body, { headers: STREAM })
 }
 
-export function jsonAnswer(value: unknown, headers?: Readonly<Record<string, string>>): Response {
+export function jsonResponse(value: unknown, headers?: Readonly<Record<string, string>>): Response {
   return new Response(JSON.stringify(value), { headers: { ...JSON_TYPE, ...headers } })
 }
 
 /** A file that the client saves under this name. */
-export function fileAnswer(body: ReadableStream<Uint8Array>, name: string): Response {
+export function fileResponse(body: ReadableStream<Uint8Array>, name: string): Response {
   const headers = {
     ...CORS,
     'content-type': 'application/octet-stream',
@@ -85,7 +85,10 @@ function errorHeaders(error: EtcdError, unknown: boolean): Record<string, string
  * write whose outcome nobody knows. A status code can't say that, nor that a write was done whose
  * answer can't be told.
  */
-export function errorAnswer(error: EtcdError, unknown = error instanceof UnknownOutcome): Response {
+export function errorResponse(
+  error: EtcdError,
+  unknown = error instanceof UnknownOutcome,
+): Response {
   const body = JSON.stringify({ error: error.message, code: error.code, message: error.message })
   return new Response(body, {
     status: httpStatus(error.code),
@@ -95,13 +98,13 @@ export function errorAnswer(error: EtcdError, unknown = error instanceof Unknown
 
 /** The answer to a caller that is not the deployment's owner: it asks for the password. */
 export function ownersOnly(): Response {
-  const response = errorAnswer(Errors.ownerRequired())
+  const response = errorResponse(Errors.ownerRequired())
   response.headers.set('www-authenticate', 'Basic realm="quorate", charset="UTF-8"')
   return response
 }
 
 /** A stream that is refused before it begins. */
-export function streamErrorAnswer(error: EtcdError): Response {
+export function streamErrorResponse(error: EtcdError): Response {
   return new Response(streamError(error), {
     status: httpStatus(error.code),
     headers: errorHeaders(error, false),
@@ -115,13 +118,13 @@ export function gatewayError(code: typeof Code.NotFound | typeof Code.Unimplemen
   return new Response(body, { status: httpStatus(code), headers: JSON_TYPE })
 }
 
-export function textAnswer(text: string, status = 200): Response {
+export function textResponse(text: string, status = 200): Response {
   return new Response(text, { status, headers: TEXT })
 }
 
 /** Go's answer to a path that no handler has. */
 export function pageNotFound(): Response {
-  return textAnswer('404 page not found\n', 404)
+  return textResponse('404 page not found\n', 404)
 }
 
 /** Go's answer to a method other than GET. */
@@ -130,9 +133,9 @@ export function getOnly(): Response {
 }
 
 /** The answer of `/health`: JSON with the content type of plain text, as in etcd. */
-export function healthAnswer(reason: string): Response {
+export function healthResponse(reason: string): Response {
   const body = JSON.stringify({ health: reason === '' ? 'true' : 'false', reason })
-  if (reason !== '') return textAnswer(`${body}\n`, 503)
+  if (reason !== '') return textResponse(`${body}\n`, 503)
   return new Response(body, { headers: { ...CORS, 'content-type': TEXT['content-type'] } })
 }
 
@@ -151,7 +154,7 @@ export function redirect(path: string): Response {
 }
 
 /** Completes a WebSocket upgrade. A browser requires the response to name the subprotocol. */
-export function socketAnswer(webSocket: WebSocket, requestHeaders: HeaderLookup): Response {
+export function socketResponse(webSocket: WebSocket, requestHeaders: HeaderLookup): Response {
   const { protocol } = socketToken(requestHeaders, true)
   const headers = protocol === null ? {} : { 'sec-websocket-protocol': protocol }
   return new Response(null, { status: 101, webSocket, headers })

@@ -89,7 +89,7 @@ function isForeignSite(site: string | null): boolean {
  * (`access-control-allow-origin: *`, as in etcd). Pages of this machine may call. A caller from
  * elsewhere, through a proxy or by another host name, may call where a password tells who is who.
  */
-function refusalHere(request: Entering, env: GateEnv): EtcdError | null {
+function rejectionHere(request: Entering, env: GateEnv): EtcdError | null {
   if (isOfForeignPage(request)) {
     const way = 'pages of this machine may (localhost, 127.0.0.1); QUORATE_OPEN="true" lets all'
     return accessDenied(`a page from elsewhere may not call a cluster on this machine: ${way}`)
@@ -118,12 +118,12 @@ export function isDoubtful(request: Entering, authority: string, env: GateEnv): 
  * Why a request for this host (`authority`) is refused before anything else of it is read; null: it
  * is not refused.
  */
-export function refusalOf(request: Entering, authority: string, env: GateEnv): EtcdError | null {
+export function rejectionOf(request: Entering, authority: string, env: GateEnv): EtcdError | null {
   const host = hostOf(authority)
   if (host === null)
     return new EtcdError(Code.InvalidArgument, 'quorate: the Host header names no host')
   if (env.QUORATE_OPEN === 'true') return null
-  if (host === 'loopback') return refusalHere(request, env)
+  if (host === 'loopback') return rejectionHere(request, env)
   if (hasOwner(env)) return null
   const way =
     'its owner opens it to those with a password by the secret QUORATE_ROOT_PASSWORD (wrangler secret put), ' +

@@ -41,7 +41,7 @@ const HEADERS = {
 const LASTING = /-[A-Z0-9]{8}\.\w+$/
 
 /** The answer to a path of a page; null: there is none. `outer` is the path as it was asked for. */
-export function pageAnswer(
+export function pageResponse(
   pages: Pages,
   method: string,
   path: string,

@@ -10,15 +10,15 @@ import { tokenIn } from '../../etcd/auth.ts'
 import {
   MAX_SEEN_TOKENS,
   PROPOSAL_TIMEOUT_MS,
-  REFUSALS_PER_CALLER,
-  REFUSALS_PER_CALLER_AND_SECOND,
+  REJECTIONS_PER_CALLER,
+  REJECTIONS_PER_CALLER_AND_SECOND,
 } from '../../limits.ts'
-import type { Answer } from '../context/contract.ts'
+import type { CallResponse } from '../context/contract.ts'
 import { reasonOf } from '../context/reason.ts'
 import { whenNotBusy } from './auth-queue.ts'
 
 /** In this isolate. */
-const tries = new NetworkTries(REFUSALS_PER_CALLER, REFUSALS_PER_CALLER_AND_SECOND)
+const tries = new NetworkTries(REJECTIONS_PER_CALLER, REJECTIONS_PER_CALLER_AND_SECOND)
 /** Tokens that were good, with their clusters. The first is the one that has been there longest. */
 const seen = new Set<string>()
 /** The network of calls whose network is unknown, on a laptop: they share one. */
@@ -44,9 +44,9 @@ const REASONS_OF_THOSE_LET_IN: ReadonlySet<Reason | null> = new Set<Reason>([
   'corrupt',
 ])
 
-function isLetIn(answer: Answer): boolean {
+function isLetIn(response: CallResponse): boolean {
   return (
-    OF_THOSE_LET_IN.has(answer.code ?? Code.OK) || REASONS_OF_THOSE_LET_IN.has(reasonOf(answer))
+    OF_THOSE_LET_IN.has(response.code ?? Code.OK) || REASONS_OF_THOSE_LET_IN.has(reasonOf(response))
   )
 }
 
@@ -72,14 +72,14 @@ export async function askKnown(
   cluster: string,
   token: string,
   { network }: Asker,
-  asking: () => Promise<Answer>,
-): Promise<Answer> {
-  const answer = await asking()
-  if (answer.code === Code.Unauthenticated) {
+  asking: () => Promise<CallResponse>,
+): Promise<CallResponse> {
+  const response = await asking()
+  if (response.code === Code.Unauthenticated) {
     seen.delete(nameOf(cluster, token))
     mayTry(network ?? null)
   }
-  return answer
+  return response
 }
 
 /**
@@ -90,28 +90,28 @@ export async function askStranger(
   cluster: string,
   token: string,
   { network = null }: Asker,
-  asking: () => Promise<Answer>,
-): Promise<Answer> {
+  asking: () => Promise<CallResponse>,
+): Promise<CallResponse> {
   const key = network ?? NOWHERE
   const take = () => (tries.isBusy(key, Date.now()) ? 'busy' : tries.take(key, Date.now(), true))
   const isTaken = await whenNotBusy(take, PROPOSAL_TIMEOUT_MS).catch(() => null)
   if (isTaken === null) return Errors.tooManyRequests().fields
   if (!isTaken) return Errors.tooManyAttempts().fields
-  const answer = await asking()
-  if (isLetIn(answer)) {
+  const response = await asking()
+  if (isLetIn(response)) {
     tries.giveBack(key)
     remember(nameOf(cluster, token))
   } else tries.fail(key)
-  return answer
+  return response
 }
 
 /**
  * Remembers the token that a login has just produced, so that invalid tokens from the same network
  * cannot lock it out before its first use. Returns the response unchanged.
  */
-export function rememberIssued(cluster: string, answer: Answer): Answer {
-  if (!answer.code && answer.body) remember(nameOf(cluster, tokenIn(answer.body)))
-  return answer
+export function rememberIssued(cluster: string, response: CallResponse): CallResponse {
+  if (!response.code && response.body) remember(nameOf(cluster, tokenIn(response.body)))
+  return response
 }
 
 function remember(name: string): void {

@@ -11,9 +11,9 @@ import { Code, EtcdError, UnknownOutcome } from '../../errors.ts'
 import { decodeMemberAdd, decodeMemberChange } from '../../etcd/cluster.ts'
 import { Fields } from '../../etcd/fields.ts'
 import { AlarmAction, AlarmType, decodeAlarm } from '../../etcd/maintenance.ts'
-import { AUDITED_REFUSALS, AUDITED_REFUSALS_AND_SECOND, MAX_AUDIT_CHARS } from '../../limits.ts'
+import { AUDITED_REJECTIONS, AUDITED_REJECTIONS_AND_SECOND, MAX_AUDIT_CHARS } from '../../limits.ts'
 import type { CallOptions, RequestScope, VerifiedBy } from '../context/context.ts'
-import { type Answer, type ClientCall, Method } from '../context/contract.ts'
+import { type CallResponse, type ClientCall, Method } from '../context/contract.ts'
 import { log } from './log.ts'
 
 type What = Readonly<Record<string, string>>
@@ -21,7 +21,7 @@ type What = Readonly<Record<string, string>>
 const LOOPBACK = 'loopback'
 
 /** In this isolate: a refused call may be a stranger's, and strangers must not fill the log. */
-const refusals = new NetworkTries(AUDITED_REFUSALS, AUDITED_REFUSALS_AND_SECOND)
+const rejections = new NetworkTries(AUDITED_REJECTIONS, AUDITED_REJECTIONS_AND_SECOND)
 /** Lines left out for that reason since the last line. */
 let leftOut = 0
 
@@ -145,9 +145,9 @@ export function audit(
   context: RequestScope,
   what: What,
   proof: Proof,
-  asking: (told: Told) => Promise<Answer>,
-): Promise<Answer> {
-  return auditWork(context, what, proof, asking, (answer) => answer)
+  asking: (told: Told) => Promise<CallResponse>,
+): Promise<CallResponse> {
+  return auditWork(context, what, proof, asking, (response) => response)
 }
 
 /** The same for work that takes more than one call and either succeeds or throws. */
@@ -165,14 +165,14 @@ function auditWork<T>(
   what: What,
   proof: Proof,
   work: (told: Told) => Promise<T>,
-  answerOf: (result: T) => Answer,
+  answerOf: (result: T) => CallResponse,
 ): Promise<T> {
   const { address, network, target, trace } = context
   const from = address ?? (context.isLoopback ? LOOPBACK : '')
-  const tell = (answer: Answer): void => {
-    const code = answer.code || (answer.unknown ? Code.Unavailable : Code.OK)
-    const refused = code !== Code.OK && !answer.unknown
-    if (refused && !refusals.take(network ?? LOOPBACK, Date.now())) {
+  const tell = (response: CallResponse): void => {
+    const code = response.code || (response.unknown ? Code.Unavailable : Code.OK)
+    const refused = code !== Code.OK && !response.unknown
+    if (refused && !rejections.take(network ?? LOOPBACK, Date.now())) {
       leftOut++
       return
     }
@@ -180,12 +180,12 @@ function auditWork<T>(
       cluster: target.cluster,
       trace: trace.id,
       ...what,
-      user: answer.user ?? '',
+      user: response.user ?? '',
       proof,
       from,
       code: Object.entries(Code).find(([, value]) => value === code)?.[0] ?? String(code),
-      ...(answer.message ? { error: answer.message } : {}),
-      ...(answer.unknown ? { outcome: 'unknown' } : {}),
+      ...(response.message ? { error: response.message } : {}),
+      ...(response.unknown ? { outcome: 'unknown' } : {}),
     }
     log('info', 'audit', { ...cut(fields), ...(leftOut > 0 ? { left_out: leftOut } : {}) })
     leftOut = 0

@@ -16,7 +16,7 @@ import { logIndex } from '../../types.ts'
 import type { CallOptions } from '../context/context.ts'
 import { AS_OWNER } from '../context/context.ts'
 import type { MemberClient, Target } from '../context/contract.ts'
-import { errorAnswer, jsonAnswer } from '../http/answer.ts'
+import { errorResponse, jsonResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
@@ -26,7 +26,7 @@ import {
   type Begun,
   beginBackup,
   checkMayBackUp,
-  FILE_PIECE_BYTES,
+  FILE_CHUNK_BYTES,
   isUnchanged,
   layOut,
   SHA_BYTES,
@@ -150,7 +150,7 @@ async function backUp(
   const revision = String(begun.revision)
   const backup = await layOut(begun, { memory, owner: { cluster, principal: 'backups' } })
   const key = `${cluster}/${nameOf(begun, now, byAdmin)}`
-  await bucket.put(key, () => backup.pieces(FILE_PIECE_BYTES), backup.databaseBytes + SHA_BYTES)
+  await bucket.put(key, () => backup.chunks(FILE_CHUNK_BYTES), backup.databaseBytes + SHA_BYTES)
   const parts = own.filter((other) => isCut && other === newest)
   const all = [...own.filter((other) => other !== key && !parts.includes(other)), key].sort(byAge)
   const old = keep === 0 ? [] : all.slice(0, Math.max(0, all.length - keep))
@@ -190,9 +190,9 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
       memory: context.memory,
       byAdmin,
     })
-    return jsonAnswer({ cluster, ...made })
+    return jsonResponse({ cluster, ...made })
   } catch (e) {
-    if (e instanceof EtcdError) return errorAnswer(e)
+    if (e instanceof EtcdError) return errorResponse(e)
     throw e
   }
 }
@@ -202,7 +202,7 @@ export async function listBackups<E extends BackupsEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
   const keys = (await bucketOf(context.env).list(`${context.target.cluster}/`)).sort(byAge)
-  return jsonAnswer({ cluster: context.target.cluster, backups: keys })
+  return jsonResponse({ cluster: context.target.cluster, backups: keys })
 }
 
 /**

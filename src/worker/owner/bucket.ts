@@ -91,7 +91,7 @@ async function pump(
   writer: WritableStreamDefaultWriter<Uint8Array>,
 ): Promise<void> {
   try {
-    for await (const piece of bytes) await writer.write(piece)
+    for await (const chunk of bytes) await writer.write(chunk)
     await writer.close()
   } catch (e) {
     await writer.abort(e).catch(() => {})
@@ -152,9 +152,9 @@ function disk(files: Fetcher): Bucket {
     },
     async list(prefix) {
       const dir = prefix.slice(0, prefix.lastIndexOf('/') + 1)
-      const answer = await files.fetch(url(dir))
-      if (!answer.ok) return []
-      const found = (await answer.json()) as readonly {
+      const response = await files.fetch(url(dir))
+      if (!response.ok) return []
+      const found = (await response.json()) as readonly {
         readonly name: string
         readonly type: string
       }[]
@@ -164,20 +164,20 @@ function disk(files: Fetcher): Bucket {
         .filter((key) => key.startsWith(prefix))
     },
     async size(key) {
-      const answer = await files.fetch(url(key), { method: 'HEAD' })
-      return answer.ok ? Number(answer.headers.get('content-length')) : null
+      const response = await files.fetch(url(key), { method: 'HEAD' })
+      return response.ok ? Number(response.headers.get('content-length')) : null
     },
     async open(key) {
-      const answer = await files.fetch(url(key))
-      if (answer.ok) return answer.body
-      await answer.body?.cancel()
+      const response = await files.fetch(url(key))
+      if (response.ok) return response.body
+      await response.body?.cancel()
       return null
     },
     async read(key, offset, length) {
-      const answer = await files.fetch(url(key), {
+      const response = await files.fetch(url(key), {
         headers: { range: `bytes=${offset}-${offset + length - 1}` },
       })
-      return answer.ok ? new Uint8Array(await answer.arrayBuffer()) : new Uint8Array(0)
+      return response.ok ? new Uint8Array(await response.arrayBuffer()) : new Uint8Array(0)
     },
     async delete(key) {
       await files.fetch(url(key), { method: 'DELETE' })

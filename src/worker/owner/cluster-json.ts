@@ -1,13 +1,13 @@
 /** What an owner asks for when it makes a cluster, and how clusters are shown, in JSON. */
-import type { ClusterRecord, DeletedCluster, Founder } from '../../cluster/list.ts'
+import type { ClusterRecord, DeletedCluster, InitialMember } from '../../cluster/list.ts'
 import { isName } from '../../cluster/names.ts'
 import { ANYWHERE, parseRegion } from '../../cluster/regions.ts'
 import { Code, EtcdError } from '../../errors.ts'
-import { MAX_FOUNDERS } from '../../limits.ts'
+import { MAX_INITIAL_MEMBERS } from '../../limits.ts'
 import {
-  configuredFounders,
+  configuredInitialMembers,
   DEFAULT_REGION,
-  type FoundersEnv,
+  type InitialMembersEnv,
 } from '../routing/cluster-locations.ts'
 
 /** What a body asks for; null: the configured value. */
@@ -46,14 +46,14 @@ function names(what: string, list: unknown): readonly string[] | null {
   if (list === null) return null
   if (!Array.isArray(list) || list.some((item) => typeof item !== 'string'))
     throw invalid(`${what} is a list of names`)
-  if (list.length === 0 || list.length > MAX_FOUNDERS)
-    throw invalid(`a cluster is made of one to ${MAX_FOUNDERS} ${what}`)
+  if (list.length === 0 || list.length > MAX_INITIAL_MEMBERS)
+    throw invalid(`a cluster is made of one to ${MAX_INITIAL_MEMBERS} ${what}`)
   return list as string[]
 }
 
 /** Throws an EtcdError for members and regions that can't be. */
-export function foundersOf(wish: Wish, env: FoundersEnv): readonly Founder[] {
-  const usual = configuredFounders(env)
+export function initialMembersOf(wish: Wish, env: InitialMembersEnv): readonly InitialMember[] {
+  const usual = configuredInitialMembers(env)
   const many = wish.regions?.length ?? usual.members.length
   const members =
     wish.members ??
@@ -72,7 +72,10 @@ function memberName(_: unknown, i: number): string {
   return `m${i + 1}`
 }
 
-export function sameFounders(a: readonly Founder[], b: readonly Founder[]): boolean {
+export function sameInitialMembers(
+  a: readonly InitialMember[],
+  b: readonly InitialMember[],
+): boolean {
   return (
     a.length === b.length && a.every((f, i) => f.name === b[i]?.name && f.region === b[i]?.region)
   )
@@ -82,8 +85,8 @@ export function invalid(why: string): EtcdError {
   return new EtcdError(Code.InvalidArgument, `quorate: ${why}`)
 }
 
-export function shown({ name, generation, id, ready, founders }: ClusterRecord): object {
-  const byName = founders.toSorted((a, b) => (a.name < b.name ? -1 : 1))
+export function shown({ name, generation, id, ready, initialMembers }: ClusterRecord): object {
+  const byName = initialMembers.toSorted((a, b) => (a.name < b.name ? -1 : 1))
   const members = byName.map((f) => ({ name: f.name, region: f.region || ANYWHERE }))
   // The first founder draws the default cluster's id; the edge that has just had it made does not
   // know it.

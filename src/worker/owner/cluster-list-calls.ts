@@ -5,7 +5,7 @@ import { decodeList, encodeListChange } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { UnknownOutcome } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { type Answer, type ClientCall, Method } from '../context/contract.ts'
+import { type CallResponse, type ClientCall, Method } from '../context/contract.ts'
 import { mintRequestId } from '../context/ids.ts'
 import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
@@ -60,18 +60,18 @@ export async function changeList<E>(
   )
 }
 
-function askDefault<E>(context: RequestContext<E>, call: ClientCall): Promise<Answer> {
+function askDefault<E>(context: RequestContext<E>, call: ClientCall): Promise<CallResponse> {
   return callMember(context.ports.client(HOME, context), call, false)
 }
 
-function listOf(answer: Answer): ClusterList {
-  refuse(answer)
-  return decodeList(answer.body ?? NOTHING)
+function listOf(response: CallResponse): ClusterList {
+  refuse(response)
+  return decodeList(response.body ?? NOTHING)
 }
 
 /** Throws the refusal, if the answer is one. */
-export function refuse(answer: Answer): void {
-  const error = errorOf(answer)
+export function refuse(response: CallResponse): void {
+  const error = errorOf(response)
   if (error !== null)
-    throw answer.unknown ? new UnknownOutcome(error.code, error.message, error.reason) : error
+    throw response.unknown ? new UnknownOutcome(error.code, error.message, error.reason) : error
 }

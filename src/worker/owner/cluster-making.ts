@@ -13,13 +13,13 @@ import type { GateEnv } from '../identity/access-mode.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import type { PasswordEnv } from '../identity/password.ts'
 import { auditedWork, changeOf } from '../logging/audit.ts'
-import { type FoundersEnv, homeRecord } from '../routing/cluster-locations.ts'
+import { homeRecord, type InitialMembersEnv } from '../routing/cluster-locations.ts'
 import { authIsOn, bootstrap, removeOwnersHash } from '../service/authenticate.ts'
-import { foundersOf, invalid, sameFounders, type Wish } from './cluster-json.ts'
+import { initialMembersOf, invalid, sameInitialMembers, type Wish } from './cluster-json.ts'
 import { changeList, findClusters, refuse } from './cluster-list-calls.ts'
 import type { Owner } from './proof.ts'
 
-export type ClustersEnv = GateEnv & IdentityEnv & PasswordEnv & FoundersEnv
+export type ClustersEnv = GateEnv & IdentityEnv & PasswordEnv & InitialMembersEnv
 
 const NOTHING = new Uint8Array(0)
 
@@ -79,9 +79,9 @@ async function fill<E extends ClustersEnv>(context: RequestContext<E>): Promise<
 function homeOf<E extends ClustersEnv>({ env }: RequestContext<E>, wish: Wish): ClusterRecord {
   const record = homeRecord(env)
   // An object that was placed elsewhere stays there.
-  for (const { region } of record.founders) if (region !== '') parseRegion(region)
+  for (const { region } of record.initialMembers) if (region !== '') parseRegion(region)
   const other = wish.members !== null || wish.regions !== null
-  if (other && !sameFounders(foundersOf(wish, env), record.founders)) {
+  if (other && !sameInitialMembers(initialMembersOf(wish, env), record.initialMembers)) {
     throw invalid(
       'the default cluster is made as it is configured: its members are QUORATE_MEMBERS in QUORATE_REGIONS',
     )
@@ -101,7 +101,7 @@ async function onRecord<E extends ClustersEnv>(
       name,
       id: clusterId(0n),
       restored,
-      founders: foundersOf(wish, context.env),
+      initialMembers: initialMembersOf(wish, context.env),
     }
     const [record] = (
       await changeList(context, make, { asker, ...(beside === undefined ? {} : { beside }) })

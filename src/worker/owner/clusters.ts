@@ -9,8 +9,8 @@ import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { type Answer, Method } from '../context/contract.ts'
-import { gatewayError, jsonAnswer } from '../http/answer.ts'
+import { type CallResponse, Method } from '../context/contract.ts'
+import { gatewayError, jsonResponse } from '../http/answer.ts'
 import { readBody } from '../http/body.ts'
 import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
@@ -31,7 +31,9 @@ export async function clusters<E extends ClustersEnv>(
   const owner = await ownerOf('GET /clusters', context)
   if (owner instanceof Response) return owner
   const list = await findClusters(context, '')
-  return jsonAnswer({ clusters: [...list.clusters.map(shown), ...list.deleted.map(shownDeleted)] })
+  return jsonResponse({
+    clusters: [...list.clusters.map(shown), ...list.deleted.map(shownDeleted)],
+  })
 }
 
 /** `/clusters/<name>`. */
@@ -61,10 +63,10 @@ async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<R
   const [record] = clusters
   if (record === undefined) {
     const [gone] = deleted
-    if (gone !== undefined) return jsonAnswer(shownDeleted(gone))
+    if (gone !== undefined) return jsonResponse(shownDeleted(gone))
     throw new EtcdError(Code.NotFound, `quorate: there is no cluster ${name}`)
   }
-  if (!record.ready || name === DEFAULT_CLUSTER) return jsonAnswer(shown(record))
+  if (!record.ready || name === DEFAULT_CLUSTER) return jsonResponse(shown(record))
   // The cluster's own members say who is a member now; asking them wakes nobody. Without their
   // answer, the members of its creation are shown.
   const call = {
@@ -73,17 +75,19 @@ async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<R
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
   }
-  const answer = await callMember(context.ports.client(context.target, context), call, false).catch(
-    (): Answer => ({ code: Code.Unavailable }),
-  )
-  if (answer.code) return jsonAnswer(shown(record))
-  const { members } = quorate.member.MemberAddresses.decode(answer.body ?? NOTHING)
-  const founders = members.map((m) => ({
+  const response = await callMember(
+    context.ports.client(context.target, context),
+    call,
+    false,
+  ).catch((): CallResponse => ({ code: Code.Unavailable }))
+  if (response.code) return jsonResponse(shown(record))
+  const { members } = quorate.member.MemberAddresses.decode(response.body ?? NOTHING)
+  const initialMembers = members.map((m) => ({
     name: m.name ?? '',
     region: m.region ?? '',
     clientUrl: '',
   }))
-  return jsonAnswer(shown({ ...record, founders }))
+  return jsonResponse(shown({ ...record, initialMembers }))
 }
 
 async function post<E extends ClustersEnv>(
@@ -99,7 +103,7 @@ async function post<E extends ClustersEnv>(
       refuse(await context.ports.create(made, context))
     },
   })
-  return jsonAnswer(shown(record))
+  return jsonResponse(shown(record))
 }
 
 async function remove<E extends ClustersEnv>(
@@ -123,7 +127,7 @@ async function remove<E extends ClustersEnv>(
     changeList(context, what, { asker }, change),
   )
   context.ports.forget(name)
-  return jsonAnswer(
+  return jsonResponse(
     deleted.length === 0 ? { name, state: 'deleted' } : deleted.map(shownDeleted).at(-1),
   )
 }

@@ -7,7 +7,7 @@ import { EtcdError } from '../../errors.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { Method } from '../context/contract.ts'
-import { errorAnswer, jsonAnswer } from '../http/answer.ts'
+import { errorResponse, jsonResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
@@ -19,13 +19,13 @@ const NOTHING = new Uint8Array(0)
 export async function events<E extends IdentityEnv>(context: RequestContext<E>): Promise<Response> {
   try {
     const call = callOf(Method.EVENTS, NOTHING, false, await readCallOptions(context))
-    const answer = await callMember(context.ports.client(context.target, context), call, false)
-    const error = errorOf(answer)
+    const response = await callMember(context.ports.client(context.target, context), call, false)
+    const error = errorOf(response)
     return error === null
-      ? jsonAnswer(shown(Events.decode(answer.body ?? NOTHING)))
-      : errorAnswer(error)
+      ? jsonResponse(shown(Events.decode(response.body ?? NOTHING)))
+      : errorResponse(error)
   } catch (e) {
-    if (e instanceof EtcdError) return errorAnswer(e)
+    if (e instanceof EtcdError) return errorResponse(e)
     throw e
   }
 }

@@ -7,8 +7,13 @@ import { Code, type EtcdError } from '../../errors.ts'
 import { nameOfAlarm } from '../../etcd/maintenance.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { type Answer, type ClientCall, type MemberClient, Method } from '../context/contract.ts'
-import { healthAnswer, textAnswer } from '../http/answer.ts'
+import {
+  type CallResponse,
+  type ClientCall,
+  type MemberClient,
+  Method,
+} from '../context/contract.ts'
+import { healthResponse, textResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { queryOf } from '../http/target.ts'
 import { callMember, errorOf } from '../service/members.ts'
@@ -36,7 +41,7 @@ async function check(client: MemberClient, name: string): Promise<EtcdError | nu
 
 /** Names of the alarms that are raised; none if no member can be asked. */
 async function raisedAlarms(client: MemberClient): Promise<readonly string[]> {
-  const nobody = (): Answer => ({})
+  const nobody = (): CallResponse => ({})
   const { code, body } = await callMember(client, checkNamed('alarms'), false).catch(nobody)
   if (code !== Code.FailedPrecondition || !body) return []
   return quorate.member.Flags.decode(body).alarms.map(({ type }) => nameOfAlarm(type ?? 0))
@@ -62,14 +67,14 @@ export async function health<E>(context: RequestContext<E>): Promise<Response> {
   const leader = serializable ? null : check(client, 'leader')
   const excluded = query.getAll('exclude')
   const alarm = (await alarms).find((name) => !excluded.includes(name))
-  if (alarm !== undefined) return healthAnswer(`ALARM ${alarm}`)
+  if (alarm !== undefined) return healthResponse(`ALARM ${alarm}`)
   if ((await leader) != null) {
     const error = await leader
     // Another error, such as that no member was reached, says more than that no leader is known.
-    if (error?.reason === 'noLeader') return healthAnswer('RAFT NO LEADER')
+    if (error?.reason === 'noLeader') return healthResponse('RAFT NO LEADER')
   }
   const error = await read
-  return healthAnswer(error === null ? '' : `RANGE ERROR:${error.message}`)
+  return healthResponse(error === null ? '' : `RANGE ERROR:${error.message}`)
 }
 
 /** `/livez` or `/readyz`: all checks but the excluded ones, or only the check `only`. */
@@ -87,6 +92,6 @@ export async function checks<E>(
     const error = errors[i]
     return error ? `[-]${name} failed: ${words(name, error)}\n` : `[+]${name} ok\n`
   })
-  if (errors.some((error) => error !== null)) return textAnswer(`${lines.join('')}\n`, 503)
-  return textAnswer(query.has('verbose') ? `${lines.join('')}ok\n` : 'ok\n')
+  if (errors.some((error) => error !== null)) return textResponse(`${lines.join('')}\n`, 503)
+  return textResponse(query.has('verbose') ? `${lines.join('')}ok\n` : 'ok\n')
 }

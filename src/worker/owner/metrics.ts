@@ -2,7 +2,7 @@
 
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { Method } from '../context/contract.ts'
-import { errorAnswer, textAnswer } from '../http/answer.ts'
+import { errorResponse, textResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { callMember, errorOf } from '../service/members.ts'
 
@@ -13,11 +13,11 @@ export async function metrics<E>(context: RequestContext<E>): Promise<Response> 
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
   }
-  const answer = await callMember(context.ports.client(context.target, context), call, false)
-  const error = errorOf(answer)
-  if (error !== null) return errorAnswer(error)
-  const own = new TextDecoder().decode(answer.body ?? new Uint8Array(0))
-  return textAnswer(own + (await processMetrics(context.env as ProcessEnv)))
+  const response = await callMember(context.ports.client(context.target, context), call, false)
+  const error = errorOf(response)
+  if (error !== null) return errorResponse(error)
+  const own = new TextDecoder().decode(response.body ?? new Uint8Array(0))
+  return textResponse(own + (await processMetrics(context.env as ProcessEnv)))
 }
 
 interface ProcessEnv {

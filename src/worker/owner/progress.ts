@@ -1,7 +1,7 @@
 /** An answer that tells how far its work is, for who waits long and wants to see it. */
 import { streamError } from '../../base/status.ts'
 import { EtcdError } from '../../errors.ts'
-import { streamAnswer } from '../http/answer.ts'
+import { streamResponse } from '../http/answer.ts'
 import { brokenOff } from '../service/broken.ts'
 
 /** What is told: a line of JSON. */
@@ -15,26 +15,26 @@ export type Report = (progress: Readonly<Record<string, string>>) => void
 export function withReports(work: (report: Report) => Promise<Response>): Promise<Response> {
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>()
   const writer = writable.getWriter()
-  const answer = Promise.withResolvers<Response>()
+  const response = Promise.withResolvers<Response>()
   let hasBegun = false
   // Whoever is gone reads none of it. The work hears of that by itself.
   const say = (line: string) => writer.write(new TextEncoder().encode(line)).catch(() => {})
   const end = async (): Promise<void> => {
     try {
       const last = await work((progress) => {
-        if (!hasBegun) answer.resolve(streamAnswer(readable))
+        if (!hasBegun) response.resolve(streamResponse(readable))
         hasBegun = true
         void say(`${JSON.stringify(progress)}\n`)
       })
-      if (!hasBegun) answer.resolve(last)
+      if (!hasBegun) response.resolve(last)
       else await say(`${await last.text()}\n`)
     } catch (e) {
-      if (!hasBegun) answer.reject(e)
+      if (!hasBegun) response.reject(e)
       else if (e instanceof EtcdError) await say(streamError(e))
       else await writer.abort(brokenOff(e))
     }
     if (hasBegun) await writer.close().catch(() => {})
   }
   void end()
-  return answer.promise
+  return response.promise
 }

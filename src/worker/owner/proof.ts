@@ -10,7 +10,7 @@ import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import type { CallOptions } from '../context/context.ts'
 import type { Asker } from '../context/contract.ts'
-import { errorAnswer, ownersOnly } from '../http/answer.ts'
+import { errorResponse, ownersOnly } from '../http/answer.ts'
 import { isForeign } from '../http/gate.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
@@ -81,10 +81,10 @@ export async function ownerOf<E extends GateEnv & IdentityEnv>(
   try {
     const options = await readCallOptions(context)
     const verdict = await verdictIn(root, context, options)
-    if (verdict instanceof EtcdError) return errorAnswer(verdict)
+    if (verdict instanceof EtcdError) return errorResponse(verdict)
     return verdict === 'auth is off' ? ANYBODY : { proof: proofOf(options), asker: verdict }
   } catch (e) {
-    if (e instanceof EtcdError) return errorAnswer(e)
+    if (e instanceof EtcdError) return errorResponse(e)
     throw e
   }
 }
@@ -137,9 +137,9 @@ async function verdictOf<E>(
   const asked = { ...context, autoCreate: false, target: { cluster, member: null } }
   try {
     if (!(await authIsOn(asked))) return 'auth is off'
-    const answer = await admission('root', context.ports.client(asked.target, asked), options)
-    const key = textOf(answer.body ?? new Uint8Array(0))
-    return errorOf(answer) ?? { cluster: key, user: answer.user ?? '' }
+    const response = await admission('root', context.ports.client(asked.target, asked), options)
+    const key = textOf(response.body ?? new Uint8Array(0))
+    return errorOf(response) ?? { cluster: key, user: response.user ?? '' }
   } catch (e) {
     if (!(e instanceof EtcdError)) throw e
     return hasNoUsers(e) ? 'auth is off' : e

@@ -8,7 +8,7 @@
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { Method } from '../context/contract.ts'
-import { errorAnswer, jsonAnswer, pageNotFound } from '../http/answer.ts'
+import { errorResponse, jsonResponse, pageNotFound } from '../http/answer.ts'
 import { readBody } from '../http/body.ts'
 import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
@@ -20,7 +20,7 @@ import { callMember, callOf, errorOf } from '../service/members.ts'
 import { ownerOf } from './proof.ts'
 
 /** Milliseconds within which a member that lives says so. */
-const ANSWER_MS = 3000
+const RESPONSE_MS = 3000
 
 const LOST =
   'whatever the lost members had acknowledged and this one did not hold is lost, and revisions above this one may be given again; ' +
@@ -45,26 +45,26 @@ export async function recover<E extends GateEnv & AuthEnv>(
   const change = { ...changeOf(Method.RECOVER, body), name }
   const call = callOf(Method.RECOVER, body, false, who)
   const by = proof === 'open' ? proofOf(who) : proof
-  const answer = await audit(context, change, by, async (told) => {
+  const response = await audit(context, change, by, async (told) => {
     // The owner may look up a member that this isolate does not know yet, such as an added one.
     // Other callers must first be admitted by the cluster, where the owner is not a user.
     const caller = proof === 'root password' ? { ...context, authRequired: false } : context
     const client = context.ports.client(context.target, caller)
-    const refusal = force ? null : await majorityLives(name, context)
-    if (refusal === null) return callMember(client, { ...call, ...told }, false)
-    if (proof === 'root password') return refusal.fields
+    const rejection = force ? null : await majorityLives(name, context)
+    if (rejection === null) return callMember(client, { ...call, ...told }, false)
+    if (proof === 'root password') return rejection.fields
     // Only who may recover hears how many live. Root alone may read the member's events, and the
     // member checks that by itself; AUTH_ADMIT would need a quorum.
     const events = callOf(Method.EVENTS, new Uint8Array(0), false, who)
     const checked = await callMember(client, { ...events, audited: true }, false)
-    return errorOf(checked) === null ? { ...refusal.fields, user: checked.user ?? '' } : checked
+    return errorOf(checked) === null ? { ...rejection.fields, user: checked.user ?? '' } : checked
   })
-  const error = errorOf(answer)
-  if (error !== null) return errorAnswer(error, answer.unknown ?? false)
+  const error = errorOf(response)
+  if (error !== null) return errorResponse(error, response.unknown ?? false)
   const { cluster, member, revision, unsure, lost } = quorate.member.Recovered.decode(
-    answer.body ?? new Uint8Array(0),
+    response.body ?? new Uint8Array(0),
   )
-  return jsonAnswer({
+  return jsonResponse({
     cluster_id: String(cluster),
     member_id: String(member),
     revision: String(revision),
@@ -87,13 +87,13 @@ async function majorityLives<E>(
   const membersAsSeenBy = async (name: string): Promise<readonly string[]> => {
     const call = callOf(Method.MEMBER_ADDRESSES, new Uint8Array(0), false, {
       ...callOptions(new Headers()),
-      timeoutMs: ANSWER_MS,
+      timeoutMs: RESPONSE_MS,
     })
     const target = { ...context.target, member: name }
-    const answer = await callMember(context.ports.client(target, context), call, true)
-    const error = errorOf(answer)
+    const response = await callMember(context.ports.client(target, context), call, true)
+    const error = errorOf(response)
     if (error !== null) throw error
-    const { members } = quorate.member.MemberAddresses.decode(answer.body ?? new Uint8Array(0))
+    const { members } = quorate.member.MemberAddresses.decode(response.body ?? new Uint8Array(0))
     return members.filter((m) => !m.learner).map((m) => m.name ?? '')
   }
   const voters = await membersAsSeenBy(member)

@@ -22,14 +22,14 @@ import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber } from '../../proto/int64.ts'
 import { ETCD_STORAGE_VERSION } from '../../version.ts'
 import { Method } from '../context/contract.ts'
-import { jsonAnswer } from '../http/answer.ts'
+import { jsonResponse } from '../http/answer.ts'
 import { inTime } from '../http/body.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { queryOf } from '../http/target.ts'
 import { holdMemory } from '../service/hold-memory.ts'
 import { pause } from '../transport/pause.ts'
 import { type Bucket, type BucketEnv, bucketOf, checkKey } from './bucket.ts'
-import { foundersOf, wishOf } from './cluster-json.ts'
+import { initialMembersOf, wishOf } from './cluster-json.ts'
 import { refuse } from './cluster-list-calls.ts'
 import { type ClustersEnv, makeCluster } from './cluster-making.ts'
 import { type Report, withReports } from './progress.ts'
@@ -65,15 +65,15 @@ class Restore<E> {
   async #step(step: Step): Promise<Uint8Array> {
     if (this.#context.request.signal.aborted) throw new EtcdError(Code.Canceled, 'context canceled')
     const body = quorate.member.RestoreStep.encode({ ...step, id: this.#id }).finish()
-    const founder = this.#context.ports.founder(this.#record, this.#context)
-    const answer = await founder.call({
+    const initialMember = this.#context.ports.initialMember(this.#record, this.#context)
+    const response = await initialMember.call({
       method: Method.RESTORE,
       body,
       timeoutMs: STEP_TIMEOUT_MS,
       minRevision: 0,
     })
-    refuse(answer)
-    return answer.body ?? new Uint8Array(0)
+    refuse(response)
+    return response.body ?? new Uint8Array(0)
   }
 
   /** Repeats a step that removes data slice by slice, until nothing is left. */
@@ -145,7 +145,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
   const from = query.get('from')
   // A refusal at this point leaves nothing on record.
   const wish = wishOf(query)
-  foundersOf(wish, context.env)
+  initialMembersOf(wish, context.env)
   const source =
     from === null
       ? { upload: await upload(context.request, skipHashCheck) }
@@ -166,7 +166,11 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
     })
     const { revision, compacted } =
       created ?? (await createdBefore(new Restore(context, record), source, record))
-    return jsonAnswer({ cluster, revision: String(revision), compact_revision: String(compacted) })
+    return jsonResponse({
+      cluster,
+      revision: String(revision),
+      compact_revision: String(compacted),
+    })
   }
   return query.get('progress') === 'true' ? withReports(work) : work(() => {})
 }

@@ -2,11 +2,11 @@
 
 import { EtcdError } from '../../errors.ts'
 import { memoryOwner } from '../context/owner.ts'
-import { errorAnswer, fileAnswer } from '../http/answer.ts'
+import { errorResponse, fileResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
-import { FILE_PIECE_BYTES, openBackup, SHA_BYTES } from '../service/backup.ts'
+import { FILE_CHUNK_BYTES, openBackup, SHA_BYTES } from '../service/backup.ts'
 import { brokenOff, withLength } from '../service/broken.ts'
 
 /** The file: the database, then its SHA-256. */
@@ -20,12 +20,12 @@ export async function snapshotFile<E extends JwtEnv>(
       owner: memoryOwner(context, options),
     })
     const name = `${context.target.cluster}-${backup.revision}.db`
-    return fileAnswer(
-      withLength(streamOf(backup.pieces(FILE_PIECE_BYTES)), backup.databaseBytes + SHA_BYTES),
+    return fileResponse(
+      withLength(streamOf(backup.chunks(FILE_CHUNK_BYTES)), backup.databaseBytes + SHA_BYTES),
       name,
     )
   } catch (e) {
-    if (e instanceof EtcdError) return errorAnswer(e)
+    if (e instanceof EtcdError) return errorResponse(e)
     throw e
   }
 }
@@ -34,21 +34,21 @@ export async function snapshotFile<E extends JwtEnv>(
  * Makes one piece at a time, when the piece before has left. A file that can't be finished is cut
  * off, so that it does not look whole.
  */
-function streamOf(pieces: AsyncGenerator<Uint8Array>): ReadableStream<Uint8Array> {
+function streamOf(chunks: AsyncGenerator<Uint8Array>): ReadableStream<Uint8Array> {
   return new ReadableStream<Uint8Array>(
     {
       async pull(controller) {
-        let piece: IteratorResult<Uint8Array>
+        let chunk: IteratorResult<Uint8Array>
         try {
-          piece = await pieces.next()
+          chunk = await chunks.next()
         } catch (e) {
           throw brokenOff(e)
         }
-        if (piece.done === true) controller.close()
-        else controller.enqueue(piece.value)
+        if (chunk.done === true) controller.close()
+        else controller.enqueue(chunk.value)
       },
       async cancel() {
-        await pieces.return(undefined)
+        await chunks.return(undefined)
       },
     },
     { highWaterMark: 0 },

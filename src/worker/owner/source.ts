@@ -75,15 +75,15 @@ export async function begun(file: ReadableStream<Uint8Array>, bytes: number): Pr
     reader.read().catch(() => {
       throw Errors.unexpectedEOF()
     })
-  const pieces: Uint8Array[] = []
+  const chunks: Uint8Array[] = []
   for (let length = 0; length < bytes; ) {
     const { done, value } = await read()
     if (done) break
-    pieces.push(value)
+    chunks.push(value)
     length += value.length
   }
   async function* all(): AsyncGenerator<Uint8Array> {
-    yield* pieces.splice(0)
+    yield* chunks.splice(0)
     for (;;) {
       const { done, value } = await read()
       if (done) return
@@ -91,7 +91,7 @@ export async function begun(file: ReadableStream<Uint8Array>, bytes: number): Pr
     }
   }
   const cancel = (): void => void reader.cancel().catch(() => {})
-  return { head: concat(pieces).slice(0, bytes), all: all(), cancel }
+  return { head: concat(chunks).slice(0, bytes), all: all(), cancel }
 }
 
 /**
@@ -139,15 +139,15 @@ export async function checkUpload(
   let [block, filled, number, total] = [new Uint8Array(RESTORE_BLOCK_BYTES), 0, 0, 0]
   /** The last bytes so far: they are the sum if the file ends here. */
   let tail: Uint8Array = new Uint8Array(0)
-  for await (const piece of file) {
-    total += piece.length
+  for await (const chunk of file) {
+    total += chunk.length
     if (total > options.maxBytes)
       throw new EtcdError(
         Code.InvalidArgument,
         `quorate: the file is larger than ${options.maxBytes} bytes`,
       )
-    for (let at = 0; at < piece.length; ) {
-      const part = piece.subarray(at, at + block.length - filled)
+    for (let at = 0; at < chunk.length; ) {
+      const part = chunk.subarray(at, at + block.length - filled)
       block.set(part, filled)
       filled += part.length
       at += part.length

@@ -5,7 +5,7 @@
 import { Code, Errors } from '../../errors.ts'
 import { MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { reasonOf } from '../context/reason.ts'
-import type { Answer, Call, Outcome } from '../transport/call-batcher.ts'
+import type { Call, CallResponse, Outcome } from '../transport/call-batcher.ts'
 import type { Caller } from './caller.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
 import { backoffMs, type Retries, type Try, tryInTurn } from './failover.ts'
@@ -17,12 +17,12 @@ const RETRIES: Retries = { triesAtOne: 4, pauseMs: backoffMs }
 /** The largest value of `Call.age_ms`. A larger age would wrap around and look recent. */
 const MAX_AGE_MS = 2 ** 32 - 1
 
-const TIMEOUT: Answer = Errors.timeout().fields
-const UNKNOWN: CallResult = { answer: { ...TIMEOUT, unknown: true } }
+const TIMEOUT: CallResponse = Errors.timeout().fields
+const UNKNOWN: CallResult = { response: { ...TIMEOUT, unknown: true } }
 
 /** What came of a call. */
 export interface CallResult {
-  readonly answer: Answer
+  readonly response: CallResponse
   readonly address?: MemberAddress
   /** Every member said that it is blank. */
   readonly notCreated?: boolean
@@ -82,11 +82,11 @@ class CallTries {
   readonly #call: Call
   readonly #firstSentAt: number
   readonly #isWrite: boolean
-  #blank = 0
+  #uninitialized = 0
   #stopped = 0
   #maybeDone = false
-  #refusal: Answer | undefined
-  #tooLate: Answer | undefined
+  #rejection: CallResponse | undefined
+  #tooLate: CallResponse | undefined
   /** The members that have rejected an attempt as too old. */
   #tooLateAt: readonly MemberAddress[] = []
   #attempts = 0
@@ -112,34 +112,35 @@ class CallTries {
   }
 
   onOutcome(outcome: Outcome, address: MemberAddress): CallResult | 'lost' | 'next' {
-    if (outcome.kind === 'answered') return this.#onAnswer(outcome.answer, address)
+    if (outcome.kind === 'answered') return this.#onResponse(outcome.response, address)
     if (outcome.kind === 'refused') {
       return this.#isWrite && this.#maybeDone
         ? UNKNOWN
-        : { answer: Errors.tooManyRequests().fields }
+        : { response: Errors.tooManyRequests().fields }
     }
     if (outcome.kind === 'unsent') return 'next'
     this.#maybeDone = true
     return 'lost'
   }
 
-  #onAnswer(answer: Answer, address: MemberAddress): CallResult | 'lost' | 'next' {
-    const reason = reasonOf(answer)
-    if (reason === 'writeTooOld') return this.#onTooLate(answer, address)
-    if (answer.unknown) this.#maybeDone = true
+  #onResponse(response: CallResponse, address: MemberAddress): CallResult | 'lost' | 'next' {
+    const reason = reasonOf(response)
+    if (reason === 'writeTooOld') return this.#onTooLate(response, address)
+    if (response.unknown) this.#maybeDone = true
     // A member that refuses a second try before it looks at it does not know about the first.
-    else if (this.#isWrite && this.#maybeDone && isTurnedAway(answer)) return UNKNOWN
+    else if (this.#isWrite && this.#maybeDone && isTurnedAway(response)) return UNKNOWN
     // A token that this isolate has not seen to be good may be known to another member, which made
     // it just now.
-    else if (answer.code === Code.Unauthenticated && isUnknown(this.#call)) this.#refusal = answer
+    else if (response.code === Code.Unauthenticated && isUnknown(this.#call))
+      this.#rejection = response
     // The member was promoted but has not applied that entry yet, or this edge's list is stale.
-    else if (reason === 'learnerNotSupported') this.#refusal = answer
+    else if (reason === 'learnerNotSupported') this.#rejection = response
     // Passing an overloaded member's calls on to the others would multiply the load.
-    else if (answer.code !== Code.Unavailable || reason === 'tooManyRequests')
-      return { answer, address, maybeDone: this.#maybeDone }
-    else if (reason === 'uninitialized') this.#blank++
+    else if (response.code !== Code.Unavailable || reason === 'tooManyRequests')
+      return { response, address, maybeDone: this.#maybeDone }
+    else if (reason === 'uninitialized') this.#uninitialized++
     if (reason === 'stopped') this.#stopped++
-    if (!answer.unknown) this.#refusal = answer
+    if (!response.unknown) this.#rejection = response
     return 'next'
   }
 
@@ -148,8 +149,8 @@ class CallTries {
    * first sent. This member also gets one more attempt, because the cause may be clock skew, which
    * the edge has just measured from the response.
    */
-  #onTooLate(answer: Answer, address: MemberAddress): 'lost' | 'next' {
-    this.#tooLate = answer
+  #onTooLate(response: CallResponse, address: MemberAddress): 'lost' | 'next' {
+    this.#tooLate = response
     this.#maybeDone = true
     if (this.#tooLateAt.includes(address)) return 'next'
     this.#tooLateAt = [...this.#tooLateAt, address]
@@ -161,9 +162,9 @@ class CallTries {
    */
   inVain(asked: number): CallResult {
     const gone = this.#stopped === asked
-    if (this.#tooLate !== undefined) return { answer: this.#tooLate, maybeDone: true }
+    if (this.#tooLate !== undefined) return { response: this.#tooLate, maybeDone: true }
     if (this.#isWrite && this.#maybeDone) return { ...UNKNOWN, gone }
-    return { answer: this.#refusal ?? TIMEOUT, notCreated: this.#blank === asked, gone }
+    return { response: this.#rejection ?? TIMEOUT, notCreated: this.#uninitialized === asked, gone }
   }
 }
 
@@ -173,9 +174,9 @@ function isUnknown({ token, closed, seen }: Call): boolean {
 }
 
 /** Whether a member may return this error without proposing the write. */
-function isTurnedAway(answer: Answer): boolean {
-  const { code } = answer
-  const reason = reasonOf(answer)
+function isTurnedAway(response: CallResponse): boolean {
+  const { code } = response
+  const reason = reasonOf(response)
   return (
     code === Code.ResourceExhausted ||
     code === Code.DataLoss ||

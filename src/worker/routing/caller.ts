@@ -1,10 +1,10 @@
 /** What routing needs to know about the request that makes a call. */
 import type { MemoryEnv } from '../../durable/memory.ts'
 import type { RequestScope } from '../context/context.ts'
-import type { FoundersEnv } from './cluster-locations.ts'
+import type { InitialMembersEnv } from './cluster-locations.ts'
 
 /** The Worker's configuration. */
-export interface MembersEnv extends FoundersEnv, MemoryEnv {
+export interface MembersEnv extends InitialMembersEnv, MemoryEnv {
   readonly MEMBERS: DurableObjectNamespace
 }
 

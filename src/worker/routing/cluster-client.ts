@@ -14,7 +14,7 @@ import type { ClientCall, MemberClient, Target, Verified } from '../context/cont
 import { rememberUser, userOfToken } from '../context/owner.ts'
 import { reasonOf } from '../context/reason.ts'
 import { askKnown, askStranger, mayTry, rememberIssued, wasGood } from '../identity/token-tries.ts'
-import type { Answer, Call } from '../transport/call-batcher.ts'
+import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { laneOf, servedAlone } from '../transport/lanes.ts'
 import { type CallResult, tryEach } from './call-failover.ts'
 import type { Caller } from './caller.ts'
@@ -31,7 +31,7 @@ import {
   isHidden,
   isOfPassword,
   pretend,
-  refusalOf,
+  rejectionOf,
   verifiedAt,
 } from './hidden.ts'
 import { askable, knownVersion, type MemberAddress } from './member-addresses.ts'
@@ -46,7 +46,7 @@ const { Method } = quorate.member
  */
 const LOOK_AGAIN_MS = 2000
 
-const TIMEOUT: Answer = Errors.timeout().fields
+const TIMEOUT: CallResponse = Errors.timeout().fields
 
 /** By cluster: when the default cluster was last asked where it is. */
 const lookedAgain = new Map<string, number>()
@@ -62,7 +62,7 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
       const { method, requestId, named, token, closed } = fields
       const trace = caller.trace?.nameOf(named ? undefined : requestId)
       if (trace) call.trace = trace
-      const carry = (): Promise<Answer> =>
+      const carry = (): Promise<CallResponse> =>
         new ClusterCall(call, target, caller, {
           verified,
           firstSentAt,
@@ -87,12 +87,12 @@ async function learnUser(
   cluster: string,
   token: string,
   call: Call,
-  carry: () => Promise<Answer>,
-): Promise<Answer> {
+  carry: () => Promise<CallResponse>,
+): Promise<CallResponse> {
   call.audited = true
-  const answer = await carry()
-  if (answer.user) rememberUser(cluster, token, answer.user)
-  return answer
+  const response = await carry()
+  if (response.user) rememberUser(cluster, token, response.user)
+  return response
 }
 
 /** What a caller wants of one call, beside what its member is told. */
@@ -111,7 +111,7 @@ interface Wanted {
 }
 
 /** An answer for the caller, or the place where the call is tried next. */
-type Step = { readonly answer: Answer } | { readonly next: ClusterLocation | EtcdError }
+type Step = { readonly response: CallResponse } | { readonly next: ClusterLocation | EtcdError }
 
 /** Guards one call until it is answered: its cluster may turn out to be somewhere else. */
 class ClusterCall {
@@ -141,7 +141,7 @@ class ClusterCall {
   }
 
   /** Carries the call to the place where the cluster is, or turns out to be. */
-  async carry(): Promise<Answer> {
+  async carry(): Promise<CallResponse> {
     let place: ClusterLocation | EtcdError | null = knownLocation(
       this.#target.cluster,
       this.#caller.env,
@@ -152,7 +152,7 @@ class ClusterCall {
       if (place instanceof EtcdError)
         return isHidden(place, this.#closed) ? this.#pretend() : place.fields
       const step = await this.#askAt(place)
-      if ('answer' in step) return step.answer
+      if ('answer' in step) return step.response
       place = step.next
     }
   }
@@ -172,7 +172,7 @@ class ClusterCall {
   }
 
   /** What a caller hears that may not know whether there is such a cluster. */
-  #pretend(): Promise<Answer> {
+  #pretend(): Promise<CallResponse> {
     return pretend(this.#call, this.#caller, this.#deadline)
   }
 
@@ -186,20 +186,20 @@ class ClusterCall {
     const absent =
       this.#closed && member !== null && askable(presentMembers(place), member, alone).length === 0
     if (absent && !isOfPassword(call.method)) {
-      const refusal = await refusalOf(call, place, deadline, caller, verified)
-      if (refusal !== null) return { answer: refusal }
+      const rejection = await rejectionOf(call, place, deadline, caller, verified)
+      if (rejection !== null) return { response: rejection }
     }
     // A caller with a password hears that the member is absent only when the password was right.
     const isUnproven = call.method === Method.AUTH_RECORD || call.method === Method.AUTH_WRONG
     const asked = absent && isUnproven ? null : member
     const addresses = await askableMembers(place, asked, caller, alone)
-    if (addresses.length === 0) return { answer: Errors.memberNotFound().fields }
+    if (addresses.length === 0) return { response: Errors.memberNotFound().fields }
     if (verified) call.verified = verifiedAt(place, verified)
     if (forAll) {
       const tell = (address: MemberAddress) =>
         sendToMember({ ...call, timeoutMs }, address, place, deadline, caller)
       await Promise.all(addresses.map(tell))
-      return { answer: {} }
+      return { response: {} }
     }
     const version = knownVersion(place.key)
     const point = pointOf(caller.cf)
@@ -214,20 +214,20 @@ class ClusterCall {
   /** `version`: how new this isolate's knowledge of the members was when they were asked. */
   async #after(place: ClusterLocation, version: number, result: CallResult): Promise<Step> {
     const { cluster } = this.#target
-    const { answer } = result
-    const deleted = reasonOf(answer) === 'clusterDeleted'
+    const { response } = result
+    const deleted = reasonOf(response) === 'clusterDeleted'
     if (hasMoved(cluster, deleted, result.notCreated ?? false) && !this.#continues)
       return this.#afterMove(place, deleted, result)
     // None of the members that were asked is a member any more, and one of them knew the new
     // members.
     const { gone } = result
     if (gone && (await refreshIfOlder(place, version, this.#caller)) && this.#hasTime) {
-      if (answer.unknown) this.#call.retry = true
+      if (response.unknown) this.#call.retry = true
       return { next: place }
     }
-    if (answer.code === Code.Unavailable)
+    if (response.code === Code.Unavailable)
       this.#caller.waitUntil(lookAgain(cluster, place, this.#caller, this.#closed))
-    return result.notCreated ? this.#whereNotCreated(place, answer) : { answer }
+    return result.notCreated ? this.#whereNotCreated(place, response) : { response }
   }
 
   get #hasTime(): boolean {
@@ -239,20 +239,20 @@ class ClusterCall {
     forgetLocation(cluster, place)
     // The old cluster is gone, and the write with it. The caller did not ask for the write to be
     // done in another cluster.
-    if (result.maybeDone && this.#call.requestId) return { answer: { ...TIMEOUT, unknown: true } }
+    if (result.maybeDone && this.#call.requestId) return { response: { ...TIMEOUT, unknown: true } }
     const next = await this.#find(place)
     if (next instanceof EtcdError || next.key !== place.key) return { next }
-    if (this.#isHidden) return { answer: await this.#pretend() }
-    return { answer: deleted ? result.answer : notCreated(cluster).fields }
+    if (this.#isHidden) return { response: await this.#pretend() }
+    return { response: deleted ? result.response : notCreated(cluster).fields }
   }
 
   /** Nobody has created the cluster. On a developer's machine its first call does. */
-  async #whereNotCreated(place: ClusterLocation, answer: Answer): Promise<Step> {
+  async #whereNotCreated(place: ClusterLocation, response: CallResponse): Promise<Step> {
     const { cluster } = this.#target
-    if (this.#isHidden) return { answer: await this.#pretend() }
+    if (this.#isHidden) return { response: await this.#pretend() }
     if (!(this.#caller.autoCreate && cluster === DEFAULT_CLUSTER))
-      return { answer: notCreated(cluster).fields }
-    if (Date.now() + CREATION_POLL_MS >= this.#deadline) return { answer }
+      return { response: notCreated(cluster).fields }
+    if (Date.now() + CREATION_POLL_MS >= this.#deadline) return { response }
     await createDefaultCluster(this.#deadline, this.#caller)
     return { next: place }
   }

@@ -9,7 +9,7 @@ import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64 } from '../../proto/int64.ts'
 import type { MemberClient } from '../context/contract.ts'
-import type { Answer, Call } from '../transport/call-batcher.ts'
+import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { pause } from '../transport/pause.ts'
 import type { Caller } from './caller.ts'
 import { homeRecord, locationOfRecord, rememberLocation } from './cluster-locations.ts'
@@ -24,11 +24,11 @@ const CREATION_MS = 2000
 /** A step to the first founder that is lost is sent again. */
 const STEP_RETRIES: Retries = { triesAtOne: 5, pauseMs: backoffMs }
 
-const NO_FOUNDERS: Answer = {
+const NO_INITIAL_MEMBERS: CallResponse = {
   code: Code.FailedPrecondition,
   message: 'quorate: QUORATE_MEMBERS names no members',
 }
-const TIMEOUT: Answer = Errors.timeout().fields
+const TIMEOUT: CallResponse = Errors.timeout().fields
 
 /**
  * Until when a request of this isolate is making the default cluster, milliseconds since the epoch.
@@ -43,19 +43,19 @@ export async function createCluster(
   record: ClusterRecord,
   caller: Caller,
   restored?: quorate.member.IRestored,
-): Promise<Answer> {
+): Promise<CallResponse> {
   const location = rememberLocation(record)
-  const [first] = location.founders
-  if (!first) return NO_FOUNDERS
-  const named = location.founders.map(({ name, object, region }, i) => {
-    return { name, object, region, clientUrl: record.founders[i]?.clientUrl ?? '' }
+  const [first] = location.initialMembers
+  if (!first) return NO_INITIAL_MEMBERS
+  const named = location.initialMembers.map(({ name, object, region }, i) => {
+    return { name, object, region, clientUrl: record.initialMembers[i]?.clientUrl ?? '' }
   })
   const { name: cluster, generation, id } = record
   const made = {
     cluster,
     generation,
     id: fromU64(id),
-    founders: named,
+    initialMembers: named,
     ...(restored ? { restored } : {}),
   }
   const body = quorate.member.CreateRequest.encode(made).finish()
@@ -67,21 +67,21 @@ export async function createCluster(
     Date.now() + PROPOSAL_TIMEOUT_MS,
     caller,
   )
-  return outcome.kind === 'answered' ? outcome.answer : TIMEOUT
+  return outcome.kind === 'answered' ? outcome.response : TIMEOUT
 }
 
 /**
  * The client of the first founder, blank or not. A lost step is sent again, so each step may come
  * twice.
  */
-export function founderClient(record: ClusterRecord, caller: Caller): MemberClient {
+export function initialMemberClient(record: ClusterRecord, caller: Caller): MemberClient {
   const location = locationOfRecord(record)
-  const [first] = location.founders
+  const [first] = location.initialMembers
   return {
     async call({ method, body, timeoutMs }) {
-      if (!first) return NO_FOUNDERS
+      if (!first) return NO_INITIAL_MEMBERS
       const time = { deadline: Date.now() + timeoutMs, caller }
-      const answer = await tryInTurn([first], STEP_RETRIES, time, async ({ address }) => {
+      const response = await tryInTurn([first], STEP_RETRIES, time, async ({ address }) => {
         const outcome = await sendToMember(
           { method, body, timeoutMs },
           address,
@@ -89,10 +89,10 @@ export function founderClient(record: ClusterRecord, caller: Caller): MemberClie
           time.deadline,
           caller,
         )
-        if (outcome.kind === 'answered') return outcome.answer
+        if (outcome.kind === 'answered') return outcome.response
         return outcome.kind === 'lost' && Date.now() < time.deadline ? 'lost' : TIMEOUT
       })
-      return answer ?? TIMEOUT
+      return response ?? TIMEOUT
     },
   }
 }

@@ -14,7 +14,7 @@ import type { MemberAddress } from './member-addresses.ts'
 import { remember } from './remember.ts'
 
 /** The Worker's configuration: the default cluster's founders. */
-export interface FoundersEnv {
+export interface InitialMembersEnv {
   readonly QUORATE_MEMBERS?: string
   readonly QUORATE_REGIONS?: string
   /**
@@ -34,7 +34,7 @@ export interface ClusterLocation {
    */
   readonly key: string
   /** The first one makes the cluster. */
-  readonly founders: readonly MemberAddress[]
+  readonly initialMembers: readonly MemberAddress[]
 }
 
 /** The region of a founder for which the configuration names none. */
@@ -48,7 +48,7 @@ const absent = new Map<string, number>()
 const homes = new Map<string, ClusterLocation>()
 
 /** Null: the default cluster has to be asked. */
-export function knownLocation(cluster: string, env: FoundersEnv): ClusterLocation | null {
+export function knownLocation(cluster: string, env: InitialMembersEnv): ClusterLocation | null {
   return cluster === DEFAULT_CLUSTER ? homeOf(env) : (locations.get(cluster) ?? null)
 }
 
@@ -77,7 +77,7 @@ export function forgetLocation(cluster: string, location: ClusterLocation | null
   if (location === null || locations.get(cluster) === location) locations.delete(cluster)
 }
 
-function homeOf(env: FoundersEnv): ClusterLocation {
+function homeOf(env: InitialMembersEnv): ClusterLocation {
   const key = `${env.QUORATE_MEMBERS} ${env.QUORATE_REGIONS}`
   const known = homes.get(key)
   if (known !== undefined) return known
@@ -87,10 +87,10 @@ function homeOf(env: FoundersEnv): ClusterLocation {
 }
 
 /** The default cluster's record before it is made: the founder that makes it draws its id. */
-export function homeRecord(env: FoundersEnv): ClusterRecord {
+export function homeRecord(env: InitialMembersEnv): ClusterRecord {
   const urls = parseClientURLs(env.QUORATE_CLIENT_URLS ?? '')
-  const { members, regions } = configuredFounders(env)
-  const founders = members.map((name, i) => {
+  const { members, regions } = configuredInitialMembers(env)
+  const initialMembers = members.map((name, i) => {
     const region = regions[i] ?? DEFAULT_REGION
     return { name, region: region === ANYWHERE ? '' : region, clientUrl: urls.get(name) ?? '' }
   })
@@ -100,12 +100,12 @@ export function homeRecord(env: FoundersEnv): ClusterRecord {
     id: clusterId(0n),
     ready: false,
     restored: false,
-    founders,
+    initialMembers,
   }
 }
 
 /** Members of a new cluster and their regions, where the caller names none. */
-export function configuredFounders(env: FoundersEnv): {
+export function configuredInitialMembers(env: InitialMembersEnv): {
   readonly members: readonly string[]
   readonly regions: readonly string[]
 } {
@@ -118,15 +118,15 @@ export function configuredFounders(env: FoundersEnv): {
 export function locationOfRecord({
   name: cluster,
   generation,
-  founders,
+  initialMembers,
 }: ClusterRecord): ClusterLocation {
   const key = keyOf(cluster, generation)
-  const addresses = founders.map(({ name, region }) => ({
+  const addresses = initialMembers.map(({ name, region }) => ({
     name,
     object: `${key}/${name}`,
     region,
     learner: false,
     joining: false,
   }))
-  return { cluster, key, founders: addresses }
+  return { cluster, key, initialMembers: addresses }
 }

@@ -9,7 +9,7 @@ import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { Verified } from '../context/contract.ts'
-import type { Answer, Call } from '../transport/call-batcher.ts'
+import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { laneOf } from '../transport/lanes.ts'
 import { tryEach } from './call-failover.ts'
 import type { Caller } from './caller.ts'
@@ -25,7 +25,7 @@ import { inOrder, presentMembers, SHORTEST_TRY_MS, sendToMember } from './member
 import { pointOf } from './nearness.ts'
 
 const { Method } = quorate.member
-const TIMEOUT: Answer = Errors.timeout().fields
+const TIMEOUT: CallResponse = Errors.timeout().fields
 const NOTHING = new Uint8Array(0)
 
 /** Why a cluster that is on record can't be asked yet. */
@@ -68,7 +68,7 @@ export async function findQuietly(
     const call = { method: Method.CLUSTER_FIND, body, timeoutMs: Math.max(1, until - Date.now()) }
     const outcome = await sendToMember(call, address, home, until, caller)
     if (outcome.kind !== 'answered') continue
-    const { code, message, body: found } = outcome.answer
+    const { code, message, body: found } = outcome.response
     if (code) {
       why = message ?? ''
       continue
@@ -110,13 +110,13 @@ export function isOfPassword(method: Call['method']): boolean {
  * The reason why a caller is not let in at all, whichever member is meant; null: it is let in.
  * Asks one member, as a call to a member that is there does.
  */
-export async function refusalOf(
+export async function rejectionOf(
   { token, closed, seen, requireLeader }: Call,
   where: ClusterLocation,
   deadline: number,
   caller: Caller,
   verified: Verified | undefined,
-): Promise<Answer | null> {
+): Promise<CallResponse | null> {
   const call: Call = {
     method: Method.AUTH_ADMIT,
     body: NOTHING,
@@ -124,8 +124,8 @@ export async function refusalOf(
   }
   if (verified) call.verified = verifiedAt(where, verified)
   const [nearest] = inOrder(presentMembers(where), where.key, pointOf(caller.cf), laneOf(call))
-  const { answer } = await tryEach(call, nearest ? [nearest] : [], deadline, where, caller)
-  return answer.code ? answer : null
+  const { response } = await tryEach(call, nearest ? [nearest] : [], deadline, where, caller)
+  return response.code ? response : null
 }
 
 /**
@@ -138,7 +138,7 @@ export async function pretend(
   { method, token, closed }: Call,
   caller: Caller,
   deadline: number,
-): Promise<Answer> {
+): Promise<CallResponse> {
   const home = knownLocation(DEFAULT_CLUSTER, caller.env)
   const password = method === Method.AUTH_RECORD
   const call: Call = {
@@ -148,9 +148,9 @@ export async function pretend(
   }
   const addresses =
     home === null ? [] : inOrder(presentMembers(home), home.key, pointOf(caller.cf), laneOf(call))
-  const answer =
-    home === null ? TIMEOUT : (await tryEach(call, addresses, deadline, home, caller)).answer
-  if (password) return answer.code ? { body: NOTHING } : answer
+  const response =
+    home === null ? TIMEOUT : (await tryEach(call, addresses, deadline, home, caller)).response
+  if (password) return response.code ? { body: NOTHING } : response
   return Errors.invalidAuthToken().fields
 }
 

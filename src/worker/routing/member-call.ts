@@ -88,7 +88,7 @@ export async function sendToMember(
   const own = new RequestSender(address, cluster, caller, call)
   const first = await batcher.send(call, deadline, own)
   const outcome =
-    first.kind === 'answered' && first.answer.deferred
+    first.kind === 'answered' && first.response.deferred
       ? await fetchDeferred(call, first, deadline, own)
       : first
   if (outcome.kind === 'answered') {
@@ -96,7 +96,7 @@ export async function sendToMember(
       address.name,
       outcome.sentAt - began,
       Date.now() - outcome.sentAt,
-      outcome.answer,
+      outcome.response,
     )
     if (outcome.leader !== '') remember(leaders, key, outcome.leader)
     if (outcome.membersVersion > knownVersion(key) && call.method !== Method.MEMBER_ADDRESSES)
@@ -127,7 +127,7 @@ function note(
   } else if (outcome.kind === 'answered') {
     breaker.onSuccess(address.object)
     // A member that is cut off from the others waits for them as long as it may, and answers so.
-    const inVain = outcome.answer.unknown || outcome.answer.code === Code.Unavailable
+    const inVain = outcome.response.unknown || outcome.response.code === Code.Unavailable
     if (!inVain) breaker.onSuccess(lane)
     else if (patient && now - began >= SHORTEST_TRY_MS / 2) breaker.onFailure(lane, now)
   }
@@ -196,21 +196,21 @@ class RequestSender implements Sender {
     this.#caller.subrequests?.add()
     // The edge counts the tries and their time itself, so the platform must not send a list again.
     const options = { ...hintOf(region), retry: { maxRetries: 0 } }
-    const answer = await MEMBERS.get(MEMBERS.idFromName(object), options).fetch(
+    const response = await MEMBERS.get(MEMBERS.idFromName(object), options).fetch(
       `${EDGE_ORIGIN}/${object}`,
       { method: 'POST', body },
     )
-    if (answer.status !== 200) {
-      await answer.body?.cancel()
-      throw new Error(`the door of ${object} answered ${answer.status}`)
+    if (response.status !== 200) {
+      await response.body?.cancel()
+      throw new Error(`the door of ${object} answered ${response.status}`)
     }
-    return new Uint8Array(await answer.arrayBuffer())
+    return new Uint8Array(await response.arrayBuffer())
   }
 }
 
 /** The members as far as this isolate knows: as a member told, else the founders. */
-export function presentMembers({ key, founders }: ClusterLocation): readonly MemberAddress[] {
-  return knownMembers(key) ?? founders
+export function presentMembers({ key, initialMembers }: ClusterLocation): readonly MemberAddress[] {
+  return knownMembers(key) ?? initialMembers
 }
 
 /** Asks one member after the other for the list of members, until one answers. */
@@ -228,8 +228,8 @@ export async function refresh(
       Date.now() + SHORTEST_TRY_MS,
       caller,
     )
-    if (outcome.kind !== 'answered' || outcome.answer.code) continue
-    learnMembers(location.key, outcome.answer.body ?? new Uint8Array(0))
+    if (outcome.kind !== 'answered' || outcome.response.code) continue
+    learnMembers(location.key, outcome.response.body ?? new Uint8Array(0))
     return
   }
 }

@@ -7,13 +7,13 @@ import { hintOf } from '../../cluster/regions.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { WATCH_OPEN_MS } from '../../limits.ts'
 import {
-  type Answer,
+  type CallResponse,
   type MemberSocket,
   Method,
   type Target,
   type WatchCall,
 } from '../context/contract.ts'
-import { errorOfRefusal } from '../context/reason.ts'
+import { errorOfRejection } from '../context/reason.ts'
 import type { Caller } from './caller.ts'
 import {
   askableMembers,
@@ -65,17 +65,17 @@ export async function membersWatch(
       call,
     )
     if (!(result instanceof EtcdError)) return result
-    const blank = result.reason === 'uninitialized'
-    if (hasMoved(cluster, result.reason === 'clusterDeleted', blank)) {
+    const uninitialized = result.reason === 'uninitialized'
+    if (hasMoved(cluster, result.reason === 'clusterDeleted', uninitialized)) {
       forgetLocation(cluster, where)
       found = await findLocation(cluster, caller, deadline, true)
       if (!(found instanceof EtcdError) && found.key === where.key)
-        throw blank ? notCreated(cluster) : result
+        throw uninitialized ? notCreated(cluster) : result
       continue
     }
     if (result.code === Code.Unavailable)
       caller.waitUntil(lookAgain(cluster, where, caller, closed))
-    if (!blank) throw result
+    if (!uninitialized) throw result
     if (!caller.autoCreate) throw notCreated(cluster)
     if (Date.now() + CREATION_POLL_MS >= deadline) throw result
     await createDefaultCluster(deadline, caller)
@@ -91,7 +91,7 @@ async function checkAdmission(
   caller: Caller,
   { token, verified, closed }: WatchCall,
 ): Promise<void> {
-  const answer = await clusterClient(target, caller).call({
+  const response = await clusterClient(target, caller).call({
     method: Method.AUTH_ADMIT,
     body: new Uint8Array(0),
     timeoutMs: WATCH_OPEN_MS,
@@ -100,7 +100,7 @@ async function checkAdmission(
     ...(token === null ? {} : { token }),
     ...(verified === null ? {} : { verified }),
   })
-  if (answer.code) throw errorOfRefusal(answer)
+  if (response.code) throw errorOfRejection(response)
 }
 
 /**
@@ -114,9 +114,9 @@ async function openAtOne(
   caller: Caller,
   call: WatchCall,
 ): Promise<MemberSocket | EtcdError> {
-  let blank: EtcdError | null = null
+  let uninitialized: EtcdError | null = null
   let blanks = 0
-  let refusal: EtcdError | null = null
+  let rejection: EtcdError | null = null
   const time = { deadline, caller }
   const result = await tryInTurn(addresses, RETRIES, time, async ({ address, left, waiting }) => {
     const opened = await open(where, address, left / (waiting + 1), caller, call)
@@ -127,15 +127,15 @@ async function openAtOne(
     }
     const { error } = opened
     if (error.reason === 'uninitialized') {
-      blank = error
+      uninitialized = error
       blanks++
-    } else if (error.code === Code.Unavailable) refusal = error
+    } else if (error.code === Code.Unavailable) rejection = error
     else return error
     return 'next'
   })
   if (result !== null) return result
-  if (blank !== null && blanks === addresses.length) return blank
-  return refusal ?? Errors.timeout()
+  if (uninitialized !== null && blanks === addresses.length) return uninitialized
+  return rejection ?? Errors.timeout()
 }
 
 async function open(
@@ -177,7 +177,7 @@ async function open(
 async function read(response: Response): Promise<Opened> {
   if (response.webSocket !== null) return { kind: 'socket', socket: response.webSocket }
   try {
-    return { kind: 'refused', error: errorOfRefusal((await response.json()) as Answer) }
+    return { kind: 'refused', error: errorOfRejection((await response.json()) as CallResponse) }
   } catch {
     return { kind: 'lost' }
   }

@@ -22,7 +22,7 @@ import { writeJSON } from '../../proto/json/protojson.ts'
 import { authRevision } from '../../types.ts'
 import type { CallOptions, RequestScope } from '../context/context.ts'
 import { AS_OWNER } from '../context/context.ts'
-import { type Answer, type MemberClient, Method } from '../context/contract.ts'
+import { type CallResponse, type MemberClient, Method } from '../context/contract.ts'
 import { mintRequestId } from '../context/ids.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import { hasOwner } from '../identity/access-mode.ts'
@@ -90,7 +90,7 @@ async function recordOf({
 }: Omit<Attempt, 'counted' | 'password'>): Promise<quorate.member.AuthRecord> {
   const body = new TextEncoder().encode(name)
   const call = callOf(Method.AUTH_RECORD, body, false, options)
-  const answer = await whenNotBusy(async () => {
+  const response = await whenNotBusy(async () => {
     const one = await callMember(
       client,
       network === null ? call : { ...call, network },
@@ -98,16 +98,16 @@ async function recordOf({
     )
     return one.reason === 'loginsPending' ? 'busy' : one
   }, waitUntil - Date.now())
-  const error = errorOf(answer)
+  const error = errorOf(response)
   if (error !== null) throw error
-  return quorate.member.AuthRecord.decode(answer.body ?? new Uint8Array(0))
+  return quorate.member.AuthRecord.decode(response.body ?? new Uint8Array(0))
 }
 
 /** How an attempt is charged at the edge: the method of `Guesses` that settles it. */
 type Charge = 'right' | 'wrong' | 'giveBack' | 'undo'
 
 /** Runs an attempt that was taken from the rate limiter, and settles it exactly once. */
-async function settledAttempt(a: Attempt, env: AuthEnv): Promise<Answer> {
+async function settledAttempt(a: Attempt, env: AuthEnv): Promise<CallResponse> {
   let charge = 'wrong' as Charge
   try {
     return await attempt(a, env, (known) => {
@@ -123,7 +123,11 @@ async function settledAttempt(a: Attempt, env: AuthEnv): Promise<Answer> {
  * costs a hash, so that its time tells nobody which users exist. Where the deployment is closed,
  * its words don't tell either. The attempt counts as a wrong guess unless `charge` is called.
  */
-async function attempt(a: Attempt, env: AuthEnv, charge: (as: Charge) => void): Promise<Answer> {
+async function attempt(
+  a: Attempt,
+  env: AuthEnv,
+  charge: (as: Charge) => void,
+): Promise<CallResponse> {
   for (let round = 0; round < MAX_STALE_CHECKS; round++) {
     const record = await recordOf(a).catch((error: unknown) => {
       // Who tries until a cluster has a leader again guesses at nothing. A time that the caller has
@@ -230,7 +234,7 @@ export async function authenticate(
       ? null
       : { name, counted: user, password, client, options: anonymous, network, waitUntil }
   await whenNotBusy(() => takeAttempt(user, network), waitMs)
-  const answer = await audit(context, change, 'password', async () => {
+  const response = await audit(context, change, 'password', async () => {
     if (attempted !== null) return settledAttempt(attempted, context.env)
     guesses.wrong(null, network)
     await checkPassword(password, NOTHING, context.env)
@@ -239,7 +243,7 @@ export async function authenticate(
   // A member that issues the token already knows that the password was right.
   if (attempted !== null && usesJwt(context.env))
     context.waitUntil(report(Method.AUTH_RIGHT, attempted))
-  return { message: bodyOf(answer) }
+  return { message: bodyOf(response) }
 }
 
 /**
@@ -265,7 +269,7 @@ export async function isOwnersCredential(
 export async function bootstrap<E extends PasswordEnv>(
   context: RequestScope<E>,
   password: string,
-): Promise<Answer> {
+): Promise<CallResponse> {
   const isDefault = context.target.cluster === DEFAULT_CLUSTER
   const call = {
     method: Method.AUTH_BOOTSTRAP,
@@ -309,11 +313,11 @@ export async function authIsOn<E>(context: RequestScope<E>): Promise<boolean> {
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
   }
-  const answer = await callMember(context.ports.client(context.target, context), call, false)
-  const error = errorOf(answer)
+  const response = await callMember(context.ports.client(context.target, context), call, false)
+  const error = errorOf(response)
   if (error !== null) throw error
   const json = new TextDecoder().decode(
-    writeJSON('AuthStatusResponse', answer.body ?? new Uint8Array(0)),
+    writeJSON('AuthStatusResponse', response.body ?? new Uint8Array(0)),
   )
   return (JSON.parse(json) as { enabled?: boolean }).enabled ?? false
 }

@@ -8,7 +8,7 @@ import { type ClusterState, Filling, putKeys, putSizes } from '../../backup/inde
 import { layout, PAGE_BYTES, Writer } from '../../bbolt/index.ts'
 import { membershipFromWire } from '../../cluster/membership.ts'
 import { EtcdError } from '../../errors.ts'
-import { BACKUP_MEMORY_BYTES, LONG_ANSWER_MS, PAGE_HOLD_MS } from '../../limits.ts'
+import { BACKUP_MEMORY_BYTES, LONG_RESPONSE_MS, PAGE_HOLD_MS } from '../../limits.ts'
 import { BACKUP_FORMAT } from '../../mvcc/index.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
@@ -30,7 +30,7 @@ export const SHA_BYTES = 32
  * Bytes of a file that leave at a time: the platform takes as long for each as it takes to lay out
  * some hundred versions.
  */
-export const FILE_PIECE_BYTES = 256 * 1024
+export const FILE_CHUNK_BYTES = 256 * 1024
 
 /** Milliseconds until a member that is asked how far its log goes counts as one that can't say. */
 const LOOK_TIMEOUT_MS = 2000
@@ -58,7 +58,7 @@ export interface Backup {
    * The database's bytes in pieces of `size` (the last may be shorter), then its SHA-256 as one
    * piece. Throws an EtcdError where the member no longer has the state.
    */
-  pieces(size: number): AsyncGenerator<Uint8Array>
+  chunks(size: number): AsyncGenerator<Uint8Array>
 }
 
 /** Throws the member's refusal. */
@@ -170,15 +170,15 @@ export async function layOut(begun: Begun, account: Account): Promise<Backup> {
 
   const layingOut = layout()
   const sizes = new Filling(layingOut, putSizes)
-  for await (const piece of pass(true)) sizes.take(piece)
+  for await (const chunk of pass(true)) sizes.take(chunk)
   sizes.end(begun.state)
   const plan = layingOut.finish()
 
   async function* database(size: number): AsyncGenerator<Uint8Array> {
     const writer = new Writer(plan, size)
     const filling = new Filling(writer.database, putKeys)
-    for await (const piece of pass(false)) {
-      filling.take(piece)
+    for await (const chunk of pass(false)) {
+      filling.take(chunk)
       yield* writer.ready()
     }
     filling.end(begun.state)
@@ -189,7 +189,7 @@ export async function layOut(begun: Begun, account: Account): Promise<Backup> {
   return {
     revision: begun.revision,
     databaseBytes: plan.pages * PAGE_BYTES,
-    pieces: (size) => withSum(database(size)),
+    chunks: (size) => withSum(database(size)),
   }
 }
 
@@ -198,11 +198,11 @@ function ids(list: quorate.member.IConfState['voters']): bigint[] {
 }
 
 /** The pieces, then their SHA-256. */
-async function* withSum(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* withSum(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const sha = new Sha256()
-  for await (const piece of pieces) {
-    await sha.update(piece)
-    yield piece
+  for await (const chunk of chunks) {
+    await sha.update(chunk)
+    yield chunk
   }
   yield await sha.digest()
 }
@@ -217,10 +217,10 @@ async function* rows(
   from: Uint8Array,
   sizes: boolean,
 ): AsyncGenerator<Uint8Array> {
-  const ask = (cursor: Uint8Array): Promise<Piece> => call(client, options, { cursor, sizes })
-  let piece = await ask(from)
-  while (piece.next.length > 0) {
-    const cursor = piece.next
+  const ask = (cursor: Uint8Array): Promise<Chunk> => call(client, options, { cursor, sizes })
+  let chunk = await ask(from)
+  while (chunk.next.length > 0) {
+    const cursor = chunk.next
     let rest = cursor
     // A failure counts only if the piece can't be had when its turn comes.
     const coming = ask(cursor).then(
@@ -230,7 +230,7 @@ async function* rows(
       },
       () => null,
     )
-    const until = Date.now() + LONG_ANSWER_MS
+    const until = Date.now() + LONG_RESPONSE_MS
     const hold = (): void => {
       // If that fails, the next piece says so.
       if (rest.length > 0 && Date.now() < until)
@@ -238,17 +238,17 @@ async function* rows(
     }
     const holding = setInterval(hold, PAGE_HOLD_MS)
     try {
-      yield piece.body
+      yield chunk.body
     } finally {
       clearInterval(holding)
     }
-    piece = (await coming) ?? (await ask(cursor))
+    chunk = (await coming) ?? (await ask(cursor))
   }
-  yield piece.body
+  yield chunk.body
 }
 
 /** What a member answers, and the cursor of what comes after it; empty: nothing does. */
-interface Piece {
+interface Chunk {
   readonly body: Uint8Array
   readonly next: Uint8Array
 }
@@ -257,13 +257,13 @@ async function call(
   client: MemberClient,
   options: CallOptions,
   request: quorate.member.IBackupRequest,
-): Promise<Piece> {
+): Promise<Chunk> {
   const body = quorate.member.BackupRequest.encode({ format: BACKUP_FORMAT, ...request }).finish()
-  const answer =
+  const response =
     !request.cursor || request.hold
       ? await callMember(client, callOf(Method.SNAPSHOT, body, false, options), false)
       : await askForRest(client, Method.SNAPSHOT, body, options, () => true)
-  const error = errorOf(answer)
+  const error = errorOf(response)
   if (error !== null) throw error
-  return { body: answer.body ?? NOTHING, next: answer.next ?? NOTHING }
+  return { body: response.body ?? NOTHING, next: response.next ?? NOTHING }
 }

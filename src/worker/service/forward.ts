@@ -3,7 +3,7 @@
 import type { Rpc, RpcName } from '../../etcd/generated/rpcs.ts'
 import { checkDeleteRange, checkPut, checkRange, checkTxn, proposable } from '../../etcd/rpcs.ts'
 import type { CallContext } from '../context/context.ts'
-import type { Answer, MemberClient, Method } from '../context/contract.ts'
+import type { CallResponse, MemberClient, Method } from '../context/contract.ts'
 import {
   checkChangePassword,
   checkUserAdd,
@@ -51,9 +51,9 @@ export async function forward(
   validate(rpc, request)
   const { options, memory, owner } = context
   const client = context.ports.client(context.target, context)
-  const answer = await auditAndCall(rpc, method, request, client, context)
+  const response = await auditAndCall(rpc, method, request, client, context)
   const wanted = (): boolean => !context.signal?.aborted
-  return respond(rpc, answer, { client, options, memory, owner, wanted }, encoding)
+  return respond(rpc, response, { client, options, memory, owner, wanted }, encoding)
 }
 
 function auditAndCall(
@@ -62,7 +62,7 @@ function auditAndCall(
   request: Uint8Array,
   client: MemberClient,
   context: CallContext<PasswordEnv>,
-): Promise<Answer> {
+): Promise<CallResponse> {
   const { options } = context
   const call = callOf(method, request, rpc.write, options)
   const change = changeOf(method, request)

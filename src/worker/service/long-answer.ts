@@ -2,9 +2,9 @@
 import { STALLED_MS } from '../../base/memory-budget.ts'
 import { Errors } from '../../errors.ts'
 import {
-  LONG_ANSWER_MS,
-  LONG_ANSWER_OVERHEAD_BYTES,
-  LONG_ANSWER_PIECE_BYTES,
+  LONG_RESPONSE_CHUNK_BYTES,
+  LONG_RESPONSE_MS,
+  LONG_RESPONSE_OVERHEAD_BYTES,
   MAX_PAGE_BYTES,
   NEXT_PAGE_TIMEOUT_MS,
   PAGE_FIRST_HOLD_MS,
@@ -40,13 +40,13 @@ export interface Account {
  * after LONG_ANSWER_MS, or if the client stalls while other callers need the memory.
  * `admitted` is what the transport had reserved for `first`, which is not checked again.
  */
-export function longAnswer(
+export function longResponse(
   first: Uint8Array,
   admitted: number,
   source: Source,
   { memory, owner }: Account,
 ): ReadableStream<Uint8Array> | null {
-  const deadline = Date.now() + LONG_ANSWER_MS
+  const deadline = Date.now() + LONG_RESPONSE_MS
   const ended = new AbortController()
   let rest = first
   let isEvicted = false
@@ -55,7 +55,7 @@ export function longAnswer(
     isEvicted = true
     rest = NOTHING
   })
-  const overhead = (): number => LONG_ANSWER_OVERHEAD_BYTES + source.cursorBytes
+  const overhead = (): number => LONG_RESPONSE_OVERHEAD_BYTES + source.cursorBytes
   reservation.resize(admitted)
   if (!reservation.tryResize(overhead() + rest.length)) {
     reservation.release()
@@ -114,8 +114,9 @@ export function longAnswer(
       reservation.touch()
     }
     // A copy: while the client stalls, a view would keep the whole page from being freed.
-    c.enqueue(new Uint8Array(rest.subarray(0, LONG_ANSWER_PIECE_BYTES)))
-    rest = rest.length > LONG_ANSWER_PIECE_BYTES ? rest.subarray(LONG_ANSWER_PIECE_BYTES) : NOTHING
+    c.enqueue(new Uint8Array(rest.subarray(0, LONG_RESPONSE_CHUNK_BYTES)))
+    rest =
+      rest.length > LONG_RESPONSE_CHUNK_BYTES ? rest.subarray(LONG_RESPONSE_CHUNK_BYTES) : NOTHING
   }
 
   return new ReadableStream<Uint8Array>(

@@ -2,28 +2,28 @@
 
 import { Code, Errors, EtcdError, unknownOutcome } from '../../errors.ts'
 import type { CallContext, CallOptions } from '../context/context.ts'
-import type { Answer, ClientCall, MemberClient } from '../context/contract.ts'
+import type { CallResponse, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
 import { mintRequestId } from '../context/ids.ts'
-import { errorOfRefusal } from '../context/reason.ts'
+import { errorOfRejection } from '../context/reason.ts'
 
 const NOTHING = new Uint8Array(0)
 const ROOT = new TextEncoder().encode('root')
 
 /** Returns the error in a member's response, or null if the call succeeded. */
-export function errorOf(answer: Answer): EtcdError | null {
-  const code = answer.code ?? 0
-  if (code === 0 && !answer.unknown) return null
-  if (answer.message)
-    return errorOfRefusal(code === 0 ? { ...answer, code: Code.Unavailable } : answer)
-  return answer.unknown ? Errors.timeout() : new EtcdError(code as Code, '')
+export function errorOf(response: CallResponse): EtcdError | null {
+  const code = response.code ?? 0
+  if (code === 0 && !response.unknown) return null
+  if (response.message)
+    return errorOfRejection(code === 0 ? { ...response, code: Code.Unavailable } : response)
+  return response.unknown ? Errors.timeout() : new EtcdError(code as Code, '')
 }
 
 /** Returns the message in a member's response. Throws its error, which may be an UnknownOutcome. */
-export function bodyOf(answer: Answer): Uint8Array {
-  const error = errorOf(answer)
-  if (error !== null) throw answer.unknown ? unknownOutcome(error) : error
-  return answer.body ?? NOTHING
+export function bodyOf(response: CallResponse): Uint8Array {
+  const error = errorOf(response)
+  if (error !== null) throw response.unknown ? unknownOutcome(error) : error
+  return response.body ?? NOTHING
 }
 
 /**
@@ -34,17 +34,17 @@ export async function callMember(
   client: MemberClient,
   call: ClientCall,
   ownTimeout: boolean,
-): Promise<Answer> {
+): Promise<CallResponse> {
   if (call.timeoutMs < 1) throw Errors.deadlineExceeded()
   const write = call.requestId !== undefined
   try {
     if (!ownTimeout) return await client.call(call)
     const timedOut = Promise.withResolvers<null>()
     const timer = setTimeout(() => timedOut.resolve(null), call.timeoutMs)
-    const answer = await Promise.race([client.call(call), timedOut.promise])
+    const response = await Promise.race([client.call(call), timedOut.promise])
     clearTimeout(timer)
-    if (answer !== null && answer.reason !== 'timeout') return answer
-    const unknown = answer === null ? write : (answer.unknown ?? false)
+    if (response !== null && response.reason !== 'timeout') return response
+    const unknown = response === null ? write : (response.unknown ?? false)
     return { ...Errors.deadlineExceeded().fields, unknown }
   } catch (e) {
     if (e instanceof EtcdError) throw e
@@ -84,7 +84,7 @@ export function admission(
   who: 'anybody' | 'root',
   client: MemberClient,
   options: CallOptions,
-): Promise<Answer> {
+): Promise<CallResponse> {
   const call = callOf(Method.AUTH_ADMIT, who === 'root' ? ROOT : NOTHING, false, options)
   return callMember(client, { ...call, audited: true }, options.ownTimeout)
 }

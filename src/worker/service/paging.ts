@@ -3,7 +3,7 @@
 import { Code, Errors, EtcdError, unknownOutcome } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import {
-  LONG_ANSWER_FROM_BYTES,
+  LONG_RESPONSE_FROM_BYTES,
   NEXT_PAGE_TIMEOUT_MS,
   PAGE_AGAIN_MS,
   PROPOSAL_TIMEOUT_MS,
@@ -11,10 +11,10 @@ import {
 } from '../../limits.ts'
 import type { PagedJSON } from '../../proto/json/protojson.ts'
 import type { CallOptions } from '../context/context.ts'
-import type { Answer, ClientCall, MemberClient } from '../context/contract.ts'
+import type { CallResponse, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
 import { pause } from '../transport/pause.ts'
-import { type Account, longAnswer, type Source } from './long-answer.ts'
+import { type Account, longResponse, type Source } from './long-answer.ts'
 import { bodyOf, callOf, errorOf } from './members.ts'
 import type { EncodedResponse } from './responses.ts'
 
@@ -37,14 +37,14 @@ export async function askForRest(
   body: Uint8Array,
   options: CallOptions,
   wanted: () => boolean,
-): Promise<Answer> {
+): Promise<CallResponse> {
   const until = Date.now() + NEXT_PAGE_TIMEOUT_MS
   for (let wait = PAGE_AGAIN_MS; ; wait *= 2) {
-    const answer = await client.call(restOf(method, body, options)).catch((e: unknown) => {
+    const response = await client.call(restOf(method, body, options)).catch((e: unknown) => {
       throw e instanceof EtcdError ? e : Errors.timeoutConnectionLost()
     })
-    const error = errorOf(answer)
-    if (error === null) return answer
+    const error = errorOf(response)
+    if (error === null) return response
     const isTransient = TRANSIENT.includes(error.code) && error.reason !== 'snapshotExpired'
     if (!isTransient || Date.now() + wait >= until || !wanted()) throw error
     await pause(wait)
@@ -119,17 +119,23 @@ export interface Paging extends Account {
  */
 export function respond(
   rpc: Rpc,
-  answer: Answer,
+  response: CallResponse,
   paging: Paging,
   encoding: ResponseEncoding,
 ): EncodedResponse {
-  const body = bodyOf(answer)
-  const next = answer.next ?? NOTHING
+  const body = bodyOf(response)
+  const next = response.next ?? NOTHING
   const paged = rpc.pages === null || next.length === 0 ? null : encoding.paged(rpc, rpc.pages)
   const first = paged === null ? encoding.whole(rpc, body) : paged.first(body)
-  if (paged === null && first.length < LONG_ANSWER_FROM_BYTES) return { body: first, length: null }
+  if (paged === null && first.length < LONG_RESPONSE_FROM_BYTES)
+    return { body: first, length: null }
   const admitted = (RESPONSE_COPIES - 1) * (body.length + next.length)
-  const stream = longAnswer(first, admitted, paged ? pages(paged, next, paging) : NO_PAGES, paging)
+  const stream = longResponse(
+    first,
+    admitted,
+    paged ? pages(paged, next, paging) : NO_PAGES,
+    paging,
+  )
   if (stream !== null) return { body: stream, length: paged ? null : first.length }
   // The JSON of many small keys is several times their size. A write has been applied by now.
   throw rpc.write ? unknownOutcome(Errors.tooManyRequests()) : Errors.tooManyRequests()

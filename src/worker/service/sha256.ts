@@ -8,8 +8,8 @@ export class Sha256 {
   readonly #stream = new crypto.DigestStream('SHA-256')
   readonly #writer = this.#stream.getWriter()
 
-  async update(piece: Uint8Array): Promise<void> {
-    await this.#writer.write(piece)
+  async update(chunk: Uint8Array): Promise<void> {
+    await this.#writer.write(chunk)
   }
 
   /** May be called once, at the end. */

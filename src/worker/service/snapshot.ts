@@ -19,7 +19,7 @@ export async function* snapshot(requests: MessageStream, call: RunningCall): Mes
   )
   yield []
   let remaining = backup.databaseBytes
-  for await (const blob of backup.pieces(SNAPSHOT_BLOB_BYTES)) {
+  for await (const blob of backup.chunks(SNAPSHOT_BLOB_BYTES)) {
     remaining = Math.max(0, remaining - blob.length)
     const response = new ReverseWriter(blob.length + 32)
     response.string(4, ETCD_STORAGE_VERSION)

@@ -2,9 +2,9 @@
 
 import { Code, type EtcdError, UnknownOutcome } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
-import { SESSION_PIECE_BYTES } from '../../limits.ts'
+import { SESSION_CHUNK_BYTES } from '../../limits.ts'
 import { requestFromJSON } from '../../proto/json/protojson.ts'
-import type { Call, Answer as SessionAnswer } from '../../proto/session.ts'
+import type { Call, CallResponse as SessionResponse } from '../../proto/session.ts'
 import { Trace } from '../context/trace.ts'
 import { toEtcdError } from '../logging/log.ts'
 import type { MessageQueue } from '../service/message-queue.ts'
@@ -116,7 +116,7 @@ export class OpenCall {
       do {
         while (!this.#isOver && this.#isBlocked) await this.#unblocked()
         if (this.#isOver) return
-        const chunk = message.subarray(at, at + SESSION_PIECE_BYTES)
+        const chunk = message.subarray(at, at + SESSION_CHUNK_BYTES)
         at += chunk.length
         this.#unacknowledged += chunk.length
         const isComplete = at === message.length && !continues
@@ -156,10 +156,10 @@ export class OpenCall {
     })
   }
 
-  #add(answer: SessionAnswer): void {
-    const timing = this.#owesTiming ? this.trace.timingFor(Boolean(answer.code)) : null
+  #add(response: SessionResponse): void {
+    const timing = this.#owesTiming ? this.trace.timingFor(Boolean(response.code)) : null
     this.#owesTiming = false
-    this.#session.outbox.add(timing === null ? answer : { ...answer, timing })
+    this.#session.outbox.add(timing === null ? response : { ...response, timing })
   }
 
   #end(code: Code): void {

@@ -2,13 +2,13 @@
 
 import {
   SESSION_BUFFER_BYTES,
-  SESSION_PIECE_BYTES,
+  SESSION_CHUNK_BYTES,
   SESSION_STALL_MS,
   SOCKET_IDLE_BYTES,
   SOCKET_POLL_MS,
 } from '../../limits.ts'
 import type { Reservation } from '../../ports.ts'
-import { type Answer, encodeAnswers } from '../../proto/session.ts'
+import { type CallResponse, encodeResponses } from '../../proto/session.ts'
 import type { RequestScope } from '../context/context.ts'
 
 /** What a session needs from a WebSocket. */
@@ -27,8 +27,8 @@ export class Outbox {
   readonly #socket: SessionSocket
   readonly #reservation: Reservation
   readonly #onStalled: () => void
-  #answers: Answer[] = []
-  #answerBytes = 0
+  #responses: CallResponse[] = []
+  #responseBytes = 0
   #isFlushScheduled = false
   #isOver = false
   #isOverBudget = false
@@ -50,7 +50,7 @@ export class Outbox {
 
   /** Whether streams and large responses must wait. Small responses never do. */
   get isFull(): boolean {
-    return this.#isOverBudget || this.#buffered + this.#answerBytes > SESSION_BUFFER_BYTES
+    return this.#isOverBudget || this.#buffered + this.#responseBytes > SESSION_BUFFER_BYTES
   }
 
   /** Whether unread responses exceed the caller's share of the budget. New calls must fail. */
@@ -59,11 +59,11 @@ export class Outbox {
   }
 
   /** Queues a response. It is sent at the end of the current event. */
-  add(answer: Answer): void {
+  add(response: CallResponse): void {
     if (this.#isOver) return
-    this.#answers.push(answer)
-    this.#answerBytes += (answer.message?.length ?? 0) + (answer.text?.length ?? 0)
-    if (this.#answerBytes >= SESSION_PIECE_BYTES) this.#flush()
+    this.#responses.push(response)
+    this.#responseBytes += (response.message?.length ?? 0) + (response.text?.length ?? 0)
+    if (this.#responseBytes >= SESSION_CHUNK_BYTES) this.#flush()
     else if (!this.#isFlushScheduled) {
       this.#isFlushScheduled = true
       queueMicrotask(() => {
@@ -99,10 +99,10 @@ export class Outbox {
   }
 
   #flush(): void {
-    if (this.#answers.length === 0) return
-    const message = encodeAnswers(this.#answers, this.#answerBytes)
-    this.#answers = []
-    this.#answerBytes = 0
+    if (this.#responses.length === 0) return
+    const message = encodeResponses(this.#responses, this.#responseBytes)
+    this.#responses = []
+    this.#responseBytes = 0
     this.#send(message)
   }
 

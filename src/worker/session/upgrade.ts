@@ -2,7 +2,7 @@
 
 import type { Identity, RequestScope } from '../context/context.ts'
 import { memoryOwner } from '../context/owner.ts'
-import { socketAnswer } from '../http/answer.ts'
+import { socketResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
 import { CLIENT_HEADER, isFromPort } from '../identity/client-address.ts'
@@ -14,12 +14,12 @@ import { Session } from './session.ts'
 export async function sessionSocket(http: RequestContext<SessionEnv>): Promise<Response> {
   // The gRPC port needs no token: each of its calls names a login, which is authenticated.
   if (await isFromPort(http.headers.get(CLIENT_HEADER), http.env))
-    return socketAnswer(openSession(http, 'port'), http.headers)
+    return socketResponse(openSession(http, 'port'), http.headers)
   const context = await callContext(http, true)
   await checkCredentials(context)
   // The check has told the edge whose token it is.
   const owner = memoryOwner(context, context.options)
-  return socketAnswer(openSession({ ...context, owner }, context.options), http.headers)
+  return socketResponse(openSession({ ...context, owner }, context.options), http.headers)
 }
 
 /** Starts a session and returns the client's end of its socket. Throws an EtcdError. */

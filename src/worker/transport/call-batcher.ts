@@ -28,10 +28,10 @@ import type { SharedTimers } from '../context/shared-timers.ts'
 import type { EdgeCounts } from './edge-counts.ts'
 import { pause } from './pause.ts'
 
-const { CallList, AnswerList, Method } = quorate.member
+const { CallBatch, ResponseBatch, Method } = quorate.member
 
 export type Call = quorate.member.ICall
-export type Answer = quorate.member.IAnswer
+export type CallResponse = quorate.member.ICallResponse
 
 /** A list of calls holds no more than this. */
 const LIST_CALLS = 512
@@ -67,7 +67,7 @@ export const GRACE_MS = 500
 export type Outcome =
   | {
       readonly kind: 'answered'
-      readonly answer: Answer
+      readonly response: CallResponse
       readonly leader: string
       readonly boot: bigint
       /** When its list left, milliseconds since the epoch. */
@@ -264,21 +264,21 @@ export class CallBatcher {
       const { clockOffset } = sender
       const calls = waiters.map(({ call }) => withSendTime(call, list.sentAt, clockOffset))
       const acceptBytes = reserveResponses(calls, list.reservation, sender.memory)
-      const body = CallList.encode({ calls, acceptBytes, ...told }).finish()
-      const { answers, leader, boot, membersVersion, now } = AnswerList.decode(
+      const body = CallBatch.encode({ calls, acceptBytes, ...told }).finish()
+      const { responses, leader, boot, membersVersion, now } = ResponseBatch.decode(
         await sender.post(body as Uint8Array<ArrayBuffer>),
       )
       // The response's travel time lowers the estimate. Writes then look older, which is safe.
       if (toNumber(now) > 0) sender.clockOffset = toNumber(now) - Date.now()
-      const life = toU64(boot)
+      const incarnation = toU64(boot)
       this.#end(list, (i) => {
-        const answer = answers[i]
-        return answer
+        const response = responses[i]
+        return response
           ? {
               kind: 'answered',
-              answer,
+              response,
               leader,
-              boot: life,
+              boot: incarnation,
               sentAt: list.sentAt,
               membersVersion: toNumber(membersVersion),
             }

@@ -13,7 +13,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import { type Call, GRACE_MS, LOST, type Outcome, type Sender } from './call-batcher.ts'
 
-const { AnswerList, CallList, Method } = quorate.member
+const { ResponseBatch, CallBatch, Method } = quorate.member
 
 /** How long a working member may be silent. Its sign of life has to wait for its turns. */
 const LONGEST_SILENCE_MS = WORKING_POLL_MS + 10_000
@@ -38,9 +38,9 @@ export async function fetchDeferred(
   let outcome = first
   let worked = false
   try {
-    while (outcome.answer.deferred) {
-      const { next, working } = outcome.answer
-      const size = toNumber(outcome.answer.size)
+    while (outcome.response.deferred) {
+      const { next, working } = outcome.response
+      const size = toNumber(outcome.response.size)
       worked ||= working === true || size > 0
       if (worked && signal?.aborted) return LOST
       reservation.touch()
@@ -48,15 +48,15 @@ export async function fetchDeferred(
       const bytes = requestBytes + (RESPONSE_COPIES - 1) * size
       if (!(await reservation.waitResize(bytes, Date.now() + RESPONSE_WAIT_MS, signal))) {
         const unknown = (call.requestId?.length ?? 0) > 0
-        return { ...outcome, answer: { ...Errors.tooManyRequests().fields, unknown } }
+        return { ...outcome, response: { ...Errors.tooManyRequests().fields, unknown } }
       }
       const until = worked ? Date.now() + LONGEST_SILENCE_MS : deadline + GRACE_MS
       const list = await sendNext(next ?? null, size, until, sender)
-      const answer = list?.answers[0]
+      const response = list?.responses[0]
       // Another incarnation of the member knows nothing about the call.
-      if (!list || !answer || toU64(list.boot) !== outcome.boot) return { kind: 'lost', worked }
+      if (!list || !response || toU64(list.boot) !== outcome.boot) return { kind: 'lost', worked }
       const membersVersion = toNumber(list.membersVersion)
-      outcome = { ...outcome, answer, leader: list.leader, membersVersion }
+      outcome = { ...outcome, response, leader: list.leader, membersVersion }
     }
     return { ...outcome, worked }
   } finally {
@@ -71,14 +71,14 @@ async function sendNext(
   acceptBytes: number,
   until: number,
   sender: Sender,
-): Promise<quorate.member.AnswerList | null> {
+): Promise<quorate.member.ResponseBatch | null> {
   const { promise: timeout, resolve } = Promise.withResolvers<null>()
   const timer = setTimeout(() => resolve(null), until - Date.now())
   try {
-    const list = CallList.encode({ calls: [{ method: Method.NEXT, body: next }], acceptBytes })
+    const list = CallBatch.encode({ calls: [{ method: Method.NEXT, body: next }], acceptBytes })
     const response = sender.post(list.finish() as Uint8Array<ArrayBuffer>)
     const bytes = await Promise.race([response, timeout])
-    return bytes === null ? null : AnswerList.decode(bytes)
+    return bytes === null ? null : ResponseBatch.decode(bytes)
   } catch {
     return null
   } finally {

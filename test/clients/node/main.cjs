@@ -5,7 +5,7 @@ const { Etcd3 } = require(path)
 
 const client = new Etcd3({ hosts })
 const say = (...what) => console.log(...what)
-const refusal = (promise) =>
+const rejection = (promise) =>
   promise.then(
     () => say('not refused'),
     (error) => say(error.constructor.name, error.message),
@@ -25,17 +25,17 @@ const parts = {
       .getPrevious()
       .then((kv) => ({ response: kv }))
     say(response.value.toString(), response.version)
-    await refusal(client.put('').value(''))
-    await refusal(client.getAll().prefix('k').revision(1e9).exec())
+    await rejection(client.put('').value(''))
+    await rejection(client.getAll().prefix('k').revision(1e9).exec())
   },
   async transactions() {
     for (const _ of [1, 2]) {
-      const answer = await client
+      const response = await client
         .if('once', 'Create', '==', 0)
         .then(client.put('once').value('x'))
         .else(client.get('once'))
         .commit()
-      say(answer.succeeded, answer.responses[0].response)
+      say(response.succeeded, response.responses[0].response)
     }
     const all = Array.from({ length: 6 }, () =>
       client.stm({ retries: 50 }).transact(async (tx) => {
@@ -68,7 +68,7 @@ const parts = {
     await next(watcher, 'delete')
     await watcher.cancel()
     say(await client.get('leased'))
-    await refusal(client.leaseClient.leaseRevoke({ ID: 4711 }))
+    await rejection(client.leaseClient.leaseRevoke({ ID: 4711 }))
   },
   async locks() {
     let inside = 0
@@ -110,11 +110,11 @@ const parts = {
     await client.auth.authEnable()
     const as = (username, password) => new Etcd3({ hosts, auth: { username, password } })
     const [root, own, wrong] = [as('root', 'pw'), as('ann', 'pw'), as('ann', 'no')]
-    await refusal(client.get('x').exec())
-    await refusal(own.get('x').exec())
+    await rejection(client.get('x').exec())
+    await rejection(own.get('x').exec())
     await own.put('ann/x').value('y')
     say(await own.get('ann/x').string())
-    await refusal(wrong.get('x').exec())
+    await rejection(wrong.get('x').exec())
     await root.auth.authDisable()
     for (const each of [root, own, wrong]) each.close()
   },

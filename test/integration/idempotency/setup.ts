@@ -3,7 +3,7 @@ import '../../harness/digest.ts'
 import { afterAll, expect, vi } from 'vitest'
 import { SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
 import { Api } from '../../harness/api.ts'
-import type { IAnswer } from '../../harness/door.ts'
+import type { ICallResponse } from '../../harness/door.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { Deployment } from '../../worker/deployment.ts'
@@ -27,7 +27,7 @@ export function useDeployment() {
     let inFlight = 0
     let peak = 0
     deployment.deliver = async (member, calls) => {
-      const responses: (IAnswer | null)[] = []
+      const responses: (ICallResponse | null)[] = []
       let pending = calls.length
       inFlight += calls.length
       peak = Math.max(peak, inFlight)

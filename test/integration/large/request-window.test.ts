@@ -14,6 +14,6 @@ test('more concurrent writes than the request window holds are each applied once
     Array.from({ length: REQUEST_WINDOW_ENTRIES * 0.45 }, () => member.begin(put('b'))),
   )
   cluster.run(7000)
-  expect(asked.filter(({ answer }) => !answer || answer.code).length).toBe(0)
+  expect(asked.filter(({ response }) => !response || response.code).length).toBe(0)
   expect(cluster.leader.put('a')).toBe(before + asked.length + 1)
 })

@@ -14,8 +14,8 @@ test.concurrent('three machines with a secret are a cluster: one dies and comes 
   const secret = join(dir, 'secret')
   writeFileSync(secret, 'no more than a secret of this test')
   const [m1, m2, m3, m4] = await machines(dir, 'm1', 'm2', 'm3', 'm4')
-  const founders = [m1, m2, m3].map(({ name, peerURL }) => `${name}=${peerURL}`).join()
-  const flags = ['--peer-secret-file', secret, '--initial-cluster', founders]
+  const initialMembers = [m1, m2, m3].map(({ name, peerURL }) => `${name}=${peerURL}`).join()
+  const flags = ['--peer-secret-file', secret, '--initial-cluster', initialMembers]
   // Two are enough to begin; the third comes late.
   const [first, second] = [m1.run(...flags), m2.run(...flags)]
   await ready(first, second)

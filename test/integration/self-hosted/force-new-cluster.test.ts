@@ -26,8 +26,8 @@ test.concurrent('a flag that is forgotten takes nothing from members that came a
 }) => {
   const dir = temporaryDir(onTestFinished)
   const [m1, m2, m3] = await machines(dir, 'm1', 'm2', 'm3')
-  const founders = [m1, m2].map(({ name, peerURL }) => `${name}=${peerURL}`).join()
-  const both = [m1, m2].map((machine) => machine.run('--initial-cluster', founders))
+  const initialMembers = [m1, m2].map(({ name, peerURL }) => `${name}=${peerURL}`).join()
+  const both = [m1, m2].map((machine) => machine.run('--initial-cluster', initialMembers))
   await ready(...both)
   for (const { child } of both) child.kill('SIGKILL')
   await Promise.all(both.map(({ exited }) => exited))

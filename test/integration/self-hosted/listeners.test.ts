@@ -38,8 +38,8 @@ test.concurrent('nobody says himself from where he calls', async ({ onTestFinish
   const headers = { host: 'db.example', 'cf-connecting-ip': '192.0.2.66' }
   const asked = plainRequest(`${m1.url}/v3/auth/user/add`, { method: 'POST', headers })
   asked.end('{"name":"ann","password":"pw"}')
-  const [answer] = (await once(asked, 'response')) as [IncomingMessage]
-  expect(answer.resume().statusCode).toBe(200)
+  const [response] = (await once(asked, 'response')) as [IncomingMessage]
+  expect(response.resume().statusCode).toBe(200)
   expect(await waitFor(() => member.output().includes('"audit"'), 60_000)).toBe(true)
   expect(member.output()).not.toContain('192.0.2.66')
 })
@@ -69,8 +69,8 @@ test.concurrent("who has to show a certificate to clients' ports has to for metr
   await ready(started)
   const statusFor = (by: object) =>
     new Promise<number | undefined>((resolve, reject) => {
-      request(`${metrics}/health`, { ca: cert, agent: false, ...by }, (answer) =>
-        resolve(answer.resume().statusCode),
+      request(`${metrics}/health`, { ca: cert, agent: false, ...by }, (response) =>
+        resolve(response.resume().statusCode),
       )
         .on('error', reject)
         .end()
@@ -98,8 +98,8 @@ test.concurrent('clients, peers and metrics are served by Unix sockets, also aft
   const ask = async (socket: string, path: string, body?: object) => {
     const method = body ? 'POST' : 'GET'
     const asked = plainRequest({ socketPath: join(dir, socket), path, method, agent: false })
-    const [answer] = await once(asked.end(JSON.stringify(body)), 'response')
-    return text(answer)
+    const [response] = await once(asked.end(JSON.stringify(body)), 'response')
+    return text(response)
   }
   const [first, second] = [run(m1), run(m2)]
   await ready(first, second)
@@ -131,8 +131,8 @@ test.concurrent('an address that is named with TLS and without speaks both', asy
   await put(m1.url, 'a', 'in clear')
   const ca = readFileSync(join(m1.dir, 'tls/cert.pem'))
   const asked = request(`${secure}/v3/kv/range`, { method: 'POST', ca, agent: false })
-  const [answer] = await once(asked.end(JSON.stringify({ key: b64('a') })), 'response')
-  expect(await text(answer)).toContain(b64('in clear'))
+  const [response] = await once(asked.end(JSON.stringify({ key: b64('a') })), 'response')
+  expect(await text(response)).toContain(b64('in clear'))
 })
 
 test.concurrent('a single member starts with common flags, limits requests, and reports its memory', async ({

@@ -75,13 +75,13 @@ export interface Listed {
 
 export async function call<T>(url: string, path: string, body: object = {}): Promise<T> {
   const signal = AbortSignal.timeout(60_000)
-  const answer = await fetch(`${url}${path}`, {
+  const response = await fetch(`${url}${path}`, {
     method: 'POST',
     body: JSON.stringify(body),
     signal,
   })
-  if (!answer.ok) throw new Error(`${path}: ${answer.status} ${await answer.text()}`)
-  return (await answer.json()) as T
+  if (!response.ok) throw new Error(`${path}: ${response.status} ${await response.text()}`)
+  return (await response.json()) as T
 }
 
 export const put = (url: string, key: string, value: string) =>

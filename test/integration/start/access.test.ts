@@ -38,7 +38,7 @@ function ask(
   return new Promise((resolve, reject) => {
     const call = request(url, { method, headers }, (response) => {
       let text = ''
-      response.setEncoding('utf8').on('data', (piece: string) => (text += piece))
+      response.setEncoding('utf8').on('data', (chunk: string) => (text += chunk))
       response.on('end', () => resolve({ status: response.statusCode ?? 0, text }))
     })
     call.on('upgrade', (_, socket) => {

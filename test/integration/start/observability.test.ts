@@ -43,19 +43,19 @@ async function call(
   body: unknown,
   headers: Record<string, string> = {},
 ) {
-  const answer = await fetch(`${url}${path}`, {
+  const response = await fetch(`${url}${path}`, {
     method: 'POST',
     body: JSON.stringify(body),
     headers,
   })
-  const text = answer.headers.get('server-timing') ?? ''
+  const text = response.headers.get('server-timing') ?? ''
   const parts = [...text.matchAll(/([a-z]+);dur=(\d+)/g)]
   const timing = Object.fromEntries(parts.map(([, name = '', ms = '']) => [name, Number(ms)]))
   return {
-    status: answer.status,
+    status: response.status,
     trace: /trace;desc=([0-9a-f]+)/.exec(text)?.[1] ?? '',
     timing,
-    json: await answer.json(),
+    json: await response.json(),
   }
 }
 

@@ -42,8 +42,8 @@ describe.concurrent('ports', () => {
       const started = startStub(dir, '--members', `${members}`)
       const common = Number(new URL(await address(started)).port)
       for (let i = 0; i < 9; i++) {
-        const answer = await fetch(`http://127.0.0.1:${common + 2 + i}/health`)
-        expect(await answer.json()).toMatchObject({ path: `/members/m${i + 1}/health` })
+        const response = await fetch(`http://127.0.0.1:${common + 2 + i}/health`)
+        expect(await response.json()).toMatchObject({ path: `/members/m${i + 1}/health` })
       }
       expect(started.output().match(/^ {2}m\d /gm)).toHaveLength(members)
     },

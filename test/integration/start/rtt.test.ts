@@ -30,8 +30,8 @@ test('a cluster that is far away is felt so: the nearest member answers its own,
   expect(put.ms).toBeGreaterThanOrEqual(100)
   const { json } = await call('/v3/kv/range', { key, serializable: true })
   const { json: status } = await call('/members/m2/v3/maintenance/status', {})
-  const member = (answer: Record<string, unknown>) =>
-    (answer.header as { member_id: string }).member_id
+  const member = (response: Record<string, unknown>) =>
+    (response.header as { member_id: string }).member_id
   expect(member(json)).toBe(member(status))
 
   const socket = new WebSocket(`${url.replace('http', 'ws')}/v3/watch`)

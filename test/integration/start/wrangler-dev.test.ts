@@ -61,7 +61,7 @@ function sent(line: string, headers: readonly string[]): Promise<string> {
     const socket = connect(port, '127.0.0.1', () =>
       socket.write(`${line} HTTP/1.1\r\n${[...headers, 'Connection: close'].join('\r\n')}\r\n\r\n`),
     )
-    socket.setEncoding('latin1').on('data', (piece: string) => (text += piece))
+    socket.setEncoding('latin1').on('data', (chunk: string) => (text += chunk))
     socket.on('error', () => {})
     socket.on('close', () => resolve(text))
   })
@@ -86,9 +86,9 @@ describe('DNS rebinding', () => {
     ['/metrics', ['Accept-Language:']],
     ['/clusters', ['Accept-Language:']],
   ])('GET %s with %j is refused', async (path, headers) => {
-    const answer = await sent(`GET ${path}`, [...BROWSER, MINE(path), ...headers])
-    expect(answer).toMatch(/^HTTP\/1\.1 403 /)
-    expect(answer).not.toContain('secret')
+    const response = await sent(`GET ${path}`, [...BROWSER, MINE(path), ...headers])
+    expect(response).toMatch(/^HTTP\/1\.1 403 /)
+    expect(response).not.toContain('secret')
   })
 
   // Some browsers let a page say that it is another program: what it takes is still what browsers
@@ -113,12 +113,12 @@ describe('DNS rebinding', () => {
   ])(
     'who says that he is %s is sent to where the page is another’s, and its browser lets it nowhere there',
     async (_, headers) => {
-      const answer = await sent('GET /snapshot', [HOST, ...headers, MINE('/snapshot')])
-      expect(answer).toMatch(/^HTTP\/1\.1 307 /)
-      expect(answer).not.toContain('secret')
+      const response = await sent('GET /snapshot', [HOST, ...headers, MINE('/snapshot')])
+      expect(response).toMatch(/^HTTP\/1\.1 307 /)
+      expect(response).not.toContain('secret')
       const location =
         /^location: http:\/\/localhost:\d+(\/snapshot\?quorate-here=[0-9a-f]{32})\r$/im.exec(
-          answer,
+          response,
         )?.[1] ?? ''
       const there = [
         `Host: localhost:${port}`,
@@ -163,9 +163,9 @@ describe('DNS rebinding', () => {
       ['/metrics', '127.0.0.1'],
       ['/health?serializable=true', 'localhost'],
     ]) {
-      const answer = await fetch(`http://${host}:${port}${path}`, { headers })
-      expect([path, answer.status, answer.redirected]).toEqual([path, 200, true])
-      expect((await answer.arrayBuffer()).byteLength).toBeGreaterThan(10)
+      const response = await fetch(`http://${host}:${port}${path}`, { headers })
+      expect([path, response.status, response.redirected]).toEqual([path, 200, true])
+      expect((await response.arrayBuffer()).byteLength).toBeGreaterThan(10)
     }
   })
 })

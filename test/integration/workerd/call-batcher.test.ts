@@ -33,13 +33,13 @@ test(`${CLIENTS} clients, some of which vanish, and an object that dies or throw
         worker !== 0 || turn % 5 !== 4 ? undefined : turn % 10 === 4 ? 'abort' : 'poison'
       try {
         const body = trouble ? { [trouble]: true } : { key, value: 'x'.repeat(100) }
-        const answer = await ask(agent, url, body, {
+        const response = await ask(agent, url, body, {
           timeout: WAIT_MS,
           ...(vanish && { vanishAfter: Math.random() * 20 }),
         })
-        count(trouble === 'poison' ? 'poison' : `${answer.status}`)
+        count(trouble === 'poison' ? 'poison' : `${response.status}`)
         if (trouble) faults++
-        else if (answer.status === 200) keys.acknowledged.push(key)
+        else if (response.status === 200) keys.acknowledged.push(key)
         else keys.unknown.push(key)
       } catch {
         count(vanish ? 'vanished' : 'cut')

@@ -23,17 +23,17 @@ export function ask(
   return new Promise((resolve, reject) => {
     const payload = JSON.stringify(body)
     let vanish: NodeJS.Timeout | undefined
-    const read = (answer: IncomingMessage) => {
+    const read = (response: IncomingMessage) => {
       let text = ''
-      answer.setEncoding('utf8')
-      answer.on('data', (part: string) => {
+      response.setEncoding('utf8')
+      response.on('data', (part: string) => {
         text += part
       })
-      answer.on('end', () => {
+      response.on('end', () => {
         clearTimeout(vanish)
-        resolve({ status: answer.statusCode ?? 0, text })
+        resolve({ status: response.statusCode ?? 0, text })
       })
-      answer.on('error', reject)
+      response.on('error', reject)
     }
     const length = { 'content-length': Buffer.byteLength(payload) }
     const sent = request(

@@ -26,8 +26,8 @@ interface Answered {
 }
 
 async function ask(url: string, method = 'GET', body?: object): Promise<Answered> {
-  const answer = await fetch(url, { method, ...(body ? { body: JSON.stringify(body) } : {}) })
-  return { status: answer.status, body: (await answer.json()) as Answered['body'] }
+  const response = await fetch(url, { method, ...(body ? { body: JSON.stringify(body) } : {}) })
+  return { status: response.status, body: (await response.json()) as Answered['body'] }
 }
 
 async function put(url: string, key: string): Promise<Header> {

@@ -15,8 +15,8 @@ export default {
   async fetch(request, env, ctx) {
     if (new URL(request.url).pathname !== '/sockets') return worker.fetch(request, env, ctx)
     const counts = (env.QUORATE_MEMBERS ?? '').split(',').map(async (name) => {
-      const answer = await env.MEMBERS.get(env.MEMBERS.idFromName(`default/${name}`)).fetch(COUNT)
-      return (await answer.json()) as number
+      const response = await env.MEMBERS.get(env.MEMBERS.idFromName(`default/${name}`)).fetch(COUNT)
+      return (await response.json()) as number
     })
     return Response.json((await Promise.all(counts)).reduce((sum, count) => sum + count, 0))
   },

@@ -36,9 +36,9 @@ test.concurrent(`a member that loses its memory ${EVICTIONS} times while events 
 }, async ({ onTestFinished }) => {
   const { url, evict } = await start(onTestFinished)
   const put = async (key: string): Promise<string | undefined> => {
-    const answer = await post(`${url}/v3/kv/put`, { key: b64(key), value: b64('v') }, WAIT_MS)
-    return answer?.status === 200
-      ? (answer.body as { header: { revision: string } }).header.revision
+    const response = await post(`${url}/v3/kv/put`, { key: b64(key), value: b64('v') }, WAIT_MS)
+    return response?.status === 200
+      ? (response.body as { header: { revision: string } }).header.revision
       : undefined
   }
   expect(await waitFor(async () => (await put('first')) !== undefined, WAIT_MS)).toBe(true)

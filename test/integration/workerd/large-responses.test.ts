@@ -34,9 +34,9 @@ interface Header {
 }
 
 async function call(url: string, path: string, body: unknown): Promise<Header> {
-  const answer = await post(`${url}/v3/kv/${path}`, body, WAIT_MS)
-  expect(answer?.status, JSON.stringify(answer?.body)).toBe(200)
-  return answer?.body as Header
+  const response = await post(`${url}/v3/kv/${path}`, body, WAIT_MS)
+  expect(response?.status, JSON.stringify(response?.body)).toBe(200)
+  return response?.body as Header
 }
 
 const keyOf = (i: number): string => b64(`k/${String(i).padStart(3, '0')}`)
@@ -64,25 +64,25 @@ async function slowly(method: string, url: string, version: string, body = ''): 
   const { hostname, port, pathname } = new URL(url)
   const socket = connect(Number(port), hostname)
   sockets.push(socket)
-  const pieces: Buffer[] = []
+  const chunks: Buffer[] = []
   const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()))
   socket.on('error', () => {})
   socket.write(
     `${method} ${pathname} HTTP/${version}\r\nHost: ${hostname}\r\nConnection: close\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
   )
   await new Promise<void>((resolve) =>
-    socket.once('data', (piece) => {
-      pieces.push(piece)
+    socket.once('data', (chunk) => {
+      chunks.push(chunk)
       socket.pause()
       resolve()
     }),
   )
   return {
     async rest() {
-      socket.on('data', (piece) => pieces.push(piece))
+      socket.on('data', (chunk) => chunks.push(chunk))
       socket.resume()
       await closed
-      return read(Buffer.concat(pieces))
+      return read(Buffer.concat(chunks))
     },
   }
 }
@@ -95,13 +95,13 @@ function read(bytes: Buffer): { status: number; body: Buffer; whole: boolean } {
   const said = /content-length: (\d+)/i.exec(head)?.[1]
   if (said !== undefined) return { status, body: raw, whole: raw.length === Number(said) }
   if (!/transfer-encoding: chunked/i.test(head)) return { status, body: raw, whole: true }
-  const pieces: Buffer[] = []
+  const chunks: Buffer[] = []
   for (let at = 0; ; ) {
     const line = raw.indexOf('\r\n', at)
-    if (line < 0) return { status, body: Buffer.concat(pieces), whole: false }
+    if (line < 0) return { status, body: Buffer.concat(chunks), whole: false }
     const size = Number.parseInt(raw.subarray(at, line).toString(), 16)
-    if (size === 0) return { status, body: Buffer.concat(pieces), whole: true }
-    pieces.push(raw.subarray(line + 2, line + 2 + size))
+    if (size === 0) return { status, body: Buffer.concat(chunks), whole: true }
+    chunks.push(raw.subarray(line + 2, line + 2 + size))
     at = line + 2 + size + 2
   }
 }

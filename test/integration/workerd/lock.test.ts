@@ -22,8 +22,8 @@ interface Answered {
 }
 
 async function ask(path: string, body: unknown): Promise<Answered> {
-  const answer = await fetch(server.url + path, { method: 'POST', body: JSON.stringify(body) })
-  return { status: answer.status, body: (await answer.json()) as Answered['body'] }
+  const response = await fetch(server.url + path, { method: 'POST', body: JSON.stringify(body) })
+  return { status: response.status, body: (await response.json()) as Answered['body'] }
 }
 
 async function lease(): Promise<string> {

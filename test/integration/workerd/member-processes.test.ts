@@ -136,9 +136,9 @@ test.concurrent('without a majority nothing is answered 200, with --no-restart t
   const watch = async (): Promise<number> => {
     const headers = { 'grpc-metadata-hasleader': 'true' }
     const body = '{"create_request":{"key":"YQ=="}}'
-    const answer = await fetch(`${url}/v3/watch`, { method: 'POST', headers, body })
-    await answer.body?.cancel()
-    return answer.status
+    const response = await fetch(`${url}/v3/watch`, { method: 'POST', headers, body })
+    await response.body?.cancel()
+    return response.status
   }
   expect(await waitFor(async () => (await watch()) === 503, WAIT_MS)).toBe(true)
   first.child.kill('SIGTERM')
@@ -147,8 +147,8 @@ test.concurrent('without a majority nothing is answered 200, with --no-restart t
   // The directory remembers how it was made.
   const again = await address(start(['--port', '0', '--data-dir', dir], { direct: true }))
   const body = JSON.stringify({ key: 'YQ==' })
-  const answer = await fetch(`${again}/v3/kv/range`, { method: 'POST', body })
-  expect(((await answer.json()) as { kvs?: unknown[] }).kvs).toHaveLength(1)
+  const response = await fetch(`${again}/v3/kv/range`, { method: 'POST', body })
+  expect(((await response.json()) as { kvs?: unknown[] }).kvs).toHaveLength(1)
   expect(membersOf(dir)).toHaveLength(3)
 })
 

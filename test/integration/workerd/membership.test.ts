@@ -23,9 +23,9 @@ interface Listed {
 }
 
 async function list(url: string): Promise<Listed['members']> {
-  const answer = await post(`${url}/v3/cluster/member/list`, { linearizable: true }, WAIT_MS)
-  if (answer?.status !== 200) throw new Error(`no list of members: ${JSON.stringify(answer)}`)
-  return (answer.body as Listed).members
+  const response = await post(`${url}/v3/cluster/member/list`, { linearizable: true }, WAIT_MS)
+  if (response?.status !== 200) throw new Error(`no list of members: ${JSON.stringify(response)}`)
+  return (response.body as Listed).members
 }
 
 test('a member is added and answers on its own port, the leader is removed, all is started anew: no acknowledged write is lost', async () => {

@@ -23,7 +23,7 @@ async function put(key: string, value: string): Promise<number> {
 
 interface Caller {
   readonly socket: Socket
-  answer: string
+  response: string
   closed: boolean
 }
 
@@ -31,9 +31,9 @@ function dial(): Promise<Caller> {
   const { hostname, port } = new URL(server.url)
   return new Promise((resolve, reject) => {
     const socket = connect(Number(port), hostname, () => resolve(caller))
-    const caller: Caller = { socket, answer: '', closed: false }
+    const caller: Caller = { socket, response: '', closed: false }
     socket.setEncoding('latin1').on('data', (text: string) => {
-      if (caller.answer.length < WAIT_MS) caller.answer += text
+      if (caller.response.length < WAIT_MS) caller.response += text
     })
     socket.on('error', reject)
     socket.on('close', () => {
@@ -56,7 +56,7 @@ const head = (length: number, path = '/v3/kv/put'): string =>
   `POST ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: ${length}\r\n\r\n`
 
 async function untilResponded(callers: readonly Caller[]): Promise<void> {
-  const haveResponses = () => callers.every(({ answer }) => answer.includes('\r\n\r\n'))
+  const haveResponses = () => callers.every(({ response }) => response.includes('\r\n\r\n'))
   expect(await waitFor(haveResponses, WAIT_MS), 'every client has a response').toBe(true)
 }
 
@@ -67,17 +67,20 @@ test('bodies that never end stay within the memory budget, and the rest are reje
   const more = await memoryGrowth(server, async () => {
     const request = Buffer.from(`${head(bytes + 1000)}{"key":"${'A'.repeat(bytes)}`)
     for (const { socket } of callers) socket.write(request)
-    await waitFor(() => callers.filter(({ answer }) => answer !== '').length > count / 2, WAIT_MS)
+    await waitFor(
+      () => callers.filter(({ response }) => response !== '').length > count / 2,
+      WAIT_MS,
+    )
   })
-  const refused = callers.filter(({ answer }) =>
-    answer.includes('quorate: too many requests: retry later'),
+  const refused = callers.filter(({ response }) =>
+    response.includes('quorate: too many requests: retry later'),
   )
   expect(refused.length).toBeGreaterThan(count / 2)
-  expect(callers.filter(({ answer }) => answer === '').length).toBeGreaterThan(
+  expect(callers.filter(({ response }) => response === '').length).toBeGreaterThan(
     (0.4 * MEMORY_BUDGET_BYTES) / bytes,
   )
   expect(
-    callers.filter(({ answer }) => answer !== '' && !answer.includes('too many requests')),
+    callers.filter(({ response }) => response !== '' && !response.includes('too many requests')),
   ).toEqual([])
   // What the kernel and workerd have read of a body before it is taken comes on top.
   expect(more).toBeLessThan(MEMORY_BUDGET_BYTES + 184 * MB)
@@ -100,7 +103,7 @@ test('two hundred of the largest puts at once: each is done or refused, and memo
     for (const [i, { socket }] of callers.entries()) socket.write(requests[i % 4] as Buffer)
     await untilResponded(callers)
   })
-  const statuses = callers.map(({ answer }) => Number(answer.split(' ')[1]))
+  const statuses = callers.map(({ response }) => Number(response.split(' ')[1]))
   expect(statuses.filter((status) => ![200, 500, 503].includes(status))).toEqual([])
   expect(statuses.filter((status) => status === 200).length).toBeGreaterThan(10)
   expect(more).toBeLessThan(600 * MB)
@@ -115,13 +118,13 @@ test('two thousand idle connections and five hundred idle watches cost little, a
     for (const { socket } of watchers) socket.write(head(request.length, '/v3/watch') + request)
     expect(
       await waitFor(
-        () => watchers.every(({ answer }) => answer.includes('"created":true')),
+        () => watchers.every(({ response }) => response.includes('"created":true')),
         WAIT_MS,
       ),
     ).toBe(true)
     expect(await put('idle', 'x')).toBe(200)
     expect(
-      await waitFor(() => watchers.every(({ answer }) => answer.includes('"events"')), WAIT_MS),
+      await waitFor(() => watchers.every(({ response }) => response.includes('"events"')), WAIT_MS),
     ).toBe(true)
   })
   expect(more).toBeLessThan(250 * MB)
@@ -147,23 +150,25 @@ test.each<[string, string, string]>([
   ['a number of many zeros', `{"compare":[{"version":1${'0'.repeat(1000)}e-1000}]}`, ''],
 ])(
   '%s by the megabyte, at thirty connections: rejected, with bounded memory',
-  async (_, body, refusal) => {
+  async (_, body, rejection) => {
     const callers = await many(30)
     const request = Buffer.from(head(Buffer.byteLength(body), '/v3/kv/txn') + body)
     const more = await memoryGrowth(server, async () => {
       for (const { socket } of callers) socket.write(request)
       await untilResponded(callers)
     })
-    for (const { answer } of callers) {
-      const fine = refusal !== '' && answer.includes(refusal)
+    for (const { response } of callers) {
+      const fine = rejection !== '' && response.includes(rejection)
       // Where there are many at once, some are told so.
       expect(
-        fine || refusal === '' || answer.includes('too many requests'),
-        answer.slice(0, 300),
+        fine || rejection === '' || response.includes('too many requests'),
+        response.slice(0, 300),
       ).toBe(true)
-      expect(answer).not.toContain('internal error')
+      expect(response).not.toContain('internal error')
     }
-    expect(callers.some(({ answer }) => refusal === '' || answer.includes(refusal))).toBe(true)
+    expect(callers.some(({ response }) => rejection === '' || response.includes(rejection))).toBe(
+      true,
+    )
     expect(more).toBeLessThan(500 * MB)
     expect(await put('after', 'x')).toBe(200)
     expect(MAX_TXN_OPS).toBe(128)

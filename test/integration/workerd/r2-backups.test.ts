@@ -13,10 +13,10 @@ test('backups into R2: one a change, the oldest go, and a cluster of the newest 
   const night = Date.UTC(2026, 0, 1, 3)
   for (let day = 0; day < 5; day++) {
     if (day !== 2) await put(`day${day}`)
-    const answer = await fetch(`${url}/scheduled?time=${night + day * 86_400_000}`, {
+    const response = await fetch(`${url}/scheduled?time=${night + day * 86_400_000}`, {
       method: 'POST',
     })
-    expect([answer.status, await answer.text()]).toEqual([200, 'done'])
+    expect([response.status, await response.text()]).toEqual([200, 'done'])
   }
   const { backups } = (await (await fetch(`${url}/clusters/default/backups`)).json()) as {
     backups: string[]

@@ -49,15 +49,15 @@ class Inbox {
   constructor(socket: Socket) {
     this.socket = socket
     socket.on('data', (bytes) => {
-      this.#pieces.push(bytes)
+      this.#chunks.push(bytes)
     })
   }
 
-  readonly #pieces: Buffer[] = []
+  readonly #chunks: Buffer[] = []
 
   get bytes(): Buffer {
-    if (this.#pieces.length > 0)
-      this.#bytes = Buffer.concat([this.#bytes, ...this.#pieces.splice(0)])
+    if (this.#chunks.length > 0)
+      this.#bytes = Buffer.concat([this.#bytes, ...this.#chunks.splice(0)])
     return this.#bytes
   }
 

@@ -88,8 +88,8 @@ describe('calls', () => {
     for (const member of ['m1', 'm2', 'm3']) {
       const client = session({ path: `/members/${member}/v3/session` })
       for (let i = 0; i < 2; i++) {
-        const answer = await ok(client.call(RPCS.Status.id))
-        ids.add(String(etcd.StatusResponse.decode(answer).header?.memberId))
+        const response = await ok(client.call(RPCS.Status.id))
+        ids.add(String(etcd.StatusResponse.decode(response).header?.memberId))
       }
     }
     expect(ids.size).toBe(3)
@@ -217,12 +217,12 @@ describe('streams', () => {
         .map((request, i) => ({ call: call.id, request, last: i === requests.length - 2 })),
     })
     const { code, messages } = await call
-    const answers = messages.map((message) => etcd.LeaseKeepAliveResponse.decode(message))
+    const responses = messages.map((message) => etcd.LeaseKeepAliveResponse.decode(message))
     expect(code).toBe(0)
-    expect(new Set(answers.map(({ ID }) => String(ID)))).toEqual(
+    expect(new Set(responses.map(({ ID }) => String(ID)))).toEqual(
       new Set(leases.map(({ ID }) => String(ID))),
     )
-    expect(answers.every(({ TTL }) => number(TTL) === 600)).toBe(true)
+    expect(responses.every(({ TTL }) => number(TTL) === 600)).toBe(true)
   })
 
   test('a snapshot is the file that HTTP gives, but for what was written between', async () => {
@@ -295,8 +295,8 @@ describe('who asks', () => {
     expect((await open({})).status).toBe(400)
     expect((await open({ Authorization: 'abcdefghijklmnop.3' })).status).toBe(401)
     const login = { name: 'root', password: 'long enough' }
-    const answer = await post(`${closed}/v3/auth/authenticate`, login, WAIT_MS)
-    const { token } = (answer?.body ?? {}) as { token: string }
+    const response = await post(`${closed}/v3/auth/authenticate`, login, WAIT_MS)
+    const { token } = (response?.body ?? {}) as { token: string }
     const { status, client } = await open({ Authorization: token })
     expect(status).toBe(101)
     await ok(client.call(RPCS.Put.id, put('a')))

@@ -48,16 +48,16 @@ test(`a snapshot of ${(VALUES * VALUE_BYTES) / 1e6} MB while ${WRITERS} writers 
   const file = join(dir, 'snapshot.db')
   const { acknowledged } = workload.tally
   const growth = await memoryGrowth(source, async () => {
-    const answer = await fetch(`${url}/clusters/default/snapshot`)
-    expect(answer.status).toBe(200)
+    const response = await fetch(`${url}/clusters/default/snapshot`)
+    expect(response.status).toBe(200)
     // A client that takes its time: what it has not taken is held nowhere.
     const slow = new Transform({
-      transform: (piece, _, done) => {
-        setTimeout(() => done(null, piece), 1)
+      transform: (chunk, _, done) => {
+        setTimeout(() => done(null, chunk), 1)
       },
     })
     await pipeline(
-      Readable.fromWeb(answer.body as WebStream<Uint8Array>),
+      Readable.fromWeb(response.body as WebStream<Uint8Array>),
       slow,
       createWriteStream(file),
     )
@@ -77,12 +77,12 @@ test(`a snapshot of ${(VALUES * VALUE_BYTES) / 1e6} MB while ${WRITERS} writers 
   for (let i = 0; i < VALUES; i++) expect(keys.has(`large${i}`)).toBe(true)
 
   const body = Readable.toWeb(createReadStream(file))
-  const answer = await fetch(`${restored}/clusters/default/restore`, {
+  const response = await fetch(`${restored}/clusters/default/restore`, {
     method: 'POST',
     body,
     duplex: 'half',
   } as RequestInit)
-  expect(await answer.json()).toEqual({
+  expect(await response.json()).toEqual({
     cluster: 'default',
     revision: String(newest),
     compact_revision: '-1',
@@ -95,7 +95,7 @@ test(`a snapshot of ${(VALUES * VALUE_BYTES) / 1e6} MB while ${WRITERS} writers 
 /** Whether the last 32 bytes are the sum of the rest. */
 async function sumFits(file: string, size: number): Promise<boolean> {
   const hash = createHash('sha256')
-  for await (const piece of createReadStream(file, { end: size - 33 })) hash.update(piece as Buffer)
+  for await (const chunk of createReadStream(file, { end: size - 33 })) hash.update(chunk as Buffer)
   const tail = Buffer.alloc(32)
   readSync(openSync(file, 'r'), tail, 0, 32, size - 32)
   return hash.digest().equals(tail)

@@ -9,7 +9,7 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import type { MembersEnv } from '../../../src/worker/routing/caller.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 
-const { AnswerList, CallList, Method } = quorate.member
+const { ResponseBatch, CallBatch, Method } = quorate.member
 
 interface Ask {
   readonly key?: string
@@ -33,18 +33,20 @@ export class QuorateMember extends DurableObject {
   }
 
   override async fetch(request: Request): Promise<Response> {
-    const { calls } = CallList.decode(new Uint8Array(await request.arrayBuffer()))
-    const answers = this.ctx.storage.transactionSync(() => calls.map((call) => this.#answer(call)))
+    const { calls } = CallBatch.decode(new Uint8Array(await request.arrayBuffer()))
+    const responses = this.ctx.storage.transactionSync(() =>
+      calls.map((call) => this.#answer(call)),
+    )
     return new Response(
-      AnswerList.encode({
-        answers,
+      ResponseBatch.encode({
+        responses,
         leader: 'm1',
         boot: this.#boot,
       }).finish() as Uint8Array<ArrayBuffer>,
     )
   }
 
-  #answer({ method, body, requestId, retry }: quorate.member.ICall): quorate.member.IAnswer {
+  #answer({ method, body, requestId, retry }: quorate.member.ICall): quorate.member.ICallResponse {
     const { sql } = this.ctx.storage
     const { key, value, abort, poison } = JSON.parse(
       new TextDecoder().decode(body ?? undefined),
@@ -86,16 +88,16 @@ export default {
     const door = clusterClient({ cluster: 'default', member: 'm1' }, caller)
     const body = new TextEncoder().encode(JSON.stringify(ask))
     const write = ask.key === undefined || ask.value !== undefined
-    const answer = await door.call({
+    const response = await door.call({
       method: write ? Method.PUT : READ,
       body,
       timeoutMs: 5000,
       minRevision: 0,
       ...(write ? { requestId: crypto.getRandomValues(new Uint8Array(16)) } : {}),
     })
-    if (answer.code)
-      return Response.json({ code: answer.code, message: answer.message }, { status: 503 })
-    return new Response(answer.body as Uint8Array<ArrayBuffer>, {
+    if (response.code)
+      return Response.json({ code: response.code, message: response.message }, { status: 503 })
+    return new Response(response.body as Uint8Array<ArrayBuffer>, {
       headers: { 'content-type': 'application/json' },
     })
   },

@@ -14,9 +14,9 @@ beforeAll(async () => {
 })
 
 async function put(key: string, value: string): Promise<string> {
-  const answer = await post(`${url}/v3/kv/put`, { key: b64(key), value: b64(value) }, WAIT_MS)
-  if (answer?.status !== 200) throw new Error(`not put: ${JSON.stringify(answer)}`)
-  return (answer.body as { header: { revision: string } }).header.revision
+  const response = await post(`${url}/v3/kv/put`, { key: b64(key), value: b64(value) }, WAIT_MS)
+  if (response?.status !== 200) throw new Error(`not put: ${JSON.stringify(response)}`)
+  return (response.body as { header: { revision: string } }).header.revision
 }
 
 async function sockets(): Promise<number> {

@@ -50,7 +50,7 @@ export class Workload {
   readonly #agent = newAgent(64)
   readonly #expected = new Map<string, Expected>()
   readonly #wrong: string[] = []
-  #lastAnswer = performance.now()
+  #lastResponse = performance.now()
   #stopped = false
   #running: Promise<unknown> = Promise.resolve()
 
@@ -59,7 +59,7 @@ export class Workload {
   }
 
   start(writers: number): void {
-    this.#lastAnswer = performance.now()
+    this.#lastResponse = performance.now()
     const one = async (writer: number): Promise<void> => {
       const kinds = [this.#writeNew, this.#putAgain, this.#putIfUnchanged, this.#tryUntilDone]
       for (let turn = 0; !this.#stopped; turn++)
@@ -90,9 +90,9 @@ export class Workload {
   }
 
   async #put(key: string, value: string): Promise<void> {
-    const answer = await this.#ask(PUT, { key: b64(key), value: b64(value) })
-    if (answer === 'done') this.#expect(key, 1, 0)
-    else if (answer === 'unknown') this.#expect(key, 0, 1)
+    const response = await this.#ask(PUT, { key: b64(key), value: b64(value) })
+    if (response === 'done') this.#expect(key, 1, 0)
+    else if (response === 'unknown') this.#expect(key, 0, 1)
   }
 
   async #putIfUnchanged(writer: number, turn: number): Promise<void> {
@@ -103,13 +103,13 @@ export class Workload {
       success: [{ request_put: { key: b64(key), value: b64(`${turn}`) } }],
       failure: [{ request_range: { key: b64(key) } }],
     }
-    let answer: Answered | undefined
+    let response: Answered | undefined
     const outcome = await this.#ask(TXN, body, undefined, (got) => {
-      answer = got
+      response = got
     })
     if (outcome === 'unknown') this.#expect(key, 0, 1)
-    if (outcome !== 'done' || !answer) return
-    const { succeeded, responses } = JSON.parse(answer.text) as TxnAnswer
+    if (outcome !== 'done' || !response) return
+    const { succeeded, responses } = JSON.parse(response.text) as TxnResponse
     if (succeeded) {
       this.#expected.set(key, { sure: sure + 1, maybe })
       return
@@ -150,27 +150,27 @@ export class Workload {
     path: string,
     body: unknown,
     headers?: Record<string, string>,
-    read?: (answer: Answered) => void,
+    read?: (response: Answered) => void,
   ): Promise<'done' | 'unknown' | 'refused'> {
     const { tally } = this
     try {
-      const answer = await ask(this.#agent, this.#url + path, body, {
+      const response = await ask(this.#agent, this.#url + path, body, {
         timeout: 15_000,
         ...(headers ? { headers } : {}),
       })
-      const { status } = answer
+      const { status } = response
       tally.statuses[status] = (tally.statuses[status] ?? 0) + 1
       if (status === 200) {
         const now = performance.now()
-        tally.longestSilence = Math.max(tally.longestSilence, now - this.#lastAnswer)
-        this.#lastAnswer = now
+        tally.longestSilence = Math.max(tally.longestSilence, now - this.#lastResponse)
+        this.#lastResponse = now
         tally.acknowledged++
-        read?.(answer)
+        read?.(response)
         return 'done'
       }
       if (status !== 503 && status !== 504 && status !== 429)
-        this.#wrong.push(`status ${status}: ${answer.text.slice(0, 200)}`)
-      if (answer.text.includes('quorate: too many requests: retry later')) {
+        this.#wrong.push(`status ${status}: ${response.text.slice(0, 200)}`)
+      if (response.text.includes('quorate: too many requests: retry later')) {
         tally.refused++
         return 'refused'
       }
@@ -201,12 +201,12 @@ export class Workload {
   }
 }
 
-interface TxnAnswer {
+interface TxnResponse {
   readonly succeeded?: boolean
   readonly responses?: { response_range?: { kvs?: { version?: string }[] } }[]
 }
 
-interface RangeAnswer {
+interface RangeResponse {
   readonly header: { readonly revision: string }
   readonly kvs?: { key: string; version: string }[]
   readonly more?: boolean
@@ -218,10 +218,13 @@ async function* allKeys(url: string): AsyncGenerator<{ key: string; version: num
   let revision = '0'
   for (;;) {
     const body = { key: b64(from), range_end: b64('\0'), limit: '2000', keys_only: true, revision }
-    const answer = await fetch(`${url}/v3/kv/range`, { method: 'POST', body: JSON.stringify(body) })
-    if (answer.status !== 200)
-      throw new Error(`${url} answered ${answer.status}: ${await answer.text()}`)
-    const { header, kvs = [], more } = (await answer.json()) as RangeAnswer
+    const response = await fetch(`${url}/v3/kv/range`, {
+      method: 'POST',
+      body: JSON.stringify(body),
+    })
+    if (response.status !== 200)
+      throw new Error(`${url} answered ${response.status}: ${await response.text()}`)
+    const { header, kvs = [], more } = (await response.json()) as RangeResponse
     revision = header.revision
     for (const { key, version } of kvs) yield { key: unb64(key), version: Number(version) }
     if (!more) return
@@ -234,11 +237,14 @@ export async function hashOf(
   url: string,
   revision: string,
 ): Promise<{ hash: number; revision: string }> {
-  const answer = await fetch(`${url}/v3/maintenance/hashkv`, {
+  const response = await fetch(`${url}/v3/maintenance/hashkv`, {
     method: 'POST',
     body: JSON.stringify({ revision }),
   })
-  const { hash, header } = (await answer.json()) as { hash?: number; header?: { revision: string } }
-  if (hash === undefined || !header) throw new Error(`${url} has no hash: ${answer.status}`)
+  const { hash, header } = (await response.json()) as {
+    hash?: number
+    header?: { revision: string }
+  }
+  if (hash === undefined || !header) throw new Error(`${url} has no hash: ${response.status}`)
   return { hash, revision: revision === '0' ? header.revision : revision }
 }

@@ -24,7 +24,7 @@ import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { Pending } from '../../harness/member.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
-import { accepted, outcome, refusal } from '../../harness/refused.ts'
+import { accepted, outcome, rejection } from '../../harness/refused.ts'
 import * as requests from '../../harness/requests.ts'
 import {
   addRole,
@@ -67,7 +67,7 @@ describe('a token', () => {
       const ann = login(cluster, 'ann')
       member.as(ann).get('a', own)
       member.as(ann).put('b')
-      expect(refusal(() => member.as(ann).put('c'))).toBe(DENIED)
+      expect(rejection(() => member.as(ann).put('c'))).toBe(DENIED)
     }
     equalTables(cluster)
   })
@@ -92,7 +92,7 @@ describe('a token', () => {
       }
     }
     cluster.run(3000)
-    for (const { answer } of reads) expect(outcome(() => accepted(answer ?? null))).toBe('ok')
+    for (const { response } of reads) expect(outcome(() => accepted(response ?? null))).toBe('ok')
     const uses: number[] = []
     for (let at = before + 1; at <= lastIndex(cluster); at++) {
       const entry = m1.inspection?.entryAt(at)
@@ -105,9 +105,9 @@ describe('a token', () => {
     const pauses = uses.slice(1).map((now, i) => now - (uses[i] ?? 0))
     expect(Math.min(...pauses)).toBeGreaterThanOrEqual(TOKEN_TTL_MS / 2)
     expect(tables(cluster)[1]).toEqual(tables(cluster)[0])
-    expect(refusal(() => m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejection(() => m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
     cluster.run(TOKEN_TTL_MS + 1)
-    expect(refusal(() => m1.as(ann).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejection(() => m1.as(ann).get('a', own))).toBe(INVALID_TOKEN)
   })
 
   it('has the configured TTL, and is renewed in time at every member', () => {
@@ -121,9 +121,9 @@ describe('a token', () => {
       cluster.m3.as(ann).get('a', own)
       cluster.run(1000)
     }
-    expect(refusal(() => cluster.m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejection(() => cluster.m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
     cluster.run(8001)
-    expect(refusal(() => cluster.m3.as(ann).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejection(() => cluster.m3.as(ann).get('a', own))).toBe(INVALID_TOKEN)
   })
 
   it('is good for a read where so many bytes wait to be written that no more are taken', () => {
@@ -158,7 +158,7 @@ describe('a token', () => {
     const { cluster, root, ann } = secured()
     for (const change of changes) cluster.m2.as(root).ask(change)
     cluster.run(1000) // all members know
-    for (const m of cluster.members) expect(refusal(() => m.as(ann).put('a'))).toBe(INVALID_TOKEN)
+    for (const m of cluster.members) expect(rejection(() => m.as(ann).put('a'))).toBe(INVALID_TOKEN)
   })
 
   it.each([
@@ -187,7 +187,7 @@ describe('a second try', () => {
     cluster.run(3000)
     cluster.run(100_000)
     const last = m3.ask({ ...asked, retry: true })
-    const tokens = [...calls.map(({ answer }) => answer), last].map(tokenOf)
+    const tokens = [...calls.map(({ response }) => response), last].map(tokenOf)
     expect(tokens).toHaveLength(4)
     expect(new Set(tokens).size).toBe(1)
     for (const m of members) m.as({ token: tokens[0] ?? '' }).put('a')
@@ -198,8 +198,8 @@ describe('a second try', () => {
     const cluster = new Cluster({ seed: 5 })
     const calls = cluster.members.map((m) => m.begin(grant(0, 60, { requestId: fixedId(3) })))
     cluster.run(3000)
-    const granted = calls.map(({ answer }) =>
-      String(etcd.LeaseGrantResponse.decode(answer?.body ?? bytes('')).ID),
+    const granted = calls.map(({ response }) =>
+      String(etcd.LeaseGrantResponse.decode(response?.body ?? bytes('')).ID),
     )
     expect(granted).toHaveLength(3)
     expect(new Set(granted).size).toBe(1)
@@ -214,10 +214,10 @@ describe('a second try', () => {
     const { cluster, root, ann } = secured()
     // A retry by the edge always goes through the log.
     const asked = put('c', 'v', { ...ann, requestId: fixedId(3), retry: true })
-    expect(refusal(() => cluster.m2.ask(asked))).toBe(DENIED)
+    expect(rejection(() => cluster.m2.ask(asked))).toBe(DENIED)
     cluster.m1.as(root).ask(permit('c'))
     cluster.run(1000)
-    expect(refusal(() => cluster.m3.ask({ ...asked, retry: true }))).toBe(DENIED)
+    expect(rejection(() => cluster.m3.ask({ ...asked, retry: true }))).toBe(DENIED)
     cluster.m3.as(ann).put('c')
   })
 })
@@ -232,7 +232,7 @@ describe('what the edge has verified', () => {
     cluster.m1.as(root).ask(permit('c'))
     cluster.run(1000)
     for (const asked of [put('a'), get('a', own)]) {
-      expect(refusal(() => cluster.m3.as(ann).ask(asked))).toBe(OLD_REVISION)
+      expect(rejection(() => cluster.m3.as(ann).ask(asked))).toBe(OLD_REVISION)
     }
     cluster.m3.as({ verified: { user: 'ann', revision: 0 } }).put('c')
   })
@@ -241,9 +241,9 @@ describe('what the edge has verified', () => {
     const { cluster } = secured()
     const revision = authRevision(cluster.m1)
     const verified = { user: 'nobody', revision }
-    expect(refusal(() => cluster.m1.as({ verified }).put('a'))).toBe(DENIED)
+    expect(rejection(() => cluster.m1.as({ verified }).put('a'))).toBe(DENIED)
     const list = call(Method.USER_LIST, etcd.AuthUserListRequest, {}, { verified })
-    expect(refusal(() => cluster.m1.ask(list))).toBe('etcdserver: user name not found')
+    expect(rejection(() => cluster.m1.ask(list))).toBe('etcdserver: user name not found')
   })
 })
 
@@ -256,7 +256,7 @@ describe('what the edge has verified for a time', () => {
     m1.as({ verified }).put('a')
     cluster.run(60_001)
     for (const asked of [put('a'), get('a', own)]) {
-      expect(refusal(() => m1.as({ verified }).ask(asked))).toBe(INVALID_TOKEN)
+      expect(rejection(() => m1.as({ verified }).ask(asked))).toBe(INVALID_TOKEN)
     }
     m1.as({ verified: { ...verified, expires: 0 } }).put('a')
   })
@@ -276,18 +276,18 @@ describe('a token that a member has not heard of yet', () => {
       const { cluster, m3, ann } = lagging()
       const call = m3.as({ ...ann, ...more }).begin(get('a', { ...own, timeoutMs: 7000 }))
       cluster.run(500)
-      expect(call.answer).toBeUndefined()
+      expect(call.response).toBeUndefined()
       m3.heal()
       cluster.run(5000)
-      expect(outcome(() => accepted(call.answer ?? null))).toBe('ok')
+      expect(outcome(() => accepted(call.response ?? null))).toBe('ok')
     }
   })
 
   it('is refused at once where anybody could have made it up', () => {
     const { cluster, m3, ann } = lagging()
     const ms = cluster.timed(() => {
-      const answer = m3.as({ ...ann, closed: true }).answerTo(get('a', own))
-      expect(answer).toMatchObject({ code: Code.Unauthenticated })
+      const response = m3.as({ ...ann, closed: true }).answerTo(get('a', own))
+      expect(response).toMatchObject({ code: Code.Unauthenticated })
     })
     expect(ms).toBeLessThan(100)
   })
@@ -298,7 +298,7 @@ describe('names of nobody', () => {
     const { cluster } = secured()
     const record = (n: number) => authRecord('n'.repeat(n))
     cluster.m1.ask(record(MAX_USER_NAME_BYTES))
-    expect(refusal(() => cluster.m1.ask(record(MAX_USER_NAME_BYTES + 1)))).toContain(
+    expect(rejection(() => cluster.m1.ask(record(MAX_USER_NAME_BYTES + 1)))).toContain(
       'authentication failed',
     )
   })
@@ -321,10 +321,10 @@ describe('records of users', () => {
     for (let i = 0; i < TRIES_PER_USER * 2; i++) login(cluster, 'root')
     let given = 0
     for (; given < 2 * TRIES_PER_USER; given++) {
-      const answer = cluster.m1.answerTo(record)
+      const response = cluster.m1.answerTo(record)
       cluster.m1.ask({ ...record, method: Method.AUTH_WRONG })
-      if ((answer?.code ?? 0) === 0) continue
-      expect(answer).toMatchObject({
+      if ((response?.code ?? 0) === 0) continue
+      expect(response).toMatchObject({
         code: Code.ResourceExhausted,
         message: 'quorate: too many tries to authenticate: wait a little',
       })
@@ -344,7 +344,7 @@ describe('records of users', () => {
     for (let i = 0; i < 3; i++) {
       const asked = Array.from({ length: TRIES_PER_USER }, () => m1.begin(authRecord('ann')))
       cluster.run(8000)
-      for (const { answer } of asked) expect(answer?.code).toBe(Code.Unavailable)
+      for (const { response } of asked) expect(response?.code).toBe(Code.Unavailable)
     }
   })
 
@@ -368,19 +368,19 @@ describe('a user by name of a certificate', () => {
     const { m2 } = cluster
     const ann = m2.as(verified('ann'))
     ann.put('a')
-    expect(refusal(() => ann.put('x'))).toBe(DENIED)
+    expect(rejection(() => ann.put('x'))).toBe(DENIED)
     m2.as(root).ask(addUser('bob'))
     ann.put('b')
     m2.as(verified('root')).ask(addUser('carl'))
-    expect(refusal(() => ann.ask(addUser('dora')))).toBe(DENIED)
+    expect(rejection(() => ann.ask(addUser('dora')))).toBe(DENIED)
   })
 
   it('of whom nobody has heard may do what etcd lets such a one do: nothing with keys', () => {
     const { cluster } = secured()
     const mallory = cluster.m1.as(verified('mallory'))
-    expect(refusal(() => mallory.put('a'))).toBe(DENIED)
-    expect(refusal(() => mallory.get('a', own))).toBe(DENIED)
-    expect(refusal(() => mallory.ask(addUser('eve')))).toBe('etcdserver: user name not found')
+    expect(rejection(() => mallory.put('a'))).toBe(DENIED)
+    expect(rejection(() => mallory.get('a', own))).toBe(DENIED)
+    expect(rejection(() => mallory.ask(addUser('eve')))).toBe('etcdserver: user name not found')
     mallory.ask(call(Method.MEMBER_LIST, etcd.MemberListRequest, {}))
   })
 })
@@ -395,19 +395,19 @@ describe('a deployment that is closed to strangers', () => {
     const status = call(Method.AUTH_STATUS, etcd.AuthStatusRequest, {})
     const all = [get('a', own), put('a'), list, status]
     for (const asked of all) {
-      expect(refusal(() => m2.as({ closed }).ask(asked))).toBe('etcdserver: user name is empty')
-      expect(refusal(() => m2.as({ closed, token: 'x.1' }).ask(asked))).toBe(INVALID_TOKEN)
+      expect(rejection(() => m2.as({ closed }).ask(asked))).toBe('etcdserver: user name is empty')
+      expect(rejection(() => m2.as({ closed, token: 'x.1' }).ask(asked))).toBe(INVALID_TOKEN)
     }
     for (const asked of all) m2.as({ closed, ...ann }).ask(asked)
     // By name of a certificate: at whatever revision auth has.
     const verified = (user: string) => m2.as({ closed, verified: { user, revision: 0 } })
     for (const asked of all) verified('ann').ask(asked)
-    for (const asked of all) expect(refusal(() => verified('mallory').ask(asked))).toBe(DENIED)
+    for (const asked of all) expect(rejection(() => verified('mallory').ask(asked))).toBe(DENIED)
   })
 
   it('answers nobody at all while the auth of its cluster is off; its owner switches it on, once', () => {
     const cluster = new Cluster({ seed: 5 })
-    expect(refusal(() => cluster.m1.as({ closed }).get('a', own))).toMatch(
+    expect(rejection(() => cluster.m1.as({ closed }).get('a', own))).toMatch(
       'closed, and the cluster',
     )
     const bootstrap = (hash: string) =>
@@ -606,7 +606,7 @@ it('rejects a permission that would make its role too large for a row', () => {
   const { cluster, root } = secured()
   const m1 = cluster.m1.as(root)
   m1.ask(permit('a'.repeat(AUTH_ROW_BYTES * 0.6)))
-  expect(refusal(() => m1.ask(permit('b'.repeat(AUTH_ROW_BYTES * 0.6))))).toBe(
+  expect(rejection(() => m1.ask(permit('b'.repeat(AUTH_ROW_BYTES * 0.6))))).toBe(
     'etcdserver: request is too large',
   )
   m1.ask(permit('c'))

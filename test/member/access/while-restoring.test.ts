@@ -49,8 +49,8 @@ describe('a member without its state', () => {
     expect(late.inspection?.restoring).toBe(true)
     for (const who of [{}, root]) {
       const told = late.as(who).begin(asked)
-      cluster.until(() => told.answer !== undefined, 500_000)
-      expect(told.answer?.message).toMatch(/is being restored from a snapshot/)
+      cluster.until(() => told.response !== undefined, 500_000)
+      expect(told.response?.message).toMatch(/is being restored from a snapshot/)
     }
     late.ask({ method: Method.MEMBER_ADDRESSES })
   })

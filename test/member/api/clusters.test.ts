@@ -185,7 +185,7 @@ describe('a cluster that is deleted', () => {
       message: 'quorate: deleted cluster: prod was deleted',
       unknown: true,
     }
-    expect(waiting.answer).toMatchObject(deleted)
+    expect(waiting.response).toMatchObject(deleted)
     expect(socket.taken.at(-1)).toContain('prod was deleted')
     expect(socket.closed).not.toBeNull()
   })
@@ -225,7 +225,7 @@ test('a cluster that began anew from one member is deleted with those it left be
   m2.cut()
   m3.cut()
   m1.ask({ method: Method.RECOVER, timeoutMs: 30_000 })
-  expect(m1.life?.member).toBeDefined()
+  expect(m1.incarnation?.member).toBeDefined()
   expect(
     outcome(() => bootstrap(cluster, record)),
     'a create call that was held up: it is the same cluster still',
@@ -353,7 +353,7 @@ describe('rounds of a deletion', () => {
       head.kill(600_000)
       cluster.run(60_000)
       const { clusters } = readList(cluster, 'prod', other)
-      if (deletion.answer === undefined || clusters.length > 0)
+      if (deletion.response === undefined || clusters.length > 0)
         outcome(() => deleteCluster(cluster, 'prod'))
       cluster.run(2000)
       expect(readList(cluster, 'prod')).toMatchObject({ clusters: [], deleted: [] })

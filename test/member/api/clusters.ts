@@ -25,7 +25,7 @@ export function defaultMembers(cluster: Cluster): ClusterMember[] {
 /** The initial members of a listed cluster. */
 export function membersOf(cluster: Cluster, record: ClusterRecord): ClusterMember[] {
   const key = keyOf(record.name, record.generation)
-  return record.founders.map(({ name }) => cluster.object(`${key}/${name}`))
+  return record.initialMembers.map(({ name }) => cluster.object(`${key}/${name}`))
 }
 
 /** A member that was added to a listed cluster later. */
@@ -97,13 +97,16 @@ export function listChange(change: ListChange, about: ICall = {}): ICall {
 
 /** The change that adds a cluster to the list. */
 export function making(name: string, names: readonly string[] = NAMES): ListChange {
-  const founders = names.map((member) => ({ name: member, region: 'wnam', clientUrl: '' }))
-  return { kind: 'make', name, id: clusterId(0n), restored: false, founders }
+  const initialMembers = names.map((member) => ({ name: member, region: 'wnam', clientUrl: '' }))
+  return { kind: 'make', name, id: clusterId(0n), restored: false, initialMembers }
 }
 
 /** The call that makes a cluster's first member create it. */
-export function creation({ name: cluster, generation, id, founders }: ClusterRecord): ICall {
-  const named = founders.map((f) => ({ ...f, object: `${keyOf(cluster, generation)}/${f.name}` }))
-  const request = { cluster, generation, id: fromU64(id), founders: named }
+export function creation({ name: cluster, generation, id, initialMembers }: ClusterRecord): ICall {
+  const named = initialMembers.map((f) => ({
+    ...f,
+    object: `${keyOf(cluster, generation)}/${f.name}`,
+  }))
+  const request = { cluster, generation, id: fromU64(id), initialMembers: named }
   return call(Method.CREATE, quorate.member.CreateRequest, request, { timeoutMs: 7000 })
 }

@@ -26,7 +26,7 @@ function fillWindow(cluster: Cluster, value = ''): void {
   const { leader } = cluster
   for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 50; i += 50) {
     const asked = Array.from({ length: 50 }, () => leader.begin(put('b', value)))
-    cluster.until(() => asked.every((one) => one.answer !== undefined))
+    cluster.until(() => asked.every((one) => one.response !== undefined))
   }
 }
 
@@ -85,7 +85,7 @@ test('a first try that was held up at a member that was cut off does not undo a 
   cluster.run(10_000)
   expect(leader.get('a')).toBe('new')
   // Its member got a snapshot, and can't tell.
-  expect([first.answer?.code, first.answer?.unknown]).toEqual([14, true])
+  expect([first.response?.code, first.response?.unknown]).toEqual([14, true])
   expect(sampleOf(follower.metrics(), 'etcd_server_proposals_failed_total')).toBe(1)
 })
 
@@ -96,7 +96,7 @@ test('more writes at once than the request window holds are all done, each once'
     Array.from({ length: REQUEST_WINDOW_ENTRIES * 0.45 }, () => member.begin(put('b'))),
   )
   cluster.run(7000)
-  expect(asked.filter(({ answer }) => !answer || answer.code).length).toBe(0)
+  expect(asked.filter(({ response }) => !response || response.code).length).toBe(0)
   expect(cluster.leader.put('a')).toBe(before + asked.length + 1)
 })
 

@@ -10,7 +10,7 @@ import { MAX_ALARMS } from '../../../src/limits.ts'
 import { memberId } from '../../../src/types.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { outcome, refusal } from '../../harness/refused.ts'
+import { outcome, rejection } from '../../harness/refused.ts'
 import {
   check,
   compact,
@@ -50,13 +50,13 @@ describe('alarms', () => {
     for (const member of [m2, m3]) member.cut()
     const large = Array.from({ length: 100 }, () => m1.begin(put('a', new Uint8Array(2 ** 20))))
     cluster.run(100)
-    const refused = large.filter(({ answer }) => answer !== undefined)
+    const refused = large.filter(({ response }) => response !== undefined)
     // Each is charged twice its size, and one user gets four fifths of the budget.
     expect(refused).toHaveLength(100 - 31)
-    for (const { answer } of refused) expect(answer?.reason).toBe('tooManyRequests')
+    for (const { response } of refused) expect(response?.reason).toBe('tooManyRequests')
     for (const member of [m2, m3]) member.heal()
     cluster.run(5000)
-    expect(large.filter(({ answer }) => answer?.message === NO_SPACE)).toHaveLength(31)
+    expect(large.filter(({ response }) => response?.message === NO_SPACE)).toHaveLength(31)
   })
 
   test('the quota of one member stops writes at all of them, until it is disarmed by its very id', () => {
@@ -71,9 +71,9 @@ describe('alarms', () => {
     cluster.run(500)
     expect(members.map(alarmsAt)).toEqual([[`${id}:1`], [`${id}:1`], [`${id}:1`]])
     for (const m of members) {
-      expect(refusal(() => m.put('x'))).toBe(NO_SPACE)
-      expect(refusal(() => m.grant(5, 5))).toBe(NO_SPACE)
-      expect(refusal(() => m.txn([], { failure: [writes('x')] }))).toBe(NO_SPACE)
+      expect(rejection(() => m.put('x'))).toBe(NO_SPACE)
+      expect(rejection(() => m.grant(5, 5))).toBe(NO_SPACE)
+      expect(rejection(() => m.txn([], { failure: [writes('x')] }))).toBe(NO_SPACE)
     }
     m2.txn([deletes('k0')])
     m2.del('k1')
@@ -86,7 +86,7 @@ describe('alarms', () => {
     for (const member of ids)
       expect(m2.alarm(Deactivate, AlarmType.NoSpace, member)).toEqual([`${member}:1`])
     expect(alarmsAt(m2)).toEqual([])
-    expect(refusal(() => m2.put('x'))).toBe(NO_SPACE)
+    expect(rejection(() => m2.put('x'))).toBe(NO_SPACE)
     expect(alarmsAt(m2)).toEqual([`${id}:1`])
   })
 
@@ -95,9 +95,9 @@ describe('alarms', () => {
     const { m1, members } = cluster
     m1.alarm(Activate, AlarmType.NoSpace, 7n)
     const write = () => m1.put('x', 'v', { requestId: fixedId(9), timeoutMs: 5000 })
-    expect(refusal(write)).toBe(NO_SPACE)
+    expect(rejection(write)).toBe(NO_SPACE)
     m1.alarm(Deactivate, AlarmType.NoSpace, 7n)
-    expect(refusal(write), 'refused once is refused for good').toBe(NO_SPACE)
+    expect(rejection(write), 'refused once is refused for good').toBe(NO_SPACE)
     m1.put('x')
     cluster.run(500)
     expect(new Set(members.map((m) => m.inspection?.revision))).toEqual(new Set([2]))
@@ -144,13 +144,13 @@ describe('alarms', () => {
     m3.alarm(Activate, AlarmType.Corrupt, 3n)
     for (const write of [put('b'), del('a'), compact(2), grant(6, 5), revoke(5)]) {
       expect(
-        refusal(() => m3.ask(write)),
+        rejection(() => m3.ask(write)),
         `method ${write.method}`,
       ).toBe(CORRUPT)
     }
     expect(m3.get('a')).toBe('v')
-    expect(refusal(() => m3.ask(check('data_corruption')))).toBe('alarm activated: CORRUPT')
-    expect(refusal(() => m3.ask(check('alarms')))).toBe('CORRUPT')
+    expect(rejection(() => m3.ask(check('data_corruption')))).toBe('alarm activated: CORRUPT')
+    expect(rejection(() => m3.ask(check('alarms')))).toBe('CORRUPT')
     cluster.run(20_000)
     expect(cluster.hasLease(5)).toBe(true)
     expect(m3.timeToLive(5)).toMatchObject({ keys: ['a'] })
@@ -171,8 +171,8 @@ describe('the lead', () => {
   test('moves to the member that is named, and is answered when it has', () => {
     const cluster = make()
     const { leader, follower: target } = cluster
-    expect(refusal(() => target.moveLeader(target.id))).toBe('etcdserver: not leader')
-    expect(refusal(() => leader.moveLeader(99n))).toBe('etcdserver: bad leader transferee')
+    expect(rejection(() => target.moveLeader(target.id))).toBe('etcdserver: not leader')
+    expect(rejection(() => leader.moveLeader(99n))).toBe('etcdserver: bad leader transferee')
     leader.moveLeader(leader.id)
     leader.moveLeader(target.id)
     expect(cluster.leader).toBe(target)
@@ -183,7 +183,7 @@ describe('the lead', () => {
     const { leader, follower: target } = cluster
     target.cut()
     const late = 'etcdserver: request timed out, leader transfer took too long'
-    expect(refusal(() => leader.moveLeader(target.id, { timeoutMs: 3000 }))).toBe(late)
+    expect(rejection(() => leader.moveLeader(target.id, { timeoutMs: 3000 }))).toBe(late)
     cluster.run(3000)
     leader.put('a')
   })
@@ -209,12 +209,12 @@ test('a downgrade is validated against the version below, and shows in the statu
       body: encodeDowngrade({ kind: 'downgrade', action, version }),
     })
   ask(0, '3.6')
-  expect(refusal(() => ask(0, '3.5.0'))).toBe('etcdserver: invalid downgrade target version')
-  expect(refusal(() => ask(0, '3'))).toBe('etcdserver: wrong downgrade target version format')
-  expect(refusal(() => ask(5, '3.6'))).toBe('etcdserver: unknown method')
+  expect(rejection(() => ask(0, '3.5.0'))).toBe('etcdserver: invalid downgrade target version')
+  expect(rejection(() => ask(0, '3'))).toBe('etcdserver: wrong downgrade target version format')
+  expect(rejection(() => ask(5, '3.6'))).toBe('etcdserver: unknown method')
   ask(1, '3.6.4')
   expect(m1.status().downgradeInfo).toMatchObject({ enabled: true, targetVersion: '3.6.0' })
-  expect(refusal(() => ask(0, '3.6'))).toBe('etcdserver: cluster has a downgrade job in progress')
+  expect(rejection(() => ask(0, '3.6'))).toBe('etcdserver: cluster has a downgrade job in progress')
   ask(2, '')
   expect(m1.status().downgradeInfo).not.toMatchObject({ enabled: true })
 })

@@ -7,11 +7,11 @@ import { openStore } from '../../../src/mvcc/index.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { revision } from '../../../src/types.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
-import type { IAnswer } from '../../harness/door.ts'
+import type { ICallResponse } from '../../harness/door.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
-import { outcome, refusal } from '../../harness/refused.ts'
+import { outcome, rejection } from '../../harness/refused.ts'
 import * as requests from '../../harness/requests.ts'
 import { versionsOn } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
@@ -48,7 +48,7 @@ interface Reading {
   readonly next: Uint8Array | null
 }
 
-function take({ keys }: Reading, { body, next }: IAnswer): Reading {
+function take({ keys }: Reading, { body, next }: ICallResponse): Reading {
   for (const kv of etcd.RangeResponse.decode(body ?? bytes('')).kvs) {
     expect(Buffer.from(kv.value ?? '').equals(Buffer.from(VALUE))).toBe(true)
     keys.push(Buffer.from(kv.key ?? '').toString())
@@ -60,7 +60,7 @@ function begin(member: ClusterMember): Reading {
   return take({ keys: [], next: null }, member.ask(requests.get('p/', { rangeEnd: 'p0' })))
 }
 
-function page(member: ClusterMember, { next }: Reading): IAnswer {
+function page(member: ClusterMember, { next }: Reading): ICallResponse {
   if (next === null) throw new Error('there is no more')
   return member.ask({ method: Method.NEXT, body: next })
 }
@@ -119,11 +119,11 @@ test('a member that is behind goes on with it once it has come as far', () => {
   const reading = begin(leader)
   const call = behind.begin({ method: Method.NEXT, body: reading.next, timeoutMs: 5000 })
   cluster.run(500)
-  expect(call.answer).toBe(undefined)
+  expect(call.response).toBe(undefined)
   behind.heal()
-  cluster.until(() => call.answer !== undefined)
-  expect(call.answer).not.toBeNull()
-  expect(call.answer?.message ?? '').toBe('')
+  cluster.until(() => call.response !== undefined)
+  expect(call.response).not.toBeNull()
+  expect(call.response?.message ?? '').toBe('')
 })
 
 test('it survives that all members lose their memory, and a compaction that comes before anybody has said that he reads', () => {
@@ -186,7 +186,7 @@ test('who may read was asked when it began: auth that comes on does not end it, 
   const reading = begin(cluster.m2)
   cluster.m2.ask({ method: Method.AUTH_BOOTSTRAP, body: bytes('$pbkdf2-sha256$1$AAAA$AAAA') })
   cluster.run(1000)
-  expect(refusal(() => begin(cluster.m2))).toMatch(/user name is empty/)
+  expect(rejection(() => begin(cluster.m2))).toMatch(/user name is empty/)
   rest(cluster.members, reading)
 })
 
@@ -219,13 +219,13 @@ test('who waits for a compaction to be gone from the disk waits for who reads it
   hold(other, begin(other.m2))
   const waiting = other.m1.begin(requests.compact(overwrite(other), { physical: true }))
   other.run(PIN_MS - 5000)
-  expect(waiting.answer).toBeUndefined()
+  expect(waiting.response).toBeUndefined()
   expect(rows(other.m1)).toBe(2 * KEYS.length)
   // Nobody says any more that he reads it.
   other.run(10_000)
-  expect(waiting.answer).not.toBeNull()
-  expect(waiting.answer).toBeDefined()
-  expect(waiting.answer?.code ?? 0).toBe(0)
+  expect(waiting.response).not.toBeNull()
+  expect(waiting.response).toBeDefined()
+  expect(waiting.response?.code ?? 0).toBe(0)
   expect(rows(other.m1)).toBe(0)
 })
 

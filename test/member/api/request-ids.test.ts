@@ -3,10 +3,10 @@ import { encodeListChange } from '../../../src/cluster/list-wire.ts'
 import { idOfNamed } from '../../../src/member/api/request-id.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { Cluster } from '../../harness/cluster.ts'
-import type { IAnswer, ICall } from '../../harness/door.ts'
+import type { ICall, ICallResponse } from '../../harness/door.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { refusal } from '../../harness/refused.ts'
+import { rejection } from '../../harness/refused.ts'
 import * as requests from '../../harness/requests.ts'
 import {
   addRole,
@@ -46,14 +46,14 @@ function equalKeys(cluster: Cluster): void {
 function atOnce(
   cluster: Cluster,
   asked: readonly (readonly [ClusterMember, ICall])[],
-): readonly (IAnswer | null)[] {
+): readonly (ICallResponse | null)[] {
   const calls = asked.map(([member, one]) => member.begin(one))
   cluster.run(8000)
-  return calls.map(({ answer }) => answer ?? null)
+  return calls.map(({ response }) => response ?? null)
 }
 
-const revisionOf = (answer: IAnswer | null): number =>
-  Number(etcd.PutResponse.decode(answer?.body ?? bytes('')).header?.revision ?? 0)
+const revisionOf = (response: ICallResponse | null): number =>
+  Number(etcd.PutResponse.decode(response?.body ?? bytes('')).header?.revision ?? 0)
 
 test('tries of a large write wait while there is room; beyond that their outcome is unknown', () => {
   const cluster = new Cluster()
@@ -63,16 +63,16 @@ test('tries of a large write wait while there is room; beyond that their outcome
     const large = put('a', new Uint8Array(2 ** 20), { requestId: fixedId(fill), retry: true })
     const tries = Array.from({ length: 100 }, () => m1.begin(large))
     cluster.run(100)
-    const refused = tries.filter(({ answer }) => answer !== undefined)
+    const refused = tries.filter(({ response }) => response !== undefined)
     expect(refused).toHaveLength(100 - 31)
-    for (const { answer } of refused)
-      expect(answer).toMatchObject({
+    for (const { response } of refused)
+      expect(response).toMatchObject({
         message: 'quorate: too many requests: retry later',
         unknown: true,
       })
     for (const member of [m2, m3]) member.heal()
     cluster.run(5000)
-    expect(tries.filter(({ answer }) => answer?.body)).toHaveLength(31)
+    expect(tries.filter(({ response }) => response?.body)).toHaveLength(31)
   }
 })
 
@@ -120,7 +120,7 @@ describe('two who log in under one id at one member', () => {
     const ann = cluster.m1.as({ token: tokenOf(one) })
     expect(two?.message).toBe('quorate: another request waits under this request id')
     ann.put('a')
-    expect(refusal(() => ann.ask(addUser('evil')))).toBe('etcdserver: permission denied')
+    expect(rejection(() => ann.ask(addUser('evil')))).toBe('etcdserver: permission denied')
     cluster.m1.as(root).put('a')
   })
 })
@@ -129,13 +129,13 @@ describe('a name that a caller gives to a request', () => {
   it('is the same request again where user, call and content are: done once, wherever it is sent', () => {
     const { cluster, ann } = secured()
     const asked = named(put('a', 'once'), ann)
-    const answers = atOnce(
+    const responses = atOnce(
       cluster,
       cluster.members.map((m) => [m, asked]),
     )
-    for (const answer of answers) expect(answer?.message ?? '').toBe('')
-    const revision = revisionOf(answers[0] ?? null)
-    expect(answers.map(revisionOf)).toEqual([revision, revision, revision])
+    for (const response of responses) expect(response?.message ?? '').toBe('')
+    const revision = revisionOf(responses[0] ?? null)
+    expect(responses.map(revisionOf)).toEqual([revision, revision, revision])
     cluster.m1.as(ann).put('a')
     expect(revisionOf(cluster.m3.ask(asked))).toBe(revision)
     equalKeys(cluster)
@@ -152,9 +152,9 @@ describe('a name that a caller gives to a request', () => {
         [cluster.m2, named(first(), ann)],
         [cluster.m3, named(second(), ann)],
       ] as const
-      const answers = together ? atOnce(cluster, calls) : calls.map(([m, asked]) => m.ask(asked))
-      for (const answer of answers) expect(answer?.message ?? '').toBe('')
-      expect(new Set(answers.map(revisionOf)).size).toBe(2)
+      const responses = together ? atOnce(cluster, calls) : calls.map(([m, asked]) => m.ask(asked))
+      for (const response of responses) expect(response?.message ?? '').toBe('')
+      expect(new Set(responses.map(revisionOf)).size).toBe(2)
       equalKeys(cluster)
     }
   })
@@ -168,11 +168,11 @@ describe('a name that a caller gives to a request', () => {
     const everything = reads(new Uint8Array(1), new Uint8Array(1))
     for (const m of cluster.members) {
       for (const who of [low, {}]) {
-        const answer = m.answerTo(named(txn([writes('x', 't'), everything]), who))
-        expect(answer?.message).toMatch(/permission denied|user name is empty/)
-        expect(answer?.body ?? bytes('')).toHaveLength(0)
+        const response = m.answerTo(named(txn([writes('x', 't'), everything]), who))
+        expect(response?.message).toMatch(/permission denied|user name is empty/)
+        expect(response?.body ?? bytes('')).toHaveLength(0)
       }
-      expect(refusal(() => m.ask(named(addUser('evil'), low)))).toBe(
+      expect(rejection(() => m.ask(named(addUser('evil'), low)))).toBe(
         'etcdserver: permission denied',
       )
     }
@@ -221,7 +221,7 @@ describe('a name that a caller gives to a request', () => {
           m.answerTo(named(make, theirs))
         }
       }
-      if (missing) expect(refusal(() => m1.as(root).ask(look))).toMatch(/not found/)
+      if (missing) expect(rejection(() => m1.as(root).ask(look))).toMatch(/not found/)
       for (const m of members) m.ask(named(make, root))
       // It was done: what is asked now tells.
       const said = m1.answerTo({ ...look, ...root, requestId: fixedId(1) })?.message ?? ''
@@ -245,9 +245,9 @@ describe('a name that a caller gives to a request', () => {
 
   it('still means the same lease where the id is left to the server', () => {
     const { cluster, ann, root } = secured()
-    const leaseOf = (answer: IAnswer | null) =>
-      String(etcd.LeaseGrantResponse.decode(answer?.body ?? bytes('')).ID)
-    const answers = atOnce(
+    const leaseOf = (response: ICallResponse | null) =>
+      String(etcd.LeaseGrantResponse.decode(response?.body ?? bytes('')).ID)
+    const responses = atOnce(
       cluster,
       cluster.members.flatMap((m) => [
         [m, named(grant(0, 60), ann)],
@@ -255,7 +255,7 @@ describe('a name that a caller gives to a request', () => {
       ]),
     )
     const [anns, roots] = [0, 1].map(
-      (n) => new Set(answers.filter((_, i) => i % 2 === n).map(leaseOf)),
+      (n) => new Set(responses.filter((_, i) => i % 2 === n).map(leaseOf)),
     )
     expect([anns?.size, roots?.size]).toEqual([1, 1])
     expect(anns).not.toEqual(roots)
@@ -272,10 +272,10 @@ describe('a second try', () => {
     cluster.m1.as(root).ask(forbid('a', 'c'))
     cluster.run(1000)
     for (const m of cluster.members) {
-      const answer = m.answerTo(asked)
-      expect(answer).toMatchObject({ message: 'etcdserver: permission denied' })
-      expect(answer?.body ?? bytes('')).toHaveLength(0)
-      expect(answer?.unknown ?? false).toBe(false)
+      const response = m.answerTo(asked)
+      expect(response).toMatchObject({ message: 'etcdserver: permission denied' })
+      expect(response?.body ?? bytes('')).toHaveLength(0)
+      expect(response?.unknown ?? false).toBe(false)
     }
   })
 
@@ -298,8 +298,8 @@ describe('a second try', () => {
     const old = { message: 'etcdserver: revision of auth store is old', unknown: true }
     expect(cluster.leader.answerTo(asked)).toMatchObject(old)
     cluster.run(1000)
-    const answers = [cluster.leader, cluster.follower].map((m) => m.ask(asked))
-    const revisions = answers.map(
+    const responses = [cluster.leader, cluster.follower].map((m) => m.ask(asked))
+    const revisions = responses.map(
       ({ body }) => etcd.TxnResponse.decode(body ?? bytes('')).header?.revision,
     )
     expect(revisions[1]).toEqual(revisions[0])

@@ -45,7 +45,7 @@ test('deletes of keys that are gone already are done a few at a time', () => {
   const turns = turnsOf(m1, () => {
     const pending = many(5, () => m1.begin(deletion))
     cluster.run(5000)
-    expect(pending.filter(({ answer }) => answer)).toHaveLength(5)
+    expect(pending.filter(({ response }) => response)).toHaveLength(5)
   })
   expect(turns).toBeGreaterThan(100)
 })
@@ -87,8 +87,8 @@ test('a transaction that compares for long is answered when it is done, not time
   const asked = m1.begin(
     call(Method.TXN, etcd.TxnRequest, { compare: [allExist], success: [writes('x')] }),
   )
-  cluster.until(() => asked.answer !== undefined)
+  cluster.until(() => asked.response !== undefined)
   expect(cluster.now - from).toBeGreaterThan(PROPOSAL_TIMEOUT_MS)
-  expect(asked.answer?.message ?? '').toBe('')
+  expect(asked.response?.message ?? '').toBe('')
   expect(m1.has('x')).toBe(true)
 })

@@ -28,19 +28,19 @@ function make(knows: Knows, config: Config = {}): Cluster {
 const all = (format: number): Knows => ({ m1: format, m2: format, m3: format })
 
 /** Says to a follower what the leader says of a snapshot. What it answers. */
-function offer(cluster: Cluster, step: quorate.member.ISnapshotStep): quorate.member.IPeerAnswer {
+function offer(cluster: Cluster, step: quorate.member.ISnapshotStep): quorate.member.IPeerResponse {
   const { leader, follower } = cluster
   const { peers, term, identity } = leader.liveReplica
   const to = follower.liveReplica.identity.id
   const snap = message({ type: MessageType.Snap, to, from: identity.id, term })
   const snapshot = { transfer: new Uint8Array(16), message: messageToWire(snap), ...step }
   const batch = quorate.member.PeerBatch.encode({ ...peers.envelope(to), snapshot }).finish()
-  let answer: Uint8Array | null = null
+  let response: Uint8Array | null = null
   follower.node.event('offer', (member) => {
-    answer = member.peer(batch)
+    response = member.peer(batch)
   })
-  cluster.until(() => answer !== null)
-  return quorate.member.PeerAnswer.decode(answer ?? new Uint8Array(0))
+  cluster.until(() => response !== null)
+  return quorate.member.PeerResponse.decode(response ?? new Uint8Array(0))
 }
 
 /** New code, or old: the next life runs it. */
@@ -80,7 +80,7 @@ describe('the format of a cluster', () => {
   /**
    * A cluster of m1 and m2 in format 2: m3 knows as much, but is down when it is to be introduced.
    */
-  function withLateFounder(knows: Knows): Cluster {
+  function withLateInitialMember(knows: Knows): Cluster {
     const cluster = new Cluster({
       created: false,
       sleepless: true,
@@ -89,7 +89,7 @@ describe('the format of a cluster', () => {
     open.push(cluster)
     const { m1, m3 } = cluster
     cluster.afterEvent = (member) => {
-      if (member === m1 && m1.inspection?.blank === false && m3.up) m3.kill()
+      if (member === m1 && m1.inspection?.uninitialized === false && m3.up) m3.kill()
     }
     cluster.create()
     cluster.afterEvent = () => {}
@@ -99,7 +99,7 @@ describe('the format of a cluster', () => {
 
   test('begins the log of a late founder where it began for the others', () => {
     const knows = all(2)
-    const cluster = withLateFounder(knows)
+    const cluster = withLateInitialMember(knows)
     const { m1, m2, m3 } = cluster
     Object.assign(knows, all(3))
     for (const member of [m1, m2]) member.evict()
@@ -114,13 +114,13 @@ describe('the format of a cluster', () => {
 
   test('is no log that older code begins: it stays blank until there is newer code', () => {
     const knows = all(2)
-    const cluster = withLateFounder(knows)
+    const cluster = withLateInitialMember(knows)
     const { m1, m3 } = cluster
     knows.m3 = 1
     m3.start()
     m1.put('b')
     cluster.run(10_000)
-    expect(m3.inspection?.blank ?? true).toBe(true)
+    expect(m3.inspection?.uninitialized ?? true).toBe(true)
     deploy(m3, knows, 2)
     m1.put('c')
     cluster.run(10_000)
@@ -169,12 +169,12 @@ describe('the format of a cluster', () => {
     const [old, other] = cluster.bothFollowers
     deploy(old, knows, 1)
     other.put('a')
-    cluster.until(() => old.life !== null && old.life.member.refusal !== null)
-    const { refusal } = old.life?.member ?? {}
-    expect(refusal?.message).toBe(
+    cluster.until(() => old.incarnation !== null && old.incarnation.member.rejection !== null)
+    const { rejection } = old.incarnation?.member ?? {}
+    expect(rejection?.message).toBe(
       "quorate: this member's data is of format 2, this code knows 1: deploy newer code",
     )
-    expect(refusal?.code).toBe(14)
+    expect(rejection?.code).toBe(14)
     deploy(old, knows, 2)
     old.put('b')
     expect(formats(cluster)).toEqual([2, 2, 2])
@@ -194,9 +194,9 @@ describe('the format of a cluster', () => {
     const socket = old.watch({ create_request: { key: btoa('b') } })
     old.heal()
     other.put('b')
-    cluster.until(() => old.life !== null && old.life.member.refusal !== null)
+    cluster.until(() => old.incarnation !== null && old.incarnation.member.rejection !== null)
     expect(socket.closed?.code, 'its watches go elsewhere').toBe(1013)
-    expect(old.life?.member.refusal?.message).toContain('deploy newer code')
+    expect(old.incarnation?.member.rejection?.message).toContain('deploy newer code')
     const { lives } = old.node
     other.put('c')
     cluster.run(10_000)

@@ -75,7 +75,9 @@ it('a founder that lost its data is not introduced again because its answer was 
 it('a founder that lost its data is not introduced again by the one that made the cluster and was away since', () => {
   const cluster = beingMade(0)
   const { m1, m2, m3 } = cluster
-  cluster.until(() => m2.inspection?.blank === false && m3.inspection?.blank === false)
+  cluster.until(
+    () => m2.inspection?.uninitialized === false && m3.inspection?.uninitialized === false,
+  )
   // Their answers are on their way, and nothing else has been heard of them.
   cluster.run(10.5)
   m1.cut()
@@ -84,7 +86,7 @@ it('a founder that lost its data is not introduced again by the one that made th
   m3.wipe()
   m1.heal()
   cluster.run(10_000)
-  expect(m3.inspection?.blank ?? true).toBe(true)
+  expect(m3.inspection?.uninitialized ?? true).toBe(true)
   expect(m1.has('a')).toBe(true)
 })
 
@@ -92,13 +94,13 @@ it('an introduction that was held up finds no founder that has lost its data sin
   const peer = vi.spyOn(Member.prototype, 'peer')
   onTestFinished(() => peer.mockRestore())
   const { m3 } = beingMade(1000)
-  const bodies = peer.mock.calls.filter((_, i) => peer.mock.contexts[i] === m3.life?.member)
+  const bodies = peer.mock.calls.filter((_, i) => peer.mock.contexts[i] === m3.incarnation?.member)
   const introductions = bodies.flat().filter((body) => peerBatch(body)?.introduce)
   expect(introductions).not.toEqual([])
   m3.wipe()
   m3.answerTo(put('a'))
-  for (const body of introductions) m3.life?.member.peer(body)
-  expect(m3.life?.member.inspect()).toEqual({ blank: true })
+  for (const body of introductions) m3.incarnation?.member.peer(body)
+  expect(m3.incarnation?.member.inspect()).toEqual({ uninitialized: true })
 })
 
 it('who makes a cluster hears of a founder that lost its storage before it was introduced', () => {
@@ -107,7 +109,7 @@ it('who makes a cluster hears of a founder that lost its storage before it was i
   cluster.run(45)
   cluster.m3.wipe()
   cluster.run(1000)
-  expect(creation.answer?.message).toBe('quorate: founder m3 has lost its data: replace it')
+  expect(creation.response?.message).toBe('quorate: founder m3 has lost its data: replace it')
 })
 
 it('a founder that is removed before it was introduced keeps nothing', () => {

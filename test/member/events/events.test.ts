@@ -4,7 +4,7 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { toNumber } from '../../../src/proto/int64.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { refusal } from '../../harness/refused.ts'
+import { rejection } from '../../harness/refused.ts'
 import { type About, compact, Method } from '../../harness/requests.ts'
 import { addUser, secured } from '../../harness/secured.ts'
 
@@ -79,7 +79,7 @@ describe('what people have changed', () => {
     const { m1, now: before } = cluster
     m1.ask({ ...addUser('bob', root), ...change('user_add') })
     const refused = () => m1.ask({ ...addUser('eve', ann), ...change('stranger') })
-    expect(refusal(refused)).toBe('etcdserver: permission denied')
+    expect(rejection(refused)).toBe('etcdserver: permission denied')
     const all = events(m1, root).changes
     expect(all).toMatchObject([{ user: 'root', change: '{"change":"user_add"}' }])
     expect(toNumber(all[0]?.time)).toBeGreaterThanOrEqual(before)
@@ -96,8 +96,8 @@ describe('what people have changed', () => {
     const { cluster, ann } = secured()
     open.push(cluster)
     const denied = 'etcdserver: permission denied'
-    expect(refusal(() => events(cluster.m1, ann))).toBe(denied)
-    expect(refusal(() => events(cluster.m1))).toMatch(/user name is empty/)
+    expect(rejection(() => events(cluster.m1, ann))).toBe(denied)
+    expect(rejection(() => events(cluster.m1))).toMatch(/user name is empty/)
   })
 
   test(`is the last ${MAX_CHANGE_EVENTS}, of compactions the last one`, () => {

@@ -136,7 +136,7 @@ test('it does not move while a delete of very many keys is under way', () => {
   let inTheMidst = 0
   cluster.until(() => {
     if (leader.store.pendingJob !== null) inTheMidst = moves(cluster)
-    return call.answer !== undefined
+    return call.response !== undefined
   })
   expect(leader.ticks, 'the half minute ended in its midst').toBeGreaterThan(303)
   expect(inTheMidst).toBe(0)

@@ -3,7 +3,7 @@ import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import { lifetimeOf, type Pending, ttlOf } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
-import { refusal } from '../../harness/refused.ts'
+import { rejection } from '../../harness/refused.ts'
 import {
   grant,
   Keepalives,
@@ -87,8 +87,8 @@ describe('a lease', () => {
     f.keepAlive(7)
     cluster.run(3000)
     const { body } = f.ask(keepAlives([8, 9, 7]))
-    const answers = Keepalives.decode(body ?? new Uint8Array(0)).messages
-    expect(answers.map((answer) => ttlOf({ body: answer }))).toEqual([5, 0, 5])
+    const responses = Keepalives.decode(body ?? new Uint8Array(0)).messages
+    expect(responses.map((response) => ttlOf({ body: response }))).toEqual([5, 0, 5])
     expect(kept()).toEqual([4, 4])
     cluster.run(3000)
     expect([7, 8].map((id) => cluster.hasLease(id))).toEqual([true, true])
@@ -99,7 +99,7 @@ describe('a lease', () => {
     cluster = Cluster.sleepless(4)
     cluster.m1.grant(7, 5)
     cluster.leader.crowd()
-    expect(refusal(() => cluster.leader.get('a'))).toContain('too many requests')
+    expect(rejection(() => cluster.leader.get('a'))).toContain('too many requests')
     expect(cluster.follower.keepAlive(7)).toBe(5)
     expect(cluster.leader.keepAlive(7)).toBe(5)
   })
@@ -115,9 +115,9 @@ describe('a lease', () => {
     cluster.until(() => (leader.replica?.leases.busy ?? false) || !cluster.hasLease(7), 5000)
     const calls = [a, b, leader].map((m) => m.begin(keepAlive(7)))
     expect(leader.hasLease(7)).toBe(true)
-    cluster.until(() => calls.every(({ answer }) => answer !== undefined))
+    cluster.until(() => calls.every(({ response }) => response !== undefined))
     expect(leader.hasLease(7)).toBe(false)
-    expect(calls.map(({ answer }) => ttlOf(answer))).toEqual([0, 0, 0])
+    expect(calls.map(({ response }) => ttlOf(response))).toEqual([0, 0, 0])
   })
 
   it('that is revoked and granted again under its id begins anew', () => {
@@ -144,8 +144,8 @@ describe('a lease', () => {
     m1.grant(7, 30)
     m1.put('later', 'v', { lease: 7 })
     release()
-    cluster.until(() => asked.answer !== undefined)
-    expect(lifetimeOf(asked.answer)).not.toMatchObject({ granted: 600, keys: ['later'] })
+    cluster.until(() => asked.response !== undefined)
+    expect(lifetimeOf(asked.response)).not.toMatchObject({ granted: 600, keys: ['later'] })
   })
 
   it('is not shown with half of its keys, though the answer has waited for room', () => {
@@ -161,8 +161,8 @@ describe('a lease', () => {
     m1.begin(revoke(7))
     cluster.until(() => m1.liveReplica.store.pendingJob !== null)
     release()
-    cluster.until(() => asked.answer !== undefined)
-    expect([0, 3000]).toContain(lifetimeOf(asked.answer).keys.length)
+    cluster.until(() => asked.response !== undefined)
+    expect([0, 3000]).toContain(lifetimeOf(asked.response).keys.length)
   })
 
   it('keeps no key that another lease took, or that was put without', () => {
@@ -218,14 +218,14 @@ describe('after a change of leader a lease', () => {
     const others = cluster.allBut(old)
     cluster.until(() => !cluster.hasLease(7, others), 30_000)
     expect(old.hasLease(7)).toBe(true)
-    expect(asked.map((c) => c.answer)).toEqual([undefined, undefined, undefined, undefined])
-    expect(refusal(() => old.keepAlive(7, { timeoutMs: 1000 }))).toBe(
+    expect(asked.map((c) => c.response)).toEqual([undefined, undefined, undefined, undefined])
+    expect(rejection(() => old.keepAlive(7, { timeoutMs: 1000 }))).toBe(
       'etcdserver: request timed out',
     )
     expect(old.hasLease(7)).toBe(true)
     old.heal()
-    cluster.until(() => asked.every((c) => c.answer !== undefined), 30_000)
-    expect(asked.map((c) => ttlOf(c.answer))).toEqual([0, 0, 0, 0])
+    cluster.until(() => asked.every((c) => c.response !== undefined), 30_000)
+    expect(asked.map((c) => ttlOf(c.response))).toEqual([0, 0, 0, 0])
   })
 
   it('is not ended by a revoke of who led before, that its new leader never had', () => {
@@ -251,8 +251,8 @@ describe('after a change of leader a lease', () => {
     a.grant(7, 60)
     old.cut()
     const asked = a.begin(keepAlive(7, { timeoutMs: 20_000 }))
-    cluster.until(() => asked.answer !== undefined, 20_000)
-    expect(asked.answer?.code ?? 0).toBe(0)
+    cluster.until(() => asked.response !== undefined, 20_000)
+    expect(asked.response?.code ?? 0).toBe(0)
     expect(a.keepAlive(7)).toBe(60)
   })
 })
@@ -453,8 +453,8 @@ describe('many leases', () => {
     const { leader } = cluster
     const calls: Pending[] = []
     for (let id = 1; id <= 5000; id++) calls.push(leader.begin(grant(id, 4)))
-    cluster.until(() => calls.every(({ answer }) => answer !== undefined))
-    expect(calls.every(({ answer }) => answer !== null && !answer?.code)).toBe(true)
+    cluster.until(() => calls.every(({ response }) => response !== undefined))
+    expect(calls.every(({ response }) => response !== null && !response?.code)).toBe(true)
     const from = cluster.now
     let most = 0
     cluster.until(() => {

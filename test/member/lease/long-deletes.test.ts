@@ -22,7 +22,7 @@ describe('a lease', () => {
     m1.node.service = 200
     const deletion = m1.begin(del('k', { rangeEnd: 'l' }))
     const from = cluster.now
-    while (deletion.answer === undefined) {
+    while (deletion.response === undefined) {
       m1.begin(keepAlive(7))
       cluster.run(500)
     }
@@ -44,12 +44,12 @@ describe('a lease', () => {
     m1.kill(10)
     cluster.run(50)
     const [over, alive] = [m1.begin(keepAlive(7)), m1.begin(keepAlive(8))]
-    cluster.until(() => alive.answer !== undefined)
-    expect(ttlOf(alive.answer)).toBe(60)
+    cluster.until(() => alive.response !== undefined)
+    expect(ttlOf(alive.response)).toBe(60)
     expect(m1.hasLease(7)).toBe(true)
     m1.node.service = 0.05
-    cluster.until(() => over.answer !== undefined)
-    expect(ttlOf(over.answer)).toBe(0)
+    cluster.until(() => over.response !== undefined)
+    expect(ttlOf(over.response)).toBe(0)
   })
 
   it('is kept alive where what waits there is the revoke of an earlier lease with its id', () => {
@@ -62,7 +62,7 @@ describe('a lease', () => {
     m1.begin(revoke(7))
     const granted = m1.begin(grant(7, 3))
     m1.begin(del('k', { rangeEnd: 'l' }))
-    cluster.until(() => granted.answer !== undefined)
+    cluster.until(() => granted.response !== undefined)
     expect(m1.liveReplica.counters.leasesExpired).toBe(1)
     m1.kill(10)
     cluster.run(50)

@@ -30,7 +30,7 @@ export function course(size: number, seed: bigint): void {
   c.m1.put('a')
   const leaders = new Map<number, string>()
   c.afterEvent = ({ object, inspection: seen }) => {
-    if (seen === null || seen.blank || seen.role !== Role.Leader) return
+    if (seen === null || seen.uninitialized || seen.role !== Role.Leader) return
     const other = leaders.get(seen.term) ?? object
     if (other !== object) throw new Error(`${other} and ${object} lead in term ${seen.term}`)
     leaders.set(seen.term, object)
@@ -83,7 +83,7 @@ export function course(size: number, seed: bigint): void {
   for (const m of present) m.answerTo({ ...linearizable, timeoutMs: 5000 })
   c.run(5000)
   const acknowledged = puts.filter(
-    ({ pending: { answer } }) => outcome(() => accepted(answer ?? null)) === 'ok',
+    ({ pending: { response } }) => outcome(() => accepted(response ?? null)) === 'ok',
   )
   const missing = present.flatMap((m) =>
     acknowledged.filter(({ key }) => !m.has(key)).map(({ key }) => `${key} at ${m.object}`),

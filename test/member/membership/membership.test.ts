@@ -221,7 +221,8 @@ describe('removing', () => {
 describe('five from three, and back to one', () => {
   it.each(seeds(2, 10))('with everybody asleep in between, seed %s', (seed) => {
     const c = new Cluster({ seed })
-    const at = (): ClusterMember => c.members.find((m) => m.inspection?.blank === false) ?? c.m1
+    const at = (): ClusterMember =>
+      c.members.find((m) => m.inspection?.uninitialized === false) ?? c.m1
     let keys = 0
     const write = (): void => {
       const key = `k${++keys}`
@@ -268,8 +269,8 @@ describe('a newcomer loses its data', () => {
       c.m1.put('b')
       c.run(1000)
       const { inspection: seen } = c.m4
-      if (started) expect(seen?.blank ?? true).toBe(true)
-      else if (seen?.blank === false) expect(c.m4.has('b')).toBe(true)
+      if (started) expect(seen?.uninitialized ?? true).toBe(true)
+      else if (seen?.uninitialized === false) expect(c.m4.has('b')).toBe(true)
     },
   )
 
@@ -290,7 +291,7 @@ describe('a founder that was away when the cluster was made', () => {
     const c = new Cluster({ created: false })
     const { m1, m2, m3 } = c
     c.afterEvent = (member) => {
-      if (member === m1 && m1.inspection?.blank === false && m3.up) m3.kill()
+      if (member === m1 && m1.inspection?.uninitialized === false && m3.up) m3.kill()
     }
     c.create()
     c.afterEvent = () => {}
@@ -298,7 +299,7 @@ describe('a founder that was away when the cluster was made', () => {
     accepted(c.everywhere(memberUpdate(m1.idOf('m2'), 'http://m2.apac:2380'), [m1]))
     expect(m1.inspection?.membership.version).toBeGreaterThan(0)
     c.afterEvent = ({ object, inspection: seen }) => {
-      if (seen === null || seen.blank !== false || seen.restoring) return
+      if (seen === null || seen.uninitialized !== false || seen.restoring) return
       expect(seen.membership.version, object).toBeLessThanOrEqual(seen.applied)
     }
     m3.start()

@@ -4,7 +4,7 @@ import { SLOW_APPLY_MS } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { sampleOf } from '../../harness/prometheus.ts'
-import { refusal } from '../../harness/refused.ts'
+import { rejection } from '../../harness/refused.ts'
 import { del, deletes, manyPuts, reads, writes } from '../../harness/requests.ts'
 
 const rpc = (service: string, method: string) => ({
@@ -56,7 +56,7 @@ test('the end of the log counts what is not committed', () => {
   const committed = () => sampleOf(leader.metrics(), 'etcd_server_proposals_committed_total') ?? 0
   const before = committed()
   expect(index()).toBe(before)
-  expect(refusal(() => leader.put('b'))).toMatch(/timed out/)
+  expect(rejection(() => leader.put('b'))).toMatch(/timed out/)
   expect(committed()).toBe(before)
   expect(index()).toBeGreaterThan(before)
   expect(sampleOf(leader.metrics(), 'quorate_log_last_term')).toBeGreaterThan(0)
@@ -105,7 +105,7 @@ describe('by etcd’s names', () => {
   it('calls are counted at the member that was asked, by method and code', () => {
     const cluster = new Cluster({ seed: 5 })
     cluster.m2.put('a')
-    expect(refusal(() => cluster.m2.revoke(7))).toBe('etcdserver: requested lease not found')
+    expect(rejection(() => cluster.m2.revoke(7))).toBe('etcdserver: requested lease not found')
     const m = cluster.m2.metrics()
     expect(sampleOf(m, 'grpc_server_started_total', rpc('KV', 'Put'))).toBe(1)
     expect(sampleOf(m, 'grpc_server_handled_total', { ...rpc('KV', 'Put'), grpc_code: 'OK' })).toBe(
@@ -254,7 +254,7 @@ test('what the edge tells of is summed up, and is no more than so many lines', (
   onTestFinished(() => cluster.dispose())
   const { m1 } = cluster
   const counted = (path: string, status: number, count: number, limited = 0): void =>
-    m1.life?.member.onEdgeCounts([{ path, status, count }], limited)
+    m1.incarnation?.member.onEdgeCounts([{ path, status, count }], limited)
   counted('/v3/kv/put', 200, 3, 2)
   counted('/v3/kv/put', 200, 4)
   counted('other', 404, 1)

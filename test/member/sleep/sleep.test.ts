@@ -5,7 +5,7 @@ import type { Clock } from '../../../src/ports.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ICall } from '../../harness/door.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { outcome, refusal } from '../../harness/refused.ts'
+import { outcome, rejection } from '../../harness/refused.ts'
 import { get, put } from '../../harness/requests.ts'
 
 const SEED = 7
@@ -321,10 +321,10 @@ test('somebody who waits at a member keeps the cluster awake until he is answere
     get('a', { serializable: true, minRevision: 3, timeoutMs: 4000 }),
   )
   cluster.run(3000)
-  expect(waiting.answer).toBeUndefined()
+  expect(waiting.response).toBeUndefined()
   expect(cluster.asleep).toBe(false)
   cluster.run(30_000)
-  expect(waiting.answer).toBeDefined()
+  expect(waiting.response).toBeDefined()
   expect(cluster.asleep).toBe(true)
 })
 
@@ -339,7 +339,7 @@ test('who requires a leader is not refused because all have slept or died; but w
   cluster.run(5000)
   expect(outcome(() => alone.get('a', { timeoutMs: 3000 }))).toMatch(/timed out/)
   const ms = cluster.timed(() => {
-    expect(refusal(() => alone.get('a', { requireLeader: true }))).toBe('etcdserver: no leader')
+    expect(rejection(() => alone.get('a', { requireLeader: true }))).toBe('etcdserver: no leader')
   })
   expect(ms).toBeLessThan(100)
 })

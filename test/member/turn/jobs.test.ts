@@ -5,7 +5,7 @@ import * as convert from '../../../src/etcd/convert.ts'
 import {
   MAX_SLICES_PER_TURN,
   MEMORY_BUDGET_BYTES,
-  SMALL_ANSWER_BYTES,
+  SMALL_RESPONSE_BYTES,
   UNCLAIMED_RESPONSE_MS,
 } from '../../../src/limits.ts'
 import { BACKUP_FORMAT, ranged } from '../../../src/mvcc/index.ts'
@@ -32,8 +32,8 @@ vi.mock('../../../src/limits.ts', async (original) => {
   return { ...real, ...Object.fromEntries(scaled.map((name) => [name, real[name] / 8])) }
 })
 
-const { AnswerList, BackupRequest, CallList, Method } = quorate.member
-type Answer = quorate.member.IAnswer
+const { ResponseBatch, BackupRequest, CallBatch, Method } = quorate.member
+type CallResponse = quorate.member.ICallResponse
 const KEYS = 12
 const SIZE = 125_000
 const LARGE = Buffer.alloc(SIZE, 'x')
@@ -87,14 +87,14 @@ const reads = (request: TxnRequest, ms?: number) =>
   callOf(Method.TXN, convert.encodeTxnRequest(request), ms)
 
 interface Asked {
-  answer: Answer | null
+  response: CallResponse | null
 }
 
 /** As the member answers it, whatever becomes of the answer. */
 function ask(call: quorate.member.ICall): Asked {
-  const asked: Asked = { answer: null }
-  m1.instance.calls([call], (_, answer) => {
-    asked.answer = answer
+  const asked: Asked = { response: null }
+  m1.instance.calls([call], (_, response) => {
+    asked.response = response
   })
   return asked
 }
@@ -108,21 +108,21 @@ async function settled(ms = 60): Promise<void> {
   await vi.advanceTimersByTimeAsync(ms)
 }
 
-async function send(call: quorate.member.ICall, acceptBytes = 0): Promise<Answer> {
-  const response = await server.list(CallList.encode({ calls: [call], acceptBytes }).finish())
-  return AnswerList.decode(new Uint8Array(await response.arrayBuffer())).answers[0] ?? {}
+async function send(call: quorate.member.ICall, acceptBytes = 0): Promise<CallResponse> {
+  const response = await server.list(CallBatch.encode({ calls: [call], acceptBytes }).finish())
+  return ResponseBatch.decode(new Uint8Array(await response.arrayBuffer())).responses[0] ?? {}
 }
 
 /** Each of its ranges, by how many keys it has. */
-function ranges({ answer }: Asked): number[] {
-  expect(answer?.message ?? '').toBe('')
-  return etcd.TxnResponse.decode(answer?.body ?? EMPTY).responses.map(
+function ranges({ response }: Asked): number[] {
+  expect(response?.message ?? '').toBe('')
+  return etcd.TxnResponse.decode(response?.body ?? EMPTY).responses.map(
     (op) => op.responseRange?.kvs?.length ?? 0,
   )
 }
 
 test('of many large responses a member holds a few, and builds the rest as they are fetched', async () => {
-  const ready: Answer[] = []
+  const ready: CallResponse[] = []
   for (let i = 0; i < 12; i++) void send(reads(txn(ALL), 60_000)).then((one) => ready.push(one))
   await settled()
   expect(ready.length).toBeLessThan(12)
@@ -132,9 +132,9 @@ test('of many large responses a member holds a few, and builds the rest as they 
     // An edge in the same isolate must be able to reserve memory for the response.
     const atEdge = m1.instance.memory.open({ cluster: 'default', principal: '' })
     expect(atEdge.tryResize(2 * (one.size ?? 0))).toBe(true)
-    const answer = await send({ method: Method.NEXT, body: one.next ?? EMPTY }, one.size ?? 0)
+    const response = await send({ method: Method.NEXT, body: one.next ?? EMPTY }, one.size ?? 0)
     atEdge.release()
-    expect(ranges({ answer })).toEqual([KEYS])
+    expect(ranges({ response })).toEqual([KEYS])
     await settled()
   }
   expect(fetched).toBe(12)
@@ -145,7 +145,7 @@ test('responses that the edge never fetches make way for others', async () => {
   for (let i = 0; i < 4; i++) void send(reads(txn(ALL), 60_000))
   const asked = ask(reads(txn(ALL), 60_000))
   await settled()
-  expect(asked.answer).toBe(null)
+  expect(asked.response).toBe(null)
   await settled(UNCLAIMED_RESPONSE_MS)
   await settled()
   expect(ranges(asked)).toEqual([KEYS])
@@ -155,7 +155,7 @@ describe('when memory is short', () => {
   test('small reads and writes are answered at once', () => {
     m1.fillMemory()
     m1.put('small', 'v')
-    const answers = [
+    const responses = [
       ask(callOf(Method.RANGE, convert.encodeRangeRequest(ranged({ key: bytes('small') })))),
       ask(reads(txn(ranged({ key: bytes('small') })))),
       ask(callOf(Method.RANGE, convert.encodeRangeRequest({ ...ALL, countOnly: true }))),
@@ -163,8 +163,8 @@ describe('when memory is short', () => {
       ask(callOf(Method.MEMBER_LIST, EMPTY)),
     ]
     cluster.run(50)
-    for (const { answer } of answers)
-      expect([answer?.code ?? 0, (answer?.body?.length ?? 0) > 0]).toEqual([0, true])
+    for (const { response } of responses)
+      expect([response?.code ?? 0, (response?.body?.length ?? 0) > 0]).toEqual([0, true])
   })
 
   test('a login does not wait', () => {
@@ -173,7 +173,7 @@ describe('when memory is short', () => {
     m1.fillMemory()
     const asked = ask(callOf(Method.AUTH_RECORD, bytes('root')))
     cluster.run(50)
-    expect(asked.answer?.body?.length).toBeGreaterThan(0)
+    expect(asked.response?.body?.length).toBeGreaterThan(0)
   })
 
   const large: [string, () => quorate.member.ICall][] = [
@@ -199,22 +199,22 @@ describe('when memory is short', () => {
     const free = m1.fillMemory()
     const asked = ask(call())
     cluster.run(TIMEOUT_MS / 2)
-    expect(asked.answer).toBe(null)
+    expect(asked.response).toBe(null)
     free()
     cluster.run(200)
-    expect(asked.answer?.message ?? '').toBe('')
-    expect(asked.answer?.body?.length).toBeGreaterThan(0)
+    expect(asked.response?.message ?? '').toBe('')
+    expect(asked.response?.body?.length).toBeGreaterThan(0)
   })
 
   test.each(large)('%s is refused in its time', (_, call) => {
     const free = m1.fillMemory()
     const asked = ask(call())
     cluster.run(TIMEOUT_MS + 200)
-    expect(asked.answer).toMatchObject({
+    expect(asked.response).toMatchObject({
       code: 14,
       message: 'quorate: too many requests: retry later',
     })
-    expect(asked.answer?.unknown ?? false).toBe(false)
+    expect(asked.response?.unknown ?? false).toBe(false)
     free()
     expect(m1.node.callerBytes()).toBe(0)
   })
@@ -223,12 +223,12 @@ describe('when memory is short', () => {
     m1.fillMemory()
     const asked = ask(callOf(Method.RANGE, convert.encodeRangeRequest(ALL)))
     cluster.run(50)
-    const page = etcd.RangeResponse.decode(asked.answer?.body ?? EMPTY)
-    expect([asked.answer?.code ?? 0, Number(page.count), page.kvs.length]).toEqual([0, KEYS, 0])
-    expect(asked.answer?.next?.length).toBeGreaterThan(0)
-    const rest = ask({ method: Method.NEXT, body: asked.answer?.next ?? EMPTY, timeoutMs: 1000 })
+    const page = etcd.RangeResponse.decode(asked.response?.body ?? EMPTY)
+    expect([asked.response?.code ?? 0, Number(page.count), page.kvs.length]).toEqual([0, KEYS, 0])
+    expect(asked.response?.next?.length).toBeGreaterThan(0)
+    const rest = ask({ method: Method.NEXT, body: asked.response?.next ?? EMPTY, timeoutMs: 1000 })
     cluster.run(500)
-    expect(rest.answer).toBe(null)
+    expect(rest.response).toBe(null)
   })
 
   const writes: [string, () => quorate.member.ICall][] = [
@@ -255,13 +255,13 @@ describe('when memory is short', () => {
     const { revision } = m1
     const asked = ask(call())
     cluster.run(TIMEOUT_MS / 2)
-    expect(asked.answer).toBe(null)
+    expect(asked.response).toBe(null)
     expect(m1.revision).toBe(wrote ? revision + 1 : revision)
     m1.put('k01', 'later')
     free()
     cluster.run(200)
-    expect(asked.answer?.message ?? '').toBe('')
-    expect(asked.answer?.body?.length).toBeGreaterThan(SIZE)
+    expect(asked.response?.message ?? '').toBe('')
+    expect(asked.response?.body?.length).toBeGreaterThan(SIZE)
   })
 
   test.each(writes)(
@@ -273,18 +273,18 @@ describe('when memory is short', () => {
       const write = call()
       const asked = ask(write)
       cluster.run(TIMEOUT_MS + 200)
-      expect(asked.answer).toMatchObject({
+      expect(asked.response).toMatchObject({
         message: 'quorate: too many requests: retry later',
         unknown: true,
       })
       const again = ask({ ...write, retry: true })
       cluster.run(TIMEOUT_MS + 200)
-      expect(again.answer).toMatchObject({ unknown: true })
+      expect(again.response).toMatchObject({ unknown: true })
       free()
       const once = ask({ ...write, retry: true })
       cluster.run(200)
-      expect(once.answer?.message ?? '').toBe('')
-      expect(once.answer?.body?.length).toBeGreaterThan(SIZE)
+      expect(once.response?.message ?? '').toBe('')
+      expect(once.response?.body?.length).toBeGreaterThan(SIZE)
       expect(m1.revision).toBe(wrote ? revision + 1 : revision)
     },
   )
@@ -325,9 +325,9 @@ describe('very many ranges of many keys at once', () => {
       return { ...call, verified: { user, revision: 0 } }
     }
     const change = (method: number, message: { finish(): Uint8Array }): void => {
-      const { answer } = ask(as('root', callOf(method, message.finish())))
+      const { response } = ask(as('root', callOf(method, message.finish())))
       cluster.run(50)
-      expect(answer?.message ?? '').toBe('')
+      expect(response?.message ?? '').toBe('')
     }
     ask(callOf(Method.AUTH_BOOTSTRAP, bytes('a hash')))
     cluster.run(50)
@@ -359,7 +359,7 @@ describe('an answer that is too large for any member', () => {
   test('is refused before it is made, and the room is free again', () => {
     const asked = ask(reads(txn(...copies)))
     cluster.run(500)
-    expect(asked.answer).toMatchObject({
+    expect(asked.response).toMatchObject({
       code: 8,
       message: `etcdserver: the answer is larger than ${MEMORY_BUDGET_BYTES / 5} bytes: ask with a limit`,
     })
@@ -372,7 +372,7 @@ describe('an answer that is too large for any member', () => {
     for (const retry of [false, true, true]) {
       const asked = ask({ ...write, retry })
       cluster.run(500)
-      expect(asked.answer).toMatchObject({
+      expect(asked.response).toMatchObject({
         code: 8,
         message: 'quorate: it was done, and its answer is too large to be told',
       })
@@ -383,7 +383,7 @@ describe('an answer that is too large for any member', () => {
 })
 
 test('a user whose share is used up by small responses can still write', () => {
-  m1.put('small', 'v'.repeat(SMALL_ANSWER_BYTES / 2))
+  m1.put('small', 'v'.repeat(SMALL_RESPONSE_BYTES / 2))
   const { memory } = m1.instance
   const unread = Array.from({ length: memory.limit / 1024 }, () =>
     memory.open({ cluster: memory.cluster, principal: '' }),
@@ -396,9 +396,9 @@ test('a user whose share is used up by small responses can still write', () => {
   const lease = { kind: 'leaseGrant', id: leaseId(7n), ttl: 60 } as const
   const granted = ask(callOf(Method.LEASE_GRANT, convert.encodeLeaseGrantRequest(lease)))
   cluster.run(200)
-  expect(asked.answer).toBe(null)
-  expect(toNumber(etcd.LeaseGrantResponse.decode(granted.answer?.body ?? EMPTY).ID)).toBe(7)
+  expect(asked.response).toBe(null)
+  expect(toNumber(etcd.LeaseGrantResponse.decode(granted.response?.body ?? EMPTY).ID)).toBe(7)
   for (const reservation of unread) reservation.release()
   cluster.run(200)
-  expect(etcd.RangeResponse.decode(asked.answer?.body ?? EMPTY).kvs.length).toBe(1)
+  expect(etcd.RangeResponse.decode(asked.response?.body ?? EMPTY).kvs.length).toBe(1)
 })

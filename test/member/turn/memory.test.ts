@@ -20,7 +20,7 @@ test('large writes are not held once they are answered', () => {
     m1.begin(requests.put(`large/${i}`, new Uint8Array(2 ** 20))),
   )
   cluster.run(5000)
-  expect(pending.filter(({ answer }) => answer)).toHaveLength(60)
+  expect(pending.filter(({ response }) => response)).toHaveLength(60)
   // The newest are kept for members that are a little behind.
   expect(heldMiB() - before).toBeLessThan(16)
 })

@@ -31,7 +31,7 @@ test.each(['together', 'one by one'])(
     const calls = [del('k', { rangeEnd: 'l' }), compact(revision + 1), put('other', '2')]
     if (how === 'together') {
       const asked = calls.map((call) => m1.begin(call))
-      cluster.until(() => asked.every(({ answer }) => answer !== undefined))
+      cluster.until(() => asked.every(({ response }) => response !== undefined))
     } else for (const call of calls) m1.ask(call)
     cluster.run(10_000)
     for (const socket of [all, other])

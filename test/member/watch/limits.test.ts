@@ -202,7 +202,7 @@ describe('a large event', () => {
       before = heard()
       cluster.run(1)
     }
-    expect(told.map((answer) => answer.code ?? 0)).toEqual([0, 0])
+    expect(told.map((response) => response.code ?? 0)).toEqual([0, 0])
     for (const socket of sockets) expect(revisionsOf(socket)).toEqual(['2', '3'])
     expect(most).toBeGreaterThan(0)
     expect(most).toBeLessThan(2 * WATCH_TURN_BYTES + LARGE_BYTES * 2)

@@ -210,11 +210,11 @@ describe('a stream that is asked', () => {
         ],
       ],
     ]
-    for (const [request, answers] of conversation) {
+    for (const [request, responses] of conversation) {
       m1.say(socket, request)
       // One after the other at one moment: history is scanned for those that come together.
       cluster.run(100)
-      expect(heard(socket), JSON.stringify(request)).toEqual(answers)
+      expect(heard(socket), JSON.stringify(request)).toEqual(responses)
     }
     m1.say(socket, create('q'), create('q'))
     expect(heard(socket)).toMatchObject([{ watch_id: '5' }, { watch_id: '6' }])
@@ -267,15 +267,15 @@ describe('a stream that is asked', () => {
     const { m1 } = Cluster.single()
     for (let at = 1; at < a.length; at++) {
       const socket = m1.watch()
-      for (const piece of [a.slice(0, at), a.slice(at)]) m1.instance.onSocketMessage(socket, piece)
+      for (const chunk of [a.slice(0, at), a.slice(at)]) m1.instance.onSocketMessage(socket, chunk)
       const within = (a.slice(0, at).match(/"/g)?.length ?? 0) % 2 === 1
       expect(heard(socket)[0], `${at}`).toMatchObject(within ? { code: 3 } : {})
       expect(socket.closed === null, `${at}`).toBe(!within)
     }
     const socket = m1.watch()
     const cut = a.length + 1
-    for (const piece of [a.slice(0, 1), ' ', '', (a + b).slice(1, cut), (a + b + c).slice(cut)]) {
-      m1.instance.onSocketMessage(socket, piece)
+    for (const chunk of [a.slice(0, 1), ' ', '', (a + b).slice(1, cut), (a + b + c).slice(cut)]) {
+      m1.instance.onSocketMessage(socket, chunk)
     }
     expect(heard(socket)).toMatchObject([{ created: true }, { watch_id: '1' }, { watch_id: '2' }])
   })

@@ -162,13 +162,13 @@ for (const [n, list] of [...fixed, ...drawn].entries()) {
     if (request.kind === 'compaction' && n >= fixed.length)
       request = compaction(Math.max(1, Math.floor((request.revision / 100) * steps.length * 0.4)))
     const [path, body] = bodyOf(request)
-    const answer = await call(path, body)
+    const response = await call(path, body)
     const hash = await call('maintenance/hashkv', {})
     const header = hash.header as { revision: string }
     steps.push({
       path,
       body,
-      error: answer.message ?? null,
+      error: response.message ?? null,
       revision: Number(header.revision),
       hash: hash.hash,
       compact: Number(hash.compact_revision ?? 0),

@@ -4,15 +4,15 @@
  */
 import { Violation, violated } from '../../harness/faults.ts'
 import { type Op, show } from '../history.ts'
-import { isWrite, type KvAnswer } from '../model.ts'
+import { isWrite, type KvResponse } from '../model.ts'
 import { checkLinear, type Verdict, type Witnessed } from './linear.ts'
 
 /** Did this answer come from a write that made a revision? */
-function wrote(answer: Op['answer']): boolean {
-  if (answer === null) return false
-  if (answer.kind === 'put') return true
-  if (answer.kind === 'delete') return answer.deleted > 0
-  if (answer.kind === 'txn') return answer.responses.some((r: KvAnswer) => wrote(r))
+function wrote(response: Op['answer']): boolean {
+  if (response === null) return false
+  if (response.kind === 'put') return true
+  if (response.kind === 'delete') return response.deleted > 0
+  if (response.kind === 'txn') return response.responses.some((r: KvResponse) => wrote(r))
   return false
 }
 
@@ -25,7 +25,7 @@ export function checkWithoutLog(ops: readonly Op[]): Verdict {
     if (op.outcome === 'ok') newest = Math.max(newest, op.revision)
     if (!isWrite(op.request)) continue
     if (op.outcome === 'unknown') unknown.push(op)
-    else if (!wrote(op.answer)) still.push(op)
+    else if (!wrote(op.response)) still.push(op)
     else {
       const other = madeBy.get(op.revision)
       if (other !== undefined)

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { Op } from '../history.ts'
-import type { Kv, KvAnswer, ModelAnswer, ModelOp, TxnOp } from '../model.ts'
+import type { Kv, KvResponse, ModelOp, ModelResponse, TxnOp } from '../model.ts'
 import { COMPACTED, FUTURE } from '../model.ts'
 import { checkWithoutLog } from './infer.ts'
 import { checkRegisters } from './register.ts'
@@ -11,10 +11,10 @@ function op(
   at: readonly [number, number],
   request: ModelOp,
   revision: number,
-  answer: ModelAnswer | null,
+  response: ModelResponse | null,
   more: Partial<Op> = {},
 ): Op {
-  const unknown = answer === null
+  const unknown = response === null
   return {
     client: 0,
     request,
@@ -23,8 +23,8 @@ function op(
     minRevision: 0,
     invoked: at[0],
     returned: unknown ? Number.POSITIVE_INFINITY : at[1],
-    outcome: unknown ? 'unknown' : answer.kind === 'refused' ? 'refused' : 'ok',
-    answer,
+    outcome: unknown ? 'unknown' : response.kind === 'refused' ? 'refused' : 'ok',
+    response,
     revision,
     bare: false,
     tries: 1,
@@ -79,7 +79,7 @@ function range(key: string, end = '', revision = 0): ModelOp {
   }
 }
 
-function kvs(...list: Kv[]): KvAnswer {
+function kvs(...list: Kv[]): KvResponse {
   return { kind: 'range', kvs: list, more: false, count: list.length }
 }
 

@@ -10,10 +10,10 @@ import {
   COMPACTED,
   FUTURE,
   isWrite,
-  type KvAnswer,
+  type KvResponse,
   Model,
-  type ModelAnswer,
   type ModelOp,
+  type ModelResponse,
 } from '../model.ts'
 import { same } from './same.ts'
 
@@ -51,7 +51,8 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
   let latestInvoked = -1
   let latest: Op | null = null
   let unknownApplied = 0
-  const known: { readonly op: Op; readonly expected: ModelAnswer; readonly revision: number }[] = []
+  const known: { readonly op: Op; readonly expected: ModelResponse; readonly revision: number }[] =
+    []
 
   for (const { requestId, request, refused } of witness) {
     const op = byId.get(requestId)
@@ -66,7 +67,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
     if (placed.has(op)) violated(`applied twice\n  ${show(op)}`)
     placed.add(op)
     const before = model.revision
-    const expected: ModelAnswer =
+    const expected: ModelResponse =
       refused === null ? model.apply(op.request) : { kind: 'refused', why: refused }
     if (model.revision !== before) madeBy.set(model.revision, op)
     if (op.request.kind === 'compact' && expected.kind === 'compact')
@@ -94,7 +95,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
     checkBounds(op, bounds, madeBy)
     if (placed.has(op)) continue
     checked++
-    if (op.outcome === 'refused') checkRefusal(op, bounds, compactions)
+    if (op.outcome === 'refused') checkRejection(op, bounds, compactions)
     else if (isWrite(op.request)) violated(`acknowledged and not in the log\n  ${show(op)}`)
     // What it says of the lease, check/leases.ts judges.
     else if (op.request.kind !== 'keepalive') checkRead(op, model, bounds)
@@ -105,11 +106,11 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
 
 function checkWrite(
   op: Op,
-  expected: ModelAnswer,
+  expected: ModelResponse,
   revision: number,
   compacted: readonly Compacted[],
 ): void {
-  const heard = op.answer
+  const heard = op.response
   if (heard === null) return
   if (expected.kind === 'refused' || op.outcome === 'refused') {
     if (!same(heard, expected))
@@ -132,7 +133,7 @@ function checkRead(op: Op, model: Model, bounds: Bounds): void {
     violated(
       `read at revision ${op.revision}; the newest there ever was is ${model.revision}\n  ${show(op)}`,
     )
-  let expected: KvAnswer
+  let expected: KvResponse
   if (request.kind === 'txn') expected = model.readTxn(request, op.revision)
   else if (request.kind === 'range') {
     const at = request.revision > 0 ? request.revision : op.revision
@@ -142,7 +143,7 @@ function checkRead(op: Op, model: Model, bounds: Bounds): void {
     }
     expected = model.range(request, at)
   } else throw new Error('not a read')
-  if (!same(op.answer, expected))
+  if (!same(op.response, expected))
     violated(`a wrong read\n  ${show(op)}\n    right ${JSON.stringify(expected).slice(0, 600)}`)
 }
 
@@ -166,16 +167,16 @@ function checkBounds(op: Op, bounds: Bounds, madeBy: Map<number, Op>): void {
   if (op.revision < op.minRevision) violated(`below the asked minimal revision\n  ${show(op)}`)
 }
 
-function checkRefusal(op: Op, bounds: Bounds, compactions: readonly Compacted[]): void {
-  const { request, answer } = op
-  if (answer?.kind !== 'refused') return
+function checkRejection(op: Op, bounds: Bounds, compactions: readonly Compacted[]): void {
+  const { request, response } = op
+  if (response?.kind !== 'refused') return
   const asked = request.kind === 'range' || request.kind === 'compact' ? request.revision : 0
-  if (answer.why === FUTURE) {
+  if (response.why === FUTURE) {
     const least = op.serializable ? bounds.memberRevisionBefore(op) : bounds.revisionBefore(op)
     if (asked <= least)
       violated(`refused as a future revision, yet ${least} had been seen\n  ${show(op)}`)
   }
-  if (answer.why === COMPACTED) {
+  if (response.why === COMPACTED) {
     const passed = (revision: number) =>
       request.kind === 'compact' ? revision >= asked : revision > asked
     if (!compactions.some((c) => passed(c.revision) && c.op.invoked < op.returned)) {

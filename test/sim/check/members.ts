@@ -37,7 +37,7 @@ export class MemberChecker {
   }
 
   /** A blank object: it may never have been one, or have been removed. */
-  blank(node: SimNode, seen: Inspection): void {
+  uninitialized(node: SimNode, seen: Inspection): void {
     if (seen.removedMember) {
       node.gone = true
       if (node.disk.durable === node.disk.issued) this.#removedMember.add(node)

@@ -5,7 +5,7 @@
  */
 import { violated } from '../../harness/faults.ts'
 import type { Op } from '../history.ts'
-import { COMPACTED, FUTURE, LEASE_EXISTS, Model, type ModelAnswer, NO_LEASE } from '../model.ts'
+import { COMPACTED, FUTURE, LEASE_EXISTS, Model, type ModelResponse, NO_LEASE } from '../model.ts'
 import { type Login, type NamedOp, ownerOf } from '../named.ts'
 import { type AuthChange, DENIED, NO_NAME, NO_USER, OLD_REVISION } from './auth-model.ts'
 import { same } from './same.ts'
@@ -24,23 +24,23 @@ interface Group {
   readonly ops: NamedOp[]
   readonly entries: Logged[]
   /** What the first entry made. */
-  made: { readonly answer: ModelAnswer; readonly revision: number } | null
+  made: { readonly response: ModelResponse; readonly revision: number } | null
 }
 
 /** What each write of keys would answer, by the model. */
-function answersOf({ logged }: Replayed): {
-  readonly answers: Map<Logged, Group['made']>
+function responsesOf({ logged }: Replayed): {
+  readonly responses: Map<Logged, Group['made']>
   readonly model: Model
 } {
   const model = new Model()
-  const answers = new Map<Logged, Group['made']>()
+  const responses = new Map<Logged, Group['made']>()
   for (const entry of logged) {
     const { first, refused, request } = entry
     if (!first || refused !== null || request.kind === 'auth') continue
-    const answer = model.apply(request)
-    answers.set(entry, { answer, revision: model.revision })
+    const response = model.apply(request)
+    responses.set(entry, { response, revision: model.revision })
   }
-  return { answers, model }
+  return { responses, model }
 }
 
 /** `others`: ids of requests that nobody named. */
@@ -73,7 +73,7 @@ export function checkNamed(
   secured: boolean,
   others: ReadonlySet<string>,
 ): Op[] {
-  const { answers, model } = answersOf(replayed)
+  const { responses, model } = responsesOf(replayed)
   const written: Op[] = []
   for (const group of groupsOf(ops, replayed, secured, others).values()) {
     const { entries } = group
@@ -83,7 +83,7 @@ export function checkNamed(
       violated(
         `applied twice, at ${first.index} and ${other.index}\n  ${group.ops.map(show).join('\n  ')}`,
       )
-    group.made = first === undefined ? null : (answers.get(first) ?? null)
+    group.made = first === undefined ? null : (responses.get(first) ?? null)
     for (const op of group.ops) judge(op, group, model, replayed)
     if (first !== undefined && first.request.kind !== 'auth')
       written.push(unheard(first, first.request, group.ops))
@@ -106,12 +106,12 @@ function judge(op: NamedOp, { entries, made }: Group, model: Model, replayed: Re
     if (heard.revision !== made.revision)
       violated(`answered at a wrong revision, right is ${made.revision}\n  ${show(op)}`)
     const bare = heard.bare && model.compacted >= made.revision
-    if (!bare && !same(heard.answer, made.answer))
+    if (!bare && !same(heard.response, made.response))
       violated(
-        `a wrong answer\n  ${show(op)}\n    right ${JSON.stringify(made.answer).slice(0, 600)}`,
+        `a wrong answer\n  ${show(op)}\n    right ${JSON.stringify(made.response).slice(0, 600)}`,
       )
   } else if (outcome === 'refused' && TELLING.includes(why)) {
-    if (made === null || !same(made.answer, { kind: 'refused', why }))
+    if (made === null || !same(made.response, { kind: 'refused', why }))
       violated(`refused without a reason\n  ${show(op)}`)
   } else if (outcome === 'refused' && PERMISSIONS.includes(why)) {
     // What is no business of keys is refused by the member that is asked, before the log.
@@ -145,7 +145,7 @@ function unheard(
     invoked: Math.min(...ops.map((op) => op.invoked)),
     returned: Number.POSITIVE_INFINITY,
     outcome: 'unknown',
-    answer: null,
+    response: null,
     revision: 0,
     bare: false,
     tries: 1,

@@ -5,7 +5,7 @@
  */
 import { violated } from '../../harness/faults.ts'
 import { type Op, show } from '../history.ts'
-import type { KvAnswer, KvOp } from '../model.ts'
+import type { KvOp, KvResponse } from '../model.ts'
 
 /** A register holds a value or null for "no such key". */
 export type Value = string | null
@@ -148,19 +148,19 @@ export function project(op: Op, key: string): RegisterOp | null {
 }
 
 function certain(op: Op, key: string): Choice[] | null {
-  const { request, answer } = op
-  if (answer === null || op.serializable) return null
+  const { request, response } = op
+  if (response === null || op.serializable) return null
   if (request.kind === 'revoke') return [{}, { set: null }]
   if (request.kind === 'compact' || request.kind === 'grant' || request.kind === 'keepalive')
     return null
   if (op.bare && op.tries > 1 && request.kind !== 'put') return possible(op, key)
   const one: Choice = {}
-  if (!follow(request, answer as KvAnswer, key, one)) return null
+  if (!follow(request, response as KvResponse, key, one)) return null
   return [one]
 }
 
 /** Follows a request through its answer; false if it has nothing to do with the key. */
-function follow(request: KvOp, answer: KvAnswer, key: string, into: Choice): boolean {
+function follow(request: KvOp, answer: KvResponse, key: string, into: Choice): boolean {
   if (request.kind === 'put' && request.key === key) {
     into.set = request.value
     return true

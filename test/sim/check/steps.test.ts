@@ -23,12 +23,12 @@ function newNode(id: bigint): { readonly node: SimNode; show(commit: number, rol
     wiped: false,
     gone: false,
     disk,
-    life: { member: { inspect: () => seen } },
+    incarnation: { member: { inspect: () => seen } },
   }
   const show = (commit: number, role: number): void => {
     disk.issued = ++disk.durable
     seen = {
-      blank: false,
+      uninitialized: false,
       cluster: 1n,
       restoredFrom: null,
       id,
@@ -88,7 +88,7 @@ test.each([
     checker.leaves(
       left,
       told,
-      quorate.member.PeerAnswer.encode({ removedMember: { index, term } }).finish(),
+      quorate.member.PeerResponse.encode({ removedMember: { index, term } }).finish(),
       'answer',
     )
   leader.show(3, LEADER)

@@ -54,7 +54,7 @@ type Conf = Inspection['conf']
 
 interface Watched {
   /** Life of the node that `now` is of. */
-  life: number
+  incarnation: number
   /** After its last event; a full snapshot comes in beside it. */
   hasState: boolean
   /** As in memory, with the term of every index; holes where a snapshot jumped. */
@@ -147,17 +147,18 @@ export class StepChecker {
   }
 
   afterBoot(node: SimNode): void {
-    const member = node.life?.member
+    const member = node.incarnation?.member
     if (member === null || member === undefined || this.over) return
     const w = this.of(node)
     const seen = member.inspect()
     w.leading = 0
     if (node.wiped) {
-      if (!seen.blank) violated(`${node.object} lost its storage and does not say that it is blank`)
+      if (!seen.uninitialized)
+        violated(`${node.object} lost its storage and does not say that it is blank`)
       return
     }
-    if (seen.blank) this.members.blank(node, seen)
-    if (seen.blank || w.partial) return
+    if (seen.uninitialized) this.members.uninitialized(node, seen)
+    if (seen.uninitialized || w.partial) return
     const { late } = w
     const found = `found term ${seen.term} vote ${seen.vote} last ${seen.lastIndex} applied ${seen.applied}`
     const wrote = `had written term ${late.term} vote ${late.vote} last ${late.lastIndex} applied ${late.written}`
@@ -179,11 +180,11 @@ export class StepChecker {
   }
 
   afterEvent(node: SimNode): void {
-    const member = node.life?.member
+    const member = node.incarnation?.member
     if (member === null || member === undefined || this.over) return
     const seen = member.inspect()
-    if (seen.blank) {
-      this.members.blank(node, seen)
+    if (seen.uninitialized) {
+      this.members.uninitialized(node, seen)
       return
     }
     if (node.wiped)
@@ -220,10 +221,10 @@ export class StepChecker {
     if (seen.applied > seen.commit)
       violated(`${node.object}: applied ${seen.applied} beyond commit ${seen.commit}`)
     if (sure && seen.applied !== w.now.applied && isHashed(seen.applied)) this.hash(node, seen)
-    if (this.roomForTwo && w.life === node.lives && w.hasState && seen.restoring)
+    if (this.roomForTwo && w.incarnation === node.lives && w.hasState && seen.restoring)
       violated(`${node.object} gave up the state it had before it has another`)
     w.hasState = !seen.restoring
-    w.life = node.lives
+    w.incarnation = node.lives
     w.now = stored(seen, w.now)
     if (sure) w.members = { version: seen.membership.version, conf: seen.conf }
     w.maxCommit = Math.max(w.maxCommit, seen.commit)
@@ -235,12 +236,12 @@ export class StepChecker {
     settle(w, durable)
     const alone = w.aloneUntil > 0 || node.gone
     if ((!alone && w.unconfirmed.length === 0) || node.running) return
-    const seen = node.life?.member?.inspect()
+    const seen = node.incarnation?.member?.inspect()
     if (seen === undefined || node.wiped || this.over) return
     if (!alone) this.confirm(node, w)
     if (!alone || durable < issued) return
-    if (seen.blank) {
-      this.members.blank(node, seen)
+    if (seen.uninitialized) {
+      this.members.uninitialized(node, seen)
       return
     }
     this.members.check(node, seen)
@@ -276,7 +277,7 @@ export class StepChecker {
   leaves(from: SimNode, to: string, body: Uint8Array, kind: 'request' | 'answer' | 'stream'): void {
     const batch =
       kind === 'answer'
-        ? quorate.member.PeerAnswer.decode(body)
+        ? quorate.member.PeerResponse.decode(body)
         : quorate.member.PeerBatch.decode(body)
     const removedMember = 'removedMember' in batch ? batch.removedMember : null
     if (removedMember) this.told.add(`${to} ${num(removedMember.index)} ${num(removedMember.term)}`)
@@ -329,7 +330,7 @@ export class StepChecker {
     let w = this.watched.get(node)
     if (w === undefined) {
       w = {
-        life: 0,
+        incarnation: 0,
         hasState: false,
         now: NOTHING,
         terms: [0],
@@ -367,7 +368,7 @@ export class StepChecker {
         `${node.object}: the vote of term ${seen.term} changed from ${now.vote} to ${seen.vote}`,
       )
     }
-    if (seen.commit < now.commit && w.life === node.lives)
+    if (seen.commit < now.commit && w.incarnation === node.lives)
       violated(`${node.object}: the commit went back from ${now.commit} to ${seen.commit}`)
     if (seen.applied < now.applied && !seen.restoring)
       violated(`${node.object}: the applied index went back from ${now.applied} to ${seen.applied}`)

@@ -39,12 +39,12 @@ export class SimBucket {
   }
 
   async put(key: string, stream: ReadableStream<Uint8Array>): Promise<void> {
-    const pieces: Uint8Array[] = []
-    for await (const piece of stream) {
-      pieces.push(piece)
+    const chunks: Uint8Array[] = []
+    for await (const chunk of stream) {
+      chunks.push(chunk)
       await this.step()
     }
-    const bytes = new Uint8Array(Buffer.concat(pieces))
+    const bytes = new Uint8Array(Buffer.concat(chunks))
     this.files.set(key, bytes)
     this.ever.set(key, bytes)
     // It is there, whatever its writer hears.

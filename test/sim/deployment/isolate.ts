@@ -5,7 +5,7 @@
 import '../../harness/digest.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64 } from '../../../src/proto/int64.ts'
-import type { IAnswer, ICall } from '../../harness/door.ts'
+import type { ICall, ICallResponse } from '../../harness/door.ts'
 import type { FaultCounts } from '../../harness/faults.ts'
 import type { Planned } from '../../harness/loop.ts'
 import type { Network } from '../../harness/network.ts'
@@ -16,7 +16,7 @@ import { evaluate } from './bundle.ts'
 import type { Clockwork } from './clockwork.ts'
 import { EdgeResponse, EdgeSocket } from './websocket.ts'
 
-const { AnswerList, CallList } = quorate.member
+const { ResponseBatch, CallBatch } = quorate.member
 const HOST = 'https://quorate.example.workers.dev'
 
 export interface IsolateWorld {
@@ -60,10 +60,10 @@ class FixedLengthStream extends TransformStream<Uint8Array, Uint8Array> {
   constructor(size: number) {
     let left = size
     super({
-      transform(piece, controller) {
-        left -= piece.length
+      transform(chunk, controller) {
+        left -= chunk.length
         if (left < 0) throw new TypeError('more bytes than were declared')
-        controller.enqueue(piece)
+        controller.enqueue(chunk)
       },
       flush() {
         if (left > 0) throw new TypeError('fewer bytes than were declared')
@@ -100,7 +100,7 @@ export class Isolate {
           fetch: (url: string, { body, headers }: MemberRequest) =>
             body === undefined
               ? this.openWatch(name, locationHint, new URL(url), new Headers(headers))
-              : this.ask(name, locationHint, CallList.decode(body).calls),
+              : this.ask(name, locationHint, CallBatch.decode(body).calls),
         }),
       },
     }
@@ -180,12 +180,12 @@ export class Isolate {
   async fetch(path: string, init: RequestInit): Promise<Heard | null> {
     const context = { waitUntil: this.waitUntil }
     const request = new Request(`${HOST}${path}`, init)
-    const answered = this.edge.fetch(request, this.env, context).then(async (answer) => {
+    const answered = this.edge.fetch(request, this.env, context).then(async (response) => {
       // What turns out not to come to its end is broken off.
-      const text = await answer.text().catch(() => null)
+      const text = await response.text().catch(() => null)
       if (text === null) return null
       const json = text.startsWith('{') ? (JSON.parse(text) as Heard['json']) : { text }
-      return { status: answer.status, json }
+      return { status: response.status, json }
     })
     return Promise.race([answered, this.gone])
   }
@@ -273,15 +273,15 @@ export class Isolate {
         cut()
         return
       }
-      const answers: (IAnswer | null)[] = []
+      const responses: (ICallResponse | null)[] = []
       let left = calls.length
-      const answered = (i: number, answer: IAnswer | null): void => {
-        answers[i] = answer
+      const answered = (i: number, response: ICallResponse | null): void => {
+        responses[i] = response
         if (--left > 0) return
         if (prng.chance(loss)) faults.hit('client answer lost')
-        else if (!answers.includes(null)) {
-          const list = { answers: answers as IAnswer[], boot: fromU64(1n) }
-          const body = AnswerList.encode(list).finish() as Uint8Array<ArrayBuffer>
+        else if (!responses.includes(null)) {
+          const list = { responses: responses as ICallResponse[], boot: fromU64(1n) }
+          const body = ResponseBatch.encode(list).finish() as Uint8Array<ArrayBuffer>
           later(() => resolve(new Response(body)))
           return
         }

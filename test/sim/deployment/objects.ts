@@ -110,8 +110,8 @@ export class Objects {
   }
 
   private learn(cluster: SimCluster, node: SimNode): void {
-    const seen = node.life?.member?.inspect()
-    if (seen === undefined || seen.blank || this.byId.get(seen.cluster) === cluster) return
+    const seen = node.incarnation?.member?.inspect()
+    if (seen === undefined || seen.uninitialized || this.byId.get(seen.cluster) === cluster) return
     const other = this.byId.get(seen.cluster)
     if (other !== undefined)
       violated(`${node.object} is in the cluster of ${other.key}: ${seen.cluster.toString(16)}`)

@@ -7,7 +7,7 @@ import type { EdgeSocket } from '../deployment/websocket.ts'
 const { ClientMessage, ServerMessage } = quorate.session
 
 export type Call = Omit<quorate.session.Call.$Properties, 'id'>
-export type Answer = quorate.session.Answer.$Properties
+export type CallResponse = quorate.session.CallResponse.$Properties
 
 /** Milliseconds for which calls are collected into one message. */
 const BATCH_MS = 4
@@ -20,7 +20,7 @@ export interface ConnectionWorld {
 }
 
 /** Receives every part of a call's response, or null if the session ended before the last one. */
-export type Listener = (answer: Answer | null) => void
+export type Listener = (response: CallResponse | null) => void
 
 function emptyMessage() {
   return {
@@ -149,13 +149,13 @@ export class Connection {
 
   private onMessage(message: Uint8Array): void {
     if (this.socket !== null) this.socket.bufferedAmount -= message.length
-    const { answers, drain } = ServerMessage.decode(message)
-    for (const answer of answers) {
-      const id = answer.call ?? 0
+    const { responses, drain } = ServerMessage.decode(message)
+    for (const response of responses) {
+      const id = response.call ?? 0
       const listener =
         this.listeners.get(id) ?? violated(`a session responded to call ${id}, which is not open`)
-      if (!answer.partial && !answer.more) this.listeners.delete(id)
-      listener(answer)
+      if (!response.partial && !response.more) this.listeners.delete(id)
+      listener(response)
     }
     if (!drain) return
     this.world.faults.hit('session drained')

@@ -7,7 +7,7 @@
 import { Code } from '../../../src/errors.ts'
 import { RPCS, type Rpc } from '../../../src/etcd/generated/rpcs.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
-import type { IAnswer, ICall } from '../../harness/door.ts'
+import type { ICall, ICallResponse } from '../../harness/door.ts'
 import { violated } from '../../harness/faults.ts'
 import type { SimNode } from '../../harness/node.ts'
 import { Prng } from '../../harness/prng.ts'
@@ -79,7 +79,7 @@ export class Sessions {
         ...limitsOf(limits),
         SESSION_MS: prng.pick([1000, 4000, 3_600_000]),
         SESSION_DRAIN_MS: prng.pick([50, 1000]),
-        SESSION_PIECE_BYTES: prng.pick([1000, 262_144]),
+        SESSION_CHUNK_BYTES: prng.pick([1000, 262_144]),
         // Must exceed SOCKET_IDLE_BYTES, below which the edge does not poll the socket.
         SESSION_BUFFER_BYTES: prng.pick([5000, 1_000_000]),
         SESSION_STALL_MS: prng.pick([1000, 30_000]),
@@ -101,15 +101,15 @@ export class Sessions {
    * Sends one attempt of a call. `done` gets the response, or null if the session ended first.
    * `node` matters only if the session is bound to a member.
    */
-  call(node: SimNode, call: ICall, done: (answer: IAnswer | null) => void): void {
+  call(node: SimNode, call: ICall, done: (response: ICallResponse | null) => void): void {
     const { prng } = this
     const { loop, faults } = this.world
     const slot = prng.int(ISOLATES)
     const connection = this.connection(slot, node)
     const isDoubled = this.isActive && (call.requestId?.length ?? 0) > 0 && prng.chance(0.1)
     // If one copy is rejected, the other may still be applied.
-    const id = this.send(connection, call, (answer) =>
-      done(answer?.code && isDoubled ? { ...answer, unknown: true } : answer),
+    const id = this.send(connection, call, (response) =>
+      done(response?.code && isDoubled ? { ...response, unknown: true } : response),
     )
     if (isDoubled) {
       faults.hit('write sent on two sessions')
@@ -147,24 +147,28 @@ export class Sessions {
     await this.time.run(0)
   }
 
-  private send(connection: Connection, call: ICall, done: (a: IAnswer | null) => void): number {
+  private send(
+    connection: Connection,
+    call: ICall,
+    done: (a: ICallResponse | null) => void,
+  ): number {
     const chunks: Uint8Array[] = []
     const wire = callOf(call)
     this.unanswered++
-    const id = connection.call(wire, (answer) => {
-      if (answer?.message) chunks.push(answer.message)
-      if (answer?.partial) this.world.faults.hit('session response in chunks')
-      if (answer?.partial || answer?.more) {
-        connection.acknowledge(id, answer.message?.length ?? 0)
+    const id = connection.call(wire, (response) => {
+      if (response?.message) chunks.push(response.message)
+      if (response?.partial) this.world.faults.hit('session response in chunks')
+      if (response?.partial || response?.more) {
+        connection.acknowledge(id, response.message?.length ?? 0)
         return
       }
       this.unanswered--
       done(
-        answer && {
-          code: answer.code ?? 0,
-          message: answer.text ?? '',
+        response && {
+          code: response.code ?? 0,
+          message: response.text ?? '',
           // A cancelled write may have been applied.
-          unknown: Boolean(answer.unknown) || answer.code === Code.Canceled,
+          unknown: Boolean(response.unknown) || response.code === Code.Canceled,
           body: Buffer.concat(chunks),
         },
       )

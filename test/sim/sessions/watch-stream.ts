@@ -4,7 +4,7 @@ import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { frame, unframe } from '../../../src/proto/frames.ts'
 import { violated } from '../../harness/faults.ts'
 import type { SocketClient, SocketOptions } from '../sockets.ts'
-import type { Answer, Connection } from './connection.ts'
+import type { CallResponse, Connection } from './connection.ts'
 
 /** Codes that may end a stream. NotFound: the session is bound to a member that is unknown. */
 const EXPECTED: readonly number[] = [Code.Unavailable, Code.ResourceExhausted, Code.NotFound]
@@ -17,7 +17,7 @@ export class SessionWatchStream {
   private readonly client: SocketClient
   private readonly id: number
   /** Parts that the client has not read. They stay unacknowledged, so the window fills. */
-  private readonly unread: (Answer | null)[] = []
+  private readonly unread: (CallResponse | null)[] = []
   private chunks: Uint8Array[] = []
   private isClosed = false
 
@@ -26,8 +26,8 @@ export class SessionWatchStream {
     this.client = client
     this.options = { requireLeader, encoding: 'protobuf', acks: false }
     const call = { method: RPCS.Watch.id, requireLeader }
-    this.id = connection.call(call, (answer) => {
-      this.unread.push(answer)
+    this.id = connection.call(call, (response) => {
+      this.unread.push(response)
       this.pump()
     })
   }
@@ -45,14 +45,14 @@ export class SessionWatchStream {
   /** Delivers what has arrived, for as long as the client reads. */
   pump(): void {
     while (!this.isClosed && this.client.reading) {
-      const answer = this.unread.shift()
-      if (answer === undefined) return
-      if (answer?.partial || answer?.more) this.onPart(answer)
-      else this.onEnd(answer)
+      const response = this.unread.shift()
+      if (response === undefined) return
+      if (response?.partial || response?.more) this.onPart(response)
+      else this.onEnd(response)
     }
   }
 
-  private onPart({ message, partial }: Answer): void {
+  private onPart({ message, partial }: CallResponse): void {
     if (message) this.chunks.push(message)
     this.connection.acknowledge(this.id, message?.length ?? 0)
     if (partial) return
@@ -61,10 +61,10 @@ export class SessionWatchStream {
     this.client.heard(frame(response))
   }
 
-  private onEnd(answer: Answer | null): void {
+  private onEnd(response: CallResponse | null): void {
     this.isClosed = true
-    if (answer !== null && !EXPECTED.includes(answer.code ?? Code.OK))
-      violated(`a watch stream in a session ended with code ${answer.code}: ${answer.text}`)
-    this.client.over(answer?.text ?? 'cut')
+    if (response !== null && !EXPECTED.includes(response.code ?? Code.OK))
+      violated(`a watch stream in a session ended with code ${response.code}: ${response.text}`)
+    this.client.over(response?.text ?? 'cut')
   }
 }

@@ -34,8 +34,8 @@ function openBody() {
 }
 
 /** Chunks of an answer, one by one. */
-function chunksOf(answer: Response) {
-  const reader = answer.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>
+function chunksOf(response: Response) {
+  const reader = response.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>
   return {
     cancel: () => reader.cancel(),
     async next(): Promise<string | null> {
@@ -60,11 +60,11 @@ describe('requests', () => {
           controller.close()
         },
       })
-      const answer = await post('/v3/watch', body)
+      const response = await post('/v3/watch', body)
       await settled()
-      expect(answer.status).toBe(200)
-      expect(answer.headers.get('content-type')).toBe('application/json')
-      expect(answer.headers.get('grpc-metadata-content-type')).toBe('application/grpc')
+      expect(response.status).toBe(200)
+      expect(response.headers.get('content-type')).toBe('application/json')
+      expect(response.headers.get('grpc-metadata-content-type')).toBe('application/grpc')
       const second = '{"create_request":{"key":"Zm9v","range_end":"AA=="}}'
       expect(socket.sent).toEqual([CREATE, second, '{"cancel_request":{}}', '{}'])
       expect(socket.closed).toBe(false)
@@ -76,14 +76,14 @@ describe('requests', () => {
     const { body, write, end, cancelled } = openBody()
     write(CREATE.slice(0, 9))
     let begun = false
-    const answering = post('/v3/watch', body).then((answer) => {
+    const answering = post('/v3/watch', body).then((response) => {
       begun = true
-      return answer
+      return response
     })
     await settled()
     expect(begun).toBe(false)
     write(CREATE.slice(9))
-    const answer = await answering
+    const response = await answering
     expect(socket.sent).toEqual([CREATE])
     write('{"cancel_request":{"watch_id":"0"}}')
     await settled()
@@ -91,7 +91,7 @@ describe('requests', () => {
     end()
     await settled()
     expect(socket.closed, 'the end of the body ends no watch').toBe(false)
-    const chunks = chunksOf(answer)
+    const chunks = chunksOf(response)
     socket.say(CREATED)
     expect(await chunks.next()).toBe(`${CREATED}\n`)
     expect(cancelled()).toBe(false)
@@ -121,9 +121,9 @@ describe('requests', () => {
     ['{"create_request":', 'unexpected EOF'],
   ])('a first request that is none is refused: %s', async (body, why) => {
     const { post, watched } = edge()
-    const answer = await post('/v3/watch', body)
-    expect(answer.status).toBe(400)
-    const { error } = (await answer.json()) as { error: { code: number; message: string } }
+    const response = await post('/v3/watch', body)
+    expect(response.status).toBe(400)
+    const { error } = (await response.json()) as { error: { code: number; message: string } }
     expect(error.code).toBe(3)
     expect(error.message).toContain(why)
     expect(watched).toEqual([])
@@ -131,8 +131,8 @@ describe('requests', () => {
 
   test('an empty body is answered by an empty stream', async () => {
     const { post, watched } = edge()
-    const answer = await post('/v3/watch', '')
-    expect([answer.status, await answer.text(), watched.length]).toEqual([200, '', 0])
+    const response = await post('/v3/watch', '')
+    expect([response.status, await response.text(), watched.length]).toEqual([200, '', 0])
   })
 
   test.each(['xx', '{"create_request":{"key":5}}', '{"create_request":'])(
@@ -206,8 +206,8 @@ describe('requests', () => {
   })
 
   test('GET without an upgrade is refused as etcd does', async () => {
-    const answer = await edge().fetch('/v3/watch')
-    expect([answer.status, await answer.json()]).toEqual([
+    const response = await edge().fetch('/v3/watch')
+    expect([response.status, await response.json()]).toEqual([
       501,
       { error: 'Method Not Allowed', code: 12, message: 'Method Not Allowed' },
     ])
@@ -285,11 +285,11 @@ describe('answers', () => {
 
   test('a member that sends on and on to a client who takes nothing is cut off', async () => {
     const { post, socket } = edge()
-    const answer = await post('/v3/watch', CREATE)
+    const response = await post('/v3/watch', CREATE)
     const message = new Uint8Array(1 << 20)
     for (let sent = 0; sent < MEMORY_BUDGET_BYTES; sent += message.length) socket.receive(message)
     expect(socket.closed).toBe(true)
-    await answer.body?.cancel()
+    await response.body?.cancel()
   })
 
   test.each(['cancel', 'abort'] as const)(
@@ -301,8 +301,8 @@ describe('answers', () => {
       write(CREATE)
       const gone = new AbortController()
       const init = { method: 'POST', body, duplex: 'half', signal: gone.signal } as RequestInit
-      const answer = await app.fetch(new Request('http://localhost:2379/v3/watch', init), {})
-      const chunks = chunksOf(answer)
+      const response = await app.fetch(new Request('http://localhost:2379/v3/watch', init), {})
+      const chunks = chunksOf(response)
       const reading = chunks.next()
       await settled()
       if (how === 'cancel') await chunks.cancel()

@@ -11,7 +11,7 @@ import {
   PROPOSAL_TIMEOUT_MS,
 } from '../../../src/limits.ts'
 import { leaseId } from '../../../src/types.ts'
-import { type Answer, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
+import { type CallResponse, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { SocketStream } from '../../../src/worker/gateway/sockets.ts'
 import { socketToken } from '../../../src/worker/http/headers.ts'
 import { pause } from '../../../src/worker/transport/pause.ts'
@@ -114,8 +114,8 @@ describe('calls', () => {
     for (const path of ['/v3/election/observe', '/v3/maintenance/snapshot']) {
       const body = await edge().post(path, '{"name"')
       const header = await edge().post(path, {}, { 'grpc-timeout': '1x' })
-      for (const answer of [body, header])
-        expect([answer.status, await answer.json()], path).toMatchObject([400, { code: 3 }])
+      for (const response of [body, header])
+        expect([response.status, await response.json()], path).toMatchObject([400, { code: 3 }])
     }
   })
 
@@ -310,7 +310,7 @@ describe('refusals', () => {
     })
   })
 
-  it.each<[string, () => Answer | Promise<Answer>, number, string]>([
+  it.each<[string, () => CallResponse | Promise<CallResponse>, number, string]>([
     [
       'said so',
       () => ({ ...Errors.timeout().fields, unknown: true }),
@@ -350,7 +350,7 @@ describe('refusals', () => {
   })
 
   it("the caller's own time ends a call in etcd's words", async () => {
-    const never = edge(() => new Promise<Answer>(() => {}))
+    const never = edge(() => new Promise<CallResponse>(() => {}))
     const response = await never.post('/v3/kv/put', { key: KEY }, { 'grpc-timeout': '30m' })
     expect(response.status).toBe(504)
     expect(response.headers.get('quorate-outcome')).toBe('unknown')
@@ -456,7 +456,7 @@ describe('size', () => {
   it('a body in pieces is whole, one that breaks off is refused', async () => {
     const { post, asked } = edge()
     const json = JSON.stringify(put(5000))
-    const pieces = (end: (c: ReadableStreamDefaultController) => void) => {
+    const chunks = (end: (c: ReadableStreamDefaultController) => void) => {
       let at = 0
       return new ReadableStream<Uint8Array>({
         pull(controller) {
@@ -470,14 +470,14 @@ describe('size', () => {
       (
         await post(
           '/v3/kv/put',
-          pieces((c) => c.close()),
+          chunks((c) => c.close()),
         )
       ).status,
     ).toBe(200)
     expect(convert.decodePut((asked[0] as ClientCall).body).value).toHaveLength(5000)
     const cut = await post(
       '/v3/kv/put',
-      pieces((c) => c.error(new Error('gone'))),
+      chunks((c) => c.error(new Error('gone'))),
     )
     expect([cut.status, await cut.json()]).toMatchObject([
       400,
@@ -497,7 +497,7 @@ describe('pages', () => {
     lease: leaseId(0n),
   })
   const kvs = Array.from({ length: 2500 }, (_, i) => kv(i))
-  const answer = (call: ClientCall): Answer => {
+  const answer = (call: ClientCall): CallResponse => {
     if (call.method === Method.RANGE) {
       const first = { kind: 'range' as const, kvs: kvs.slice(0, 1000), more: true, count: 9000 }
       return { body: convert.encodeRangeResponse(header, first), next: Buffer.from('1000') }
@@ -536,12 +536,12 @@ describe('pages', () => {
   it.each([
     [
       'refused',
-      (): Answer => ({
+      (): CallResponse => ({
         code: 11,
         message: 'etcdserver: mvcc: required revision has been compacted',
       }),
     ],
-    ['lost', (): Promise<Answer> => Promise.reject(new Error('lost'))],
+    ['lost', (): Promise<CallResponse> => Promise.reject(new Error('lost'))],
   ])('an answer whose page is %s breaks off and never looks whole', async (_, page) => {
     const { post } = edge((call) => (call.method === Method.NEXT ? page() : answer(call)))
     const response = await post('/v3/kv/range', { key: KEY })
@@ -624,10 +624,10 @@ describe('keepalive by a body that goes on', () => {
 describe('keepalive by WebSocket', () => {
   /** A socket whose other end is an array. */
   const open = (
-    answer: (call: ClientCall) => Answer | Promise<Answer> = healthy,
+    response: (call: ClientCall) => CallResponse | Promise<CallResponse> = healthy,
     memory = testBudget(),
   ) => {
-    const { asked, ports } = new Fake(answer)
+    const { asked, ports } = new Fake(response)
     const said: unknown[] = []
     const stream = new SocketStream(RPCS.LeaseKeepAlive, testContext(ports, { memory }))
     void stream.sendResponses({
@@ -663,7 +663,7 @@ describe('keepalive by WebSocket', () => {
 
   it('takes a request in several messages, with a line break between them', async () => {
     const { socket, said } = open()
-    for (const piece of ['{"ID"', ' ', ':1}{"ID":2}{', '"ID":3}']) await socket.message(piece)
+    for (const chunk of ['{"ID"', ' ', ':1}{"ID":2}{', '"ID":3}']) await socket.message(chunk)
     expect(said).toEqual(['1', '2', '3'].map(result))
     await socket.message('{"I')
     expect(said.slice(3)).toMatchObject([
@@ -740,7 +740,7 @@ describe('keepalive by WebSocket', () => {
 describe('health', () => {
   const failing =
     (...names: string[]) =>
-    (call: ClientCall): Answer =>
+    (call: ClientCall): CallResponse =>
       names.includes(Buffer.from(call.body).toString()) ? Errors.timeout().fields : healthy(call)
 
   it.each([

@@ -4,14 +4,19 @@
 import { request } from 'node:http'
 import { BODIES, bodyOf, DOORS } from './recorded.ts'
 
-interface Answer {
+interface CallResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
   readonly text: string
 }
 
 /** Without fetch, which would tidy the path. */
-function ask(base: string, method: string, path: string, body: Uint8Array | null): Promise<Answer> {
+function ask(
+  base: string,
+  method: string,
+  path: string,
+  body: Uint8Array | null,
+): Promise<CallResponse> {
   const { hostname, port } = new URL(base)
   const headers = body === null ? {} : { 'content-length': body.length }
   return new Promise((resolve, reject) => {
@@ -59,14 +64,14 @@ async function run(base: string): Promise<void> {
     compare(`${base} POST ${path} ${body.slice(0, 200)}`, [status, code, message], want)
   }
   for (const [method, path, status, text, type, allow, location] of DOORS) {
-    const answer = await ask(base, method, path, null)
-    const got = [answer.status, answer.headers.allow ?? '', answer.headers.location ?? '']
+    const response = await ask(base, method, path, null)
+    const got = [response.status, response.headers.allow ?? '', response.headers.location ?? '']
     const want = [status, allow, location]
     if (status !== 307 && status !== 400) {
       const json = type === 'application/json' && status !== 200
       got.push(
-        answer.headers['content-type'] ?? '',
-        json ? (parse(answer.text).message ?? '') : sorted(answer.text),
+        response.headers['content-type'] ?? '',
+        json ? (parse(response.text).message ?? '') : sorted(response.text),
       )
       want.push(type, json ? (parse(text).message ?? '') : sorted(text))
     }

@@ -14,13 +14,13 @@ it('are taken, and refused, as etcd does with them', async () => {
   for (const [said] of HEADERS) {
     const headers = new Headers()
     for (const [name, value] of said) headers.append(name, value.replace('$T', root))
-    const answer = await d.fetch('/v3/kv/range', {
+    const response = await d.fetch('/v3/kv/range', {
       method: 'POST',
       headers,
       body: '{"key":"YQ=="}',
     })
-    const json = (await answer.json()) as { code?: number; message?: string }
-    got.push([said, answer.status, json.code ?? 0, json.message ?? ''])
+    const json = (await response.json()) as { code?: number; message?: string }
+    got.push([said, response.status, json.code ?? 0, json.message ?? ''])
   }
   expect(got).toEqual(HEADERS)
 })
@@ -33,8 +33,12 @@ it.each([
   const d = Deployment.single({ QUORATE_ROOT_PASSWORD: 'of the owner' }, AWAY)
   await d.ok('/clusters/default', {}, { authorization: `Basic ${b64('root:of the owner')}` })
   expect(await d.login('root', 'of the owner')).not.toBe('')
-  const answer = await d.fetch('/v3/kv/range', { method: 'POST', headers, body: '{"key":"YQ=="}' })
-  expect([answer.status, await answer.json()]).toMatchObject([
+  const response = await d.fetch('/v3/kv/range', {
+    method: 'POST',
+    headers,
+    body: '{"key":"YQ=="}',
+  })
+  expect([response.status, await response.json()]).toMatchObject([
     401,
     { message: 'etcdserver: invalid auth token' },
   ])
@@ -65,13 +69,13 @@ it('a page may send what the API reads, and read what it answers', async () => {
     expect.arrayContaining([...read, ...handed]),
   )
 
-  const answers = [
+  const responses = [
     await fetch('/v3/kv/range', { method: 'POST', headers: { origin }, body: '{"key":"YQ=="}' }),
     await fetch('/v3/kv/range', { method: 'POST', headers: { origin }, body: '{' }),
     await fetch('/version', { headers: { origin } }),
   ]
   const ours = /^(server-timing|quorate-|grpc-metadata-|www-authenticate|content-disposition)/
-  for (const { headers } of answers) {
+  for (const { headers } of responses) {
     const shown = [...headers.keys()].filter((name) => ours.test(name))
     expect(shown.length).toBeGreaterThan(0)
     expect(listed(headers.get('access-control-expose-headers'))).toEqual(

@@ -71,8 +71,8 @@ it.each([
   ],
 ])('%s is answered with its name', async (_, path, init, status) => {
   const { fetch } = edge()
-  const answer = await fetch(path, { ...init, headers: { traceparent: PARENT } })
-  expect(answer.status).toBe(status)
-  expect(answer.headers.get('server-timing')).toContain(`trace;desc=${GIVEN}`)
-  expect(answer.headers.get('quorate-trace-id')).toBe(status < 400 ? null : GIVEN)
+  const response = await fetch(path, { ...init, headers: { traceparent: PARENT } })
+  expect(response.status).toBe(status)
+  expect(response.headers.get('server-timing')).toContain(`trace;desc=${GIVEN}`)
+  expect(response.headers.get('quorate-trace-id')).toBe(status < 400 ? null : GIVEN)
 })

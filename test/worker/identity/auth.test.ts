@@ -482,9 +482,9 @@ describe('JSON Web Tokens', () => {
     [{ QUORATE_JWT_METHOD: 'RS256' }],
   ])('%j is said to be wrong, without a word of the key', async (env) => {
     const d = Deployment.single(env)
-    const answer = await d.call('/v3/kv/put', { key: b64('a') }, withToken('a.b.c'))
-    expect(answer).toMatchObject({ code: 13, message: expect.stringContaining('QUORATE_JWT') })
-    expect(JSON.stringify(answer)).not.toMatch(/secret/)
+    const response = await d.call('/v3/kv/put', { key: b64('a') }, withToken('a.b.c'))
+    expect(response).toMatchObject({ code: 13, message: expect.stringContaining('QUORATE_JWT') })
+    expect(JSON.stringify(response)).not.toMatch(/secret/)
   })
 })
 
@@ -541,10 +541,10 @@ describe('a deployment whose owner has set a password', () => {
       ['GET', '/members/m1/metrics', 401],
     ]
     for (const [method, path, status] of tries) {
-      const answer = await d.fetch(path, { method, headers })
-      expect([path, answer.status]).toEqual([path, status])
-      expect(answer.headers.get('www-authenticate')).toMatch(/^Basic realm=/)
-      expect(await answer.text()).not.toContain(PASSWORD)
+      const response = await d.fetch(path, { method, headers })
+      expect([path, response.status]).toEqual([path, status])
+      expect(response.headers.get('www-authenticate')).toMatch(/^Basic realm=/)
+      expect(await response.text()).not.toContain(PASSWORD)
     }
     expect(d.sent).toEqual([])
     // Whatever else they say of themselves, a member hears that strangers are not to be answered.
@@ -555,12 +555,12 @@ describe('a deployment whose owner has set a password', () => {
       '/v3/maintenance/status',
       '/v3/lease/keepalive',
     ]) {
-      const answer = await d.fetch(path, {
+      const response = await d.fetch(path, {
         method: 'POST',
         headers,
         body: JSON.stringify({ key: b64('a'), ID: 1 }),
       })
-      expect(answer.status).toBeGreaterThanOrEqual(400)
+      expect(response.status).toBeGreaterThanOrEqual(400)
     }
     for (const call of d.calls) expect(call.closed).toBe(true)
     if (!('authorization' in headers)) expect(d.sent).toEqual([])
@@ -593,8 +593,8 @@ describe('a deployment whose owner has set a password', () => {
 
   it('takes tokens by WebSocket as by header', async () => {
     const d = Deployment.single(env, AWAY)
-    const answer = await d.fetch('/v3/lease/keepalive', { headers: { upgrade: 'websocket' } })
-    expect(await answer.json()).toMatchObject({ message: 'etcdserver: user name is empty' })
+    const response = await d.fetch('/v3/lease/keepalive', { headers: { upgrade: 'websocket' } })
+    expect(await response.json()).toMatchObject({ message: 'etcdserver: user name is empty' })
     expect(d.sent).toEqual([])
   })
 })

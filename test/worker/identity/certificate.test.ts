@@ -112,7 +112,7 @@ describe('the common name of a subject', () => {
   })
 
   it('is found in no text that is none, and none makes it throw', () => {
-    const pieces = fc.constantFrom(
+    const chunks = fc.constantFrom(
       'CN',
       '=',
       ',',
@@ -133,7 +133,7 @@ describe('the common name of a subject', () => {
       fc.property(
         fc.oneof(
           fc.string({ unit: 'binary' }),
-          fc.array(pieces).map((p) => p.join('')),
+          fc.array(chunks).map((p) => p.join('')),
         ),
         (text) => {
           const name = commonName(text)
@@ -192,11 +192,11 @@ describe('a call with a client certificate', () => {
     const { app, asked } = edge()
     const request = new Request(url, { method: 'POST', headers, body: '{"key":"YQ=="}' })
     Object.defineProperty(request, 'cf', { value: cf })
-    const answer = await app.fetch(request, { QUORATE_ROOT_PASSWORD: 'opensesame', ...env })
+    const response = await app.fetch(request, { QUORATE_ROOT_PASSWORD: 'opensesame', ...env })
     return {
-      status: answer.status,
+      status: response.status,
       asked: asked[0],
-      message: ((await answer.json()) as { message?: string }).message,
+      message: ((await response.json()) as { message?: string }).message,
     }
   }
   const URL = 'https://quorate.example/v3/kv/range'

@@ -4,7 +4,7 @@ import { Code } from '../../../src/errors.ts'
 import {
   AUTH_WAIT_MS,
   MAX_AUTH_WAITERS,
-  REFUSALS_PER_CALLER,
+  REJECTIONS_PER_CALLER,
   TRIES_PER_CALLER,
   TRIES_PER_USER,
 } from '../../../src/limits.ts'
@@ -95,7 +95,7 @@ test("concurrent calls with the owner's password all succeed", async () => {
 })
 
 test('concurrent first calls with valid tokens all succeed', async () => {
-  const count = REFUSALS_PER_CALLER + 30
+  const count = REJECTIONS_PER_CALLER + 30
   const call = async (i: number) =>
     (await askStranger('c', `token${i}`, { network: '192.0.2.4' }, async () => ({}))).code ??
     Code.OK

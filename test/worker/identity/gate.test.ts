@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { isForwarded } from '../../../packages/grpc/src/upstream/forwarded.ts'
-import { refusalOf } from '../../../src/worker/http/gate.ts'
+import { rejectionOf } from '../../../src/worker/http/gate.ts'
 import { isLoopback } from '../../../src/worker/http/loopback.ts'
 import { edge } from '../fake.ts'
 
@@ -60,7 +60,7 @@ it.each(NONE)('a request for %j, which is no host, is refused as such, wherever'
   for (const env of [{}, { QUORATE_OPEN: 'true' }, { QUORATE_ROOT_PASSWORD: 'of the owner' }]) {
     const request = new Request('http://localhost/')
     expect(
-      refusalOf({ method: 'GET', headers: request.headers, request }, authority, env),
+      rejectionOf({ method: 'GET', headers: request.headers, request }, authority, env),
     ).toMatchObject({
       code: 3,
       message: 'quorate: the Host header names no host',
@@ -134,12 +134,12 @@ describe('a cluster on the machine of who looks at a page', () => {
   ) => {
     const { fetch, asked } = edge()
     const body = method === 'POST' ? '{"key":"YQ=="}' : undefined
-    const answer = await fetch(
+    const response = await fetch(
       `${url}${path}`,
       { method, headers, ...(body === undefined ? {} : { body }) },
       env,
     )
-    return { status: answer.status, asked: asked.length, answer }
+    return { status: response.status, asked: asked.length, response }
   }
   const foreign = [
     'https://evil.example',
@@ -164,9 +164,9 @@ describe('a cluster on the machine of who looks at a page', () => {
   ]
   it.each(foreign)('refuses what a page of %j sends', async (origin) => {
     for (const [method, path, more] of tries) {
-      const { status, asked, answer } = await ask({ origin, ...more }, { method, path })
+      const { status, asked, response } = await ask({ origin, ...more }, { method, path })
       expect([path, status, asked]).toEqual([path, 403, 0])
-      expect(await answer.json()).toMatchObject({
+      expect(await response.json()).toMatchObject({
         code: 7,
         message: expect.stringContaining('QUORATE_OPEN'),
       })
@@ -219,9 +219,9 @@ describe('a cluster on the machine of who looks at a page', () => {
     ['the host that he asked a proxy for', { 'x-forwarded-host': 'app.example' }],
   ])('refuses what is passed on for who is elsewhere: %s', async (_, headers) => {
     for (const [method, path] of tries) {
-      const { status, asked, answer } = await ask(headers, { method, path })
+      const { status, asked, response } = await ask(headers, { method, path })
       expect([path, status, asked]).toEqual([path, 403, 0])
-      expect(await answer.json()).toMatchObject({
+      expect(await response.json()).toMatchObject({
         code: 7,
         message: expect.stringContaining('QUORATE_ROOT_PASSWORD'),
       })
@@ -293,14 +293,14 @@ describe('a cluster on the machine of who looks at a page', () => {
         ...more,
       }
       const cf = { clientAcceptEncoding: encodings }
-      const answer = await app.fetch(
+      const response = await app.fetch(
         Object.assign(new Request(url, { headers }), { cf }) as Request,
         env,
       )
       return {
-        status: answer.status,
-        location: answer.headers.get('location'),
-        text: await answer.text(),
+        status: response.status,
+        location: response.headers.get('location'),
+        text: await response.text(),
         asked: asked.length,
       }
     }
@@ -407,13 +407,13 @@ describe('a cluster on the machine of who looks at a page', () => {
 it('a deployment that is open takes pages of all origins, as etcd does', async () => {
   const { fetch } = edge()
   const headers = { origin: 'https://app.example' }
-  const answer = await fetch(
+  const response = await fetch(
     'https://quorate.example/version',
     { headers },
     { QUORATE_OPEN: 'true' },
   )
-  expect([answer.status, answer.headers.get('access-control-allow-origin')]).toEqual([200, '*'])
+  expect([response.status, response.headers.get('access-control-allow-origin')]).toEqual([200, '*'])
   // What is sent unasked, cookies and passwords, no page may use: there is no
   // access-control-allow-credentials.
-  expect(answer.headers.get('access-control-allow-credentials')).toBeNull()
+  expect(response.headers.get('access-control-allow-credentials')).toBeNull()
 })

@@ -6,13 +6,13 @@ import bcrypt from 'bcryptjs'
 import { afterEach, beforeEach, describe, expect, it, test, vi } from 'vitest'
 import {
   ABSENT_CLUSTER_MS,
-  AUDITED_REFUSALS,
+  AUDITED_REJECTIONS,
   MAX_AUDIT_CHARS,
   MAX_BCRYPT_COST,
   MAX_HASH_CHARS,
   MAX_USER_NAME_BYTES,
   MIN_ROOT_PASSWORD_CHARS,
-  REFUSALS_PER_CALLER,
+  REJECTIONS_PER_CALLER,
   TRIES_PER_SITE_FACTOR,
   TRIES_PER_USER,
 } from '../../../src/limits.ts'
@@ -92,27 +92,27 @@ describe('a name that is longer than any user has', () => {
     const tried = async (name: string) => {
       d.sent.length = 0
       derive.mockClear()
-      const answer = await d.json(
+      const response = await d.json(
         'POST',
         '/v3/auth/authenticate',
         { name, password: 'x' },
         from(network()),
       )
-      return { answer, asked: asked(d).length > 0, hashes: derive.mock.calls.length }
+      return { response, asked: asked(d).length > 0, hashes: derive.mock.calls.length }
     }
     const wrong = [
       400,
       { code: 3, message: 'etcdserver: authentication failed, invalid user ID or password' },
     ]
-    expect(await tried(name)).toMatchObject({ answer: wrong, asked: true, hashes: 1 })
-    expect(await tried(`${name}n`)).toMatchObject({ answer: wrong, asked: false, hashes: 1 })
+    expect(await tried(name)).toMatchObject({ response: wrong, asked: true, hashes: 1 })
+    expect(await tried(`${name}n`)).toMatchObject({ response: wrong, asked: false, hashes: 1 })
     expect(await tried('ü'.repeat(MAX_USER_NAME_BYTES / 2 + 1))).toMatchObject({
-      answer: wrong,
+      response: wrong,
       asked: false,
       hashes: 1,
     })
     expect(await tried('n'.repeat(1_900_000))).toMatchObject({
-      answer: wrong,
+      response: wrong,
       asked: false,
       hashes: 1,
     })
@@ -399,8 +399,8 @@ describe('a token that nobody has', () => {
       }
       return statuses
     }
-    expect(await tries(() => home, REFUSALS_PER_CALLER + 1)).toEqual([
-      ...new Array(REFUSALS_PER_CALLER).fill(401),
+    expect(await tries(() => home, REJECTIONS_PER_CALLER + 1)).toEqual([
+      ...new Array(REJECTIONS_PER_CALLER).fill(401),
       429,
     ])
     await d.ok('/v3/kv/put', KEY, from(home, root))
@@ -415,7 +415,7 @@ describe('a token that nobody has', () => {
     const { d } = await closed()
     let n = 0
     const address = () => `2001:db8:77:${(++n).toString(16)}::1`
-    const most = REFUSALS_PER_CALLER * TRIES_PER_SITE_FACTOR
+    const most = REJECTIONS_PER_CALLER * TRIES_PER_SITE_FACTOR
     for (let i = 0; i < most; i++)
       expect(await status(d, '/v3/kv/put', KEY, from(address(), made()))).toBe(401)
     expect(await status(d, '/v3/kv/put', KEY, from(address(), made()))).toBe(429)
@@ -453,7 +453,7 @@ describe('a token that nobody has', () => {
     const { d, login, home } = await closed()
     const address = network()
     lines = []
-    for (let i = 0; i < REFUSALS_PER_CALLER; i++) {
+    for (let i = 0; i < REJECTIONS_PER_CALLER; i++) {
       await status(
         d,
         '/v3/auth/role/grant',
@@ -462,7 +462,7 @@ describe('a token that nobody has', () => {
       )
     }
     const audits = () => lines.filter((line) => line.includes('"audit"'))
-    expect(audits()).toHaveLength(AUDITED_REFUSALS)
+    expect(audits()).toHaveLength(AUDITED_REJECTIONS)
     for (const line of audits()) {
       for (const text of Object.values(JSON.parse(line) as object))
         expect(String(text).length).toBeLessThanOrEqual(MAX_AUDIT_CHARS)
@@ -470,10 +470,10 @@ describe('a token that nobody has', () => {
     // What was done is always written down, and how much was not.
     const token = await login()
     await d.ok('/v3/auth/role/add', { name: 'r' }, from(home, token))
-    expect(JSON.parse(audits().at(AUDITED_REFUSALS) ?? '')).toMatchObject({
+    expect(JSON.parse(audits().at(AUDITED_REJECTIONS) ?? '')).toMatchObject({
       change: 'authenticate',
       code: 'OK',
-      left_out: REFUSALS_PER_CALLER - AUDITED_REFUSALS,
+      left_out: REJECTIONS_PER_CALLER - AUDITED_REJECTIONS,
     })
     expect(JSON.parse(audits().at(-1) ?? '')).not.toHaveProperty('left_out')
   })
@@ -490,20 +490,20 @@ describe('who has not been let in cannot tell', () => {
   ) {
     d.sent.length = 0
     const headers = from(network(), token)
-    const answer = await d.fetch(path, {
+    const response = await d.fetch(path, {
       method,
       headers,
       ...(body === null ? {} : { body: JSON.stringify(body) }),
     })
-    const said = [...answer.headers].filter(([name]) => name !== 'quorate-trace-id')
+    const said = [...response.headers].filter(([name]) => name !== 'quorate-trace-id')
     const known = said.map(([name, value]) => [
       name,
       value.replace(/trace;desc=[0-9a-f]{32}/, 'trace'),
     ])
     return {
-      status: answer.status,
+      status: response.status,
       headers: known,
-      body: await answer.text(),
+      body: await response.text(),
       asked: asked(d).length,
     }
   }
@@ -556,9 +556,9 @@ describe('who has not been let in cannot tell', () => {
     const told = async (name: string) => {
       derive.mockClear()
       compare.mockClear()
-      const answer = await seen(d, 'POST', '/v3/auth/authenticate', { name, password: 'wrong' })
+      const response = await seen(d, 'POST', '/v3/auth/authenticate', { name, password: 'wrong' })
       return {
-        answer,
+        response,
         pbkdf2: derive.mock.calls.length,
         bcrypt: compare.mock.calls.map(([, hash]) => hash.slice(0, 7)),
       }
@@ -599,19 +599,19 @@ describe('who has not been let in cannot tell', () => {
       '/clusters/none/v3/kv/put',
       '/members/zz/v3/kv/put',
     ]) {
-      const answer = await d.fetch(path, {
+      const response = await d.fetch(path, {
         method: 'POST',
         body: JSON.stringify(KEY),
         headers: from(network(), made()),
       })
-      expect(answer.headers.get('server-timing')).toMatch(/^trace;desc=[0-9a-f]{32}$/)
+      expect(response.headers.get('server-timing')).toMatch(/^trace;desc=[0-9a-f]{32}$/)
     }
-    const answer = await d.fetch('/v3/kv/put', {
+    const response = await d.fetch('/v3/kv/put', {
       method: 'POST',
       body: JSON.stringify(KEY),
       headers: from(home, root),
     })
-    expect([answer.status, answer.headers.get('server-timing')]).toEqual([
+    expect([response.status, response.headers.get('server-timing')]).toEqual([
       200,
       expect.stringMatching(/member;dur=\d+;desc=m[123]/),
     ])
@@ -619,8 +619,8 @@ describe('who has not been let in cannot tell', () => {
 
   test('but who is let in hears that a member is not there', async () => {
     const { d, root, home, login, other } = await closed()
-    const answer = await d.json('POST', '/members/zz/v3/kv/put', KEY, from(home, root))
-    expect(answer).toEqual([
+    const response = await d.json('POST', '/members/zz/v3/kv/put', KEY, from(home, root))
+    expect(response).toEqual([
       404,
       expect.objectContaining({ message: 'etcdserver: member not found' }),
     ])

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { App } from '../../../src/worker/app.ts'
-import { type Answer, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
+import { type CallResponse, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { type Env, edge, foundAt, healthy, recordOf } from '../fake.ts'
@@ -27,12 +27,12 @@ const audits = (): Line[] =>
   lines.map((line) => JSON.parse(line) as Line).filter(({ event }) => event === 'audit')
 
 /** A member that knows who asks, and refuses what it is told to. */
-function knowing(refusal: Answer = {}) {
-  return (call: ClientCall): Answer => ({
+function knowing(rejection: CallResponse = {}) {
+  return (call: ClientCall): CallResponse => ({
     ...(call.method === Method.CLUSTER_CHANGE
       ? foundAt({ ...recordOf('prod'), ready: false })
       : healthy(call)),
-    ...refusal,
+    ...rejection,
     ...(call.audited ? { user: call.token ? 'ann' : '' } : {}),
   })
 }
@@ -91,8 +91,8 @@ describe('each change leaves one line', () => {
     ['/clusters/prod', {}, { change: 'create', name: 'prod', cluster: 'prod' }],
   ]
   it.each(cases)('%s %j', async (path, body, said) => {
-    const answer = await edge(knowing()).post(path, body, { authorization: 'secrettoken.12' })
-    expect(answer.status).toBe(200)
+    const response = await edge(knowing()).post(path, body, { authorization: 'secrettoken.12' })
+    expect(response.status).toBe(200)
     const create = path.startsWith('/clusters/')
     const who = create ? { user: '', proof: 'open' } : { user: 'ann', proof: 'token' }
     expect(audits()).toEqual([
@@ -100,7 +100,7 @@ describe('each change leaves one line', () => {
         level: 'info',
         event: 'audit',
         cluster: 'default',
-        trace: /trace;desc=([0-9a-f]{32})/.exec(answer.headers.get('server-timing') ?? '')?.[1],
+        trace: /trace;desc=([0-9a-f]{32})/.exec(response.headers.get('server-timing') ?? '')?.[1],
         from: 'loopback',
         code: 'OK',
         ...who,
@@ -235,7 +235,7 @@ describe('who, and from where', () => {
   })
 
   it('by a password, whether or not it is right', async () => {
-    const record = (call: ClientCall): Answer =>
+    const record = (call: ClientCall): CallResponse =>
       call.method === Method.AUTH_RECORD
         ? { code: 9, message: 'etcdserver: authentication is not enabled' }
         : {}
@@ -255,21 +255,21 @@ it('a mistake of ours is told to the log with the name that the caller sees, and
     client: mistaken,
     watch: mistaken,
     create: mistaken,
-    founder: mistaken,
+    initialMember: mistaken,
     forget: mistaken,
   })
   const body = JSON.stringify({ key: b64('a'), value: b64('opensesame') })
-  const answer = await app.fetch(
+  const response = await app.fetch(
     new Request('http://localhost/v3/kv/put', { method: 'POST', body }),
     {},
   )
-  expect(answer.status).toBe(500)
-  expect(await answer.json()).toMatchObject({ message: 'quorate: internal error' })
+  expect(response.status).toBe(500)
+  expect(await response.json()).toMatchObject({ message: 'quorate: internal error' })
   const [line] = lines.map((text) => JSON.parse(text) as Line)
   expect(line).toMatchObject({
     level: 'error',
     event: 'mistake',
-    trace: answer.headers.get('quorate-trace-id'),
+    trace: response.headers.get('quorate-trace-id'),
   })
   expect(line?.error).toContain('not as it was meant')
   expect(lines.join('\n')).not.toContain(b64('opensesame'))

@@ -39,8 +39,8 @@ function clientOf(
     async call(call) {
       before(call)
       for (let tries = 0; tries < 5; tries++) {
-        const answer = member.relay({ ...call, timeoutMs: 5000 })
-        if (answer !== null) return answer
+        const response = member.relay({ ...call, timeoutMs: 5000 })
+        if (response !== null) return response
       }
       throw new Error('no answer')
     },
@@ -50,7 +50,8 @@ function clientOf(
 const compact = ({ m1 }: Cluster, revision: number): void =>
   m1.compact(revision, { physical: true })
 /** Whose objects are blank. */
-const blank = (size: number, seed: number): Cluster => new Cluster({ size, seed, created: false })
+const uninitialized = (size: number, seed: number): Cluster =>
+  new Cluster({ size, seed, created: false })
 
 /** Sends the writes in one batch, which is much faster than a round of consensus for each. */
 function writeAll(cluster: Cluster, count: number, write: (i: number) => ICall): void {
@@ -59,8 +60,8 @@ function writeAll(cluster: Cluster, count: number, write: (i: number) => ICall):
     requestId: cluster.mintId(),
   }))
   let succeeded = 0
-  cluster.m1.node.call(calls, (_, answer) => {
-    if (answer !== null && !answer.code) succeeded++
+  cluster.m1.node.call(calls, (_, response) => {
+    if (response !== null && !response.code) succeeded++
   })
   cluster.until(() => succeeded === count)
 }
@@ -79,20 +80,20 @@ function filled(): Cluster {
 }
 
 async function fileOf(client: MemberClient): Promise<Uint8Array> {
-  const pieces: Uint8Array[] = []
-  for await (const piece of (await layOut(await beginBackup(client, OPTIONS), ACCOUNT)).pieces(
+  const chunks: Uint8Array[] = []
+  for await (const chunk of (await layOut(await beginBackup(client, OPTIONS), ACCOUNT)).chunks(
     4096,
   ))
-    pieces.push(piece)
-  return concat(pieces)
+    chunks.push(chunk)
+  return concat(chunks)
 }
 
 /** HashKV at a member, as it answers it; null: it does not. */
 function hash(member: ClusterMember, revision = 0): unknown {
-  const answer = member.answerTo(call(Method.HASH_KV, etcd.HashKVRequest, { revision }))
-  if (answer === null || answer.code) return null
+  const response = member.answerTo(call(Method.HASH_KV, etcd.HashKVRequest, { revision }))
+  if (response === null || response.code) return null
   const { hash, compactRevision, hashRevision } = etcd.HashKVResponse.decode(
-    answer.body ?? new Uint8Array(0),
+    response.body ?? new Uint8Array(0),
   )
   return [hash, String(compactRevision), String(hashRevision)]
 }
@@ -105,9 +106,9 @@ async function restored(
   query = '',
 ): Promise<number> {
   let steps = 0
-  const founder = clientOf(cluster.m1, (call) => before(++steps, call))
+  const initialMember = clientOf(cluster.m1, (call) => before(++steps, call))
   const ports = {
-    founder: () => founder,
+    initialMember: () => initialMember,
     // The default cluster is not there yet: it has nobody who is root.
     client: () => ({ call: async () => notCreated('default').fields }),
     create: async (_: string, __: unknown, from: quorate.member.IRestored) => {
@@ -120,8 +121,8 @@ async function restored(
     body: file as BodyInit,
   })
   const context = testRequest(ports, request)
-  const answer = await restore(context)
-  expect(answer.status, await answer.clone().text()).toBe(200)
+  const response = await restore(context)
+  expect(response.status, await response.clone().text()).toBe(200)
   return steps
 }
 
@@ -152,10 +153,10 @@ describe('a snapshot', () => {
     })
     // The same state, read through a client behind which much happens.
     const moved = { ...begun, rows: (sizes: boolean) => throughDoor(begun.rows(sizes), busy) }
-    const pieces: Uint8Array[] = []
-    for await (const piece of (await layOut(moved, ACCOUNT)).pieces(4096)) pieces.push(piece)
+    const chunks: Uint8Array[] = []
+    for await (const chunk of (await layOut(moved, ACCOUNT)).chunks(4096)) chunks.push(chunk)
     expect(i).toBeGreaterThan(3)
-    expect(Buffer.from(concat(pieces)).equals(Buffer.from(still))).toBe(true)
+    expect(Buffer.from(concat(chunks)).equals(Buffer.from(still))).toBe(true)
   })
 
   test('goes on after its member lost its memory, where nothing was written since; else it breaks off', async () => {
@@ -177,10 +178,10 @@ describe('a snapshot', () => {
   test('is charged to the memory budget while it is read', async () => {
     const account = { ...ACCOUNT, memory: testBudget() }
     const backup = await layOut(await beginBackup(clientOf(filled().m2), OPTIONS), account)
-    const pieces = backup.pieces(4096)
-    await pieces.next()
+    const chunks = backup.chunks(4096)
+    await chunks.next()
     expect(account.memory.used).toBe(BACKUP_MEMORY_BYTES)
-    await pieces.return(undefined)
+    await chunks.return(undefined)
     expect(account.memory.used).toBe(0)
   })
 
@@ -198,27 +199,27 @@ describe('a snapshot', () => {
     })
     const { rows } = await beginBackup(client, OPTIONS)
     const whole: Uint8Array[] = []
-    for await (const piece of rows(false)) whole.push(piece)
+    for await (const chunk of rows(false)) whole.push(chunk)
     calls = 0
     const reading = rows(false)
-    const pieces: Uint8Array[] = [(await reading.next()).value]
+    const chunks: Uint8Array[] = [(await reading.next()).value]
     expect(calls).toBe(2)
     fails = true
-    for await (const piece of reading) pieces.push(piece)
-    expect(Buffer.from(concat(pieces)).equals(concat(whole))).toBe(true)
+    for await (const chunk of reading) chunks.push(chunk)
+    expect(Buffer.from(concat(chunks)).equals(concat(whole))).toBe(true)
     expect(calls).toBe(whole.length + 1)
   })
 
   test('is refused while the Worker and the member have different versions', async () => {
     const client = clientOf(filled().m1)
     const older = { method: Method.SNAPSHOT, body: new Uint8Array(0), timeoutMs: 1000 }
-    const refusal = await client.call({ ...older, minRevision: 0 })
-    expect(refusal).toMatchObject({
+    const rejection = await client.call({ ...older, minRevision: 0 })
+    expect(rejection).toMatchObject({
       code: 14,
       message: expect.stringContaining('different versions'),
     })
-    const piece = storage.BackupChunk.encode({ format: 1 }).finish()
-    expect(() => new Filling(layout(), putSizes).take(piece)).toThrow('different versions')
+    const chunk = storage.BackupChunk.encode({ format: 1 }).finish()
+    expect(() => new Filling(layout(), putSizes).take(chunk)).toThrow('different versions')
   })
 
   test('of many at a time is refused beyond a limit, until somebody has stopped reading', async () => {
@@ -233,22 +234,22 @@ describe('a snapshot', () => {
 
 /** Each piece, after a word through the client. */
 async function* throughDoor(
-  pieces: AsyncGenerator<Uint8Array>,
+  chunks: AsyncGenerator<Uint8Array>,
   client: MemberClient,
 ): AsyncGenerator<Uint8Array> {
-  for await (const piece of pieces) {
+  for await (const chunk of chunks) {
     await client.call({
       method: Method.CHECK,
       body: bytes('serializable_read'),
       timeoutMs: 1000,
       minRevision: 0,
     })
-    yield piece
+    yield chunk
   }
 }
 
 test('a gap of a billion revisions, as a restore leaves it, takes no longer to back up', async () => {
-  const cluster = blank(1, 11)
+  const cluster = uninitialized(1, 11)
   const query = '?bump-revision=1000000000&mark-compacted=true'
   await restored(cluster, await fileOf(clientOf(filled().m1)), () => {}, query)
   let calls = 0
@@ -260,7 +261,7 @@ describe('a restore', () => {
   test('gives every member the same keys, history and hashes', async () => {
     const source = filled()
     const file = await fileOf(clientOf(source.m3))
-    const cluster = blank(3, 7)
+    const cluster = uninitialized(3, 7)
     await restored(cluster, file)
     expectAll(cluster, hash(source.m1))
     for (const revision of [60, 70, 90, 121]) {
@@ -276,7 +277,7 @@ describe('a restore', () => {
 
   test('whose founder loses its memory at every step goes on', async () => {
     const source = filled()
-    const cluster = blank(3, 8)
+    const cluster = uninitialized(3, 8)
     const steps = await restored(cluster, await fileOf(clientOf(source.m1)), () =>
       cluster.m1.evict(),
     )
@@ -288,10 +289,10 @@ describe('a restore', () => {
     const source = filled()
     const file = await fileOf(clientOf(source.m1))
     const want = hash(source.m1)
-    const all = await restored(blank(1, 9), file)
+    const all = await restored(uninitialized(1, 9), file)
     for (let stop = 1; stop <= all; stop++) {
       for (const again of [false, true]) {
-        const cluster = blank(1, stop)
+        const cluster = uninitialized(1, stop)
         const broken = restored(cluster, file, (step) => {
           if (step === stop) throw new Error('the edge is gone')
         })
@@ -312,7 +313,7 @@ describe('a restore', () => {
   test('whose first step comes once more, late, goes on with what was brought', async () => {
     const source = filled()
     const file = await fileOf(clientOf(source.m1))
-    const cluster = blank(1, 4)
+    const cluster = uninitialized(1, 4)
     const calls: ClientCall[] = []
     await restored(cluster, file, (_, call) => {
       if (call !== undefined) calls.push(call)
@@ -327,7 +328,7 @@ describe('a restore', () => {
   test('that another takes the place of hears so at once, and can do no harm', async () => {
     const source = filled()
     const file = await fileOf(clientOf(source.m1))
-    const cluster = blank(1, 5)
+    const cluster = uninitialized(1, 5)
     const first: ClientCall[] = []
     const broken = restored(cluster, file, (step, call) => {
       if (call !== undefined) first.push(call)
@@ -344,7 +345,7 @@ describe('a restore', () => {
 
   test('that nobody goes on with is removed by an alarm, to the last table', async () => {
     const source = filled()
-    const cluster = blank(1, 3)
+    const cluster = uninitialized(1, 3)
     const file = await fileOf(clientOf(source.m1))
     const broken = restored(cluster, file, (step) => {
       if (step === 5) throw new Error('the edge is gone')
@@ -363,13 +364,13 @@ describe('a restore', () => {
 
   test('is in nobody’s hands but its founder’s at first: the others elect nobody while it is away', async () => {
     const source = filled()
-    const cluster = blank(3, 5)
+    const cluster = uninitialized(3, 5)
     const want = hash(source.m1)
-    const founder = cluster.m1
+    const initialMember = cluster.m1
     cluster.net.latency = () => 10
     await restored(cluster, await fileOf(clientOf(source.m1)))
     // At once, before anybody else has the state.
-    founder.kill(30_000)
+    initialMember.kill(30_000)
     expect(outcome(() => cluster.m2.put('x', '', { timeoutMs: 5000 }))).toMatch(/^14 /)
     for (const m of [cluster.m2, cluster.m3]) expect(m.leads).toBe(false)
     cluster.run(31_000)
@@ -384,7 +385,7 @@ describe('a restore', () => {
     const file = await fileOf(clientOf(source.m1))
     const marked = await withMark(file, 90)
     compact(source, 90)
-    const cluster = blank(3, 6)
+    const cluster = uninitialized(3, 6)
     await restored(cluster, marked)
     expectAll(cluster, hash(source.m1))
     const versions = (of: Cluster): number => versionsOn(of.m1.disk).length

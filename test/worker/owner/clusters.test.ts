@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest'
-import { MAX_FOUNDERS, TRIES_PER_USER } from '../../../src/limits.ts'
+import { MAX_INITIAL_MEMBERS, TRIES_PER_USER } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
@@ -132,8 +132,8 @@ describe('a cluster', () => {
     const d = new Deployment()
     const name = fresh()
     await d.ok(`/clusters/${name}`)
-    const answer = await d.fetch(`/clusters/${name}${path}`)
-    expect([answer.status, (await answer.text()).trim()]).toEqual([200, text])
+    const response = await d.fetch(`/clusters/${name}${path}`)
+    expect([response.status, (await response.text()).trim()]).toEqual([200, text])
     expect(await (await d.fetch(`/clusters/${name}/metrics`)).text()).toContain(`cluster="${name}"`)
     expect((await d.fetch(`/clusters/${name}/version`)).status).toBe(200)
   })
@@ -170,7 +170,7 @@ describe('what is refused', () => {
       '/clusters/x',
       { members: 'abcdefghij'.split('') },
       400,
-      `one to ${MAX_FOUNDERS} members`,
+      `one to ${MAX_INITIAL_MEMBERS} members`,
     ],
     ['POST', '/clusters/x', { members: [1] }, 400, 'members is a list of names'],
     ['POST', '/clusters/x', { members: 'm1' }, 400, 'members is a list of names'],
@@ -215,18 +215,18 @@ describe('what is refused', () => {
   })
 
   test('as many members as there may be are not', async () => {
-    const members = Array.from({ length: MAX_FOUNDERS }, (_, i) => `a${i}`)
+    const members = Array.from({ length: MAX_INITIAL_MEMBERS }, (_, i) => `a${i}`)
     expect((await new Deployment().ok(`/clusters/${fresh()}`, { members })).state).toBe('ready')
   })
 
   test('nobody who asks for the same at the same time', async () => {
     const d = new Deployment()
     const name = fresh()
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 4 }, () => d.json('POST', `/clusters/${name}`)),
     )
-    for (const [status] of answers) expect([200, 409, 503]).toContain(status)
-    expect(answers.map(([status]) => status)).toContain(200)
+    for (const [status] of responses) expect([200, 409, 503]).toContain(status)
+    expect(responses.map(([status]) => status)).toContain(200)
     const { clusters } = (await d.ok('/clusters', {}, {}, 'GET')) as { clusters: Json[] }
     expect(clusters.map((c) => [c.name, c.state])).toEqual([
       ['default', 'ready'],
@@ -330,8 +330,8 @@ describe('the edge remembers where a cluster is', () => {
       }
       return fault
     })(d.fault)
-    const answer = await put
-    expect([answer.status, answer.headers.get('quorate-outcome')]).toEqual([503, 'unknown'])
+    const response = await put
+    expect([response.status, response.headers.get('quorate-outcome')]).toEqual([503, 'unknown'])
     expect(await d.keys(`/clusters/${name}`)).toEqual([])
   })
 
@@ -484,9 +484,9 @@ describe('in a deployment that is closed to strangers', () => {
         ['POST', '/clusters/x'],
         ['DELETE', '/clusters/x'],
       ] as const) {
-        const answer = await d.fetch(path, { method, headers })
-        expect([path, answer.status]).toEqual([path, 401])
-        expect(answer.headers.get('www-authenticate')).toMatch(/^Basic realm=/)
+        const response = await d.fetch(path, { method, headers })
+        expect([path, response.status]).toEqual([path, 401])
+        expect(response.headers.get('www-authenticate')).toMatch(/^Basic realm=/)
       }
     }
     expect(d.sent).toEqual([])

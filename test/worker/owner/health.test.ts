@@ -24,8 +24,8 @@ test.each([
   ['NOSPACE CORRUPT', '?exclude=NOSPACE&exclude=CORRUPT', 'true', ''],
   ['CORRUPT', '?serializable=true', 'false', 'ALARM CORRUPT'],
 ])('alarms "%s", /health%s: %s %s', async (names, query, health, reason) => {
-  const answer = await alarmed(names).fetch(`/health${query}`)
-  expect([answer.status, JSON.parse(await answer.text())]).toEqual([
+  const response = await alarmed(names).fetch(`/health${query}`)
+  expect([response.status, JSON.parse(await response.text())]).toEqual([
     health === 'true' ? 200 : 503,
     { health, reason },
   ])

@@ -24,9 +24,9 @@ class FixedLengthStream extends TransformStream<Uint8Array, Uint8Array> {
   constructor(size: number) {
     let left = size
     super({
-      transform(piece, controller) {
-        left -= piece.length
-        controller.enqueue(piece)
+      transform(chunk, controller) {
+        left -= chunk.length
+        controller.enqueue(chunk)
       },
       flush: () => expect(left).toBe(0),
     })

@@ -5,11 +5,11 @@
 import { describe, expect, it } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64 } from '../../../src/proto/int64.ts'
-import { type Answer, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
+import { type CallResponse, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { secured } from '../../harness/secured.ts'
 import { edge } from '../fake.ts'
 
-const made: Answer = {
+const made: CallResponse = {
   body: quorate.member.Recovered.encode({
     cluster: fromU64(7n),
     member: fromU64(9n),
@@ -19,13 +19,13 @@ const made: Answer = {
   }).finish(),
 }
 /** What a member says that was asked who is in the cluster. */
-const listOf = (...names: readonly string[]): Answer => ({
+const listOf = (...names: readonly string[]): CallResponse => ({
   body: quorate.member.MemberAddresses.encode({
     members: names.map((name) => ({ name })),
   }).finish(),
 })
 /** A member that is alone, or whose others are dead. */
-const alone = ({ method }: ClientCall): Answer =>
+const alone = ({ method }: ClientCall): CallResponse =>
   method === Method.MEMBER_ADDRESSES ? listOf('m2') : made
 const owner = { authorization: `Basic ${btoa('root:opensesame')}` }
 const CLOSED = { QUORATE_ROOT_PASSWORD: 'opensesame' }
@@ -34,9 +34,9 @@ const forced = (body: Uint8Array): boolean => quorate.member.RecoverRequest.deco
 describe('recover', () => {
   it('asks the member of the path, and says what may be lost', async () => {
     const { post, asked } = edge(alone)
-    const answer = await post('/clusters/shop/members/m2/recover', '')
-    expect(answer.status).toBe(200)
-    const body = (await answer.json()) as Record<string, unknown>
+    const response = await post('/clusters/shop/members/m2/recover', '')
+    expect(response.status).toBe(200)
+    const body = (await response.json()) as Record<string, unknown>
     expect(body).toMatchObject({
       cluster_id: '7',
       member_id: '9',
@@ -66,8 +66,8 @@ describe('recover', () => {
     'refuses %s',
     async (body) => {
       const { post, asked } = edge(alone)
-      const answer = await post('/members/m2/recover', body)
-      expect(answer.status).toBe(400)
+      const response = await post('/members/m2/recover', body)
+      expect(response.status).toBe(400)
       expect(asked).toEqual([])
     },
   )
@@ -112,7 +112,7 @@ describe('recover', () => {
       ({ method, body, token = '' }) =>
         cluster
           .member(asked.at(-1)?.target.member ?? '')
-          .answerTo({ method, body, token }) as Answer,
+          .answerTo({ method, body, token }) as CallResponse,
     )
     const told = async (headers = {}) => (await post('/members/m2/recover', '', headers)).text()
     expect(await told()).toContain('etcdserver: user name is empty')

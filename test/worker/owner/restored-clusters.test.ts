@@ -50,8 +50,8 @@ async function restore(
   file: Uint8Array,
   init: RequestInit = {},
 ): Promise<[number, Json]> {
-  const answer = await d.fetch(path, { method: 'POST', body: file as BodyInit, ...init })
-  return [answer.status, (await answer.json()) as Json]
+  const response = await d.fetch(path, { method: 'POST', body: file as BodyInit, ...init })
+  return [response.status, (await response.json()) as Json]
 }
 
 /** As workerd's disk service: reads alone. */
@@ -71,12 +71,12 @@ function filesOf(files: Readonly<Record<string, Uint8Array>>): Fetcher {
 const shown = async (d: Deployment, name: string, headers = {}): Promise<Json> =>
   (await d.json('GET', `/clusters/${name}`, undefined, headers))[1]
 
-function founderOf(d: Deployment, name: string): ClusterMember {
-  const [founder] = readList(d.cluster, name).clusters.flatMap((record) =>
+function initialMemberOf(d: Deployment, name: string): ClusterMember {
+  const [initialMember] = readList(d.cluster, name).clusters.flatMap((record) =>
     membersOf(d.cluster, record),
   )
-  if (founder === undefined) throw new Error('it has founders')
-  return founder
+  if (initialMember === undefined) throw new Error('it has founders')
+  return initialMember
 }
 
 describe('a restore into a cluster of its own', () => {
@@ -114,8 +114,8 @@ describe('a restore into a cluster of its own', () => {
     const file = await (await d.fetch(`/clusters/${large}/snapshot`)).arrayBuffer()
     const name = fresh()
     const path = `/clusters/${name}/restore?progress=true`
-    const answer = await d.fetch(path, { method: 'POST', body: file })
-    const lines = (await answer.text())
+    const response = await d.fetch(path, { method: 'POST', body: file })
+    const lines = (await response.text())
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line))
@@ -130,11 +130,11 @@ describe('a restore into a cluster of its own', () => {
   })
 
   test('that is refused on its way says so in the last line', async () => {
-    const answer = await withReports(async (report) => {
+    const response = await withReports(async (report) => {
       report({ restored: '1' })
       throw Errors.noSpace()
     })
-    expect(await answer.text()).toMatch(
+    expect(await response.text()).toMatch(
       /^\{"restored":"1"\}\n\{"error":\{.*space exceeded.*\}\}\n$/,
     )
   })
@@ -188,12 +188,15 @@ describe('a restore into a cluster of its own', () => {
   test('from a key that is none is refused, and nothing is on record', async () => {
     const d = new Deployment({ BACKUP_FILES: filesOf({}) })
     const name = fresh()
-    const answer = await restore(
+    const response = await restore(
       d,
       `/clusters/${name}/restore?from=default/typo.db`,
       new Uint8Array(1),
     )
-    expect(answer).toMatchObject([404, { message: 'quorate: there is no backup default/typo.db' }])
+    expect(response).toMatchObject([
+      404,
+      { message: 'quorate: there is no backup default/typo.db' },
+    ])
     expect((await d.json('GET', `/clusters/${name}`))[0]).toBe(404)
   })
 
@@ -350,12 +353,12 @@ describe('a restore that is interrupted', () => {
     const file = await fileOf(d)
     const logged = vi.spyOn(console, 'error').mockImplementation(() => {})
     onTestFinished(() => logged.mockRestore())
-    const pieces = [file.slice(0, 4096)]
+    const chunks = [file.slice(0, 4096)]
     const upload = new ReadableStream<Uint8Array>({
       pull(controller) {
-        const piece = pieces.shift()
-        if (piece === undefined) controller.error(new Error('Network connection lost.'))
-        else controller.enqueue(piece)
+        const chunk = chunks.shift()
+        if (chunk === undefined) controller.error(new Error('Network connection lost.'))
+        else controller.enqueue(chunk)
       },
     })
     const cut = { body: upload, duplex: 'half' } as RequestInit
@@ -388,12 +391,12 @@ describe('a restore that is interrupted', () => {
       }
       await restore(d, `/clusters/${name}/restore`, file, { signal: caller.signal })
       d.fault = () => null
-      const founder = founderOf(d, name)
-      left.push(storedNames(founder).length)
+      const initialMember = initialMemberOf(d, name)
+      left.push(storedNames(initialMember).length)
       expect(await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')).toEqual({ name, state: 'deleted' })
       d.cluster.run(10_000)
-      expect(storedNames(founder)).toEqual(['member.departed'])
-      expect(founder.disk.alarm).toBeNull()
+      expect(storedNames(initialMember)).toEqual(['member.departed'])
+      expect(initialMember.disk.alarm).toBeNull()
       await d.ok(`/clusters/${name}`)
       expect(await d.keys(`/clusters/${name}`)).toEqual([])
       if (steps < stop) break
@@ -413,7 +416,7 @@ describe('a restore that is interrupted', () => {
     await restore(d, `/clusters/${name}/restore`, file)
     d.fault = () => null
     d.cluster.run(1_300_000)
-    expect(storedNames(founderOf(d, name))).toEqual([])
+    expect(storedNames(initialMemberOf(d, name))).toEqual([])
     expect((await restore(d, `/clusters/${name}/restore`, file))[0]).toBe(200)
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2'])
   })

@@ -20,7 +20,7 @@ const newCluster = () => {
   rememberLocation(recordOf(cluster))
   return { cluster, member: null }
 }
-const blank = Errors.uninitialized('it belongs to no cluster yet').fields
+const uninitialized = Errors.uninitialized('it belongs to no cluster yet').fields
 const noLeader = Errors.noLeader().fields
 const unknown = { ...Errors.timeout().fields, unknown: true }
 
@@ -32,7 +32,7 @@ describe('lists', () => {
       await new Promise((resolve) => setTimeout(resolve, 10))
       return calls.map((call) => ({ body: call.body ?? new Uint8Array(0) }))
     })
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 50 }, (_, i) =>
         clusterClient(target, fake.caller).call({
           ...write(Method.PUT, i),
@@ -40,7 +40,7 @@ describe('lists', () => {
         }),
       ),
     )
-    expect(answers.map((answer) => answer.body?.[0])).toEqual(
+    expect(responses.map((response) => response.body?.[0])).toEqual(
       Array.from({ length: 50 }, (_, i) => i),
     )
     expect(fake.sent.map(({ calls }) => calls.length)).toEqual([1, 49])
@@ -204,9 +204,14 @@ describe('members', () => {
   test('a refusal that is no outage is final', async () => {
     const fake = fakeMembers()
     const target = newCluster()
-    const refusal = { code: 11, message: 'etcdserver: mvcc: required revision has been compacted' }
-    fake.members.set(`${target.cluster}/m1`, answering(refusal))
-    expect(await clusterClient(target, fake.caller).call(read(Method.RANGE))).toMatchObject(refusal)
+    const rejection = {
+      code: 11,
+      message: 'etcdserver: mvcc: required revision has been compacted',
+    }
+    fake.members.set(`${target.cluster}/m1`, answering(rejection))
+    expect(await clusterClient(target, fake.caller).call(read(Method.RANGE))).toMatchObject(
+      rejection,
+    )
     expect(fake.sent.length).toBe(1)
   })
 
@@ -214,10 +219,10 @@ describe('members', () => {
     const fake = fakeMembers()
     const { cluster } = newCluster()
     fake.members.set(`${cluster}/m2`, broken)
-    const answer = await clusterClient({ cluster, member: 'm2' }, fake.caller).call(
+    const response = await clusterClient({ cluster, member: 'm2' }, fake.caller).call(
       read(Method.STATUS),
     )
-    expect(answer).toMatchObject({ code: 14, message: 'etcdserver: request timed out' })
+    expect(response).toMatchObject({ code: 14, message: 'etcdserver: request timed out' })
     expect(new Set(fake.sent.map(({ object }) => object))).toEqual(new Set([`${cluster}/m2`]))
     expect(
       await clusterClient({ cluster, member: 'm9' }, fake.caller).call(read(Method.STATUS)),
@@ -243,10 +248,15 @@ describe('members', () => {
       if (calls.some((call) => call.requestId?.[0] === 13)) throw new Error('poison')
       return calls.map(() => ({}))
     })
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       [12, 13, 14, 15].map((id) => clusterClient(target, fake.caller).call(write(Method.PUT, id))),
     )
-    expect(answers.map((answer) => answer.unknown ?? false)).toEqual([false, true, false, false])
+    expect(responses.map((response) => response.unknown ?? false)).toEqual([
+      false,
+      true,
+      false,
+      false,
+    ])
   })
 
   test('a page is asked where the answer before it came from', async () => {
@@ -314,8 +324,8 @@ describe('tickets', () => {
       if (calls[0]?.method !== Method.NEXT) return [{ deferred: true, next: Uint8Array.of(77) }]
       return [{ body: calls[0].body ?? new Uint8Array(0) }]
     })
-    const answer = await clusterClient(target, fake.caller).call(write(Method.PUT, 1))
-    expect([...(answer.body ?? [])]).toEqual([77])
+    const response = await clusterClient(target, fake.caller).call(write(Method.PUT, 1))
+    expect([...(response.body ?? [])]).toEqual([77])
   })
 
   test('a ticket of another life is worth nothing: the call is tried again', async () => {
@@ -347,15 +357,15 @@ describe('a cluster that is not there', () => {
             created++
             born = true
           }
-          return born ? {} : blank
+          return born ? {} : uninitialized
         })
       })
     }
     const target = { cluster: 'default', member: null }
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       [1, 2, 3, 4].map((id) => clusterClient(target, fake.caller).call(write(Method.PUT, id))),
     )
-    for (const answer of answers) expect(answer).toMatchObject({ code: 0 })
+    for (const response of responses) expect(response).toMatchObject({ code: 0 })
     expect(created).toBe(1)
     expect(
       fake.sent
@@ -366,18 +376,19 @@ describe('a cluster that is not there', () => {
 
   test('is not made elsewhere: the caller is told how', async () => {
     const fake = fakeMembers()
-    for (const member of ['m1', 'm2', 'm3']) fake.members.set(`default/${member}`, answering(blank))
-    const answer = await clusterClient({ cluster: 'default', member: null }, fake.caller).call(
+    for (const member of ['m1', 'm2', 'm3'])
+      fake.members.set(`default/${member}`, answering(uninitialized))
+    const response = await clusterClient({ cluster: 'default', member: null }, fake.caller).call(
       write(Method.PUT, 1),
     )
-    expect(answer.code).toBe(14)
-    expect(answer.message).toContain(`POST /clusters/default makes it`)
+    expect(response.code).toBe(14)
+    expect(response.message).toContain(`POST /clusters/default makes it`)
   })
 
   test('is there if one member says so, whatever a blank one says', async () => {
     const fake = fakeMembers()
     const target = newCluster()
-    fake.members.set(`${target.cluster}/m1`, answering(blank))
+    fake.members.set(`${target.cluster}/m1`, answering(uninitialized))
     expect(await clusterClient(target, fake.caller).call(write(Method.PUT, 1))).toMatchObject({
       code: 0,
     })

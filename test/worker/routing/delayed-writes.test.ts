@@ -4,7 +4,7 @@ import { REQUEST_WINDOW_ENTRIES } from '../../../src/limits.ts'
 import { toNumber } from '../../../src/proto/int64.ts'
 import type { ClientCall } from '../../../src/worker/context/contract.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
-import type { Answer, Call } from '../../../src/worker/transport/call-batcher.ts'
+import type { Call, CallResponse } from '../../../src/worker/transport/call-batcher.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { get, put } from '../../harness/requests.ts'
@@ -50,17 +50,17 @@ function behave(behaviour: Behaviour): void {
 }
 
 /** Runs calls on the member. Both clocks advance together. */
-function serve(calls: readonly Call[]): Answer[] {
+function serve(calls: readonly Call[]): CallResponse[] {
   cluster.run(Math.max(0, Date.now() + skew - m1.node.now()))
-  const answers: Answer[] = []
+  const responses: CallResponse[] = []
   let left = calls.length
-  m1.instance.calls(calls, (i, answer) => {
-    answers[i] = answer
+  m1.instance.calls(calls, (i, response) => {
+    responses[i] = response
     left--
   })
   while (left > 0) cluster.run(1)
   setSkew(skew)
-  return answers
+  return responses
 }
 
 /** Applies more writes than the request window holds, one batch every 10 ms. */
@@ -72,12 +72,12 @@ function fillWindow(): void {
 }
 
 /** Sends a put through the edge to the one member, as a self-hosted member's edge does. */
-async function edgePut(value: string, more: Partial<ClientCall> = {}): Promise<Answer> {
+async function edgePut(value: string, more: Partial<ClientCall> = {}): Promise<CallResponse> {
   const client = clusterClient({ cluster: `delayed-${clusters}`, member: 'm1' }, fake.caller)
   const call = { ...put('k', value), requestId: cluster.mintId(), timeoutMs: 7000, minRevision: 0 }
-  const answer = client.call({ ...call, ...more } as ClientCall)
+  const response = client.call({ ...call, ...more } as ClientCall)
   await vi.advanceTimersByTimeAsync(1000)
-  return answer
+  return response
 }
 
 function stored(): { value: string; version: number } {
@@ -125,8 +125,8 @@ test('the edge does not revive a delayed attempt whose caller has retried elsewh
     fillWindow()
     return serve(calls)
   })
-  const answer = await edgePut('old', { requestId, named: true })
-  expect([answer.reason, answer.unknown]).toEqual(['writeTooOld', true])
+  const response = await edgePut('old', { requestId, named: true })
+  expect([response.reason, response.unknown]).toEqual(['writeTooOld', true])
   expect(stored()).toEqual({ value: 'new', version: 2 })
 })
 
@@ -134,9 +134,9 @@ test('time in the queue of the edge counts for a retry, but not for a first atte
   const slow = Promise.withResolvers<void>()
   behave(async (calls) => {
     behave(serve)
-    const answers = serve(calls)
+    const responses = serve(calls)
     await slow.promise
-    return answers
+    return responses
   })
   const client = clusterClient({ cluster: `delayed-${clusters}`, member: 'm1' }, fake.caller)
   const send = (more: Partial<ClientCall>) =>
@@ -152,6 +152,6 @@ test('time in the queue of the edge counts for a retry, but not for a first atte
   vi.setSystemTime(Date.now() + 10)
   slow.resolve()
   await vi.advanceTimersByTimeAsync(1000)
-  const answers = await Promise.all([ahead, ...queued])
-  expect(answers.map(({ reason }) => reason ?? '')).toEqual(['', '', 'writeTooOld'])
+  const responses = await Promise.all([ahead, ...queued])
+  expect(responses.map(({ reason }) => reason ?? '')).toEqual(['', '', 'writeTooOld'])
 })

@@ -9,7 +9,7 @@ import { toNumber } from '../../../src/proto/int64.ts'
 import type { Caller } from '../../../src/worker/routing/caller.ts'
 import { CircuitBreaker } from '../../../src/worker/routing/circuit-breaker.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
-import type { Answer } from '../../../src/worker/transport/call-batcher.ts'
+import type { CallResponse } from '../../../src/worker/transport/call-batcher.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
@@ -21,8 +21,8 @@ import { answering, type Behaviour, broken, type Fake, fakeMembers, silent } fro
 const { Method } = quorate.member
 /** Nearest to m1, then m2, then m3. */
 const CALLER = { cf: { latitude: '39', longitude: '-119' } }
-const noLeader: Answer = Errors.noLeader().fields
-const unknown: Answer = { ...Errors.timeout().fields, unknown: true }
+const noLeader: CallResponse = Errors.noLeader().fields
+const unknown: CallResponse = { ...Errors.timeout().fields, unknown: true }
 
 let cluster: Cluster
 let m1: ClusterMember
@@ -48,14 +48,14 @@ function behave(member: string, behaviour: Behaviour): void {
 
 /** All doors lead to the same state, as those of one cluster do. */
 const serves: Behaviour = (calls) => {
-  const answers: (Answer | null)[] = calls.map(() => null)
-  m1.instance.calls(calls, (i, answer) => {
-    answers[i] = answer
+  const responses: (CallResponse | null)[] = calls.map(() => null)
+  m1.instance.calls(calls, (i, response) => {
+    responses[i] = response
   })
-  for (let n = 0; n < 10_000 && answers.includes(null); n++) cluster.run(1)
-  return answers.map((answer) => answer ?? unknown)
+  for (let n = 0; n < 10_000 && responses.includes(null); n++) cluster.run(1)
+  return responses.map((response) => response ?? unknown)
 }
-const diesMidAnswer: Behaviour = async (calls, object) => {
+const diesMidResponse: Behaviour = async (calls, object) => {
   await serves(calls, object)
   throw new Error('this object was reset')
 }
@@ -72,7 +72,7 @@ const cutOff: Behaviour = async (calls) => {
 }
 
 /** A put with a request id of its own. */
-function put(key: string, timeoutMs = 7000, caller: Caller = fake.caller): Promise<Answer> {
+function put(key: string, timeoutMs = 7000, caller: Caller = fake.caller): Promise<CallResponse> {
   const requestId = numberedId(++ids)
   const body = etcd.PutRequest.encode({ key: bytes(key), value: bytes('v') }).finish()
   const target = { cluster: `failover-${clusters}`, member: null }
@@ -85,7 +85,7 @@ function put(key: string, timeoutMs = 7000, caller: Caller = fake.caller): Promi
   })
 }
 
-function get(serializable: boolean): Promise<Answer> {
+function get(serializable: boolean): Promise<CallResponse> {
   const body = etcd.RangeRequest.encode({ key: bytes('k'), serializable }).finish()
   const target = { cluster: `failover-${clusters}`, member: null }
   return clusterClient(target, fake.caller).call({
@@ -97,22 +97,22 @@ function get(serializable: boolean): Promise<Answer> {
 }
 
 /** Its answer, and how many milliseconds it took. */
-async function timed(call: Promise<Answer>): Promise<{ answer: Answer; ms: number }> {
+async function timed(call: Promise<CallResponse>): Promise<{ response: CallResponse; ms: number }> {
   const from = Date.now()
   let end = 0
-  const done = call.then((answer) => {
+  const done = call.then((response) => {
     end = Date.now()
-    return answer
+    return response
   })
   await vi.advanceTimersByTimeAsync(12_000)
-  return { answer: await done, ms: end - from }
+  return { response: await done, ms: end - from }
 }
 
 /** How often a key was written. */
 function version(key: string): number {
   const body = etcd.RangeRequest.encode({ key: bytes(key) }).finish()
-  const answer = m1.ask({ method: Method.RANGE, body })
-  return toNumber(etcd.RangeResponse.decode(answer.body ?? new Uint8Array(0)).kvs[0]?.version)
+  const response = m1.ask({ method: Method.RANGE, body })
+  return toNumber(etcd.RangeResponse.decode(response.body ?? new Uint8Array(0)).kvs[0]?.version)
 }
 
 /** Who was asked, in this order; again and again counts once. */
@@ -125,31 +125,31 @@ describe('a write', () => {
   test.each([
     ['refuses', answering(noLeader), 50],
     ['breaks before it has done anything', broken, 50],
-    ['dies in the midst of its answer', diesMidAnswer, 50],
+    ['dies in the midst of its answer', diesMidResponse, 50],
     ['hangs', silent, 3400],
     ['does it and hangs', hangsAfterwards, 3400],
     ['is cut off from the others', cutOff, 3000],
     ['has too much to do', answering(Errors.stopped().fields), 50],
   ])('whose nearest member %s is done once, by the next', async (_, behaviour, within) => {
     behave('m1', behaviour)
-    const { answer, ms } = await timed(put('k'))
-    expect(answer.code ?? 0).toBe(0)
+    const { response, ms } = await timed(put('k'))
+    expect(response.code ?? 0).toBe(0)
     expect(ms).toBeLessThanOrEqual(within)
     expect(version('k')).toBe(1)
     expect(asked().slice(0, 2)).toEqual(['m1', 'm2'])
   })
 
   test('is done once by the farthest where the two before it die in the midst of their answers', async () => {
-    behave('m1', diesMidAnswer)
-    behave('m2', diesMidAnswer)
-    expect((await timed(put('k'))).answer.code ?? 0).toBe(0)
+    behave('m1', diesMidResponse)
+    behave('m2', diesMidResponse)
+    expect((await timed(put('k'))).response.code ?? 0).toBe(0)
     expect(version('k')).toBe(1)
     expect(asked().slice(0, 3)).toEqual(['m1', 'm2', 'm3'])
   })
 
   test('that all members do and none answers was done once, and is said to be unknown', async () => {
-    for (const member of ['m1', 'm2', 'm3']) behave(member, diesMidAnswer)
-    expect((await timed(put('k'))).answer).toEqual(unknown)
+    for (const member of ['m1', 'm2', 'm3']) behave(member, diesMidResponse)
+    expect((await timed(put('k'))).response).toEqual(unknown)
     expect(version('k')).toBe(1)
   })
 
@@ -163,8 +163,8 @@ describe('a write', () => {
     note('m1', cutOff)
     note('m2', tooLate)
     note('m3', serves)
-    const { answer, ms } = await timed(put('k'))
-    expect(answer.code).toBeFalsy()
+    const { response, ms } = await timed(put('k'))
+    expect(response.code).toBeFalsy()
     expect(asked.map(([member, retry]) => [member, retry])).toEqual([
       ['m1', false],
       ['m2', true],
@@ -176,14 +176,14 @@ describe('a write', () => {
 
   test('that comes too late for all ends so that it is not sent again', async () => {
     for (const member of ['m1', 'm2', 'm3']) behave(member, tooLate)
-    const { answer } = await timed(put('k'))
-    expect([answer.code, answer.unknown]).toEqual([4, true])
+    const { response } = await timed(put('k'))
+    expect([response.code, response.unknown]).toEqual([4, true])
   })
 
   test('that none has done says so in a way that may be read as "not done"', async () => {
     for (const member of ['m1', 'm2', 'm3']) behave(member, answering(noLeader))
-    const { answer } = await timed(put('k'))
-    expect(answer.unknown ?? false).toBe(false)
+    const { response } = await timed(put('k'))
+    expect(response.unknown ?? false).toBe(false)
     expect(version('k')).toBe(0)
   })
 
@@ -197,22 +197,22 @@ describe('a write', () => {
     ['it is still a learner', Errors.learnerNotSupported().fields],
   ])(
     'that may be done is not said to be refused by a second member that turns it away: %s',
-    async (_, refusal) => {
-      behave('m1', diesMidAnswer)
-      behave('m2', answering(refusal))
-      behave('m3', answering(refusal))
-      expect((await timed(put('k'))).answer).toEqual(unknown)
+    async (_, rejection) => {
+      behave('m1', diesMidResponse)
+      behave('m2', answering(rejection))
+      behave('m3', answering(rejection))
+      expect((await timed(put('k'))).response).toEqual(unknown)
       expect(version('k')).toBe(1)
       // Who was asked first and for nothing else may say so.
-      behave('m1', answering(refusal))
+      behave('m1', answering(rejection))
       vi.advanceTimersByTime(60_000)
-      expect((await timed(put('other'))).answer).toMatchObject(refusal)
+      expect((await timed(put('other'))).response).toMatchObject(rejection)
     },
   )
 
   test('goes to the next voter if a member has not yet applied its promotion', async () => {
     behave('m1', answering(Errors.learnerNotSupported().fields))
-    expect((await timed(put('k'))).answer.code ?? 0).toBe(0)
+    expect((await timed(put('k'))).response.code ?? 0).toBe(0)
     expect(version('k')).toBe(1)
   })
 
@@ -224,32 +224,32 @@ describe('a write', () => {
       serves,
       answering(noLeader),
       broken,
-      diesMidAnswer,
+      diesMidResponse,
       silent,
       hangsAfterwards,
       cutOff,
     ]
     for (const member of ['m1', 'm2', 'm3'])
       behave(member, (calls, object) => prng.pick(ways)(calls, object))
-    const calls: Promise<{ key: string; answer: Answer }>[] = []
+    const calls: Promise<{ key: string; response: CallResponse }>[] = []
     for (let n = 0; n < 300; n++) {
       const key = `k${n}`
-      calls.push(put(key, prng.pick([300, 2500, 7000])).then((answer) => ({ key, answer })))
+      calls.push(put(key, prng.pick([300, 2500, 7000])).then((response) => ({ key, response })))
       await vi.advanceTimersByTimeAsync(prng.int(300))
     }
     await vi.advanceTimersByTimeAsync(30_000)
     const seen = { done: 0, unknown: 0, refused: 0 }
-    for (const { key, answer } of await Promise.all(calls)) {
+    for (const { key, response } of await Promise.all(calls)) {
       const times = version(key)
-      if (!answer.code) {
+      if (!response.code) {
         seen.done++
         expect(times, key).toBe(1)
-      } else if (answer.unknown) {
+      } else if (response.unknown) {
         seen.unknown++
         expect(times, key).toBeLessThanOrEqual(1)
       } else {
         seen.refused++
-        expect(times, `${key}: ${answer.message}`).toBe(0)
+        expect(times, `${key}: ${response.message}`).toBe(0)
       }
     }
     expect(seen.done).toBeGreaterThan(100)
@@ -266,8 +266,8 @@ describe('a member that hangs', () => {
     for (let n = 0; n < 1200; n++) {
       const from = Date.now()
       calls.push(
-        put('k').then((answer) => {
-          expect(answer.code ?? 0).toBe(0)
+        put('k').then((response) => {
+          expect(response.code ?? 0).toBe(0)
           if (Date.now() - from > 500) slow.push(from - began)
         }),
       )

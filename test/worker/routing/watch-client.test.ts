@@ -9,8 +9,8 @@ useJumpingClock()
 
 type Kind = 'takes' | 'lost' | 'blank' | 'restoring' | 'leaderless' | 'full'
 
-const REFUSALS = {
-  blank: Errors.uninitialized('it belongs to no cluster yet').fields,
+const REJECTIONS = {
+  uninitialized: Errors.uninitialized('it belongs to no cluster yet').fields,
   restoring: { code: 14, message: 'later' },
   leaderless: Errors.noLeader().fields,
   full: { code: 8, message: 'full' },
@@ -25,7 +25,7 @@ function members(cluster: string, kinds: Readonly<Record<string, Kind>>) {
   fake.accept = (object) => {
     const kind = kinds[object.slice(cluster.length + 1)] ?? 'lost'
     if (kind === 'lost') throw new Error('gone')
-    return kind === 'takes' ? Object.assign(new FakeSocket(), { member: object }) : REFUSALS[kind]
+    return kind === 'takes' ? Object.assign(new FakeSocket(), { member: object }) : REJECTIONS[kind]
   }
   const open = (member: string | null = null, token: string | null = null) =>
     membersWatch({ cluster, member }, fake.caller, {

@@ -45,15 +45,15 @@ function over({ d }: LockQueue) {
     const init = { method: 'POST', body: JSON.stringify(body), headers, signal: caller.signal }
     const call = {
       caller,
-      answer: null as Response | null,
+      response: null as Response | null,
       done: Promise.resolve(),
       text: async () => {
         await call.done
-        return (await call.answer?.text()) ?? ''
+        return (await call.response?.text()) ?? ''
       },
     }
-    call.done = d.fetch((laptop ? HERE : AWAY) + path, init).then((answer) => {
-      call.answer = answer
+    call.done = d.fetch((laptop ? HERE : AWAY) + path, init).then((response) => {
+      call.response = response
     })
     return call
   }
@@ -61,8 +61,8 @@ function over({ d }: LockQueue) {
     const call = begin(path, body)
     await call.done
     return {
-      status: call.answer?.status,
-      body: (await call.answer?.json()) as Record<string, unknown>,
+      status: call.response?.status,
+      body: (await call.response?.json()) as Record<string, unknown>,
     }
   }
   return { asked: d.calls, begin, ask }
@@ -106,11 +106,11 @@ describe('lock', () => {
       body: { header: { revision: '5' } },
     })
     await settled()
-    expect([b.answer?.status, c.answer]).toEqual([200, null])
+    expect([b.response?.status, c.response]).toEqual([200, null])
     expect(queue.d.sockets.map((s) => s.closed)).toEqual([true, false])
     queue.drop('l/2')
     await settled()
-    expect(await c.answer?.json()).toMatchObject({ header: { revision: '6' }, key: b64('l/3') })
+    expect(await c.response?.json()).toMatchObject({ header: { revision: '6' }, key: b64('l/3') })
     expect(queue.d.sockets.every((s) => s.closed)).toBe(true)
   })
 
@@ -124,10 +124,10 @@ describe('lock', () => {
     await settled()
     expect(queue.order).toEqual(['l/1', 'l/3'])
     expect(queue.d.sockets.filter((s) => !s.closed).map((s) => watchOf(s).key)).toEqual(['l/1'])
-    expect(c.answer).toBe(null)
+    expect(c.response).toBe(null)
     queue.drop('l/1')
     await settled()
-    expect(c.answer?.status).toBe(200)
+    expect(c.response?.status).toBe(200)
   })
 
   test('a socket that breaks is opened again where it broke off, and misses nothing', async () => {
@@ -140,7 +140,7 @@ describe('lock', () => {
     first?.hangUp()
     queue.drop('l/1')
     await pause(WATCH_AGAIN_MS + 50)
-    expect(b.answer?.status).toBe(200)
+    expect(b.response?.status).toBe(200)
     expect(queue.d.sockets.map((s) => watchOf(s).from)).toEqual([3, 3])
   })
 
@@ -156,7 +156,7 @@ describe('lock', () => {
     first?.say('{"error":{"code":14,"message":"etcdserver: no leader"}}')
     queue.drop('l/1')
     await pause(8 * WATCH_AGAIN_MS)
-    expect(b.answer?.status).toBe(200)
+    expect(b.response?.status).toBe(200)
     const requireLeader = watch.mock.calls.map(([, , call]) => call.requireLeader)
     expect(requireLeader).toEqual([true, true, true, true])
   })
@@ -178,7 +178,7 @@ describe('lock', () => {
     await settled()
     queue.drop('l/1')
     await pause(3 * WATCH_AGAIN_MS)
-    expect(b.answer?.status).toBe(200)
+    expect(b.response?.status).toBe(200)
     expect(queue.d.sockets[0]?.received.at(-1)).toContain('compact_revision')
   })
 
@@ -188,7 +188,7 @@ describe('lock', () => {
     await ask('/v3/lock/lock', lockOf(1))
     const b = begin('/v3/lock/lock', lockOf(2), { headers: { 'grpc-timeout': '50m' } })
     await b.done
-    expect([b.answer?.status, await b.answer?.json()]).toMatchObject([
+    expect([b.response?.status, await b.response?.json()]).toMatchObject([
       504,
       { code: 4, message: 'context deadline exceeded' },
     ])
@@ -206,7 +206,7 @@ describe('lock', () => {
     queue.drop('l/2')
     queue.drop('l/1')
     await b.done
-    expect([b.answer?.status, await b.answer?.json()]).toMatchObject([
+    expect([b.response?.status, await b.response?.json()]).toMatchObject([
       500,
       { code: 2, message: 'mutex: session is expired' },
     ])
@@ -263,8 +263,8 @@ const WAITS = [
   ['/v3/election/campaign', (lease: number) => ({ ...lockOf(lease), value: b64('v') })],
 ] as const
 
-async function readerOf({ answer }: { answer: Response | null }) {
-  const reader = answer?.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>
+async function readerOf({ response }: { response: Response | null }) {
+  const reader = response?.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>
   const first = await reader.read()
   return { reader, first: new TextDecoder().decode(first.value) }
 }
@@ -425,11 +425,11 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     )
     await pause(PLACE_LOOK_MS + 500)
     const over3 = [500, 500, 500]
-    expect(calls.map((call) => call.answer?.status ?? 0)).toEqual([
+    expect(calls.map((call) => call.response?.status ?? 0)).toEqual([
       ...over3,
       ...calls.slice(3).map(() => 0),
     ])
-    expect(await calls[0]?.answer?.json()).toMatchObject({
+    expect(await calls[0]?.response?.json()).toMatchObject({
       code: 2,
       message: 'etcdserver: too many requests',
     })
@@ -467,7 +467,7 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     const { begin, release } = slowOver(queue, isTxn)
     const b = begin(path, ask(2), { headers: { 'grpc-timeout': '50m' } })
     await b.done
-    expect([b.answer?.status, await b.answer?.json()]).toMatchObject([
+    expect([b.response?.status, await b.response?.json()]).toMatchObject([
       504,
       { code: 4, message: 'context deadline exceeded' },
     ])
@@ -487,7 +487,7 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     }
     const b = begin(path, ask(2))
     await b.done
-    expect([b.answer?.status, await b.answer?.json()]).toMatchObject([
+    expect([b.response?.status, await b.response?.json()]).toMatchObject([
       500,
       { message: 'etcdserver: request timed out' },
     ])
@@ -504,9 +504,9 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
       const { begin } = over(queue)
       const b = begin(path, ask(2), { ...where, headers: { 'grpc-timeout': '3S' } })
       await pause(2500)
-      expect(b.answer, 'nothing is said before it is known').toBe(null)
+      expect(b.response, 'nothing is said before it is known').toBe(null)
       await b.done
-      expect([b.answer?.status, await b.answer?.json()]).toMatchObject([504, { code: 4 }])
+      expect([b.response?.status, await b.response?.json()]).toMatchObject([504, { code: 4 }])
       expect(queue.order).toEqual(['l/1'])
     },
   )
@@ -549,7 +549,7 @@ describe('election', () => {
     })
     expect((await ask('/v3/election/resign', { leader })).status).toBe(200)
     await second.done
-    expect(await second.answer?.json()).toMatchObject({
+    expect(await second.response?.json()).toMatchObject({
       header: { revision: '3' },
       leader: { rev: '3', lease: '2' },
     })
@@ -578,7 +578,7 @@ describe('election', () => {
     const observer = begin('/v3/election/observe', { name: b64('e') })
     await observer.done
     const lines: string[] = []
-    const reader = observer.answer?.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>
+    const reader = observer.response?.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>
     const reading = (async () => {
       for (;;) {
         const { done, value } = await reader.read()

@@ -2,12 +2,12 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { MemoryBudget, STALLED_MS } from '../../../src/base/memory-budget.ts'
 import { durableClock } from '../../../src/durable/ports.ts'
 import {
-  LONG_ANSWER_MS,
-  LONG_ANSWER_PIECE_BYTES,
+  LONG_RESPONSE_CHUNK_BYTES,
+  LONG_RESPONSE_MS,
   PAGE_FIRST_HOLD_MS,
   PAGE_HOLD_MS,
 } from '../../../src/limits.ts'
-import { longAnswer, type Source } from '../../../src/worker/service/long-answer.ts'
+import { longResponse, type Source } from '../../../src/worker/service/long-answer.ts'
 
 const MiB = 1024 * 1024
 const opened: ReadableStream<Uint8Array>[] = []
@@ -38,8 +38,8 @@ function source(pages: number, bytes = MiB): Source & { holds: number; asked: nu
   return of
 }
 
-function answer(from: Source, bytes = MiB, principal = 'ann'): ReadableStream<Uint8Array> {
-  const stream = longAnswer(new Uint8Array(bytes), 0, from, {
+function response(from: Source, bytes = MiB, principal = 'ann'): ReadableStream<Uint8Array> {
+  const stream = longResponse(new Uint8Array(bytes), 0, from, {
     memory,
     owner: { cluster: 'a', principal },
   })
@@ -57,9 +57,9 @@ async function drain(reader: ReadableStreamDefaultReader<Uint8Array>): Promise<n
 
 test('it leaves in pieces, and the next page is asked for when all before has been taken', async () => {
   const from = source(2)
-  const reader = answer(from).getReader()
-  for (let n = 0; n < MiB / LONG_ANSWER_PIECE_BYTES; n++) {
-    expect((await reader.read()).value?.length).toBe(LONG_ANSWER_PIECE_BYTES)
+  const reader = response(from).getReader()
+  for (let n = 0; n < MiB / LONG_RESPONSE_CHUNK_BYTES; n++) {
+    expect((await reader.read()).value?.length).toBe(LONG_RESPONSE_CHUNK_BYTES)
     expect(from.asked).toBe(0)
   }
   expect(await drain(reader)).toBe(2 * MiB)
@@ -69,7 +69,7 @@ test('it leaves in pieces, and the next page is asked for when all before has be
 
 test('while its client takes it, what comes next is held; when it has left, no more', async () => {
   const from = source(5)
-  const stream = answer(from)
+  const stream = response(from)
   await vi.advanceTimersByTimeAsync(PAGE_FIRST_HOLD_MS)
   expect(from.holds).toBe(1)
   await vi.advanceTimersByTimeAsync(10 * PAGE_HOLD_MS)
@@ -82,9 +82,9 @@ test('while its client takes it, what comes next is held; when it has left, no m
 
 test('its time is bounded: a client that takes too long has it broken off, and nothing is held for it any more', async () => {
   const from = source(5)
-  const reader = answer(from).getReader()
+  const reader = response(from).getReader()
   await reader.read()
-  await vi.advanceTimersByTimeAsync(LONG_ANSWER_MS - PAGE_HOLD_MS)
+  await vi.advanceTimersByTimeAsync(LONG_RESPONSE_MS - PAGE_HOLD_MS)
   await reader.read()
   await vi.advanceTimersByTimeAsync(2 * PAGE_HOLD_MS)
   const { holds } = from
@@ -94,7 +94,7 @@ test('its time is bounded: a client that takes too long has it broken off, and n
 })
 
 test('a source that fails breaks it off, as a connection that is lost', async () => {
-  const reader = answer({
+  const reader = response({
     cursorBytes: 1,
     next: () => Promise.reject(new Error('gone')),
     hold: async () => {},
@@ -107,8 +107,8 @@ test('a source that fails breaks it off, as a connection that is lost', async ()
 
 /** Opens responses of 1 MiB that their client does not read, until one is rejected. */
 function fillShare(): ReadableStream<Uint8Array>[] {
-  const all = Array.from({ length: 12 }, () => answer(source(3)))
-  expect(() => answer(source(3))).toThrow('no room')
+  const all = Array.from({ length: 12 }, () => response(source(3)))
+  expect(() => response(source(3))).toThrow('no room')
   return all
 }
 
@@ -118,7 +118,7 @@ test('a client that stalls is evicted when the memory is needed, and one that re
   const second = all[1]?.getReader()
   await second?.read()
   await vi.advanceTimersByTimeAsync(200)
-  const late = answer(source(3)).getReader()
+  const late = response(source(3)).getReader()
   await expect(all[0]?.getReader().read()).rejects.toThrow('the client stopped reading')
   expect(await drain(late)).toBe(4 * MiB)
   expect((await second?.read())?.done).toBe(false)
@@ -127,14 +127,14 @@ test('a client that stalls is evicted when the memory is needed, and one that re
 
 test('a client that waits for a slow page is not evicted', async () => {
   const page = Promise.withResolvers<Uint8Array | null>()
-  const reader = answer(
+  const reader = response(
     { cursorBytes: 1, next: () => page.promise, hold: async () => {} },
     1,
   ).getReader()
   await reader.read()
   const next = reader.read()
   await vi.advanceTimersByTimeAsync(3 * STALLED_MS)
-  expect(() => answer(source(0), 12 * MiB)).toThrow('no room')
+  expect(() => response(source(0), 12 * MiB)).toThrow('no room')
   page.resolve(new Uint8Array(5))
   expect((await next).value).toHaveLength(5)
 })
@@ -143,14 +143,14 @@ test('many more responses continue than there is memory for pages', async () => 
   let most = 0
   const read = async (stream: ReadableStream<Uint8Array>): Promise<number> => {
     let total = 0
-    for await (const piece of stream) {
+    for await (const chunk of stream) {
       most = Math.max(most, memory.used)
-      total += piece.length
+      total += chunk.length
       await new Promise((resolve) => setTimeout(resolve, 50))
     }
     return total
   }
-  const all = Promise.all(Array.from({ length: 48 }, () => read(answer(source(2), 1))))
+  const all = Promise.all(Array.from({ length: 48 }, () => read(response(source(2), 1))))
   await vi.advanceTimersByTimeAsync(60_000)
   expect(new Set(await all)).toEqual(new Set([2 * MiB + 1]))
   expect(most).toBeLessThan(memory.limit)
@@ -159,12 +159,12 @@ test('many more responses continue than there is memory for pages', async () => 
 
 test("one client's unread responses leave memory for another's", () => {
   fillShare()
-  expect(() => answer(source(1), MiB, 'bob')).not.toThrow()
+  expect(() => response(source(1), MiB, 'bob')).not.toThrow()
 })
 
 test('a page that is asked for in vain is not waited for once the client has left', async () => {
   const waiting = Promise.withResolvers<Uint8Array | null>()
-  const stream = answer({ cursorBytes: 1, next: () => waiting.promise, hold: async () => {} }, 1)
+  const stream = response({ cursorBytes: 1, next: () => waiting.promise, hold: async () => {} }, 1)
   const reader = stream.getReader()
   await reader.read()
   const next = reader.read()

@@ -20,7 +20,7 @@ import { type LeaseId, leaseId, NO_LEASE } from '../../../src/types.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { SHORTEST_TRY_MS } from '../../../src/worker/routing/member-call.ts'
 import { callMember } from '../../../src/worker/service/members.ts'
-import type { Answer } from '../../../src/worker/transport/call-batcher.ts'
+import type { CallResponse } from '../../../src/worker/transport/call-batcher.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import * as requests from '../../harness/requests.ts'
@@ -69,10 +69,10 @@ beforeEach(() => {
         server = new CallServer(member)
         fake.boot++
       }
-      const list = quorate.member.CallList.encode({ calls: [...calls] }).finish()
-      return quorate.member.AnswerList.decode(
+      const list = quorate.member.CallBatch.encode({ calls: [...calls] }).finish()
+      return quorate.member.ResponseBatch.decode(
         new Uint8Array(await (await server.list(list)).arrayBuffer()),
-      ).answers
+      ).responses
     })
   }
 })
@@ -101,7 +101,7 @@ function call(
   method: number,
   body: Uint8Array,
   { write = false, ownMs = 0 } = {},
-): Promise<Answer> {
+): Promise<CallResponse> {
   const target = { cluster: `growth-${clusters}`, member: null }
   const requestId = cluster.mintId()
   const timeoutMs = ownMs || PROPOSAL_TIMEOUT_MS
@@ -135,13 +135,13 @@ let waiting = 0
 
 /** What became of it, and after how many milliseconds: the edge's time and the member's are one. */
 async function awaited(
-  promise: Promise<Answer>,
-): Promise<{ readonly answer: Answer; readonly ms: number }> {
+  promise: Promise<CallResponse>,
+): Promise<{ readonly response: CallResponse; readonly ms: number }> {
   const from = cluster.now
   waiting++
-  const watched = promise.then((answer) => {
+  const watched = promise.then((response) => {
     waiting--
-    return { answer, ms: cluster.now - from }
+    return { response, ms: cluster.now - from }
   })
   driver ??= drive(from)
   await driver
@@ -158,7 +158,7 @@ async function drive(from: number): Promise<void> {
   driver = null
 }
 
-function said({ code, message, unknown }: Answer): string {
+function said({ code, message, unknown }: CallResponse): string {
   return `${code ?? 0} ${message ?? ''}${unknown ? ' (unknown)' : ''}`
 }
 const OK = '0 '
@@ -173,12 +173,12 @@ describe('work that grows with the data is answered, however long it takes', () 
     fill()
     const hash = awaited(hashing(0))
     const other = awaited(putting('other'))
-    expect(said((await other).answer)).toBe(OK)
+    expect(said((await other).response)).toBe(OK)
     expect((await other).ms).toBeLessThan(4000)
-    const { answer, ms } = await hash
-    expect(said(answer)).toBe(OK)
+    const { response, ms } = await hash
+    expect(said(response)).toBe(OK)
     expect(ms).toBeGreaterThan(30_000)
-    const { hash: figure, header } = etcd.HashKVResponse.decode(answer.body ?? NOTHING)
+    const { hash: figure, header } = etcd.HashKVResponse.decode(response.body ?? NOTHING)
     const job = m1.replica?.store.hashKV(toNumber(header?.revision))
     expect(job?.step(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)?.hash).toBe(figure)
     expect(callsOf(Method.HASH_KV)).toBe(1)
@@ -190,20 +190,20 @@ describe('work that grows with the data is answered, however long it takes', () 
     for (let n = 0; n < 3; n++) m1.put('key/000000')
     const hash = awaited(hashing(at))
     const compaction = awaited(compacting(m1.revision))
-    const { answer, ms } = await hash
+    const { response, ms } = await hash
     expect(ms).toBeGreaterThan(PIN_MS)
-    expect(said(answer)).toBe(OK)
+    expect(said(response)).toBe(OK)
     expect(callsOf(Method.HASH_KV)).toBe(1)
-    expect(said((await compaction).answer)).toBe(OK)
+    expect(said((await compaction).response)).toBe(OK)
   })
 
   test('a caller of HashKV who names a time hears at that time that it is over', async () => {
     fill()
-    const { answer, ms } = await awaited(hashing(0, 12_000))
-    expect(said(answer)).toBe('4 context deadline exceeded')
+    const { response, ms } = await awaited(hashing(0, 12_000))
+    expect(said(response)).toBe('4 context deadline exceeded')
     expect(ms).toBeGreaterThan(11_000)
     expect(ms).toBeLessThan(15_000)
-    expect(said((await awaited(hashing(0, 600_000))).answer)).toBe(OK)
+    expect(said((await awaited(hashing(0, 600_000))).response)).toBe(OK)
   })
 
   test('callers who ask for the same hash share it; there are so many that wait, not one more', async () => {
@@ -213,13 +213,13 @@ describe('work that grows with the data is answered, however long it takes', () 
     const others = Array.from({ length: MAX_HASHES + 1 }, (_, i) =>
       awaited(hashing(m1.revision - 1 - i)),
     )
-    const answers = (await Promise.all(same)).map(({ answer }) => answer)
-    expect(new Set(answers.map(said))).toEqual(new Set([OK]))
+    const responses = (await Promise.all(same)).map(({ response }) => response)
+    expect(new Set(responses.map(said))).toEqual(new Set([OK]))
     expect(
-      new Set(answers.map(({ body }) => etcd.HashKVResponse.decode(body ?? NOTHING).hash)).size,
+      new Set(responses.map(({ body }) => etcd.HashKVResponse.decode(body ?? NOTHING).hash)).size,
     ).toBe(1)
     const refused = '14 quorate: too many requests: retry later'
-    const all = (await Promise.all(others)).map(({ answer }) => said(answer))
+    const all = (await Promise.all(others)).map(({ response }) => said(response))
     expect(all.toSorted()).toEqual([...Array(MAX_HASHES).fill(OK), refused])
   })
 
@@ -227,11 +227,11 @@ describe('work that grows with the data is answered, however long it takes', () 
     fill()
     const order = { sortTarget: SortTarget.Value, sortOrder: SortOrder.Descend, limit: 1 }
     const body = convert.encodeRangeRequest(ranged({ ...ALL, ...order }))
-    const { answer, ms } = await awaited(call(Method.RANGE, body))
-    expect(said(answer)).toBe(OK)
+    const { response, ms } = await awaited(call(Method.RANGE, body))
+    expect(said(response)).toBe(OK)
     // More than a silent member is given before the next one is asked.
     expect(ms).toBeGreaterThan(2 * SHORTEST_TRY_MS)
-    expect(toNumber(etcd.RangeResponse.decode(answer.body ?? NOTHING).count)).toBe(KEYS)
+    expect(toNumber(etcd.RangeResponse.decode(response.body ?? NOTHING).count)).toBe(KEYS)
     expect(callsOf(Method.RANGE)).toBe(1)
   })
 
@@ -242,13 +242,13 @@ describe('work that grows with the data is answered, however long it takes', () 
     const behind = awaited(putting('behind'))
     const body = convert.encodeRangeRequest(ranged({ key: Buffer.from('key/000000') }))
     const read = await awaited(call(Method.RANGE, body))
-    expect(toNumber(etcd.RangeResponse.decode(read.answer.body ?? NOTHING).count)).toBe(1)
+    expect(toNumber(etcd.RangeResponse.decode(read.response.body ?? NOTHING).count)).toBe(1)
     expect(read.ms).toBeLessThan(5000)
-    const { answer, ms } = await deletion
-    expect(said(answer)).toBe(OK)
+    const { response, ms } = await deletion
+    expect(said(response)).toBe(OK)
     expect(ms).toBeGreaterThan(30_000)
-    expect(toNumber(etcd.DeleteRangeResponse.decode(answer.body ?? NOTHING).deleted)).toBe(KEYS)
-    expect(said((await behind).answer)).toBe(OK)
+    expect(toNumber(etcd.DeleteRangeResponse.decode(response.body ?? NOTHING).deleted)).toBe(KEYS)
+    expect(said((await behind).response)).toBe(OK)
     // Who waits behind it is not proposed again and again meanwhile.
     expect(m1.replica?.commit).toBeLessThan(KEYS / TXN + 20)
   })
@@ -256,16 +256,16 @@ describe('work that grows with the data is answered, however long it takes', () 
   test('a delete of all keys whose member loses its memory in the middle', async () => {
     fill()
     const deletion = deleting()
-    const loss = (async (): Promise<Answer> => {
+    const loss = (async (): Promise<CallResponse> => {
       await new Promise((resolve) => setTimeout(resolve, 20_000))
       expect(m1.replica?.store.pendingJob).not.toBeNull()
       m1.restart()
       return {}
     })()
     await awaited(loss)
-    const { answer } = await awaited(deletion)
-    expect(said(answer)).toBe(OK)
-    expect(toNumber(etcd.DeleteRangeResponse.decode(answer.body ?? NOTHING).deleted)).toBe(KEYS)
+    const { response } = await awaited(deletion)
+    expect(said(response)).toBe(OK)
+    expect(toNumber(etcd.DeleteRangeResponse.decode(response.body ?? NOTHING).deleted)).toBe(KEYS)
     expect(m1.revision).toBe(KEYS / TXN + 2)
   })
 
@@ -273,8 +273,8 @@ describe('work that grows with the data is answered, however long it takes', () 
     m1.grant(Number(LEASE), 100_000)
     fill(LEASE)
     const body = convert.encodeLeaseRevokeRequest({ kind: 'leaseRevoke', id: LEASE })
-    const { answer, ms } = await awaited(call(Method.LEASE_REVOKE, body, { write: true }))
-    expect(said(answer)).toBe(OK)
+    const { response, ms } = await awaited(call(Method.LEASE_REVOKE, body, { write: true }))
+    expect(said(response)).toBe(OK)
     expect(ms).toBeGreaterThan(30_000)
     expect(m1.replica?.store.lease(LEASE)).toBeNull()
   })
@@ -285,8 +285,8 @@ describe('work that grows with the data is answered, however long it takes', () 
     fill()
     const compaction = awaited(compacting(m1.revision))
     const defragment = awaited(call(Method.DEFRAGMENT, NOTHING))
-    for (const { answer, ms } of [await compaction, await defragment]) {
-      expect(said(answer)).toBe(OK)
+    for (const { response, ms } of [await compaction, await defragment]) {
+      expect(said(response)).toBe(OK)
       expect(ms).toBeGreaterThan(30_000)
     }
     expect(m1.replica?.store.physicalDone(m1.revision)).toBe(true)

@@ -20,11 +20,11 @@ import {
 } from '../../../src/limits.ts'
 import { quorate as internal } from '../../../src/proto/generated/member.js'
 import { requestFromJSON } from '../../../src/proto/json/protojson.ts'
-import { encodeAnswers, readClientMessage } from '../../../src/proto/session.ts'
+import { encodeResponses, readClientMessage } from '../../../src/proto/session.ts'
 import { leaseId } from '../../../src/types.ts'
 import type { EdgePorts } from '../../../src/worker/context/context.ts'
 import { DEFAULT_OPTIONS } from '../../../src/worker/context/context.ts'
-import type { Answer, ClientCall } from '../../../src/worker/context/contract.ts'
+import type { CallResponse, ClientCall } from '../../../src/worker/context/contract.ts'
 import type { Subrequests } from '../../../src/worker/context/subrequests.ts'
 import { Session } from '../../../src/worker/session/session.ts'
 import fc from '../../harness/fast-check.ts'
@@ -54,7 +54,7 @@ class Client {
   subrequests: Subrequests | undefined
 
   constructor(
-    members: Deployment | ((call: ClientCall) => Answer | Promise<Answer>) = healthy,
+    members: Deployment | ((call: ClientCall) => CallResponse | Promise<CallResponse>) = healthy,
     { closed = false, env = {} as Env, memory = testBudget() } = {},
   ) {
     const backend = members instanceof Deployment ? members : new Fake(members)
@@ -99,12 +99,12 @@ class Client {
     return this.#sent
   }
 
-  get answers(): readonly quorate.session.Answer.$Properties[] {
-    return this.#sent.flatMap(({ answers }) => answers ?? [])
+  get responses(): readonly quorate.session.CallResponse.$Properties[] {
+    return this.#sent.flatMap(({ responses }) => responses ?? [])
   }
 
-  refusals(): string[] {
-    return this.answers.map(({ call, code, text }) => `${call}: ${code} ${text}`)
+  rejections(): string[] {
+    return this.responses.map(({ call, code, text }) => `${call}: ${code} ${text}`)
   }
 }
 
@@ -171,7 +171,7 @@ describe('the protocol', () => {
   })
 
   it('writes what generated code reads', () => {
-    const answer = fc.record({
+    const response = fc.record({
       call: fc.nat(2 ** 32 - 1),
       message: fc.uint8Array({ maxLength: 300 }),
       partial: fc.boolean(),
@@ -182,10 +182,10 @@ describe('the protocol', () => {
       timing: fc.string({ unit: 'grapheme' }),
     })
     fc.assert(
-      fc.property(fc.array(answer), (sent) => {
-        const { answers } = ServerMessage.decode(encodeAnswers(sent, 0))
+      fc.property(fc.array(response), (sent) => {
+        const { responses } = ServerMessage.decode(encodeResponses(sent, 0))
         expect(
-          answers.map(({ call, message, partial, more, code, text, unknown, timing }) => {
+          responses.map(({ call, message, partial, more, code, text, unknown, timing }) => {
             const flags = { partial, more, unknown }
             return { call, message: [...(message ?? [])], ...flags, code, text, timing }
           }),
@@ -230,7 +230,7 @@ describe('calls', () => {
       maxCalls: SESSION_CALLS,
       maxMessageBytes: SESSION_MESSAGE_BYTES,
     })
-    expect(session.answers.map(({ call }) => call)).toEqual(
+    expect(session.responses.map(({ call }) => call)).toEqual(
       Array.from({ length: 50 }, (_, i) => i + 1),
     )
   })
@@ -281,7 +281,7 @@ describe('calls', () => {
       ],
     })
     await soon()
-    expect(session.refusals().sort()).toEqual([
+    expect(session.rejections().sort()).toEqual([
       '1: 12 quorate: no method 999',
       '2: 3 etcdserver: key is not provided',
       '3: 3 quorate: request_id must be 16 random bytes',
@@ -293,14 +293,14 @@ describe('calls', () => {
   })
 
   it('are answered once: a cancelled one by code 1, whatever its member says then', async () => {
-    const { promise, resolve } = Promise.withResolvers<Answer>()
+    const { promise, resolve } = Promise.withResolvers<CallResponse>()
     const session = new Client(() => promise)
     session.say({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
     session.say({ cancels: [1, 1, 7] })
     await soon()
     resolve({ body: convert.encodePutResponse(header, { kind: 'put', prevKv: null }) })
     await soon()
-    expect(session.refusals()).toEqual(['1: 1 context canceled'])
+    expect(session.rejections()).toEqual(['1: 1 context canceled'])
   })
 
   it('that have got a lock keep it, if they are cancelled when the answer has left', async () => {
@@ -311,7 +311,7 @@ describe('calls', () => {
     await soon()
     session.say({ cancels: [1] })
     await soon()
-    expect(session.refusals()).toEqual(['1: 0 '])
+    expect(session.rejections()).toEqual(['1: 0 '])
     expect(queue.order).toEqual(['l/1'])
   })
 
@@ -324,7 +324,7 @@ describe('calls', () => {
     ask(3, '{}')
     ask(4, '{}', RPCS.Watch.id)
     await soon()
-    const [done, ...refused] = session.answers.toSorted((a, b) => (a.call ?? 0) - (b.call ?? 0))
+    const [done, ...refused] = session.responses.toSorted((a, b) => (a.call ?? 0) - (b.call ?? 0))
     expect(JSON.parse(String(Buffer.from(done?.message ?? [])))).toHaveProperty('header')
     expect(done?.timing).toMatch(/^trace;desc=\w{32}/)
     expect(refused.map(({ code, text }) => [code, text])).toEqual([
@@ -347,7 +347,7 @@ describe('calls', () => {
     }))
     session.say({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
     await soon()
-    expect(session.answers).toMatchObject([{ call: 1, code: 14, unknown: true }])
+    expect(session.responses).toMatchObject([{ call: 1, code: 14, unknown: true }])
   })
 })
 
@@ -360,7 +360,7 @@ describe('keepalives', () => {
     })
   }
   const renewed = (session: Client) =>
-    session.answers.map(({ code, message }) => code || decodeKeepAlive(message))
+    session.responses.map(({ code, message }) => code || decodeKeepAlive(message))
   const decodeKeepAlive = (message?: Uint8Array | null) =>
     Number(etcd.LeaseKeepAliveResponse.decode(message ?? new Uint8Array(0)).ID)
 
@@ -377,7 +377,7 @@ describe('keepalives', () => {
     await soon()
     expect(session.asked).toHaveLength(1)
     expect(renewed(session)).toEqual([7, 8, 9])
-    expect(session.sent.at(-1)?.answers).toHaveLength(3)
+    expect(session.sent.at(-1)?.responses).toHaveLength(3)
   })
 
   it('all get a response when many of them wait for the window', async () => {
@@ -411,7 +411,7 @@ describe('keepalives', () => {
       Array.from({ length: 25_000 }, (_, i) => i + 1),
     )
     await soon()
-    expect(session.answers.filter(({ code }) => !code)).toHaveLength(25_000)
+    expect(session.responses.filter(({ code }) => !code)).toHaveLength(25_000)
   })
 
   it('end their own stream when handling them throws', async () => {
@@ -421,7 +421,7 @@ describe('keepalives', () => {
     )
     say(session, [7, 8])
     await soon()
-    expect(session.refusals()).toEqual(['1: 13 quorate: internal error'])
+    expect(session.rejections()).toEqual(['1: 13 quorate: internal error'])
     expect(session.closed).toBeNull()
   })
 
@@ -465,7 +465,7 @@ describe('watches', () => {
       const session = await open(0x0a, 3, 0x0a, 1, 0x61)
       session.watch.receive(message)
       await soon()
-      expect(session.answers.map(({ code }) => Boolean(code))).toEqual([true])
+      expect(session.responses.map(({ code }) => Boolean(code))).toEqual([true])
       expect([session.watch.closed, session.closed]).toEqual([true, null])
     },
   )
@@ -482,16 +482,16 @@ describe('limits', () => {
       }))
     session.say({ calls: calls(1, SESSION_CALLS) })
     await soon()
-    expect(session.refusals()).toEqual([])
+    expect(session.rejections()).toEqual([])
     session.say({ calls: calls(SESSION_CALLS + 1, 1) })
     await soon()
-    expect(session.refusals()).toEqual([
+    expect(session.rejections()).toEqual([
       `${SESSION_CALLS + 1}: 14 quorate: too many requests: retry later`,
     ])
     session.say({ cancels: [5], calls: [] })
     session.say({ calls: calls(SESSION_CALLS + 2, 1) })
     await soon()
-    expect(session.refusals().slice(1)).toEqual(['5: 1 context canceled'])
+    expect(session.rejections().slice(1)).toEqual(['5: 1 context canceled'])
     const other = new Client()
     other.say({ calls: calls(1, SESSION_CALLS + 1) })
     expect(other.closed?.[0]).toBe(1002)
@@ -553,14 +553,14 @@ describe('limits', () => {
     await vi.advanceTimersByTimeAsync(1000)
     session.say({ calls: [{ id: 2, method: RPCS.Range.id, request: range('a') }] })
     await vi.advanceTimersByTimeAsync(1000)
-    expect(session.refusals()).toEqual(['2: 0 '])
+    expect(session.rejections()).toEqual(['2: 0 '])
 
     session.bufferedAmount = 0
     await vi.advanceTimersByTimeAsync(1000)
-    const chunks = session.answers.flatMap(({ call, message }) => (call === 1 && message) || [])
+    const chunks = session.responses.flatMap(({ call, message }) => (call === 1 && message) || [])
     const { kvs } = etcd.RangeResponse.decode(Buffer.concat(chunks))
     expect(kvs.map((kv) => kv.value?.length)).toEqual(Array(5).fill(900_000))
-    expect(session.answers.at(-1)).toMatchObject({ call: 1, code: 0, partial: false })
+    expect(session.responses.at(-1)).toMatchObject({ call: 1, code: 0, partial: false })
   })
 
   it('a client that takes nothing is waited for, and cut off after SESSION_STALL_MS', async () => {
@@ -570,10 +570,10 @@ describe('limits', () => {
     session.bufferedAmount = SESSION_BUFFER_BYTES + 1
     session.watch.say('{"result":{"watch_id":"1","created":true}}')
     await soon()
-    expect(session.answers).toEqual([])
+    expect(session.responses).toEqual([])
     session.bufferedAmount = 0
     await vi.advanceTimersByTimeAsync(100)
-    expect(session.answers).toHaveLength(1)
+    expect(session.responses).toHaveLength(1)
     session.bufferedAmount = SESSION_BUFFER_BYTES + 1
     session.watch.say('{"result":{"watch_id":"1"}}')
     await vi.advanceTimersByTimeAsync(SESSION_STALL_MS - 100)
@@ -613,7 +613,7 @@ describe('the memory budget', () => {
       ],
     })
     await soon()
-    expect(session.answers.map(({ call, code }) => [call, code])).toEqual([
+    expect(session.responses.map(({ call, code }) => [call, code])).toEqual([
       [1, Code.Unavailable],
       [2, Code.OK],
     ])
@@ -643,7 +643,7 @@ describe('the memory budget', () => {
     }))
     session.say({ calls })
     await vi.advanceTimersByTimeAsync(100)
-    expect(session.answers.at(-1)).toMatchObject({ code: 14, reason: 'tooManyRequests' })
+    expect(session.responses.at(-1)).toMatchObject({ code: 14, reason: 'tooManyRequests' })
     for (let i = 0; i < 2; i++) session.say({ calls })
     expect(session.closed?.[0]).toBe(1001)
     expect(session.bufferedAmount).toBeLessThan(8 * MiB)
@@ -659,7 +659,7 @@ describe('the end', () => {
     })
     await soon()
     expect(session.sent.some(({ drain }) => drain)).toBe(true)
-    const moved = session.answers.filter(({ reason }) => reason === 'streamExpired')
+    const moved = session.responses.filter(({ reason }) => reason === 'streamExpired')
     expect([moved.length, session.closed]).toEqual([SUBREQUEST_LIMIT - SESSION_WAITING_CALLS, null])
   })
 
@@ -672,7 +672,7 @@ describe('the end', () => {
       },
     ],
   ])('open %s: it is drained, and then closed', async (_, age) => {
-    let answered: (answer: Answer) => void = () => {}
+    let answered: (response: CallResponse) => void = () => {}
     const session = new Client(
       () =>
         new Promise((resolve) => {
@@ -685,12 +685,12 @@ describe('the end', () => {
     expect(session.sent.at(-1)?.drain).toMatchObject({ ms: SESSION_DRAIN_MS })
     session.say({ calls: [{ id: 2, method: RPCS.Put.id, request: put('a') }] })
     await soon()
-    expect(session.refusals()).toEqual([
+    expect(session.rejections()).toEqual([
       '2: 14 quorate: the stream has expired: open a new one to continue',
     ])
     answered({ body: Uint8Array.of(10, 0) })
     await soon()
-    expect(session.answers[1]).toMatchObject({ call: 1, code: 0 })
+    expect(session.responses[1]).toMatchObject({ call: 1, code: 0 })
     expect(session.closed).toBeNull()
     await vi.advanceTimersByTimeAsync(SESSION_DRAIN_MS + 100)
     expect(session.closed?.[0]).toBe(1001)
@@ -703,7 +703,7 @@ describe('the end', () => {
     await vi.advanceTimersByTimeAsync(SESSION_MS + SESSION_DRAIN_MS + 200)
     expect(session.closed?.[0]).toBe(1001)
     expect(session.watch.closed).toBe(true)
-    expect(session.answers).toEqual([])
+    expect(session.responses).toEqual([])
   })
 
   describe.each([
@@ -729,7 +729,7 @@ describe('the end', () => {
       await soon()
       queue.drop('l/1')
       await soon()
-      expect(next.answers).toMatchObject([{ call: 1, code: 0 }])
+      expect(next.responses).toMatchObject([{ call: 1, code: 0 }])
     })
 
     it('comes after a drain: a lease that the edge has granted is of use to nobody', async () => {
@@ -779,7 +779,7 @@ describe('assertions of a Node port', () => {
   })
   /** Signatures are verified outside the fake clock. */
   async function answered(session: Client, count: number): Promise<void> {
-    while (session.answers.length < count) await vi.advanceTimersByTimeAsync(0)
+    while (session.responses.length < count) await vi.advanceTimersByTimeAsync(0)
   }
 
   it('give each call the address of its login, unless they are forged', async () => {
@@ -804,6 +804,6 @@ describe('assertions of a Node port', () => {
     await vi.advanceTimersByTimeAsync(601_000)
     session.say({ calls: [call(2, 1)] })
     await answered(session, 2)
-    expect(session.refusals()[1]).toBe('2: 16 etcdserver: invalid auth token')
+    expect(session.rejections()[1]).toBe('2: 16 etcdserver: invalid auth token')
   })
 })

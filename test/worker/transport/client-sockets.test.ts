@@ -46,7 +46,7 @@ beforeEach(() => {
 })
 afterEach(() => vi.unstubAllGlobals())
 
-const life = (platform: Platform): ClientSockets =>
+const incarnation = (platform: Platform): ClientSockets =>
   new ClientSockets(platform as unknown as DurableObjectState)
 
 let users = 0
@@ -54,15 +54,15 @@ let users = 0
 /** Opens a socket, by default for a new user. Returns the error's message, or null. */
 function open(sockets: ClientSockets, holder: SocketHolder | null, now: number): string | null {
   const who = holder ?? { user: `user${users++}` }
-  const refusal = sockets.refusal(who, now)
-  if (refusal === null) sockets.accept(who)
-  return refusal?.message ?? null
+  const rejection = sockets.rejection(who, now)
+  if (rejection === null) sockets.accept(who)
+  return rejection?.message ?? null
 }
 
 it('gives each user a share of the sockets, also after a restart', () => {
   const platform = new Platform()
   const fill = (user: string): number => {
-    const sockets = life(platform)
+    const sockets = incarnation(platform)
     let opened = 0
     while (open(sockets, { user }, 0) === null) opened++
     return opened
@@ -75,12 +75,12 @@ it('gives each user a share of the sockets, also after a restart', () => {
 
 it('beyond its number, with those that it has closed and that are not answered, an upgrade is refused and nothing throws', () => {
   const platform = new Platform()
-  const sockets = life(platform)
+  const sockets = incarnation(platform)
   for (let i = 0; i < MAX_CLIENT_SOCKETS; i++) expect(open(sockets, null, 0)).toBeNull()
   expect(open(sockets, null, 0)).toContain('too many open sockets')
   expect(platform.sockets.size).toBe(MAX_CLIENT_SOCKETS)
   // So it is for the next life, which has not seen them come.
-  const next = life(platform)
+  const next = incarnation(platform)
   expect(open(next, null, 0)).toContain('too many open sockets')
   // One that ends makes room; one that is told to have ended twice makes it once.
   const [first] = platform.sockets.keys() as unknown as Iterable<WebSocket>
@@ -94,7 +94,7 @@ it('beyond its number, with those that it has closed and that are not answered, 
 
 it('those that went without a word are found at a count, of which there is one in a while', () => {
   const platform = new Platform()
-  const sockets = life(platform)
+  const sockets = incarnation(platform)
   for (let i = 0; i < MAX_CLIENT_SOCKETS; i++) open(sockets, null, 0)
   platform.sockets.clear()
   const { counted } = platform
@@ -106,15 +106,15 @@ it('those that went without a word are found at a count, of which there is one i
 
 it('one network of strangers holds no more than its part, also over the object’s lives; who is somebody is not counted with it', () => {
   const platform = new Platform()
-  const sockets = life(platform)
+  const sockets = incarnation(platform)
   const far = { network: 'x'.repeat(2 * MAX_SOCKET_TAG_CHARS) }
   for (let i = 0; i < MAX_NETWORK_SOCKETS; i++) expect(open(sockets, far, 0)).toBeNull()
-  for (const one of [sockets, life(platform)]) {
-    expect(one.refusal(far, 0)).toMatchObject({
+  for (const one of [sockets, incarnation(platform)]) {
+    expect(one.rejection(far, 0)).toMatchObject({
       code: 8,
       message: expect.stringContaining('of this network'),
     })
-    expect(one.refusal({ network: '203.0.113.5' }, 0)).toBeNull()
-    expect(one.refusal({ user: 'ann' }, 0)).toBeNull()
+    expect(one.rejection({ network: '203.0.113.5' }, 0)).toBeNull()
+    expect(one.rejection({ user: 'ann' }, 0)).toBeNull()
   }
 })

@@ -7,9 +7,9 @@ import { RESPONSE_WAIT_MS } from '../../../src/limits.ts'
 import type { Member } from '../../../src/member/index.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import {
-  type Answer,
   type Call,
   CallBatcher,
+  type CallResponse,
   type Sender,
 } from '../../../src/worker/transport/call-batcher.ts'
 import { fetchDeferred } from '../../../src/worker/transport/continuation.ts'
@@ -48,13 +48,13 @@ beforeEach(() => {
 })
 afterEach(() => void vi.useRealTimers())
 
-async function send(call: Call = { method: Method.RANGE }): Promise<Answer> {
+async function send(call: Call = { method: Method.RANGE }): Promise<CallResponse> {
   const deadline = Date.now() + 7000
   const first = await batcher.send(call, deadline, sender)
-  const isDeferred = first.kind === 'answered' && first.answer.deferred
+  const isDeferred = first.kind === 'answered' && first.response.deferred
   const outcome = isDeferred ? await fetchDeferred(call, first, deadline, sender) : first
   if (outcome.kind !== 'answered') throw new Error(outcome.kind)
-  return outcome.answer
+  return outcome.response
 }
 
 /** Uses up the caller's share for large reservations. Returns the function that frees it. */
@@ -78,12 +78,12 @@ test.each([
 test('a response stays at the member until the edge has memory, and is not built again', async () => {
   responseBytes = MiB
   const free = useUpShare()
-  const answer = send()
+  const response = send()
   await vi.advanceTimersByTimeAsync(1000)
   expect(arrivals.map(({ bytes }) => bytes < 100)).toEqual([true])
   free()
   await vi.advanceTimersByTimeAsync(100)
-  expect([(await answer).body?.length, executed]).toEqual([MiB, 1])
+  expect([(await response).body?.length, executed]).toEqual([MiB, 1])
 })
 
 test('small responses still arrive when the caller has used up its share', async () => {
@@ -97,15 +97,15 @@ test.each([
 ])('without memory the call fails in time (unknown outcome: $unknown)', async (one) => {
   responseBytes = MiB
   useUpShare()
-  const answer = send(one.call)
+  const response = send(one.call)
   await vi.advanceTimersByTimeAsync(RESPONSE_WAIT_MS + 100)
-  expect(await answer).toMatchObject({ reason: 'tooManyRequests', unknown: one.unknown })
+  expect(await response).toMatchObject({ reason: 'tooManyRequests', unknown: one.unknown })
 })
 
 test('many large responses at once all arrive, although they exceed the caller’s share', async () => {
   responseBytes = MiB
-  const answers = Promise.all(Array.from({ length: 40 }, () => send()))
+  const responses = Promise.all(Array.from({ length: 40 }, () => send()))
   await vi.advanceTimersByTimeAsync(RESPONSE_WAIT_MS)
-  expect((await answers).map(({ body }) => body?.length)).toEqual(Array(40).fill(MiB))
+  expect((await responses).map(({ body }) => body?.length)).toEqual(Array(40).fill(MiB))
   expect(budget.used).toBe(0)
 })

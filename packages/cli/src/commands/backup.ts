@@ -21,26 +21,26 @@ the last backup, none is made. For a file on this machine: quorate snapshot save
     .action(async ({ list }: { readonly list?: boolean }) => {
       if (list) return listAll(command)
       const path = `${clusterPath(command)}/backup`
-      const answer = (await ownersCall(command, path, { byToken: true })) as Backup
-      const { key, made, revision, removed } = answer
+      const response = (await ownersCall(command, path, { byToken: true })) as Backup
+      const { key, made, revision, removed } = response
       const gone = removed.map((old) => `Removed ${old}\n`).join('')
       show(command, {
         simple: () =>
           made
             ? `Backup ${key} is made, at revision ${revision}\n${gone}`
             : `Nothing has changed since ${key}\n`,
-        json: () => answer,
+        json: () => response,
       })
     })
   example(command, 'quorate backup', 'quorate --cluster-name prod backup --list')
 }
 
 async function listAll(command: Command): Promise<void> {
-  const answer = await ownersCall(command, `${clusterPath(command)}/backups`, { method: 'GET' })
-  const { backups } = answer as { readonly backups: readonly string[] }
+  const response = await ownersCall(command, `${clusterPath(command)}/backups`, { method: 'GET' })
+  const { backups } = response as { readonly backups: readonly string[] }
   show(command, {
     simple: () => backups.map((key) => `${key}\n`).join(''),
-    json: () => answer,
+    json: () => response,
     rows: () => backups.map((key) => ({ key })),
   })
 }

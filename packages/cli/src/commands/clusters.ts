@@ -12,7 +12,7 @@ interface Cluster {
   readonly members?: readonly { readonly name: string; readonly region?: string }[]
 }
 
-export interface Founders {
+export interface InitialMembers {
   readonly regions?: readonly string[]
   readonly members?: readonly string[]
 }
@@ -27,7 +27,7 @@ export function register(program: Command): void {
 }
 
 /** Where the members of a new cluster are, and how they are called. */
-export function foundersOptions(command: Command): Command {
+export function initialMembersOptions(command: Command): Command {
   const listOf = (text: string) => text.split(',').map((one) => one.trim())
   return command
     .addOption(
@@ -41,11 +41,11 @@ function list(clusters: Command): void {
     .command('list')
     .description('List all clusters, with their members and regions.')
     .action(async () => {
-      const answer = await ownersCall(command, '/clusters', { method: 'GET' })
-      const { clusters: all } = answer as { readonly clusters: readonly Cluster[] }
+      const response = await ownersCall(command, '/clusters', { method: 'GET' })
+      const { clusters: all } = response as { readonly clusters: readonly Cluster[] }
       show(command, {
         simple: () => all.map(lineOf).join(''),
-        json: () => answer,
+        json: () => response,
         rows: () => all,
         table: () =>
           tableOf(
@@ -66,15 +66,15 @@ function membersOf({ members = [] }: Cluster): string {
 }
 
 function create(clusters: Command): void {
-  const command = foundersOptions(clusters.command('create'))
+  const command = initialMembersOptions(clusters.command('create'))
     .description(
       prose(`Make a cluster. Where an earlier try was cut off, it goes on. Without options its members and
 regions are those of the deployment's configuration.`),
     )
     .argument('<name>')
-    .action(async (name: string, founders: Founders) => {
-      const answer = await ownersCall(command, pathOf(name), { body: founders })
-      show(command, { simple: () => lineOf(answer as Cluster), json: () => answer })
+    .action(async (name: string, initialMembers: InitialMembers) => {
+      const response = await ownersCall(command, pathOf(name), { body: initialMembers })
+      show(command, { simple: () => lineOf(response as Cluster), json: () => response })
     })
   example(command, 'quorate clusters create prod --regions weur,eeur,wnam')
 }
@@ -88,13 +88,13 @@ function remove(clusters: Command): void {
     .action(async (name: string, { yes = false }: { readonly yes?: boolean }) => {
       if (!yes && !(await isAgreed(`Delete cluster ${name} with all its keys, for ever?`)))
         throw new CommandError('Nothing is deleted.', undefined, 'With --yes it is done unasked.')
-      const answer = await ownersCall(command, pathOf(name), { method: 'DELETE' })
-      const { members = [] } = answer as Cluster
+      const response = await ownersCall(command, pathOf(name), { method: 'DELETE' })
+      const { members = [] } = response as Cluster
       const left = members.map((member) => member.name).join(', ')
       show(command, {
         simple: () =>
           `Cluster ${name} is deleted${left && `. ${left} will hear of it later, and may answer until then`}\n`,
-        json: () => answer,
+        json: () => response,
       })
     })
   example(command, 'quorate clusters delete prod')

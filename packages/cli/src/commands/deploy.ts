@@ -5,7 +5,7 @@ import { QuorateError } from '@quorate/client'
 import type { Command } from 'commander'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
-import { ownersCallBy, Refusal } from '../clusters.ts'
+import { ownersCallBy, Rejection } from '../clusters.ts'
 import { clientTo, endpointsOf } from '../connect.ts'
 import { createAppUser } from '../deploy/app-user.ts'
 import {
@@ -62,7 +62,7 @@ const DEFAULT_REGIONS = ['wnam', 'weur', 'apac']
 /** A name of workers.dev that is new takes a while to be known everywhere. */
 const KNOWN_MS = 180_000
 const LOOK_MS = 2000
-const ANSWER_MS = 20_000
+const RESPONSE_MS = 20_000
 
 export function register(program: Command): void {
   const command = program
@@ -216,7 +216,13 @@ async function setPassword({ name, folder }: Worker, password: string): Promise<
 async function setUp(plan: Plan, url: string, password: string, waitMs: number): Promise<string[]> {
   const { cluster, regions, wantsUser, binding } = plan
   const { authJwtToken: _, ...globals } = plan.globals
-  const owner = { ...globals, endpoints: [url], user: 'root', password, commandTimeout: ANSWER_MS }
+  const owner = {
+    ...globals,
+    endpoints: [url],
+    user: 'root',
+    password,
+    commandTimeout: RESPONSE_MS,
+  }
   warn('Setting up the cluster. A new address may take a minute to become reachable.\n')
   // The default cluster has the list of all others. Its regions come from the Worker's variables.
   await createCluster(owner, DEFAULT_CLUSTER, waitMs)
@@ -240,12 +246,12 @@ async function createCluster(
   const end = performance.now() + waitMs
   for (;;) {
     try {
-      const options = { body: regions && { regions }, timeout: ANSWER_MS }
+      const options = { body: regions && { regions }, timeout: RESPONSE_MS }
       await ownersCallBy(owner, `/clusters/${cluster}`, options)
       return true
     } catch (error) {
       if (!(error instanceof CommandError)) throw error
-      const status = error instanceof Refusal ? error.status : 0
+      const status = error instanceof Rejection ? error.status : 0
       if (status === 409) return false
       if (status === 400 || performance.now() > end) throw error
       await sleep(LOOK_MS)

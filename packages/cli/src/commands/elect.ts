@@ -9,7 +9,7 @@ import { kvOf } from '../output/entries.ts'
 import { show } from '../output/show.ts'
 import { bad } from '../ranges.ts'
 import { abortionOf, interruption } from '../signals.ts'
-import { rangeAnswer } from './get.ts'
+import { rangeResponse } from './get.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -29,7 +29,7 @@ export function register(program: Command): void {
           throw bad('elect takes a proposal, or --listen without one')
         const client = await connect(command)
         const tell = (response: RangeResponse) =>
-          show(command, rangeAnswer(response, globalsOf(command)))
+          show(command, rangeResponse(response, globalsOf(command)))
         if (proposal === undefined) await observe(client, name, tell)
         else await campaign(client, name, proposal, tell)
       },

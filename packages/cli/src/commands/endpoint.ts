@@ -106,24 +106,24 @@ async function alarmsOf(client: Endpoint['client']): Promise<string | undefined>
 }
 
 /** What each endpoint answers. Those that don't are told of, and the command fails in the end. */
-async function answersOf<T>(
+async function responsesOf<T>(
   endpoints: readonly Endpoint[],
   what: string,
   ask: (endpoint: Endpoint) => Promise<T>,
-  tell: (answers: readonly (readonly [name: string, response: T])[]) => void,
+  tell: (responses: readonly (readonly [name: string, response: T])[]) => void,
 ): Promise<void> {
   const settled = await Promise.allSettled(endpoints.map(ask))
-  const answers: (readonly [string, T])[] = []
+  const responses: (readonly [string, T])[] = []
   let why: string | undefined
   for (const [i, one] of settled.entries()) {
     const name = endpoints[i]?.name ?? ''
-    if (one.status === 'fulfilled') answers.push([name, one.value])
+    if (one.status === 'fulfilled') responses.push([name, one.value])
     else {
       why = (one.reason as Error).message
       warn(`Failed to get the ${what} of endpoint ${name} (${why})\n`)
     }
   }
-  tell(answers)
+  tell(responses)
   if (why !== undefined) throw new CommandError(why, EXIT.error)
 }
 
@@ -140,23 +140,23 @@ function status(endpoint: Command): void {
     `Say how far each endpoint's member is, who leads, and how much is stored.`,
   ).action(async ({ cluster }: ClusterOption) => {
     const endpoints = await eachEndpoint(command, cluster)
-    await answersOf(
+    await responsesOf(
       endpoints,
       'status',
       ({ client }) => client.call(Status, {}),
-      (answers) => {
+      (responses) => {
         const { hex } = globalsOf(command)
-        const rows = answers.map(([name, response]) => statusRow(name, response))
+        const rows = responses.map(([name, response]) => statusRow(name, response))
         show(command, {
           simple: () => rows.map((row) => `${row.join(', ')}\n`).join(''),
           json: () =>
-            answers.map(([name, response]) => ({
+            responses.map(([name, response]) => ({
               Endpoint: name,
               Status: structOf(StatusResponse, response),
             })),
           table: () => tableOf(STATUS_COLUMNS, rows),
           fields: () =>
-            answers.map(([name, response]) => statusFields(name, response, hex)).join(''),
+            responses.map(([name, response]) => statusFields(name, response, hex)).join(''),
         })
       },
     )
@@ -204,12 +204,12 @@ function hashKV(endpoint: Command): void {
     .option('--rev <revision>', 'up to this one; without it, all', wholeNumber)
     .action(async ({ cluster, rev }: ClusterOption & { readonly rev?: bigint }) => {
       const endpoints = await eachEndpoint(command, cluster)
-      await answersOf(
+      await responsesOf(
         endpoints,
         'hash',
         ({ client }) => client.call(HashKV, { revision: rev }),
-        (answers) => {
-          const rows = answers.map(([name, { hash, hash_revision }]) => [
+        (responses) => {
+          const rows = responses.map(([name, { hash, hash_revision }]) => [
             name,
             String(hash),
             String(hash_revision),
@@ -217,13 +217,13 @@ function hashKV(endpoint: Command): void {
           show(command, {
             simple: () => rows.map((row) => `${row.join(', ')}\n`).join(''),
             json: () =>
-              answers.map(([name, response]) => ({
+              responses.map(([name, response]) => ({
                 Endpoint: name,
                 HashKV: structOf(HashKVResponse, response),
               })),
             table: () => tableOf(['endpoint', 'hash', 'hash revision'], rows),
             fields: () =>
-              answers
+              responses
                 .map(([name, { header, hash, hash_revision }]) =>
                   [
                     `${headerFields(header, globalsOf(command).hex)}"Endpoint" : ${quoted(name)}`,

@@ -14,7 +14,7 @@ import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { type EntryStyle, headerFields, kvFields, linesOf } from '../output/entries.ts'
 import { structOf } from '../output/json.ts'
-import { type Answer, show } from '../output/show.ts'
+import { type CallResponse, show } from '../output/show.ts'
 import { flushed } from '../output/terminal.ts'
 import { bad, type RangeOptions, rangeOf, rangeOptions, wholeNumber } from '../ranges.ts'
 
@@ -50,7 +50,7 @@ export function register(program: Command): void {
       const client = await connect(command)
       const style = { hex, valueOnly: options.printValueOnly }
       if (options.stream) await showPages(command, client, request, style)
-      else show(command, rangeAnswer(await client.call(Range, request), style))
+      else show(command, rangeResponse(await client.call(Range, request), style))
     })
   example(
     command,
@@ -152,20 +152,20 @@ async function showPages(
     first ??= page
     revision ||= page.header?.revision
     left -= page.kvs.length
-    if (isLines) show(command, rangeAnswer(page, style))
+    if (isLines) show(command, rangeResponse(page, style))
     else kvs.push(...page.kvs)
     await flushed()
     const last = page.kvs.at(-1)
     if (page.more && last !== undefined && left > 0) key = Buffer.concat([last.key, ZERO])
     else if (isLines) return
-    else return show(command, rangeAnswer({ ...first, kvs, more: page.more }, style))
+    else return show(command, rangeResponse({ ...first, kvs, more: page.more }, style))
   }
 }
 
 /** Behind a key, it makes the next one. */
 const ZERO = new Uint8Array(1)
 
-export function rangeAnswer(response: RangeResponse, style: EntryStyle): Answer {
+export function rangeResponse(response: RangeResponse, style: EntryStyle): CallResponse {
   const { header, kvs, more, count } = response
   return {
     simple: () => linesOf(kvs, style),

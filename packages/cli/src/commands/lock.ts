@@ -8,7 +8,7 @@ import { show } from '../output/show.ts'
 import { wholeNumber } from '../ranges.ts'
 import { abortionOf, interruption, undisturbed } from '../signals.ts'
 import { runCommand } from '../spawn.ts'
-import { rangeAnswer } from './get.ts'
+import { rangeResponse } from './get.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -39,7 +39,7 @@ finds the lock's key in ETCD_LOCK_KEY and its revision in ETCD_LOCK_REV.`),
           return
         }
         const response = await client.call(Range, { key: Buffer.from(key) })
-        show(command, rangeAnswer(response, globalsOf(command)))
+        show(command, rangeResponse(response, globalsOf(command)))
         await Promise.race([abortionOf(signal), abortionOf(lock.lost)])
         if (!signal.aborted) throw new CommandError('session expired')
       } finally {

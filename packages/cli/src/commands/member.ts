@@ -22,7 +22,7 @@ import { headerFields } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
 import { structOf } from '../output/json.ts'
 import { reply } from '../output/message.ts'
-import type { Answer } from '../output/show.ts'
+import type { CallResponse } from '../output/show.ts'
 import { tableOf } from '../output/table.ts'
 import { bad, idOf } from '../ranges.ts'
 
@@ -59,7 +59,7 @@ function answer<T extends Answered>(
 ): void {
   reply(command, message, response, {
     simple: () => `${done} cluster ${idTo16(response.header?.cluster_id ?? 0n)}\n${more}`,
-    ...jsonAnswer(command, message, response),
+    ...jsonResponse(command, message, response),
   })
 }
 
@@ -68,11 +68,11 @@ function idTo16(id: bigint): string {
 }
 
 /** With --hex, ids are hexadecimal in JSON too. */
-function jsonAnswer<T extends Answered>(
+function jsonResponse<T extends Answered>(
   command: Command,
   message: Message<T>,
   response: T,
-): Pick<Answer, 'json' | 'rows'> {
+): Pick<CallResponse, 'json' | 'rows'> {
   const struct = structOf(message, response)
   if (!globalsOf(command).hex)
     return { json: () => struct, rows: () => (struct.members ?? []) as readonly object[] }
@@ -103,7 +103,7 @@ function list(member: Command): void {
       const rows = response.members.map(rowOf)
       reply(command, MemberListResponse, response, {
         simple: () => rows.map((row) => `${row.join(', ')}\n`).join(''),
-        ...jsonAnswer(command, MemberListResponse, response),
+        ...jsonResponse(command, MemberListResponse, response),
         table: () =>
           tableOf(['ID', 'status', 'name', 'peer addrs', 'client addrs', 'is learner'], rows),
         fields: () => {

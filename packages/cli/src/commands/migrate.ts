@@ -5,7 +5,7 @@ import type { Client } from '@quorate/client'
 import { HashKV, Snapshot } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { hashKVOf } from '../../../../src/backup/hashkv.ts'
-import { Refusal, restoreCall } from '../clusters.ts'
+import { Rejection, restoreCall } from '../clusters.ts'
 import { clientTo, endpointsOf } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
@@ -15,11 +15,11 @@ import { warn } from '../output/terminal.ts'
 import { sizeOf } from '../output/units.ts'
 import { hasReason } from '../reason.ts'
 import { withTemporaryDir } from '../temporary.ts'
-import { type Founders, foundersOptions } from './clusters.ts'
+import { type InitialMembers, initialMembersOptions } from './clusters.ts'
 import { uploadOf } from './restore.ts'
 import { receive } from './snapshot.ts'
 
-interface MigrateOptions extends Founders {
+interface MigrateOptions extends InitialMembers {
   readonly from: string
   readonly fromUser?: string
 }
@@ -31,7 +31,7 @@ const SUM_BYTES = 32
 const SECTOR_BYTES = 512
 
 export function register(program: Command): void {
-  const command = foundersOptions(program.command('migrate'))
+  const command = initialMembersOptions(program.command('migrate'))
     .description(
       prose(`Move what an etcd has to a new cluster of Quorate: keys with their history and revisions, leases,
 users, roles. Then the hashes of both sides are compared. What is written to the etcd meanwhile
@@ -65,10 +65,10 @@ async function migrate(
     ...(regions && { regions: regions.join() }),
   })
   const restored = restoreCall(command, query, upload)
-  const answer = await restored.catch((error: CommandError) => {
+  const response = await restored.catch((error: CommandError) => {
     throw new CommandError(error.message, error.exitCode, adviceOn(error, upload.length))
   })
-  const { cluster = '', revision = '0' } = answer as Readonly<Record<string, string>>
+  const { cluster = '', revision = '0' } = response as Readonly<Record<string, string>>
   say(`Cluster ${cluster} begins at revision ${revision}. Comparing the hashes of all keys`)
   // Its users are those that came along.
   const globals = globalsOf(command)
@@ -153,7 +153,7 @@ async function hashOfFile(path: string): Promise<number> {
 const UPLOAD_BYTES = 100_000_000
 
 function adviceOn(error: CommandError, bytes: number): string | undefined {
-  if (error instanceof Refusal && error.reason === 'clusterExists')
+  if (error instanceof Rejection && error.reason === 'clusterExists')
     return 'What is there is never replaced. Say how the new cluster is called: --cluster-name NAME'
   if (bytes > UPLOAD_BYTES)
     return 'Cloudflare takes 100 MB a request: put the file into the bucket, then: quorate restore KEY'

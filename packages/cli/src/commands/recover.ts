@@ -29,7 +29,7 @@ interface Recovered {
   readonly warning: string
 }
 
-const ANSWER_MS = 3000
+const RESPONSE_MS = 3000
 /** While members are lost, each may be asked in vain before one tells who is one. */
 const LIST_MS = 15_000
 
@@ -65,14 +65,14 @@ only the lost ones had is gone. You are asked before.`),
       if (!yes && !(await isAgreed(question)))
         throw new CommandError('Nothing is changed.', undefined, 'With --yes it is done unasked.')
       const path = `${clusterPath(command)}/members/${encodeURIComponent(name)}/recover`
-      const answer = (await ownersCall(command, path, {
+      const response = (await ownersCall(command, path, {
         body: force ? { force } : {},
       })) as Recovered
       show(command, {
         simple: () =>
-          `${name} is the only member now, at revision ${answer.revision}. Given up: ${answer.lost_members.join(', ')}\n` +
+          `${name} is the only member now, at revision ${response.revision}. Given up: ${response.lost_members.join(', ')}\n` +
           `Next: quorate member add, until there are three again. Restart what keeps state by revision.\n`,
-        json: () => answer,
+        json: () => response,
       })
     })
   example(command, 'quorate recover', 'quorate --user root recover m2')
@@ -102,7 +102,7 @@ async function standingsOf(command: Command): Promise<Standing[]> {
   const names = [...all.matchAll(/^quorate_member_region\{member="([^"]+)"/gm)]
   return Promise.all(
     names.map(async ([, name = '']) => {
-      const own = await metrics(`/members/${name}`, ANSWER_MS)
+      const own = await metrics(`/members/${name}`, RESPONSE_MS)
       const [term, index] = ['term', 'index'].map(
         (what) => new RegExp(`^quorate_log_last_${what} (\\d+)`, 'm').exec(own)?.[1],
       )

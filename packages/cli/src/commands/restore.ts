@@ -6,9 +6,9 @@ import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { progress } from '../progress.ts'
-import { type Founders, foundersOptions } from './clusters.ts'
+import { type InitialMembers, initialMembersOptions } from './clusters.ts'
 
-interface RestoreOptions extends Founders {
+interface RestoreOptions extends InitialMembers {
   readonly bumpRevision?: string
   readonly markCompacted?: boolean
   readonly skipHashCheck?: boolean
@@ -24,7 +24,7 @@ export function register(program: Command): void {
 
 /** `quorate snapshot restore` is the same. */
 export function defineRestore(command: Command): Command {
-  return foundersOptions(command)
+  return initialMembersOptions(command)
     .description(
       prose(`Make a new cluster that begins with a backup: a file on this machine, or one of those that quorate
 backup --list names. What is there already is never replaced: say by --cluster-name how the new one
@@ -45,11 +45,11 @@ is called.`),
         ...(markCompacted && { 'mark-compacted': 'true' }),
         ...(skipHashCheck && { 'skip-hash-check': 'true' }),
       })
-      const answer = await restoreCall(command, query, upload)
-      const { cluster, revision } = answer as Readonly<Record<string, string>>
+      const response = await restoreCall(command, query, upload)
+      const { cluster, revision } = response as Readonly<Record<string, string>>
       show(command, {
         simple: () => `Cluster ${cluster} begins at revision ${revision}\n`,
-        json: () => answer,
+        json: () => response,
       })
     })
 }
@@ -64,10 +64,10 @@ export function uploadOf(path: string): Upload | undefined {
   }
   let sent = 0
   const stream = new Transform({
-    transform(piece: Buffer, _, done) {
-      sent += piece.length
+    transform(chunk: Buffer, _, done) {
+      sent += chunk.length
       progress(sent, found.size)
-      done(null, piece)
+      done(null, chunk)
     },
   })
   pipeline(createReadStream(path), stream, () => {})

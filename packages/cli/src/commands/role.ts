@@ -23,7 +23,7 @@ import { headerFields } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
 import { structOf } from '../output/json.ts'
 import { reply } from '../output/message.ts'
-import type { Answer, Parts } from '../output/show.ts'
+import type { CallResponse, Parts } from '../output/show.ts'
 import { bad, type KeyRange, type RangeOptions, rangeOf, rangeOptions } from '../ranges.ts'
 
 export function register(program: Command): void {
@@ -67,16 +67,16 @@ function get(role: Command): void {
     .argument('<role>')
     .action(async (name: string) => {
       const response = await (await connect(command)).call(RoleGet, { role: name })
-      reply(command, AuthRoleGetResponse, response, roleAnswer(command, name, response))
+      reply(command, AuthRoleGetResponse, response, roleResponse(command, name, response))
     })
   example(command, 'quorate role get reader')
 }
 
-export function roleAnswer(
+export function roleResponse(
   command: Command,
   name: string,
   { header, perm }: AuthRoleGetResponse,
-): Pick<Answer, 'simple' | 'rows' | 'fields'> {
+): Pick<CallResponse, 'simple' | 'rows' | 'fields'> {
   return {
     simple: () => [`Role ${name}\n`, ...permissionLines(name, perm)],
     rows: () => perm.map((one) => structOf(Permission, one)),

@@ -21,7 +21,7 @@ import { reply } from '../output/message.ts'
 import { type Parts, write } from '../output/show.ts'
 import { idOf } from '../ranges.ts'
 import { defineDel, delFields, delLines, delRequest } from './del.ts'
-import { defineGet, getRequest, rangeAnswer } from './get.ts'
+import { defineGet, getRequest, rangeResponse } from './get.ts'
 import { definePut, putFields, putLines, putRequest } from './put.ts'
 
 export function register(program: Command): void {
@@ -62,7 +62,7 @@ version, create, mod, value and lease, and =, !=, > and <.`),
             `${headerFields(response.header, hex)}"Succeeded" : ${response.succeeded}\n`,
             ...response.responses.map((one) =>
               answerOf(one, {
-                range: (range) => rangeAnswer(range, { hex }).fields?.() ?? '',
+                range: (range) => rangeResponse(range, { hex }).fields?.() ?? '',
                 put: (put) => putFields(put, hex),
                 del: (del) => delFields(del, hex),
               }),

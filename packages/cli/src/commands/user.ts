@@ -23,7 +23,7 @@ import { reply } from '../output/message.ts'
 import { write } from '../output/show.ts'
 import { askSecret } from '../prompt.ts'
 import { bad } from '../ranges.ts'
-import { roleAnswer } from './role.ts'
+import { roleResponse } from './role.ts'
 
 export function register(program: Command): void {
   const user = program.command('user').description('Users, their passwords and their roles.')
@@ -108,9 +108,9 @@ function get(user: Command): void {
         })
       write(`User: ${name}\n`)
       for (const role of roles) {
-        const answer = await client.call(RoleGet, { role })
+        const response = await client.call(RoleGet, { role })
         write('\n')
-        write(roleAnswer(command, role, answer).simple())
+        write(roleResponse(command, role, response).simple())
       }
     })
   example(command, 'quorate user get ann --detail')

@@ -26,9 +26,9 @@ export async function clusterFindings(
   const [url = ''] = endpointsOf(globals)
   const fetch = fetchWith(tlsOf(globals))
   const signal = () => AbortSignal.timeout(globals.commandTimeout)
-  let answer: Response
+  let response: Response
   try {
-    answer = await fetch(`${url}/version`, { signal: signal() })
+    response = await fetch(`${url}/version`, { signal: signal() })
   } catch (error) {
     const isChosen = command.parent?.getOptionValueSource('endpoints') !== 'default'
     // An app with its cluster inside has none here.
@@ -39,8 +39,8 @@ export async function clusterFindings(
     )
     return { globals, needsUser: undefined, findings: [finding] }
   }
-  await answer.text()
-  const own = answer.headers.get('quorate-version')
+  await response.text()
+  const own = response.headers.get('quorate-version')
   const door = await fetch(`${url}${own ? clusterPath(command) : ''}/v3/kv/range`, {
     method: 'POST',
     body: JSON.stringify({ key: KEY.toString('base64') }),
@@ -49,7 +49,7 @@ export async function clusterFindings(
   await door?.text()
   const findings = [
     versionFinding(url, own, version),
-    ...clockFindings(answer.headers.get('date')),
+    ...clockFindings(response.headers.get('date')),
     ...doorFindings(url, door?.status, own !== null, globals),
     ...(await healthFindings(command)),
     ...(await membersFindings(command, globals, own === null ? null : url)),

@@ -47,8 +47,8 @@ export async function writeItems(
   const name = formatOf(file, given)
   if (file === undefined) {
     if (name === 'folder') throw new CommandError('A folder needs a name', EXIT.badArguments)
-    for await (const piece of (await textFormat(name)).write(items))
-      await print(process.stdout.isTTY ? printable(piece, true) : piece)
+    for await (const chunk of (await textFormat(name)).write(items))
+      await print(process.stdout.isTTY ? printable(chunk, true) : chunk)
     return
   }
   try {

@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 import { globalsOf } from '../globals.ts'
 import { headerFields } from './entries.ts'
 import { structOf } from './json.ts'
-import { type Answer, show } from './show.ts'
+import { type CallResponse, show } from './show.ts'
 
 interface Headed {
   readonly header?: ResponseHeader
@@ -15,7 +15,7 @@ export function reply<T extends Headed>(
   command: Command,
   message: Message<T>,
   response: T,
-  answer: Partial<Answer> & Pick<Answer, 'simple'>,
+  answer: Partial<CallResponse> & Pick<CallResponse, 'simple'>,
 ): void {
   show(command, {
     json: () => structOf(message, response),

@@ -16,7 +16,7 @@ interface Styled {
 }
 
 /** What came of a command, for people and for programs. */
-export interface Answer {
+export interface CallResponse {
   /** `-w simple`. */
   readonly simple: () => Text
   /** `-w json`: one value, with bytes and bigints in it as they are. */
@@ -29,8 +29,8 @@ export interface Answer {
   readonly table?: () => string
 }
 
-export function show(command: Command, answer: Answer): void {
-  write(textOf(answer, globalsOf(command)))
+export function show(command: Command, response: CallResponse): void {
+  write(textOf(response, globalsOf(command)))
 }
 
 /**
@@ -46,8 +46,8 @@ export function write(text: Text): void {
   if (bytes.length > 0) process.stdout.write(bytes)
 }
 
-function textOf(answer: Answer, { writeOut }: Globals): Text {
-  const { simple, json, rows = () => [json()].flat() as object[] } = answer
+function textOf(response: CallResponse, { writeOut }: Globals): Text {
+  const { simple, json, rows = () => [json()].flat() as object[] } = response
   switch (writeOut) {
     case 'simple':
       return simple()
@@ -58,9 +58,9 @@ function textOf(answer: Answer, { writeOut }: Globals): Text {
         .map((row) => `${jsonOf(row)}\n`)
         .join('')
     case 'fields':
-      return answer.fields?.() ?? fieldsOf(json())
+      return response.fields?.() ?? fieldsOf(json())
     case 'table':
-      return answer.table?.() ?? tableOfRows(rows())
+      return response.table?.() ?? tableOfRows(rows())
   }
 }
 

@@ -53,11 +53,11 @@ export async function lookerAt(command: Command): Promise<() => Promise<Look>> {
     const [status, scrape] = await Promise.all([
       own.then((one) => one.call(Status, {}, { timeout: TIMEOUT })).catch(() => undefined),
       fetch(`${root}/metrics`, { ...init, signal: AbortSignal.timeout(TIMEOUT) })
-        .then(async (answer) => {
+        .then(async (response) => {
           const [, there = 0] =
-            /member;dur=(\d+)/.exec(answer.headers.get('server-timing') ?? '') ?? []
+            /member;dur=(\d+)/.exec(response.headers.get('server-timing') ?? '') ?? []
           const way = performance.now() - began - Number(there)
-          return { way, metrics: answer.ok ? metricsOf(await answer.text()) : undefined }
+          return { way, metrics: response.ok ? metricsOf(await response.text()) : undefined }
         })
         .catch(() => undefined),
     ])
@@ -69,8 +69,8 @@ export async function lookerAt(command: Command): Promise<() => Promise<Look>> {
   const countLeases = async (): Promise<void> => {
     if (performance.now() < leases.askAt) return
     leases.askAt = performance.now() + LEASES_MS
-    const answer = await client.call(LeaseLeases, {}, { timeout: TIMEOUT }).catch(() => undefined)
-    leases.count = answer?.leases.length
+    const response = await client.call(LeaseLeases, {}, { timeout: TIMEOUT }).catch(() => undefined)
+    leases.count = response?.leases.length
   }
 
   return async () => {
@@ -79,7 +79,7 @@ export async function lookerAt(command: Command): Promise<() => Promise<Look>> {
       Promise.all(members.map(({ ID, name, clientURLs }) => lookAt(name, ID, clientURLs))),
       client
         .call(Alarm, { action: 'GET' }, { timeout: TIMEOUT })
-        .then((answer) => answer.alarms)
+        .then((response) => response.alarms)
         .catch(() => []),
       countLeases(),
     ])

@@ -31,8 +31,8 @@ function begin(...args: readonly string[]): ChildProcess {
 function written(child: ChildProcess, what: string): Promise<void> {
   let output = ''
   return new Promise((resolve) => {
-    child.stdout?.on('data', (piece: Buffer) => {
-      output += piece
+    child.stdout?.on('data', (chunk: Buffer) => {
+      output += chunk
       if (output.includes(what)) resolve()
     })
   })
@@ -169,13 +169,13 @@ test.each([
   'version',
 ])('%s answers in every format', async (command) => {
   for (const format of ['json', 'jsonl', 'fields', 'table']) {
-    const answer = await quorate(...command.split(' '), '-w', format)
+    const response = await quorate(...command.split(' '), '-w', format)
     // What has no rows, has no table and no lines.
-    if (format === 'json') expect(typeof JSON.parse(answer)).toBe('object')
-    if (format === 'fields') expect(answer).toMatch(/^("\w+" :.*\n|\n)+$/)
+    if (format === 'json') expect(typeof JSON.parse(response)).toBe('object')
+    if (format === 'fields') expect(response).toMatch(/^("\w+" :.*\n|\n)+$/)
     if (format === 'jsonl')
-      for (const line of answer.split('\n').slice(0, -1)) expect(line).toMatch(/^\{.*\}$/)
-    if (format === 'table' && answer !== '') expect(answer).toMatch(/^┌.*┘\n$/s)
+      for (const line of response.split('\n').slice(0, -1)) expect(line).toMatch(/^\{.*\}$/)
+    if (format === 'table' && response !== '') expect(response).toMatch(/^┌.*┘\n$/s)
   }
 })
 

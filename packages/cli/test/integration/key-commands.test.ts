@@ -45,9 +45,9 @@ test('who edits a key that another has changed loses nothing', async () => {
   const other = join(dir, 'other.sh')
   const put = `"${process.execPath}" packages/cli/bin/quorate.js --endpoints ${url} put flag theirs`
   writeFileSync(other, `cd "${root}" && ${put} >&2; echo mine > "$1"`)
-  const answer = await quorate(['edit', 'flag'], { EDITOR: `sh ${other}` })
-  expect(answer).toContain('+theirs\n')
-  const [, draft = ''] = /What you wrote is in (.*)\n/.exec(answer) ?? []
+  const response = await quorate(['edit', 'flag'], { EDITOR: `sh ${other}` })
+  expect(response).toContain('+theirs\n')
+  const [, draft = ''] = /What you wrote is in (.*)\n/.exec(response) ?? []
   expect(readFileSync(draft, 'utf8')).toBe('mine\n')
   expect(await quorate(['get', 'flag'])).toBe('flag\ntheirs\n')
 })

@@ -67,8 +67,8 @@ test('what another cluster has is moved, and compared', async () => {
   await quorate(...old, 'snapshot', 'save', file)
   const hashes = [`${url}/clusters/old`, file].map(async (from, i) => {
     const args = ['migrate', '--from', from, '--from-user', `root:${PASSWORD}`]
-    const answer = await quorate('--cluster-name', `new${i}`, ...args)
-    return /HashKV is (\d+) in both/.exec(answer)?.[1] ?? answer
+    const response = await quorate('--cluster-name', `new${i}`, ...args)
+    return /HashKV is (\d+) in both/.exec(response)?.[1] ?? response
   })
   const [live = '', saved] = await Promise.all(hashes)
   expect(live).toMatch(/^\d+$/)
@@ -77,20 +77,20 @@ test('what another cluster has is moved, and compared', async () => {
 })
 
 test('the doctor finds it healthy, and closed', async () => {
-  const answer = await quorate('doctor')
-  expect(answer).toContain('Strangers are refused')
-  expect(answer).toContain('A majority answers')
-  expect(answer).toContain('3 members: any 1 may be lost')
-  expect(answer).not.toContain('✗')
+  const response = await quorate('doctor')
+  expect(response).toContain('Strangers are refused')
+  expect(response).toContain('A majority answers')
+  expect(response).toContain('3 members: any 1 may be lost')
+  expect(response).not.toContain('✗')
 })
 
 test('a cluster with a majority does not begin anew', async () => {
-  const answer = await quorate('recover', '--yes')
-  expect(answer).toMatch(/m3 +has the log up to \d/)
-  expect(answer).toContain('3 of 3 voters live')
+  const response = await quorate('recover', '--yes')
+  expect(response).toMatch(/m3 +has the log up to \d/)
+  expect(response).toContain('3 of 3 voters live')
 })
 
 test('who is not the owner hears who is', async () => {
-  const answer = await quorate('--user', 'ann:wrong', 'clusters', 'list')
-  expect(answer).toMatch(/Error: .*\nSay who asks: --user root/)
+  const response = await quorate('--user', 'ann:wrong', 'clusters', 'list')
+  expect(response).toMatch(/Error: .*\nSay who asks: --user root/)
 })

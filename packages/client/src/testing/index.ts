@@ -24,14 +24,14 @@ export interface TestOptions {
 }
 
 /** What the server answers to a command. */
-interface Answer {
+interface CallResponse {
   readonly error?: string
   readonly cluster?: string
   readonly members?: readonly string[]
   readonly leader?: string
 }
 
-type Run = (command: object) => Promise<Answer>
+type Run = (command: object) => Promise<CallResponse>
 
 const LONGEST_MS = 30 * 24 * 3600 * 1000
 const between = (min: number, max: number) => (value: unknown) =>
@@ -239,25 +239,25 @@ function byURL(server: string, cluster: string): Run {
       body: JSON.stringify(command),
     })
     if (!response.ok) throw new Error(`the server for tests failed: ${await response.text()}`)
-    return checked((await response.json()) as Answer)
+    return checked((await response.json()) as CallResponse)
   }
 }
 
 function byBinding(binding: Binding): Run {
-  const { testing } = binding as unknown as { testing(command: object): Promise<Answer> }
+  const { testing } = binding as unknown as { testing(command: object): Promise<CallResponse> }
   return async (command) => {
-    const answer = await testing(command).catch((cause: unknown) => {
+    const response = await testing(command).catch((cause: unknown) => {
       if (!/does not implement/.test(String(cause))) throw cause
       throw new TypeError(
         'this binding leads to no Worker of testWorker(): name it as the service, and QuorateBinding as its entrypoint',
         { cause },
       )
     })
-    return checked(answer)
+    return checked(response)
   }
 }
 
-function checked(answer: Answer): Answer {
-  if (answer.error !== undefined) throw new Error(answer.error)
-  return answer
+function checked(response: CallResponse): CallResponse {
+  if (response.error !== undefined) throw new Error(response.error)
+  return response
 }

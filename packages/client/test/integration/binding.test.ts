@@ -200,14 +200,14 @@ test('what a Worker sends by a binding says neither who it is nor what it may', 
       unknown: false,
     })),
   })
-  const refusal = (code: number) => ({
+  const rejection = (code: number) => ({
     code,
     text: expect.any(String),
     reason: expect.any(String),
     unknown: false,
   })
   const { result } = (await ask('SHOP/forged')) as { result: unknown[] }
-  expect(result).toEqual([7, 3, 3, 3, 13, 12, 12, 7].map(refusal))
+  expect(result).toEqual([7, 3, 3, 3, 13, 12, 12, 7].map(rejection))
 })
 
 test('a binding that is not declared well says so', async () => {
@@ -237,12 +237,12 @@ props = { prefix = "app/" }
   writeFileSync(config, text)
   npmBuild(cli)
   const url = await wranglerDev(config, join(cli, 'dist/worker/wrangler.toml'))
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     ['put/app/a', 'watch/app/b', 'put/a'].map(async (path) =>
       (await fetch(`${url}/QUORATE/${path}`)).json(),
     ),
   )
-  expect(answers).toEqual([
+  expect(responses).toEqual([
     { result: 'on' },
     { result: '1' },
     denied(/reaches only keys that begin with "app\/"/),

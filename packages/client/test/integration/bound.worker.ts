@@ -147,8 +147,8 @@ const routes: Readonly<Record<string, Route>> = {
     const { call } = binding as unknown as { call(...args: unknown[]): Promise<Uint8Array> }
     const bytes = new TextEncoder().encode(key)
     const range = Uint8Array.of(10, bytes.length, ...bytes)
-    const answers = await Promise.all(Array.from({ length: 20 }, () => call(1, range)))
-    return answers.map(({ buffer }) => new TextDecoder().decode(new Uint8Array(buffer))).join('')
+    const responses = await Promise.all(Array.from({ length: 20 }, () => call(1, range)))
+    return responses.map(({ buffer }) => new TextDecoder().decode(new Uint8Array(buffer))).join('')
   },
   /** What a Worker may send that is none of the client's. */
   async forged(_, __, binding) {
@@ -160,7 +160,7 @@ const routes: Readonly<Record<string, Route>> = {
       props: { user: 'root' },
       verified: { user: 'root' },
     }
-    const answers = [
+    const responses = [
       await call(1, range, root),
       await call(1, 'text'),
       await call(1, range, { requestId: 'x' }),
@@ -170,7 +170,7 @@ const routes: Readonly<Record<string, Route>> = {
       await call('constructor', range),
       await call(1, range, null).catch(String),
     ]
-    return answers.map((answer) => (answer instanceof Uint8Array ? 'done' : answer))
+    return responses.map((response) => (response instanceof Uint8Array ? 'done' : response))
   },
   /** Reads `b` in a session that is opened as, and then told to speak for, somebody else. */
   async login(_, token, binding) {

@@ -100,10 +100,10 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
         url: server.url,
         session: false,
         fetch: async (url, init) => {
-          const answer = await fetch(url, init)
+          const response = await fetch(url, init)
           // The cluster has done it, and the client has not heard of that yet.
           if (url.endsWith('/txn')) controller.abort()
-          return answer
+          return response
         },
       })
       onTestFinished(() => giving.close())

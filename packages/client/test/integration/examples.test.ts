@@ -87,8 +87,8 @@ test('embedded: counts every visit once, and serves the API below its path', asy
 
   const body = JSON.stringify({ key: btoa('visits/home') })
   const call = { method: 'POST', body }
-  const answer = await fetch(`${url}/quorate/v3/kv/range`, call)
-  expect(await answer.json()).toMatchObject({ kvs: [{ value: btoa('6') }] })
+  const response = await fetch(`${url}/quorate/v3/kv/range`, call)
+  expect(await response.json()).toMatchObject({ kvs: [{ value: btoa('6') }] })
   // A redirect stays below the path.
   expect(await (await fetch(`${url}/quorate/v3//kv/range`, call)).json()).toMatchObject({
     kvs: [{ value: btoa('6') }],

@@ -80,17 +80,17 @@ test('a test that runs as a page would, in happy-dom, may command it', async () 
   const url = new URL(cluster.url.replace('/clusters/', '/testing?cluster='))
   const headers = { origin: 'http://localhost:3000' }
   expect(await fetch(url, { method: 'OPTIONS', headers })).toMatchObject({ ok: true })
-  const answer = await fetch(url, { method: 'POST', headers, body: '{"do":"leader"}' })
-  expect(await answer.json()).toEqual({ leader: 'm1' })
-  expect(answer.headers.get('access-control-allow-origin')).toBe('*')
+  const response = await fetch(url, { method: 'POST', headers, body: '{"do":"leader"}' })
+  expect(await response.json()).toEqual({ leader: 'm1' })
+  expect(response.headers.get('access-control-allow-origin')).toBe('*')
 })
 
 test('a page from another site may not send commands', async () => {
   await using cluster = await testCluster({ members: 1 })
   const url = new URL(cluster.url.replace('/clusters/', '/testing?cluster='))
   const headers = { origin: 'https://evil.example' }
-  const answer = await fetch(url, { method: 'POST', headers, body: '{"do":"leader"}' })
-  expect(answer.status).toBe(403)
+  const response = await fetch(url, { method: 'POST', headers, body: '{"do":"leader"}' })
+  expect(response.status).toBe(403)
 })
 
 test('who uses it wrongly hears what is right', async () => {

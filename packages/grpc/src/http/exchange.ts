@@ -245,21 +245,21 @@ export class Exchange {
 
 /** Emits each line as one chunk: some etcd clients parse each HTTP chunk as one message. */
 function wholeLines(): Transform {
-  let pieces: Buffer[] = []
+  let chunks: Buffer[] = []
   return new Transform({
     readableObjectMode: true,
     readableHighWaterMark: 1,
     transform(chunk: Buffer, _, done) {
       let start = 0
       for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
-        this.push(Buffer.concat([...pieces, chunk.subarray(start, end + 1)]))
-        pieces = []
+        this.push(Buffer.concat([...chunks, chunk.subarray(start, end + 1)]))
+        chunks = []
         start = end + 1
       }
-      if (start < chunk.length) pieces.push(chunk.subarray(start))
+      if (start < chunk.length) chunks.push(chunk.subarray(start))
       done()
     },
-    flush: (done) => done(null, pieces.length > 0 ? Buffer.concat(pieces) : undefined),
+    flush: (done) => done(null, chunks.length > 0 ? Buffer.concat(chunks) : undefined),
   })
 }
 

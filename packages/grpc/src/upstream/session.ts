@@ -42,7 +42,7 @@ export interface SessionRequest extends Omit<quorate.session.Call.$Properties, '
   readonly isMovable?: boolean
 }
 
-type Answer = quorate.session.Answer.$Shape
+type CallResponse = quorate.session.CallResponse.$Shape
 
 /** The call was interrupted because its session ended. It may be retried in another session. */
 export class SessionLost extends StatusError {
@@ -218,17 +218,17 @@ export class Session {
   // ---- receiving ----
 
   #onMessage(data: Buffer): void {
-    const { answers, drain } = ServerMessage.decode(data)
+    const { responses, drain } = ServerMessage.decode(data)
     // A session whose stream has expired has used up its subrequests, like one that drains.
-    if (drain || answers.some(({ reason }) => reason === 'streamExpired')) this.#drain()
-    for (const answer of answers) {
-      const id = answer.call ?? 0
+    if (drain || responses.some(({ reason }) => reason === 'streamExpired')) this.#drain()
+    for (const response of responses) {
+      const id = response.call ?? 0
       const call = this.#calls.get(id)
-      if (!answer.more && !answer.partial) this.#forget(id)
+      if (!response.more && !response.partial) this.#forget(id)
       // A draining session rejects new calls and expires old ones with this code.
-      if (answer.code === Code.Unavailable && this.#isDraining)
-        call?.fail(new SessionLost(answer.unknown === true))
-      else call?.onAnswer(answer)
+      if (response.code === Code.Unavailable && this.#isDraining)
+        call?.fail(new SessionLost(response.unknown === true))
+      else call?.onResponse(response)
     }
     this.#closeIfDone()
   }
@@ -257,7 +257,7 @@ export class SessionCall {
   readonly #session: Session
   readonly #id: number
   readonly #signal: AbortSignal
-  readonly #answers: Answer[] = []
+  readonly #responses: CallResponse[] = []
   /** Thrown once the queued answers have been read. */
   #error: unknown = null
   #isOpen = true
@@ -281,7 +281,7 @@ export class SessionCall {
 
   /** Whether the call has succeeded and its whole response has been read. */
   get isDone(): boolean {
-    return !this.#isOpen && this.#error === null && this.#answers.length === 0
+    return !this.#isOpen && this.#error === null && this.#responses.length === 0
   }
 
   /** Sends another request on a stream. */
@@ -298,7 +298,7 @@ export class SessionCall {
   async receive(): Promise<Uint8Array | null> {
     const chunks: Uint8Array[] = []
     while (!this.isDone) {
-      const { message, partial, more } = this.#read() ?? (await this.#nextAnswer())
+      const { message, partial, more } = this.#read() ?? (await this.#nextResponse())
       if (message?.length || more) chunks.push(message ?? EMPTY)
       if (!partial) break
     }
@@ -307,7 +307,7 @@ export class SessionCall {
 
   /** Returns the next bytes of a long message. Call it until `isDone`. Throws a StatusError. */
   async receiveChunk(): Promise<Uint8Array> {
-    const { message } = this.#read() ?? (await this.#nextAnswer())
+    const { message } = this.#read() ?? (await this.#nextResponse())
     return message?.length ? message : EMPTY
   }
 
@@ -320,16 +320,16 @@ export class SessionCall {
 
   // ---- used by Session ----
 
-  onAnswer(answer: Answer): void {
-    const { code, text, reason, unknown, timing } = answer
+  onResponse(response: CallResponse): void {
+    const { code, text, reason, unknown, timing } = response
     if (timing) this.timing = timing
     if (code) {
       const status = { code, text: text ?? '', isOutcomeUnknown: unknown === true }
       this.fail(new StatusError(reason ? { ...status, reason } : status))
       return
     }
-    this.#answers.push(answer)
-    if (!answer.more && !answer.partial) this.#close()
+    this.#responses.push(response)
+    if (!response.more && !response.partial) this.#close()
     this.#wakeReader?.()
   }
 
@@ -344,28 +344,28 @@ export class SessionCall {
     this.#signal.removeEventListener('abort', this.#onAbort)
   }
 
-  async #nextAnswer(): Promise<Answer> {
+  async #nextResponse(): Promise<CallResponse> {
     for (;;) {
       if (this.#error !== null) throw this.#error
       await new Promise<void>((resolve) => {
         this.#wakeReader = resolve
       })
-      const answer = this.#read()
-      if (answer !== undefined) return answer
+      const response = this.#read()
+      if (response !== undefined) return response
     }
   }
 
-  #read(): Answer | undefined {
-    const answer = this.#answers.shift()
-    if (answer !== undefined && this.#isOpen) this.#acknowledge(answer.message?.length ?? 0)
-    return answer
+  #read(): CallResponse | undefined {
+    const response = this.#responses.shift()
+    if (response !== undefined && this.#isOpen) this.#acknowledge(response.message?.length ?? 0)
+    return response
   }
 
   /** While the reader keeps up, the window doubles with each round trip, as in TCP's slow start. */
   #acknowledge(bytes: number): void {
     this.#unacknowledged += bytes
     if (this.#unacknowledged < ACK_BYTES) return
-    const keepsUp = this.#answers.length === 0
+    const keepsUp = this.#responses.length === 0
     const growth = keepsUp ? Math.min(this.#unacknowledged, MAX_WINDOW_BYTES - this.#window) : 0
     this.#window += growth
     this.#session.sendCredit(this.#id, this.#unacknowledged + growth)

@@ -47,8 +47,8 @@ describe.each(kinds)('$name', (kind) => {
   test('a put by gRPC is there by gRPC and by JSON, on the same port', async () => {
     expect(await client.call(`${KV}/Put`, putOf('both', 'ways'))).toMatchObject({ code: 0 })
     const { messages } = await client.call(`${KV}/Range`, rangeOf({ key: bytes('both') }))
-    const [answer] = messages.map((message) => etcd.RangeResponse.decode(message))
-    expect(answer?.kvs?.map(({ value }) => Buffer.from(value ?? []).toString())).toEqual(['ways'])
+    const [response] = messages.map((message) => etcd.RangeResponse.decode(message))
+    expect(response?.kvs?.map(({ value }) => Buffer.from(value ?? []).toString())).toEqual(['ways'])
     const json = await fetch(`${server.url}/v3/kv/range`, {
       method: 'POST',
       body: JSON.stringify({ key: btoa('both') }),
@@ -76,13 +76,13 @@ describe.each(kinds)('$name', (kind) => {
     '%s, case %#: whichever way it takes through the port, it is answered alike',
     async (path, body) => {
       const ask = async (headers: Record<string, string>) => {
-        const answer = await fetch(`${server.url}/v3/${path}`, {
+        const response = await fetch(`${server.url}/v3/${path}`, {
           method: 'POST',
           headers,
           body: JSON.stringify(body),
         })
-        const { header, ...rest } = (await answer.json()) as Record<string, unknown>
-        return { status: answer.status, names: [...answer.headers.keys()], has: !!header, rest }
+        const { header, ...rest } = (await response.json()) as Record<string, unknown>
+        return { status: response.status, names: [...response.headers.keys()], has: !!header, rest }
       }
       // A header that only the cluster itself reads (http/json-call.ts).
       expect(await ask({})).toEqual(await ask({ 'x-other': '1' }))
@@ -168,12 +168,12 @@ describe.each(kinds)('$name', (kind) => {
     const parts = chunks.messages.map(
       (message) => etcd.RangeStreamResponse.decode(message).rangeResponse,
     )
-    const [answer] = whole.messages.map((message) => etcd.RangeResponse.decode(message))
+    const [response] = whole.messages.map((message) => etcd.RangeResponse.decode(message))
     const keysOf = parts.flatMap((part) => part?.kvs ?? [])
-    expect(bytesOf(keysOf).equals(bytesOf(answer?.kvs ?? []))).toBe(true)
+    expect(bytesOf(keysOf).equals(bytesOf(response?.kvs ?? []))).toBe(true)
     const ends = parts.map((part) => [part?.header != null, Number(part?.count)])
     expect(ends).toEqual(parts.map((_, i) => (i < parts.length - 1 ? [false, 0] : [true, 60])))
-    expect(parts.at(-1)?.header?.revision).toEqual(answer?.header?.revision)
+    expect(parts.at(-1)?.header?.revision).toEqual(response?.header?.revision)
     // Clients read one message for one key, and take each to have keys.
     expect(parts.every((part) => part?.kvs?.length)).toBe(true)
     const one = await client.call(`${KV}/RangeStream`, rangeOf({ key: bytes(keys[0] ?? '') }))

@@ -92,6 +92,6 @@ test.concurrent('--no-front: workerd has the ports itself, with JSON and no gRPC
   expect(await (await fetch(`${url}/version`)).json()).toMatchObject({ etcdserver: '3.7.3' })
   const client = new Client(url)
   onTestFinished(() => client.close())
-  const answer = await client.call('/grpc.health.v1.Health/Check', new Uint8Array(0))
-  expect(answer).toMatchObject({ code: -1, messages: [] })
+  const response = await client.call('/grpc.health.v1.Health/Check', new Uint8Array(0))
+  expect(response).toMatchObject({ code: -1, messages: [] })
 })

@@ -24,14 +24,14 @@ const FORMAT = 1
 const SEPARATE_FORMAT = 2
 const MEMBERS = 'members.json'
 
-export interface Founder {
+export interface InitialMember {
   readonly name: string
   readonly region: string
 }
 
 /** How a cluster was, or will be, founded. */
 interface Birth {
-  readonly founders: readonly Founder[]
+  readonly founders: readonly InitialMember[]
   /** Each member has a process, and data, of its own. */
   readonly separate: boolean
 }
@@ -68,17 +68,19 @@ export function objectsDir({ path }: DataDir, member: string | null): string {
  * Says on disk who the founders are: nothing else is written before, so that a start which is
  * refused leaves another one free to choose.
  */
-export function foundDataDir({ path, founders, separate, known }: DataDir): void {
+export function foundDataDir({ path, founders: initialMembers, separate, known }: DataDir): void {
   if (known) return
-  writeBirthFile(path, { format: separate ? SEPARATE_FORMAT : FORMAT, founders })
+  writeBirthFile(path, { format: separate ? SEPARATE_FORMAT : FORMAT, founders: initialMembers })
   // The directory may lie in an app's repository, where nobody wants to publish it.
   writeFileSync(join(path, IGNORE), '*\n', { mode: OWN_FILE })
 }
 
 /** Takes that back where the start failed and no member has stored anything. */
-export function unfoundDataDir({ path, founders, separate, known }: DataDir): void {
+export function unfoundDataDir({ path, founders: initialMembers, separate, known }: DataDir): void {
   if (known) return
-  const own = separate ? [...founders.map(({ name }) => join('members', name)), 'members'] : []
+  const own = separate
+    ? [...initialMembers.map(({ name }) => join('members', name)), 'members']
+    : []
   try {
     for (const name of ['run', TLS_DIR]) rmSync(join(path, name), { recursive: true, force: true })
     for (const name of ['objects', 'backups', ...own]) rmdirSync(join(path, name))
@@ -88,7 +90,7 @@ export function unfoundDataDir({ path, founders, separate, known }: DataDir): vo
   for (const name of [IGNORE, BIRTH]) rmSync(join(path, name), { force: true })
 }
 
-function found(count: number, regions: readonly string[]): Founder[] {
+function found(count: number, regions: readonly string[]): InitialMember[] {
   return Array.from({ length: count }, (_, i) => ({
     name: `m${i + 1}`,
     region: regions[i] ?? 'wnam',
@@ -97,13 +99,13 @@ function found(count: number, regions: readonly string[]): Founder[] {
 
 function refuseChange(
   path: string,
-  { founders, separate: wasSeparate }: Birth,
+  { founders: initialMembers, separate: wasSeparate }: Birth,
   { members, regions, separate }: Pick<Options, 'members' | 'regions' | 'separate'>,
 ): void {
-  const was = founders.map((founder) => founder.region).join(',')
-  if (members !== undefined && members !== founders.length) {
+  const was = initialMembers.map((initialMember) => initialMember.region).join(',')
+  if (members !== undefined && members !== initialMembers.length) {
     throw new OptionError(
-      `${path} has a cluster founded with ${founders.length} members, not ${members}: take another --data-dir for a new cluster.`,
+      `${path} has a cluster founded with ${initialMembers.length} members, not ${members}: take another --data-dir for a new cluster.`,
     )
   }
   if (regions !== undefined && regions.join(',') !== was) {
@@ -131,18 +133,19 @@ function readBirth(path: string): Birth | undefined {
   }
   if (!('founders' in birth) || !Array.isArray(birth.founders) || birth.founders.length === 0)
     throw broken
-  const founders = birth.founders.map((founder: unknown) => {
+  const initialMembers = birth.founders.map((initialMember: unknown) => {
     if (
-      typeof founder !== 'object' ||
-      founder === null ||
-      !('name' in founder) ||
-      !('region' in founder)
+      typeof initialMember !== 'object' ||
+      initialMember === null ||
+      !('name' in initialMember) ||
+      !('region' in initialMember)
     )
       throw broken
-    if (typeof founder.name !== 'string' || typeof founder.region !== 'string') throw broken
-    return { name: founder.name, region: founder.region }
+    if (typeof initialMember.name !== 'string' || typeof initialMember.region !== 'string')
+      throw broken
+    return { name: initialMember.name, region: initialMember.region }
   })
-  return { founders, separate: birth.format === SEPARATE_FORMAT }
+  return { founders: initialMembers, separate: birth.format === SEPARATE_FORMAT }
 }
 
 /**

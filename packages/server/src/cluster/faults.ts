@@ -6,9 +6,9 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { insideSocket, UNIX } from '../runtime/config.ts'
 import type { Runtime } from '../runtime/runtime.ts'
-import type { Founder } from './data.ts'
+import type { InitialMember } from './data.ts'
 
-export interface FaultyMember extends Founder {
+export interface FaultyMember extends InitialMember {
   readonly runtime: Runtime
   readonly pid: () => number | undefined
   /** Where its API answers: a socket's file or a port. */
@@ -23,7 +23,7 @@ type Fault = keyof typeof STATES
 
 /** How long the others may take to find a leader, and one of them to say who it is. */
 const LEADER_MS = 15_000
-const ANSWER_MS = 5000
+const RESPONSE_MS = 5000
 /** A process that dies meanwhile forgets who is cut off. */
 const REMIND_MS = 500
 
@@ -140,11 +140,11 @@ function wake(member: FaultyMember | undefined): Promise<unknown> {
 
 async function status(address: string) {
   try {
-    const answer = JSON.parse(await ask(address, '/v3/maintenance/status', {}))
+    const response = JSON.parse(await ask(address, '/v3/maintenance/status', {}))
     return {
-      leader: answer.leader as string | undefined,
-      self: answer.header?.member_id as string | undefined,
-      refused: answer.code === 16 || answer.code === 7,
+      leader: response.leader as string | undefined,
+      self: response.header?.member_id as string | undefined,
+      refused: response.code === 16 || response.code === 7,
     }
   } catch {
     return undefined
@@ -157,7 +157,7 @@ function ask(address: string, path: string, body?: unknown): Promise<string> {
     ? { socketPath: address.slice(UNIX.length) }
     : { host, port }
   const method = body === undefined ? 'GET' : 'POST'
-  const options = { ...where, path, method, signal: AbortSignal.timeout(ANSWER_MS) }
+  const options = { ...where, path, method, signal: AbortSignal.timeout(RESPONSE_MS) }
   return new Promise((resolve, reject) => {
     request(options, (response) => text(response).then(resolve, reject))
       .on('error', reject)

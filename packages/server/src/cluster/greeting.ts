@@ -46,13 +46,13 @@ Press Ctrl-C to stop. Your data is kept.
 }
 
 function memberTable(
-  { founders, separate }: Cluster,
+  { founders: initialMembers, separate }: Cluster,
   ports: Ports,
   pids: ReadonlyMap<string, number>,
 ): string[] {
   const row = (name: string, region: string, url: string, pid: unknown) =>
     `${name.padEnd(8)}${region.padEnd(10)}${separate ? `${url.padEnd(26)}${pid}` : url}`
-  const rows = founders.map(({ name, region }) => {
+  const rows = initialMembers.map(({ name, region }) => {
     const port = ports.members.find((member) => member.name === name)?.port
     return row(name, region, urlAt(ports, port), pids.get(name))
   })

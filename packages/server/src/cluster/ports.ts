@@ -25,16 +25,16 @@ export class PortTakenError extends Error {}
 
 export async function choosePorts(
   wanted: number,
-  founders: readonly string[],
+  initialMembers: readonly string[],
   scheme: Ports['scheme'] = 'http',
 ): Promise<Ports> {
-  if (wanted !== 0) return portsFrom(wanted, founders, scheme)
+  if (wanted !== 0) return portsFrom(wanted, initialMembers, scheme)
   for (let tries = 0; ; tries++) {
     // Below the range from which the kernel takes a client's own ports, and above 10080, the last
     // one that browsers and fetch refuse to call.
     const base = 10_100 + Math.floor(Math.random() * Math.min(20_000, HIGHEST_PORT - 10_100))
     try {
-      return await portsFrom(base, founders, scheme)
+      return await portsFrom(base, initialMembers, scheme)
     } catch (error) {
       if (!(error instanceof PortTakenError) || tries > 100) throw error
     }
@@ -43,16 +43,17 @@ export async function choosePorts(
 
 async function portsFrom(
   common: number,
-  founders: readonly string[],
+  initialMembers: readonly string[],
   scheme: Ports['scheme'],
 ): Promise<Ports> {
   if (!(await isFree(common))) throw new PortTakenError(taken(common, 'the cluster'))
   const members: { name: string; port: number }[] = []
   for (let i = 0; i < MAX_MEMBERS; i++) {
     const port = common + 2 + i
-    const founder = founders[i]
-    if (await isFree(port)) members.push({ name: founder ?? `m${i + 1}`, port })
-    else if (founder !== undefined) throw new PortTakenError(taken(port, `member ${founder}`))
+    const initialMember = initialMembers[i]
+    if (await isFree(port)) members.push({ name: initialMember ?? `m${i + 1}`, port })
+    else if (initialMember !== undefined)
+      throw new PortTakenError(taken(port, `member ${initialMember}`))
   }
   return { scheme, common, members }
 }

@@ -50,7 +50,7 @@ export async function startCluster(options: Options): Promise<void> {
   const data = await openDataDir(options.dataDir, options)
   const ports = await choosePorts(
     options.port,
-    data.founders.map((founder) => founder.name),
+    data.founders.map((initialMember) => initialMember.name),
     options.tls === undefined ? 'http' : 'https',
   )
   const env = authEnv(process.env)
@@ -80,7 +80,7 @@ export async function startCluster(options: Options): Promise<void> {
       unfoundDataDir(data)
       await choosePorts(
         ports.common,
-        data.founders.map((founder) => founder.name),
+        data.founders.map((initialMember) => initialMember.name),
       ) // says which port, should it be that
       throw new StartError('workerd did not start; what it said is above.')
     }
@@ -103,10 +103,10 @@ function takeFaults(
   // Where the sockets lie.
   process.chdir(join(data.path, 'run'))
   const members = processesOf(data, ports, front).flatMap(({ member, sockets }, i) => {
-    const founder = data.founders.find(({ name }) => name === member)
+    const initialMember = data.founders.find(({ name }) => name === member)
     const [address, runtime] = [sockets[0]?.address, runtimes[i]]
-    if (founder === undefined || address === undefined || runtime === undefined) return []
-    return [{ ...founder, address, runtime, pid: () => pids.get(founder.name) }]
+    if (initialMember === undefined || address === undefined || runtime === undefined) return []
+    return [{ ...initialMember, address, runtime, pid: () => pids.get(initialMember.name) }]
   })
   offerFaults(members, [EDGE, ...members.map(({ name }) => name)])
 }
@@ -139,7 +139,7 @@ interface Process {
 
 /** One process for all, or the common port's and one for each founder. */
 function processesOf(
-  { founders, separate }: DataDir,
+  { founders: initialMembers, separate }: DataDir,
   ports: Ports,
   front: boolean,
 ): readonly Process[] {
@@ -154,12 +154,13 @@ function processesOf(
   const inside = (process: string): Socket => {
     return { name: 'inside', address: `${UNIX}${insideSocket(process)}`, entrypoint: 'inside' }
   }
-  const isFounder = (name: string): boolean => founders.some((founder) => founder.name === name)
-  const shared = own.filter(({ name }) => !isFounder(name))
+  const isInitialMember = (name: string): boolean =>
+    initialMembers.some((initialMember) => initialMember.name === name)
+  const shared = own.filter(({ name }) => !isInitialMember(name))
   return [
     { name: EDGE, sockets: [cluster, ...shared, inside(EDGE), ...watch], member: null },
     ...own
-      .filter(({ name }) => isFounder(name))
+      .filter(({ name }) => isInitialMember(name))
       .map((socket) => {
         const { name } = socket
         return { name, sockets: [socket, inside(name), ...watch], member: name }
@@ -175,7 +176,7 @@ function prepare(
   env: Readonly<Record<string, string>>,
   pids: Map<string, number>,
 ): RuntimeOptions[] {
-  const regions = data.founders.map((founder) => founder.region)
+  const regions = data.founders.map((initialMember) => initialMember.region)
   const distances = options.rtt === undefined ? null : readDistances(options.rtt, regions)
   const entry =
     distances === null ? options.entry : fileURLToPath(new URL('far.worker.ts', import.meta.url))
@@ -190,8 +191,8 @@ function prepare(
       compatibility: compatibility(),
       sockets,
       vars: {
-        QUORATE_MEMBERS: data.founders.map((founder) => founder.name).join(','),
-        QUORATE_REGIONS: data.founders.map((founder) => founder.region).join(','),
+        QUORATE_MEMBERS: data.founders.map((initialMember) => initialMember.name).join(','),
+        QUORATE_REGIONS: data.founders.map((initialMember) => initialMember.region).join(','),
         QUORATE_AUTO_COMPACTION_MODE: options.compaction.mode,
         QUORATE_AUTO_COMPACTION_RETENTION: options.compaction.retention,
         ...(distances === null ? {} : { QUORATE_RTT: JSON.stringify(distances) }),

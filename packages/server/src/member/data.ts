@@ -4,13 +4,13 @@ import { open, rename } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { ONE_MEMBER_FORMAT, readBirthFile, writeBirthFile } from '../runtime/data-dir.ts'
 import { FlagError } from './flags.ts'
-import type { Founder } from './urls.ts'
+import type { InitialMember } from './urls.ts'
 
 /** How the member came to be. What flags say of that counts once, as in etcd. */
 export interface Birth {
   /** The member as its object is called; null: it was added to a cluster that was there. */
   readonly key: string | null
-  readonly founders: readonly Founder[]
+  readonly founders: readonly InitialMember[]
   /** Of a founder: the SHA-256 of its `--initial-cluster-token`, in hex. */
   readonly token?: string
 }

@@ -90,8 +90,8 @@ function suspect(reason: string): void {
 
 function urlsOf(object: string, { QUORATE_MACHINE }: OwnEnv): readonly string[] {
   for (const { object, peerURLs } of here?.members ?? []) known.set(object, peerURLs)
-  const founder = object.slice(object.indexOf('/') + 1)
-  return known.get(object) ?? parseMachine(QUORATE_MACHINE)?.peerURLs[founder] ?? []
+  const initialMember = object.slice(object.indexOf('/') + 1)
+  return known.get(object) ?? parseMachine(QUORATE_MACHINE)?.peerURLs[initialMember] ?? []
 }
 
 /** The members of all machines, as objects. */
@@ -335,7 +335,7 @@ const OTHER_CLUSTER = 'quorate: a machine has a member of one cluster, and no ot
 
 const NO_MEMBER_YET = 'quorate: this member waits for its cluster'
 
-function refusal(status: number, code: Code, message: string): Response {
+function rejection(status: number, code: Code, message: string): Response {
   const headers = { 'quorate-reason': new EtcdError(code, message).reason }
   return Response.json({ error: message, code, message }, { status, headers })
 }
@@ -356,11 +356,11 @@ export default {
   fetch(request, env, ctx) {
     const [, named] = /^\/clusters\/([^/]+)/.exec(new URL(request.url).pathname) ?? []
     const cluster = named ?? request.headers.get('quorate-cluster') ?? DEFAULT_CLUSTER
-    if (cluster !== DEFAULT_CLUSTER) return refusal(501, Code.Unimplemented, OTHER_CLUSTER)
+    if (cluster !== DEFAULT_CLUSTER) return rejection(501, Code.Unimplemented, OTHER_CLUSTER)
     // Else a call on this machine could make a cluster of its own of a member that is to be added.
     // And one that answers has its vote: whoever sees that may take another machine away.
     if (here?.self === undefined || here.self.joining)
-      return refusal(503, Code.Unavailable, NO_MEMBER_YET)
+      return rejection(503, Code.Unavailable, NO_MEMBER_YET)
     const port = memberPort(worker as ExportedHandler, here.self.name)
     return (
       port.fetch?.(ofNobody(request) as never, withPeers(env), ctx) ??

@@ -6,7 +6,7 @@ import type { TLSSocket } from 'node:tls'
  * Why a certificate does not count where it is shown; null: it does, as one that names no machine
  * does everywhere. An address has to be in it, or to belong to a name that is.
  */
-export async function addressRefusal(socket: TLSSocket): Promise<string | null> {
+export async function addressRejection(socket: TLSSocket): Promise<string | null> {
   const certificate = socket.getPeerX509Certificate()
   const names = (certificate?.subjectAltName ?? '').split(', ')
   const hosts = names.flatMap((name) => (name.startsWith('DNS:') ? [name.slice(4)] : []))

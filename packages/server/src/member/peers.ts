@@ -32,7 +32,7 @@ import { PEER_URLS_HEADER } from './wire.ts'
 /** How long a machine that does not answer is tried before its next URL is. */
 const CONNECT_MS = 5000
 /** How long a peer may take to respond: at least the longest timeout of a member. */
-const ANSWER_MS = 60_000
+const RESPONSE_MS = 60_000
 /** How often the log says that a peer is a stranger: it is tried again all the time. */
 const WARN_MS = 10_000
 /** A request option that the agent passes on to `dial`: the peer's URL is https or unixs. */
@@ -100,7 +100,7 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
     buffer(from).then(
       (body) =>
         reach(agent, from, body, urlsOf(from), failed, (asked) => {
-          asked.setTimeout(ANSWER_MS, () => asked.destroy())
+          asked.setTimeout(RESPONSE_MS, () => asked.destroy())
           asked.once('response', answered)
           answer.once('close', () => asked.destroy())
         }),

@@ -5,7 +5,7 @@
 import type { Replica } from '../../../../src/member/replica/replica.ts'
 import { LogSlots } from '../../../../src/member/storage/log-slots.ts'
 import {
-  isBlank,
+  isUninitialized,
   loadHardState,
   loadIdentity,
   loadRemovedMember,
@@ -49,7 +49,7 @@ export function corruptionOf(sql: Sql): string | null {
 
 /** Returns what the database has lost since `recorded`, or null if it has lost nothing. */
 export function lossOf(sql: Sql, recorded: Position): string | null {
-  if (isBlank(sql)) return `the database is empty, but held member ${recorded.member}`
+  if (isUninitialized(sql)) return `the database is empty, but held member ${recorded.member}`
   const removed = loadRemovedMember(sql)
   const member = (removed === null ? loadIdentity(sql).id : toU64(removed.id)).toString(16)
   if (member !== recorded.member)

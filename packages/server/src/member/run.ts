@@ -30,7 +30,7 @@ import { acceptPeers, callPeers } from './peers.ts'
 import { peerSecurity, tlsBounds } from './security.ts'
 import { type Settings, settingsOf } from './settings.ts'
 import { StorageGuard } from './storage-guard.ts'
-import { addressOf, foundersIn, listenURLs, peerListenURLs, urlsIn } from './urls.ts'
+import { addressOf, initialMembersIn, listenURLs, peerListenURLs, urlsIn } from './urls.ts'
 import { closeStorage, forceNewCluster, handOver, tend } from './watch-over.ts'
 
 /** Names of the sockets between this process and workerd. */
@@ -127,8 +127,8 @@ function birthOf(flags: Flags): Birth {
       `--initial-cluster-state: ${JSON.stringify(state)} is neither new nor existing`,
     )
   const cluster = flags['initial-cluster'] || own.map((url) => `${flags.name}=${url}`).join()
-  const founders = foundersIn(cluster)
-  const self = founders.find(({ name }) => name === flags.name)
+  const initialMembers = initialMembersIn(cluster)
+  const self = initialMembers.find(({ name }) => name === flags.name)
   if (self === undefined)
     throw new FlagError(
       `couldn't find local name ${JSON.stringify(flags.name)} in the initial cluster configuration`,
@@ -138,7 +138,7 @@ function birthOf(flags: Flags): Birth {
       `--initial-cluster has ${flags.name}=${self.peerURLs.join()} but --initial-advertise-peer-urls=${own.join()}`,
     )
   const token = createHash('sha256').update(flags['initial-cluster-token']).digest('hex')
-  return { key: self.key, founders, token }
+  return { key: self.key, founders: initialMembers, token }
 }
 
 /** TLS of the clients' ports; made once it is asked for. */

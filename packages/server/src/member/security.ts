@@ -28,7 +28,7 @@ import { MIN_SECRET_CHARS } from '../../../../src/limits.ts'
 import type { Birth } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { localSecret } from './local-secret.ts'
-import { addressRefusal } from './peer-address.ts'
+import { addressRejection } from './peer-address.ts'
 import { addressOf, isFar, type ListenURL, urlsIn } from './urls.ts'
 
 type Serve = (socket: Socket) => void
@@ -278,8 +278,8 @@ function byCertificate(flags: Flags, files: TlsFiles): PeerSecurity {
       const look = async (socket: TLSSocket): Promise<void> => {
         const skips = flags['peer-skip-client-san-verification']
         const why =
-          nameRefusal(socket.getPeerCertificate(), allowed) ??
-          (skips ? null : await addressRefusal(socket))
+          nameRejection(socket.getPeerCertificate(), allowed) ??
+          (skips ? null : await addressRejection(socket))
         if (socket.destroyed) return
         if (why === null) return serve(socket)
         refused(why)
@@ -298,7 +298,7 @@ function byCertificate(flags: Flags, files: TlsFiles): PeerSecurity {
       // A server must pass the same checks as a caller. Node skips this check on a resumed session,
       // so sessions are never offered.
       checkServerIdentity: (host, certificate) => {
-        const why = nameRefusal(certificate, allowed) ?? revocationOf(certificate, files.crl)
+        const why = nameRejection(certificate, allowed) ?? revocationOf(certificate, files.crl)
         return why === null ? hostError(host, certificate) : new Error(why)
       },
     }),
@@ -347,7 +347,7 @@ function allowedOf(flags: Flags): Allowed {
 }
 
 /** Why an authority's word for a peer is not enough; null: it is. */
-function nameRefusal(certificate: PeerCertificate, { names, hosts }: Allowed): string | null {
+function nameRejection(certificate: PeerCertificate, { names, hosts }: Allowed): string | null {
   if (names.length + hosts.length === 0) return null
   // If there are several common names, the last one is used, as in etcd.
   const own = [certificate.subject?.CN ?? ''].flat().at(-1) ?? ''

@@ -37,15 +37,15 @@ export interface Settings {
 /** Throws a FlagError. */
 export function settingsOf(
   flags: Flags,
-  { key, founders, token = '' }: Birth,
+  { key, founders: initialMembers, token = '' }: Birth,
   clients: readonly ListenURL[],
   env: Readonly<Record<string, string | undefined>>,
 ): Settings {
-  const members = key === null ? [ADDED] : founders.map((founder) => founder.key)
+  const members = key === null ? [ADDED] : initialMembers.map((initialMember) => initialMember.key)
   const machine: Machine = {
     name: flags.name,
     clientURLs: urlsIn(flags['advertise-client-urls'], 'advertise-client-urls'),
-    peerURLs: Object.fromEntries(founders.map(({ key, peerURLs }) => [key, peerURLs])),
+    peerURLs: Object.fromEntries(initialMembers.map(({ key, peerURLs }) => [key, peerURLs])),
     tickMs: tickOf(flags),
     watchProgressMs: duration(flags, 'watch-progress-notify-interval'),
     maxTxnOps: numberOf(flags, 'max-txn-ops'),

@@ -80,7 +80,7 @@ export function isFar({ address }: Pick<ListenURL, 'address'>): boolean {
 }
 
 /** A member of `--initial-cluster`. */
-export interface Founder {
+export interface InitialMember {
   /** As the members' objects are called: what etcd takes for a name may hold anything. */
   readonly key: string
   readonly name: string
@@ -88,7 +88,7 @@ export interface Founder {
 }
 
 /** In an order that is the same on all machines: the first of them makes the cluster. */
-export function foundersIn(text: string): readonly Founder[] {
+export function initialMembersIn(text: string): readonly InitialMember[] {
   const byName = new Map<string, string[]>()
   for (const pair of text.split(',')) {
     const at = pair.indexOf('=')
@@ -109,7 +109,7 @@ export function foundersIn(text: string): readonly Founder[] {
 export function peerListenURLs(
   urls: readonly ListenURL[],
   flags: Flags,
-  founders: readonly Founder[],
+  initialMembers: readonly InitialMember[],
   warn: (text: string) => void,
 ): readonly ListenURL[] {
   const verifies = flags['peer-trusted-ca-file'] !== '' || flags['peer-client-cert-auth']
@@ -117,7 +117,7 @@ export function peerListenURLs(
     flags['peer-secret-file'] !== '' ||
     flags['insecure-peers'] ||
     (verifies && urls.some(({ isSecure }) => isSecure))
-  if (isConfigured || founders.length !== 1) return urls
+  if (isConfigured || initialMembers.length !== 1) return urls
   const local = urls.map((url) => {
     if (!isFar(url)) return url
     const text = url.text.replace(/\/\/.*:/, '//127.0.0.1:')

@@ -97,7 +97,7 @@ async function poll({ socket, storage }: Charge): Promise<Status | null> {
 }
 
 const WAITING: Readonly<Record<Status['state'], string>> = {
-  blank:
+  uninitialized:
     'waiting to be made a member: a new cluster needs all members of --initial-cluster, ' +
     'an existing one has to know this member by its peer URL (etcdctl member add)',
   starting: 'waiting for a leader: are most of the members there?',

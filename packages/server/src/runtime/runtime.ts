@@ -51,7 +51,7 @@ const LONGEST_WAIT_MS = 1000
 const KILLED = 137
 
 /** One life of workerd. */
-interface Life {
+interface Incarnation {
   readonly guard: ChildProcess
   /** Settles once workerd serves, or with false once it is clear that it never will. */
   readonly ready: Promise<boolean>
@@ -64,7 +64,7 @@ interface Life {
 /** Guards the one workerd that serves a data directory. */
 export class Runtime {
   readonly #options: RuntimeOptions
-  #life: Life | undefined
+  #incarnation: Incarnation | undefined
   #stopping = false
   /** Settles when a workerd that was killed on purpose may live again. */
   #held: PromiseWithResolvers<void> | undefined
@@ -76,12 +76,12 @@ export class Runtime {
 
   /** Starts workerd; false if it never came to serve. From then on it is kept alive. */
   async start(): Promise<boolean> {
-    const life = this.#begin()
-    if (!(await life.ready)) {
-      await life.gone
+    const incarnation = this.#begin()
+    if (!(await incarnation.ready)) {
+      await incarnation.gone
       return false
     }
-    this.#finished = this.#keepAlive(life)
+    this.#finished = this.#keepAlive(incarnation)
     return true
   }
 
@@ -91,14 +91,14 @@ export class Runtime {
 
   /** Returns how the port with this name reaches the watch socket; null while workerd is down. */
   watchRoute(name: string): TcpRoute | null {
-    const { port = null, key } = this.#life?.watch ?? {}
+    const { port = null, key } = this.#incarnation?.watch ?? {}
     return port === null ? null : { port, headers: { [WATCH_HEADER]: `${key} ${name}` } }
   }
 
   /** Kills workerd, which stays dead until {@link revive}. */
   kill(): void {
     this.#held ??= Promise.withResolvers()
-    if (this.#life) end(this.#life)
+    if (this.#incarnation) end(this.#incarnation)
   }
 
   revive(): void {
@@ -109,34 +109,34 @@ export class Runtime {
   async stop(): Promise<void> {
     this.#stopping = true
     this.revive()
-    if (this.#life) end(this.#life)
-    await this.#life?.gone
+    if (this.#incarnation) end(this.#incarnation)
+    await this.#incarnation?.gone
     await this.#finished
   }
 
-  #begin(): Life {
+  #begin(): Incarnation {
     const { env, beforeStart } = this.#options
     // The guard exits with workerd's code.
-    const code = this.#life?.guard.exitCode ?? null
+    const code = this.#incarnation?.guard.exitCode ?? null
     const more = beforeStart?.(code === KILLED ? null : code)
-    const life = begin({ ...this.#options, env: { ...env, ...more } })
-    this.#life = life
-    return life
+    const incarnation = begin({ ...this.#options, env: { ...env, ...more } })
+    this.#incarnation = incarnation
+    return incarnation
   }
 
-  async #keepAlive(first: Life): Promise<void> {
-    let life = first
+  async #keepAlive(first: Incarnation): Promise<void> {
+    let incarnation = first
     let early = 0
     for (;;) {
       const startedAt = performance.now()
-      const served = await life.ready
-      await life.gone
+      const served = await incarnation.ready
+      await incarnation.gone
       const isHeld = this.#held !== undefined
       await this.#held?.promise
       if (this.#stopping) return
       const { name, keptAlive, log } = this.#options
       if (isHeld) {
-        life = this.#begin()
+        incarnation = this.#begin()
         continue
       }
       if (!keptAlive) {
@@ -156,15 +156,15 @@ export class Runtime {
       if (wait > 0) await new Promise((resolve) => setTimeout(resolve, wait))
       if (this.#stopping) return
       const again = performance.now()
-      life = this.#begin()
-      if (await life.ready)
+      incarnation = this.#begin()
+      if (await incarnation.ready)
         log(`${name} serves again (${Math.round(performance.now() - again)} ms)`)
     }
   }
 }
 
-function end(life: Life): void {
-  life.guard.stdin?.end()
+function end(incarnation: Incarnation): void {
+  incarnation.guard.stdin?.end()
 }
 
 function begin({
@@ -178,13 +178,13 @@ function begin({
   env,
   log,
   onBegin,
-}: RuntimeOptions): Life {
+}: RuntimeOptions): Incarnation {
   for (const file of socketFiles) rmSync(file, { force: true })
   const require = createRequire(import.meta.url)
   const workerd = require('workerd').default as string
   const args = ['serve', '--control-fd=3', `--directory-path=${DATA_SERVICE}=${dataPath}`]
   args.push(`--directory-path=${BACKUPS_SERVICE}=${backupsPath}`, configFile)
-  const watch: Life['watch'] = { port: null, key: randomBytes(32).toString('hex') }
+  const watch: Incarnation['watch'] = { port: null, key: randomBytes(32).toString('hex') }
   // A session of its own: Ctrl-C in a terminal is for the starter, which ends the rest in order.
   const guard = spawn(
     '/bin/sh',

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
-import { MAX_FOUNDERS } from '../../../../src/limits.ts'
+import { MAX_INITIAL_MEMBERS } from '../../../../src/limits.ts'
 import { HELP, MAX_MEMBERS, OptionError, parseOptions } from '../../src/cluster/options.ts'
 
 const entry = resolve('src/worker/main.ts')
@@ -134,5 +134,5 @@ test('code, help and manual agree on how many members and ports there may be', (
   expect(manual).toContain(`on port N, its members on N+2 to N+${MAX_MEMBERS + 1} `)
   expect(HELP).toContain(`members of a new cluster, 1 to ${MAX_MEMBERS} `)
   expect(HELP).toContain(`members get N+2 to N+${MAX_MEMBERS + 1} `)
-  expect(MAX_MEMBERS).toBe(MAX_FOUNDERS)
+  expect(MAX_MEMBERS).toBe(MAX_INITIAL_MEMBERS)
 })

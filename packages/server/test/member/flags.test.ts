@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { temporaryDir } from '../../../../test/harness/processes.ts'
 import { type Flags, readFlags } from '../../src/member/flags.ts'
 import { settingsOf } from '../../src/member/settings.ts'
-import { foundersIn, listenURLs, peerListenURLs } from '../../src/member/urls.ts'
+import { initialMembersIn, listenURLs, peerListenURLs } from '../../src/member/urls.ts'
 import { lockDir } from '../../src/runtime/data-dir.ts'
 
 function read(line: string, env: Record<string, string> = {}) {
@@ -85,7 +85,7 @@ test('no security setting in or beside a configuration file is dropped silently'
 test('a single member without peer authentication listens for peers on loopback only', () => {
   const listened = (line: string, cluster = 'a=http://a:1') => {
     const urls = listenURLs('http://0.0.0.0:2380,http://[::]:2380', 'listen-peer-urls')
-    const own = peerListenURLs(urls, read(line).flags, foundersIn(cluster), () => {})
+    const own = peerListenURLs(urls, read(line).flags, initialMembersIn(cluster), () => {})
     return own.map(({ address }) => 'host' in address && address.host)
   }
   expect(listened('')).toEqual(['127.0.0.1'])

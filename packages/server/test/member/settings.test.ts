@@ -15,7 +15,7 @@ import { peerLookup } from '../../src/member/lookup.ts'
 import { callPeers } from '../../src/member/peers.ts'
 import { type PeerSecurity, peerSecurity, tlsBounds } from '../../src/member/security.ts'
 import { settingsOf } from '../../src/member/settings.ts'
-import { foundersIn, listenURLs } from '../../src/member/urls.ts'
+import { initialMembersIn, listenURLs } from '../../src/member/urls.ts'
 import { lockDir } from '../../src/runtime/data-dir.ts'
 import { tlsOptions } from '../../src/runtime/tls.ts'
 
@@ -201,8 +201,8 @@ test('a peer that can never be called is one that does not answer, and ends nobo
       Object.assign(() => {}, { line: () => {} }),
     )
     const status = await new Promise((resolve, reject) => {
-      request({ socketPath, headers: { 'quorate-peer-urls': url } }, (answer) =>
-        resolve(answer.resume().statusCode),
+      request({ socketPath, headers: { 'quorate-peer-urls': url } }, (response) =>
+        resolve(response.resume().statusCode),
       )
         .on('error', reject)
         .end()
@@ -253,8 +253,8 @@ test('a URL to listen on names an address, or a path that a socket can have', ()
 
 test('founders come in one order, whatever they are called and however they are listed', () => {
   const [one, other] = ['Node_B=http://b:1,a=http://a:1', 'a=http://a:1,Node_B=http://b:1']
-  expect(foundersIn(one ?? '')).toEqual(foundersIn(other ?? ''))
-  for (const { key } of foundersIn(one ?? '')) expect(key).toMatch(/^[a-z0-9-]{1,63}$/)
+  expect(initialMembersIn(one ?? '')).toEqual(initialMembersIn(other ?? ''))
+  for (const { key } of initialMembersIn(one ?? '')) expect(key).toMatch(/^[a-z0-9-]{1,63}$/)
 })
 
 test('a certificate of --auto-tls names what clients call, and stays until that changes', () => {
@@ -282,7 +282,7 @@ test('a certificate of --auto-tls names what clients call, and stays until that 
 })
 
 test('tokens are signed as --auth-token says, or the member does not start', () => {
-  const birth = { key: 'a', founders: foundersIn('a=http://a:1') }
+  const birth = { key: 'a', founders: initialMembersIn('a=http://a:1') }
   const secretsFor = (options: string) =>
     settingsOf(flagsOf(['--auth-token', `jwt,${options}`]), birth, [], {}).secrets
   const secret = file('secret', 'a secret of thirty-two characters, or more')
@@ -309,7 +309,7 @@ test('tokens are signed as --auth-token says, or the member does not start', () 
 })
 
 test('clients from elsewhere are let in as by etcd, unless there is a password', () => {
-  const birth = { key: 'a', founders: foundersIn('a=http://a:1') }
+  const birth = { key: 'a', founders: initialMembersIn('a=http://a:1') }
   const openTo = (urls: string, env: Record<string, string> = {}) =>
     settingsOf(flagsOf([]), birth, listenURLs(urls, 'listen-client-urls'), env).vars.QUORATE_OPEN
   expect(openTo('http://0.0.0.0:2379')).toBe('true')

@@ -12,9 +12,9 @@ import { lossOf, type Position, positionOf } from '../../src/member/position.ts'
 import { StorageGuard } from '../../src/member/storage-guard.ts'
 
 describe('a database compared with a recorded position', () => {
-  function sqlOf({ life }: ClusterMember): Sql {
-    if (life === null) throw new Error('the member is not running')
-    return life.ports.sql
+  function sqlOf({ incarnation }: ClusterMember): Sql {
+    if (incarnation === null) throw new Error('the member is not running')
+    return incarnation.ports.sql
   }
 
   test('never counts as lost across truncations of the log and restarts', () => {

@@ -70,7 +70,7 @@ function Switch({ session, access: { isEnabled, users } }: PartProps) {
           title={`Switch auth ${isEnabled ? 'off' : 'on'}?`}
           action={isEnabled ? 'Switch off' : 'Switch on'}
           isDangerous={isEnabled}
-          onAnswer={turn}
+          onResponse={turn}
           onClose={() => setAsking(false)}
         >
           <p>

@@ -46,7 +46,7 @@ export function Roles(props: PartProps) {
           title={`Delete the role ${task.item.name}?`}
           action="Delete"
           isDangerous
-          onAnswer={async () => {
+          onResponse={async () => {
             await session.client.call(RoleDelete, { role: task.item.name })
             props.onDone()
           }}
@@ -115,7 +115,7 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
       title={before === null ? 'Add a role' : `Role ${before.name}`}
       action={before === null ? 'Add' : 'Save'}
       isReady={name !== '' && (range !== null || from === '')}
-      onAnswer={async () => {
+      onResponse={async () => {
         await saveRole(session.client, before, { name, grants: all }).finally(onDone)
       }}
       onClose={onClose}

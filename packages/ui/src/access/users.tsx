@@ -64,7 +64,7 @@ export function Users(props: PartProps) {
           title={`Delete the user ${task.item.name}?`}
           action="Delete"
           isDangerous
-          onAnswer={async () => {
+          onResponse={async () => {
             await session.client.call(UserDelete, { name: task.item.name })
             props.onDone()
           }}
@@ -94,7 +94,7 @@ function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
       title={before === null ? 'Add a user' : `User ${before.name}`}
       action={before === null ? 'Add' : 'Save'}
       isReady={name !== ''}
-      onAnswer={async () => {
+      onResponse={async () => {
         // Where it fails half way, what has been done is shown.
         await saveUser(session.client, before, { name, roles: chosen }, password).finally(onDone)
       }}

@@ -26,7 +26,7 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
     if (sign === '') setAlarms([])
     else
       session.client.call(Alarm, { action: 'GET' }).then(
-        (answer) => setAlarms(answer.alarms),
+        (response) => setAlarms(response.alarms),
         (thrown) => setError(explain(thrown)),
       )
   }, [session, sign])
@@ -52,7 +52,7 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
           title={chosen.alarm === 'NOSPACE' ? 'Make room and disarm?' : 'Disarm the alarm?'}
           action="Do it"
           isDangerous
-          onAnswer={async () => {
+          onResponse={async () => {
             if (chosen.alarm === 'NOSPACE') await makeRoom(session, look)
             const { memberID, alarm } = chosen
             await session.client.call(Alarm, { action: 'DEACTIVATE', memberID, alarm })

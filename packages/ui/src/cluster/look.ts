@@ -83,8 +83,8 @@ async function lookAt(session: Session, watched: Map<string, Watched>): Promise<
     return { id, name, region, isLearner, isJoining, status, tookMs, vitals: member.vitals }
   })
   const found = (await Promise.all(asked)).sort((a, b) => a.name.localeCompare(b.name, 'en'))
-  const answers = found.flatMap(({ status }) => status ?? [])
-  const newest = answers.toSorted((a, b) => Number(b.raftTerm - a.raftTerm))[0]
+  const responses = found.flatMap(({ status }) => status ?? [])
+  const newest = responses.toSorted((a, b) => Number(b.raftTerm - a.raftTerm))[0]
   const all = found.map(({ isJoining, ...member }): MemberLook => {
     const { id, isLearner, status } = member
     const role = id === newest?.leader ? 'leader' : isLearner ? 'learner' : 'follower'
@@ -94,7 +94,7 @@ async function lookAt(session: Session, watched: Map<string, Watched>): Promise<
     atMs: Date.now(),
     members: all,
     leader: all.find(({ state }) => state === 'leader') ?? null,
-    revision: answers.reduce((most, { header }) => max(most, header?.revision ?? 0n), 0n),
+    revision: responses.reduce((most, { header }) => max(most, header?.revision ?? 0n), 0n),
     bill: null,
   }
   const meter = meters.get(session) ?? new Meter()

@@ -142,7 +142,7 @@ function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProp
       <Question
         title={`Make ${name} the leader?`}
         action="Move the leader"
-        onAnswer={async () => {
+        onResponse={async () => {
           if (leader === null) throw new Error('Nobody leads now. Try again in a moment.')
           const at = session.member(leader.name)
           await at.call(MoveLeader, { targetID: ID }).finally(() => at.close())
@@ -162,7 +162,7 @@ function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProp
       <Question
         title={`Give ${name} a vote?`}
         action="Promote"
-        onAnswer={async () => {
+        onResponse={async () => {
           await client.call(MemberPromote, { ID })
           onDone()
         }}
@@ -178,7 +178,7 @@ function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProp
       title={`Remove ${name}?`}
       action="Remove"
       isDangerous
-      onAnswer={async () => {
+      onResponse={async () => {
         await client.call(MemberRemove, { ID })
         onDone()
       }}
@@ -218,7 +218,7 @@ function AddMember({ session, look, onDone, onClose }: AddProps) {
       title="Add a member"
       action="Add"
       isReady={/^[a-z\d-]{1,63}$/.test(name)}
-      onAnswer={async () => {
+      onResponse={async () => {
         const peerURLs = [`http://${name}.${region}:2380`]
         await session.client.call(MemberAdd, { peerURLs, isLearner })
         onDone()

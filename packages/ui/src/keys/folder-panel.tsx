@@ -135,7 +135,7 @@ function ImportQuestion({ session, differences, same, onDone, onClose }: ImportP
       title={`Import ${manyKeys(differences.length)}?`}
       action="Import"
       isReady={differences.length > 0}
-      onAnswer={async () => {
+      onResponse={async () => {
         const done = await importKeys(session, differences, controller.signal, (put) =>
           setProgress(`${manyKeys(put)} put…`),
         )
@@ -173,7 +173,7 @@ function DeleteAll({ session, raw, many, onClose }: DeleteAllProps) {
       action="Delete all"
       isDangerous
       isReady={typed === name}
-      onAnswer={() => session.client.delete({ prefix: toBytes(raw) })}
+      onResponse={() => session.client.delete({ prefix: toBytes(raw) })}
       onClose={onClose}
     >
       <p>

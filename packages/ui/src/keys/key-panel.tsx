@@ -228,7 +228,7 @@ function DeleteKey({ session, entry, onClose }: DeleteKeyProps) {
       title="Delete this key?"
       action="Delete"
       isDangerous
-      onAnswer={remove}
+      onResponse={remove}
       onClose={onClose}
     >
       <p class="mono break">{show(toRaw(keyBytes))}</p>

@@ -1,6 +1,6 @@
 /** Backups in the deployment's bucket, and clusters that begin with one. */
 import { hasReason } from '../reason.ts'
-import { ask, deploymentURL, refusalOf, type Session } from '../session.ts'
+import { ask, deploymentURL, rejectionOf, type Session } from '../session.ts'
 
 export interface Backup {
   readonly key: string
@@ -109,10 +109,10 @@ export function restore(restoring: Restoring): Promise<string> {
     request.onload = () => {
       const { status, responseText } = request
       const reason = request.getResponseHeader('quorate-reason')
-      if (status !== 200) return reject(refusalOf(status, responseText, reason))
+      if (status !== 200) return reject(rejectionOf(status, responseText, reason))
       const { revision, error } = JSON.parse(responseText.trim().split('\n').at(-1) ?? '')
       if (error === undefined) resolve(revision)
-      else reject(refusalOf(error.http_code, JSON.stringify(error), error.reason))
+      else reject(rejectionOf(error.http_code, JSON.stringify(error), error.reason))
     }
     request.onerror = () =>
       reject(new Error('The connection was lost. Restore once more: that goes on with it.'))

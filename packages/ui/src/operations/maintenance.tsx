@@ -108,7 +108,7 @@ function CompactQuestion({ session, newest, onDone, onClose }: CompactProps) {
       action="Compact"
       isDangerous
       isReady={revision > 0n}
-      onAnswer={async () => {
+      onResponse={async () => {
         await session.client.call(Compact, { revision })
         onDone()
       }}

@@ -60,7 +60,7 @@ export function RestoreQuestion({ session, source, onDone, onClose }: RestorePro
       title={source instanceof File ? `Restore ${source.name}?` : 'Restore this backup?'}
       action="Restore"
       isReady={makers !== null && !isTaken && /^[a-z\d-]{1,63}$/.test(name)}
-      onAnswer={run}
+      onResponse={run}
       onClose={onClose}
     >
       <p>

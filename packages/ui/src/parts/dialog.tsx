@@ -10,12 +10,20 @@ export interface QuestionProps {
   readonly isDangerous?: boolean
   readonly isReady?: boolean
   readonly children: ComponentChildren
-  readonly onAnswer: () => Promise<unknown>
+  readonly onResponse: () => Promise<unknown>
   readonly onClose: () => void
 }
 
 export function Question(props: QuestionProps) {
-  const { title, action, isDangerous = false, isReady = true, children, onAnswer, onClose } = props
+  const {
+    title,
+    action,
+    isDangerous = false,
+    isReady = true,
+    children,
+    onResponse,
+    onClose,
+  } = props
   const dialog = useRef<HTMLDialogElement>(null)
   const id = useId()
   const [isBusy, setBusy] = useState(false)
@@ -26,12 +34,12 @@ export function Question(props: QuestionProps) {
     // Nothing outside can have the focus until the dialog is off the page.
     return () => queueMicrotask(() => opener instanceof HTMLElement && opener.focus())
   }, [])
-  const answer = async (event: Event) => {
+  const response = async (event: Event) => {
     event.preventDefault()
     setBusy(true)
     setError(null)
     try {
-      await onAnswer()
+      await onResponse()
       // Who has left meanwhile may be at another question.
       if (dialog.current !== null) onClose()
     } catch (thrown) {
@@ -41,7 +49,7 @@ export function Question(props: QuestionProps) {
   }
   return (
     <dialog ref={dialog} aria-labelledby={id} onClose={onClose}>
-      <form onSubmit={answer}>
+      <form onSubmit={response}>
         <h2 id={id}>{title}</h2>
         {children}
         {error !== null && <Failure>{error}</Failure>}

@@ -14,7 +14,7 @@ function login(): { user?: string; token?: string } {
 /** Characters of an answer that are shown; then it is broken off. */
 const SHOWN = 300_000
 
-interface Answer {
+interface CallResponse {
   readonly status: number
   /** Lines of JSON, as they have come so far. */
   readonly text: string
@@ -22,7 +22,7 @@ interface Answer {
 
 export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
   const [body, setBody] = useState(() => JSON.stringify(call.example, null, 2))
-  const [answer, setAnswer] = useState<Answer | null>(null)
+  const [response, setResponse] = useState<CallResponse | null>(null)
   const [error, setError] = useState<string | null>(null)
   const [isOut, setOut] = useState(false)
   const leaving = useRef<AbortController | null>(null)
@@ -33,7 +33,7 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
     event.preventDefault()
     leaving.current = new AbortController()
     const { signal } = leaving.current
-    setAnswer(null)
+    setResponse(null)
     setError(null)
     setOut(true)
     try {
@@ -46,7 +46,7 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
       for (;;) {
         const { value, done } = (await reader?.read()) ?? { value: undefined, done: true }
         text += value ?? ''
-        setAnswer({ status, text })
+        setResponse({ status, text })
         if (done) break
         if (text.length > SHOWN) {
           leaving.current.abort()
@@ -98,12 +98,12 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
         </span>
       </div>
       {error && <Failure>{error}</Failure>}
-      {answer && (
+      {response && (
         <section aria-live="polite">
-          <h3>Answer {answer.status}</h3>
-          <pre class="mono">{indented(answer.text)}</pre>
-          {answer.status === 200 && (
-            <Texts text={answer.text} schema={call.response} document={document} />
+          <h3>Answer {response.status}</h3>
+          <pre class="mono">{indented(response.text)}</pre>
+          {response.status === 200 && (
+            <Texts text={response.text} schema={call.response} document={document} />
           )}
         </section>
       )}

@@ -11,15 +11,18 @@ const FIELDS = 20
 const SAME_COLOUR = 4
 
 /** Decodes pictures. It stays open because opening a page is slow. */
-let blank: Page | undefined
+let uninitialized: Page | undefined
 
 /** The share of a page that looks different from the picture of this name, from 0 to 1. */
 export async function difference(page: Page, name: string): Promise<number> {
   const file = new URL(`pictures/${name}.png`, import.meta.url)
   const now = await page.screenshot({ animations: 'disabled', caret: 'hide' })
   if (process.env.PICTURES === 'write') writeFileSync(file, now)
-  blank ??= await page.context().newPage()
-  const [a, b] = [await fieldsOf(blank, now), await fieldsOf(blank, readFileSync(file))]
+  uninitialized ??= await page.context().newPage()
+  const [a, b] = [
+    await fieldsOf(uninitialized, now),
+    await fieldsOf(uninitialized, readFileSync(file)),
+  ]
   const differs = (field: number) =>
     [0, 1, 2].some((i) => Math.abs((a[field + i] ?? 0) - (b[field + i] ?? 0)) > SAME_COLOUR)
   return a.filter((_, i) => i % 4 === 0 && differs(i)).length / FIELDS ** 2

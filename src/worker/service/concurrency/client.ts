@@ -12,7 +12,12 @@ import { PLACE_LOOK_MS, PROPOSAL_TIMEOUT_MS, WATCH_AGAIN_MS } from '../../../lim
 import type { RangeRequest, TxnRequest } from '../../../mvcc/model/types.ts'
 import { type LeaseId, NO_LEASE } from '../../../types.ts'
 import type { CallContext, CallOptions } from '../../context/context.ts'
-import { type Answer, type ClientCall, type MemberClient, Method } from '../../context/contract.ts'
+import {
+  type CallResponse,
+  type ClientCall,
+  type MemberClient,
+  Method,
+} from '../../context/contract.ts'
 import { pause } from '../../transport/pause.ts'
 import { callMember, callOf, errorOf } from '../members.ts'
 import { sizeOfBatch } from '../responses.ts'
@@ -195,11 +200,11 @@ export class Client {
       if (place.isOvertaken) this.#running.abort(Errors.etcdTooManyRequests())
     }, PLACE_LOOK_MS)
     const call = this.#aloneCall(request, this.#timeLeft(0))
-    const answer = await this.#askAlone(call)
-    if (answer.unknown) this.#unsure = call
-    const error = errorOf(answer)
+    const response = await this.#askAlone(call)
+    if (response.unknown) this.#unsure = call
+    const error = errorOf(response)
     if (error !== null) throw withoutCode(error)
-    return wire.decodeTxnResponse(answer.body ?? NOTHING)
+    return wire.decodeTxnResponse(response.body ?? NOTHING)
   }
 
   /**
@@ -240,18 +245,18 @@ export class Client {
   /** Finds out whether the call took the place: a second try finds the first one, or takes it. */
   async #findOut(call: ClientCall): Promise<void> {
     this.#unsure = null
-    const answer = await this.#insist({ ...call, retry: true })
-    if (errorOf(answer) !== null) return
-    const { succeeded, revision } = wire.decodeTxnResponse(answer.body ?? NOTHING)
+    const response = await this.#insist({ ...call, retry: true })
+    if (errorOf(response) !== null) return
+    const { succeeded, revision } = wire.decodeTxnResponse(response.body ?? NOTHING)
     if (succeeded) this.stand(BigInt(revision), true)
   }
 
   /** Asks until the outcome is known, at most GIVE_UP_TRIES times. */
-  async #insist(call: ClientCall): Promise<Answer> {
-    let answer = await this.#askAlone(call)
-    for (let tries = 1; tries < GIVE_UP_TRIES && errorOf(answer) !== null; tries++)
-      answer = await this.#askAlone({ ...call, retry: true })
-    return answer
+  async #insist(call: ClientCall): Promise<CallResponse> {
+    let response = await this.#askAlone(call)
+    for (let tries = 1; tries < GIVE_UP_TRIES && errorOf(response) !== null; tries++)
+      response = await this.#askAlone({ ...call, retry: true })
+    return response
   }
 
   #aloneCall(request: TxnRequest, atLeastMs = 0): ClientCall {
@@ -267,7 +272,7 @@ export class Client {
    * Asks as a request of its own, with a time of its own: a call of the caller's request may be
    * dropped when the caller is gone.
    */
-  #askAlone(call: ClientCall): Promise<Answer> {
+  #askAlone(call: ClientCall): Promise<CallResponse> {
     const { ports, target } = this.#context
     return callMember(ports.client(target, { ...this.#context, signal: undefined }), call, false)
   }
