@@ -358,8 +358,8 @@ export namespace quorate {
             /** ClusterRecord ready. */
             ready: boolean;
 
-            /** ClusterRecord founders. */
-            founders: quorate.member.Founder.$Properties[];
+            /** ClusterRecord initialMembers. */
+            initialMembers: quorate.member.InitialMember.$Properties[];
 
             /** ClusterRecord restored. */
             restored: boolean;
@@ -400,8 +400,8 @@ export namespace quorate {
                 /** ClusterRecord ready */
                 ready?: (boolean|null);
 
-                /** ClusterRecord founders */
-                founders?: (quorate.member.Founder.$Properties[]|null);
+                /** ClusterRecord initialMembers */
+                initialMembers?: (quorate.member.InitialMember.$Properties[]|null);
 
                 /** ClusterRecord restored */
                 restored?: (boolean|null);
@@ -2091,78 +2091,78 @@ export namespace quorate {
         }
 
         /**
-         * Properties of a CallList.
-         * @deprecated Use quorate.member.CallList.$Properties instead.
+         * Properties of a CallBatch.
+         * @deprecated Use quorate.member.CallBatch.$Properties instead.
          */
-        interface ICallList extends quorate.member.CallList.$Properties {
+        interface ICallBatch extends quorate.member.CallBatch.$Properties {
         }
 
-        /** Represents a CallList. */
-        class CallList {
+        /** Represents a CallBatch. */
+        class CallBatch {
 
             /**
-             * Constructs a new CallList.
+             * Constructs a new CallBatch.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.member.CallList.$Properties);
+            constructor(properties?: quorate.member.CallBatch.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** CallList calls. */
+            /** CallBatch calls. */
             calls: quorate.member.Call.$Properties[];
 
-            /** CallList acceptBytes. */
+            /** CallBatch acceptBytes. */
             acceptBytes: number;
 
-            /** CallList counts. */
+            /** CallBatch counts. */
             counts: quorate.member.EdgeCount.$Properties[];
 
-            /** CallList limited. */
+            /** CallBatch limited. */
             limited: number;
 
             /**
-             * Encodes the specified CallList message. Does not implicitly {@link quorate.member.CallList.verify|verify} messages.
-             * @param message CallList message or plain object to encode
+             * Encodes the specified CallBatch message. Does not implicitly {@link quorate.member.CallBatch.verify|verify} messages.
+             * @param message CallBatch message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.member.CallList.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.member.CallBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a CallList message from the specified reader or buffer.
+             * Decodes a CallBatch message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.member.CallList & quorate.member.CallList.$Shape} CallList
+             * @returns {quorate.member.CallBatch & quorate.member.CallBatch.$Shape} CallBatch
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.CallList & quorate.member.CallList.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.CallBatch & quorate.member.CallBatch.$Shape;
         }
 
-        namespace CallList {
+        namespace CallBatch {
 
-            /** Properties of a CallList. */
+            /** Properties of a CallBatch. */
             interface $Properties {
 
-                /** CallList calls */
+                /** CallBatch calls */
                 calls?: (quorate.member.Call.$Properties[]|null);
 
-                /** CallList acceptBytes */
+                /** CallBatch acceptBytes */
                 acceptBytes?: (number|null);
 
-                /** CallList counts */
+                /** CallBatch counts */
                 counts?: (quorate.member.EdgeCount.$Properties[]|null);
 
-                /** CallList limited */
+                /** CallBatch limited */
                 limited?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a CallList. */
-            type $Shape = quorate.member.CallList.$Properties;
+            /** Shape of a CallBatch. */
+            type $Shape = quorate.member.CallBatch.$Properties;
         }
 
         /**
@@ -2235,138 +2235,138 @@ export namespace quorate {
         }
 
         /**
-         * Properties of an Answer.
-         * @deprecated Use quorate.member.Answer.$Properties instead.
+         * Properties of a CallResponse.
+         * @deprecated Use quorate.member.CallResponse.$Properties instead.
          */
-        interface IAnswer extends quorate.member.Answer.$Properties {
+        interface ICallResponse extends quorate.member.CallResponse.$Properties {
         }
 
-        /** Represents an Answer. */
-        class Answer {
+        /** Represents a CallResponse. */
+        class CallResponse {
 
             /**
-             * Constructs a new Answer.
+             * Constructs a new CallResponse.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.member.Answer.$Properties);
+            constructor(properties?: quorate.member.CallResponse.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Answer code. */
+            /** CallResponse code. */
             code: number;
 
-            /** Answer message. */
+            /** CallResponse message. */
             message: string;
 
-            /** Answer body. */
+            /** CallResponse body. */
             body: Uint8Array;
 
-            /** Answer next. */
+            /** CallResponse next. */
             next: Uint8Array;
 
-            /** Answer unknown. */
+            /** CallResponse unknown. */
             unknown: boolean;
 
-            /** Answer deferred. */
+            /** CallResponse deferred. */
             deferred: boolean;
 
-            /** Answer size. */
+            /** CallResponse size. */
             size: number;
 
-            /** Answer working. */
+            /** CallResponse working. */
             working: boolean;
 
-            /** Answer reason. */
+            /** CallResponse reason. */
             reason: string;
 
-            /** Answer commitMs. */
+            /** CallResponse commitMs. */
             commitMs: number;
 
-            /** Answer readIndexMs. */
+            /** CallResponse readIndexMs. */
             readIndexMs: number;
 
-            /** Answer applyMs. */
+            /** CallResponse applyMs. */
             applyMs: number;
 
-            /** Answer minRevisionMs. */
+            /** CallResponse minRevisionMs. */
             minRevisionMs: number;
 
-            /** Answer user. */
+            /** CallResponse user. */
             user: string;
 
             /**
-             * Encodes the specified Answer message. Does not implicitly {@link quorate.member.Answer.verify|verify} messages.
-             * @param message Answer message or plain object to encode
+             * Encodes the specified CallResponse message. Does not implicitly {@link quorate.member.CallResponse.verify|verify} messages.
+             * @param message CallResponse message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.member.Answer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.member.CallResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes an Answer message from the specified reader or buffer.
+             * Decodes a CallResponse message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.member.Answer & quorate.member.Answer.$Shape} Answer
+             * @returns {quorate.member.CallResponse & quorate.member.CallResponse.$Shape} CallResponse
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.Answer & quorate.member.Answer.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.CallResponse & quorate.member.CallResponse.$Shape;
         }
 
-        namespace Answer {
+        namespace CallResponse {
 
-            /** Properties of an Answer. */
+            /** Properties of a CallResponse. */
             interface $Properties {
 
-                /** Answer code */
+                /** CallResponse code */
                 code?: (number|null);
 
-                /** Answer message */
+                /** CallResponse message */
                 message?: (string|null);
 
-                /** Answer body */
+                /** CallResponse body */
                 body?: (Uint8Array|null);
 
-                /** Answer next */
+                /** CallResponse next */
                 next?: (Uint8Array|null);
 
-                /** Answer unknown */
+                /** CallResponse unknown */
                 unknown?: (boolean|null);
 
-                /** Answer deferred */
+                /** CallResponse deferred */
                 deferred?: (boolean|null);
 
-                /** Answer size */
+                /** CallResponse size */
                 size?: (number|null);
 
-                /** Answer working */
+                /** CallResponse working */
                 working?: (boolean|null);
 
-                /** Answer reason */
+                /** CallResponse reason */
                 reason?: (string|null);
 
-                /** Answer commitMs */
+                /** CallResponse commitMs */
                 commitMs?: (number|null);
 
-                /** Answer readIndexMs */
+                /** CallResponse readIndexMs */
                 readIndexMs?: (number|null);
 
-                /** Answer applyMs */
+                /** CallResponse applyMs */
                 applyMs?: (number|null);
 
-                /** Answer minRevisionMs */
+                /** CallResponse minRevisionMs */
                 minRevisionMs?: (number|null);
 
-                /** Answer user */
+                /** CallResponse user */
                 user?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of an Answer. */
-            type $Shape = quorate.member.Answer.$Properties;
+            /** Shape of a CallResponse. */
+            type $Shape = quorate.member.CallResponse.$Properties;
         }
 
         /**
@@ -2445,84 +2445,84 @@ export namespace quorate {
         }
 
         /**
-         * Properties of an AnswerList.
-         * @deprecated Use quorate.member.AnswerList.$Properties instead.
+         * Properties of a ResponseBatch.
+         * @deprecated Use quorate.member.ResponseBatch.$Properties instead.
          */
-        interface IAnswerList extends quorate.member.AnswerList.$Properties {
+        interface IResponseBatch extends quorate.member.ResponseBatch.$Properties {
         }
 
-        /** Represents an AnswerList. */
-        class AnswerList {
+        /** Represents a ResponseBatch. */
+        class ResponseBatch {
 
             /**
-             * Constructs a new AnswerList.
+             * Constructs a new ResponseBatch.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.member.AnswerList.$Properties);
+            constructor(properties?: quorate.member.ResponseBatch.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** AnswerList answers. */
-            answers: quorate.member.Answer.$Properties[];
+            /** ResponseBatch responses. */
+            responses: quorate.member.CallResponse.$Properties[];
 
-            /** AnswerList leader. */
+            /** ResponseBatch leader. */
             leader: string;
 
-            /** AnswerList boot. */
+            /** ResponseBatch boot. */
             boot: (number|Long);
 
-            /** AnswerList membersVersion. */
+            /** ResponseBatch membersVersion. */
             membersVersion: (number|Long);
 
-            /** AnswerList now. */
+            /** ResponseBatch now. */
             now: (number|Long);
 
             /**
-             * Encodes the specified AnswerList message. Does not implicitly {@link quorate.member.AnswerList.verify|verify} messages.
-             * @param message AnswerList message or plain object to encode
+             * Encodes the specified ResponseBatch message. Does not implicitly {@link quorate.member.ResponseBatch.verify|verify} messages.
+             * @param message ResponseBatch message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.member.AnswerList.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.member.ResponseBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes an AnswerList message from the specified reader or buffer.
+             * Decodes a ResponseBatch message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.member.AnswerList & quorate.member.AnswerList.$Shape} AnswerList
+             * @returns {quorate.member.ResponseBatch & quorate.member.ResponseBatch.$Shape} ResponseBatch
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.AnswerList & quorate.member.AnswerList.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.ResponseBatch & quorate.member.ResponseBatch.$Shape;
         }
 
-        namespace AnswerList {
+        namespace ResponseBatch {
 
-            /** Properties of an AnswerList. */
+            /** Properties of a ResponseBatch. */
             interface $Properties {
 
-                /** AnswerList answers */
-                answers?: (quorate.member.Answer.$Properties[]|null);
+                /** ResponseBatch responses */
+                responses?: (quorate.member.CallResponse.$Properties[]|null);
 
-                /** AnswerList leader */
+                /** ResponseBatch leader */
                 leader?: (string|null);
 
-                /** AnswerList boot */
+                /** ResponseBatch boot */
                 boot?: (number|Long|null);
 
-                /** AnswerList membersVersion */
+                /** ResponseBatch membersVersion */
                 membersVersion?: (number|Long|null);
 
-                /** AnswerList now */
+                /** ResponseBatch now */
                 now?: (number|Long|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of an AnswerList. */
-            type $Shape = quorate.member.AnswerList.$Properties;
+            /** Shape of a ResponseBatch. */
+            type $Shape = quorate.member.ResponseBatch.$Properties;
         }
 
         /**
@@ -2793,78 +2793,78 @@ export namespace quorate {
         }
 
         /**
-         * Properties of a Founder.
-         * @deprecated Use quorate.member.Founder.$Properties instead.
+         * Properties of an InitialMember.
+         * @deprecated Use quorate.member.InitialMember.$Properties instead.
          */
-        interface IFounder extends quorate.member.Founder.$Properties {
+        interface IInitialMember extends quorate.member.InitialMember.$Properties {
         }
 
-        /** Represents a Founder. */
-        class Founder {
+        /** Represents an InitialMember. */
+        class InitialMember {
 
             /**
-             * Constructs a new Founder.
+             * Constructs a new InitialMember.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.member.Founder.$Properties);
+            constructor(properties?: quorate.member.InitialMember.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Founder name. */
+            /** InitialMember name. */
             name: string;
 
-            /** Founder object. */
+            /** InitialMember object. */
             object: string;
 
-            /** Founder region. */
+            /** InitialMember region. */
             region: string;
 
-            /** Founder clientUrl. */
+            /** InitialMember clientUrl. */
             clientUrl: string;
 
             /**
-             * Encodes the specified Founder message. Does not implicitly {@link quorate.member.Founder.verify|verify} messages.
-             * @param message Founder message or plain object to encode
+             * Encodes the specified InitialMember message. Does not implicitly {@link quorate.member.InitialMember.verify|verify} messages.
+             * @param message InitialMember message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.member.Founder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.member.InitialMember.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a Founder message from the specified reader or buffer.
+             * Decodes an InitialMember message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.member.Founder & quorate.member.Founder.$Shape} Founder
+             * @returns {quorate.member.InitialMember & quorate.member.InitialMember.$Shape} InitialMember
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.Founder & quorate.member.Founder.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.InitialMember & quorate.member.InitialMember.$Shape;
         }
 
-        namespace Founder {
+        namespace InitialMember {
 
-            /** Properties of a Founder. */
+            /** Properties of an InitialMember. */
             interface $Properties {
 
-                /** Founder name */
+                /** InitialMember name */
                 name?: (string|null);
 
-                /** Founder object */
+                /** InitialMember object */
                 object?: (string|null);
 
-                /** Founder region */
+                /** InitialMember region */
                 region?: (string|null);
 
-                /** Founder clientUrl */
+                /** InitialMember clientUrl */
                 clientUrl?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a Founder. */
-            type $Shape = quorate.member.Founder.$Properties;
+            /** Shape of an InitialMember. */
+            type $Shape = quorate.member.InitialMember.$Properties;
         }
 
         /**
@@ -2889,8 +2889,8 @@ export namespace quorate {
             /** CreateRequest cluster. */
             cluster: string;
 
-            /** CreateRequest founders. */
-            founders: quorate.member.Founder.$Properties[];
+            /** CreateRequest initialMembers. */
+            initialMembers: quorate.member.InitialMember.$Properties[];
 
             /** CreateRequest restored. */
             restored?: (quorate.member.Restored.$Properties|null);
@@ -2928,8 +2928,8 @@ export namespace quorate {
                 /** CreateRequest cluster */
                 cluster?: (string|null);
 
-                /** CreateRequest founders */
-                founders?: (quorate.member.Founder.$Properties[]|null);
+                /** CreateRequest initialMembers */
+                initialMembers?: (quorate.member.InitialMember.$Properties[]|null);
 
                 /** CreateRequest restored */
                 restored?: (quorate.member.Restored.$Properties|null);
@@ -3420,8 +3420,8 @@ export namespace quorate {
             /** PeerBatch snapshot. */
             snapshot?: (quorate.member.SnapshotStep.$Properties|null);
 
-            /** PeerBatch blank. */
-            blank?: (quorate.member.Blank.$Properties|null);
+            /** PeerBatch uninitialized. */
+            uninitialized?: (quorate.member.Blank.$Properties|null);
 
             /** PeerBatch sleep. */
             sleep?: (quorate.member.Sleep.$Properties|null);
@@ -3451,7 +3451,7 @@ export namespace quorate {
             knows: number;
 
             /** PeerBatch ask. */
-            ask?: ("introduce"|"snapshot"|"blank"|"sleep"|"hash"|"wipe");
+            ask?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe");
 
             /**
              * Encodes the specified PeerBatch message. Does not implicitly {@link quorate.member.PeerBatch.verify|verify} messages.
@@ -3501,8 +3501,8 @@ export namespace quorate {
                 /** PeerBatch snapshot */
                 snapshot?: (quorate.member.SnapshotStep.$Properties|null);
 
-                /** PeerBatch blank */
-                blank?: (quorate.member.Blank.$Properties|null);
+                /** PeerBatch uninitialized */
+                uninitialized?: (quorate.member.Blank.$Properties|null);
 
                 /** PeerBatch sleep */
                 sleep?: (quorate.member.Sleep.$Properties|null);
@@ -3532,7 +3532,7 @@ export namespace quorate {
                 knows?: (number|null);
 
                 /** PeerBatch ask */
-                ask?: ("introduce"|"snapshot"|"blank"|"sleep"|"hash"|"wipe");
+                ask?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3548,7 +3548,7 @@ export namespace quorate {
               messages?: quorate.member.RaftMessage.$Shape[]|null;
               introduce?: quorate.member.Introduce.$Shape|null;
               snapshot?: quorate.member.SnapshotStep.$Shape|null;
-              blank?: quorate.member.Blank.$Shape|null;
+              uninitialized?: quorate.member.Blank.$Shape|null;
               sleep?: quorate.member.Sleep.$Shape|null;
               hash?: quorate.member.HashRequest.$Shape|null;
               wipe?: quorate.member.Wipe.$Shape|null;
@@ -3560,7 +3560,7 @@ export namespace quorate {
               knows?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ ask?: undefined; introduce?: null; snapshot?: null; blank?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; blank?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; blank?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "blank"; introduce?: null; snapshot?: null; blank: quorate.member.Blank.$Shape; sleep?: null; hash?: null; wipe?: null }|{ ask?: "sleep"; introduce?: null; snapshot?: null; blank?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ ask?: "hash"; introduce?: null; snapshot?: null; blank?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ ask?: "wipe"; introduce?: null; snapshot?: null; blank?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
+              ({ ask?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.Blank.$Shape; sleep?: null; hash?: null; wipe?: null }|{ ask?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ ask?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ ask?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
             );
         }
 
@@ -3946,72 +3946,72 @@ export namespace quorate {
         }
 
         /**
-         * Properties of a FounderStorages.
-         * @deprecated Use quorate.member.FounderStorages.$Properties instead.
+         * Properties of an InitialMemberStorages.
+         * @deprecated Use quorate.member.InitialMemberStorages.$Properties instead.
          */
-        interface IFounderStorages extends quorate.member.FounderStorages.$Properties {
+        interface IInitialMemberStorages extends quorate.member.InitialMemberStorages.$Properties {
         }
 
-        /** Represents a FounderStorages. */
-        class FounderStorages {
+        /** Represents an InitialMemberStorages. */
+        class InitialMemberStorages {
 
             /**
-             * Constructs a new FounderStorages.
+             * Constructs a new InitialMemberStorages.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.member.FounderStorages.$Properties);
+            constructor(properties?: quorate.member.InitialMemberStorages.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** FounderStorages version. */
+            /** InitialMemberStorages version. */
             version: number;
 
-            /** FounderStorages members. */
+            /** InitialMemberStorages members. */
             members: (number|Long)[];
 
-            /** FounderStorages storages. */
+            /** InitialMemberStorages storages. */
             storages: (number|Long)[];
 
             /**
-             * Encodes the specified FounderStorages message. Does not implicitly {@link quorate.member.FounderStorages.verify|verify} messages.
-             * @param message FounderStorages message or plain object to encode
+             * Encodes the specified InitialMemberStorages message. Does not implicitly {@link quorate.member.InitialMemberStorages.verify|verify} messages.
+             * @param message InitialMemberStorages message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.member.FounderStorages.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.member.InitialMemberStorages.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a FounderStorages message from the specified reader or buffer.
+             * Decodes an InitialMemberStorages message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.member.FounderStorages & quorate.member.FounderStorages.$Shape} FounderStorages
+             * @returns {quorate.member.InitialMemberStorages & quorate.member.InitialMemberStorages.$Shape} InitialMemberStorages
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.FounderStorages & quorate.member.FounderStorages.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.InitialMemberStorages & quorate.member.InitialMemberStorages.$Shape;
         }
 
-        namespace FounderStorages {
+        namespace InitialMemberStorages {
 
-            /** Properties of a FounderStorages. */
+            /** Properties of an InitialMemberStorages. */
             interface $Properties {
 
-                /** FounderStorages version */
+                /** InitialMemberStorages version */
                 version?: (number|null);
 
-                /** FounderStorages members */
+                /** InitialMemberStorages members */
                 members?: ((number|Long)[]|null);
 
-                /** FounderStorages storages */
+                /** InitialMemberStorages storages */
                 storages?: ((number|Long)[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a FounderStorages. */
-            type $Shape = quorate.member.FounderStorages.$Properties;
+            /** Shape of an InitialMemberStorages. */
+            type $Shape = quorate.member.InitialMemberStorages.$Properties;
         }
 
         /**
@@ -4975,162 +4975,162 @@ export namespace quorate {
         }
 
         /**
-         * Properties of a PeerAnswer.
-         * @deprecated Use quorate.member.PeerAnswer.$Properties instead.
+         * Properties of a PeerResponse.
+         * @deprecated Use quorate.member.PeerResponse.$Properties instead.
          */
-        interface IPeerAnswer extends quorate.member.PeerAnswer.$Properties {
+        interface IPeerResponse extends quorate.member.PeerResponse.$Properties {
         }
 
-        /** Represents a PeerAnswer. */
-        class PeerAnswer {
+        /** Represents a PeerResponse. */
+        class PeerResponse {
 
             /**
-             * Constructs a new PeerAnswer.
+             * Constructs a new PeerResponse.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.member.PeerAnswer.$Properties);
+            constructor(properties?: quorate.member.PeerResponse.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** PeerAnswer version. */
+            /** PeerResponse version. */
             version: number;
 
-            /** PeerAnswer boot. */
+            /** PeerResponse boot. */
             boot: (number|Long);
 
-            /** PeerAnswer from. */
+            /** PeerResponse from. */
             from: (number|Long);
 
-            /** PeerAnswer messages. */
+            /** PeerResponse messages. */
             messages: quorate.member.RaftMessage.$Properties[];
 
-            /** PeerAnswer refused. */
+            /** PeerResponse refused. */
             refused: string;
 
-            /** PeerAnswer blank. */
-            blank: boolean;
+            /** PeerResponse uninitialized. */
+            uninitialized: boolean;
 
-            /** PeerAnswer snapshot. */
+            /** PeerResponse snapshot. */
             snapshot?: (quorate.member.SnapshotProgress.$Properties|null);
 
-            /** PeerAnswer wantsSnapshot. */
+            /** PeerResponse wantsSnapshot. */
             wantsSnapshot: boolean;
 
-            /** PeerAnswer noState. */
+            /** PeerResponse noState. */
             noState: boolean;
 
-            /** PeerAnswer asleep. */
+            /** PeerResponse asleep. */
             asleep: boolean;
 
-            /** PeerAnswer lease. */
+            /** PeerResponse lease. */
             lease?: (quorate.member.LeaseMessage.$Properties|null);
 
-            /** PeerAnswer incarnation. */
+            /** PeerResponse incarnation. */
             incarnation: (number|Long);
 
-            /** PeerAnswer removedMember. */
+            /** PeerResponse removedMember. */
             removedMember?: (quorate.member.RemovedMember.$Properties|null);
 
-            /** PeerAnswer removal. */
+            /** PeerResponse removal. */
             removal?: (quorate.member.Removal.$Properties|null);
 
-            /** PeerAnswer storage. */
+            /** PeerResponse storage. */
             storage?: (number|Long|null);
 
-            /** PeerAnswer colo. */
+            /** PeerResponse colo. */
             colo: string;
 
-            /** PeerAnswer hash. */
+            /** PeerResponse hash. */
             hash?: (quorate.member.HashResponse.$Properties|null);
 
-            /** PeerAnswer knows. */
+            /** PeerResponse knows. */
             knows: number;
 
             /**
-             * Encodes the specified PeerAnswer message. Does not implicitly {@link quorate.member.PeerAnswer.verify|verify} messages.
-             * @param message PeerAnswer message or plain object to encode
+             * Encodes the specified PeerResponse message. Does not implicitly {@link quorate.member.PeerResponse.verify|verify} messages.
+             * @param message PeerResponse message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.member.PeerAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.member.PeerResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a PeerAnswer message from the specified reader or buffer.
+             * Decodes a PeerResponse message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.member.PeerAnswer & quorate.member.PeerAnswer.$Shape} PeerAnswer
+             * @returns {quorate.member.PeerResponse & quorate.member.PeerResponse.$Shape} PeerResponse
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.PeerAnswer & quorate.member.PeerAnswer.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.PeerResponse & quorate.member.PeerResponse.$Shape;
         }
 
-        namespace PeerAnswer {
+        namespace PeerResponse {
 
-            /** Properties of a PeerAnswer. */
+            /** Properties of a PeerResponse. */
             interface $Properties {
 
-                /** PeerAnswer version */
+                /** PeerResponse version */
                 version?: (number|null);
 
-                /** PeerAnswer boot */
+                /** PeerResponse boot */
                 boot?: (number|Long|null);
 
-                /** PeerAnswer from */
+                /** PeerResponse from */
                 from?: (number|Long|null);
 
-                /** PeerAnswer messages */
+                /** PeerResponse messages */
                 messages?: (quorate.member.RaftMessage.$Properties[]|null);
 
-                /** PeerAnswer refused */
+                /** PeerResponse refused */
                 refused?: (string|null);
 
-                /** PeerAnswer blank */
-                blank?: (boolean|null);
+                /** PeerResponse uninitialized */
+                uninitialized?: (boolean|null);
 
-                /** PeerAnswer snapshot */
+                /** PeerResponse snapshot */
                 snapshot?: (quorate.member.SnapshotProgress.$Properties|null);
 
-                /** PeerAnswer wantsSnapshot */
+                /** PeerResponse wantsSnapshot */
                 wantsSnapshot?: (boolean|null);
 
-                /** PeerAnswer noState */
+                /** PeerResponse noState */
                 noState?: (boolean|null);
 
-                /** PeerAnswer asleep */
+                /** PeerResponse asleep */
                 asleep?: (boolean|null);
 
-                /** PeerAnswer lease */
+                /** PeerResponse lease */
                 lease?: (quorate.member.LeaseMessage.$Properties|null);
 
-                /** PeerAnswer incarnation */
+                /** PeerResponse incarnation */
                 incarnation?: (number|Long|null);
 
-                /** PeerAnswer removedMember */
+                /** PeerResponse removedMember */
                 removedMember?: (quorate.member.RemovedMember.$Properties|null);
 
-                /** PeerAnswer removal */
+                /** PeerResponse removal */
                 removal?: (quorate.member.Removal.$Properties|null);
 
-                /** PeerAnswer storage */
+                /** PeerResponse storage */
                 storage?: (number|Long|null);
 
-                /** PeerAnswer colo */
+                /** PeerResponse colo */
                 colo?: (string|null);
 
-                /** PeerAnswer hash */
+                /** PeerResponse hash */
                 hash?: (quorate.member.HashResponse.$Properties|null);
 
-                /** PeerAnswer knows */
+                /** PeerResponse knows */
                 knows?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a PeerAnswer. */
-            type $Shape = quorate.member.PeerAnswer.$Properties;
+            /** Shape of a PeerResponse. */
+            type $Shape = quorate.member.PeerResponse.$Properties;
         }
 
         /**

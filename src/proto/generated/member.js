@@ -503,7 +503,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [generation] ClusterRecord generation
              * @property {number|Long|null} [id] ClusterRecord id
              * @property {boolean|null} [ready] ClusterRecord ready
-             * @property {Array.<quorate.member.Founder.$Properties>|null} [founders] ClusterRecord founders
+             * @property {Array.<quorate.member.InitialMember.$Properties>|null} [initialMembers] ClusterRecord initialMembers
              * @property {boolean|null} [restored] ClusterRecord restored
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -530,7 +530,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const ClusterRecord = function (properties) {
-                this.founders = [];
+                this.initialMembers = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -570,12 +570,12 @@ export const quorate = $root.quorate = (() => {
             ClusterRecord.prototype.ready = false;
 
             /**
-             * ClusterRecord founders.
-             * @member {Array.<quorate.member.Founder.$Properties>} founders
+             * ClusterRecord initialMembers.
+             * @member {Array.<quorate.member.InitialMember.$Properties>} initialMembers
              * @memberof quorate.member.ClusterRecord
              * @instance
              */
-            ClusterRecord.prototype.founders = $util.emptyArray;
+            ClusterRecord.prototype.initialMembers = $util.emptyArray;
 
             /**
              * ClusterRecord restored.
@@ -609,9 +609,9 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 3, wireType 1 =*/25).fixed64(message.id);
                 if (message.ready != null && $Object.hasOwnProperty.call(message, "ready") && message.ready !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.ready);
-                if (message.founders != null && message.founders.length)
-                    for (let i = 0; i < message.founders.length; ++i)
-                        $root.quorate.member.Founder.encode(message.founders[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.initialMembers != null && message.initialMembers.length)
+                    for (let i = 0; i < message.initialMembers.length; ++i)
+                        $root.quorate.member.InitialMember.encode(message.initialMembers[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                 if (message.restored != null && $Object.hasOwnProperty.call(message, "restored") && message.restored !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.restored);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -697,9 +697,9 @@ export const quorate = $root.quorate = (() => {
                     case 5: {
                             if (wireType !== 2)
                                 break;
-                            if (!(message.founders && message.founders.length))
-                                message.founders = [];
-                            message.founders.push($root.quorate.member.Founder.decode(reader, reader.size(), $undefined, _depth + 1));
+                            if (!(message.initialMembers && message.initialMembers.length))
+                                message.initialMembers = [];
+                            message.initialMembers.push($root.quorate.member.InitialMember.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 6: {
@@ -5204,40 +5204,40 @@ export const quorate = $root.quorate = (() => {
             return AuthTokenUse;
         })();
 
-        member.CallList = (function() {
+        member.CallBatch = (function() {
 
             /**
-             * Properties of a CallList.
-             * @typedef {Object} quorate.member.CallList.$Properties
-             * @property {Array.<quorate.member.Call.$Properties>|null} [calls] CallList calls
-             * @property {number|null} [acceptBytes] CallList acceptBytes
-             * @property {Array.<quorate.member.EdgeCount.$Properties>|null} [counts] CallList counts
-             * @property {number|null} [limited] CallList limited
+             * Properties of a CallBatch.
+             * @typedef {Object} quorate.member.CallBatch.$Properties
+             * @property {Array.<quorate.member.Call.$Properties>|null} [calls] CallBatch calls
+             * @property {number|null} [acceptBytes] CallBatch acceptBytes
+             * @property {Array.<quorate.member.EdgeCount.$Properties>|null} [counts] CallBatch counts
+             * @property {number|null} [limited] CallBatch limited
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of a CallList.
+             * Properties of a CallBatch.
              * @memberof quorate.member
-             * @interface ICallList
-             * @augments quorate.member.CallList.$Properties
-             * @deprecated Use quorate.member.CallList.$Properties instead.
+             * @interface ICallBatch
+             * @augments quorate.member.CallBatch.$Properties
+             * @deprecated Use quorate.member.CallBatch.$Properties instead.
              */
 
             /**
-             * Shape of a CallList.
-             * @typedef {quorate.member.CallList.$Properties} quorate.member.CallList.$Shape
+             * Shape of a CallBatch.
+             * @typedef {quorate.member.CallBatch.$Properties} quorate.member.CallBatch.$Shape
              */
 
             /**
-             * Constructs a new CallList.
+             * Constructs a new CallBatch.
              * @memberof quorate.member
-             * @classdesc Represents a CallList.
+             * @classdesc Represents a CallBatch.
              * @constructor
-             * @param {quorate.member.CallList.$Properties=} [properties] Properties to set
+             * @param {quorate.member.CallBatch.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const CallList = function (properties) {
+            const CallBatch = function (properties) {
                 this.calls = [];
                 this.counts = [];
                 if (properties)
@@ -5247,47 +5247,47 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * CallList calls.
+             * CallBatch calls.
              * @member {Array.<quorate.member.Call.$Properties>} calls
-             * @memberof quorate.member.CallList
+             * @memberof quorate.member.CallBatch
              * @instance
              */
-            CallList.prototype.calls = $util.emptyArray;
+            CallBatch.prototype.calls = $util.emptyArray;
 
             /**
-             * CallList acceptBytes.
+             * CallBatch acceptBytes.
              * @member {number} acceptBytes
-             * @memberof quorate.member.CallList
+             * @memberof quorate.member.CallBatch
              * @instance
              */
-            CallList.prototype.acceptBytes = 0;
+            CallBatch.prototype.acceptBytes = 0;
 
             /**
-             * CallList counts.
+             * CallBatch counts.
              * @member {Array.<quorate.member.EdgeCount.$Properties>} counts
-             * @memberof quorate.member.CallList
+             * @memberof quorate.member.CallBatch
              * @instance
              */
-            CallList.prototype.counts = $util.emptyArray;
+            CallBatch.prototype.counts = $util.emptyArray;
 
             /**
-             * CallList limited.
+             * CallBatch limited.
              * @member {number} limited
-             * @memberof quorate.member.CallList
+             * @memberof quorate.member.CallBatch
              * @instance
              */
-            CallList.prototype.limited = 0;
+            CallBatch.prototype.limited = 0;
 
             /**
-             * Encodes the specified CallList message. Does not implicitly {@link quorate.member.CallList.verify|verify} messages.
+             * Encodes the specified CallBatch message. Does not implicitly {@link quorate.member.CallBatch.verify|verify} messages.
              * @function encode
-             * @memberof quorate.member.CallList
+             * @memberof quorate.member.CallBatch
              * @static
-             * @param {quorate.member.CallList.$Properties} message CallList message or plain object to encode
+             * @param {quorate.member.CallBatch.$Properties} message CallBatch message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            CallList.encode = function (message, writer, _depth) {
+            CallBatch.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -5311,17 +5311,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes a CallList message from the specified reader or buffer.
+             * Decodes a CallBatch message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.member.CallList
+             * @memberof quorate.member.CallBatch
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.CallList & quorate.member.CallList.$Shape} CallList
+             * @returns {quorate.member.CallBatch & quorate.member.CallBatch.$Shape} CallBatch
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            CallList.decode = function (reader, length, _end, _depth, _target) {
+            CallBatch.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -5338,7 +5338,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.member.CallList();
+                message = _target || new $root.quorate.member.CallBatch();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -5399,7 +5399,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return CallList;
+            return CallBatch;
         })();
 
         member.EdgeCount = (function() {
@@ -5578,50 +5578,50 @@ export const quorate = $root.quorate = (() => {
             return EdgeCount;
         })();
 
-        member.Answer = (function() {
+        member.CallResponse = (function() {
 
             /**
-             * Properties of an Answer.
-             * @typedef {Object} quorate.member.Answer.$Properties
-             * @property {number|null} [code] Answer code
-             * @property {string|null} [message] Answer message
-             * @property {Uint8Array|null} [body] Answer body
-             * @property {Uint8Array|null} [next] Answer next
-             * @property {boolean|null} [unknown] Answer unknown
-             * @property {boolean|null} [deferred] Answer deferred
-             * @property {number|null} [size] Answer size
-             * @property {boolean|null} [working] Answer working
-             * @property {string|null} [reason] Answer reason
-             * @property {number|null} [commitMs] Answer commitMs
-             * @property {number|null} [readIndexMs] Answer readIndexMs
-             * @property {number|null} [applyMs] Answer applyMs
-             * @property {number|null} [minRevisionMs] Answer minRevisionMs
-             * @property {string|null} [user] Answer user
+             * Properties of a CallResponse.
+             * @typedef {Object} quorate.member.CallResponse.$Properties
+             * @property {number|null} [code] CallResponse code
+             * @property {string|null} [message] CallResponse message
+             * @property {Uint8Array|null} [body] CallResponse body
+             * @property {Uint8Array|null} [next] CallResponse next
+             * @property {boolean|null} [unknown] CallResponse unknown
+             * @property {boolean|null} [deferred] CallResponse deferred
+             * @property {number|null} [size] CallResponse size
+             * @property {boolean|null} [working] CallResponse working
+             * @property {string|null} [reason] CallResponse reason
+             * @property {number|null} [commitMs] CallResponse commitMs
+             * @property {number|null} [readIndexMs] CallResponse readIndexMs
+             * @property {number|null} [applyMs] CallResponse applyMs
+             * @property {number|null} [minRevisionMs] CallResponse minRevisionMs
+             * @property {string|null} [user] CallResponse user
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of an Answer.
+             * Properties of a CallResponse.
              * @memberof quorate.member
-             * @interface IAnswer
-             * @augments quorate.member.Answer.$Properties
-             * @deprecated Use quorate.member.Answer.$Properties instead.
+             * @interface ICallResponse
+             * @augments quorate.member.CallResponse.$Properties
+             * @deprecated Use quorate.member.CallResponse.$Properties instead.
              */
 
             /**
-             * Shape of an Answer.
-             * @typedef {quorate.member.Answer.$Properties} quorate.member.Answer.$Shape
+             * Shape of a CallResponse.
+             * @typedef {quorate.member.CallResponse.$Properties} quorate.member.CallResponse.$Shape
              */
 
             /**
-             * Constructs a new Answer.
+             * Constructs a new CallResponse.
              * @memberof quorate.member
-             * @classdesc Represents an Answer.
+             * @classdesc Represents a CallResponse.
              * @constructor
-             * @param {quorate.member.Answer.$Properties=} [properties] Properties to set
+             * @param {quorate.member.CallResponse.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const Answer = function (properties) {
+            const CallResponse = function (properties) {
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -5629,127 +5629,127 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Answer code.
+             * CallResponse code.
              * @member {number} code
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.code = 0;
+            CallResponse.prototype.code = 0;
 
             /**
-             * Answer message.
+             * CallResponse message.
              * @member {string} message
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.message = "";
+            CallResponse.prototype.message = "";
 
             /**
-             * Answer body.
+             * CallResponse body.
              * @member {Uint8Array} body
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.body = $util.newBuffer([]);
+            CallResponse.prototype.body = $util.newBuffer([]);
 
             /**
-             * Answer next.
+             * CallResponse next.
              * @member {Uint8Array} next
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.next = $util.newBuffer([]);
+            CallResponse.prototype.next = $util.newBuffer([]);
 
             /**
-             * Answer unknown.
+             * CallResponse unknown.
              * @member {boolean} unknown
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.unknown = false;
+            CallResponse.prototype.unknown = false;
 
             /**
-             * Answer deferred.
+             * CallResponse deferred.
              * @member {boolean} deferred
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.deferred = false;
+            CallResponse.prototype.deferred = false;
 
             /**
-             * Answer size.
+             * CallResponse size.
              * @member {number} size
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.size = 0;
+            CallResponse.prototype.size = 0;
 
             /**
-             * Answer working.
+             * CallResponse working.
              * @member {boolean} working
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.working = false;
+            CallResponse.prototype.working = false;
 
             /**
-             * Answer reason.
+             * CallResponse reason.
              * @member {string} reason
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.reason = "";
+            CallResponse.prototype.reason = "";
 
             /**
-             * Answer commitMs.
+             * CallResponse commitMs.
              * @member {number} commitMs
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.commitMs = 0;
+            CallResponse.prototype.commitMs = 0;
 
             /**
-             * Answer readIndexMs.
+             * CallResponse readIndexMs.
              * @member {number} readIndexMs
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.readIndexMs = 0;
+            CallResponse.prototype.readIndexMs = 0;
 
             /**
-             * Answer applyMs.
+             * CallResponse applyMs.
              * @member {number} applyMs
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.applyMs = 0;
+            CallResponse.prototype.applyMs = 0;
 
             /**
-             * Answer minRevisionMs.
+             * CallResponse minRevisionMs.
              * @member {number} minRevisionMs
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.minRevisionMs = 0;
+            CallResponse.prototype.minRevisionMs = 0;
 
             /**
-             * Answer user.
+             * CallResponse user.
              * @member {string} user
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @instance
              */
-            Answer.prototype.user = "";
+            CallResponse.prototype.user = "";
 
             /**
-             * Encodes the specified Answer message. Does not implicitly {@link quorate.member.Answer.verify|verify} messages.
+             * Encodes the specified CallResponse message. Does not implicitly {@link quorate.member.CallResponse.verify|verify} messages.
              * @function encode
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @static
-             * @param {quorate.member.Answer.$Properties} message Answer message or plain object to encode
+             * @param {quorate.member.CallResponse.$Properties} message CallResponse message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            Answer.encode = function (message, writer, _depth) {
+            CallResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -5791,17 +5791,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes an Answer message from the specified reader or buffer.
+             * Decodes a CallResponse message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.member.Answer
+             * @memberof quorate.member.CallResponse
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.Answer & quorate.member.Answer.$Shape} Answer
+             * @returns {quorate.member.CallResponse & quorate.member.CallResponse.$Shape} CallResponse
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            Answer.decode = function (reader, length, _end, _depth, _target) {
+            CallResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -5818,7 +5818,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.member.Answer();
+                message = _target || new $root.quorate.member.CallResponse();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -5971,7 +5971,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return Answer;
+            return CallResponse;
         })();
 
         member.Continuation = (function() {
@@ -6170,42 +6170,42 @@ export const quorate = $root.quorate = (() => {
             return Continuation;
         })();
 
-        member.AnswerList = (function() {
+        member.ResponseBatch = (function() {
 
             /**
-             * Properties of an AnswerList.
-             * @typedef {Object} quorate.member.AnswerList.$Properties
-             * @property {Array.<quorate.member.Answer.$Properties>|null} [answers] AnswerList answers
-             * @property {string|null} [leader] AnswerList leader
-             * @property {number|Long|null} [boot] AnswerList boot
-             * @property {number|Long|null} [membersVersion] AnswerList membersVersion
-             * @property {number|Long|null} [now] AnswerList now
+             * Properties of a ResponseBatch.
+             * @typedef {Object} quorate.member.ResponseBatch.$Properties
+             * @property {Array.<quorate.member.CallResponse.$Properties>|null} [responses] ResponseBatch responses
+             * @property {string|null} [leader] ResponseBatch leader
+             * @property {number|Long|null} [boot] ResponseBatch boot
+             * @property {number|Long|null} [membersVersion] ResponseBatch membersVersion
+             * @property {number|Long|null} [now] ResponseBatch now
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of an AnswerList.
+             * Properties of a ResponseBatch.
              * @memberof quorate.member
-             * @interface IAnswerList
-             * @augments quorate.member.AnswerList.$Properties
-             * @deprecated Use quorate.member.AnswerList.$Properties instead.
+             * @interface IResponseBatch
+             * @augments quorate.member.ResponseBatch.$Properties
+             * @deprecated Use quorate.member.ResponseBatch.$Properties instead.
              */
 
             /**
-             * Shape of an AnswerList.
-             * @typedef {quorate.member.AnswerList.$Properties} quorate.member.AnswerList.$Shape
+             * Shape of a ResponseBatch.
+             * @typedef {quorate.member.ResponseBatch.$Properties} quorate.member.ResponseBatch.$Shape
              */
 
             /**
-             * Constructs a new AnswerList.
+             * Constructs a new ResponseBatch.
              * @memberof quorate.member
-             * @classdesc Represents an AnswerList.
+             * @classdesc Represents a ResponseBatch.
              * @constructor
-             * @param {quorate.member.AnswerList.$Properties=} [properties] Properties to set
+             * @param {quorate.member.ResponseBatch.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const AnswerList = function (properties) {
-                this.answers = [];
+            const ResponseBatch = function (properties) {
+                this.responses = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -6213,64 +6213,64 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * AnswerList answers.
-             * @member {Array.<quorate.member.Answer.$Properties>} answers
-             * @memberof quorate.member.AnswerList
+             * ResponseBatch responses.
+             * @member {Array.<quorate.member.CallResponse.$Properties>} responses
+             * @memberof quorate.member.ResponseBatch
              * @instance
              */
-            AnswerList.prototype.answers = $util.emptyArray;
+            ResponseBatch.prototype.responses = $util.emptyArray;
 
             /**
-             * AnswerList leader.
+             * ResponseBatch leader.
              * @member {string} leader
-             * @memberof quorate.member.AnswerList
+             * @memberof quorate.member.ResponseBatch
              * @instance
              */
-            AnswerList.prototype.leader = "";
+            ResponseBatch.prototype.leader = "";
 
             /**
-             * AnswerList boot.
+             * ResponseBatch boot.
              * @member {number|Long} boot
-             * @memberof quorate.member.AnswerList
+             * @memberof quorate.member.ResponseBatch
              * @instance
              */
-            AnswerList.prototype.boot = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            ResponseBatch.prototype.boot = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * AnswerList membersVersion.
+             * ResponseBatch membersVersion.
              * @member {number|Long} membersVersion
-             * @memberof quorate.member.AnswerList
+             * @memberof quorate.member.ResponseBatch
              * @instance
              */
-            AnswerList.prototype.membersVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            ResponseBatch.prototype.membersVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * AnswerList now.
+             * ResponseBatch now.
              * @member {number|Long} now
-             * @memberof quorate.member.AnswerList
+             * @memberof quorate.member.ResponseBatch
              * @instance
              */
-            AnswerList.prototype.now = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            ResponseBatch.prototype.now = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * Encodes the specified AnswerList message. Does not implicitly {@link quorate.member.AnswerList.verify|verify} messages.
+             * Encodes the specified ResponseBatch message. Does not implicitly {@link quorate.member.ResponseBatch.verify|verify} messages.
              * @function encode
-             * @memberof quorate.member.AnswerList
+             * @memberof quorate.member.ResponseBatch
              * @static
-             * @param {quorate.member.AnswerList.$Properties} message AnswerList message or plain object to encode
+             * @param {quorate.member.ResponseBatch.$Properties} message ResponseBatch message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            AnswerList.encode = function (message, writer, _depth) {
+            ResponseBatch.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.answers != null && message.answers.length)
-                    for (let i = 0; i < message.answers.length; ++i)
-                        $root.quorate.member.Answer.encode(message.answers[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.responses != null && message.responses.length)
+                    for (let i = 0; i < message.responses.length; ++i)
+                        $root.quorate.member.CallResponse.encode(message.responses[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.leader != null && $Object.hasOwnProperty.call(message, "leader") && message.leader !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.leader);
                 if (message.boot != null && $Object.hasOwnProperty.call(message, "boot") && (typeof message.boot === "object" ? message.boot.low || message.boot.high : message.boot !== 0))
@@ -6286,17 +6286,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes an AnswerList message from the specified reader or buffer.
+             * Decodes a ResponseBatch message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.member.AnswerList
+             * @memberof quorate.member.ResponseBatch
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.AnswerList & quorate.member.AnswerList.$Shape} AnswerList
+             * @returns {quorate.member.ResponseBatch & quorate.member.ResponseBatch.$Shape} ResponseBatch
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            AnswerList.decode = function (reader, length, _end, _depth, _target) {
+            ResponseBatch.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -6313,7 +6313,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.member.AnswerList();
+                message = _target || new $root.quorate.member.ResponseBatch();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -6326,9 +6326,9 @@ export const quorate = $root.quorate = (() => {
                     case 1: {
                             if (wireType !== 2)
                                 break;
-                            if (!(message.answers && message.answers.length))
-                                message.answers = [];
-                            message.answers.push($root.quorate.member.Answer.decode(reader, reader.size(), $undefined, _depth + 1));
+                            if (!(message.responses && message.responses.length))
+                                message.responses = [];
+                            message.responses.push($root.quorate.member.CallResponse.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 2: {
@@ -6384,7 +6384,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return AnswerList;
+            return ResponseBatch;
         })();
 
         member.Identity = (function() {
@@ -7117,40 +7117,40 @@ export const quorate = $root.quorate = (() => {
             return HardState;
         })();
 
-        member.Founder = (function() {
+        member.InitialMember = (function() {
 
             /**
-             * Properties of a Founder.
-             * @typedef {Object} quorate.member.Founder.$Properties
-             * @property {string|null} [name] Founder name
-             * @property {string|null} [object] Founder object
-             * @property {string|null} [region] Founder region
-             * @property {string|null} [clientUrl] Founder clientUrl
+             * Properties of an InitialMember.
+             * @typedef {Object} quorate.member.InitialMember.$Properties
+             * @property {string|null} [name] InitialMember name
+             * @property {string|null} [object] InitialMember object
+             * @property {string|null} [region] InitialMember region
+             * @property {string|null} [clientUrl] InitialMember clientUrl
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of a Founder.
+             * Properties of an InitialMember.
              * @memberof quorate.member
-             * @interface IFounder
-             * @augments quorate.member.Founder.$Properties
-             * @deprecated Use quorate.member.Founder.$Properties instead.
+             * @interface IInitialMember
+             * @augments quorate.member.InitialMember.$Properties
+             * @deprecated Use quorate.member.InitialMember.$Properties instead.
              */
 
             /**
-             * Shape of a Founder.
-             * @typedef {quorate.member.Founder.$Properties} quorate.member.Founder.$Shape
+             * Shape of an InitialMember.
+             * @typedef {quorate.member.InitialMember.$Properties} quorate.member.InitialMember.$Shape
              */
 
             /**
-             * Constructs a new Founder.
+             * Constructs a new InitialMember.
              * @memberof quorate.member
-             * @classdesc Represents a Founder.
+             * @classdesc Represents an InitialMember.
              * @constructor
-             * @param {quorate.member.Founder.$Properties=} [properties] Properties to set
+             * @param {quorate.member.InitialMember.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const Founder = function (properties) {
+            const InitialMember = function (properties) {
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -7158,47 +7158,47 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Founder name.
+             * InitialMember name.
              * @member {string} name
-             * @memberof quorate.member.Founder
+             * @memberof quorate.member.InitialMember
              * @instance
              */
-            Founder.prototype.name = "";
+            InitialMember.prototype.name = "";
 
             /**
-             * Founder object.
+             * InitialMember object.
              * @member {string} object
-             * @memberof quorate.member.Founder
+             * @memberof quorate.member.InitialMember
              * @instance
              */
-            Founder.prototype.object = "";
+            InitialMember.prototype.object = "";
 
             /**
-             * Founder region.
+             * InitialMember region.
              * @member {string} region
-             * @memberof quorate.member.Founder
+             * @memberof quorate.member.InitialMember
              * @instance
              */
-            Founder.prototype.region = "";
+            InitialMember.prototype.region = "";
 
             /**
-             * Founder clientUrl.
+             * InitialMember clientUrl.
              * @member {string} clientUrl
-             * @memberof quorate.member.Founder
+             * @memberof quorate.member.InitialMember
              * @instance
              */
-            Founder.prototype.clientUrl = "";
+            InitialMember.prototype.clientUrl = "";
 
             /**
-             * Encodes the specified Founder message. Does not implicitly {@link quorate.member.Founder.verify|verify} messages.
+             * Encodes the specified InitialMember message. Does not implicitly {@link quorate.member.InitialMember.verify|verify} messages.
              * @function encode
-             * @memberof quorate.member.Founder
+             * @memberof quorate.member.InitialMember
              * @static
-             * @param {quorate.member.Founder.$Properties} message Founder message or plain object to encode
+             * @param {quorate.member.InitialMember.$Properties} message InitialMember message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            Founder.encode = function (message, writer, _depth) {
+            InitialMember.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -7220,17 +7220,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes a Founder message from the specified reader or buffer.
+             * Decodes an InitialMember message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.member.Founder
+             * @memberof quorate.member.InitialMember
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.Founder & quorate.member.Founder.$Shape} Founder
+             * @returns {quorate.member.InitialMember & quorate.member.InitialMember.$Shape} InitialMember
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            Founder.decode = function (reader, length, _end, _depth, _target) {
+            InitialMember.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -7247,7 +7247,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.member.Founder();
+                message = _target || new $root.quorate.member.InitialMember();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -7310,7 +7310,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return Founder;
+            return InitialMember;
         })();
 
         member.CreateRequest = (function() {
@@ -7319,7 +7319,7 @@ export const quorate = $root.quorate = (() => {
              * Properties of a CreateRequest.
              * @typedef {Object} quorate.member.CreateRequest.$Properties
              * @property {string|null} [cluster] CreateRequest cluster
-             * @property {Array.<quorate.member.Founder.$Properties>|null} [founders] CreateRequest founders
+             * @property {Array.<quorate.member.InitialMember.$Properties>|null} [initialMembers] CreateRequest initialMembers
              * @property {quorate.member.Restored.$Properties|null} [restored] CreateRequest restored
              * @property {number|Long|null} [id] CreateRequest id
              * @property {number|Long|null} [generation] CreateRequest generation
@@ -7348,7 +7348,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const CreateRequest = function (properties) {
-                this.founders = [];
+                this.initialMembers = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -7364,12 +7364,12 @@ export const quorate = $root.quorate = (() => {
             CreateRequest.prototype.cluster = "";
 
             /**
-             * CreateRequest founders.
-             * @member {Array.<quorate.member.Founder.$Properties>} founders
+             * CreateRequest initialMembers.
+             * @member {Array.<quorate.member.InitialMember.$Properties>} initialMembers
              * @memberof quorate.member.CreateRequest
              * @instance
              */
-            CreateRequest.prototype.founders = $util.emptyArray;
+            CreateRequest.prototype.initialMembers = $util.emptyArray;
 
             /**
              * CreateRequest restored.
@@ -7413,9 +7413,9 @@ export const quorate = $root.quorate = (() => {
                     throw $Error("max depth exceeded");
                 if (message.cluster != null && $Object.hasOwnProperty.call(message, "cluster") && message.cluster !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.cluster);
-                if (message.founders != null && message.founders.length)
-                    for (let i = 0; i < message.founders.length; ++i)
-                        $root.quorate.member.Founder.encode(message.founders[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.initialMembers != null && message.initialMembers.length)
+                    for (let i = 0; i < message.initialMembers.length; ++i)
+                        $root.quorate.member.InitialMember.encode(message.initialMembers[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.restored != null && $Object.hasOwnProperty.call(message, "restored"))
                     $root.quorate.member.Restored.encode(message.restored, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.id != null && $Object.hasOwnProperty.call(message, "id") && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
@@ -7478,9 +7478,9 @@ export const quorate = $root.quorate = (() => {
                     case 2: {
                             if (wireType !== 2)
                                 break;
-                            if (!(message.founders && message.founders.length))
-                                message.founders = [];
-                            message.founders.push($root.quorate.member.Founder.decode(reader, reader.size(), $undefined, _depth + 1));
+                            if (!(message.initialMembers && message.initialMembers.length))
+                                message.initialMembers = [];
+                            message.initialMembers.push($root.quorate.member.InitialMember.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 20: {
@@ -8720,7 +8720,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<quorate.member.RaftMessage.$Properties>|null} [messages] PeerBatch messages
              * @property {quorate.member.Introduce.$Properties|null} [introduce] PeerBatch introduce
              * @property {quorate.member.SnapshotStep.$Properties|null} [snapshot] PeerBatch snapshot
-             * @property {quorate.member.Blank.$Properties|null} [blank] PeerBatch blank
+             * @property {quorate.member.Blank.$Properties|null} [uninitialized] PeerBatch uninitialized
              * @property {quorate.member.Sleep.$Properties|null} [sleep] PeerBatch sleep
              * @property {quorate.member.HashRequest.$Properties|null} [hash] PeerBatch hash
              * @property {quorate.member.Wipe.$Properties|null} [wipe] PeerBatch wipe
@@ -8730,7 +8730,7 @@ export const quorate = $root.quorate = (() => {
              * @property {string|null} [colo] PeerBatch colo
              * @property {quorate.member.Removal.$Properties|null} [removal] PeerBatch removal
              * @property {number|null} [knows] PeerBatch knows
-             * @property {"introduce"|"snapshot"|"blank"|"sleep"|"hash"|"wipe"} [ask] PeerBatch ask
+             * @property {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"} [ask] PeerBatch ask
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -8753,7 +8753,7 @@ export const quorate = $root.quorate = (() => {
              *   messages?: Array.<quorate.member.RaftMessage.$Shape>|null;
              *   introduce?: quorate.member.Introduce.$Shape|null;
              *   snapshot?: quorate.member.SnapshotStep.$Shape|null;
-             *   blank?: quorate.member.Blank.$Shape|null;
+             *   uninitialized?: quorate.member.Blank.$Shape|null;
              *   sleep?: quorate.member.Sleep.$Shape|null;
              *   hash?: quorate.member.HashRequest.$Shape|null;
              *   wipe?: quorate.member.Wipe.$Shape|null;
@@ -8765,7 +8765,7 @@ export const quorate = $root.quorate = (() => {
              *   knows?: number|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ ask?: undefined; introduce?: null; snapshot?: null; blank?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; blank?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; blank?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "blank"; introduce?: null; snapshot?: null; blank: quorate.member.Blank.$Shape; sleep?: null; hash?: null; wipe?: null }|{ ask?: "sleep"; introduce?: null; snapshot?: null; blank?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ ask?: "hash"; introduce?: null; snapshot?: null; blank?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ ask?: "wipe"; introduce?: null; snapshot?: null; blank?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
+             *   ({ ask?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.Blank.$Shape; sleep?: null; hash?: null; wipe?: null }|{ ask?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ ask?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ ask?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
              * )} quorate.member.PeerBatch.$Shape
              */
 
@@ -8850,12 +8850,12 @@ export const quorate = $root.quorate = (() => {
             PeerBatch.prototype.snapshot = null;
 
             /**
-             * PeerBatch blank.
-             * @member {quorate.member.Blank.$Properties|null|undefined} blank
+             * PeerBatch uninitialized.
+             * @member {quorate.member.Blank.$Properties|null|undefined} uninitialized
              * @memberof quorate.member.PeerBatch
              * @instance
              */
-            PeerBatch.prototype.blank = null;
+            PeerBatch.prototype.uninitialized = null;
 
             /**
              * PeerBatch sleep.
@@ -8934,12 +8934,12 @@ export const quorate = $root.quorate = (() => {
 
             /**
              * PeerBatch ask.
-             * @member {"introduce"|"snapshot"|"blank"|"sleep"|"hash"|"wipe"|undefined} ask
+             * @member {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|undefined} ask
              * @memberof quorate.member.PeerBatch
              * @instance
              */
             $Object.defineProperty(PeerBatch.prototype, "ask", {
-                get: $util.oneOfGetter($oneOfFields = ["introduce", "snapshot", "blank", "sleep", "hash", "wipe"]),
+                get: $util.oneOfGetter($oneOfFields = ["introduce", "snapshot", "uninitialized", "sleep", "hash", "wipe"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -8976,8 +8976,8 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.Introduce.encode(message.introduce, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                 if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
                     $root.quorate.member.SnapshotStep.encode(message.snapshot, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
-                if (message.blank != null && $Object.hasOwnProperty.call(message, "blank"))
-                    $root.quorate.member.Blank.encode(message.blank, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                if (message.uninitialized != null && $Object.hasOwnProperty.call(message, "uninitialized"))
+                    $root.quorate.member.Blank.encode(message.uninitialized, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.wantsSnapshot != null && $Object.hasOwnProperty.call(message, "wantsSnapshot") && message.wantsSnapshot !== false)
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.wantsSnapshot);
                 if (message.lease != null && $Object.hasOwnProperty.call(message, "lease"))
@@ -9110,8 +9110,8 @@ export const quorate = $root.quorate = (() => {
                     case 9: {
                             if (wireType !== 2)
                                 break;
-                            message.blank = $root.quorate.member.Blank.decode(reader, reader.size(), $undefined, _depth + 1, message.blank);
-                            message.ask = "blank";
+                            message.uninitialized = $root.quorate.member.Blank.decode(reader, reader.size(), $undefined, _depth + 1, message.uninitialized);
+                            message.ask = "uninitialized";
                             continue;
                         }
                     case 12: {
@@ -10209,39 +10209,39 @@ export const quorate = $root.quorate = (() => {
             return LeaseSleepMarker;
         })();
 
-        member.FounderStorages = (function() {
+        member.InitialMemberStorages = (function() {
 
             /**
-             * Properties of a FounderStorages.
-             * @typedef {Object} quorate.member.FounderStorages.$Properties
-             * @property {number|null} [version] FounderStorages version
-             * @property {Array.<number|Long>|null} [members] FounderStorages members
-             * @property {Array.<number|Long>|null} [storages] FounderStorages storages
+             * Properties of an InitialMemberStorages.
+             * @typedef {Object} quorate.member.InitialMemberStorages.$Properties
+             * @property {number|null} [version] InitialMemberStorages version
+             * @property {Array.<number|Long>|null} [members] InitialMemberStorages members
+             * @property {Array.<number|Long>|null} [storages] InitialMemberStorages storages
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of a FounderStorages.
+             * Properties of an InitialMemberStorages.
              * @memberof quorate.member
-             * @interface IFounderStorages
-             * @augments quorate.member.FounderStorages.$Properties
-             * @deprecated Use quorate.member.FounderStorages.$Properties instead.
+             * @interface IInitialMemberStorages
+             * @augments quorate.member.InitialMemberStorages.$Properties
+             * @deprecated Use quorate.member.InitialMemberStorages.$Properties instead.
              */
 
             /**
-             * Shape of a FounderStorages.
-             * @typedef {quorate.member.FounderStorages.$Properties} quorate.member.FounderStorages.$Shape
+             * Shape of an InitialMemberStorages.
+             * @typedef {quorate.member.InitialMemberStorages.$Properties} quorate.member.InitialMemberStorages.$Shape
              */
 
             /**
-             * Constructs a new FounderStorages.
+             * Constructs a new InitialMemberStorages.
              * @memberof quorate.member
-             * @classdesc Represents a FounderStorages.
+             * @classdesc Represents an InitialMemberStorages.
              * @constructor
-             * @param {quorate.member.FounderStorages.$Properties=} [properties] Properties to set
+             * @param {quorate.member.InitialMemberStorages.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const FounderStorages = function (properties) {
+            const InitialMemberStorages = function (properties) {
                 this.members = [];
                 this.storages = [];
                 if (properties)
@@ -10251,39 +10251,39 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * FounderStorages version.
+             * InitialMemberStorages version.
              * @member {number} version
-             * @memberof quorate.member.FounderStorages
+             * @memberof quorate.member.InitialMemberStorages
              * @instance
              */
-            FounderStorages.prototype.version = 0;
+            InitialMemberStorages.prototype.version = 0;
 
             /**
-             * FounderStorages members.
+             * InitialMemberStorages members.
              * @member {Array.<number|Long>} members
-             * @memberof quorate.member.FounderStorages
+             * @memberof quorate.member.InitialMemberStorages
              * @instance
              */
-            FounderStorages.prototype.members = $util.emptyArray;
+            InitialMemberStorages.prototype.members = $util.emptyArray;
 
             /**
-             * FounderStorages storages.
+             * InitialMemberStorages storages.
              * @member {Array.<number|Long>} storages
-             * @memberof quorate.member.FounderStorages
+             * @memberof quorate.member.InitialMemberStorages
              * @instance
              */
-            FounderStorages.prototype.storages = $util.emptyArray;
+            InitialMemberStorages.prototype.storages = $util.emptyArray;
 
             /**
-             * Encodes the specified FounderStorages message. Does not implicitly {@link quorate.member.FounderStorages.verify|verify} messages.
+             * Encodes the specified InitialMemberStorages message. Does not implicitly {@link quorate.member.InitialMemberStorages.verify|verify} messages.
              * @function encode
-             * @memberof quorate.member.FounderStorages
+             * @memberof quorate.member.InitialMemberStorages
              * @static
-             * @param {quorate.member.FounderStorages.$Properties} message FounderStorages message or plain object to encode
+             * @param {quorate.member.InitialMemberStorages.$Properties} message InitialMemberStorages message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            FounderStorages.encode = function (message, writer, _depth) {
+            InitialMemberStorages.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -10303,17 +10303,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes a FounderStorages message from the specified reader or buffer.
+             * Decodes an InitialMemberStorages message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.member.FounderStorages
+             * @memberof quorate.member.InitialMemberStorages
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.FounderStorages & quorate.member.FounderStorages.$Shape} FounderStorages
+             * @returns {quorate.member.InitialMemberStorages & quorate.member.InitialMemberStorages.$Shape} InitialMemberStorages
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            FounderStorages.decode = function (reader, length, _end, _depth, _target) {
+            InitialMemberStorages.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -10330,7 +10330,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.member.FounderStorages();
+                message = _target || new $root.quorate.member.InitialMemberStorages();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -10394,7 +10394,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return FounderStorages;
+            return InitialMemberStorages;
         })();
 
         member.PastCommits = (function() {
@@ -12969,54 +12969,54 @@ export const quorate = $root.quorate = (() => {
             return Sleep;
         })();
 
-        member.PeerAnswer = (function() {
+        member.PeerResponse = (function() {
 
             /**
-             * Properties of a PeerAnswer.
-             * @typedef {Object} quorate.member.PeerAnswer.$Properties
-             * @property {number|null} [version] PeerAnswer version
-             * @property {number|Long|null} [boot] PeerAnswer boot
-             * @property {number|Long|null} [from] PeerAnswer from
-             * @property {Array.<quorate.member.RaftMessage.$Properties>|null} [messages] PeerAnswer messages
-             * @property {string|null} [refused] PeerAnswer refused
-             * @property {boolean|null} [blank] PeerAnswer blank
-             * @property {quorate.member.SnapshotProgress.$Properties|null} [snapshot] PeerAnswer snapshot
-             * @property {boolean|null} [wantsSnapshot] PeerAnswer wantsSnapshot
-             * @property {boolean|null} [noState] PeerAnswer noState
-             * @property {boolean|null} [asleep] PeerAnswer asleep
-             * @property {quorate.member.LeaseMessage.$Properties|null} [lease] PeerAnswer lease
-             * @property {number|Long|null} [incarnation] PeerAnswer incarnation
-             * @property {quorate.member.RemovedMember.$Properties|null} [removedMember] PeerAnswer removedMember
-             * @property {quorate.member.Removal.$Properties|null} [removal] PeerAnswer removal
-             * @property {number|Long|null} [storage] PeerAnswer storage
-             * @property {string|null} [colo] PeerAnswer colo
-             * @property {quorate.member.HashResponse.$Properties|null} [hash] PeerAnswer hash
-             * @property {number|null} [knows] PeerAnswer knows
+             * Properties of a PeerResponse.
+             * @typedef {Object} quorate.member.PeerResponse.$Properties
+             * @property {number|null} [version] PeerResponse version
+             * @property {number|Long|null} [boot] PeerResponse boot
+             * @property {number|Long|null} [from] PeerResponse from
+             * @property {Array.<quorate.member.RaftMessage.$Properties>|null} [messages] PeerResponse messages
+             * @property {string|null} [refused] PeerResponse refused
+             * @property {boolean|null} [uninitialized] PeerResponse uninitialized
+             * @property {quorate.member.SnapshotProgress.$Properties|null} [snapshot] PeerResponse snapshot
+             * @property {boolean|null} [wantsSnapshot] PeerResponse wantsSnapshot
+             * @property {boolean|null} [noState] PeerResponse noState
+             * @property {boolean|null} [asleep] PeerResponse asleep
+             * @property {quorate.member.LeaseMessage.$Properties|null} [lease] PeerResponse lease
+             * @property {number|Long|null} [incarnation] PeerResponse incarnation
+             * @property {quorate.member.RemovedMember.$Properties|null} [removedMember] PeerResponse removedMember
+             * @property {quorate.member.Removal.$Properties|null} [removal] PeerResponse removal
+             * @property {number|Long|null} [storage] PeerResponse storage
+             * @property {string|null} [colo] PeerResponse colo
+             * @property {quorate.member.HashResponse.$Properties|null} [hash] PeerResponse hash
+             * @property {number|null} [knows] PeerResponse knows
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of a PeerAnswer.
+             * Properties of a PeerResponse.
              * @memberof quorate.member
-             * @interface IPeerAnswer
-             * @augments quorate.member.PeerAnswer.$Properties
-             * @deprecated Use quorate.member.PeerAnswer.$Properties instead.
+             * @interface IPeerResponse
+             * @augments quorate.member.PeerResponse.$Properties
+             * @deprecated Use quorate.member.PeerResponse.$Properties instead.
              */
 
             /**
-             * Shape of a PeerAnswer.
-             * @typedef {quorate.member.PeerAnswer.$Properties} quorate.member.PeerAnswer.$Shape
+             * Shape of a PeerResponse.
+             * @typedef {quorate.member.PeerResponse.$Properties} quorate.member.PeerResponse.$Shape
              */
 
             /**
-             * Constructs a new PeerAnswer.
+             * Constructs a new PeerResponse.
              * @memberof quorate.member
-             * @classdesc Represents a PeerAnswer.
+             * @classdesc Represents a PeerResponse.
              * @constructor
-             * @param {quorate.member.PeerAnswer.$Properties=} [properties] Properties to set
+             * @param {quorate.member.PeerResponse.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const PeerAnswer = function (properties) {
+            const PeerResponse = function (properties) {
                 this.messages = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
@@ -13025,168 +13025,168 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * PeerAnswer version.
+             * PeerResponse version.
              * @member {number} version
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.version = 0;
+            PeerResponse.prototype.version = 0;
 
             /**
-             * PeerAnswer boot.
+             * PeerResponse boot.
              * @member {number|Long} boot
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.boot = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            PeerResponse.prototype.boot = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * PeerAnswer from.
+             * PeerResponse from.
              * @member {number|Long} from
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.from = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            PeerResponse.prototype.from = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * PeerAnswer messages.
+             * PeerResponse messages.
              * @member {Array.<quorate.member.RaftMessage.$Properties>} messages
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.messages = $util.emptyArray;
+            PeerResponse.prototype.messages = $util.emptyArray;
 
             /**
-             * PeerAnswer refused.
+             * PeerResponse refused.
              * @member {string} refused
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.refused = "";
+            PeerResponse.prototype.refused = "";
 
             /**
-             * PeerAnswer blank.
-             * @member {boolean} blank
-             * @memberof quorate.member.PeerAnswer
+             * PeerResponse uninitialized.
+             * @member {boolean} uninitialized
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.blank = false;
+            PeerResponse.prototype.uninitialized = false;
 
             /**
-             * PeerAnswer snapshot.
+             * PeerResponse snapshot.
              * @member {quorate.member.SnapshotProgress.$Properties|null|undefined} snapshot
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.snapshot = null;
+            PeerResponse.prototype.snapshot = null;
 
             /**
-             * PeerAnswer wantsSnapshot.
+             * PeerResponse wantsSnapshot.
              * @member {boolean} wantsSnapshot
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.wantsSnapshot = false;
+            PeerResponse.prototype.wantsSnapshot = false;
 
             /**
-             * PeerAnswer noState.
+             * PeerResponse noState.
              * @member {boolean} noState
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.noState = false;
+            PeerResponse.prototype.noState = false;
 
             /**
-             * PeerAnswer asleep.
+             * PeerResponse asleep.
              * @member {boolean} asleep
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.asleep = false;
+            PeerResponse.prototype.asleep = false;
 
             /**
-             * PeerAnswer lease.
+             * PeerResponse lease.
              * @member {quorate.member.LeaseMessage.$Properties|null|undefined} lease
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.lease = null;
+            PeerResponse.prototype.lease = null;
 
             /**
-             * PeerAnswer incarnation.
+             * PeerResponse incarnation.
              * @member {number|Long} incarnation
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.incarnation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            PeerResponse.prototype.incarnation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * PeerAnswer removedMember.
+             * PeerResponse removedMember.
              * @member {quorate.member.RemovedMember.$Properties|null|undefined} removedMember
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.removedMember = null;
+            PeerResponse.prototype.removedMember = null;
 
             /**
-             * PeerAnswer removal.
+             * PeerResponse removal.
              * @member {quorate.member.Removal.$Properties|null|undefined} removal
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.removal = null;
+            PeerResponse.prototype.removal = null;
 
             /**
-             * PeerAnswer storage.
+             * PeerResponse storage.
              * @member {number|Long|null|undefined} storage
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.storage = null;
+            PeerResponse.prototype.storage = null;
 
             /**
-             * PeerAnswer colo.
+             * PeerResponse colo.
              * @member {string} colo
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.colo = "";
+            PeerResponse.prototype.colo = "";
 
             /**
-             * PeerAnswer hash.
+             * PeerResponse hash.
              * @member {quorate.member.HashResponse.$Properties|null|undefined} hash
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.hash = null;
+            PeerResponse.prototype.hash = null;
 
             /**
-             * PeerAnswer knows.
+             * PeerResponse knows.
              * @member {number} knows
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerAnswer.prototype.knows = 0;
+            PeerResponse.prototype.knows = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
-            $Object.defineProperty(PeerAnswer.prototype, "_storage", {
+            $Object.defineProperty(PeerResponse.prototype, "_storage", {
                 get: $util.oneOfGetter($oneOfFields = ["storage"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
             /**
-             * Encodes the specified PeerAnswer message. Does not implicitly {@link quorate.member.PeerAnswer.verify|verify} messages.
+             * Encodes the specified PeerResponse message. Does not implicitly {@link quorate.member.PeerResponse.verify|verify} messages.
              * @function encode
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @static
-             * @param {quorate.member.PeerAnswer.$Properties} message PeerAnswer message or plain object to encode
+             * @param {quorate.member.PeerResponse.$Properties} message PeerResponse message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            PeerAnswer.encode = function (message, writer, _depth) {
+            PeerResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -13204,8 +13204,8 @@ export const quorate = $root.quorate = (() => {
                         $root.quorate.member.RaftMessage.encode(message.messages[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.refused != null && $Object.hasOwnProperty.call(message, "refused") && message.refused !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.refused);
-                if (message.blank != null && $Object.hasOwnProperty.call(message, "blank") && message.blank !== false)
-                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.blank);
+                if (message.uninitialized != null && $Object.hasOwnProperty.call(message, "uninitialized") && message.uninitialized !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.uninitialized);
                 if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
                     $root.quorate.member.SnapshotProgress.encode(message.snapshot, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                 if (message.wantsSnapshot != null && $Object.hasOwnProperty.call(message, "wantsSnapshot") && message.wantsSnapshot !== false)
@@ -13237,17 +13237,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes a PeerAnswer message from the specified reader or buffer.
+             * Decodes a PeerResponse message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.member.PeerAnswer
+             * @memberof quorate.member.PeerResponse
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.PeerAnswer & quorate.member.PeerAnswer.$Shape} PeerAnswer
+             * @returns {quorate.member.PeerResponse & quorate.member.PeerResponse.$Shape} PeerResponse
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            PeerAnswer.decode = function (reader, length, _end, _depth, _target) {
+            PeerResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -13264,7 +13264,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.member.PeerAnswer();
+                message = _target || new $root.quorate.member.PeerResponse();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -13322,9 +13322,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.blank = value;
+                                message.uninitialized = value;
                             else
-                                delete message.blank;
+                                delete message.uninitialized;
                             continue;
                         }
                     case 7: {
@@ -13435,7 +13435,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return PeerAnswer;
+            return PeerResponse;
         })();
 
         member.HashRequest = (function() {

@@ -87,12 +87,12 @@ export const Taken: Message<Taken> = {
 
 export interface ServerMessage {
   readonly welcome?: Welcome
-  readonly answers: readonly Answer[]
+  readonly responses: readonly CallResponse[]
   readonly drain?: Drain
 }
 export const ServerMessage: Message<ServerMessage> = {
   welcome: [1, () => Welcome],
-  answers: [2, () => Answer, 'list'],
+  responses: [2, () => CallResponse, 'list'],
   drain: [3, () => Drain],
 }
 
@@ -107,7 +107,7 @@ export const Welcome: Message<Welcome> = {
   max_message_bytes: [3, 'uint32'],
 }
 
-export interface Answer {
+export interface CallResponse {
   readonly call: number
   readonly message: Uint8Array
   readonly partial: boolean
@@ -118,7 +118,7 @@ export interface Answer {
   readonly timing: string
   readonly reason: string
 }
-export const Answer: Message<Answer> = {
+export const CallResponse: Message<CallResponse> = {
   call: [1, 'uint32'],
   message: [2, 'bytes'],
   partial: [3, 'bool'],

@@ -498,8 +498,8 @@ export namespace quorate {
             /** ServerMessage welcome. */
             welcome?: (quorate.session.Welcome.$Properties|null);
 
-            /** ServerMessage answers. */
-            answers: quorate.session.Answer.$Properties[];
+            /** ServerMessage responses. */
+            responses: quorate.session.CallResponse.$Properties[];
 
             /** ServerMessage drain. */
             drain?: (quorate.session.Drain.$Properties|null);
@@ -531,8 +531,8 @@ export namespace quorate {
                 /** ServerMessage welcome */
                 welcome?: (quorate.session.Welcome.$Properties|null);
 
-                /** ServerMessage answers */
-                answers?: (quorate.session.Answer.$Properties[]|null);
+                /** ServerMessage responses */
+                responses?: (quorate.session.CallResponse.$Properties[]|null);
 
                 /** ServerMessage drain */
                 drain?: (quorate.session.Drain.$Properties|null);
@@ -615,108 +615,108 @@ export namespace quorate {
         }
 
         /**
-         * Properties of an Answer.
-         * @deprecated Use quorate.session.Answer.$Properties instead.
+         * Properties of a CallResponse.
+         * @deprecated Use quorate.session.CallResponse.$Properties instead.
          */
-        interface IAnswer extends quorate.session.Answer.$Properties {
+        interface ICallResponse extends quorate.session.CallResponse.$Properties {
         }
 
-        /** Represents an Answer. */
-        class Answer {
+        /** Represents a CallResponse. */
+        class CallResponse {
 
             /**
-             * Constructs a new Answer.
+             * Constructs a new CallResponse.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.session.Answer.$Properties);
+            constructor(properties?: quorate.session.CallResponse.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Answer call. */
+            /** CallResponse call. */
             call: number;
 
-            /** Answer message. */
+            /** CallResponse message. */
             message: Uint8Array;
 
-            /** Answer partial. */
+            /** CallResponse partial. */
             partial: boolean;
 
-            /** Answer more. */
+            /** CallResponse more. */
             more: boolean;
 
-            /** Answer code. */
+            /** CallResponse code. */
             code: number;
 
-            /** Answer text. */
+            /** CallResponse text. */
             text: string;
 
-            /** Answer unknown. */
+            /** CallResponse unknown. */
             unknown: boolean;
 
-            /** Answer timing. */
+            /** CallResponse timing. */
             timing: string;
 
-            /** Answer reason. */
+            /** CallResponse reason. */
             reason: string;
 
             /**
-             * Encodes the specified Answer message. Does not implicitly {@link quorate.session.Answer.verify|verify} messages.
-             * @param message Answer message or plain object to encode
+             * Encodes the specified CallResponse message. Does not implicitly {@link quorate.session.CallResponse.verify|verify} messages.
+             * @param message CallResponse message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.session.Answer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.session.CallResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes an Answer message from the specified reader or buffer.
+             * Decodes a CallResponse message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.session.Answer & quorate.session.Answer.$Shape} Answer
+             * @returns {quorate.session.CallResponse & quorate.session.CallResponse.$Shape} CallResponse
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.session.Answer & quorate.session.Answer.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.session.CallResponse & quorate.session.CallResponse.$Shape;
         }
 
-        namespace Answer {
+        namespace CallResponse {
 
-            /** Properties of an Answer. */
+            /** Properties of a CallResponse. */
             interface $Properties {
 
-                /** Answer call */
+                /** CallResponse call */
                 call?: (number|null);
 
-                /** Answer message */
+                /** CallResponse message */
                 message?: (Uint8Array|null);
 
-                /** Answer partial */
+                /** CallResponse partial */
                 partial?: (boolean|null);
 
-                /** Answer more */
+                /** CallResponse more */
                 more?: (boolean|null);
 
-                /** Answer code */
+                /** CallResponse code */
                 code?: (number|null);
 
-                /** Answer text */
+                /** CallResponse text */
                 text?: (string|null);
 
-                /** Answer unknown */
+                /** CallResponse unknown */
                 unknown?: (boolean|null);
 
-                /** Answer timing */
+                /** CallResponse timing */
                 timing?: (string|null);
 
-                /** Answer reason */
+                /** CallResponse reason */
                 reason?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of an Answer. */
-            type $Shape = quorate.session.Answer.$Properties;
+            /** Shape of a CallResponse. */
+            type $Shape = quorate.session.CallResponse.$Properties;
         }
 
         /**

@@ -1276,7 +1276,7 @@ export const quorate = $root.quorate = (() => {
              * Properties of a ServerMessage.
              * @typedef {Object} quorate.session.ServerMessage.$Properties
              * @property {quorate.session.Welcome.$Properties|null} [welcome] ServerMessage welcome
-             * @property {Array.<quorate.session.Answer.$Properties>|null} [answers] ServerMessage answers
+             * @property {Array.<quorate.session.CallResponse.$Properties>|null} [responses] ServerMessage responses
              * @property {quorate.session.Drain.$Properties|null} [drain] ServerMessage drain
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -1303,7 +1303,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const ServerMessage = function (properties) {
-                this.answers = [];
+                this.responses = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1319,12 +1319,12 @@ export const quorate = $root.quorate = (() => {
             ServerMessage.prototype.welcome = null;
 
             /**
-             * ServerMessage answers.
-             * @member {Array.<quorate.session.Answer.$Properties>} answers
+             * ServerMessage responses.
+             * @member {Array.<quorate.session.CallResponse.$Properties>} responses
              * @memberof quorate.session.ServerMessage
              * @instance
              */
-            ServerMessage.prototype.answers = $util.emptyArray;
+            ServerMessage.prototype.responses = $util.emptyArray;
 
             /**
              * ServerMessage drain.
@@ -1352,9 +1352,9 @@ export const quorate = $root.quorate = (() => {
                     throw $Error("max depth exceeded");
                 if (message.welcome != null && $Object.hasOwnProperty.call(message, "welcome"))
                     $root.quorate.session.Welcome.encode(message.welcome, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
-                if (message.answers != null && message.answers.length)
-                    for (let i = 0; i < message.answers.length; ++i)
-                        $root.quorate.session.Answer.encode(message.answers[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.responses != null && message.responses.length)
+                    for (let i = 0; i < message.responses.length; ++i)
+                        $root.quorate.session.CallResponse.encode(message.responses[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.drain != null && $Object.hasOwnProperty.call(message, "drain"))
                     $root.quorate.session.Drain.encode(message.drain, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -1410,9 +1410,9 @@ export const quorate = $root.quorate = (() => {
                     case 2: {
                             if (wireType !== 2)
                                 break;
-                            if (!(message.answers && message.answers.length))
-                                message.answers = [];
-                            message.answers.push($root.quorate.session.Answer.decode(reader, reader.size(), $undefined, _depth + 1));
+                            if (!(message.responses && message.responses.length))
+                                message.responses = [];
+                            message.responses.push($root.quorate.session.CallResponse.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 3: {
@@ -1617,45 +1617,45 @@ export const quorate = $root.quorate = (() => {
             return Welcome;
         })();
 
-        session.Answer = (function() {
+        session.CallResponse = (function() {
 
             /**
-             * Properties of an Answer.
-             * @typedef {Object} quorate.session.Answer.$Properties
-             * @property {number|null} [call] Answer call
-             * @property {Uint8Array|null} [message] Answer message
-             * @property {boolean|null} [partial] Answer partial
-             * @property {boolean|null} [more] Answer more
-             * @property {number|null} [code] Answer code
-             * @property {string|null} [text] Answer text
-             * @property {boolean|null} [unknown] Answer unknown
-             * @property {string|null} [timing] Answer timing
-             * @property {string|null} [reason] Answer reason
+             * Properties of a CallResponse.
+             * @typedef {Object} quorate.session.CallResponse.$Properties
+             * @property {number|null} [call] CallResponse call
+             * @property {Uint8Array|null} [message] CallResponse message
+             * @property {boolean|null} [partial] CallResponse partial
+             * @property {boolean|null} [more] CallResponse more
+             * @property {number|null} [code] CallResponse code
+             * @property {string|null} [text] CallResponse text
+             * @property {boolean|null} [unknown] CallResponse unknown
+             * @property {string|null} [timing] CallResponse timing
+             * @property {string|null} [reason] CallResponse reason
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of an Answer.
+             * Properties of a CallResponse.
              * @memberof quorate.session
-             * @interface IAnswer
-             * @augments quorate.session.Answer.$Properties
-             * @deprecated Use quorate.session.Answer.$Properties instead.
+             * @interface ICallResponse
+             * @augments quorate.session.CallResponse.$Properties
+             * @deprecated Use quorate.session.CallResponse.$Properties instead.
              */
 
             /**
-             * Shape of an Answer.
-             * @typedef {quorate.session.Answer.$Properties} quorate.session.Answer.$Shape
+             * Shape of a CallResponse.
+             * @typedef {quorate.session.CallResponse.$Properties} quorate.session.CallResponse.$Shape
              */
 
             /**
-             * Constructs a new Answer.
+             * Constructs a new CallResponse.
              * @memberof quorate.session
-             * @classdesc Represents an Answer.
+             * @classdesc Represents a CallResponse.
              * @constructor
-             * @param {quorate.session.Answer.$Properties=} [properties] Properties to set
+             * @param {quorate.session.CallResponse.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const Answer = function (properties) {
+            const CallResponse = function (properties) {
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1663,87 +1663,87 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Answer call.
+             * CallResponse call.
              * @member {number} call
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @instance
              */
-            Answer.prototype.call = 0;
+            CallResponse.prototype.call = 0;
 
             /**
-             * Answer message.
+             * CallResponse message.
              * @member {Uint8Array} message
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @instance
              */
-            Answer.prototype.message = $util.newBuffer([]);
+            CallResponse.prototype.message = $util.newBuffer([]);
 
             /**
-             * Answer partial.
+             * CallResponse partial.
              * @member {boolean} partial
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @instance
              */
-            Answer.prototype.partial = false;
+            CallResponse.prototype.partial = false;
 
             /**
-             * Answer more.
+             * CallResponse more.
              * @member {boolean} more
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @instance
              */
-            Answer.prototype.more = false;
+            CallResponse.prototype.more = false;
 
             /**
-             * Answer code.
+             * CallResponse code.
              * @member {number} code
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @instance
              */
-            Answer.prototype.code = 0;
+            CallResponse.prototype.code = 0;
 
             /**
-             * Answer text.
+             * CallResponse text.
              * @member {string} text
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @instance
              */
-            Answer.prototype.text = "";
+            CallResponse.prototype.text = "";
 
             /**
-             * Answer unknown.
+             * CallResponse unknown.
              * @member {boolean} unknown
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @instance
              */
-            Answer.prototype.unknown = false;
+            CallResponse.prototype.unknown = false;
 
             /**
-             * Answer timing.
+             * CallResponse timing.
              * @member {string} timing
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @instance
              */
-            Answer.prototype.timing = "";
+            CallResponse.prototype.timing = "";
 
             /**
-             * Answer reason.
+             * CallResponse reason.
              * @member {string} reason
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @instance
              */
-            Answer.prototype.reason = "";
+            CallResponse.prototype.reason = "";
 
             /**
-             * Encodes the specified Answer message. Does not implicitly {@link quorate.session.Answer.verify|verify} messages.
+             * Encodes the specified CallResponse message. Does not implicitly {@link quorate.session.CallResponse.verify|verify} messages.
              * @function encode
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @static
-             * @param {quorate.session.Answer.$Properties} message Answer message or plain object to encode
+             * @param {quorate.session.CallResponse.$Properties} message CallResponse message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            Answer.encode = function (message, writer, _depth) {
+            CallResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -1775,17 +1775,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes an Answer message from the specified reader or buffer.
+             * Decodes a CallResponse message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.session.Answer
+             * @memberof quorate.session.CallResponse
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.session.Answer & quorate.session.Answer.$Shape} Answer
+             * @returns {quorate.session.CallResponse & quorate.session.CallResponse.$Shape} CallResponse
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            Answer.decode = function (reader, length, _end, _depth, _target) {
+            CallResponse.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -1802,7 +1802,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.session.Answer();
+                message = _target || new $root.quorate.session.CallResponse();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -1910,7 +1910,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return Answer;
+            return CallResponse;
         })();
 
         session.Drain = (function() {
