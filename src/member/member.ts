@@ -46,7 +46,7 @@ const Method = quorate.member.Method
 type Call = quorate.member.ICall
 const NOTHING = new Uint8Array(0)
 
-const NO_MEMBER_YET: State = { kind: 'blank' }
+const NO_MEMBER_YET: State = { kind: 'uninitialized' }
 
 /**
  * Milliseconds: until the next alarm of a member that has retired. What is due is for newer code,
@@ -278,7 +278,7 @@ export class Member {
     else if (state.kind === 'removed') reply(state.removed.call(call))
     else if (method === Method.CREATE) this.#bootstrap.create(body, reply)
     else if (method === Method.RESTORE) reply(this.#bootstrap.restore(body))
-    else if (state.kind === 'blank') reply(rejection(this.#unavailable()))
+    else if (state.kind === 'uninitialized') reply(rejection(this.#unavailable()))
     else if (method === Method.RECOVER)
       refusing(reply, () => this.#askToRecover(state, call, reply))
     else state.calls.handle(call, reply)

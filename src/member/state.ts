@@ -8,7 +8,7 @@ import type { CallResponse } from './turn/answer.ts'
 /** What an object is in this life of its memory. */
 export type State =
   /** The object has not been made a member. */
-  | { readonly kind: 'blank' }
+  | { readonly kind: 'uninitialized' }
   | Living
   /** The member was removed, or its cluster deleted: one row says so. */
   | { readonly kind: 'removed'; readonly removed: RemovedMember }

@@ -212,7 +212,7 @@ fuzz(
 
 function state(m1: ClusterMember): unknown {
   const seen = m1.instance.inspect()
-  if (seen.uninitialized) return 'blank'
+  if (seen.uninitialized) return 'uninitialized'
   const { term, role, commit, applied, lastIndex, revision, compactRevision, restoring } = seen
   return { term, role, commit, applied, lastIndex, revision, compactRevision, restoring }
 }

@@ -359,7 +359,7 @@ const { txnResponse } = fc.letrec<{
     fc
       .tuple(fc.oneof(rangeResponse, putResponse, deleteResponse), headerRevision)
       .map(([a, headerRevision]) => ({ ...a, headerRevision })),
-    tie('txnAnswer'),
+    tie('txnResponse'),
   ),
   txnResponse: fc.record({
     kind: fc.constant('txn' as const),

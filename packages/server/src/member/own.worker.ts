@@ -187,7 +187,8 @@ export class QuorateMember extends Member {
     else if (now - this.#time.since > STANDSTILL_MS) this.member?.end(CLOCK_PUT_BACK)
     await this.#open()
     const replica = this.member?.replica ?? null
-    if (replica === null) return { state: this.member?.membersVersion ? 'removed' : 'blank' }
+    if (replica === null)
+      return { state: this.member?.membersVersion ? 'removed' : 'uninitialized' }
     await this.#notePosition()
     const { identity, membership, ownMachine, leader, store } = replica
     return {

@@ -50,7 +50,7 @@ export async function tend(charge: Charge): Promise<void> {
       log('warn', 'the data-dir used by this member must be removed')
       return
     }
-    if (status?.state === 'blank' && mayMake) {
+    if (status?.state === 'uninitialized' && mayMake) {
       // Not awaited: it waits for absent members, and this one's position must be recorded
       // meanwhile.
       isMaking = true

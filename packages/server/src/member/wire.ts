@@ -12,7 +12,7 @@ export const ADDED = 'added-member'
 
 export interface Status {
   readonly state: /** It has not been made a member yet. */
-    | 'blank'
+    | 'uninitialized'
     /** It is one, and has no leader, or the others don't know where its clients reach it. */
     | 'starting'
     | 'ready'
