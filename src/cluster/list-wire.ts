@@ -12,12 +12,16 @@ import type {
 } from './list.ts'
 
 export function listToWire({ made, clusters, deleted }: ClusterList): quorate.member.IClusters {
-  return { made, clusters: clusters.map(recordToWire), deleted: deleted.map(deletedToWire) }
+  return {
+    lastGeneration: made,
+    clusters: clusters.map(recordToWire),
+    deleted: deleted.map(deletedToWire),
+  }
 }
 
 export function listFromWire(wire: quorate.member.IClusters): ClusterList {
   return {
-    made: toNumber(wire.made),
+    made: toNumber(wire.lastGeneration),
     clusters: (wire.clusters ?? []).map(recordFromWire),
     deleted: (wire.deleted ?? []).map(deletedFromWire),
   }
@@ -44,7 +48,7 @@ function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
     case 'make': {
       const { name, id, restored, initialMembers } = change
       return {
-        make: {
+        create: {
           name,
           id: fromU64(id),
           restored,
@@ -58,19 +62,21 @@ function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
       return { remove: change.name }
     case 'deletionRound': {
       const { generation, wiped, found, tries, next } = change
-      return { deletionRound: { generation, wiped: [...wiped], found: [...found], tries, next } }
+      return {
+        deletionRound: { generation, wiped: [...wiped], found: [...found], attempts: tries, next },
+      }
     }
   }
 }
 
 /** A change that this code does not know makes nothing, and so does nothing. */
 export function listChangeFromWire(wire: quorate.member.IClusterChange): ListChange {
-  if (wire.make) {
-    const { name, id, restored, initialMembers } = recordFromWire(wire.make)
+  if (wire.create) {
+    const { name, id, restored, initialMembers } = recordFromWire(wire.create)
     return { kind: 'make', name, id, restored, initialMembers }
   }
   if (wire.deletionRound) {
-    const { generation, wiped, found, tries, next } = wire.deletionRound
+    const { generation, wiped, found, attempts: tries, next } = wire.deletionRound
     const numbers = { generation: toNumber(generation), tries: tries ?? 0, next: toNumber(next) }
     return { kind: 'deletionRound', ...numbers, wiped: wiped ?? [], found: found ?? [] }
   }
@@ -119,7 +125,14 @@ function deletedToWire({
   tries,
   next,
 }: DeletedCluster): quorate.member.IDeletedCluster {
-  return { name, generation, id: fromU64(id), objects: objects.map((o) => ({ ...o })), tries, next }
+  return {
+    name,
+    generation,
+    id: fromU64(id),
+    objects: objects.map((o) => ({ ...o })),
+    attempts: tries,
+    next,
+  }
 }
 
 function deletedFromWire(wire: quorate.member.IDeletedCluster): DeletedCluster {
@@ -128,7 +141,7 @@ function deletedFromWire(wire: quorate.member.IDeletedCluster): DeletedCluster {
     generation: toNumber(wire.generation),
     id: clusterId(toU64(wire.id)),
     objects: (wire.objects ?? []).map((o) => ({ object: o.object ?? '', wiped: o.wiped ?? false })),
-    tries: wire.tries ?? 0,
+    tries: wire.attempts ?? 0,
     next: toNumber(wire.next),
   }
 }

@@ -341,7 +341,7 @@ export class Member {
     if (batch === null)
       return PeerResponse.encode({
         version: WIRE_VERSION,
-        refused: 'bytes that are no batch',
+        rejection: 'bytes that are no batch',
       }).finish()
     if (this.#state.kind === 'removed') return this.#state.removed.peer(batch)
     this.#insistOnIncarnation()

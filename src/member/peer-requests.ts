@@ -32,10 +32,11 @@ function say(fields: PeerResponse): () => Uint8Array {
 /** Takes a request, in a turn. Returns the function that builds the answer after the turn. */
 export function answerPeer(owner: PeerRequestsOwner, batch: PeerBatch): () => Uint8Array {
   const { state, bootstrap, knows } = owner
-  if (state.kind === 'retired') return say({ refused: state.why })
+  if (state.kind === 'retired') return say({ rejection: state.why })
   if (batch.uninitialized)
-    return say({ uninitialized: state.kind !== 'living' && !bootstrap.creating, knows })
-  if (state.kind === 'living' && state.ending?.kind === 'removed') return say({ refused: 'leaves' })
+    return say({ uninitialized: state.kind !== 'living' && !bootstrap.creating, maxFormat: knows })
+  if (state.kind === 'living' && state.ending?.kind === 'removed')
+    return say({ rejection: 'leaves' })
   if (batch.wipe) return wipe(owner, batch.wipe)
   if (batch.introduce) return say(bootstrap.onIntroduction(batch.introduce))
   if (state.kind !== 'living') {
@@ -43,12 +44,12 @@ export function answerPeer(owner: PeerRequestsOwner, batch: PeerBatch): () => Ui
     if (batch.removal) removeStorageId(owner.sql)
     return say({
       uninitialized: true,
-      refused: UNINITIALIZED,
+      rejection: UNINITIALIZED,
       incarnation: fromU64(bootstrap.incarnation),
     })
   }
   const response = state.replica.inbox.onRequest(batch)
-  return typeof response === 'string' ? say({ refused: response }) : response
+  return typeof response === 'string' ? say({ rejection: response }) : response
 }
 
 /**
@@ -59,9 +60,9 @@ function wipe(owner: PeerRequestsOwner, deletion: quorate.member.IWipe): () => U
   const { state, sql } = owner
   if (state.kind !== 'living') owner.onWipedUninitialized(deletion)
   else if (toU64(deletion.cluster) === state.replica.identity.origin) owner.onRemoved('deleted')
-  else return say({ refused: 'belongs to another cluster' })
+  else return say({ rejection: 'belongs to another cluster' })
   return () => {
     const removedMember = loadRemovedMember(sql)
-    return say(removedMember === null ? { refused: 'leaves' } : { removedMember })()
+    return say(removedMember === null ? { rejection: 'leaves' } : { removedMember })()
   }
 }

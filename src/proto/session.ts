@@ -22,7 +22,7 @@ export interface Call {
   requireLeader: boolean
   login: number
   /** A KeyValue; empty: none. */
-  told: Uint8Array
+  resumeAfter: Uint8Array
   json: boolean
   ageMs: number
 }
@@ -80,7 +80,7 @@ function readCall(r: WireReader): Call {
     minRevision: 0,
     requireLeader: false,
     login: 0,
-    told: NOTHING,
+    resumeAfter: NOTHING,
     json: false,
     ageMs: 0,
   }
@@ -113,7 +113,7 @@ function readCall(r: WireReader): Call {
         call.login = r.uint32()
         break
       case (9 << 3) | BYTES:
-        call.told = r.bytes().slice()
+        call.resumeAfter = r.bytes().slice()
         break
       case (10 << 3) | VARINT:
         call.json = r.bool()

@@ -75,7 +75,7 @@ fuzz(
         ...(chance(5)
           ? { verified: { user: pick('', 'root', 'x'), revision: pick(0, 1, 99) } }
           : {}),
-        ...(chance(5) ? { closed: true } : {}),
+        ...(chance(5) ? { authRequired: true } : {}),
         timeoutMs: pick(0, 1, 50, 2 ** 32 - 1),
       }
       const what = `seed ${seed}, call ${i}: ${JSON.stringify({ ...made, body: Buffer.from(made.body ?? []).toString('hex'), requestId: Buffer.from(made.requestId ?? []).toString('hex') })}`
@@ -198,8 +198,8 @@ fuzz(
       const batch = PeerBatch.encode({ ...envelope, ...shapes[int(shapes.length)] }).finish()
       const body = chance(40) ? batch : mutator.bytes(batch)
       const response = quorate.member.PeerResponse.decode(m1.instance.peer(body))
-      if (response.refused === NO_BATCH) torn++
-      else if (response.refused !== '') refused++
+      if (response.rejection === NO_BATCH) torn++
+      else if (response.rejection !== '') refused++
       const what = `seed ${seed}, batch ${i}: ${Buffer.from(body).toString('hex')}`
       expect(m1.aborts, what).toEqual([])
     }

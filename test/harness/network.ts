@@ -63,7 +63,7 @@ interface Jam {
   readonly growth: number
 }
 
-type NodeIncarnation = NonNullable<SimNode['life']>
+type NodeIncarnation = NonNullable<SimNode['incarnation']>
 
 export class Network {
   weather: Weather = { ...FAIR }

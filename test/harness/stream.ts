@@ -5,7 +5,7 @@ import { violated } from './faults.ts'
 import type { Network } from './network.ts'
 import type { SimNode } from './node.ts'
 
-type NodeIncarnation = NonNullable<SimNode['life']>
+type NodeIncarnation = NonNullable<SimNode['incarnation']>
 
 /**
  * One way of a stream: in order, once. A blocked link holds it up; held up too long, the stream is

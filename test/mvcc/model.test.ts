@@ -102,7 +102,7 @@ describe('the store against a naive model of etcd', () => {
             } else expect(got).toEqual(want)
           } else if (step.do === 'txn') {
             const got = outcomeOf(() => finish(store.readTxn(step.request), step.rows))
-            expect('answer' in got ? got.response : got).toEqual(
+            expect('response' in got ? got.response : got).toEqual(
               errorShape(model.readTxn(step.request)),
             )
           } else if (step.do === 'hash') {

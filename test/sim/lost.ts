@@ -94,7 +94,7 @@ function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): 
     loop.run(loop.now + ms, done)
     if (!done()) violated(`${receiver.object} began anew, and ${what} within ${ms / 1000} s`)
   }
-  let response: Op['answer'] = null
+  let response: Op['response'] = null
   client.ask(
     { request: EVERYTHING, serializable: false, minRevision: 0 },
     receiver,
@@ -132,7 +132,7 @@ function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): 
 }
 
 /** As text, without what the judge has written himself. */
-function keptOf(response: Op['answer']): string {
+function keptOf(response: Op['response']): string {
   const kvs = response?.kind === 'range' ? response.kvs : []
   return JSON.stringify(kvs.filter(({ key }) => !OURS.includes(key)))
 }

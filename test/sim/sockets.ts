@@ -10,7 +10,7 @@ import { violated } from '../harness/faults.ts'
 import type { SimNode } from '../harness/node.ts'
 import { asJSON } from '../harness/watch-messages.ts'
 
-type NodeIncarnation = NonNullable<SimNode['life']>
+type NodeIncarnation = NonNullable<SimNode['incarnation']>
 
 export interface SocketOptions {
   readonly requireLeader: boolean

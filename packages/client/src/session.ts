@@ -220,7 +220,7 @@ export class Session {
     }
   }
 
-  #onResponse(answer: wire.Answer): void {
+  #onResponse(answer: wire.CallResponse): void {
     const { call: id, message, partial, more, code } = answer
     const call = this.#calls.get(id)
     // Nobody waits for it any more.
@@ -272,7 +272,7 @@ function nothing() {
 }
 
 export function rejectionOf(
-  error: Pick<wire.Answer, 'code' | 'text' | 'reason' | 'unknown'>,
+  error: Pick<wire.CallResponse, 'code' | 'text' | 'reason' | 'unknown'>,
 ): QuorateError {
   const { code, text, reason, unknown } = error
   return serverError(codeOf(code), text, reason, unknown ? 'unknown' : 'not done')

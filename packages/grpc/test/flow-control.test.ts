@@ -13,7 +13,10 @@ async function download(path: string, part: { more: true } | { partial: true }) 
   stream.removeAllListeners('data').end(frame(Buffer.alloc(0)))
   const call = await until(() => calls[0])
   const grants = () =>
-    messages.flatMap(({ hello, taken }) => [hello?.window, ...(taken ?? []).map((t) => t.bytes)])
+    messages.flatMap(({ hello, acks: taken }) => [
+      hello?.window,
+      ...(taken ?? []).map((t) => t.bytes),
+    ])
   const credit = () => grants().reduce((sum: number, bytes) => sum + (bytes ?? 0), 0)
   let sent = 0
   async function roundTrip(): Promise<number> {

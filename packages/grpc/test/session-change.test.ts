@@ -62,7 +62,7 @@ test.each(CHANGES)('when a session %s, an observer continues where it was', asyn
   first.respond({ message: etcd.LeaderResponse.encode({ kv }).finish(), more: true })
   change(first)
   const second = await until(() => calls[1])
-  expect(second.told).toEqual(Buffer.from(etcd.KeyValue.encode(kv).finish()))
+  expect(second.resumeAfter).toEqual(Buffer.from(etcd.KeyValue.encode(kv).finish()))
   expect(observer.stream.closed).toBe(false)
 })
 

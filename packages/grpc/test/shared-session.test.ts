@@ -42,7 +42,7 @@ const FLOODS: Record<string, (session: Session) => void> = {
     for (let i = 0; i < 200; i++) session.start({}, callerOf(`${i}`.padEnd(30_000, 'ÿ')))
   },
   'resumed observers of large values': (session) => {
-    for (let i = 0; i < 10; i++) session.start({ told: new Uint8Array(2 ** 20) }, callerOf())
+    for (let i = 0; i < 10; i++) session.start({ resumeAfter: new Uint8Array(2 ** 20) }, callerOf())
   },
 }
 

@@ -81,7 +81,7 @@ export class Access {
    * the token says so to the edge, which asks all members.
    */
   mayAsk(call: Pick<quorate.member.ICall, 'verified' | 'closed' | 'seen'>): boolean {
-    return !call.closed || call.verified != null || call.seen === true
+    return !call.authRequired || call.verified != null || call.tokenSeen === true
   }
 
   /**
@@ -159,7 +159,7 @@ export class Access {
    * In a closed deployment, refuses a caller who is no user, even while the cluster's auth is off.
    */
   admit(call: Credentials): void {
-    if (!call.closed) return
+    if (!call.authRequired) return
     const { store, cluster } = this.#owner
     if (!store.auth.enabled) {
       // A stranger must not learn which other clusters exist.

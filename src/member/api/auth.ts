@@ -156,7 +156,7 @@ export class AuthCalls {
     return encodeNamesResponse(this.#header(), names())
   }
 
-  #record(name: string, { closed }: Asker): Uint8Array {
+  #record(name: string, { authRequired: closed }: Asker): Uint8Array {
     const { auth } = this.#replica.store
     // A stranger to a closed deployment must not learn which other clusters exist. So a cluster
     // whose auth is off answers as one where no password is right.

@@ -138,7 +138,7 @@ export class Calls {
 
   /** The call with its request ID scoped to its caller, if the caller chose the ID. */
   #scoped(call: Call): Call {
-    if (!call.named) return call
+    if (!call.clientAssignedId) return call
     return { ...call, requestId: idOfNamed(call, this.#replica.access.nameIn(call)) }
   }
 
@@ -159,7 +159,7 @@ export class Calls {
   }
 
   #admit(call: Call, reply: Reply): void {
-    if (call.closed && ruleOf(call.method ?? Method.METHOD_UNSPECIFIED)?.strangers !== true) {
+    if (call.authRequired && ruleOf(call.method ?? Method.METHOD_UNSPECIFIED)?.strangers !== true) {
       this.#needState()
       this.#replica.access.admit(call)
     }
@@ -236,7 +236,7 @@ export class Calls {
    */
   refusesRoot(call: Call): EtcdError | null {
     try {
-      if (!call.closed) this.#replica.access.root(call)
+      if (!call.authRequired) this.#replica.access.root(call)
       return null
     } catch (e) {
       if (e instanceof EtcdError) return e
@@ -336,7 +336,7 @@ export class Calls {
     if (isStateRequest(request)) return null
     // An earlier attempt may still be applied, and only the log can order this one after it. A
     // caller can mark its own request IDs as retries at will, so that mark does not count.
-    if (writes.get(id) !== undefined || (call.retry && !call.named)) return null
+    if (writes.get(id) !== undefined || (call.retry && !call.clientAssignedId)) return null
     const may = permitsWrite(store, who ?? NOBODY, request)
     return may === AuthResult.Ok ? null : errorOf(flags.refuses(request) ?? may)
   }

@@ -23,7 +23,7 @@ const { Method } = quorate.member
 export function idOfNamed(call: quorate.member.ICall, user: string | null): Uint8Array {
   const method = call.method ?? Method.METHOD_UNSPECIFIED
   const content = contentOf(method, call.body ?? new Uint8Array(0))
-  const { asker, beside } = call
+  const { onBehalfOf: asker, extraParams: beside } = call
   const who = asker ? [asker.cluster ?? '', asker.user ?? ''] : user
   const digest = digestOfContent([idOfWrite(call), who, method, content, beside ?? ''])
   return digest.subarray(0, REQUEST_ID_BYTES)

@@ -58,7 +58,7 @@ export class Backups {
    */
   response(body: Uint8Array): CallResponse {
     const request = decodeMessage(quorate.member.BackupRequest, body)
-    const { cursor, sizes, hold, look, since, format } = request
+    const { cursor, sizes, hold, probe: look, since, format } = request
     if (look) return this.#look(logIndex(toNumber(since)))
     if (format !== BACKUP_FORMAT) throw Errors.versionMismatch()
     if (cursor.length === 0) return this.#begin()

@@ -244,7 +244,9 @@ export class CorruptionCheck {
         peer.asking = false
         peer.again = this.#host.ticks + HASH_ASK_TICKS
         const response =
-          typeof answer === 'string' || answer.refused || answer.uninitialized ? null : answer.hash
+          typeof answer === 'string' || answer.rejection || answer.uninitialized
+            ? null
+            : answer.hash
         if (response) this.#onResponse(look, peer, response)
         else if (++peer.failures >= HASH_FAILURES) peer.hash = null
         if (this.#look === look) this.#finish(look)

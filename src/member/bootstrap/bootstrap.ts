@@ -211,7 +211,7 @@ export class Bootstrap {
     }
     const cluster = toU64(step.cluster)
     if (
-      !step.begin ||
+      !step.start ||
       cluster === 0n ||
       cluster !== identity.origin ||
       !identity.restored ||
@@ -275,7 +275,7 @@ export class Bootstrap {
     }
     introduce(this.#ports, identity, membership, conf, peer, { storage }, (response) => {
       const found = response?.storage ?? null
-      if (response?.refused === '') done('introduced')
+      if (response?.rejection === '') done('introduced')
       else if (this.#owner.replica !== replica) done('unreachable')
       else if (found === null) clock.setTimer(INTRODUCE_RETRY_MS, again)
       else if (storage !== 0n || roster.isKnown(peer.id)) done('lost')
@@ -305,31 +305,31 @@ export class Bootstrap {
 
   /** The creator of a cluster says that this object is in it. */
   onIntroduction(wire: quorate.member.IIntroduce): PeerResponse {
-    if ((wire.format ?? 1) > this.#knows) return { refused: 'of a newer format' }
-    if (this.#creating) return { refused: 'makes a cluster itself' }
+    if ((wire.format ?? 1) > this.#knows) return { rejection: 'of a newer format' }
+    if (this.#creating) return { rejection: 'makes a cluster itself' }
     let made: ReturnType<typeof decodeIntroduction>
     try {
       made = decodeIntroduction(wire)
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
-      return { refused: e.message }
+      return { rejection: e.message }
     }
     const { identity, membership, conf } = made
     const { replica } = this.#owner
     if (replica !== null) {
       const same =
         replica.identity.cluster === identity.cluster && replica.identity.id === identity.id
-      return same ? {} : { refused: 'already belongs to a cluster' }
+      return same ? {} : { rejection: 'already belongs to a cluster' }
     }
     // An added member is addressed by its incarnation, an initial member by its storage.
     if (identity.incarnation === 0n) {
       const named = toU64(wire.storage)
       const own = this.#storageId(named === 0n)
-      if (named !== own) return { refused: 'another storage', storage: fromU64(own) }
-    } else if (identity.incarnation !== this.#incarnation) return { refused: 'another life' }
+      if (named !== own) return { rejection: 'another storage', storage: fromU64(own) }
+    } else if (identity.incarnation !== this.#incarnation) return { rejection: 'another life' }
     if (isStaged(this.#ports.sql)) {
       this.#staging.remove(() => {})
-      if (isStaged(this.#ports.sql)) return { refused: 'removes what a restore left' }
+      if (isStaged(this.#ports.sql)) return { rejection: 'removes what a restore left' }
     }
     initStorage(this.#ports.sql, identity, membership, conf)
     this.#logCreated(identity, membership)

@@ -128,7 +128,7 @@ function countVoters(
     }).finish()
     ports.transport.request(peer, body, PIPELINE_TIMEOUT_MS, (result) => {
       const response = result.ok ? peerResponse(result.body) : null
-      if (response !== null && !response.uninitialized && !response.refused) live++
+      if (response !== null && !response.uninitialized && !response.rejection) live++
       if (--waiting === 0) done(live, conf.voters.length)
     })
   }
@@ -202,7 +202,7 @@ export function recoveredToWire(r: Recovered): Uint8Array {
     cluster: fromU64(r.cluster),
     member: fromU64(r.member),
     revision: r.revision,
-    unsure: r.unsure,
+    unconfirmedEntries: r.unsure,
     lost: [...r.lost],
   }).finish()
 }

@@ -131,7 +131,7 @@ export function askUninitialized(
           )
       } else {
         const response = peerResponse(result.body)
-        format = Math.min(format, response?.knows || 1)
+        format = Math.min(format, response?.maxFormat || 1)
         if (!response?.uninitialized) {
           const why = `quorate: founder ${initialMember.name} already belongs to a cluster`
           problem = new EtcdError(Code.FailedPrecondition, why)

@@ -78,7 +78,7 @@ export class Staging {
     this.#stepped = this.#ports.clock.now()
     try {
       const step = decodeMessage(quorate.member.RestoreStep, body)
-      if (step.begin) return progress(this.#begin(step.id))
+      if (step.start) return progress(this.#begin(step.id))
       this.check(step.id)
       if (step.drop) return progress(dropBlocks(this.#ports.sql))
       const { sql } = this.#ports

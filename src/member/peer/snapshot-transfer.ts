@@ -138,7 +138,7 @@ export class SnapshotSender {
         else counts?.onFailure()
         if (this.#transfers.get(transfer.to) !== transfer) return
         const response = result.ok ? peerResponse(result.body) : null
-        if (response === null || response.refused || !response.snapshot) {
+        if (response === null || response.rejection || !response.snapshot) {
           transfer.failures++
           if (response !== null || transfer.failures > SNAPSHOT_MAX_RETRIES)
             this.#end(transfer, false)
@@ -178,7 +178,7 @@ export class SnapshotSender {
     }
     if (transfer.state === null) {
       const { meta, membership, flags, clusters } = this.#owner.meta()
-      const from = progress.nothing
+      const from = progress.empty
         ? null
         : {
             revision: revision(toNumber(progress.revision)),
@@ -248,7 +248,7 @@ export class SnapshotReceiver {
     const name = hexOf(id)
     if (!step.header?.length || !step.message) {
       return store.restoring
-        ? { nothing: true }
+        ? { empty: true }
         : { revision: store.revision, index: store.appliedIndex }
     }
     if (this.#last?.id === name && this.#last.done) return { done: true }

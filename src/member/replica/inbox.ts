@@ -30,14 +30,14 @@ const REMOVED = 'removed'
  */
 export class Inbox {
   readonly #host: ReplicaHost
-  readonly #owner: Pick<ReplicaOwner, 'blankPeer' | 'onRemoved'>
+  readonly #owner: Pick<ReplicaOwner, 'uninitializedPeer' | 'onRemoved'>
   readonly #format: ClusterFormat
   readonly #forwards: Forwards
   readonly #logger: Logger
 
   constructor(
     host: ReplicaHost,
-    owner: Pick<ReplicaOwner, 'blankPeer' | 'onRemoved'>,
+    owner: Pick<ReplicaOwner, 'uninitializedPeer' | 'onRemoved'>,
     format: ClusterFormat,
     forwards: Forwards,
     logger: Logger,
@@ -84,7 +84,7 @@ export class Inbox {
     const { colos, sleeper, leases, catchUp } = this.#host
     this.#onHeard(from)
     colos.onColo(from, said.colo)
-    this.#format.onHeard(from, said.knows)
+    this.#format.onHeard(from, said.maxFormat)
     const messages = (said.messages ?? []).map(messageFromWire)
     if (wakes || messages.length > 0 || said.wantsSnapshot) sleeper.onBatch(from, messages)
     for (const m of messages) if (m.from === from) this.#step(m)
@@ -101,7 +101,8 @@ export class Inbox {
     if (refused !== null) {
       const removal =
         refused === REMOVED ? this.#host.removalOf(clusterId(toU64(batch.cluster))) : null
-      return () => PeerResponse.encode({ ...this.#format.fields, refused, removal }).finish()
+      return () =>
+        PeerResponse.encode({ ...this.#format.fields, rejection: refused, removal }).finish()
     }
     const from = memberId(toU64(batch.from))
     if (batch.removal) {
@@ -165,7 +166,7 @@ export class Inbox {
       else if (peer !== undefined) this.#owner.uninitializedPeer(peer, this.#host.isKnown(from))
       return
     }
-    if (response.refused) {
+    if (response.rejection) {
       const { removedMember } = response
       if (removedMember?.deleted) {
         this.#owner.onRemoved('deleted')
@@ -192,7 +193,7 @@ export class Inbox {
       this.#logger.seldom(
         'warn',
         'refused by peer',
-        { peer, reason: response.refused },
+        { peer, reason: response.rejection },
         `refused by ${peer}`,
       )
       return

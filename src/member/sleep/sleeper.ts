@@ -305,7 +305,7 @@ export class Sleeper {
       this.#host.turn(() => {
         // A member that does not answer may be awake all the same.
         if (typeof response === 'string') done(response === TIMED_OUT ? 'awake' : 'gone')
-        else if (response.refused || response.uninitialized) done('gone')
+        else if (response.rejection || response.uninitialized) done('gone')
         else done(response.asleep ? 'asleep' : 'awake')
       }),
     )

@@ -64,7 +64,11 @@ export function changeToEntry(id: RequestId, change: MemberChange): ConfChange {
         }),
       )
     case 'refused':
-      return singleChange(ConfChangeType.UpdateNode, change.id, context({ refused: change.reason }))
+      return singleChange(
+        ConfChangeType.UpdateNode,
+        change.id,
+        context({ rejection: change.reason }),
+      )
   }
 }
 
@@ -87,7 +91,7 @@ function read(
   id: MemberId,
   wire: quorate.member.ConfChangeContext,
 ): MemberChange {
-  if (wire.refused !== 0) return { kind: 'refused', id, reason: wire.refused }
+  if (wire.rejection !== 0) return { kind: 'refused', id, reason: wire.rejection }
   if (wire.publish) {
     const { incarnation, clientURLs } = memberFromWire(wire.member ?? {})
     return { kind: 'publish', id, incarnation, voter: type === ConfChangeType.AddNode, clientURLs }

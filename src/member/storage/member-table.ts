@@ -173,7 +173,7 @@ export function loadIdentity(sql: Sql): Identity {
     restored: wire.restored,
     format: wire.format || 1,
     incarnation: toU64(wire.incarnation),
-    former: wire.former.map((f) => ({
+    former: wire.formerClusters.map((f) => ({
       cluster: clusterId(toU64(f.cluster)),
       unnotified: (f.unnotified ?? []).map(memberFromWire),
     })),

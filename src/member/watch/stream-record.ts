@@ -243,7 +243,7 @@ function readNumbers(attachment: Uint8Array): StreamNumbers {
 
 function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uint8Array {
   const { id, requireLeader, encoding, acks, who, principal } = identity
-  const { token, verified, closed } = who
+  const { token, verified, authRequired: closed } = who
   return wire
     .encode({
       id,
@@ -253,7 +253,7 @@ function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uin
       principal,
       user,
       nextId: fromI64(nextId),
-      closed: closed ?? false,
+      authRequired: closed ?? false,
       token: token ?? '',
       verifiedUser: verified?.user ?? '',
       verifiedRevision: verified?.revision ?? 0,
@@ -264,7 +264,7 @@ function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uin
 }
 
 function identityOf(stream: quorate.storage.WatchStream): StreamIdentity {
-  const { requireLeader, acks, principal, token, closed } = stream
+  const { requireLeader, acks, principal, token, authRequired: closed } = stream
   const verified = {
     user: stream.verifiedUser,
     revision: stream.verifiedRevision,

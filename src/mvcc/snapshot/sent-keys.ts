@@ -56,7 +56,7 @@ export function keysBehind(
     if (newest === null || isGone) continue
     writer.add(isInline(newest) ? newest : { ...newest, value: NOTHING }, NO_LINKS)
     sizes.push(newest.size)
-    older.push({ places: numbersOf(newest.older) })
+    older.push({ positions: numbersOf(newest.older) })
   }
   const isEnd = looked === page.length && ended
   const bytes = writer.length
@@ -106,7 +106,7 @@ function asOf(
 /** Writes the rows of keys that came in their order. */
 export function takeKeys(sql: Sql, { versions, sizes, older }: SentKeys): void {
   const keys = recordsOf(versions ?? NOTHING).map((record, i): Newest => {
-    const places = older?.[i]?.places ?? []
+    const places = older?.[i]?.positions ?? []
     return {
       ...versionOfRecord(record),
       size: sizes?.[i] ?? 0,

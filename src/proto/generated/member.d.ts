@@ -275,7 +275,7 @@ export namespace quorate {
             version: number;
 
             /** Clusters made. */
-            made: (number|Long);
+            lastGeneration: (number|Long);
 
             /** Clusters clusters. */
             clusters: quorate.member.ClusterRecord.$Properties[];
@@ -311,7 +311,7 @@ export namespace quorate {
                 version?: (number|null);
 
                 /** Clusters made */
-                made?: (number|Long|null);
+                lastGeneration?: (number|Long|null);
 
                 /** Clusters clusters */
                 clusters?: (quorate.member.ClusterRecord.$Properties[]|null);
@@ -446,7 +446,7 @@ export namespace quorate {
             objects: quorate.member.DeletedObject.$Properties[];
 
             /** DeletedCluster tries. */
-            tries: number;
+            attempts: number;
 
             /** DeletedCluster next. */
             next: (number|Long);
@@ -488,7 +488,7 @@ export namespace quorate {
                 objects?: (quorate.member.DeletedObject.$Properties[]|null);
 
                 /** DeletedCluster tries */
-                tries?: (number|null);
+                attempts?: (number|null);
 
                 /** DeletedCluster next */
                 next?: (number|Long|null);
@@ -584,7 +584,7 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
 
             /** ClusterChange make. */
-            make?: (quorate.member.ClusterRecord.$Properties|null);
+            create?: (quorate.member.ClusterRecord.$Properties|null);
 
             /** ClusterChange ready. */
             ready?: (number|Long|null);
@@ -623,7 +623,7 @@ export namespace quorate {
             interface $Properties {
 
                 /** ClusterChange make */
-                make?: (quorate.member.ClusterRecord.$Properties|null);
+                create?: (quorate.member.ClusterRecord.$Properties|null);
 
                 /** ClusterChange ready */
                 ready?: (number|Long|null);
@@ -643,13 +643,13 @@ export namespace quorate {
 
             /** Narrowed shape of a ClusterChange. */
             type $Shape = {
-              make?: quorate.member.ClusterRecord.$Shape|null;
+              create?: quorate.member.ClusterRecord.$Shape|null;
               ready?: number|Long|null;
               remove?: string|null;
               deletionRound?: quorate.member.DeletionRound.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ change?: undefined; make?: null; ready?: null; remove?: null; deletionRound?: null }|{ change?: "make"; make: quorate.member.ClusterRecord.$Shape; ready?: null; remove?: null; deletionRound?: null }|{ change?: "ready"; make?: null; ready: number|Long; remove?: null; deletionRound?: null }|{ change?: "remove"; make?: null; ready?: null; remove: string; deletionRound?: null }|{ change?: "deletionRound"; make?: null; ready?: null; remove?: null; deletionRound: quorate.member.DeletionRound.$Shape })
+              ({ change?: undefined; create?: null; ready?: null; remove?: null; deletionRound?: null }|{ change?: "make"; create: quorate.member.ClusterRecord.$Shape; ready?: null; remove?: null; deletionRound?: null }|{ change?: "ready"; create?: null; ready: number|Long; remove?: null; deletionRound?: null }|{ change?: "remove"; create?: null; ready?: null; remove: string; deletionRound?: null }|{ change?: "deletionRound"; create?: null; ready?: null; remove?: null; deletionRound: quorate.member.DeletionRound.$Shape })
             );
         }
 
@@ -682,7 +682,7 @@ export namespace quorate {
             found: string[];
 
             /** DeletionRound tries. */
-            tries: number;
+            attempts: number;
 
             /** DeletionRound next. */
             next: (number|Long);
@@ -721,7 +721,7 @@ export namespace quorate {
                 found?: (string[]|null);
 
                 /** DeletionRound tries */
-                tries?: (number|null);
+                attempts?: (number|null);
 
                 /** DeletionRound next */
                 next?: (number|Long|null);
@@ -883,7 +883,7 @@ export namespace quorate {
             revision: (number|Long);
 
             /** Recovered unsure. */
-            unsure: (number|Long);
+            unconfirmedEntries: (number|Long);
 
             /** Recovered lost. */
             lost: string[];
@@ -922,7 +922,7 @@ export namespace quorate {
                 revision?: (number|Long|null);
 
                 /** Recovered unsure */
-                unsure?: (number|Long|null);
+                unconfirmedEntries?: (number|Long|null);
 
                 /** Recovered lost */
                 lost?: (string[]|null);
@@ -1132,7 +1132,7 @@ export namespace quorate {
             requestId: Uint8Array;
 
             /** Call named. */
-            named: boolean;
+            clientAssignedId: boolean;
 
             /** Call retry. */
             retry: boolean;
@@ -1159,13 +1159,13 @@ export namespace quorate {
             verified?: (quorate.member.Verified.$Properties|null);
 
             /** Call closed. */
-            closed: boolean;
+            authRequired: boolean;
 
             /** Call network. */
             network: string;
 
             /** Call seen. */
-            seen: boolean;
+            tokenSeen: boolean;
 
             /** Call trace. */
             trace: string;
@@ -1174,10 +1174,10 @@ export namespace quorate {
             audited: boolean;
 
             /** Call asker. */
-            asker?: (quorate.member.Asker.$Properties|null);
+            onBehalfOf?: (quorate.member.Asker.$Properties|null);
 
             /** Call beside. */
-            beside: string;
+            extraParams: string;
 
             /** Call change. */
             change: string;
@@ -1216,7 +1216,7 @@ export namespace quorate {
                 requestId?: (Uint8Array|null);
 
                 /** Call named */
-                named?: (boolean|null);
+                clientAssignedId?: (boolean|null);
 
                 /** Call retry */
                 retry?: (boolean|null);
@@ -1243,13 +1243,13 @@ export namespace quorate {
                 verified?: (quorate.member.Verified.$Properties|null);
 
                 /** Call closed */
-                closed?: (boolean|null);
+                authRequired?: (boolean|null);
 
                 /** Call network */
                 network?: (string|null);
 
                 /** Call seen */
-                seen?: (boolean|null);
+                tokenSeen?: (boolean|null);
 
                 /** Call trace */
                 trace?: (string|null);
@@ -1258,10 +1258,10 @@ export namespace quorate {
                 audited?: (boolean|null);
 
                 /** Call asker */
-                asker?: (quorate.member.Asker.$Properties|null);
+                onBehalfOf?: (quorate.member.Asker.$Properties|null);
 
                 /** Call beside */
-                beside?: (string|null);
+                extraParams?: (string|null);
 
                 /** Call change */
                 change?: (string|null);
@@ -1369,7 +1369,7 @@ export namespace quorate {
             linearizable: boolean;
 
             /** BackupRequest look. */
-            look: boolean;
+            probe: boolean;
 
             /** BackupRequest since. */
             since: (number|Long);
@@ -1414,7 +1414,7 @@ export namespace quorate {
                 linearizable?: (boolean|null);
 
                 /** BackupRequest look */
-                look?: (boolean|null);
+                probe?: (boolean|null);
 
                 /** BackupRequest since */
                 since?: (number|Long|null);
@@ -1540,7 +1540,7 @@ export namespace quorate {
             id: Uint8Array;
 
             /** RestoreStep begin. */
-            begin: boolean;
+            start: boolean;
 
             /** RestoreStep write. */
             write?: (number|Long|null);
@@ -1591,7 +1591,7 @@ export namespace quorate {
                 id?: (Uint8Array|null);
 
                 /** RestoreStep begin */
-                begin?: (boolean|null);
+                start?: (boolean|null);
 
                 /** RestoreStep write */
                 write?: (number|Long|null);
@@ -1645,7 +1645,7 @@ export namespace quorate {
             more: boolean;
 
             /** RestoreProgress made. */
-            made: boolean;
+            created: boolean;
 
             /** RestoreProgress revision. */
             revision: (number|Long);
@@ -1684,7 +1684,7 @@ export namespace quorate {
                 more?: (boolean|null);
 
                 /** RestoreProgress made */
-                made?: (boolean|null);
+                created?: (boolean|null);
 
                 /** RestoreProgress revision */
                 revision?: (number|Long|null);
@@ -2575,7 +2575,7 @@ export namespace quorate {
             origin: (number|Long);
 
             /** Identity former. */
-            former: quorate.member.Former.$Properties[];
+            formerClusters: quorate.member.Former.$Properties[];
 
             /** Identity sum. */
             sum: Uint8Array;
@@ -2638,7 +2638,7 @@ export namespace quorate {
                 origin?: (number|Long|null);
 
                 /** Identity former */
-                former?: (quorate.member.Former.$Properties[]|null);
+                formerClusters?: (quorate.member.Former.$Properties[]|null);
 
                 /** Identity sum */
                 sum?: (Uint8Array|null);
@@ -3448,10 +3448,10 @@ export namespace quorate {
             removal?: (quorate.member.Removal.$Properties|null);
 
             /** PeerBatch knows. */
-            knows: number;
+            maxFormat: number;
 
             /** PeerBatch ask. */
-            ask?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe");
+            request?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe");
 
             /**
              * Encodes the specified PeerBatch message. Does not implicitly {@link quorate.member.PeerBatch.verify|verify} messages.
@@ -3529,10 +3529,10 @@ export namespace quorate {
                 removal?: (quorate.member.Removal.$Properties|null);
 
                 /** PeerBatch knows */
-                knows?: (number|null);
+                maxFormat?: (number|null);
 
                 /** PeerBatch ask */
-                ask?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe");
+                request?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3557,10 +3557,10 @@ export namespace quorate {
               lease?: quorate.member.LeaseMessage.$Shape|null;
               colo?: string|null;
               removal?: quorate.member.Removal.$Shape|null;
-              knows?: number|null;
+              maxFormat?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ ask?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.Blank.$Shape; sleep?: null; hash?: null; wipe?: null }|{ ask?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ ask?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ ask?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
+              ({ request?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.Blank.$Shape; sleep?: null; hash?: null; wipe?: null }|{ request?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ request?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ request?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
             );
         }
 
@@ -4844,7 +4844,7 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
 
             /** SnapshotProgress nothing. */
-            nothing: boolean;
+            empty: boolean;
 
             /** SnapshotProgress revision. */
             revision: (number|Long);
@@ -4886,7 +4886,7 @@ export namespace quorate {
             interface $Properties {
 
                 /** SnapshotProgress nothing */
-                nothing?: (boolean|null);
+                empty?: (boolean|null);
 
                 /** SnapshotProgress revision */
                 revision?: (number|Long|null);
@@ -5006,7 +5006,7 @@ export namespace quorate {
             messages: quorate.member.RaftMessage.$Properties[];
 
             /** PeerResponse refused. */
-            refused: string;
+            rejection: string;
 
             /** PeerResponse uninitialized. */
             uninitialized: boolean;
@@ -5045,7 +5045,7 @@ export namespace quorate {
             hash?: (quorate.member.HashResponse.$Properties|null);
 
             /** PeerResponse knows. */
-            knows: number;
+            maxFormat: number;
 
             /**
              * Encodes the specified PeerResponse message. Does not implicitly {@link quorate.member.PeerResponse.verify|verify} messages.
@@ -5084,7 +5084,7 @@ export namespace quorate {
                 messages?: (quorate.member.RaftMessage.$Properties[]|null);
 
                 /** PeerResponse refused */
-                refused?: (string|null);
+                rejection?: (string|null);
 
                 /** PeerResponse uninitialized */
                 uninitialized?: (boolean|null);
@@ -5123,7 +5123,7 @@ export namespace quorate {
                 hash?: (quorate.member.HashResponse.$Properties|null);
 
                 /** PeerResponse knows */
-                knows?: (number|null);
+                maxFormat?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5492,7 +5492,7 @@ export namespace quorate {
             term: (number|Long);
 
             /** LeaderEvent why. */
-            why: quorate.member.LeaderEvent.Why;
+            cause: quorate.member.LeaderEvent.Why;
 
             /** LeaderEvent member. */
             member: string;
@@ -5528,7 +5528,7 @@ export namespace quorate {
                 term?: (number|Long|null);
 
                 /** LeaderEvent why */
-                why?: (quorate.member.LeaderEvent.Why|null);
+                cause?: (quorate.member.LeaderEvent.Why|null);
 
                 /** LeaderEvent member */
                 member?: (string|null);
@@ -5930,7 +5930,7 @@ export namespace quorate {
             publish: boolean;
 
             /** ConfChangeContext refused. */
-            refused: number;
+            rejection: number;
 
             /** ConfChangeContext describe. */
             describe: boolean;
@@ -5972,7 +5972,7 @@ export namespace quorate {
                 publish?: (boolean|null);
 
                 /** ConfChangeContext refused */
-                refused?: (number|null);
+                rejection?: (number|null);
 
                 /** ConfChangeContext describe */
                 describe?: (boolean|null);

@@ -334,7 +334,7 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
 
             /** OlderVersions places. */
-            places: (number|Long)[];
+            positions: (number|Long)[];
 
             /**
              * Encodes the specified OlderVersions message. Does not implicitly {@link quorate.storage.OlderVersions.verify|verify} messages.
@@ -361,7 +361,7 @@ export namespace quorate {
             interface $Properties {
 
                 /** OlderVersions places */
-                places?: ((number|Long)[]|null);
+                positions?: ((number|Long)[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1924,7 +1924,7 @@ export namespace quorate {
             headerRevision: (number|Long);
 
             /** PageCursor taken. */
-            taken: (number|Long);
+            returned: (number|Long);
 
             /** PageCursor count. */
             count: (number|Long);
@@ -1969,7 +1969,7 @@ export namespace quorate {
                 headerRevision?: (number|Long|null);
 
                 /** PageCursor taken */
-                taken?: (number|Long|null);
+                returned?: (number|Long|null);
 
                 /** PageCursor count */
                 count?: (number|Long|null);
@@ -2029,7 +2029,7 @@ export namespace quorate {
             verifiedRevision: (number|Long);
 
             /** WatchStream closed. */
-            closed: boolean;
+            authRequired: boolean;
 
             /** WatchStream user. */
             user: string;
@@ -2095,7 +2095,7 @@ export namespace quorate {
                 verifiedRevision?: (number|Long|null);
 
                 /** WatchStream closed */
-                closed?: (boolean|null);
+                authRequired?: (boolean|null);
 
                 /** WatchStream user */
                 user?: (string|null);

@@ -174,7 +174,7 @@ function boundOf(props: BindingProps, closed: boolean): Bound {
     target: { cluster, member: null },
     // At the revision that auth has when the call is served, as with a certificate.
     verified: user ? { user, revision: authRevision(0), cluster: null, by: 'binding' } : null,
-    closed,
+    authRequired: closed,
     prefix: encoder.encode(prefix),
   }
 }

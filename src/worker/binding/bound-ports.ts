@@ -38,7 +38,7 @@ export interface Bound {
   /** Null: nobody. */
   readonly verified: CallOptions['verified']
   /** Strangers may not call this deployment. */
-  readonly closed: boolean
+  readonly authRequired: boolean
   /** All keys begin with it. */
   readonly prefix: Uint8Array
 }
@@ -52,13 +52,13 @@ interface Keys {
 const ONE_KEY = new Uint8Array(0)
 
 export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
-  const { target, verified, closed, prefix } = bound
+  const { target, verified, authRequired: closed, prefix } = bound
   const reach = prefix.length === 0 ? null : new Reach(prefix)
   return {
     client(_, context) {
       const client = ports.client(target, context)
       return {
-        async call({ token: _token, verified: _verified, closed: _closed, ...asked }) {
+        async call({ token: _token, verified: _verified, authRequired: _closed, ...asked }) {
           const who = { ...(verified === null ? {} : { verified }), ...(closed ? { closed } : {}) }
           const call = { ...asked, ...who }
           return reach === null ? client.call(call) : callWithin(reach, client, call)
@@ -92,7 +92,7 @@ async function callWithin(
 ): Promise<CallResponse> {
   const leases = new Set(reach.check(call))
   leases.delete(NO_LEASE)
-  const { requestId: _id, named: _named, retry: _retry, ...lookup } = call
+  const { requestId: _id, clientAssignedId: _named, retry: _retry, ...lookup } = call
   const checked = (response: CallResponse): CallResponse => {
     for (const key of keysIn(response.body ?? ONE_KEY)) reach.keys({ key, rangeEnd: ONE_KEY })
     return response

@@ -44,7 +44,7 @@ export interface CallOptions extends Identity {
   /** Milliseconds since the caller first sent this request. */
   readonly ageMs: number
   /** Whether members must reject an anonymous caller, even if auth is disabled. */
-  readonly closed: boolean
+  readonly authRequired: boolean
   /** etcd's `hasleader` metadata. */
   readonly requireLeader: boolean
   /** For Observe: the encoded KeyValue that the caller received last, to resume after it. */
@@ -60,7 +60,7 @@ export const DEFAULT_OPTIONS: CallOptions = {
   ageMs: 0,
   token: null,
   verified: null,
-  closed: false,
+  authRequired: false,
   requireLeader: false,
 }
 

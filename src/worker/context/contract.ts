@@ -47,7 +47,7 @@ export interface ClientCall {
    * The caller named the request: the name is unique only among this caller's own requests, and the
    * request may have been sent before.
    */
-  readonly named?: boolean
+  readonly clientAssignedId?: boolean
   /** The call may have been sent before, by an earlier call with the same id. */
   readonly retry?: boolean
   /**
@@ -64,7 +64,7 @@ export interface ClientCall {
   /** The verified user, instead of a token. */
   readonly verified?: Verified
   /** Strangers may not call this deployment. */
-  readonly closed?: boolean
+  readonly authRequired?: boolean
   /** For a call that checks a password: the caller's network. */
   readonly network?: string
   /** The answer is to say whose token it was. */
@@ -72,9 +72,9 @@ export interface ClientCall {
   /** What the audit log says of this change, for the member to remember. */
   readonly change?: string
   /** The caller that named the request, if the call goes without a token. */
-  readonly asker?: Asker
+  readonly onBehalfOf?: Asker
   /** What that caller asks for that is not in the body. */
-  readonly beside?: string
+  readonly extraParams?: string
   /** Refuse at once where no leader is known (etcd's `hasleader` metadata). */
   readonly requireLeader?: boolean
   /** The call goes to each member that the target means, and their answers are dropped. */
@@ -108,7 +108,7 @@ export interface WatchCall {
   /** The verified user, instead of a token. */
   readonly verified: Verified | null
   /** Strangers may not call this deployment. */
-  readonly closed: boolean
+  readonly authRequired: boolean
 }
 
 /**

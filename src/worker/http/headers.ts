@@ -129,7 +129,7 @@ export function callOptions(headers: HeaderLookup): CallOptions {
     ageMs: age === null ? 0 : requestAge(age),
     token: bearer,
     verified: null,
-    closed: false,
+    authRequired: false,
     requireLeader,
   }
 }

@@ -48,7 +48,7 @@ export async function readCallOptions(
   if (authRequired) trace.serveStrangers()
   let options = callOptions(headers)
   checkBinary(headers)
-  if (authRequired) options = { ...options, closed: true }
+  if (authRequired) options = { ...options, authRequired: true }
   const isLogin = http.path === RPCS.Authenticate.paths[0]
   const token = options.token ?? (isSocket ? socketToken(headers, isForeign(http)).token : null)
   if (token !== null)

@@ -52,7 +52,7 @@ export async function changeList<E>(
       // To the member the edge makes this call: the member can't tell by itself who named it.
       ...(named === null
         ? {}
-        : { ...caller, named: true, retry: ageMs > 0, firstSentAt: Date.now() - ageMs }),
+        : { ...caller, clientAssignedId: true, retry: ageMs > 0, firstSentAt: Date.now() - ageMs }),
       timeoutMs: PROPOSAL_TIMEOUT_MS,
       minRevision: 0,
       change,

@@ -104,7 +104,10 @@ async function onRecord<E extends ClustersEnv>(
       initialMembers: initialMembersOf(wish, context.env),
     }
     const [record] = (
-      await changeList(context, make, { asker, ...(beside === undefined ? {} : { beside }) })
+      await changeList(context, make, {
+        onBehalfOf: asker,
+        ...(beside === undefined ? {} : { extraParams: beside }),
+      })
     ).clusters
     if (record !== undefined) return record
     throw new EtcdError(Code.Aborted, 'quorate: the cluster was deleted while it was being made')

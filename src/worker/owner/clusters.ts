@@ -124,7 +124,7 @@ async function remove<E extends ClustersEnv>(
   const what: ListChange = { kind: 'remove', name }
   const told = changeOf(Method.CLUSTER_CHANGE, encodeListChange(what)) ?? {}
   const { deleted } = await auditedWork(context, told, proof, ({ change }) =>
-    changeList(context, what, { asker }, change),
+    changeList(context, what, { onBehalfOf: asker }, change),
   )
   context.ports.forget(name)
   return jsonResponse(

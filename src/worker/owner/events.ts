@@ -32,7 +32,7 @@ export async function events<E extends IdentityEnv>(context: RequestContext<E>):
 
 function shown({ leaders, changes }: quorate.member.Events): object {
   return {
-    leaders: leaders.map(({ time, term, why, member }) => ({
+    leaders: leaders.map(({ time, term, cause: why, member }) => ({
       time: timeOf(time),
       term: String(term),
       why: LeaderEvent.Why[why ?? 0]?.toLowerCase(),

@@ -61,9 +61,13 @@ export async function recover<E extends GateEnv & AuthEnv>(
   })
   const error = errorOf(response)
   if (error !== null) return errorResponse(error, response.unknown ?? false)
-  const { cluster, member, revision, unsure, lost } = quorate.member.Recovered.decode(
-    response.body ?? new Uint8Array(0),
-  )
+  const {
+    cluster,
+    member,
+    revision,
+    unconfirmedEntries: unsure,
+    lost,
+  } = quorate.member.Recovered.decode(response.body ?? new Uint8Array(0))
   return jsonResponse({
     cluster_id: String(cluster),
     member_id: String(member),

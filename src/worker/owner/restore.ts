@@ -86,8 +86,13 @@ class Restore<E> {
 
   /** Where the cluster began, if an earlier restore has made it; else null. */
   async begin(): Promise<Begins | null> {
-    const { made, revision, compacted, sum } = await this.#until({
-      begin: true,
+    const {
+      created: made,
+      revision,
+      compacted,
+      sum,
+    } = await this.#until({
+      start: true,
       cluster: fromU64(this.#record.id),
     })
     return made ? { revision: toNumber(revision), compacted: toNumber(compacted), sum } : null

@@ -99,7 +99,7 @@ class CallTries {
 
   /** The call as the next try sends it. */
   callFor(budget: number): Call {
-    const { retry, named } = this.#call
+    const { retry, clientAssignedId: named } = this.#call
     // A caller that chose the request ID may retry through another edge while this one fails over.
     const isRetry = retry || this.#maybeDone || (named && this.#attempts > 0)
     this.#attempts++
@@ -169,7 +169,7 @@ class CallTries {
 }
 
 /** Whether nobody here knows yet that the call's token was ever given to anybody. */
-function isUnknown({ token, closed, seen }: Call): boolean {
+function isUnknown({ token, authRequired: closed, tokenSeen: seen }: Call): boolean {
   return (token ?? '') !== '' && closed === true && seen !== true
 }
 

@@ -59,7 +59,7 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
   return {
     async call({ verified, firstSentAt = Date.now(), timeoutMs, forAll, ...fields }: ClientCall) {
       const call: Call = fields
-      const { method, requestId, named, token, closed } = fields
+      const { method, requestId, clientAssignedId: named, token, authRequired: closed } = fields
       const trace = caller.trace?.nameOf(named ? undefined : requestId)
       if (trace) call.trace = trace
       const carry = (): Promise<CallResponse> =>
@@ -76,7 +76,7 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
         return rememberIssued(target.cluster, await asking())
       if (!closed || !token) return asking()
       if (!wasGood(target.cluster, token)) return askStranger(target.cluster, token, caller, asking)
-      call.seen = true
+      call.tokenSeen = true
       return askKnown(target.cluster, token, caller, asking)
     },
   }
@@ -133,7 +133,7 @@ class ClusterCall {
     this.#target = target
     this.#caller = caller
     this.#wanted = wanted
-    this.#closed = call.closed === true && caller.authRequired !== false
+    this.#closed = call.authRequired === true && caller.authRequired !== false
     this.#deadline = Date.now() + (wanted.timeoutMs || PROPOSAL_TIMEOUT_MS)
     const { method } = call
     this.#continues =
@@ -152,7 +152,7 @@ class ClusterCall {
       if (place instanceof EtcdError)
         return isHidden(place, this.#closed) ? this.#pretend() : place.fields
       const step = await this.#askAt(place)
-      if ('answer' in step) return step.response
+      if ('response' in step) return step.response
       place = step.next
     }
   }

@@ -111,7 +111,7 @@ export function isOfPassword(method: Call['method']): boolean {
  * Asks one member, as a call to a member that is there does.
  */
 export async function rejectionOf(
-  { token, closed, seen, requireLeader }: Call,
+  { token, authRequired: closed, tokenSeen: seen, requireLeader }: Call,
   where: ClusterLocation,
   deadline: number,
   caller: Caller,
@@ -135,7 +135,7 @@ export async function rejectionOf(
  * fits.
  */
 export async function pretend(
-  { method, token, closed }: Call,
+  { method, token, authRequired: closed }: Call,
   caller: Caller,
   deadline: number,
 ): Promise<CallResponse> {

@@ -43,10 +43,10 @@ export async function membersWatch(
   caller: Caller,
   call: WatchCall,
 ): Promise<MemberSocket> {
-  if (call.closed || call.token !== null || call.verified !== null)
+  if (call.authRequired || call.token !== null || call.verified !== null)
     await checkAdmission({ cluster, member }, caller, call)
   const deadline = Date.now() + WATCH_OPEN_MS
-  const closed = call.closed && caller.authRequired !== false
+  const closed = call.authRequired && caller.authRequired !== false
   const point = pointOf(caller.cf)
   let found: ClusterLocation | EtcdError | null = knownLocation(cluster, caller.env)
   for (;;) {
@@ -89,14 +89,14 @@ export async function membersWatch(
 async function checkAdmission(
   target: Target,
   caller: Caller,
-  { token, verified, closed }: WatchCall,
+  { token, verified, authRequired: closed }: WatchCall,
 ): Promise<void> {
   const response = await clusterClient(target, caller).call({
     method: Method.AUTH_ADMIT,
     body: new Uint8Array(0),
     timeoutMs: WATCH_OPEN_MS,
     minRevision: 0,
-    ...(closed ? { closed } : {}),
+    ...(closed ? { authRequired: closed } : {}),
     ...(token === null ? {} : { token }),
     ...(verified === null ? {} : { verified }),
   })
@@ -152,7 +152,7 @@ async function open(
   const flags = `${call.requireLeader ? '&leader' : ''}${call.acks ? '&acks' : ''}`
   const query = `watch${flags}${call.encoding === 'protobuf' ? '&protobuf' : ''}`
   const headers: Record<string, string> = { Upgrade: 'websocket' }
-  const { token, verified, closed } = call
+  const { token, verified, authRequired: closed } = call
   const who = {
     ...(token ? { token } : {}),
     ...(verified ? { verified: verifiedAt(where, verified) } : {}),

@@ -136,13 +136,13 @@ async function attempt(
       throw error
     })
     const { revision, password, decoy, noPassword, response, cluster } = record
-    if (noPassword && !a.options.closed) {
+    if (noPassword && !a.options.authRequired) {
       await report(Method.AUTH_WRONG, a)
       throw Errors.noPasswordUser()
     }
     const digest = await digestOf(a.counted, a.password, record)
     // Where the deployment is closed it would show, by its time, what others have tried.
-    if (!a.options.closed && wasWrong(digest)) {
+    if (!a.options.authRequired && wasWrong(digest)) {
       charge('giveBack')
       // Without the network, which would be remembered as the user's.
       await report(Method.AUTH_RIGHT, { ...a, network: null })

@@ -130,7 +130,7 @@ async function look(client: MemberClient, options: CallOptions, since: LogIndex)
 
 /** Throws the member's error unless the caller may take a snapshot. Does not wake the cluster. */
 export async function checkMayBackUp(client: MemberClient, options: CallOptions): Promise<void> {
-  await call(client, options, { look: true, since: Number.MAX_SAFE_INTEGER })
+  await call(client, options, { probe: true, since: Number.MAX_SAFE_INTEGER })
 }
 
 /**

@@ -68,10 +68,10 @@ export function callOf(
     ...(write ? { requestId: options.requestId ?? mintRequestId() } : {}),
     // A generated ID is new, however long the caller has been retrying.
     ...(write ? { firstSentAt: Date.now() - (isNamed ? options.ageMs : 0) } : {}),
-    ...(write && isNamed ? { named: true, retry: options.ageMs > 0 } : {}),
+    ...(write && isNamed ? { clientAssignedId: true, retry: options.ageMs > 0 } : {}),
     ...(options.token !== null ? { token: options.token } : {}),
     ...(options.verified !== null ? { verified: options.verified } : {}),
-    ...(options.closed ? { closed: true } : {}),
+    ...(options.authRequired ? { authRequired: true } : {}),
     ...(options.requireLeader ? { requireLeader: true } : {}),
   }
 }
@@ -92,6 +92,6 @@ export function admission(
 /** Throws an EtcdError if the caller's token is invalid. Call this before accepting a socket. */
 export async function checkCredentials(context: CallContext): Promise<void> {
   const { options } = context
-  if (options.token === null && options.verified === null && !options.closed) return
+  if (options.token === null && options.verified === null && !options.authRequired) return
   bodyOf(await admission('anybody', context.ports.client(context.target, context), options))
 }

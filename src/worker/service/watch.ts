@@ -26,7 +26,7 @@ export async function* watch(requests: MessageStream, call: RunningCall): Messag
   // A stream that never sends a request gets no socket at a member.
   const first = await batches.next()
   if (first.done) {
-    if (call.context.options.closed) await checkCredentials(call.context)
+    if (call.context.options.authRequired) await checkCredentials(call.context)
     return
   }
   const stream = await MemberWatchStream.open(call, call.context.options.requireLeader)
@@ -51,7 +51,7 @@ export function openDirectWatch(
   context: CallContext,
   encoding: WatchEncoding,
 ): Promise<MemberSocket> {
-  const { requireLeader, token, verified, closed } = context.options
+  const { requireLeader, token, verified, authRequired: closed } = context.options
   const call = { requireLeader, token, verified, closed, encoding, acks: false }
   return context.ports.watch(context.target, context, call)
 }
@@ -70,12 +70,12 @@ export class MemberWatchStream implements MessageStream {
   /** Rejects with an EtcdError if no member accepts the stream. */
   static async open(call: RunningCall, requireLeader: boolean): Promise<MemberWatchStream> {
     const { context } = call
-    const { token, verified, closed } = context.options
+    const { token, verified, authRequired: closed } = context.options
     const socket = await context.ports.watch(context.target, context, {
       requireLeader,
       token,
       verified,
-      closed,
+      authRequired: closed,
       encoding: 'protobuf',
       acks: true,
     })

@@ -46,7 +46,7 @@ export function optionsOfCall(call: OptionFields): CallOptions {
     minRevision: Math.max(0, call.minRevision),
     requestId: requestId.length === 0 ? null : requestId,
     ageMs: call.ageMs,
-    closed: false,
+    authRequired: false,
     requireLeader: call.requireLeader,
   }
 }

@@ -301,6 +301,6 @@ function holdsSocket(rpc: Rpc): boolean {
 function optionsOf(rpc: Rpc, fields: Call): CallOptions {
   const options = optionsOfCall(fields)
   if (rpc !== RPCS.Observe) return options
-  checkEncoded('KeyValue', fields.told)
-  return { ...options, resumeAfter: fields.told }
+  checkEncoded('KeyValue', fields.resumeAfter)
+  return { ...options, resumeAfter: fields.resumeAfter }
 }

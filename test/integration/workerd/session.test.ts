@@ -186,7 +186,7 @@ describe('streams', () => {
       slowBytes += message.length
     })
     const quick = watching(client, watchFrom('flow'))
-    const take = (id: number, n: number) => client.send({ taken: [{ call: id, bytes: n }] })
+    const take = (id: number, n: number) => client.send({ acks: [{ call: id, bytes: n }] })
     await waitFor(() => quick.responses.length === 1 && slowBytes > 0, WAIT_MS)
     const value = 'x'.repeat(100_000)
     for (let i = 0; i < 20; i++) {

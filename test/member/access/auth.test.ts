@@ -286,7 +286,7 @@ describe('a token that a member has not heard of yet', () => {
   it('is refused at once where anybody could have made it up', () => {
     const { cluster, m3, ann } = lagging()
     const ms = cluster.timed(() => {
-      const response = m3.as({ ...ann, closed: true }).answerTo(get('a', own))
+      const response = m3.as({ ...ann, authRequired: true }).answerTo(get('a', own))
       expect(response).toMatchObject({ code: Code.Unauthenticated })
     })
     expect(ms).toBeLessThan(100)
@@ -395,25 +395,32 @@ describe('a deployment that is closed to strangers', () => {
     const status = call(Method.AUTH_STATUS, etcd.AuthStatusRequest, {})
     const all = [get('a', own), put('a'), list, status]
     for (const asked of all) {
-      expect(rejection(() => m2.as({ closed }).ask(asked))).toBe('etcdserver: user name is empty')
-      expect(rejection(() => m2.as({ closed, token: 'x.1' }).ask(asked))).toBe(INVALID_TOKEN)
+      expect(rejection(() => m2.as({ authRequired: closed }).ask(asked))).toBe(
+        'etcdserver: user name is empty',
+      )
+      expect(rejection(() => m2.as({ authRequired: closed, token: 'x.1' }).ask(asked))).toBe(
+        INVALID_TOKEN,
+      )
     }
-    for (const asked of all) m2.as({ closed, ...ann }).ask(asked)
+    for (const asked of all) m2.as({ authRequired: closed, ...ann }).ask(asked)
     // By name of a certificate: at whatever revision auth has.
-    const verified = (user: string) => m2.as({ closed, verified: { user, revision: 0 } })
+    const verified = (user: string) =>
+      m2.as({ authRequired: closed, verified: { user, revision: 0 } })
     for (const asked of all) verified('ann').ask(asked)
     for (const asked of all) expect(rejection(() => verified('mallory').ask(asked))).toBe(DENIED)
   })
 
   it('answers nobody at all while the auth of its cluster is off; its owner switches it on, once', () => {
     const cluster = new Cluster({ seed: 5 })
-    expect(rejection(() => cluster.m1.as({ closed }).get('a', own))).toMatch(
+    expect(rejection(() => cluster.m1.as({ authRequired: closed }).get('a', own))).toMatch(
       'closed, and the cluster',
     )
     const bootstrap = (hash: string) =>
-      cluster.m2.as({ closed }).ask({ method: Method.AUTH_BOOTSTRAP, body: bytes(hash) })
+      cluster.m2
+        .as({ authRequired: closed })
+        .ask({ method: Method.AUTH_BOOTSTRAP, body: bytes(hash) })
     bootstrap('hash')
-    const root = cluster.m1.as({ ...login(cluster, 'root', cluster.m3), closed })
+    const root = cluster.m1.as({ ...login(cluster, 'root', cluster.m3), authRequired: closed })
     cluster.run(1000) // a closed member waits for no token that anybody could have made up
     root.put('a')
     bootstrap('another hash')
@@ -584,8 +591,8 @@ describe('a watch', () => {
 
   it('in a closed deployment is for those who say who they are', () => {
     const { cluster, ann } = secured()
-    const stranger = cluster.m1.watchAs({ closed: true }, create('b'))
-    const known = cluster.m1.watchAs({ closed: true, ...ann }, create('b'))
+    const stranger = cluster.m1.watchAs({ authRequired: true }, create('b'))
+    const known = cluster.m1.watchAs({ authRequired: true, ...ann }, create('b'))
     cluster.run(1000)
     expect(stranger.taken.join()).toContain('user name is empty')
     expect(stranger.closed).not.toBeNull()

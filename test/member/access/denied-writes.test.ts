@@ -14,7 +14,13 @@ test('no kind of denied write reaches the log, at any member', () => {
   cluster.m1.as(root).put('x', 'v', { lease: 7 })
   cluster.run(500)
   const before = lastIndexes(cluster)
-  const named: About = { ...ann, requestId: fixedId(1), named: true, retry: true, ageMs: 5 }
+  const named: About = {
+    ...ann,
+    requestId: fixedId(1),
+    clientAssignedId: true,
+    retry: true,
+    ageMs: 5,
+  }
   for (const member of cluster.members) {
     for (const about of [ann, named]) {
       const calls = [

@@ -31,7 +31,7 @@ const named = (asked: ICall, who: requests.About = {}): ICall => ({
   ...asked,
   ...who,
   requestId: NAME,
-  named: true,
+  clientAssignedId: true,
   retry: true,
 })
 

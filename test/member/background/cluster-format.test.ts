@@ -236,14 +236,14 @@ test('a snapshot of another version is refused, and its receiver lives on', () =
   const refused =
     'quorate: the snapshot is of another version: it can be taken after the deployment'
   const header = SnapshotHeader.encode({ format, index: 99, revision: 99 }).finish()
-  expect(offer(cluster, { header }).refused).toBe(refused)
+  expect(offer(cluster, { header }).rejection).toBe(refused)
 
   // The sender was replaced in the midst of it.
   const { header: own } = cluster.leader.liveReplica.store.beginExport(null, Infinity)
   const begun = encodeSnapshotHeader({ ...own, index: logIndex(99) })
   const data = SnapshotChunk.encode({ format }).finish()
   for (;;) {
-    const { snapshot, refused: why } = offer(cluster, { header: begun, data })
+    const { snapshot, rejection: why } = offer(cluster, { header: begun, data })
     if (snapshot?.clearing) continue
     expect(why).toBe(refused)
     break

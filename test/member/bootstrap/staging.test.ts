@@ -14,7 +14,7 @@ test('a restore that was given up for another does not begin again, however late
     const response = m1.ask({ method: Method.RESTORE, body })
     return RestoreProgress.decode(response.body ?? new Uint8Array(0)).more
   }
-  const begin = (id: number): boolean => step(id, { begin: true })
+  const begin = (id: number): boolean => step(id, { start: true })
   expect(begin(1)).toBe(false)
   for (let write = 0; write <= RESTORE_BLOCKS_REMOVED; write++)
     step(1, { write, data: new Uint8Array(8) })

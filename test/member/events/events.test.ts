@@ -25,7 +25,7 @@ const events = (member: ClusterMember, who: About = {}) =>
 
 /** Why it has led or stopped to, the newest last. */
 const leaders = (member: ClusterMember) =>
-  events(member).leaders.map(({ why, member: other, term }) =>
+  events(member).leaders.map(({ cause: why, member: other, term }) =>
     [LeaderEvent.Why[why ?? 0], other, toNumber(term)].join(' ').replace('  ', ' '),
   )
 

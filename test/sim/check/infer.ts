@@ -8,7 +8,7 @@ import { isWrite, type KvResponse } from '../model.ts'
 import { checkLinear, type Verdict, type Witnessed } from './linear.ts'
 
 /** Did this answer come from a write that made a revision? */
-function wrote(response: Op['answer']): boolean {
+function wrote(response: Op['response']): boolean {
   if (response === null) return false
   if (response.kind === 'put') return true
   if (response.kind === 'delete') return response.deleted > 0

@@ -81,7 +81,7 @@ describe('calls', () => {
     expect(asked).toHaveLength(1)
     expect(asked[0]).toMatchObject({ method, minRevision: 0, timeoutMs: PROPOSAL_TIMEOUT_MS })
     expect(asked[0]?.requestId?.length).toBe(write ? 16 : undefined)
-    expect(asked[0]?.named).toBeUndefined()
+    expect(asked[0]?.clientAssignedId).toBeUndefined()
     expect(asked[0]?.token).toBeUndefined()
   })
 

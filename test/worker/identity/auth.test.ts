@@ -337,7 +337,7 @@ describe('a password in a request that its caller named', () => {
     d.calls.length = 0
     const tokens = [await d.login('root', 'rootpw', NAMED), await d.login('root', 'rootpw', NAMED)]
     expect(new Set(tokens).size).toBe(2)
-    for (const { requestId, named } of d.calls) {
+    for (const { requestId, clientAssignedId: named } of d.calls) {
       expect(named).toBeUndefined()
       expect(Buffer.from(requestId ?? []).toString('hex')).not.toBe('ab'.repeat(16))
     }
@@ -562,7 +562,7 @@ describe('a deployment whose owner has set a password', () => {
       })
       expect(response.status).toBeGreaterThanOrEqual(400)
     }
-    for (const call of d.calls) expect(call.closed).toBe(true)
+    for (const call of d.calls) expect(call.authRequired).toBe(true)
     if (!('authorization' in headers)) expect(d.sent).toEqual([])
   })
 
@@ -583,7 +583,7 @@ describe('a deployment whose owner has set a password', () => {
   it('is open where it says so, and nowhere else: not on loopback either', async () => {
     const open = Deployment.single({ ...env, QUORATE_OPEN: 'true' }, AWAY)
     await open.ok('/v3/kv/put', { key: b64('a') })
-    expect(open.calls.map((call) => call.closed)).toEqual([undefined])
+    expect(open.calls.map((call) => call.authRequired)).toEqual([undefined])
     const near = Deployment.single(env)
     expect(await near.call('/v3/kv/put', { key: b64('a') })).toMatchObject({
       message: 'etcdserver: user name is empty',

@@ -14,7 +14,7 @@ const made: CallResponse = {
     cluster: fromU64(7n),
     member: fromU64(9n),
     revision: 12,
-    unsure: 2,
+    unconfirmedEntries: 2,
     lost: ['m1'],
   }).finish(),
 }

@@ -98,7 +98,7 @@ test.each([
     behave(serve)
     throw new Error('the connection was lost')
   })
-  expect((await edgePut('old', { named })).code).toBeFalsy()
+  expect((await edgePut('old', { clientAssignedId: named })).code).toBeFalsy()
   expect((await edgePut('new')).code).toBeFalsy()
   fillWindow()
   expect(serve(delayed).map(({ reason }) => reason)).toEqual(['writeTooOld'])
@@ -108,7 +108,7 @@ test.each([
 test.each([HOUR_MS, -HOUR_MS])('a clock skew of %i ms costs one retry, once', async (skewMs) => {
   setSkew(skewMs)
   fillWindow()
-  expect((await edgePut('first', { named: true })).code).toBeFalsy()
+  expect((await edgePut('first', { clientAssignedId: true })).code).toBeFalsy()
   expect(fake.sent.length).toBe(2)
   fillWindow()
   expect((await edgePut('second')).code).toBeFalsy()
@@ -120,12 +120,12 @@ test('the edge does not revive a delayed attempt whose caller has retried elsewh
   const requestId = cluster.mintId()
   behave((calls) => {
     behave(serve)
-    serve([put('k', 'old', { requestId, named: true, retry: true })])
+    serve([put('k', 'old', { requestId, clientAssignedId: true, retry: true })])
     serve([put('k', 'new', { requestId: cluster.mintId() })])
     fillWindow()
     return serve(calls)
   })
-  const response = await edgePut('old', { requestId, named: true })
+  const response = await edgePut('old', { requestId, clientAssignedId: true })
   expect([response.reason, response.unknown]).toEqual(['writeTooOld', true])
   expect(stored()).toEqual({ value: 'new', version: 2 })
 })
@@ -142,7 +142,13 @@ test('time in the queue of the edge counts for a retry, but not for a first atte
   const send = (more: Partial<ClientCall>) =>
     client.call({
       ...put('k'),
-      ...{ requestId: cluster.mintId(), timeoutMs: 7000, minRevision: 0, named: true, ...more },
+      ...{
+        requestId: cluster.mintId(),
+        timeoutMs: 7000,
+        minRevision: 0,
+        clientAssignedId: true,
+        ...more,
+      },
     } as ClientCall)
   const ahead = send({})
   await vi.advanceTimersByTimeAsync(1)

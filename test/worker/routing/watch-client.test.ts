@@ -34,7 +34,7 @@ function members(cluster: string, kinds: Readonly<Record<string, Kind>>) {
       acks: false,
       token,
       verified: null,
-      closed: false,
+      authRequired: false,
     })
   return { fake, open }
 }

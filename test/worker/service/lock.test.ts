@@ -524,12 +524,15 @@ test('a proclamation, a resignation and a release are done under the caller’s 
     ['/v3/lock/unlock', { key: b64('l/1') }],
   ] as const) {
     await begin(path, request, { headers: { 'quorate-request-id': name } }).done
-    const { named, requestId = '' } = asked.at(-1) ?? {}
+    const { clientAssignedId: named, requestId = '' } = asked.at(-1) ?? {}
     expect([named, Buffer.from(requestId).toString('hex')], path).toEqual([true, name])
   }
   // A lease that is granted on the way to a lock is another write.
   await begin('/v3/lock/lock', { name: b64('l') }, { headers: { 'quorate-request-id': name } }).done
-  expect(asked.slice(-2).map(({ named }) => named)).toEqual([undefined, undefined])
+  expect(asked.slice(-2).map(({ clientAssignedId: named }) => named)).toEqual([
+    undefined,
+    undefined,
+  ])
 })
 
 describe('election', () => {

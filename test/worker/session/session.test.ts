@@ -387,7 +387,7 @@ describe('keepalives', () => {
     say(session, ids)
     for (const _ of ids) {
       await soon()
-      session.say({ taken: [{ call: 1, bytes: 100 }] })
+      session.say({ acks: [{ call: 1, bytes: 100 }] })
     }
     expect(renewed(session)).toEqual(ids)
   })
@@ -399,7 +399,7 @@ describe('keepalives', () => {
     say(session, ids)
     await soon()
     expect(renewed(session).length).toBeLessThan(10)
-    session.say({ taken: [{ call: 1, bytes: 1000 }] })
+    session.say({ acks: [{ call: 1, bytes: 1000 }] })
     await soon()
     expect(renewed(session)).toHaveLength(ids.length)
   })
@@ -623,7 +623,7 @@ describe('the memory budget', () => {
     const memory = testBudget()
     const session = new Client(() => new Promise(() => {}), { memory })
     const large = requestFromJSON('LeaderRequest', json({ name: btoa('x'.repeat(MiB)) }))
-    session.say({ calls: [{ id: 1, method: RPCS.Observe.id, request: large, told: large }] })
+    session.say({ calls: [{ id: 1, method: RPCS.Observe.id, request: large, resumeAfter: large }] })
     await soon()
     expect(memory.used).toBeGreaterThan(2 * MiB)
   })

@@ -6,7 +6,7 @@ export interface ClientMessage {
   readonly logins: readonly Login[]
   readonly calls: readonly Call[]
   readonly requests: readonly Request[]
-  readonly taken: readonly Taken[]
+  readonly acks: readonly Taken[]
   readonly cancels: readonly number[]
 }
 export const ClientMessage: Message<ClientMessage> = {
@@ -14,7 +14,7 @@ export const ClientMessage: Message<ClientMessage> = {
   logins: [2, () => Login, 'list'],
   calls: [3, () => Call, 'list'],
   requests: [4, () => Request, 'list'],
-  taken: [5, () => Taken, 'list'],
+  acks: [5, () => Taken, 'list'],
   cancels: [6, 'uint32', 'list'],
 }
 
@@ -47,7 +47,7 @@ export interface Call {
   readonly min_revision: bigint
   readonly require_leader: boolean
   readonly login: number
-  readonly told: Uint8Array
+  readonly resumeAfter: Uint8Array
   readonly json: boolean
   readonly age_ms: number
 }
@@ -60,7 +60,7 @@ export const Call: Message<Call> = {
   min_revision: [6, 'uint64'],
   require_leader: [7, 'bool'],
   login: [8, 'uint32'],
-  told: [9, 'bytes'],
+  resumeAfter: [9, 'bytes'],
   json: [10, 'bool'],
   age_ms: [11, 'uint32'],
 }
@@ -131,10 +131,10 @@ export const CallResponse: Message<CallResponse> = {
 }
 
 export interface Drain {
-  readonly why: string
+  readonly reason: string
   readonly ms: number
 }
 export const Drain: Message<Drain> = {
-  why: [1, 'string'],
+  reason: [1, 'string'],
   ms: [2, 'uint32'],
 }

@@ -40,7 +40,7 @@ export namespace quorate {
             requests: quorate.session.Request.$Properties[];
 
             /** ClientMessage taken. */
-            taken: quorate.session.Taken.$Properties[];
+            acks: quorate.session.Taken.$Properties[];
 
             /** ClientMessage cancels. */
             cancels: number[];
@@ -82,7 +82,7 @@ export namespace quorate {
                 requests?: (quorate.session.Request.$Properties[]|null);
 
                 /** ClientMessage taken */
-                taken?: (quorate.session.Taken.$Properties[]|null);
+                acks?: (quorate.session.Taken.$Properties[]|null);
 
                 /** ClientMessage cancels */
                 cancels?: (number[]|null);
@@ -271,7 +271,7 @@ export namespace quorate {
             login: number;
 
             /** Call told. */
-            told: Uint8Array;
+            resumeAfter: Uint8Array;
 
             /** Call json. */
             json: boolean;
@@ -328,7 +328,7 @@ export namespace quorate {
                 login?: (number|null);
 
                 /** Call told */
-                told?: (Uint8Array|null);
+                resumeAfter?: (Uint8Array|null);
 
                 /** Call json */
                 json?: (boolean|null);
@@ -739,7 +739,7 @@ export namespace quorate {
             $unknowns?: Uint8Array[];
 
             /** Drain why. */
-            why: string;
+            reason: string;
 
             /** Drain ms. */
             ms: number;
@@ -769,7 +769,7 @@ export namespace quorate {
             interface $Properties {
 
                 /** Drain why */
-                why?: (string|null);
+                reason?: (string|null);
 
                 /** Drain ms */
                 ms?: (number|null);

@@ -133,7 +133,7 @@ export class Session {
     this.#calls.set(id, call)
     if (isWaiting) this.#waiting.add(id)
     this.#message.calls.push({ id, login, ageMs, ...request })
-    this.#sendSoon((request.request?.length ?? 0) + (request.told?.length ?? 0))
+    this.#sendSoon((request.request?.length ?? 0) + (request.resumeAfter?.length ?? 0))
     return call
   }
 
@@ -157,7 +157,7 @@ export class Session {
   }
 
   sendCredit(call: number, bytes: number): void {
-    this.#message.taken.push({ call, bytes })
+    this.#message.acks.push({ call, bytes })
     this.#sendSoon(0)
   }
 
