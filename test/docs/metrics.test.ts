@@ -96,14 +96,14 @@ test.each(['alerts.yml', 'dashboard.json'])(
 
 test('what is printed is described, each name once, and nothing is described as printed that is not', () => {
   const text = read('reference/metrics.md')
-  const ours = text.slice(0, text.indexOf('## What of etcd is not here'))
+  const ours = text.slice(0, text.indexOf('## Unsupported etcd metrics'))
   const described = [...ours.matchAll(/^\| `([a-z0-9_]+)`/gm)].map(([, name]) => name)
   expect(described.toSorted()).toEqual([...printed.keys()].toSorted())
 })
 
 test('what etcd prints and a member does not is listed with why', () => {
   const text = read('reference/metrics.md')
-  const left = text.slice(text.indexOf('## What of etcd is not here'))
+  const left = text.slice(text.indexOf('## Unsupported etcd metrics'))
   const names = [...left.matchAll(/^\| (`[^|]*) \|/gm)].flatMap(
     ([, cell = '']) => cell.match(NAME) ?? [],
   )

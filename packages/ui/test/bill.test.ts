@@ -57,10 +57,10 @@ test('knows the prices that docs/reference/pricing.md has', () => {
   const priceOf = (what: string) =>
     Number(new RegExp(`^\\| ${what} +\\| +([\\d.]+) `, 'm').exec(text)?.[1])
   expect(PRICES).toEqual({
-    requests: priceOf('requests'),
+    requests: priceOf('Requests'),
     gbSeconds: priceOf('GB-seconds'),
-    rowsRead: priceOf('rows read'),
-    rowsWritten: priceOf('rows written'),
+    rowsRead: priceOf('Rows read'),
+    rowsWritten: priceOf('Rows written'),
   })
   const usage = { requests: 0, awakeSeconds: 1e6, rowsRead: 0, rowsWritten: 1e6 }
   expect(dollarsOf(usage)).toBeCloseTo(2.6)

@@ -85,7 +85,7 @@ test.concurrent('commands of the documentation do what it says', async ({ onTest
     text += `${await bash(here(code), options)}\n`
   expect(text).toContain('flags/dark\non\n')
   expect(text).toContain('"value":"YmFy"')
-  expect(text).toContain('Cluster by-hand begins at revision')
+  expect(text).toContain('Cluster restored begins at revision')
   expect(text).toContain('-15\n+19\n')
 
   // Each hears of a change, if it is there by then.
@@ -128,9 +128,9 @@ test.concurrent('so do those for a deployment with a password, and by TLS', asyn
   expect(await run(put)).toContain('"revision":"2"')
 
   const [moved = ''] = blocksOf('guides/self-hosting.md').filter((code) =>
-    code.includes('<worker>'),
+    code.includes('--endpoints https://<worker>'),
   )
-  const [toYourMachines = ''] = moved.match(/^.*# to your machines$/m) ?? []
+  const [toYourMachines = ''] = moved.match(/^quorate --endpoints .*$/m) ?? []
   await run(toYourMachines)
   expect(await run('quorate snapshot status moved.db -w json')).toContain('"revision":2')
 
