@@ -274,7 +274,7 @@ export namespace quorate {
             /** Clusters version. */
             version: number;
 
-            /** Clusters made. */
+            /** Clusters lastGeneration. */
             lastGeneration: (number|Long);
 
             /** Clusters clusters. */
@@ -310,7 +310,7 @@ export namespace quorate {
                 /** Clusters version */
                 version?: (number|null);
 
-                /** Clusters made */
+                /** Clusters lastGeneration */
                 lastGeneration?: (number|Long|null);
 
                 /** Clusters clusters */
@@ -445,7 +445,7 @@ export namespace quorate {
             /** DeletedCluster objects. */
             objects: quorate.member.DeletedObject.$Properties[];
 
-            /** DeletedCluster tries. */
+            /** DeletedCluster attempts. */
             attempts: number;
 
             /** DeletedCluster next. */
@@ -487,7 +487,7 @@ export namespace quorate {
                 /** DeletedCluster objects */
                 objects?: (quorate.member.DeletedObject.$Properties[]|null);
 
-                /** DeletedCluster tries */
+                /** DeletedCluster attempts */
                 attempts?: (number|null);
 
                 /** DeletedCluster next */
@@ -583,7 +583,7 @@ export namespace quorate {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** ClusterChange make. */
+            /** ClusterChange create. */
             create?: (quorate.member.ClusterRecord.$Properties|null);
 
             /** ClusterChange ready. */
@@ -596,7 +596,7 @@ export namespace quorate {
             deletionRound?: (quorate.member.DeletionRound.$Properties|null);
 
             /** ClusterChange change. */
-            change?: ("make"|"ready"|"remove"|"deletionRound");
+            change?: ("create"|"ready"|"remove"|"deletionRound");
 
             /**
              * Encodes the specified ClusterChange message. Does not implicitly {@link quorate.member.ClusterChange.verify|verify} messages.
@@ -622,7 +622,7 @@ export namespace quorate {
             /** Properties of a ClusterChange. */
             interface $Properties {
 
-                /** ClusterChange make */
+                /** ClusterChange create */
                 create?: (quorate.member.ClusterRecord.$Properties|null);
 
                 /** ClusterChange ready */
@@ -635,7 +635,7 @@ export namespace quorate {
                 deletionRound?: (quorate.member.DeletionRound.$Properties|null);
 
                 /** ClusterChange change */
-                change?: ("make"|"ready"|"remove"|"deletionRound");
+                change?: ("create"|"ready"|"remove"|"deletionRound");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -649,7 +649,7 @@ export namespace quorate {
               deletionRound?: quorate.member.DeletionRound.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ change?: undefined; create?: null; ready?: null; remove?: null; deletionRound?: null }|{ change?: "make"; create: quorate.member.ClusterRecord.$Shape; ready?: null; remove?: null; deletionRound?: null }|{ change?: "ready"; create?: null; ready: number|Long; remove?: null; deletionRound?: null }|{ change?: "remove"; create?: null; ready?: null; remove: string; deletionRound?: null }|{ change?: "deletionRound"; create?: null; ready?: null; remove?: null; deletionRound: quorate.member.DeletionRound.$Shape })
+              ({ change?: undefined; create?: null; ready?: null; remove?: null; deletionRound?: null }|{ change?: "create"; create: quorate.member.ClusterRecord.$Shape; ready?: null; remove?: null; deletionRound?: null }|{ change?: "ready"; create?: null; ready: number|Long; remove?: null; deletionRound?: null }|{ change?: "remove"; create?: null; ready?: null; remove: string; deletionRound?: null }|{ change?: "deletionRound"; create?: null; ready?: null; remove?: null; deletionRound: quorate.member.DeletionRound.$Shape })
             );
         }
 
@@ -681,7 +681,7 @@ export namespace quorate {
             /** DeletionRound found. */
             found: string[];
 
-            /** DeletionRound tries. */
+            /** DeletionRound attempts. */
             attempts: number;
 
             /** DeletionRound next. */
@@ -720,7 +720,7 @@ export namespace quorate {
                 /** DeletionRound found */
                 found?: (string[]|null);
 
-                /** DeletionRound tries */
+                /** DeletionRound attempts */
                 attempts?: (number|null);
 
                 /** DeletionRound next */
@@ -882,7 +882,7 @@ export namespace quorate {
             /** Recovered revision. */
             revision: (number|Long);
 
-            /** Recovered unsure. */
+            /** Recovered unconfirmedEntries. */
             unconfirmedEntries: (number|Long);
 
             /** Recovered lost. */
@@ -921,7 +921,7 @@ export namespace quorate {
                 /** Recovered revision */
                 revision?: (number|Long|null);
 
-                /** Recovered unsure */
+                /** Recovered unconfirmedEntries */
                 unconfirmedEntries?: (number|Long|null);
 
                 /** Recovered lost */
@@ -1131,7 +1131,7 @@ export namespace quorate {
             /** Call requestId. */
             requestId: Uint8Array;
 
-            /** Call named. */
+            /** Call clientAssignedId. */
             clientAssignedId: boolean;
 
             /** Call retry. */
@@ -1158,13 +1158,13 @@ export namespace quorate {
             /** Call verified. */
             verified?: (quorate.member.Verified.$Properties|null);
 
-            /** Call closed. */
+            /** Call authRequired. */
             authRequired: boolean;
 
             /** Call network. */
             network: string;
 
-            /** Call seen. */
+            /** Call tokenSeen. */
             tokenSeen: boolean;
 
             /** Call trace. */
@@ -1173,10 +1173,10 @@ export namespace quorate {
             /** Call audited. */
             audited: boolean;
 
-            /** Call asker. */
-            onBehalfOf?: (quorate.member.Asker.$Properties|null);
+            /** Call onBehalfOf. */
+            onBehalfOf?: (quorate.member.CallerIdentity.$Properties|null);
 
-            /** Call beside. */
+            /** Call extraParams. */
             extraParams: string;
 
             /** Call change. */
@@ -1215,7 +1215,7 @@ export namespace quorate {
                 /** Call requestId */
                 requestId?: (Uint8Array|null);
 
-                /** Call named */
+                /** Call clientAssignedId */
                 clientAssignedId?: (boolean|null);
 
                 /** Call retry */
@@ -1242,13 +1242,13 @@ export namespace quorate {
                 /** Call verified */
                 verified?: (quorate.member.Verified.$Properties|null);
 
-                /** Call closed */
+                /** Call authRequired */
                 authRequired?: (boolean|null);
 
                 /** Call network */
                 network?: (string|null);
 
-                /** Call seen */
+                /** Call tokenSeen */
                 tokenSeen?: (boolean|null);
 
                 /** Call trace */
@@ -1257,10 +1257,10 @@ export namespace quorate {
                 /** Call audited */
                 audited?: (boolean|null);
 
-                /** Call asker */
-                onBehalfOf?: (quorate.member.Asker.$Properties|null);
+                /** Call onBehalfOf */
+                onBehalfOf?: (quorate.member.CallerIdentity.$Properties|null);
 
-                /** Call beside */
+                /** Call extraParams */
                 extraParams?: (string|null);
 
                 /** Call change */
@@ -1275,66 +1275,66 @@ export namespace quorate {
         }
 
         /**
-         * Properties of an Asker.
-         * @deprecated Use quorate.member.Asker.$Properties instead.
+         * Properties of a CallerIdentity.
+         * @deprecated Use quorate.member.CallerIdentity.$Properties instead.
          */
-        interface IAsker extends quorate.member.Asker.$Properties {
+        interface ICallerIdentity extends quorate.member.CallerIdentity.$Properties {
         }
 
-        /** Represents an Asker. */
-        class Asker {
+        /** Represents a CallerIdentity. */
+        class CallerIdentity {
 
             /**
-             * Constructs a new Asker.
+             * Constructs a new CallerIdentity.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.member.Asker.$Properties);
+            constructor(properties?: quorate.member.CallerIdentity.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Asker cluster. */
+            /** CallerIdentity cluster. */
             cluster: string;
 
-            /** Asker user. */
+            /** CallerIdentity user. */
             user: string;
 
             /**
-             * Encodes the specified Asker message. Does not implicitly {@link quorate.member.Asker.verify|verify} messages.
-             * @param message Asker message or plain object to encode
+             * Encodes the specified CallerIdentity message. Does not implicitly {@link quorate.member.CallerIdentity.verify|verify} messages.
+             * @param message CallerIdentity message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.member.Asker.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.member.CallerIdentity.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes an Asker message from the specified reader or buffer.
+             * Decodes a CallerIdentity message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.member.Asker & quorate.member.Asker.$Shape} Asker
+             * @returns {quorate.member.CallerIdentity & quorate.member.CallerIdentity.$Shape} CallerIdentity
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.Asker & quorate.member.Asker.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.CallerIdentity & quorate.member.CallerIdentity.$Shape;
         }
 
-        namespace Asker {
+        namespace CallerIdentity {
 
-            /** Properties of an Asker. */
+            /** Properties of a CallerIdentity. */
             interface $Properties {
 
-                /** Asker cluster */
+                /** CallerIdentity cluster */
                 cluster?: (string|null);
 
-                /** Asker user */
+                /** CallerIdentity user */
                 user?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of an Asker. */
-            type $Shape = quorate.member.Asker.$Properties;
+            /** Shape of a CallerIdentity. */
+            type $Shape = quorate.member.CallerIdentity.$Properties;
         }
 
         /**
@@ -1368,7 +1368,7 @@ export namespace quorate {
             /** BackupRequest linearizable. */
             linearizable: boolean;
 
-            /** BackupRequest look. */
+            /** BackupRequest probe. */
             probe: boolean;
 
             /** BackupRequest since. */
@@ -1413,7 +1413,7 @@ export namespace quorate {
                 /** BackupRequest linearizable */
                 linearizable?: (boolean|null);
 
-                /** BackupRequest look */
+                /** BackupRequest probe */
                 probe?: (boolean|null);
 
                 /** BackupRequest since */
@@ -1539,7 +1539,7 @@ export namespace quorate {
             /** RestoreStep id. */
             id: Uint8Array;
 
-            /** RestoreStep begin. */
+            /** RestoreStep start. */
             start: boolean;
 
             /** RestoreStep write. */
@@ -1590,7 +1590,7 @@ export namespace quorate {
                 /** RestoreStep id */
                 id?: (Uint8Array|null);
 
-                /** RestoreStep begin */
+                /** RestoreStep start */
                 start?: (boolean|null);
 
                 /** RestoreStep write */
@@ -1644,7 +1644,7 @@ export namespace quorate {
             /** RestoreProgress more. */
             more: boolean;
 
-            /** RestoreProgress made. */
+            /** RestoreProgress created. */
             created: boolean;
 
             /** RestoreProgress revision. */
@@ -1683,7 +1683,7 @@ export namespace quorate {
                 /** RestoreProgress more */
                 more?: (boolean|null);
 
-                /** RestoreProgress made */
+                /** RestoreProgress created */
                 created?: (boolean|null);
 
                 /** RestoreProgress revision */
@@ -2574,8 +2574,8 @@ export namespace quorate {
             /** Identity origin. */
             origin: (number|Long);
 
-            /** Identity former. */
-            formerClusters: quorate.member.Former.$Properties[];
+            /** Identity formerClusters. */
+            formerClusters: quorate.member.FormerCluster.$Properties[];
 
             /** Identity sum. */
             sum: Uint8Array;
@@ -2637,8 +2637,8 @@ export namespace quorate {
                 /** Identity origin */
                 origin?: (number|Long|null);
 
-                /** Identity former */
-                formerClusters?: (quorate.member.Former.$Properties[]|null);
+                /** Identity formerClusters */
+                formerClusters?: (quorate.member.FormerCluster.$Properties[]|null);
 
                 /** Identity sum */
                 sum?: (Uint8Array|null);
@@ -2655,66 +2655,66 @@ export namespace quorate {
         }
 
         /**
-         * Properties of a Former.
-         * @deprecated Use quorate.member.Former.$Properties instead.
+         * Properties of a FormerCluster.
+         * @deprecated Use quorate.member.FormerCluster.$Properties instead.
          */
-        interface IFormer extends quorate.member.Former.$Properties {
+        interface IFormerCluster extends quorate.member.FormerCluster.$Properties {
         }
 
-        /** Represents a Former. */
-        class Former {
+        /** Represents a FormerCluster. */
+        class FormerCluster {
 
             /**
-             * Constructs a new Former.
+             * Constructs a new FormerCluster.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.member.Former.$Properties);
+            constructor(properties?: quorate.member.FormerCluster.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Former cluster. */
+            /** FormerCluster cluster. */
             cluster: (number|Long);
 
-            /** Former unnotified. */
+            /** FormerCluster unnotified. */
             unnotified: quorate.member.Member.$Properties[];
 
             /**
-             * Encodes the specified Former message. Does not implicitly {@link quorate.member.Former.verify|verify} messages.
-             * @param message Former message or plain object to encode
+             * Encodes the specified FormerCluster message. Does not implicitly {@link quorate.member.FormerCluster.verify|verify} messages.
+             * @param message FormerCluster message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.member.Former.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.member.FormerCluster.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a Former message from the specified reader or buffer.
+             * Decodes a FormerCluster message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.member.Former & quorate.member.Former.$Shape} Former
+             * @returns {quorate.member.FormerCluster & quorate.member.FormerCluster.$Shape} FormerCluster
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.Former & quorate.member.Former.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.FormerCluster & quorate.member.FormerCluster.$Shape;
         }
 
-        namespace Former {
+        namespace FormerCluster {
 
-            /** Properties of a Former. */
+            /** Properties of a FormerCluster. */
             interface $Properties {
 
-                /** Former cluster */
+                /** FormerCluster cluster */
                 cluster?: (number|Long|null);
 
-                /** Former unnotified */
+                /** FormerCluster unnotified */
                 unnotified?: (quorate.member.Member.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a Former. */
-            type $Shape = quorate.member.Former.$Properties;
+            /** Shape of a FormerCluster. */
+            type $Shape = quorate.member.FormerCluster.$Properties;
         }
 
         /**
@@ -3421,7 +3421,7 @@ export namespace quorate {
             snapshot?: (quorate.member.SnapshotStep.$Properties|null);
 
             /** PeerBatch uninitialized. */
-            uninitialized?: (quorate.member.Blank.$Properties|null);
+            uninitialized?: (quorate.member.CheckUninitialized.$Properties|null);
 
             /** PeerBatch sleep. */
             sleep?: (quorate.member.Sleep.$Properties|null);
@@ -3447,10 +3447,10 @@ export namespace quorate {
             /** PeerBatch removal. */
             removal?: (quorate.member.Removal.$Properties|null);
 
-            /** PeerBatch knows. */
+            /** PeerBatch maxFormat. */
             maxFormat: number;
 
-            /** PeerBatch ask. */
+            /** PeerBatch request. */
             request?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe");
 
             /**
@@ -3502,7 +3502,7 @@ export namespace quorate {
                 snapshot?: (quorate.member.SnapshotStep.$Properties|null);
 
                 /** PeerBatch uninitialized */
-                uninitialized?: (quorate.member.Blank.$Properties|null);
+                uninitialized?: (quorate.member.CheckUninitialized.$Properties|null);
 
                 /** PeerBatch sleep */
                 sleep?: (quorate.member.Sleep.$Properties|null);
@@ -3528,10 +3528,10 @@ export namespace quorate {
                 /** PeerBatch removal */
                 removal?: (quorate.member.Removal.$Properties|null);
 
-                /** PeerBatch knows */
+                /** PeerBatch maxFormat */
                 maxFormat?: (number|null);
 
-                /** PeerBatch ask */
+                /** PeerBatch request */
                 request?: ("introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe");
 
                 /** Unknown fields preserved while decoding when enabled */
@@ -3548,7 +3548,7 @@ export namespace quorate {
               messages?: quorate.member.RaftMessage.$Shape[]|null;
               introduce?: quorate.member.Introduce.$Shape|null;
               snapshot?: quorate.member.SnapshotStep.$Shape|null;
-              uninitialized?: quorate.member.Blank.$Shape|null;
+              uninitialized?: quorate.member.CheckUninitialized.$Shape|null;
               sleep?: quorate.member.Sleep.$Shape|null;
               hash?: quorate.member.HashRequest.$Shape|null;
               wipe?: quorate.member.Wipe.$Shape|null;
@@ -3560,7 +3560,7 @@ export namespace quorate {
               maxFormat?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ request?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.Blank.$Shape; sleep?: null; hash?: null; wipe?: null }|{ request?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ request?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ request?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
+              ({ request?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.CheckUninitialized.$Shape; sleep?: null; hash?: null; wipe?: null }|{ request?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ request?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ request?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
             );
         }
 
@@ -4171,54 +4171,54 @@ export namespace quorate {
         }
 
         /**
-         * Properties of a Blank.
-         * @deprecated Use quorate.member.Blank.$Properties instead.
+         * Properties of a CheckUninitialized.
+         * @deprecated Use quorate.member.CheckUninitialized.$Properties instead.
          */
-        interface IBlank extends quorate.member.Blank.$Properties {
+        interface ICheckUninitialized extends quorate.member.CheckUninitialized.$Properties {
         }
 
-        /** Represents a Blank. */
-        class Blank {
+        /** Represents a CheckUninitialized. */
+        class CheckUninitialized {
 
             /**
-             * Constructs a new Blank.
+             * Constructs a new CheckUninitialized.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.member.Blank.$Properties);
+            constructor(properties?: quorate.member.CheckUninitialized.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
             /**
-             * Encodes the specified Blank message. Does not implicitly {@link quorate.member.Blank.verify|verify} messages.
-             * @param message Blank message or plain object to encode
+             * Encodes the specified CheckUninitialized message. Does not implicitly {@link quorate.member.CheckUninitialized.verify|verify} messages.
+             * @param message CheckUninitialized message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.member.Blank.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.member.CheckUninitialized.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a Blank message from the specified reader or buffer.
+             * Decodes a CheckUninitialized message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.member.Blank & quorate.member.Blank.$Shape} Blank
+             * @returns {quorate.member.CheckUninitialized & quorate.member.CheckUninitialized.$Shape} CheckUninitialized
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.Blank & quorate.member.Blank.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.CheckUninitialized & quorate.member.CheckUninitialized.$Shape;
         }
 
-        namespace Blank {
+        namespace CheckUninitialized {
 
-            /** Properties of a Blank. */
+            /** Properties of a CheckUninitialized. */
             interface $Properties {
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a Blank. */
-            type $Shape = quorate.member.Blank.$Properties;
+            /** Shape of a CheckUninitialized. */
+            type $Shape = quorate.member.CheckUninitialized.$Properties;
         }
 
         /**
@@ -4843,7 +4843,7 @@ export namespace quorate {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** SnapshotProgress nothing. */
+            /** SnapshotProgress empty. */
             empty: boolean;
 
             /** SnapshotProgress revision. */
@@ -4885,7 +4885,7 @@ export namespace quorate {
             /** Properties of a SnapshotProgress. */
             interface $Properties {
 
-                /** SnapshotProgress nothing */
+                /** SnapshotProgress empty */
                 empty?: (boolean|null);
 
                 /** SnapshotProgress revision */
@@ -5005,7 +5005,7 @@ export namespace quorate {
             /** PeerResponse messages. */
             messages: quorate.member.RaftMessage.$Properties[];
 
-            /** PeerResponse refused. */
+            /** PeerResponse rejection. */
             rejection: string;
 
             /** PeerResponse uninitialized. */
@@ -5044,7 +5044,7 @@ export namespace quorate {
             /** PeerResponse hash. */
             hash?: (quorate.member.HashResponse.$Properties|null);
 
-            /** PeerResponse knows. */
+            /** PeerResponse maxFormat. */
             maxFormat: number;
 
             /**
@@ -5083,7 +5083,7 @@ export namespace quorate {
                 /** PeerResponse messages */
                 messages?: (quorate.member.RaftMessage.$Properties[]|null);
 
-                /** PeerResponse refused */
+                /** PeerResponse rejection */
                 rejection?: (string|null);
 
                 /** PeerResponse uninitialized */
@@ -5122,7 +5122,7 @@ export namespace quorate {
                 /** PeerResponse hash */
                 hash?: (quorate.member.HashResponse.$Properties|null);
 
-                /** PeerResponse knows */
+                /** PeerResponse maxFormat */
                 maxFormat?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
@@ -5491,8 +5491,8 @@ export namespace quorate {
             /** LeaderEvent term. */
             term: (number|Long);
 
-            /** LeaderEvent why. */
-            cause: quorate.member.LeaderEvent.Why;
+            /** LeaderEvent cause. */
+            cause: quorate.member.LeaderEvent.Cause;
 
             /** LeaderEvent member. */
             member: string;
@@ -5527,8 +5527,8 @@ export namespace quorate {
                 /** LeaderEvent term */
                 term?: (number|Long|null);
 
-                /** LeaderEvent why */
-                cause?: (quorate.member.LeaderEvent.Why|null);
+                /** LeaderEvent cause */
+                cause?: (quorate.member.LeaderEvent.Cause|null);
 
                 /** LeaderEvent member */
                 member?: (string|null);
@@ -5540,8 +5540,8 @@ export namespace quorate {
             /** Shape of a LeaderEvent. */
             type $Shape = quorate.member.LeaderEvent.$Properties;
 
-            /** Why enum. */
-            enum Why {
+            /** Cause enum. */
+            enum Cause {
 
                 /** UNKNOWN value */
                 UNKNOWN = 0,
@@ -5929,7 +5929,7 @@ export namespace quorate {
             /** ConfChangeContext publish. */
             publish: boolean;
 
-            /** ConfChangeContext refused. */
+            /** ConfChangeContext rejection. */
             rejection: number;
 
             /** ConfChangeContext describe. */
@@ -5971,7 +5971,7 @@ export namespace quorate {
                 /** ConfChangeContext publish */
                 publish?: (boolean|null);
 
-                /** ConfChangeContext refused */
+                /** ConfChangeContext rejection */
                 rejection?: (number|null);
 
                 /** ConfChangeContext describe */

@@ -302,7 +302,7 @@ export const quorate = $root.quorate = (() => {
              * Properties of a Clusters.
              * @typedef {Object} quorate.member.Clusters.$Properties
              * @property {number|null} [version] Clusters version
-             * @property {number|Long|null} [made] Clusters made
+             * @property {number|Long|null} [lastGeneration] Clusters lastGeneration
              * @property {Array.<quorate.member.ClusterRecord.$Properties>|null} [clusters] Clusters clusters
              * @property {Array.<quorate.member.DeletedCluster.$Properties>|null} [deleted] Clusters deleted
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -347,12 +347,12 @@ export const quorate = $root.quorate = (() => {
             Clusters.prototype.version = 0;
 
             /**
-             * Clusters made.
-             * @member {number|Long} made
+             * Clusters lastGeneration.
+             * @member {number|Long} lastGeneration
              * @memberof quorate.member.Clusters
              * @instance
              */
-            Clusters.prototype.made = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Clusters.prototype.lastGeneration = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
              * Clusters clusters.
@@ -388,8 +388,8 @@ export const quorate = $root.quorate = (() => {
                     throw $Error("max depth exceeded");
                 if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.version);
-                if (message.made != null && $Object.hasOwnProperty.call(message, "made") && (typeof message.made === "object" ? message.made.low || message.made.high : message.made !== 0))
-                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.made);
+                if (message.lastGeneration != null && $Object.hasOwnProperty.call(message, "lastGeneration") && (typeof message.lastGeneration === "object" ? message.lastGeneration.low || message.lastGeneration.high : message.lastGeneration !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.lastGeneration);
                 if (message.clusters != null && message.clusters.length)
                     for (let i = 0; i < message.clusters.length; ++i)
                         $root.quorate.member.ClusterRecord.encode(message.clusters[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
@@ -453,9 +453,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.made = value;
+                                message.lastGeneration = value;
                             else
-                                delete message.made;
+                                delete message.lastGeneration;
                             continue;
                         }
                     case 3: {
@@ -740,7 +740,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [generation] DeletedCluster generation
              * @property {number|Long|null} [id] DeletedCluster id
              * @property {Array.<quorate.member.DeletedObject.$Properties>|null} [objects] DeletedCluster objects
-             * @property {number|null} [tries] DeletedCluster tries
+             * @property {number|null} [attempts] DeletedCluster attempts
              * @property {number|Long|null} [next] DeletedCluster next
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -807,12 +807,12 @@ export const quorate = $root.quorate = (() => {
             DeletedCluster.prototype.objects = $util.emptyArray;
 
             /**
-             * DeletedCluster tries.
-             * @member {number} tries
+             * DeletedCluster attempts.
+             * @member {number} attempts
              * @memberof quorate.member.DeletedCluster
              * @instance
              */
-            DeletedCluster.prototype.tries = 0;
+            DeletedCluster.prototype.attempts = 0;
 
             /**
              * DeletedCluster next.
@@ -847,8 +847,8 @@ export const quorate = $root.quorate = (() => {
                 if (message.objects != null && message.objects.length)
                     for (let i = 0; i < message.objects.length; ++i)
                         $root.quorate.member.DeletedObject.encode(message.objects[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.tries != null && $Object.hasOwnProperty.call(message, "tries") && message.tries !== 0)
-                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.tries);
+                if (message.attempts != null && $Object.hasOwnProperty.call(message, "attempts") && message.attempts !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.attempts);
                 if (message.next != null && $Object.hasOwnProperty.call(message, "next") && (typeof message.next === "object" ? message.next.low || message.next.high : message.next !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.next);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -934,9 +934,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.uint32())
-                                message.tries = value;
+                                message.attempts = value;
                             else
-                                delete message.tries;
+                                delete message.attempts;
                             continue;
                         }
                     case 6: {
@@ -1129,11 +1129,11 @@ export const quorate = $root.quorate = (() => {
             /**
              * Properties of a ClusterChange.
              * @typedef {Object} quorate.member.ClusterChange.$Properties
-             * @property {quorate.member.ClusterRecord.$Properties|null} [make] ClusterChange make
+             * @property {quorate.member.ClusterRecord.$Properties|null} [create] ClusterChange create
              * @property {number|Long|null} [ready] ClusterChange ready
              * @property {string|null} [remove] ClusterChange remove
              * @property {quorate.member.DeletionRound.$Properties|null} [deletionRound] ClusterChange deletionRound
-             * @property {"make"|"ready"|"remove"|"deletionRound"} [change] ClusterChange change
+             * @property {"create"|"ready"|"remove"|"deletionRound"} [change] ClusterChange change
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -1148,13 +1148,13 @@ export const quorate = $root.quorate = (() => {
             /**
              * Narrowed shape of a ClusterChange.
              * @typedef {{
-             *   make?: quorate.member.ClusterRecord.$Shape|null;
+             *   create?: quorate.member.ClusterRecord.$Shape|null;
              *   ready?: number|Long|null;
              *   remove?: string|null;
              *   deletionRound?: quorate.member.DeletionRound.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ change?: undefined; make?: null; ready?: null; remove?: null; deletionRound?: null }|{ change?: "make"; make: quorate.member.ClusterRecord.$Shape; ready?: null; remove?: null; deletionRound?: null }|{ change?: "ready"; make?: null; ready: number|Long; remove?: null; deletionRound?: null }|{ change?: "remove"; make?: null; ready?: null; remove: string; deletionRound?: null }|{ change?: "deletionRound"; make?: null; ready?: null; remove?: null; deletionRound: quorate.member.DeletionRound.$Shape })
+             *   ({ change?: undefined; create?: null; ready?: null; remove?: null; deletionRound?: null }|{ change?: "create"; create: quorate.member.ClusterRecord.$Shape; ready?: null; remove?: null; deletionRound?: null }|{ change?: "ready"; create?: null; ready: number|Long; remove?: null; deletionRound?: null }|{ change?: "remove"; create?: null; ready?: null; remove: string; deletionRound?: null }|{ change?: "deletionRound"; create?: null; ready?: null; remove?: null; deletionRound: quorate.member.DeletionRound.$Shape })
              * )} quorate.member.ClusterChange.$Shape
              */
 
@@ -1174,12 +1174,12 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * ClusterChange make.
-             * @member {quorate.member.ClusterRecord.$Properties|null|undefined} make
+             * ClusterChange create.
+             * @member {quorate.member.ClusterRecord.$Properties|null|undefined} create
              * @memberof quorate.member.ClusterChange
              * @instance
              */
-            ClusterChange.prototype.make = null;
+            ClusterChange.prototype.create = null;
 
             /**
              * ClusterChange ready.
@@ -1210,12 +1210,12 @@ export const quorate = $root.quorate = (() => {
 
             /**
              * ClusterChange change.
-             * @member {"make"|"ready"|"remove"|"deletionRound"|undefined} change
+             * @member {"create"|"ready"|"remove"|"deletionRound"|undefined} change
              * @memberof quorate.member.ClusterChange
              * @instance
              */
             $Object.defineProperty(ClusterChange.prototype, "change", {
-                get: $util.oneOfGetter($oneOfFields = ["make", "ready", "remove", "deletionRound"]),
+                get: $util.oneOfGetter($oneOfFields = ["create", "ready", "remove", "deletionRound"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -1235,8 +1235,8 @@ export const quorate = $root.quorate = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.make != null && $Object.hasOwnProperty.call(message, "make"))
-                    $root.quorate.member.ClusterRecord.encode(message.make, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.create != null && $Object.hasOwnProperty.call(message, "create"))
+                    $root.quorate.member.ClusterRecord.encode(message.create, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.ready != null && $Object.hasOwnProperty.call(message, "ready"))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.ready);
                 if (message.remove != null && $Object.hasOwnProperty.call(message, "remove"))
@@ -1290,8 +1290,8 @@ export const quorate = $root.quorate = (() => {
                     case 1: {
                             if (wireType !== 2)
                                 break;
-                            message.make = $root.quorate.member.ClusterRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.make);
-                            message.change = "make";
+                            message.create = $root.quorate.member.ClusterRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.create);
+                            message.change = "create";
                             continue;
                         }
                     case 2: {
@@ -1343,7 +1343,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [generation] DeletionRound generation
              * @property {Array.<string>|null} [wiped] DeletionRound wiped
              * @property {Array.<string>|null} [found] DeletionRound found
-             * @property {number|null} [tries] DeletionRound tries
+             * @property {number|null} [attempts] DeletionRound attempts
              * @property {number|Long|null} [next] DeletionRound next
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -1403,12 +1403,12 @@ export const quorate = $root.quorate = (() => {
             DeletionRound.prototype.found = $util.emptyArray;
 
             /**
-             * DeletionRound tries.
-             * @member {number} tries
+             * DeletionRound attempts.
+             * @member {number} attempts
              * @memberof quorate.member.DeletionRound
              * @instance
              */
-            DeletionRound.prototype.tries = 0;
+            DeletionRound.prototype.attempts = 0;
 
             /**
              * DeletionRound next.
@@ -1442,8 +1442,8 @@ export const quorate = $root.quorate = (() => {
                 if (message.found != null && message.found.length)
                     for (let i = 0; i < message.found.length; ++i)
                         writer.uint32(/* id 3, wireType 2 =*/26).string(message.found[i]);
-                if (message.tries != null && $Object.hasOwnProperty.call(message, "tries") && message.tries !== 0)
-                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.tries);
+                if (message.attempts != null && $Object.hasOwnProperty.call(message, "attempts") && message.attempts !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.attempts);
                 if (message.next != null && $Object.hasOwnProperty.call(message, "next") && (typeof message.next === "object" ? message.next.low || message.next.high : message.next !== 0))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.next);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -1519,9 +1519,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.uint32())
-                                message.tries = value;
+                                message.attempts = value;
                             else
-                                delete message.tries;
+                                delete message.attempts;
                             continue;
                         }
                     case 5: {
@@ -1853,7 +1853,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [cluster] Recovered cluster
              * @property {number|Long|null} [member] Recovered member
              * @property {number|Long|null} [revision] Recovered revision
-             * @property {number|Long|null} [unsure] Recovered unsure
+             * @property {number|Long|null} [unconfirmedEntries] Recovered unconfirmedEntries
              * @property {Array.<string>|null} [lost] Recovered lost
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -1912,12 +1912,12 @@ export const quorate = $root.quorate = (() => {
             Recovered.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * Recovered unsure.
-             * @member {number|Long} unsure
+             * Recovered unconfirmedEntries.
+             * @member {number|Long} unconfirmedEntries
              * @memberof quorate.member.Recovered
              * @instance
              */
-            Recovered.prototype.unsure = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Recovered.prototype.unconfirmedEntries = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
              * Recovered lost.
@@ -1949,8 +1949,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 2, wireType 1 =*/17).fixed64(message.member);
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.revision);
-                if (message.unsure != null && $Object.hasOwnProperty.call(message, "unsure") && (typeof message.unsure === "object" ? message.unsure.low || message.unsure.high : message.unsure !== 0))
-                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.unsure);
+                if (message.unconfirmedEntries != null && $Object.hasOwnProperty.call(message, "unconfirmedEntries") && (typeof message.unconfirmedEntries === "object" ? message.unconfirmedEntries.low || message.unconfirmedEntries.high : message.unconfirmedEntries !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.unconfirmedEntries);
                 if (message.lost != null && message.lost.length)
                     for (let i = 0; i < message.lost.length; ++i)
                         writer.uint32(/* id 5, wireType 2 =*/42).string(message.lost[i]);
@@ -2029,9 +2029,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.unsure = value;
+                                message.unconfirmedEntries = value;
                             else
-                                delete message.unsure;
+                                delete message.unconfirmedEntries;
                             continue;
                         }
                     case 5: {
@@ -2520,7 +2520,7 @@ export const quorate = $root.quorate = (() => {
              * @property {quorate.member.Method|null} [method] Call method
              * @property {Uint8Array|null} [body] Call body
              * @property {Uint8Array|null} [requestId] Call requestId
-             * @property {boolean|null} [named] Call named
+             * @property {boolean|null} [clientAssignedId] Call clientAssignedId
              * @property {boolean|null} [retry] Call retry
              * @property {number|null} [ageMs] Call ageMs
              * @property {number|Long|null} [sentAt] Call sentAt
@@ -2529,13 +2529,13 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [requireLeader] Call requireLeader
              * @property {string|null} [token] Call token
              * @property {quorate.member.Verified.$Properties|null} [verified] Call verified
-             * @property {boolean|null} [closed] Call closed
+             * @property {boolean|null} [authRequired] Call authRequired
              * @property {string|null} [network] Call network
-             * @property {boolean|null} [seen] Call seen
+             * @property {boolean|null} [tokenSeen] Call tokenSeen
              * @property {string|null} [trace] Call trace
              * @property {boolean|null} [audited] Call audited
-             * @property {quorate.member.Asker.$Properties|null} [asker] Call asker
-             * @property {string|null} [beside] Call beside
+             * @property {quorate.member.CallerIdentity.$Properties|null} [onBehalfOf] Call onBehalfOf
+             * @property {string|null} [extraParams] Call extraParams
              * @property {string|null} [change] Call change
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -2593,12 +2593,12 @@ export const quorate = $root.quorate = (() => {
             Call.prototype.requestId = $util.newBuffer([]);
 
             /**
-             * Call named.
-             * @member {boolean} named
+             * Call clientAssignedId.
+             * @member {boolean} clientAssignedId
              * @memberof quorate.member.Call
              * @instance
              */
-            Call.prototype.named = false;
+            Call.prototype.clientAssignedId = false;
 
             /**
              * Call retry.
@@ -2665,12 +2665,12 @@ export const quorate = $root.quorate = (() => {
             Call.prototype.verified = null;
 
             /**
-             * Call closed.
-             * @member {boolean} closed
+             * Call authRequired.
+             * @member {boolean} authRequired
              * @memberof quorate.member.Call
              * @instance
              */
-            Call.prototype.closed = false;
+            Call.prototype.authRequired = false;
 
             /**
              * Call network.
@@ -2681,12 +2681,12 @@ export const quorate = $root.quorate = (() => {
             Call.prototype.network = "";
 
             /**
-             * Call seen.
-             * @member {boolean} seen
+             * Call tokenSeen.
+             * @member {boolean} tokenSeen
              * @memberof quorate.member.Call
              * @instance
              */
-            Call.prototype.seen = false;
+            Call.prototype.tokenSeen = false;
 
             /**
              * Call trace.
@@ -2705,20 +2705,20 @@ export const quorate = $root.quorate = (() => {
             Call.prototype.audited = false;
 
             /**
-             * Call asker.
-             * @member {quorate.member.Asker.$Properties|null|undefined} asker
+             * Call onBehalfOf.
+             * @member {quorate.member.CallerIdentity.$Properties|null|undefined} onBehalfOf
              * @memberof quorate.member.Call
              * @instance
              */
-            Call.prototype.asker = null;
+            Call.prototype.onBehalfOf = null;
 
             /**
-             * Call beside.
-             * @member {string} beside
+             * Call extraParams.
+             * @member {string} extraParams
              * @memberof quorate.member.Call
              * @instance
              */
-            Call.prototype.beside = "";
+            Call.prototype.extraParams = "";
 
             /**
              * Call change.
@@ -2762,22 +2762,22 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.token);
                 if (message.verified != null && $Object.hasOwnProperty.call(message, "verified"))
                     $root.quorate.member.Verified.encode(message.verified, writer.uint32(/* id 21, wireType 2 =*/170).fork(), _depth + 1).ldelim();
-                if (message.closed != null && $Object.hasOwnProperty.call(message, "closed") && message.closed !== false)
-                    writer.uint32(/* id 22, wireType 0 =*/176).bool(message.closed);
+                if (message.authRequired != null && $Object.hasOwnProperty.call(message, "authRequired") && message.authRequired !== false)
+                    writer.uint32(/* id 22, wireType 0 =*/176).bool(message.authRequired);
                 if (message.network != null && $Object.hasOwnProperty.call(message, "network") && message.network !== "")
                     writer.uint32(/* id 24, wireType 2 =*/194).string(message.network);
-                if (message.seen != null && $Object.hasOwnProperty.call(message, "seen") && message.seen !== false)
-                    writer.uint32(/* id 25, wireType 0 =*/200).bool(message.seen);
+                if (message.tokenSeen != null && $Object.hasOwnProperty.call(message, "tokenSeen") && message.tokenSeen !== false)
+                    writer.uint32(/* id 25, wireType 0 =*/200).bool(message.tokenSeen);
                 if (message.trace != null && $Object.hasOwnProperty.call(message, "trace") && message.trace !== "")
                     writer.uint32(/* id 40, wireType 2 =*/322).string(message.trace);
                 if (message.audited != null && $Object.hasOwnProperty.call(message, "audited") && message.audited !== false)
                     writer.uint32(/* id 41, wireType 0 =*/328).bool(message.audited);
-                if (message.named != null && $Object.hasOwnProperty.call(message, "named") && message.named !== false)
-                    writer.uint32(/* id 42, wireType 0 =*/336).bool(message.named);
-                if (message.asker != null && $Object.hasOwnProperty.call(message, "asker"))
-                    $root.quorate.member.Asker.encode(message.asker, writer.uint32(/* id 43, wireType 2 =*/346).fork(), _depth + 1).ldelim();
-                if (message.beside != null && $Object.hasOwnProperty.call(message, "beside") && message.beside !== "")
-                    writer.uint32(/* id 44, wireType 2 =*/354).string(message.beside);
+                if (message.clientAssignedId != null && $Object.hasOwnProperty.call(message, "clientAssignedId") && message.clientAssignedId !== false)
+                    writer.uint32(/* id 42, wireType 0 =*/336).bool(message.clientAssignedId);
+                if (message.onBehalfOf != null && $Object.hasOwnProperty.call(message, "onBehalfOf"))
+                    $root.quorate.member.CallerIdentity.encode(message.onBehalfOf, writer.uint32(/* id 43, wireType 2 =*/346).fork(), _depth + 1).ldelim();
+                if (message.extraParams != null && $Object.hasOwnProperty.call(message, "extraParams") && message.extraParams !== "")
+                    writer.uint32(/* id 44, wireType 2 =*/354).string(message.extraParams);
                 if (message.change != null && $Object.hasOwnProperty.call(message, "change") && message.change !== "")
                     writer.uint32(/* id 45, wireType 2 =*/362).string(message.change);
                 if (message.ageMs != null && $Object.hasOwnProperty.call(message, "ageMs") && message.ageMs !== 0)
@@ -2859,9 +2859,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.named = value;
+                                message.clientAssignedId = value;
                             else
-                                delete message.named;
+                                delete message.clientAssignedId;
                             continue;
                         }
                     case 4: {
@@ -2937,9 +2937,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.closed = value;
+                                message.authRequired = value;
                             else
-                                delete message.closed;
+                                delete message.authRequired;
                             continue;
                         }
                     case 24: {
@@ -2955,9 +2955,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.seen = value;
+                                message.tokenSeen = value;
                             else
-                                delete message.seen;
+                                delete message.tokenSeen;
                             continue;
                         }
                     case 40: {
@@ -2981,16 +2981,16 @@ export const quorate = $root.quorate = (() => {
                     case 43: {
                             if (wireType !== 2)
                                 break;
-                            message.asker = $root.quorate.member.Asker.decode(reader, reader.size(), $undefined, _depth + 1, message.asker);
+                            message.onBehalfOf = $root.quorate.member.CallerIdentity.decode(reader, reader.size(), $undefined, _depth + 1, message.onBehalfOf);
                             continue;
                         }
                     case 44: {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.stringVerify()).length)
-                                message.beside = value;
+                                message.extraParams = value;
                             else
-                                delete message.beside;
+                                delete message.extraParams;
                             continue;
                         }
                     case 45: {
@@ -3022,38 +3022,38 @@ export const quorate = $root.quorate = (() => {
             return Call;
         })();
 
-        member.Asker = (function() {
+        member.CallerIdentity = (function() {
 
             /**
-             * Properties of an Asker.
-             * @typedef {Object} quorate.member.Asker.$Properties
-             * @property {string|null} [cluster] Asker cluster
-             * @property {string|null} [user] Asker user
+             * Properties of a CallerIdentity.
+             * @typedef {Object} quorate.member.CallerIdentity.$Properties
+             * @property {string|null} [cluster] CallerIdentity cluster
+             * @property {string|null} [user] CallerIdentity user
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of an Asker.
+             * Properties of a CallerIdentity.
              * @memberof quorate.member
-             * @interface IAsker
-             * @augments quorate.member.Asker.$Properties
-             * @deprecated Use quorate.member.Asker.$Properties instead.
+             * @interface ICallerIdentity
+             * @augments quorate.member.CallerIdentity.$Properties
+             * @deprecated Use quorate.member.CallerIdentity.$Properties instead.
              */
 
             /**
-             * Shape of an Asker.
-             * @typedef {quorate.member.Asker.$Properties} quorate.member.Asker.$Shape
+             * Shape of a CallerIdentity.
+             * @typedef {quorate.member.CallerIdentity.$Properties} quorate.member.CallerIdentity.$Shape
              */
 
             /**
-             * Constructs a new Asker.
+             * Constructs a new CallerIdentity.
              * @memberof quorate.member
-             * @classdesc Represents an Asker.
+             * @classdesc Represents a CallerIdentity.
              * @constructor
-             * @param {quorate.member.Asker.$Properties=} [properties] Properties to set
+             * @param {quorate.member.CallerIdentity.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const Asker = function (properties) {
+            const CallerIdentity = function (properties) {
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -3061,31 +3061,31 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Asker cluster.
+             * CallerIdentity cluster.
              * @member {string} cluster
-             * @memberof quorate.member.Asker
+             * @memberof quorate.member.CallerIdentity
              * @instance
              */
-            Asker.prototype.cluster = "";
+            CallerIdentity.prototype.cluster = "";
 
             /**
-             * Asker user.
+             * CallerIdentity user.
              * @member {string} user
-             * @memberof quorate.member.Asker
+             * @memberof quorate.member.CallerIdentity
              * @instance
              */
-            Asker.prototype.user = "";
+            CallerIdentity.prototype.user = "";
 
             /**
-             * Encodes the specified Asker message. Does not implicitly {@link quorate.member.Asker.verify|verify} messages.
+             * Encodes the specified CallerIdentity message. Does not implicitly {@link quorate.member.CallerIdentity.verify|verify} messages.
              * @function encode
-             * @memberof quorate.member.Asker
+             * @memberof quorate.member.CallerIdentity
              * @static
-             * @param {quorate.member.Asker.$Properties} message Asker message or plain object to encode
+             * @param {quorate.member.CallerIdentity.$Properties} message CallerIdentity message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            Asker.encode = function (message, writer, _depth) {
+            CallerIdentity.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -3103,17 +3103,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes an Asker message from the specified reader or buffer.
+             * Decodes a CallerIdentity message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.member.Asker
+             * @memberof quorate.member.CallerIdentity
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.Asker & quorate.member.Asker.$Shape} Asker
+             * @returns {quorate.member.CallerIdentity & quorate.member.CallerIdentity.$Shape} CallerIdentity
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            Asker.decode = function (reader, length, _end, _depth, _target) {
+            CallerIdentity.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -3130,7 +3130,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.member.Asker();
+                message = _target || new $root.quorate.member.CallerIdentity();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -3175,7 +3175,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return Asker;
+            return CallerIdentity;
         })();
 
         member.BackupRequest = (function() {
@@ -3187,7 +3187,7 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [sizes] BackupRequest sizes
              * @property {boolean|null} [hold] BackupRequest hold
              * @property {boolean|null} [linearizable] BackupRequest linearizable
-             * @property {boolean|null} [look] BackupRequest look
+             * @property {boolean|null} [probe] BackupRequest probe
              * @property {number|Long|null} [since] BackupRequest since
              * @property {number|null} [format] BackupRequest format
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -3254,12 +3254,12 @@ export const quorate = $root.quorate = (() => {
             BackupRequest.prototype.linearizable = false;
 
             /**
-             * BackupRequest look.
-             * @member {boolean} look
+             * BackupRequest probe.
+             * @member {boolean} probe
              * @memberof quorate.member.BackupRequest
              * @instance
              */
-            BackupRequest.prototype.look = false;
+            BackupRequest.prototype.probe = false;
 
             /**
              * BackupRequest since.
@@ -3301,8 +3301,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.hold);
                 if (message.linearizable != null && $Object.hasOwnProperty.call(message, "linearizable") && message.linearizable !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.linearizable);
-                if (message.look != null && $Object.hasOwnProperty.call(message, "look") && message.look !== false)
-                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.look);
+                if (message.probe != null && $Object.hasOwnProperty.call(message, "probe") && message.probe !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.probe);
                 if (message.since != null && $Object.hasOwnProperty.call(message, "since") && (typeof message.since === "object" ? message.since.low || message.since.high : message.since !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.since);
                 if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
@@ -3391,9 +3391,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.look = value;
+                                message.probe = value;
                             else
-                                delete message.look;
+                                delete message.probe;
                             continue;
                         }
                     case 6: {
@@ -3670,7 +3670,7 @@ export const quorate = $root.quorate = (() => {
              * Properties of a RestoreStep.
              * @typedef {Object} quorate.member.RestoreStep.$Properties
              * @property {Uint8Array|null} [id] RestoreStep id
-             * @property {boolean|null} [begin] RestoreStep begin
+             * @property {boolean|null} [start] RestoreStep start
              * @property {number|Long|null} [write] RestoreStep write
              * @property {Uint8Array|null} [data] RestoreStep data
              * @property {number|Long|null} [read] RestoreStep read
@@ -3718,12 +3718,12 @@ export const quorate = $root.quorate = (() => {
             RestoreStep.prototype.id = $util.newBuffer([]);
 
             /**
-             * RestoreStep begin.
-             * @member {boolean} begin
+             * RestoreStep start.
+             * @member {boolean} start
              * @memberof quorate.member.RestoreStep
              * @instance
              */
-            RestoreStep.prototype.begin = false;
+            RestoreStep.prototype.start = false;
 
             /**
              * RestoreStep write.
@@ -3814,8 +3814,8 @@ export const quorate = $root.quorate = (() => {
                     throw $Error("max depth exceeded");
                 if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.id);
-                if (message.begin != null && $Object.hasOwnProperty.call(message, "begin") && message.begin !== false)
-                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.begin);
+                if (message.start != null && $Object.hasOwnProperty.call(message, "start") && message.start !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.start);
                 if (message.write != null && $Object.hasOwnProperty.call(message, "write"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.write);
                 if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
@@ -3887,9 +3887,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.begin = value;
+                                message.start = value;
                             else
-                                delete message.begin;
+                                delete message.start;
                             continue;
                         }
                     case 3: {
@@ -3977,7 +3977,7 @@ export const quorate = $root.quorate = (() => {
              * Properties of a RestoreProgress.
              * @typedef {Object} quorate.member.RestoreProgress.$Properties
              * @property {boolean|null} [more] RestoreProgress more
-             * @property {boolean|null} [made] RestoreProgress made
+             * @property {boolean|null} [created] RestoreProgress created
              * @property {number|Long|null} [revision] RestoreProgress revision
              * @property {number|Long|null} [compacted] RestoreProgress compacted
              * @property {Uint8Array|null} [sum] RestoreProgress sum
@@ -4021,12 +4021,12 @@ export const quorate = $root.quorate = (() => {
             RestoreProgress.prototype.more = false;
 
             /**
-             * RestoreProgress made.
-             * @member {boolean} made
+             * RestoreProgress created.
+             * @member {boolean} created
              * @memberof quorate.member.RestoreProgress
              * @instance
              */
-            RestoreProgress.prototype.made = false;
+            RestoreProgress.prototype.created = false;
 
             /**
              * RestoreProgress revision.
@@ -4070,8 +4070,8 @@ export const quorate = $root.quorate = (() => {
                     throw $Error("max depth exceeded");
                 if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
                     writer.uint32(/* id 1, wireType 0 =*/8).bool(message.more);
-                if (message.made != null && $Object.hasOwnProperty.call(message, "made") && message.made !== false)
-                    writer.uint32(/* id 50, wireType 0 =*/400).bool(message.made);
+                if (message.created != null && $Object.hasOwnProperty.call(message, "created") && message.created !== false)
+                    writer.uint32(/* id 50, wireType 0 =*/400).bool(message.created);
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 51, wireType 0 =*/408).uint64(message.revision);
                 if (message.compacted != null && $Object.hasOwnProperty.call(message, "compacted") && (typeof message.compacted === "object" ? message.compacted.low || message.compacted.high : message.compacted !== 0))
@@ -4135,9 +4135,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.made = value;
+                                message.created = value;
                             else
-                                delete message.made;
+                                delete message.created;
                             continue;
                         }
                     case 51: {
@@ -6402,7 +6402,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [incarnation] Identity incarnation
              * @property {number|Long|null} [generation] Identity generation
              * @property {number|Long|null} [origin] Identity origin
-             * @property {Array.<quorate.member.Former.$Properties>|null} [former] Identity former
+             * @property {Array.<quorate.member.FormerCluster.$Properties>|null} [formerClusters] Identity formerClusters
              * @property {Uint8Array|null} [sum] Identity sum
              * @property {number|null} [format] Identity format
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -6430,7 +6430,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const Identity = function (properties) {
-                this.former = [];
+                this.formerClusters = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -6518,12 +6518,12 @@ export const quorate = $root.quorate = (() => {
             Identity.prototype.origin = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * Identity former.
-             * @member {Array.<quorate.member.Former.$Properties>} former
+             * Identity formerClusters.
+             * @member {Array.<quorate.member.FormerCluster.$Properties>} formerClusters
              * @memberof quorate.member.Identity
              * @instance
              */
-            Identity.prototype.former = $util.emptyArray;
+            Identity.prototype.formerClusters = $util.emptyArray;
 
             /**
              * Identity sum.
@@ -6573,9 +6573,9 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.restored);
                 if (message.incarnation != null && $Object.hasOwnProperty.call(message, "incarnation") && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
                     writer.uint32(/* id 10, wireType 1 =*/81).fixed64(message.incarnation);
-                if (message.former != null && message.former.length)
-                    for (let i = 0; i < message.former.length; ++i)
-                        $root.quorate.member.Former.encode(message.former[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                if (message.formerClusters != null && message.formerClusters.length)
+                    for (let i = 0; i < message.formerClusters.length; ++i)
+                        $root.quorate.member.FormerCluster.encode(message.formerClusters[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
                 if (message.generation != null && $Object.hasOwnProperty.call(message, "generation") && (typeof message.generation === "object" ? message.generation.low || message.generation.high : message.generation !== 0))
                     writer.uint32(/* id 50, wireType 0 =*/400).uint64(message.generation);
                 if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && (typeof message.origin === "object" ? message.origin.low || message.origin.high : message.origin !== 0))
@@ -6721,9 +6721,9 @@ export const quorate = $root.quorate = (() => {
                     case 11: {
                             if (wireType !== 2)
                                 break;
-                            if (!(message.former && message.former.length))
-                                message.former = [];
-                            message.former.push($root.quorate.member.Former.decode(reader, reader.size(), $undefined, _depth + 1));
+                            if (!(message.formerClusters && message.formerClusters.length))
+                                message.formerClusters = [];
+                            message.formerClusters.push($root.quorate.member.FormerCluster.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 52: {
@@ -6764,38 +6764,38 @@ export const quorate = $root.quorate = (() => {
             return Identity;
         })();
 
-        member.Former = (function() {
+        member.FormerCluster = (function() {
 
             /**
-             * Properties of a Former.
-             * @typedef {Object} quorate.member.Former.$Properties
-             * @property {number|Long|null} [cluster] Former cluster
-             * @property {Array.<quorate.member.Member.$Properties>|null} [unnotified] Former unnotified
+             * Properties of a FormerCluster.
+             * @typedef {Object} quorate.member.FormerCluster.$Properties
+             * @property {number|Long|null} [cluster] FormerCluster cluster
+             * @property {Array.<quorate.member.Member.$Properties>|null} [unnotified] FormerCluster unnotified
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of a Former.
+             * Properties of a FormerCluster.
              * @memberof quorate.member
-             * @interface IFormer
-             * @augments quorate.member.Former.$Properties
-             * @deprecated Use quorate.member.Former.$Properties instead.
+             * @interface IFormerCluster
+             * @augments quorate.member.FormerCluster.$Properties
+             * @deprecated Use quorate.member.FormerCluster.$Properties instead.
              */
 
             /**
-             * Shape of a Former.
-             * @typedef {quorate.member.Former.$Properties} quorate.member.Former.$Shape
+             * Shape of a FormerCluster.
+             * @typedef {quorate.member.FormerCluster.$Properties} quorate.member.FormerCluster.$Shape
              */
 
             /**
-             * Constructs a new Former.
+             * Constructs a new FormerCluster.
              * @memberof quorate.member
-             * @classdesc Represents a Former.
+             * @classdesc Represents a FormerCluster.
              * @constructor
-             * @param {quorate.member.Former.$Properties=} [properties] Properties to set
+             * @param {quorate.member.FormerCluster.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const Former = function (properties) {
+            const FormerCluster = function (properties) {
                 this.unnotified = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
@@ -6804,31 +6804,31 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Former cluster.
+             * FormerCluster cluster.
              * @member {number|Long} cluster
-             * @memberof quorate.member.Former
+             * @memberof quorate.member.FormerCluster
              * @instance
              */
-            Former.prototype.cluster = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            FormerCluster.prototype.cluster = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * Former unnotified.
+             * FormerCluster unnotified.
              * @member {Array.<quorate.member.Member.$Properties>} unnotified
-             * @memberof quorate.member.Former
+             * @memberof quorate.member.FormerCluster
              * @instance
              */
-            Former.prototype.unnotified = $util.emptyArray;
+            FormerCluster.prototype.unnotified = $util.emptyArray;
 
             /**
-             * Encodes the specified Former message. Does not implicitly {@link quorate.member.Former.verify|verify} messages.
+             * Encodes the specified FormerCluster message. Does not implicitly {@link quorate.member.FormerCluster.verify|verify} messages.
              * @function encode
-             * @memberof quorate.member.Former
+             * @memberof quorate.member.FormerCluster
              * @static
-             * @param {quorate.member.Former.$Properties} message Former message or plain object to encode
+             * @param {quorate.member.FormerCluster.$Properties} message FormerCluster message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            Former.encode = function (message, writer, _depth) {
+            FormerCluster.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -6847,17 +6847,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes a Former message from the specified reader or buffer.
+             * Decodes a FormerCluster message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.member.Former
+             * @memberof quorate.member.FormerCluster
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.Former & quorate.member.Former.$Shape} Former
+             * @returns {quorate.member.FormerCluster & quorate.member.FormerCluster.$Shape} FormerCluster
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            Former.decode = function (reader, length, _end, _depth, _target) {
+            FormerCluster.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -6874,7 +6874,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.member.Former();
+                message = _target || new $root.quorate.member.FormerCluster();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -6918,7 +6918,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return Former;
+            return FormerCluster;
         })();
 
         member.HardState = (function() {
@@ -8720,7 +8720,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<quorate.member.RaftMessage.$Properties>|null} [messages] PeerBatch messages
              * @property {quorate.member.Introduce.$Properties|null} [introduce] PeerBatch introduce
              * @property {quorate.member.SnapshotStep.$Properties|null} [snapshot] PeerBatch snapshot
-             * @property {quorate.member.Blank.$Properties|null} [uninitialized] PeerBatch uninitialized
+             * @property {quorate.member.CheckUninitialized.$Properties|null} [uninitialized] PeerBatch uninitialized
              * @property {quorate.member.Sleep.$Properties|null} [sleep] PeerBatch sleep
              * @property {quorate.member.HashRequest.$Properties|null} [hash] PeerBatch hash
              * @property {quorate.member.Wipe.$Properties|null} [wipe] PeerBatch wipe
@@ -8729,8 +8729,8 @@ export const quorate = $root.quorate = (() => {
              * @property {quorate.member.LeaseMessage.$Properties|null} [lease] PeerBatch lease
              * @property {string|null} [colo] PeerBatch colo
              * @property {quorate.member.Removal.$Properties|null} [removal] PeerBatch removal
-             * @property {number|null} [knows] PeerBatch knows
-             * @property {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"} [ask] PeerBatch ask
+             * @property {number|null} [maxFormat] PeerBatch maxFormat
+             * @property {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"} [request] PeerBatch request
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -8753,7 +8753,7 @@ export const quorate = $root.quorate = (() => {
              *   messages?: Array.<quorate.member.RaftMessage.$Shape>|null;
              *   introduce?: quorate.member.Introduce.$Shape|null;
              *   snapshot?: quorate.member.SnapshotStep.$Shape|null;
-             *   uninitialized?: quorate.member.Blank.$Shape|null;
+             *   uninitialized?: quorate.member.CheckUninitialized.$Shape|null;
              *   sleep?: quorate.member.Sleep.$Shape|null;
              *   hash?: quorate.member.HashRequest.$Shape|null;
              *   wipe?: quorate.member.Wipe.$Shape|null;
@@ -8762,10 +8762,10 @@ export const quorate = $root.quorate = (() => {
              *   lease?: quorate.member.LeaseMessage.$Shape|null;
              *   colo?: string|null;
              *   removal?: quorate.member.Removal.$Shape|null;
-             *   knows?: number|null;
+             *   maxFormat?: number|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ ask?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ ask?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.Blank.$Shape; sleep?: null; hash?: null; wipe?: null }|{ ask?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ ask?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ ask?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
+             *   ({ request?: undefined; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "introduce"; introduce: quorate.member.Introduce.$Shape; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "snapshot"; introduce?: null; snapshot: quorate.member.SnapshotStep.$Shape; uninitialized?: null; sleep?: null; hash?: null; wipe?: null }|{ request?: "uninitialized"; introduce?: null; snapshot?: null; uninitialized: quorate.member.CheckUninitialized.$Shape; sleep?: null; hash?: null; wipe?: null }|{ request?: "sleep"; introduce?: null; snapshot?: null; uninitialized?: null; sleep: quorate.member.Sleep.$Shape; hash?: null; wipe?: null }|{ request?: "hash"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash: quorate.member.HashRequest.$Shape; wipe?: null }|{ request?: "wipe"; introduce?: null; snapshot?: null; uninitialized?: null; sleep?: null; hash?: null; wipe: quorate.member.Wipe.$Shape })
              * )} quorate.member.PeerBatch.$Shape
              */
 
@@ -8851,7 +8851,7 @@ export const quorate = $root.quorate = (() => {
 
             /**
              * PeerBatch uninitialized.
-             * @member {quorate.member.Blank.$Properties|null|undefined} uninitialized
+             * @member {quorate.member.CheckUninitialized.$Properties|null|undefined} uninitialized
              * @memberof quorate.member.PeerBatch
              * @instance
              */
@@ -8922,23 +8922,23 @@ export const quorate = $root.quorate = (() => {
             PeerBatch.prototype.removal = null;
 
             /**
-             * PeerBatch knows.
-             * @member {number} knows
+             * PeerBatch maxFormat.
+             * @member {number} maxFormat
              * @memberof quorate.member.PeerBatch
              * @instance
              */
-            PeerBatch.prototype.knows = 0;
+            PeerBatch.prototype.maxFormat = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
-             * PeerBatch ask.
-             * @member {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|undefined} ask
+             * PeerBatch request.
+             * @member {"introduce"|"snapshot"|"uninitialized"|"sleep"|"hash"|"wipe"|undefined} request
              * @memberof quorate.member.PeerBatch
              * @instance
              */
-            $Object.defineProperty(PeerBatch.prototype, "ask", {
+            $Object.defineProperty(PeerBatch.prototype, "request", {
                 get: $util.oneOfGetter($oneOfFields = ["introduce", "snapshot", "uninitialized", "sleep", "hash", "wipe"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
@@ -8977,7 +8977,7 @@ export const quorate = $root.quorate = (() => {
                 if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
                     $root.quorate.member.SnapshotStep.encode(message.snapshot, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.uninitialized != null && $Object.hasOwnProperty.call(message, "uninitialized"))
-                    $root.quorate.member.Blank.encode(message.uninitialized, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
+                    $root.quorate.member.CheckUninitialized.encode(message.uninitialized, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.wantsSnapshot != null && $Object.hasOwnProperty.call(message, "wantsSnapshot") && message.wantsSnapshot !== false)
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.wantsSnapshot);
                 if (message.lease != null && $Object.hasOwnProperty.call(message, "lease"))
@@ -8994,8 +8994,8 @@ export const quorate = $root.quorate = (() => {
                     $root.quorate.member.HashRequest.encode(message.hash, writer.uint32(/* id 41, wireType 2 =*/330).fork(), _depth + 1).ldelim();
                 if (message.wipe != null && $Object.hasOwnProperty.call(message, "wipe"))
                     $root.quorate.member.Wipe.encode(message.wipe, writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
-                if (message.knows != null && $Object.hasOwnProperty.call(message, "knows") && message.knows !== 0)
-                    writer.uint32(/* id 90, wireType 0 =*/720).uint32(message.knows);
+                if (message.maxFormat != null && $Object.hasOwnProperty.call(message, "maxFormat") && message.maxFormat !== 0)
+                    writer.uint32(/* id 90, wireType 0 =*/720).uint32(message.maxFormat);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9097,42 +9097,42 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             message.introduce = $root.quorate.member.Introduce.decode(reader, reader.size(), $undefined, _depth + 1, message.introduce);
-                            message.ask = "introduce";
+                            message.request = "introduce";
                             continue;
                         }
                     case 8: {
                             if (wireType !== 2)
                                 break;
                             message.snapshot = $root.quorate.member.SnapshotStep.decode(reader, reader.size(), $undefined, _depth + 1, message.snapshot);
-                            message.ask = "snapshot";
+                            message.request = "snapshot";
                             continue;
                         }
                     case 9: {
                             if (wireType !== 2)
                                 break;
-                            message.uninitialized = $root.quorate.member.Blank.decode(reader, reader.size(), $undefined, _depth + 1, message.uninitialized);
-                            message.ask = "uninitialized";
+                            message.uninitialized = $root.quorate.member.CheckUninitialized.decode(reader, reader.size(), $undefined, _depth + 1, message.uninitialized);
+                            message.request = "uninitialized";
                             continue;
                         }
                     case 12: {
                             if (wireType !== 2)
                                 break;
                             message.sleep = $root.quorate.member.Sleep.decode(reader, reader.size(), $undefined, _depth + 1, message.sleep);
-                            message.ask = "sleep";
+                            message.request = "sleep";
                             continue;
                         }
                     case 41: {
                             if (wireType !== 2)
                                 break;
                             message.hash = $root.quorate.member.HashRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.hash);
-                            message.ask = "hash";
+                            message.request = "hash";
                             continue;
                         }
                     case 50: {
                             if (wireType !== 2)
                                 break;
                             message.wipe = $root.quorate.member.Wipe.decode(reader, reader.size(), $undefined, _depth + 1, message.wipe);
-                            message.ask = "wipe";
+                            message.request = "wipe";
                             continue;
                         }
                     case 10: {
@@ -9178,9 +9178,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.uint32())
-                                message.knows = value;
+                                message.maxFormat = value;
                             else
-                                delete message.knows;
+                                delete message.maxFormat;
                             continue;
                         }
                     }
@@ -10833,36 +10833,36 @@ export const quorate = $root.quorate = (() => {
             return CompactionSamples;
         })();
 
-        member.Blank = (function() {
+        member.CheckUninitialized = (function() {
 
             /**
-             * Properties of a Blank.
-             * @typedef {Object} quorate.member.Blank.$Properties
+             * Properties of a CheckUninitialized.
+             * @typedef {Object} quorate.member.CheckUninitialized.$Properties
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of a Blank.
+             * Properties of a CheckUninitialized.
              * @memberof quorate.member
-             * @interface IBlank
-             * @augments quorate.member.Blank.$Properties
-             * @deprecated Use quorate.member.Blank.$Properties instead.
+             * @interface ICheckUninitialized
+             * @augments quorate.member.CheckUninitialized.$Properties
+             * @deprecated Use quorate.member.CheckUninitialized.$Properties instead.
              */
 
             /**
-             * Shape of a Blank.
-             * @typedef {quorate.member.Blank.$Properties} quorate.member.Blank.$Shape
+             * Shape of a CheckUninitialized.
+             * @typedef {quorate.member.CheckUninitialized.$Properties} quorate.member.CheckUninitialized.$Shape
              */
 
             /**
-             * Constructs a new Blank.
+             * Constructs a new CheckUninitialized.
              * @memberof quorate.member
-             * @classdesc Represents a Blank.
+             * @classdesc Represents a CheckUninitialized.
              * @constructor
-             * @param {quorate.member.Blank.$Properties=} [properties] Properties to set
+             * @param {quorate.member.CheckUninitialized.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const Blank = function (properties) {
+            const CheckUninitialized = function (properties) {
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -10870,15 +10870,15 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Encodes the specified Blank message. Does not implicitly {@link quorate.member.Blank.verify|verify} messages.
+             * Encodes the specified CheckUninitialized message. Does not implicitly {@link quorate.member.CheckUninitialized.verify|verify} messages.
              * @function encode
-             * @memberof quorate.member.Blank
+             * @memberof quorate.member.CheckUninitialized
              * @static
-             * @param {quorate.member.Blank.$Properties} message Blank message or plain object to encode
+             * @param {quorate.member.CheckUninitialized.$Properties} message CheckUninitialized message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            Blank.encode = function (message, writer, _depth) {
+            CheckUninitialized.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -10892,17 +10892,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes a Blank message from the specified reader or buffer.
+             * Decodes a CheckUninitialized message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.member.Blank
+             * @memberof quorate.member.CheckUninitialized
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.member.Blank & quorate.member.Blank.$Shape} Blank
+             * @returns {quorate.member.CheckUninitialized & quorate.member.CheckUninitialized.$Shape} CheckUninitialized
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            Blank.decode = function (reader, length, _end, _depth, _target) {
+            CheckUninitialized.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -10919,7 +10919,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.member.Blank();
+                message = _target || new $root.quorate.member.CheckUninitialized();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -10943,7 +10943,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return Blank;
+            return CheckUninitialized;
         })();
 
         member.Introduce = (function() {
@@ -12582,7 +12582,7 @@ export const quorate = $root.quorate = (() => {
             /**
              * Properties of a SnapshotProgress.
              * @typedef {Object} quorate.member.SnapshotProgress.$Properties
-             * @property {boolean|null} [nothing] SnapshotProgress nothing
+             * @property {boolean|null} [empty] SnapshotProgress empty
              * @property {number|Long|null} [revision] SnapshotProgress revision
              * @property {number|Long|null} [index] SnapshotProgress index
              * @property {boolean|null} [clearing] SnapshotProgress clearing
@@ -12620,12 +12620,12 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * SnapshotProgress nothing.
-             * @member {boolean} nothing
+             * SnapshotProgress empty.
+             * @member {boolean} empty
              * @memberof quorate.member.SnapshotProgress
              * @instance
              */
-            SnapshotProgress.prototype.nothing = false;
+            SnapshotProgress.prototype.empty = false;
 
             /**
              * SnapshotProgress revision.
@@ -12683,8 +12683,8 @@ export const quorate = $root.quorate = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nothing != null && $Object.hasOwnProperty.call(message, "nothing") && message.nothing !== false)
-                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.nothing);
+                if (message.empty != null && $Object.hasOwnProperty.call(message, "empty") && message.empty !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.empty);
                 if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
                 if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
@@ -12743,9 +12743,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.nothing = value;
+                                message.empty = value;
                             else
-                                delete message.nothing;
+                                delete message.empty;
                             continue;
                         }
                     case 2: {
@@ -12978,7 +12978,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [boot] PeerResponse boot
              * @property {number|Long|null} [from] PeerResponse from
              * @property {Array.<quorate.member.RaftMessage.$Properties>|null} [messages] PeerResponse messages
-             * @property {string|null} [refused] PeerResponse refused
+             * @property {string|null} [rejection] PeerResponse rejection
              * @property {boolean|null} [uninitialized] PeerResponse uninitialized
              * @property {quorate.member.SnapshotProgress.$Properties|null} [snapshot] PeerResponse snapshot
              * @property {boolean|null} [wantsSnapshot] PeerResponse wantsSnapshot
@@ -12991,7 +12991,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [storage] PeerResponse storage
              * @property {string|null} [colo] PeerResponse colo
              * @property {quorate.member.HashResponse.$Properties|null} [hash] PeerResponse hash
-             * @property {number|null} [knows] PeerResponse knows
+             * @property {number|null} [maxFormat] PeerResponse maxFormat
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -13057,12 +13057,12 @@ export const quorate = $root.quorate = (() => {
             PeerResponse.prototype.messages = $util.emptyArray;
 
             /**
-             * PeerResponse refused.
-             * @member {string} refused
+             * PeerResponse rejection.
+             * @member {string} rejection
              * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerResponse.prototype.refused = "";
+            PeerResponse.prototype.rejection = "";
 
             /**
              * PeerResponse uninitialized.
@@ -13161,12 +13161,12 @@ export const quorate = $root.quorate = (() => {
             PeerResponse.prototype.hash = null;
 
             /**
-             * PeerResponse knows.
-             * @member {number} knows
+             * PeerResponse maxFormat.
+             * @member {number} maxFormat
              * @memberof quorate.member.PeerResponse
              * @instance
              */
-            PeerResponse.prototype.knows = 0;
+            PeerResponse.prototype.maxFormat = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -13202,8 +13202,8 @@ export const quorate = $root.quorate = (() => {
                 if (message.messages != null && message.messages.length)
                     for (let i = 0; i < message.messages.length; ++i)
                         $root.quorate.member.RaftMessage.encode(message.messages[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.refused != null && $Object.hasOwnProperty.call(message, "refused") && message.refused !== "")
-                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.refused);
+                if (message.rejection != null && $Object.hasOwnProperty.call(message, "rejection") && message.rejection !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.rejection);
                 if (message.uninitialized != null && $Object.hasOwnProperty.call(message, "uninitialized") && message.uninitialized !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.uninitialized);
                 if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
@@ -13228,8 +13228,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 40, wireType 2 =*/322).string(message.colo);
                 if (message.hash != null && $Object.hasOwnProperty.call(message, "hash"))
                     $root.quorate.member.HashResponse.encode(message.hash, writer.uint32(/* id 41, wireType 2 =*/330).fork(), _depth + 1).ldelim();
-                if (message.knows != null && $Object.hasOwnProperty.call(message, "knows") && message.knows !== 0)
-                    writer.uint32(/* id 90, wireType 0 =*/720).uint32(message.knows);
+                if (message.maxFormat != null && $Object.hasOwnProperty.call(message, "maxFormat") && message.maxFormat !== 0)
+                    writer.uint32(/* id 90, wireType 0 =*/720).uint32(message.maxFormat);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -13313,9 +13313,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.stringVerify()).length)
-                                message.refused = value;
+                                message.rejection = value;
                             else
-                                delete message.refused;
+                                delete message.rejection;
                             continue;
                         }
                     case 6: {
@@ -13413,9 +13413,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.uint32())
-                                message.knows = value;
+                                message.maxFormat = value;
                             else
-                                delete message.knows;
+                                delete message.maxFormat;
                             continue;
                         }
                     }
@@ -14287,7 +14287,7 @@ export const quorate = $root.quorate = (() => {
              * @typedef {Object} quorate.member.LeaderEvent.$Properties
              * @property {number|Long|null} [time] LeaderEvent time
              * @property {number|Long|null} [term] LeaderEvent term
-             * @property {quorate.member.LeaderEvent.Why|null} [why] LeaderEvent why
+             * @property {quorate.member.LeaderEvent.Cause|null} [cause] LeaderEvent cause
              * @property {string|null} [member] LeaderEvent member
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -14337,12 +14337,12 @@ export const quorate = $root.quorate = (() => {
             LeaderEvent.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * LeaderEvent why.
-             * @member {quorate.member.LeaderEvent.Why} why
+             * LeaderEvent cause.
+             * @member {quorate.member.LeaderEvent.Cause} cause
              * @memberof quorate.member.LeaderEvent
              * @instance
              */
-            LeaderEvent.prototype.why = 0;
+            LeaderEvent.prototype.cause = 0;
 
             /**
              * LeaderEvent member.
@@ -14372,8 +14372,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.time);
                 if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.term);
-                if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== 0)
-                    writer.uint32(/* id 3, wireType 0 =*/24).int32(message.why);
+                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause") && message.cause !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).int32(message.cause);
                 if (message.member != null && $Object.hasOwnProperty.call(message, "member") && message.member !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.member);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -14442,9 +14442,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.int32())
-                                message.why = value;
+                                message.cause = value;
                             else
-                                delete message.why;
+                                delete message.cause;
                             continue;
                         }
                     case 4: {
@@ -14474,8 +14474,8 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Why enum.
-             * @name quorate.member.LeaderEvent.Why
+             * Cause enum.
+             * @name quorate.member.LeaderEvent.Cause
              * @enum {number}
              * @property {number} UNKNOWN=0 UNKNOWN value
              * @property {number} SILENCE=1 SILENCE value
@@ -14483,7 +14483,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number} PLACEMENT=3 PLACEMENT value
              * @property {number} NO_MAJORITY=4 NO_MAJORITY value
              */
-            LeaderEvent.Why = (function() {
+            LeaderEvent.Cause = (function() {
                 const valuesById = $Object.create(null), values = $Object.create(valuesById);
                 values[valuesById[0] = "UNKNOWN"] = 0;
                 values[valuesById[1] = "SILENCE"] = 1;
@@ -15389,7 +15389,7 @@ export const quorate = $root.quorate = (() => {
              * @property {quorate.member.Member.$Properties|null} [member] ConfChangeContext member
              * @property {boolean|null} [promote] ConfChangeContext promote
              * @property {boolean|null} [publish] ConfChangeContext publish
-             * @property {number|null} [refused] ConfChangeContext refused
+             * @property {number|null} [rejection] ConfChangeContext rejection
              * @property {boolean|null} [describe] ConfChangeContext describe
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -15455,12 +15455,12 @@ export const quorate = $root.quorate = (() => {
             ConfChangeContext.prototype.publish = false;
 
             /**
-             * ConfChangeContext refused.
-             * @member {number} refused
+             * ConfChangeContext rejection.
+             * @member {number} rejection
              * @memberof quorate.member.ConfChangeContext
              * @instance
              */
-            ConfChangeContext.prototype.refused = 0;
+            ConfChangeContext.prototype.rejection = 0;
 
             /**
              * ConfChangeContext describe.
@@ -15494,8 +15494,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.promote);
                 if (message.publish != null && $Object.hasOwnProperty.call(message, "publish") && message.publish !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.publish);
-                if (message.refused != null && $Object.hasOwnProperty.call(message, "refused") && message.refused !== 0)
-                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.refused);
+                if (message.rejection != null && $Object.hasOwnProperty.call(message, "rejection") && message.rejection !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.rejection);
                 if (message.describe != null && $Object.hasOwnProperty.call(message, "describe") && message.describe !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.describe);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -15579,9 +15579,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.uint32())
-                                message.refused = value;
+                                message.rejection = value;
                             else
-                                delete message.refused;
+                                delete message.rejection;
                             continue;
                         }
                     case 6: {

@@ -333,7 +333,7 @@ export namespace quorate {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** OlderVersions places. */
+            /** OlderVersions positions. */
             positions: (number|Long)[];
 
             /**
@@ -360,7 +360,7 @@ export namespace quorate {
             /** Properties of an OlderVersions. */
             interface $Properties {
 
-                /** OlderVersions places */
+                /** OlderVersions positions */
                 positions?: ((number|Long)[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
@@ -1923,7 +1923,7 @@ export namespace quorate {
             /** PageCursor headerRevision. */
             headerRevision: (number|Long);
 
-            /** PageCursor taken. */
+            /** PageCursor returned. */
             returned: (number|Long);
 
             /** PageCursor count. */
@@ -1968,7 +1968,7 @@ export namespace quorate {
                 /** PageCursor headerRevision */
                 headerRevision?: (number|Long|null);
 
-                /** PageCursor taken */
+                /** PageCursor returned */
                 returned?: (number|Long|null);
 
                 /** PageCursor count */
@@ -2028,7 +2028,7 @@ export namespace quorate {
             /** WatchStream verifiedRevision. */
             verifiedRevision: (number|Long);
 
-            /** WatchStream closed. */
+            /** WatchStream authRequired. */
             authRequired: boolean;
 
             /** WatchStream user. */
@@ -2094,7 +2094,7 @@ export namespace quorate {
                 /** WatchStream verifiedRevision */
                 verifiedRevision?: (number|Long|null);
 
-                /** WatchStream closed */
+                /** WatchStream authRequired */
                 authRequired?: (boolean|null);
 
                 /** WatchStream user */

@@ -845,7 +845,7 @@ export const quorate = $root.quorate = (() => {
             /**
              * Properties of an OlderVersions.
              * @typedef {Object} quorate.storage.OlderVersions.$Properties
-             * @property {Array.<number|Long>|null} [places] OlderVersions places
+             * @property {Array.<number|Long>|null} [positions] OlderVersions positions
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -871,7 +871,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const OlderVersions = function (properties) {
-                this.places = [];
+                this.positions = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -879,12 +879,12 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * OlderVersions places.
-             * @member {Array.<number|Long>} places
+             * OlderVersions positions.
+             * @member {Array.<number|Long>} positions
              * @memberof quorate.storage.OlderVersions
              * @instance
              */
-            OlderVersions.prototype.places = $util.emptyArray;
+            OlderVersions.prototype.positions = $util.emptyArray;
 
             /**
              * Encodes the specified OlderVersions message. Does not implicitly {@link quorate.storage.OlderVersions.verify|verify} messages.
@@ -902,8 +902,8 @@ export const quorate = $root.quorate = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.places != null && message.places.length)
-                    writer.uint32(/* id 1, wireType 2 =*/10).uint64s(message.places);
+                if (message.positions != null && message.positions.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).uint64s(message.positions);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -950,16 +950,16 @@ export const quorate = $root.quorate = (() => {
                     switch (tag >>>= 3) {
                     case 1: {
                             if (wireType === 2) {
-                                if (!(message.places && message.places.length))
-                                    message.places = [];
-                                reader.uint64s(message.places);
+                                if (!(message.positions && message.positions.length))
+                                    message.positions = [];
+                                reader.uint64s(message.positions);
                                 continue;
                             }
                             if (wireType !== 0)
                                 break;
-                            if (!(message.places && message.places.length))
-                                message.places = [];
-                            message.places.push(reader.uint64());
+                            if (!(message.positions && message.positions.length))
+                                message.positions = [];
+                            message.positions.push(reader.uint64());
                             continue;
                         }
                     }
@@ -5053,7 +5053,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Uint8Array|null} [from] PageCursor from
              * @property {number|Long|null} [revision] PageCursor revision
              * @property {number|Long|null} [headerRevision] PageCursor headerRevision
-             * @property {number|Long|null} [taken] PageCursor taken
+             * @property {number|Long|null} [returned] PageCursor returned
              * @property {number|Long|null} [count] PageCursor count
              * @property {boolean|null} [more] PageCursor more
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -5120,12 +5120,12 @@ export const quorate = $root.quorate = (() => {
             PageCursor.prototype.headerRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * PageCursor taken.
-             * @member {number|Long} taken
+             * PageCursor returned.
+             * @member {number|Long} returned
              * @memberof quorate.storage.PageCursor
              * @instance
              */
-            PageCursor.prototype.taken = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            PageCursor.prototype.returned = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
              * PageCursor count.
@@ -5167,8 +5167,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.revision);
                 if (message.headerRevision != null && $Object.hasOwnProperty.call(message, "headerRevision") && (typeof message.headerRevision === "object" ? message.headerRevision.low || message.headerRevision.high : message.headerRevision !== 0))
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.headerRevision);
-                if (message.taken != null && $Object.hasOwnProperty.call(message, "taken") && (typeof message.taken === "object" ? message.taken.low || message.taken.high : message.taken !== 0))
-                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.taken);
+                if (message.returned != null && $Object.hasOwnProperty.call(message, "returned") && (typeof message.returned === "object" ? message.returned.low || message.returned.high : message.returned !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.returned);
                 if (message.count != null && $Object.hasOwnProperty.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.count);
                 if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
@@ -5257,9 +5257,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.taken = value;
+                                message.returned = value;
                             else
-                                delete message.taken;
+                                delete message.returned;
                             continue;
                         }
                     case 6: {
@@ -5313,7 +5313,7 @@ export const quorate = $root.quorate = (() => {
              * @property {string|null} [token] WatchStream token
              * @property {string|null} [verifiedUser] WatchStream verifiedUser
              * @property {number|Long|null} [verifiedRevision] WatchStream verifiedRevision
-             * @property {boolean|null} [closed] WatchStream closed
+             * @property {boolean|null} [authRequired] WatchStream authRequired
              * @property {string|null} [user] WatchStream user
              * @property {boolean|null} [protobuf] WatchStream protobuf
              * @property {string|null} [principal] WatchStream principal
@@ -5416,12 +5416,12 @@ export const quorate = $root.quorate = (() => {
             WatchStream.prototype.verifiedRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * WatchStream closed.
-             * @member {boolean} closed
+             * WatchStream authRequired.
+             * @member {boolean} authRequired
              * @memberof quorate.storage.WatchStream
              * @instance
              */
-            WatchStream.prototype.closed = false;
+            WatchStream.prototype.authRequired = false;
 
             /**
              * WatchStream user.
@@ -5496,8 +5496,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.verifiedUser);
                 if (message.verifiedRevision != null && $Object.hasOwnProperty.call(message, "verifiedRevision") && (typeof message.verifiedRevision === "object" ? message.verifiedRevision.low || message.verifiedRevision.high : message.verifiedRevision !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.verifiedRevision);
-                if (message.closed != null && $Object.hasOwnProperty.call(message, "closed") && message.closed !== false)
-                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.closed);
+                if (message.authRequired != null && $Object.hasOwnProperty.call(message, "authRequired") && message.authRequired !== false)
+                    writer.uint32(/* id 9, wireType 0 =*/72).bool(message.authRequired);
                 if (message.user != null && $Object.hasOwnProperty.call(message, "user") && message.user !== "")
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.user);
                 if (message.protobuf != null && $Object.hasOwnProperty.call(message, "protobuf") && message.protobuf !== false)
@@ -5627,9 +5627,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.bool())
-                                message.closed = value;
+                                message.authRequired = value;
                             else
-                                delete message.closed;
+                                delete message.authRequired;
                             continue;
                         }
                     case 10: {

@@ -6,7 +6,7 @@ export interface ClientMessage {
   readonly logins: readonly Login[]
   readonly calls: readonly Call[]
   readonly requests: readonly Request[]
-  readonly acks: readonly Taken[]
+  readonly acks: readonly Ack[]
   readonly cancels: readonly number[]
 }
 export const ClientMessage: Message<ClientMessage> = {
@@ -14,7 +14,7 @@ export const ClientMessage: Message<ClientMessage> = {
   logins: [2, () => Login, 'list'],
   calls: [3, () => Call, 'list'],
   requests: [4, () => Request, 'list'],
-  acks: [5, () => Taken, 'list'],
+  acks: [5, () => Ack, 'list'],
   cancels: [6, 'uint32', 'list'],
 }
 
@@ -47,7 +47,7 @@ export interface Call {
   readonly min_revision: bigint
   readonly require_leader: boolean
   readonly login: number
-  readonly resumeAfter: Uint8Array
+  readonly resume_after: Uint8Array
   readonly json: boolean
   readonly age_ms: number
 }
@@ -60,7 +60,7 @@ export const Call: Message<Call> = {
   min_revision: [6, 'uint64'],
   require_leader: [7, 'bool'],
   login: [8, 'uint32'],
-  resumeAfter: [9, 'bytes'],
+  resume_after: [9, 'bytes'],
   json: [10, 'bool'],
   age_ms: [11, 'uint32'],
 }
@@ -76,11 +76,11 @@ export const Request: Message<Request> = {
   last: [3, 'bool'],
 }
 
-export interface Taken {
+export interface Ack {
   readonly call: number
   readonly bytes: number
 }
-export const Taken: Message<Taken> = {
+export const Ack: Message<Ack> = {
   call: [1, 'uint32'],
   bytes: [2, 'uint32'],
 }

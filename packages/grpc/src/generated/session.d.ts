@@ -39,8 +39,8 @@ export namespace quorate {
             /** ClientMessage requests. */
             requests: quorate.session.Request.$Properties[];
 
-            /** ClientMessage taken. */
-            acks: quorate.session.Taken.$Properties[];
+            /** ClientMessage acks. */
+            acks: quorate.session.Ack.$Properties[];
 
             /** ClientMessage cancels. */
             cancels: number[];
@@ -81,8 +81,8 @@ export namespace quorate {
                 /** ClientMessage requests */
                 requests?: (quorate.session.Request.$Properties[]|null);
 
-                /** ClientMessage taken */
-                acks?: (quorate.session.Taken.$Properties[]|null);
+                /** ClientMessage acks */
+                acks?: (quorate.session.Ack.$Properties[]|null);
 
                 /** ClientMessage cancels */
                 cancels?: (number[]|null);
@@ -270,7 +270,7 @@ export namespace quorate {
             /** Call login. */
             login: number;
 
-            /** Call told. */
+            /** Call resumeAfter. */
             resumeAfter: Uint8Array;
 
             /** Call json. */
@@ -327,7 +327,7 @@ export namespace quorate {
                 /** Call login */
                 login?: (number|null);
 
-                /** Call told */
+                /** Call resumeAfter */
                 resumeAfter?: (Uint8Array|null);
 
                 /** Call json */
@@ -414,66 +414,66 @@ export namespace quorate {
         }
 
         /**
-         * Properties of a Taken.
-         * @deprecated Use quorate.session.Taken.$Properties instead.
+         * Properties of an Ack.
+         * @deprecated Use quorate.session.Ack.$Properties instead.
          */
-        interface ITaken extends quorate.session.Taken.$Properties {
+        interface IAck extends quorate.session.Ack.$Properties {
         }
 
-        /** Represents a Taken. */
-        class Taken {
+        /** Represents an Ack. */
+        class Ack {
 
             /**
-             * Constructs a new Taken.
+             * Constructs a new Ack.
              * @param [properties] Properties to set
              */
-            constructor(properties?: quorate.session.Taken.$Properties);
+            constructor(properties?: quorate.session.Ack.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Taken call. */
+            /** Ack call. */
             call: number;
 
-            /** Taken bytes. */
+            /** Ack bytes. */
             bytes: number;
 
             /**
-             * Encodes the specified Taken message. Does not implicitly {@link quorate.session.Taken.verify|verify} messages.
-             * @param message Taken message or plain object to encode
+             * Encodes the specified Ack message. Does not implicitly {@link quorate.session.Ack.verify|verify} messages.
+             * @param message Ack message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: quorate.session.Taken.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: quorate.session.Ack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a Taken message from the specified reader or buffer.
+             * Decodes an Ack message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {quorate.session.Taken & quorate.session.Taken.$Shape} Taken
+             * @returns {quorate.session.Ack & quorate.session.Ack.$Shape} Ack
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.session.Taken & quorate.session.Taken.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.session.Ack & quorate.session.Ack.$Shape;
         }
 
-        namespace Taken {
+        namespace Ack {
 
-            /** Properties of a Taken. */
+            /** Properties of an Ack. */
             interface $Properties {
 
-                /** Taken call */
+                /** Ack call */
                 call?: (number|null);
 
-                /** Taken bytes */
+                /** Ack bytes */
                 bytes?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a Taken. */
-            type $Shape = quorate.session.Taken.$Properties;
+            /** Shape of an Ack. */
+            type $Shape = quorate.session.Ack.$Properties;
         }
 
         /**
@@ -738,7 +738,7 @@ export namespace quorate {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Drain why. */
+            /** Drain reason. */
             reason: string;
 
             /** Drain ms. */
@@ -768,7 +768,7 @@ export namespace quorate {
             /** Properties of a Drain. */
             interface $Properties {
 
-                /** Drain why */
+                /** Drain reason */
                 reason?: (string|null);
 
                 /** Drain ms */

@@ -36,7 +36,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<quorate.session.Login.$Properties>|null} [logins] ClientMessage logins
              * @property {Array.<quorate.session.Call.$Properties>|null} [calls] ClientMessage calls
              * @property {Array.<quorate.session.Request.$Properties>|null} [requests] ClientMessage requests
-             * @property {Array.<quorate.session.Taken.$Properties>|null} [taken] ClientMessage taken
+             * @property {Array.<quorate.session.Ack.$Properties>|null} [acks] ClientMessage acks
              * @property {Array.<number>|null} [cancels] ClientMessage cancels
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -66,7 +66,7 @@ export const quorate = $root.quorate = (() => {
                 this.logins = [];
                 this.calls = [];
                 this.requests = [];
-                this.taken = [];
+                this.acks = [];
                 this.cancels = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
@@ -107,12 +107,12 @@ export const quorate = $root.quorate = (() => {
             ClientMessage.prototype.requests = $util.emptyArray;
 
             /**
-             * ClientMessage taken.
-             * @member {Array.<quorate.session.Taken.$Properties>} taken
+             * ClientMessage acks.
+             * @member {Array.<quorate.session.Ack.$Properties>} acks
              * @memberof quorate.session.ClientMessage
              * @instance
              */
-            ClientMessage.prototype.taken = $util.emptyArray;
+            ClientMessage.prototype.acks = $util.emptyArray;
 
             /**
              * ClientMessage cancels.
@@ -149,9 +149,9 @@ export const quorate = $root.quorate = (() => {
                 if (message.requests != null && message.requests.length)
                     for (let i = 0; i < message.requests.length; ++i)
                         $root.quorate.session.Request.encode(message.requests[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
-                if (message.taken != null && message.taken.length)
-                    for (let i = 0; i < message.taken.length; ++i)
-                        $root.quorate.session.Taken.encode(message.taken[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.acks != null && message.acks.length)
+                    for (let i = 0; i < message.acks.length; ++i)
+                        $root.quorate.session.Ack.encode(message.acks[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                 if (message.cancels != null && message.cancels.length)
                     writer.uint32(/* id 6, wireType 2 =*/50).uint32s(message.cancels);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -231,9 +231,9 @@ export const quorate = $root.quorate = (() => {
                     case 5: {
                             if (wireType !== 2)
                                 break;
-                            if (!(message.taken && message.taken.length))
-                                message.taken = [];
-                            message.taken.push($root.quorate.session.Taken.decode(reader, reader.size(), $undefined, _depth + 1));
+                            if (!(message.acks && message.acks.length))
+                                message.acks = [];
+                            message.acks.push($root.quorate.session.Ack.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 6: {
@@ -615,7 +615,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [minRevision] Call minRevision
              * @property {boolean|null} [requireLeader] Call requireLeader
              * @property {number|null} [login] Call login
-             * @property {Uint8Array|null} [told] Call told
+             * @property {Uint8Array|null} [resumeAfter] Call resumeAfter
              * @property {boolean|null} [json] Call json
              * @property {number|null} [ageMs] Call ageMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
@@ -714,12 +714,12 @@ export const quorate = $root.quorate = (() => {
             Call.prototype.login = 0;
 
             /**
-             * Call told.
-             * @member {Uint8Array} told
+             * Call resumeAfter.
+             * @member {Uint8Array} resumeAfter
              * @memberof quorate.session.Call
              * @instance
              */
-            Call.prototype.told = $util.newBuffer([]);
+            Call.prototype.resumeAfter = $util.newBuffer([]);
 
             /**
              * Call json.
@@ -769,8 +769,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.requireLeader);
                 if (message.login != null && $Object.hasOwnProperty.call(message, "login") && message.login !== 0)
                     writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.login);
-                if (message.told != null && $Object.hasOwnProperty.call(message, "told") && message.told.length)
-                    writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.told);
+                if (message.resumeAfter != null && $Object.hasOwnProperty.call(message, "resumeAfter") && message.resumeAfter.length)
+                    writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.resumeAfter);
                 if (message.json != null && $Object.hasOwnProperty.call(message, "json") && message.json !== false)
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.json);
                 if (message.ageMs != null && $Object.hasOwnProperty.call(message, "ageMs") && message.ageMs !== 0)
@@ -895,9 +895,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.bytes()).length)
-                                message.told = value;
+                                message.resumeAfter = value;
                             else
-                                delete message.told;
+                                delete message.resumeAfter;
                             continue;
                         }
                     case 10: {
@@ -1114,38 +1114,38 @@ export const quorate = $root.quorate = (() => {
             return Request;
         })();
 
-        session.Taken = (function() {
+        session.Ack = (function() {
 
             /**
-             * Properties of a Taken.
-             * @typedef {Object} quorate.session.Taken.$Properties
-             * @property {number|null} [call] Taken call
-             * @property {number|null} [bytes] Taken bytes
+             * Properties of an Ack.
+             * @typedef {Object} quorate.session.Ack.$Properties
+             * @property {number|null} [call] Ack call
+             * @property {number|null} [bytes] Ack bytes
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of a Taken.
+             * Properties of an Ack.
              * @memberof quorate.session
-             * @interface ITaken
-             * @augments quorate.session.Taken.$Properties
-             * @deprecated Use quorate.session.Taken.$Properties instead.
+             * @interface IAck
+             * @augments quorate.session.Ack.$Properties
+             * @deprecated Use quorate.session.Ack.$Properties instead.
              */
 
             /**
-             * Shape of a Taken.
-             * @typedef {quorate.session.Taken.$Properties} quorate.session.Taken.$Shape
+             * Shape of an Ack.
+             * @typedef {quorate.session.Ack.$Properties} quorate.session.Ack.$Shape
              */
 
             /**
-             * Constructs a new Taken.
+             * Constructs a new Ack.
              * @memberof quorate.session
-             * @classdesc Represents a Taken.
+             * @classdesc Represents an Ack.
              * @constructor
-             * @param {quorate.session.Taken.$Properties=} [properties] Properties to set
+             * @param {quorate.session.Ack.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const Taken = function (properties) {
+            const Ack = function (properties) {
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -1153,31 +1153,31 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Taken call.
+             * Ack call.
              * @member {number} call
-             * @memberof quorate.session.Taken
+             * @memberof quorate.session.Ack
              * @instance
              */
-            Taken.prototype.call = 0;
+            Ack.prototype.call = 0;
 
             /**
-             * Taken bytes.
+             * Ack bytes.
              * @member {number} bytes
-             * @memberof quorate.session.Taken
+             * @memberof quorate.session.Ack
              * @instance
              */
-            Taken.prototype.bytes = 0;
+            Ack.prototype.bytes = 0;
 
             /**
-             * Encodes the specified Taken message. Does not implicitly {@link quorate.session.Taken.verify|verify} messages.
+             * Encodes the specified Ack message. Does not implicitly {@link quorate.session.Ack.verify|verify} messages.
              * @function encode
-             * @memberof quorate.session.Taken
+             * @memberof quorate.session.Ack
              * @static
-             * @param {quorate.session.Taken.$Properties} message Taken message or plain object to encode
+             * @param {quorate.session.Ack.$Properties} message Ack message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            Taken.encode = function (message, writer, _depth) {
+            Ack.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
@@ -1195,17 +1195,17 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Decodes a Taken message from the specified reader or buffer.
+             * Decodes an Ack message from the specified reader or buffer.
              * @function decode
-             * @memberof quorate.session.Taken
+             * @memberof quorate.session.Ack
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {quorate.session.Taken & quorate.session.Taken.$Shape} Taken
+             * @returns {quorate.session.Ack & quorate.session.Ack.$Shape} Ack
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            Taken.decode = function (reader, length, _end, _depth, _target) {
+            Ack.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -1222,7 +1222,7 @@ export const quorate = $root.quorate = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.quorate.session.Taken();
+                message = _target || new $root.quorate.session.Ack();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -1267,7 +1267,7 @@ export const quorate = $root.quorate = (() => {
                 return message;
             };
 
-            return Taken;
+            return Ack;
         })();
 
         session.ServerMessage = (function() {
@@ -1918,7 +1918,7 @@ export const quorate = $root.quorate = (() => {
             /**
              * Properties of a Drain.
              * @typedef {Object} quorate.session.Drain.$Properties
-             * @property {string|null} [why] Drain why
+             * @property {string|null} [reason] Drain reason
              * @property {number|null} [ms] Drain ms
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -1952,12 +1952,12 @@ export const quorate = $root.quorate = (() => {
             };
 
             /**
-             * Drain why.
-             * @member {string} why
+             * Drain reason.
+             * @member {string} reason
              * @memberof quorate.session.Drain
              * @instance
              */
-            Drain.prototype.why = "";
+            Drain.prototype.reason = "";
 
             /**
              * Drain ms.
@@ -1983,8 +1983,8 @@ export const quorate = $root.quorate = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.why != null && $Object.hasOwnProperty.call(message, "why") && message.why !== "")
-                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.why);
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.reason);
                 if (message.ms != null && $Object.hasOwnProperty.call(message, "ms") && message.ms !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.ms);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -2035,9 +2035,9 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.stringVerify()).length)
-                                message.why = value;
+                                message.reason = value;
                             else
-                                delete message.why;
+                                delete message.reason;
                             continue;
                         }
                     case 2: {
