@@ -12,7 +12,7 @@ import { loadEvents, saveEvents } from '../storage/member-table.ts'
 import type { CallResponse } from '../turn/answer.ts'
 
 const { Method } = quorate.member
-const { Why } = quorate.member.LeaderEvent
+const { Cause: Why } = quorate.member.LeaderEvent
 
 /** What it needs of the member it is part of. */
 export interface EventsHost {
@@ -88,7 +88,7 @@ export class Events {
     }
   }
 
-  #addLeader(why: quorate.member.LeaderEvent.Why, other: MemberId): void {
+  #addLeader(why: quorate.member.LeaderEvent.Cause, other: MemberId): void {
     const { leaders, changes } = this.all
     const { term } = this.#host
     const event = { time: this.#ports.clock.now(), term, why, member: this.#host.nameOf(other) }

@@ -35,7 +35,7 @@ function shown({ leaders, changes }: quorate.member.Events): object {
     leaders: leaders.map(({ time, term, cause: why, member }) => ({
       time: timeOf(time),
       term: String(term),
-      why: LeaderEvent.Why[why ?? 0]?.toLowerCase(),
+      why: LeaderEvent.Cause[why ?? 0]?.toLowerCase(),
       ...(member ? { member } : {}),
     })),
     changes: changes.map(({ time, user, change, unknown }) => ({

@@ -321,7 +321,11 @@ describe('the id of a named request', () => {
 
   it('is that of whom the edge asks for, whatever the member knows of the call, and of all that he asks for', () => {
     const body = encodeListChange({ kind: 'remove', name: 'prod' })
-    const of = (asker: quorate.member.IAsker | null, user: string | null, beside = ''): string => {
+    const of = (
+      asker: quorate.member.ICallerIdentity | null,
+      user: string | null,
+      beside = '',
+    ): string => {
       const call = { requestId: NAME, method: Method.CLUSTER_CHANGE, body, asker, beside }
       // As it arrives.
       const arrived = quorate.member.Call.decode(quorate.member.Call.encode(call).finish())

@@ -26,7 +26,7 @@ const events = (member: ClusterMember, who: About = {}) =>
 /** Why it has led or stopped to, the newest last. */
 const leaders = (member: ClusterMember) =>
   events(member).leaders.map(({ cause: why, member: other, term }) =>
-    [LeaderEvent.Why[why ?? 0], other, toNumber(term)].join(' ').replace('  ', ' '),
+    [LeaderEvent.Cause[why ?? 0], other, toNumber(term)].join(' ').replace('  ', ' '),
   )
 
 const changes = (member: ClusterMember) => events(member).changes.map(({ change }) => change)

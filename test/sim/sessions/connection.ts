@@ -26,7 +26,7 @@ function emptyMessage() {
   return {
     calls: [] as quorate.session.Call.$Properties[],
     requests: [] as quorate.session.Request.$Properties[],
-    taken: [] as quorate.session.Taken.$Properties[],
+    taken: [] as quorate.session.Ack.$Properties[],
     cancels: [] as number[],
   }
 }
