@@ -257,11 +257,11 @@ test('it is as small as its README says, and what is not used is left out', asyn
   const readme = readFileSync(join(home, 'README.md'), 'utf8')
   const stated = [...readme.matchAll(/^\| (.*?) +\| +([\d.]+) \|$/gm)]
   expect(stated.map(([, part]) => part)).toEqual([
-    'all of `connect`',
-    'of that: watches, mirrors, cached reads',
-    'of that: leases, locks, elections',
+    '`connect` (total)',
+    'Included: watches, mirrors, caching',
+    'Included: leases, locks, elections',
     '`QuorateError` alone',
-    'later: bindings, sessions, transactions as code',
+    'Loaded on demand: bindings, sessions, `stm`',
   ])
   const measured = [
     first,
