@@ -1,4 +1,4 @@
-/** A nightly report: one run writes it, though crons come twice, overlap, or stall. */
+/** Writes a nightly report under a lock, so that overlapping or stalled runs cannot conflict. */
 import { env } from 'cloudflare:workers'
 import { type Binding, connect, QuorateError } from '@quorate/client'
 
@@ -7,14 +7,14 @@ const q = connect(QUORATE)
 
 async function writeReport(seconds: number): Promise<string> {
   await using lock = await q.tryLock('report-lock')
-  if (lock === null) return 'nothing to do: another run is at it'
-  await scheduler.wait(seconds * 1000) // the work, which may take longer than anybody thought
+  if (lock === null) return 'Skipped: another run holds the lock'
+  await scheduler.wait(seconds * 1000) // Stands in for the real work.
   try {
-    await q.put('report', `by run ${lock.fence}`, { if: lock.guard() })
-    return `written by run ${lock.fence}`
+    await q.put('report', `written by run ${lock.fence}`, { if: lock.guard() })
+    return `Run ${lock.fence} wrote the report`
   } catch (error) {
     if (!(error instanceof QuorateError && error.code === 'FAILED_PRECONDITION')) throw error
-    return `run ${lock.fence} is refused: another one has the lock by now`
+    return `Run ${lock.fence} was rejected: it lost the lock`
   }
 }
 
@@ -23,13 +23,13 @@ export default {
     console.log(await writeReport(0))
   },
 
-  /** For you to try it. */
+  /** Routes for trying the example by hand. */
   async fetch(request: Request): Promise<Response> {
     const { pathname, searchParams } = new URL(request.url)
     if (pathname === '/run')
       return new Response(`${await writeReport(Number(searchParams.get('seconds')))}\n`)
-    // As if whoever has the lock had been asleep until it ended.
+    // Simulates the lock expiring while its holder is stalled.
     if (pathname === '/expire') await q.delete({ prefix: 'report-lock/' })
-    return new Response(`the report: ${(await q.get('report').text()) ?? 'none yet'}\n`)
+    return new Response(`Report: ${(await q.get('report').text()) ?? 'none yet'}\n`)
   },
 }

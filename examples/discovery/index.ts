@@ -1,4 +1,4 @@
-/** A gateway that finds the servers behind it: each says where it is, as long as it lives. */
+/** A gateway that routes each request to a random registered server. */
 import { env } from 'cloudflare:workers'
 import { connect } from '@quorate/client'
 import { createQuorate, type QuorateEnv } from 'quorate'
@@ -11,13 +11,13 @@ const services = connect(quorate.binding).cached('services/', { maxStale: 1000 }
 export default {
   async fetch(request: Request): Promise<Response> {
     const { pathname } = new URL(request.url)
-    // Where the servers enter themselves (server.js), with whom you let in.
+    // The HTTP API, which servers use to register (see server.js).
     if (pathname.startsWith('/quorate/')) return quorate.fetch(request)
     const [, name = ''] = pathname.split('/')
-    const all = await services.getAll()
-    const servers = all.filter(({ key }) => key.startsWith(`services/${name}/`))
+    const registry = await services.getAll()
+    const servers = registry.filter(({ key }) => key.startsWith(`services/${name}/`))
     const server = servers[Math.floor(Math.random() * servers.length)]
-    if (server === undefined) return new Response(`no ${name} is there\n`, { status: 503 })
+    if (server === undefined) return new Response(`No servers for ${name}\n`, { status: 503 })
     return fetch(new URL(pathname, server.text()), request)
   },
 }

@@ -1,4 +1,4 @@
-/** Durable Objects of which one leads, and works; another takes over when it is gone. */
+/** Elects one Durable Object to process jobs. Another takes over if the leader crashes. */
 import { DurableObject, env } from 'cloudflare:workers'
 import { type Binding, connect } from '@quorate/client'
 
@@ -11,31 +11,31 @@ const q = connect(QUORATE)
 const election = q.election('jobs-leader')
 
 export class Candidate extends DurableObject {
-  #isStanding = false
+  #running = false
 
-  /** Stands for election, and goes on doing so, should the platform put this object out. */
-  async stand(): Promise<void> {
+  /** Joins the election. The alarm rejoins it if this object is evicted. */
+  async start(): Promise<void> {
     await this.ctx.storage.setAlarm(Date.now() + 10_000)
-    if (this.#isStanding) return
-    this.#isStanding = true
-    this.ctx.waitUntil(this.#lead().finally(() => (this.#isStanding = false)))
+    if (this.#running) return
+    this.#running = true
+    this.ctx.waitUntil(this.#run().finally(() => (this.#running = false)))
   }
 
   override alarm(): Promise<void> {
-    return this.stand()
+    return this.start()
   }
 
-  async leave(): Promise<void> {
+  async crash(): Promise<void> {
     await this.ctx.storage.deleteAlarm()
-    this.ctx.abort('it has left')
+    this.ctx.abort('simulated crash')
   }
 
-  async #lead(): Promise<void> {
-    await using lead = await election.campaign(this.ctx.id.name, { ttl: 3 })
-    while (!lead.lost.aborted) {
+  async #run(): Promise<void> {
+    await using leadership = await election.campaign(this.ctx.id.name, { ttl: 3 })
+    while (!leadership.lost.aborted) {
       const done = Number((await q.get('jobs-done').text()) ?? 0)
-      // Who leads no more, and does not know it yet, is refused.
-      await q.put('jobs-done', String(done + 1), { if: lead.guard() })
+      // The cluster rejects this write if another candidate has taken over.
+      await q.put('jobs-done', String(done + 1), { if: leadership.guard() })
       await scheduler.wait(1000)
     }
   }
@@ -44,12 +44,12 @@ export class Candidate extends DurableObject {
 export default {
   async fetch(request: Request): Promise<Response> {
     const name = new URL(request.url).pathname.slice(1)
-    if (name !== '' && request.method === 'POST') await CANDIDATES.getByName(name).stand()
+    if (name !== '' && request.method === 'POST') await CANDIDATES.getByName(name).start()
     if (name !== '' && request.method === 'DELETE')
       await CANDIDATES.getByName(name)
-        .leave()
-        .catch(() => {}) // it is gone before it can answer
+        .crash()
+        .catch(() => {}) // The object aborts before it can respond.
     const [leader, done] = await Promise.all([election.leader(), q.get('jobs-done').text()])
-    return new Response(`${leader?.text() ?? 'nobody'} leads, ${done ?? 0} jobs are done\n`)
+    return new Response(`Leader: ${leader?.text() ?? 'none'}, jobs done: ${done ?? 0}\n`)
   },
 }

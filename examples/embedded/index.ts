@@ -1,4 +1,4 @@
-/** An app that has its cluster inside: one Worker to deploy. */
+/** A visit counter with an embedded cluster, deployed as a single Worker. */
 import { env } from 'cloudflare:workers'
 import { connect } from '@quorate/client'
 import { createQuorate, type QuorateEnv } from 'quorate'
@@ -11,7 +11,7 @@ const q = connect(quorate.binding)
 export default {
   async fetch(request: Request): Promise<Response> {
     const { pathname } = new URL(request.url)
-    // etcd's API, for whom you let in; leave this line out, and nobody but the app can call.
+    // Serves the HTTP API. Remove this line to keep the cluster private to this Worker.
     if (pathname.startsWith('/quorate/')) return quorate.fetch(request)
     const visits = await q.stm(async (tx) => {
       const next = Number((await tx.get(`visits${pathname}`))?.text() ?? 0) + 1

@@ -1,4 +1,4 @@
-/** Feature flags of a Worker: read at every request, without a call for each. */
+/** Reads feature flags from an in-memory cache on every request. */
 import { env } from 'cloudflare:workers'
 import { type Binding, connect } from '@quorate/client'
 
@@ -10,7 +10,7 @@ export default {
   async fetch(request: Request): Promise<Response> {
     const key = `flags${new URL(request.url).pathname}`
     if (request.method === 'PUT') {
-      // Anybody may, here: check who it is before you deploy this.
+      // Authenticate the caller here before you deploy this Worker.
       await q.put(key, await request.text())
       return new Response(null, { status: 204 })
     }

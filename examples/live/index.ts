@@ -1,4 +1,4 @@
-/** Tells pages what is configured, and every change at once. */
+/** Streams configuration to browsers as server-sent events. */
 import { env } from 'cloudflare:workers'
 import { type Binding, connect } from '@quorate/client'
 
@@ -6,26 +6,26 @@ const { QUORATE } = env as { readonly QUORATE: Binding }
 const q = connect(QUORATE)
 const encoder = new TextEncoder()
 
-/** All settings, then each that changes, as a browser's EventSource reads them. */
-async function* settings(signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  const told = (key: string, value: string | null) =>
+/** Yields an event for each current setting, then one for each change. */
+async function* settingEvents(signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  const encodeEvent = (key: string, value: string | null) =>
     encoder.encode(`data: ${JSON.stringify([key, value])}\n\n`)
-  const all = await q.getAll({ prefix: 'config/' })
-  for (const entry of all) yield told(entry.key, entry.text())
-  const startRevision = all.revision + 1n
+  const settings = await q.getAll({ prefix: 'config/' })
+  for (const entry of settings) yield encodeEvent(entry.key, entry.text())
+  const startRevision = settings.revision + 1n
   for await (const { key, entry } of q.watch({ prefix: 'config/' }, { startRevision, signal }))
-    yield told(key, entry?.text() ?? null)
+    yield encodeEvent(key, entry?.text() ?? null)
 }
 
-/** The same as the body of an answer, until the page is closed. */
-function stream(): ReadableStream<Uint8Array> {
+/** Returns the events as a response body. The watch ends when the client disconnects. */
+function eventStream(): ReadableStream<Uint8Array> {
   const closed = new AbortController()
-  const lines = settings(closed.signal)
+  const events = settingEvents(closed.signal)
   return new ReadableStream<Uint8Array>({
-    async pull(page) {
-      const { done, value } = await lines.next()
-      if (done) page.close()
-      else page.enqueue(value)
+    async pull(controller) {
+      const { done, value } = await events.next()
+      if (done) controller.close()
+      else controller.enqueue(value)
     },
     cancel: () => closed.abort(),
   })
@@ -35,9 +35,9 @@ export default {
   async fetch(request: Request): Promise<Response> {
     const { pathname } = new URL(request.url)
     if (pathname === '/settings')
-      return new Response(stream(), { headers: { 'content-type': 'text/event-stream' } })
+      return new Response(eventStream(), { headers: { 'content-type': 'text/event-stream' } })
     if (request.method !== 'PUT') return new Response(null, { status: 404 })
-    // Anybody may, here: check who it is before you deploy this.
+    // Authenticate the caller here before you deploy this Worker.
     await q.put(`config${pathname}`, await request.text())
     return new Response(null, { status: 204 })
   },

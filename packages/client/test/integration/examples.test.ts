@@ -135,14 +135,14 @@ describe.concurrent('over time', () => {
   test('cron: one run writes at a time, and one that has lost the lock is refused', async () => {
     const { server, curl } = cron
     await server.getWorker().scheduled({ cron: '0 3 * * *' })
-    expect(await curl('/')).toMatch(/^the report: by run \d+\n$/)
+    expect(await curl('/')).toMatch(/^Report: written by run \d+\n$/)
     // Either may come first: that one takes its time, and the other one answers at once.
     const runs = [curl('/run?seconds=6'), curl('/run?seconds=6')]
-    expect(await Promise.race(runs)).toMatch(/at it/)
+    expect(await Promise.race(runs)).toMatch(/^Skipped/)
     await curl('/expire')
-    expect(await curl('/run')).toMatch(/^written by run/)
+    expect(await curl('/run')).toMatch(/^Run \d+ wrote the report/)
     const report = await curl('/')
-    expect(await Promise.all(runs)).toContainEqual(expect.stringMatching(/is refused/))
+    expect(await Promise.all(runs)).toContainEqual(expect.stringMatching(/was rejected/))
     expect(await curl('/')).toBe(report)
   })
 
@@ -150,17 +150,17 @@ describe.concurrent('over time', () => {
     const { curl } = election
     const status = () => curl('/')
     await curl('/ann', 'POST')
-    await expect.poll(status).toMatch(/^ann leads, /)
+    await expect.poll(status).toMatch(/^Leader: ann, /)
     await curl('/ben', 'POST')
     await curl('/ann', 'DELETE')
-    await expect.poll(status).toMatch(/^ben leads, /)
+    await expect.poll(status).toMatch(/^Leader: ben, /)
   })
 })
 
 // Runs alone: its servers exit if they cannot renew their 3 s lease in time.
 test('discovery: the gateway finds servers while they live', async () => {
   const { url, curl } = await start('examples/discovery/wrangler.toml')
-  expect(await curl('/hello')).toBe('no hello is there\n')
+  expect(await curl('/hello')).toBe('No servers for hello\n')
   const servers = [1, 2].map(() => {
     const file = join(root, 'examples/discovery/server.js')
     const server = spawn(process.execPath, [file, 'hello', `${url}/quorate`], { stdio: 'ignore' })
