@@ -57,7 +57,7 @@ function looksAtPage(file: string, text: string): void {
 
 for (const [file, text] of house) looksAtLines(file, text)
 for (const [file, text] of read('{*,docs/**/*,bench/*,packages/*}.md')) looksAtPage(file, text)
-wrong.push(...readPages('.').wrong)
+wrong.push(...readPages('.').brokenLinks)
 const listed = CONTENTS.flatMap(({ pages }) => pages)
 for (const page of globSync('docs/**/*.md'))
   if (!listed.includes(page)) wrong.push(`${page} is not in site/contents.ts`)

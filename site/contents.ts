@@ -12,6 +12,11 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
   {
     title: 'Guides',
     pages: [
+      'docs/guides/configuration.md',
+      'docs/guides/feature-flags.md',
+      'docs/guides/locks.md',
+      'docs/guides/leader-election.md',
+      'docs/guides/service-discovery.md',
       'docs/guides/testing.md',
       'docs/guides/local-development.md',
       'docs/guides/dashboard.md',

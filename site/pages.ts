@@ -1,7 +1,6 @@
 /**
- * The pages of the site, from the files of the repository: what `contents.ts` lists, and whatever
- * is linked from there, source files too. So no link leads out, and each has to lead somewhere:
- * `npm run tidy` looks at that alone, without a site.
+ * Builds the site's pages from repository files: the pages listed in `contents.ts`, plus every file
+ * that they link to. `npm run tidy` also uses this module to check links without building the site.
  */
 import {
   cpSync,
@@ -15,22 +14,24 @@ import {
 import { dirname, join, posix } from 'node:path'
 import { CONTENTS } from './contents.ts'
 
-/** The end of a link in Markdown: where it leads. */
+const HOME = 'site/home.md'
+/** Matches the `](target)` part of a Markdown link. */
 const LINK = /\]\(([^)\s]+)\)/g
-const BLOCK = /^ *```[\s\S]*?^ *```$/gm
-/** Code, in which nothing is a link. */
-const CODE = new RegExp(`(${BLOCK.source}|\`(?:[^\`\\n]|\\n(?!\\n))+\`)`, 'gm')
-/** Files to be had as they are, not to be read on a page. */
+const CODE_BLOCK = /^ *```[\s\S]*?^ *```$/gm
+/** Matches code blocks and inline code, which cannot contain links. */
+const CODE = new RegExp(`(${CODE_BLOCK.source}|\`(?:[^\`\\n]|\\n(?!\\n))+\`)`, 'gm')
+/** Files that are served unchanged instead of being rendered as pages. */
 const ASSET = /\.(?:png|svg|json|yml)$/
 
-export interface Pages {
-  /** By path on the site, without `.md`. */
+export interface Site {
+  /** Each page's Markdown, keyed by route. */
   readonly pages: ReadonlyMap<string, string>
   readonly assets: ReadonlySet<string>
-  readonly wrong: readonly string[]
+  /** One message for each link to a missing file or heading. */
+  readonly brokenLinks: readonly string[]
 }
 
-/** The id of a heading, as GitHub makes it of its text. */
+/** Returns the anchor that GitHub generates for a heading. */
 export function anchorOf(heading: string): string {
   return heading
     .trim()
@@ -39,43 +40,49 @@ export function anchorOf(heading: string): string {
     .replaceAll(' ', '-')
 }
 
-function anchorsOf(markdown: string): ReadonlySet<string> {
-  const seen = new Map<string, number>()
+function collectAnchors(markdown: string): ReadonlySet<string> {
+  const counts = new Map<string, number>()
   const anchors = new Set<string>()
-  for (const [, heading = ''] of markdown.replace(BLOCK, '').matchAll(/^#{1,6} (.*)$/gm)) {
+  for (const [, heading = ''] of markdown.replace(CODE_BLOCK, '').matchAll(/^#{1,6} (.*)$/gm)) {
     const anchor = anchorOf(heading.replace(/\]\([^)]*\)/g, ''))
-    const before = seen.get(anchor) ?? 0
-    seen.set(anchor, before + 1)
-    anchors.add(before === 0 ? anchor : `${anchor}-${before}`)
+    const count = counts.get(anchor) ?? 0
+    counts.set(anchor, count + 1)
+    anchors.add(count === 0 ? anchor : `${anchor}-${count}`)
   }
   return anchors
 }
 
-/** Where the page of a file is. A README is what its folder shows. */
+/** Returns a file's path on the site, without an extension. */
 export function routeOf(file: string): string {
-  if (file.endsWith('.md')) return file.slice(0, -3).replace(/(^|\/)README$/, '$1index')
-  // No extension that a server would take for a type.
+  if (file === HOME) return 'index'
+  if (file === 'README.md') return 'overview'
+  if (file.endsWith('.md')) return file.slice(0, -3).replace(/\/README$/, '/index')
+  // Replace the dots so that web servers do not infer a content type from the extension.
   return `source/${file.replaceAll('.', '-')}`
 }
 
-/** All pages, their links led to each other; `wrong` has a line for each that leads nowhere. */
-export function readPages(root: string): Pages {
+/** Returns the text of a page's top-level heading. */
+export function titleOf(markdown: string): string {
+  return /^# (.*)$/m.exec(markdown)?.[1] ?? ''
+}
+
+/** Reads all pages and rewrites their relative links to site routes. */
+export function readPages(root: string): Site {
   const pages = new Map<string, string>()
   const assets = new Set<string>()
-  const wrong: string[] = []
+  const brokenLinks: string[] = []
   const anchors = new Map<string, ReadonlySet<string>>()
-  const files = ['README.md', ...CONTENTS.flatMap((part) => part.pages)]
-  const known = new Set(files)
+  const files = new Set([HOME, 'README.md', ...CONTENTS.flatMap((section) => section.pages)])
   const read = (file: string): string => readFileSync(join(root, file), 'utf8')
 
-  function follow(from: string, target: string): string {
+  function resolveLink(from: string, target: string): string {
     if (/^[a-z]+:/.test(target)) return target
     const [path = '', anchor] = target.split('#')
     let file = path === '' ? from : posix.join(posix.dirname(from), path).replace(/\/$/, '')
     if (existsSync(join(root, file)) && statSync(join(root, file)).isDirectory())
       file = posix.join(file, 'README.md')
     if (file.startsWith('..') || !existsSync(join(root, file))) {
-      wrong.push(`${from}: there is no ${target}`)
+      brokenLinks.push(`${from}: link target not found: ${target}`)
       return target
     }
     if (ASSET.test(file)) {
@@ -83,48 +90,51 @@ export function readPages(root: string): Pages {
       return `/${file}`
     }
     if (anchor !== undefined) {
-      if (!anchors.has(file)) anchors.set(file, anchorsOf(read(file)))
-      if (!anchors.get(file)?.has(anchor)) wrong.push(`${from}: ${file} has no #${anchor}`)
+      if (!anchors.has(file)) anchors.set(file, collectAnchors(read(file)))
+      if (!anchors.get(file)?.has(anchor))
+        brokenLinks.push(`${from}: ${file} has no heading #${anchor}`)
     }
-    if (!known.has(file)) {
-      known.add(file)
-      files.push(file)
-    }
+    files.add(file)
     return `/${routeOf(file)}${anchor === undefined ? '' : `#${anchor}`}`
   }
 
-  // Grows as links are followed.
-  for (const file of files) pages.set(routeOf(file), pageOf(file, read(file), follow))
-  return { pages, assets, wrong }
+  // `resolveLink` adds linked files to the set, and this loop visits them too.
+  for (const file of files) pages.set(routeOf(file), renderPage(file, read(file), resolveLink))
+  return { pages, assets, brokenLinks }
 }
 
-function pageOf(
+function renderPage(
   file: string,
   text: string,
-  follow: (from: string, target: string) => string,
+  resolveLink: (from: string, target: string) => string,
 ): string {
   if (!file.endsWith('.md')) {
     const language = file.slice(file.lastIndexOf('.') + 1)
     return `---\nsearch: false\n---\n\n# ${file}\n\n\`\`\`\`${language}\n${text}\n\`\`\`\`\n`
   }
-  // Every other piece is code.
+  // `CODE` has one capture group, so the odd-numbered parts are code.
   return text
     .split(CODE)
-    .map((piece, i) =>
-      i % 2 === 1 ? piece : piece.replace(LINK, (_, target) => `](${follow(file, target)})`),
+    .map((part, i) =>
+      i % 2 === 1 ? part : part.replace(LINK, (_, target) => `](${resolveLink(file, target)})`),
     )
     .join('')
 }
 
-/** Writes the pages below `to`, in place of those that were there. */
-export function writePages(root: string, to: string): Pages {
-  const all = readPages(root)
-  rmSync(to, { recursive: true, force: true })
-  for (const [route, text] of all.pages) {
-    const path = join(to, `${route}.md`)
+/** Writes each page to `<outDir>/<route>.md`. */
+export function writeMarkdown({ pages }: Site, outDir: string): void {
+  for (const [route, text] of pages) {
+    const path = join(outDir, `${route}.md`)
     mkdirSync(dirname(path), { recursive: true })
     writeFileSync(path, text)
   }
-  for (const file of all.assets) cpSync(join(root, file), join(to, 'public', file))
-  return all
+}
+
+/** Replaces the contents of `outDir` with the site's pages and assets. */
+export function writePages(root: string, outDir: string): Site {
+  const site = readPages(root)
+  rmSync(outDir, { recursive: true, force: true })
+  writeMarkdown(site, outDir)
+  for (const file of site.assets) cpSync(join(root, file), join(outDir, 'public', file))
+  return site
 }

@@ -1,26 +1,29 @@
-import { readFileSync, watch } from 'node:fs'
+import { watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { renderMermaidSVG } from 'beautiful-mermaid'
 import { defineConfig } from 'vitepress'
 import { CONTENTS } from '../contents.ts'
-import { anchorOf, routeOf, writePages } from '../pages.ts'
+import { renderLlmsTxt } from '../llms.ts'
+import { anchorOf, routeOf, type Site, titleOf, writeMarkdown, writePages } from '../pages.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const pages = fileURLToPath(new URL('../pages', import.meta.url))
+const pagesDir = fileURLToPath(new URL('../pages', import.meta.url))
 
-function write(): void {
-  const { wrong } = writePages(root, pages)
-  if (wrong.length > 0) throw new Error(`links that lead nowhere:\n${wrong.join('\n')}`)
+/** Pages whose tables need the full width of the window. */
+const WIDE_PAGES = ['docs/reference/limits.md']
+/** The dev server regenerates the pages when one of these paths changes. */
+const WATCHED = ['docs', 'bench', 'examples', 'README.md', 'CONTRIBUTING.md', 'site/home.md']
+
+function generatePages(): Site {
+  const site = writePages(root, pagesDir)
+  if (site.brokenLinks.length > 0) throw new Error(`broken links:\n${site.brokenLinks.join('\n')}`)
+  return site
 }
-write()
+const site = generatePages()
 
-function titleOf(file: string): string {
-  return /^# (.*)$/m.exec(readFileSync(join(root, file), 'utf8'))?.[1] ?? file
-}
-
-/** Drawn now, not in the browser; its colours are those of the page. */
-function drawn(mermaid: string): string {
+/** Renders a Mermaid diagram to inline SVG at build time, in the theme's colors. */
+function renderDiagram(mermaid: string): string {
   const svg = renderMermaidSVG(mermaid, {
     bg: 'var(--vp-c-bg)',
     fg: 'var(--vp-c-text-1)',
@@ -29,29 +32,46 @@ function drawn(mermaid: string): string {
     transparent: true,
   })
   const style = /<style>([\s\S]*?)<\/style>/
-  // A font of another host; and Vue wants to be told that a style is meant.
-  return `<figure class="drawing">${svg
+  // Remove the third-party font. Vue rejects <style> in templates, so use a dynamic component.
+  return `<figure class="diagram">${svg
     .replace(/@import url\(.*\);/, '')
     .replace(style, '<component is="style">$1</component>')}</figure>`
 }
 
 export default defineConfig({
   title: 'Quorate',
-  description: "etcd's v3 API from a Raft group of Cloudflare Durable Objects",
-  // There is no icon: browsers need not look for one.
+  description: 'A strongly consistent key-value store on Cloudflare Durable Objects',
+  // An empty icon stops browsers from requesting /favicon.ico.
   head: [['link', { rel: 'icon', href: 'data:,' }]],
   srcDir: 'pages',
   outDir: 'dist',
   cacheDir: 'node_modules/.cache',
-  // Those of the repository are checked before, anchors too.
   ignoreDeadLinks: 'localhostLinks',
   themeConfig: {
     search: { provider: 'local' },
     outline: [2, 3],
+    nav: [
+      { text: 'Overview', link: '/overview' },
+      ...CONTENTS.map(({ title, pages: [first = ''] }) => ({
+        text: title,
+        link: `/${routeOf(first)}`,
+      })),
+    ],
     sidebar: CONTENTS.map(({ title, pages }) => ({
       text: title,
-      items: pages.map((file) => ({ text: titleOf(file), link: `/${routeOf(file)}` })),
+      items: pages.map(routeOf).map((route) => ({
+        text: titleOf(site.pages.get(route) ?? '') || route,
+        link: `/${route}`,
+      })),
     })),
+  },
+  transformPageData({ relativePath, frontmatter }) {
+    if (WIDE_PAGES.includes(relativePath))
+      Object.assign(frontmatter, { aside: false, pageClass: 'wide' })
+  },
+  buildEnd({ outDir }) {
+    writeMarkdown(site, outDir)
+    writeFileSync(join(outDir, 'llms.txt'), renderLlmsTxt(site))
   },
   markdown: {
     anchor: { slugify: anchorOf },
@@ -59,17 +79,19 @@ export default defineConfig({
       const fence = markdown.renderer.rules.fence
       markdown.renderer.rules.fence = (tokens, i, ...rest) =>
         tokens[i]?.info === 'mermaid'
-          ? drawn(tokens[i].content)
+          ? renderDiagram(tokens[i].content)
           : (fence?.(tokens, i, ...rest) ?? '')
     },
   },
   vite: {
     plugins: [
       {
-        name: 'pages-of-the-repository',
+        name: 'watch-repository-pages',
         configureServer(server) {
-          const watchers = ['docs', 'bench', 'examples', 'README.md', 'CONTRIBUTING.md'].map(
-            (path) => watch(join(root, path), write),
+          const watchers = WATCHED.map((path) =>
+            watch(join(root, path), { recursive: true }, (_, file) => {
+              if (file?.endsWith('.md')) generatePages()
+            }),
           )
           server.httpServer?.once('close', () => {
             for (const watcher of watchers) watcher.close()
