@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { renderMermaidSVG } from 'beautiful-mermaid'
 import { defineConfig } from 'vitepress'
 import { CONTENTS } from '../contents.ts'
+import { HOME_FRONTMATTER } from '../home.ts'
 import { renderLlmsTxt } from '../llms.ts'
 import { anchorOf, routeOf, type Site, titleOf, writeMarkdown, writePages } from '../pages.ts'
 
@@ -66,6 +67,7 @@ export default defineConfig({
     })),
   },
   transformPageData({ relativePath, frontmatter }) {
+    if (relativePath === 'index.md') Object.assign(frontmatter, HOME_FRONTMATTER)
     if (WIDE_PAGES.includes(relativePath))
       Object.assign(frontmatter, { aside: false, pageClass: 'wide' })
   },
