@@ -61,7 +61,7 @@ function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
     case 'remove':
       return { remove: change.name }
     case 'deletionRound': {
-      const { generation, wiped, found, tries, next } = change
+      const { generation, wiped, found, attempts: tries, next } = change
       return {
         deletionRound: { generation, wiped: [...wiped], found: [...found], attempts: tries, next },
       }
@@ -77,7 +77,7 @@ export function listChangeFromWire(wire: quorate.member.IClusterChange): ListCha
   }
   if (wire.deletionRound) {
     const { generation, wiped, found, attempts: tries, next } = wire.deletionRound
-    const numbers = { generation: toNumber(generation), tries: tries ?? 0, next: toNumber(next) }
+    const numbers = { generation: toNumber(generation), attempts: tries ?? 0, next: toNumber(next) }
     return { kind: 'deletionRound', ...numbers, wiped: wiped ?? [], found: found ?? [] }
   }
   if (wire.ready) return { kind: 'ready', generation: toNumber(wire.ready) }
@@ -122,7 +122,7 @@ function deletedToWire({
   generation,
   id,
   objects,
-  tries,
+  attempts: tries,
   next,
 }: DeletedCluster): quorate.member.IDeletedCluster {
   return {
@@ -141,7 +141,7 @@ function deletedFromWire(wire: quorate.member.IDeletedCluster): DeletedCluster {
     generation: toNumber(wire.generation),
     id: clusterId(toU64(wire.id)),
     objects: (wire.objects ?? []).map((o) => ({ object: o.object ?? '', wiped: o.wiped ?? false })),
-    tries: wire.attempts ?? 0,
+    attempts: wire.attempts ?? 0,
     next: toNumber(wire.next),
   }
 }

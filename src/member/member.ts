@@ -172,7 +172,10 @@ export class Member {
     // This comes last: it replaces what the turn has written.
     const { ending: end } = living
     if (end?.kind === 'removed') {
-      const identity = { ...replica.identity, former: replica.removalNotices.former }
+      const identity = {
+        ...replica.identity,
+        formerClusters: replica.removalNotices.formerClusters,
+      }
       writeRemoval(this.#ports, identity, replica.membership, end.why)
     } else if (end?.kind === 'anew')
       end.reply({ body: recoveredToWire(recover(replica, this.#ports, this.#config.object)) })

@@ -45,7 +45,7 @@ const told = (
   generation,
   wiped,
   found,
-  tries,
+  attempts: tries,
   next,
 })
 
@@ -163,7 +163,7 @@ describe('what is refused', () => {
 test('a deleted cluster is remembered until all its members know, those too that others knew of', () => {
   let list = applied(NO_CLUSTERS, make('a'), ready(1), remove('a'))
   list = applied(list, told(1, ['a.1/m1'], ['a.1/m2', 'a.1/m4.00'], 1, 5000))
-  expect(list.deleted).toMatchObject([{ tries: 1, next: 5000 }])
+  expect(list.deleted).toMatchObject([{ attempts: 1, next: 5000 }])
   expect(list.deleted[0]?.objects).toEqual([
     { object: 'a.1/m1', wiped: true },
     { object: 'a.1/m2', wiped: false },
@@ -173,7 +173,7 @@ test('a deleted cluster is remembered until all its members know, those too that
   // The same entry once more, as a leader writes it that did not see the first.
   list = applied(list, told(1, ['a.1/m1'], ['a.1/m2', 'a.1/m4.00'], 1, 5000))
   list = applied(list, remove('a'))
-  expect(list.deleted, 'asked again').toMatchObject([{ tries: 0, next: 0 }])
+  expect(list.deleted, 'asked again').toMatchObject([{ attempts: 0, next: 0 }])
   list = applied(list, told(1, ['a.1/m2', 'a.1/m3', 'a.1/m4.00'], ['a.1/m1']))
-  expect(list).toEqual({ made: 1, clusters: [], deleted: [] })
+  expect(list).toEqual({ lastGeneration: 1, clusters: [], deleted: [] })
 })

@@ -78,7 +78,9 @@ fuzz('every unary call that the edge accepts gets a response', 20, 1000, (_, tim
         if (e instanceof EtcdError) continue
         throw e
       }
-      const named = rpc.write ? { requestId: numberedId(++id), named: prng.chance(0.5) } : {}
+      const named = rpc.write
+        ? { requestId: numberedId(++id), clientAssignedId: prng.chance(0.5) }
+        : {}
       const response = m1.relay({ method: rpc.member, body, ...named })
       expect(response, `${rpc.name} ${Buffer.from(body).toString('hex')}`).not.toBeNull()
       ResponseBatch.decode(ResponseBatch.encode({ responses: [response ?? {}] }).finish())

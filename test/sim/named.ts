@@ -204,7 +204,7 @@ export class NamedCalls {
     const key = JSON.stringify([name, request])
     const since = this.firstAsked.get(key) ?? world.loop.now
     this.firstAsked.set(key, since)
-    const named = { named: true, retry: true, ageMs: world.loop.now - since }
+    const named = { clientAssignedId: true, retry: true, ageMs: world.loop.now - since }
     const [method, body] =
       request.kind === 'auth'
         ? [request.method, Buffer.from(request.body, 'hex')]

@@ -20,7 +20,7 @@ import type { LeaseId } from '../../types.ts'
 import { permitsLease } from './permissions.ts'
 
 /** What a call says about who makes it. A stream of watches keeps its credentials for its life. */
-export type Credentials = Pick<quorate.member.ICall, 'token' | 'verified' | 'closed'>
+export type Credentials = Pick<quorate.member.ICall, 'token' | 'verified' | 'authRequired'>
 
 /**
  * A token may be in use at several members. Each waits this long more than the member before it, so
@@ -80,7 +80,7 @@ export class Access {
    * closed deployment it may not for a token that anybody could have made up: a member that knows
    * the token says so to the edge, which asks all members.
    */
-  mayAsk(call: Pick<quorate.member.ICall, 'verified' | 'closed' | 'seen'>): boolean {
+  mayAsk(call: Pick<quorate.member.ICall, 'verified' | 'authRequired' | 'tokenSeen'>): boolean {
     return !call.authRequired || call.verified != null || call.tokenSeen === true
   }
 

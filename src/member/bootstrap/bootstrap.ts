@@ -222,7 +222,7 @@ export class Bootstrap {
     }
     const { revision, compactRevision } = store
     const sum = identity.sum ?? new Uint8Array(0)
-    const progress = { made: true, revision, compacted: compactRevision, sum }
+    const progress = { created: true, revision, compacted: compactRevision, sum }
     return { body: quorate.member.RestoreProgress.encode(progress).finish() }
   }
 

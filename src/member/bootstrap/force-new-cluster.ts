@@ -145,13 +145,13 @@ function majorityLives(live: number, of: number): EtcdError | null {
 export function recover(replica: Replica, ports: Ports, object: string): Recovered {
   const { membership, log, store, commit } = replica
   store.flush()
-  const identity = { ...replica.identity, former: replica.removalNotices.former }
+  const identity = { ...replica.identity, formerClusters: replica.removalNotices.formerClusters }
   const [self] = membership.members.filter((m) => m.id === identity.id)
   if (self === undefined) throw Errors.memberNotFound()
   const others = membership.members.filter((m) => m !== self)
   const cluster = randomCluster(ports, identity)
   const former = withUnnotified(identity, others)
-  saveIdentity(ports.sql, { ...identity, cluster, creator: false, former })
+  saveIdentity(ports.sql, { ...identity, cluster, creator: false, formerClusters: former })
   const next = {
     cluster,
     members: [{ ...self, learner: false, joining: false, incarnation: identity.incarnation }],
@@ -188,7 +188,7 @@ export function recover(replica: Replica, ports: Ports, object: string): Recover
   }
 }
 
-function randomCluster(ports: Ports, { cluster, former }: Identity): ClusterId {
+function randomCluster(ports: Ports, { cluster, formerClusters: former }: Identity): ClusterId {
   const taken = new Set<bigint>([cluster, ...former.map((f) => f.cluster)])
   for (;;) {
     const id = mintId(ports.random)

@@ -197,7 +197,7 @@ export function drawIdentities(
     restored,
     format,
     incarnation: 0n,
-    former: [],
+    formerClusters: [],
     ...(sum?.length ? { sum: new Uint8Array(sum) } : {}),
   }
   return {

@@ -77,7 +77,7 @@ export function writeDeletion(
  */
 function allOf(identity: Identity, membership: Membership): quorate.member.IMemberAddresses {
   const addresses = addressesOf(membership, identity.id)
-  const unnotified = identity.former.flatMap((f) => f.unnotified.map(memberToWire))
+  const unnotified = identity.formerClusters.flatMap((f) => f.unnotified.map(memberToWire))
   return { ...addresses, members: [...(addresses.members ?? []), ...unnotified] }
 }
 
@@ -122,7 +122,7 @@ export class RemovedMember {
       if (!this.#row.deleted) this.#turn(() => this.#delete())
       return PeerResponse.encode({ version: WIRE_VERSION, removedMember: this.#row }).finish()
     }
-    const wire = { version: WIRE_VERSION, refused: 'has left the cluster' }
+    const wire = { version: WIRE_VERSION, rejection: 'has left the cluster' }
     return PeerResponse.encode(known ? { ...wire, removedMember: this.#row } : wire).finish()
   }
 

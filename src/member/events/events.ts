@@ -91,7 +91,12 @@ export class Events {
   #addLeader(why: quorate.member.LeaderEvent.Cause, other: MemberId): void {
     const { leaders, changes } = this.all
     const { term } = this.#host
-    const event = { time: this.#ports.clock.now(), term, why, member: this.#host.nameOf(other) }
+    const event = {
+      time: this.#ports.clock.now(),
+      term,
+      cause: why,
+      member: this.#host.nameOf(other),
+    }
     saveEvents(this.#ports.sql, {
       leaders: [...leaders, event].slice(-MAX_LEADER_EVENTS),
       changes,

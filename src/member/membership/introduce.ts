@@ -88,7 +88,7 @@ export function decodeIntroduction(wire: quorate.member.IIntroduce): NewIdentity
     restored: wire.restored ?? false,
     format: wire.format || 1,
     incarnation: toU64(wire.incarnation),
-    former: [],
+    formerClusters: [],
   }
   return { identity, membership, conf: confFromWire(wire.membership?.conf) }
 }

@@ -36,7 +36,7 @@ export interface RemovalNoticesHost {
  * removed.
  */
 export function withUnnotified(
-  { former, cluster }: Pick<Identity, 'former' | 'cluster'>,
+  { formerClusters: former, cluster }: Pick<Identity, 'formerClusters' | 'cluster'>,
   members: readonly MemberInfo[],
 ): readonly Former[] {
   const known = former.find((f) => f.cluster === cluster)
@@ -69,12 +69,12 @@ export class RemovalNotices {
   constructor(host: RemovalNoticesHost, ports: Ports) {
     this.#host = host
     this.#ports = ports
-    this.#former = host.identity.former
+    this.#former = host.identity.formerClusters
     this.#next = Number(host.boot % 1000n)
   }
 
   /** The former clusters as they are now. */
-  get former(): readonly Former[] {
+  get formerClusters(): readonly Former[] {
     return this.#former
   }
 
@@ -88,7 +88,7 @@ export class RemovalNotices {
 
   /** A member was removed, by an entry that is being applied. */
   onRemoved(member: MemberInfo): void {
-    this.#save(withUnnotified({ ...this.#host.identity, former: this.#former }, [member]))
+    this.#save(withUnnotified({ ...this.#host.identity, formerClusters: this.#former }, [member]))
     this.#soon = true
     this.#next = 0
   }
@@ -142,6 +142,6 @@ export class RemovalNotices {
 
   #save(former: readonly Former[]): void {
     this.#former = former
-    saveIdentity(this.#ports.sql, { ...this.#host.identity, former })
+    saveIdentity(this.#ports.sql, { ...this.#host.identity, formerClusters: former })
   }
 }

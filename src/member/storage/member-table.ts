@@ -53,7 +53,7 @@ export interface Identity {
   /** In a member that was added: which of its object's lives was introduced; 0: a founder's. */
   readonly incarnation: bigint
   /** Clusters that this one was before it began anew from this member. */
-  readonly former: readonly Former[]
+  readonly formerClusters: readonly Former[]
   /**
    * In the member that made a cluster with a state: SHA-256 of the database that the state comes
    * from; absent: not known.
@@ -134,7 +134,7 @@ export function saveIdentity(sql: Sql, identity: Identity): void {
     incarnation: fromU64(identity.incarnation),
     generation: identity.generation,
     origin: fromU64(identity.origin),
-    former: identity.former.map((f) => ({
+    formerClusters: identity.formerClusters.map((f) => ({
       cluster: fromU64(f.cluster),
       unnotified: f.unnotified.map(memberToWire),
     })),
@@ -173,7 +173,7 @@ export function loadIdentity(sql: Sql): Identity {
     restored: wire.restored,
     format: wire.format || 1,
     incarnation: toU64(wire.incarnation),
-    former: wire.formerClusters.map((f) => ({
+    formerClusters: wire.formerClusters.map((f) => ({
       cluster: clusterId(toU64(f.cluster)),
       unnotified: (f.unnotified ?? []).map(memberFromWire),
     })),

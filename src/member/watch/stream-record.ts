@@ -271,7 +271,11 @@ function identityOf(stream: quorate.storage.WatchStream): StreamIdentity {
     expires: stream.verifiedExpires,
     cluster: stream.verifiedCluster,
   }
-  const who = { closed, ...(token ? { token } : {}), ...(verified.user ? { verified } : {}) }
+  const who = {
+    authRequired: closed,
+    ...(token ? { token } : {}),
+    ...(verified.user ? { verified } : {}),
+  }
   const encoding = stream.protobuf ? 'protobuf' : 'json'
   return { id: stream.id.slice(), requireLeader, encoding, acks, who, principal }
 }

@@ -59,7 +59,10 @@ export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
       const client = ports.client(target, context)
       return {
         async call({ token: _token, verified: _verified, authRequired: _closed, ...asked }) {
-          const who = { ...(verified === null ? {} : { verified }), ...(closed ? { closed } : {}) }
+          const who = {
+            ...(verified === null ? {} : { verified }),
+            ...(closed ? { authRequired: closed } : {}),
+          }
           const call = { ...asked, ...who }
           return reach === null ? client.call(call) : callWithin(reach, client, call)
         },
@@ -67,7 +70,7 @@ export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
     },
     async watch(_, context, { requireLeader, acks }) {
       // Always protobuf, which is what `boundSocket` checks.
-      const call = { requireLeader, acks, token: null, verified, closed }
+      const call = { requireLeader, acks, token: null, verified, authRequired: closed }
       const socket = await ports.watch(target, context, { ...call, encoding: 'protobuf' })
       return reach === null ? socket : boundSocket(socket, reach)
     },

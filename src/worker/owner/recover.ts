@@ -40,7 +40,7 @@ export async function recover<E extends GateEnv & AuthEnv>(
   // The edge accepts the owner here. The member checks everybody else.
   const who =
     proof === 'root password'
-      ? { ...callOptions(new Headers()), closed: true }
+      ? { ...callOptions(new Headers()), authRequired: true }
       : await readCallOptions(context)
   const change = { ...changeOf(Method.RECOVER, body), name }
   const call = callOf(Method.RECOVER, body, false, who)

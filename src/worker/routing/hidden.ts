@@ -120,7 +120,7 @@ export async function rejectionOf(
   const call: Call = {
     method: Method.AUTH_ADMIT,
     body: NOTHING,
-    ...given({ token, closed, seen, requireLeader }),
+    ...given({ token, authRequired: closed, tokenSeen: seen, requireLeader }),
   }
   if (verified) call.verified = verifiedAt(where, verified)
   const [nearest] = inOrder(presentMembers(where), where.key, pointOf(caller.cf), laneOf(call))
@@ -144,7 +144,7 @@ export async function pretend(
   const call: Call = {
     method: password ? method : Method.AUTH_ADMIT,
     body: NOTHING,
-    ...given({ token, closed }),
+    ...given({ token, authRequired: closed }),
   }
   const addresses =
     home === null ? [] : inOrder(presentMembers(home), home.key, pointOf(caller.cf), laneOf(call))

@@ -156,7 +156,7 @@ async function open(
   const who = {
     ...(token ? { token } : {}),
     ...(verified ? { verified: verifiedAt(where, verified) } : {}),
-    ...(closed ? { closed } : {}),
+    ...(closed ? { authRequired: closed } : {}),
   }
   headers['quorate-who'] = encodeURIComponent(JSON.stringify(who))
   // Sockets of callers with an identity do not count as sockets of their network.

@@ -116,7 +116,7 @@ interface Look {
 }
 
 async function look(client: MemberClient, options: CallOptions, since: LogIndex): Promise<Look> {
-  const asked = { look: true, since }
+  const asked = { probe: true, since }
   const { body } = await call(client, { ...options, timeoutMs: LOOK_TIMEOUT_MS }, asked)
   const { index, membership } = quorate.member.BackupState.decode(body)
   const { cluster, members } = membershipFromWire(membership ?? {})

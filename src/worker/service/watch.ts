@@ -52,7 +52,7 @@ export function openDirectWatch(
   encoding: WatchEncoding,
 ): Promise<MemberSocket> {
   const { requireLeader, token, verified, authRequired: closed } = context.options
-  const call = { requireLeader, token, verified, closed, encoding, acks: false }
+  const call = { requireLeader, token, verified, authRequired: closed, encoding, acks: false }
   return context.ports.watch(context.target, context, call)
 }
 

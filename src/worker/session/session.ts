@@ -231,7 +231,7 @@ export class Session implements ClientMessageReader, CallOwner {
     const { identity, scope } = login instanceof Promise ? await login : login
     if (identity instanceof EtcdError) throw identity
     const { token, verified } = identityAtStart(identity)
-    const options = { ...given, token, verified, closed: scope.authRequired }
+    const options = { ...given, token, verified, authRequired: scope.authRequired }
     // Only the port's logins are separate clients. Others could multiply their share by tokens.
     const owner = callOwner(this.#isPort ? memoryOwner(scope, options) : scope.owner, rpc.member)
     call.requests?.chargeTo(owner)

@@ -272,7 +272,7 @@ describe('a token that a member has not heard of yet', () => {
   }
 
   it('is asked the others for where the deployment is open, or the edge has seen it to be good', () => {
-    for (const more of [{}, { closed: true, seen: true }]) {
+    for (const more of [{}, { authRequired: true, tokenSeen: true }]) {
       const { cluster, m3, ann } = lagging()
       const call = m3.as({ ...ann, ...more }).begin(get('a', { ...own, timeoutMs: 7000 }))
       cluster.run(500)
@@ -595,7 +595,7 @@ describe('a watch', () => {
     const known = cluster.m1.watchAs({ authRequired: true, ...ann }, create('b'))
     cluster.run(1000)
     expect(stranger.taken.join()).toContain('user name is empty')
-    expect(stranger.closed).not.toBeNull()
+    expect(stranger.authRequired).not.toBeNull()
     expect(told(known)).toMatchObject([{ created: true }])
   })
 })

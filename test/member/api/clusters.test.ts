@@ -126,7 +126,7 @@ describe('a cluster that is deleted', () => {
     const cluster = new Cluster()
     const old = addCluster(cluster, 'prod')
     for (const m of membersOf(cluster, old)) m.put('k')
-    expect(deleteCluster(cluster, 'prod')).toEqual({ made: 1, clusters: [], deleted: [] })
+    expect(deleteCluster(cluster, 'prod')).toEqual({ lastGeneration: 1, clusters: [], deleted: [] })
     const fresh = addCluster(cluster, 'prod')
     expect(fresh.generation).toBe(2)
     expect(fresh.id).not.toBe(old.id)
@@ -294,7 +294,7 @@ describe('interrupted', () => {
       other.ask({ ...call, retry: true })
       const { clusters } = readList(cluster, 'prod', other)
       expect(clusters).toMatchObject([{ name: 'prod', generation: 1, ready: false }])
-      expect(readList(cluster, '', other).made).toBe(1)
+      expect(readList(cluster, '', other).lastGeneration).toBe(1)
     },
   )
 
@@ -369,7 +369,7 @@ describe('rounds of a deletion', () => {
     m3.cut()
     expect(deleteCluster(cluster, 'prod')).toMatchObject({
       clusters: [],
-      deleted: [{ name: 'prod', tries: 1 }],
+      deleted: [{ name: 'prod', attempts: 1 }],
     })
     const fresh = addCluster(cluster, 'prod')
     cluster.run(30_000)
@@ -407,7 +407,7 @@ describe('rounds of a deletion', () => {
     m2.cut()
     deleteCluster(cluster, 'prod')
     cluster.run(4 * 24 * HOUR)
-    expect(readList(cluster, 'prod', cluster.m1).deleted).toMatchObject([{ tries: WIPE_TRIES }])
+    expect(readList(cluster, 'prod', cluster.m1).deleted).toMatchObject([{ attempts: WIPE_TRIES }])
     cluster.run(60_000)
     const before = [cluster.messages, cluster.alarmsSet, cluster.wakes]
     cluster.run(30 * 24 * HOUR)

@@ -326,7 +326,13 @@ describe('the id of a named request', () => {
       user: string | null,
       beside = '',
     ): string => {
-      const call = { requestId: NAME, method: Method.CLUSTER_CHANGE, body, asker, beside }
+      const call = {
+        requestId: NAME,
+        method: Method.CLUSTER_CHANGE,
+        body,
+        onBehalfOf: asker,
+        extraParams: beside,
+      }
       // As it arrives.
       const arrived = quorate.member.Call.decode(quorate.member.Call.encode(call).finish())
       return Buffer.from(idOfNamed(arrived, user)).toString('hex')

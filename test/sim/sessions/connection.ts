@@ -26,7 +26,7 @@ function emptyMessage() {
   return {
     calls: [] as quorate.session.Call.$Properties[],
     requests: [] as quorate.session.Request.$Properties[],
-    taken: [] as quorate.session.Ack.$Properties[],
+    acks: [] as quorate.session.Ack.$Properties[],
     cancels: [] as number[],
   }
 }
@@ -90,7 +90,7 @@ export class Connection {
   }
 
   acknowledge(call: number, bytes: number): void {
-    if (this.window > 0 && bytes > 0) this.batch().taken.push({ call, bytes })
+    if (this.window > 0 && bytes > 0) this.batch().acks.push({ call, bytes })
   }
 
   cancel(call: number): void {

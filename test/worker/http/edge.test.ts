@@ -198,7 +198,7 @@ describe('headers', () => {
     [{ 'grpc-timeout': '1H' }, { timeoutMs: 3_600_000 }],
     [{ 'grpc-timeout': '0S' }, { timeoutMs: PROPOSAL_TIMEOUT_MS }],
     [{ 'grpc-timeout': '' }, { timeoutMs: PROPOSAL_TIMEOUT_MS }],
-    [{ 'quorate-request-id': '00112233445566778899aabbccddeeFF' }, { named: true }],
+    [{ 'quorate-request-id': '00112233445566778899aabbccddeeFF' }, { clientAssignedId: true }],
   ])('%j', async (headers, call) => {
     const { post, asked } = edge()
     expect((await post('/v3/kv/put', { key: KEY }, headers)).status).toBe(200)

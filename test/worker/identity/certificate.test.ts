@@ -204,7 +204,7 @@ describe('a call with a client certificate', () => {
   it("is its user's, at the revision that auth has by then", async () => {
     const { status, asked } = await call(URL)
     expect(status).toBe(200)
-    expect(asked).toMatchObject({ verified: { user: 'app', revision: 0 }, closed: true })
+    expect(asked).toMatchObject({ verified: { user: 'app', revision: 0 }, authRequired: true })
     expect(asked?.token).toBeUndefined()
   })
 
@@ -341,7 +341,7 @@ describe("a gRPC server's word for a certificate", () => {
       return (await app.fetch(request, { ...env, QUORATE_ROOT_PASSWORD: 'opensesame' })).status
     }
     expect(await ask(said())).toBe(200)
-    expect(asked[0]).toMatchObject({ verified: { user: 'ann', revision: 0 }, closed: true })
+    expect(asked[0]).toMatchObject({ verified: { user: 'ann', revision: 0 }, authRequired: true })
     expect(await ask(said('y'.repeat(32)))).toBe(401)
     // A certificate without a name.
     expect(await ask(new Assertions(SECRET).token(''))).toBe(400)

@@ -136,7 +136,7 @@ describe('recover', () => {
     expect((await ask({ authorization: `Basic ${btoa('root:wrong')}` })).status).toBe(401)
     expect(asked).toEqual([])
     expect((await ask(owner)).status).toBe(200)
-    expect(asked[1]).toMatchObject({ method: Method.RECOVER, closed: true })
+    expect(asked[1]).toMatchObject({ method: Method.RECOVER, authRequired: true })
     expect(asked[1]?.token).toBeUndefined()
   })
 })

@@ -133,7 +133,7 @@ describe('the protocol', () => {
       minRevision: fc.nat(2 ** 53 - 1),
       requireLeader: fc.boolean(),
       login: u32,
-      told: bytes,
+      resumeAfter: bytes,
       json: fc.boolean(),
       ageMs: u32,
     })
@@ -142,12 +142,12 @@ describe('the protocol', () => {
       logins: fc.array(fc.record({ login: u32, token: fc.string({ unit: 'grapheme' }) })),
       calls: fc.array(call),
       requests: fc.array(fc.record({ call: u32, request: bytes, last: fc.boolean() })),
-      taken: fc.array(fc.record({ call: u32, bytes: u32 })),
+      acks: fc.array(fc.record({ call: u32, bytes: u32 })),
       cancels: fc.array(u32),
     })
     fc.assert(
       fc.property(message, (sent) => {
-        const read = { hello: {}, logins: [], calls: [], requests: [], taken: [], cancels: [] } as {
+        const read = { hello: {}, logins: [], calls: [], requests: [], acks: [], cancels: [] } as {
           [K in keyof typeof sent]: unknown[] | object
         }
         const list = (name: 'logins' | 'calls' | 'requests' | 'taken' | 'cancels'): unknown[] =>
@@ -159,7 +159,7 @@ describe('the protocol', () => {
           login: (login, token) => list('logins').push({ login, token }),
           call: (one) => list('calls').push({ ...one }),
           request: (of, request, last) => list('requests').push({ call: of, request, last }),
-          taken: (of, n) => list('taken').push({ call: of, bytes: n }),
+          acks: (of, n) => list('taken').push({ call: of, bytes: n }),
           cancel: (one) => list('cancels').push(one),
           isOver: false,
         })
@@ -257,7 +257,7 @@ describe('calls', () => {
     await soon()
     expect(session.asked[1]).toMatchObject({
       requestId,
-      named: true,
+      clientAssignedId: true,
       timeoutMs: 300,
       minRevision: 9,
       requireLeader: true,

@@ -22,7 +22,13 @@ export async function observe(call: GrpcCall, cluster: Cluster): Promise<void> {
   const { requireLeader } = call
   let told: Uint8Array | null = null
   await resumeAcrossSessions(call, cluster, async () => {
-    const start = { method: RPCS.Observe.id, request, told, requireLeader, isMovable: true }
+    const start = {
+      method: RPCS.Observe.id,
+      request,
+      resumeAfter: told,
+      requireLeader,
+      isMovable: true,
+    }
     const upstream = await cluster.sessions.start(start, call, new Attempts())
     for (let next = await upstream.receive(); next !== null; next = await upstream.receive()) {
       const { kv } = etcd.LeaderResponse.decode(next)
