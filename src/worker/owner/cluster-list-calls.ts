@@ -38,7 +38,7 @@ export async function findClusters<E>(
 export async function changeList<E>(
   context: RequestContext<E>,
   what: ListChange,
-  caller: Pick<ClientCall, 'asker' | 'beside'> | null,
+  caller: Pick<ClientCall, 'onBehalfOf' | 'extraParams'> | null,
   change = '',
 ): Promise<ClusterList> {
   const options = caller === null ? null : callOptions(context.headers)

@@ -156,7 +156,7 @@ export async function pretend(
 
 /** The fields that are not undefined. */
 function given(
-  fields: { [K in 'token' | 'closed' | 'seen' | 'requireLeader']?: Call[K] | undefined },
+  fields: { [K in 'token' | 'authRequired' | 'tokenSeen' | 'requireLeader']?: Call[K] | undefined },
 ): Partial<Call> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
 }

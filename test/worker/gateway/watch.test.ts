@@ -200,7 +200,7 @@ describe('requests', () => {
         acks: true,
         token: 't',
         verified: null,
-        closed: false,
+        authRequired: false,
       },
     ])
   })

@@ -7,7 +7,7 @@ import { answering, broken, FakeSocket, fakeMembers, foundAt, recordOf } from '.
 
 useJumpingClock()
 
-type Kind = 'takes' | 'lost' | 'blank' | 'restoring' | 'leaderless' | 'full'
+type Kind = 'takes' | 'lost' | 'uninitialized' | 'restoring' | 'leaderless' | 'full'
 
 const REJECTIONS = {
   uninitialized: Errors.uninitialized('it belongs to no cluster yet').fields,
@@ -42,7 +42,7 @@ function members(cluster: string, kinds: Readonly<Record<string, Kind>>) {
 test.each<[Readonly<Record<string, Kind>>, string]>([
   [{ a: 'takes', b: 'takes' }, 'a'],
   [{ a: 'lost', b: 'takes' }, 'b'],
-  [{ a: 'blank', b: 'restoring', c: 'takes' }, 'c'],
+  [{ a: 'uninitialized', b: 'restoring', c: 'takes' }, 'c'],
   [{ a: 'leaderless', b: 'takes' }, 'b'],
 ])('a stream goes to the first member that takes it: %j', async (kinds, expected) => {
   const cluster = Object.values(kinds).join('-')
@@ -52,8 +52,8 @@ test.each<[Readonly<Record<string, Kind>>, string]>([
 
 test.each<[string, Readonly<Record<string, Kind>>, string]>([
   ['nobody can be reached', { a: 'lost', b: 'lost' }, 'etcdserver: request timed out'],
-  ['all are blank', { a: 'blank', b: 'blank' }, 'have lost all they had'],
-  ['some are blank and none takes it', { a: 'blank', b: 'restoring' }, 'later'],
+  ['all are blank', { a: 'uninitialized', b: 'uninitialized' }, 'have lost all they had'],
+  ['some are blank and none takes it', { a: 'uninitialized', b: 'restoring' }, 'later'],
   ['a refusal is final', { a: 'full', b: 'takes' }, 'full'],
 ])('no stream where %s', async (what, kinds, message) => {
   await expect(members(what.replaceAll(' ', '-'), kinds).open()).rejects.toThrow(message)

@@ -150,7 +150,7 @@ describe('the protocol', () => {
         const read = { hello: {}, logins: [], calls: [], requests: [], acks: [], cancels: [] } as {
           [K in keyof typeof sent]: unknown[] | object
         }
-        const list = (name: 'logins' | 'calls' | 'requests' | 'taken' | 'cancels'): unknown[] =>
+        const list = (name: 'logins' | 'calls' | 'requests' | 'acks' | 'cancels'): unknown[] =>
           read[name] as unknown[]
         readClientMessage(ClientMessage.encode(sent).finish(), {
           hello: (version, window) => {
@@ -159,7 +159,7 @@ describe('the protocol', () => {
           login: (login, token) => list('logins').push({ login, token }),
           call: (one) => list('calls').push({ ...one }),
           request: (of, request, last) => list('requests').push({ call: of, request, last }),
-          acks: (of, n) => list('taken').push({ call: of, bytes: n }),
+          acks: (of, n) => list('acks').push({ call: of, bytes: n }),
           cancel: (one) => list('cancels').push(one),
           isOver: false,
         })
