@@ -11,7 +11,11 @@ import type {
   ListChange,
 } from './list.ts'
 
-export function listToWire({ made, clusters, deleted }: ClusterList): quorate.member.IClusters {
+export function listToWire({
+  lastGeneration: made,
+  clusters,
+  deleted,
+}: ClusterList): quorate.member.IClusters {
   return {
     lastGeneration: made,
     clusters: clusters.map(recordToWire),
@@ -21,7 +25,7 @@ export function listToWire({ made, clusters, deleted }: ClusterList): quorate.me
 
 export function listFromWire(wire: quorate.member.IClusters): ClusterList {
   return {
-    made: toNumber(wire.lastGeneration),
+    lastGeneration: toNumber(wire.lastGeneration),
     clusters: (wire.clusters ?? []).map(recordFromWire),
     deleted: (wire.deleted ?? []).map(deletedFromWire),
   }

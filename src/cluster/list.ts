@@ -36,14 +36,14 @@ export interface DeletedCluster {
   readonly id: ClusterId
   readonly objects: readonly { readonly object: string; readonly wiped: boolean }[]
   /** How many rounds among the members left some untold. */
-  readonly tries: number
+  readonly attempts: number
   /** When the next round is due, milliseconds since the epoch. */
   readonly next: number
 }
 
 export interface ClusterList {
   /** How many clusters were ever made. */
-  readonly made: number
+  readonly lastGeneration: number
   readonly clusters: readonly ClusterRecord[]
   readonly deleted: readonly DeletedCluster[]
 }
@@ -68,11 +68,11 @@ export type ListChange =
       readonly generation: number
       readonly wiped: readonly string[]
       readonly found: readonly string[]
-      readonly tries: number
+      readonly attempts: number
       readonly next: number
     }
 
-export const NO_CLUSTERS: ClusterList = { made: 0, clusters: [], deleted: [] }
+export const NO_CLUSTERS: ClusterList = { lastGeneration: 0, clusters: [], deleted: [] }
 
 /** Refusals as numbers that are stored: never reuse one. */
 const REASONS: Readonly<Record<number, (name: string) => EtcdError>> = {
@@ -148,9 +148,16 @@ export function changedList(list: ClusterList, change: ListChange): ClusterList 
     case 'make': {
       const { name, id, restored, initialMembers } = change
       if (list.clusters.some((c) => c.name === name)) return list
-      const record = { name, generation: list.made + 1, id, ready: false, restored, initialMembers }
+      const record = {
+        name,
+        generation: list.lastGeneration + 1,
+        id,
+        ready: false,
+        restored,
+        initialMembers,
+      }
       const clusters = [...list.clusters, record].sort((a, b) => (a.name < b.name ? -1 : 1))
-      return { ...list, made: record.generation, clusters }
+      return { ...list, lastGeneration: record.generation, clusters }
     }
     case 'ready': {
       const ready = (c: ClusterRecord): ClusterRecord =>
@@ -170,7 +177,7 @@ export function changedList(list: ClusterList, change: ListChange): ClusterList 
       return {
         ...list,
         deleted: list.deleted.map((g) =>
-          g.name === change.name ? { ...g, tries: 0, next: 0 } : g,
+          g.name === change.name ? { ...g, attempts: 0, next: 0 } : g,
         ),
       }
     }
@@ -195,7 +202,7 @@ function deletionOf(record: ClusterRecord): DeletedCluster {
     generation,
     id,
     objects: objectsOf(record).map((object) => ({ object, wiped: false })),
-    tries: 0,
+    attempts: 0,
     next: 0,
   }
 }
@@ -205,7 +212,7 @@ function afterRound(
   change: ListChange & { kind: 'deletionRound' },
   bytes: number,
 ): DeletedCluster {
-  const { wiped, found, tries, next } = change
+  const { wiped, found, attempts, next } = change
   const objects = cluster.objects.map((o) => (wiped.includes(o.object) ? { ...o, wiped: true } : o))
   let room = 2 * MAX_CLUSTER_LIST_BYTES - bytes
   for (const object of found) {
@@ -215,7 +222,7 @@ function afterRound(
     if (room > 0 && !objects.some((o) => o.object === object))
       objects.push({ object, wiped: false })
   }
-  return { ...cluster, objects, tries, next }
+  return { ...cluster, objects, attempts, next }
 }
 
 function sameInitialMembers(a: readonly InitialMember[], b: readonly InitialMember[]): boolean {

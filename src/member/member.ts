@@ -69,7 +69,7 @@ export class Member {
 
   constructor(ports: Ports, config: MemberConfig) {
     this.#config = config
-    this.#knows = withDefaults(config).knows
+    this.#knows = withDefaults(config).maxFormat
     this.#turn = new Turn(ports.sql, {
       finishTurn: () => this.#finishTurn(),
       onFailed: (e) => this.end(e instanceof Error ? (e.stack ?? e.message) : String(e)),
@@ -362,7 +362,7 @@ export class Member {
     return {
       state: this.#state,
       bootstrap: this.#bootstrap,
-      knows: this.#knows,
+      maxFormat: this.#knows,
       sql: this.#ports.sql,
       onRemoved: (why) => this.#onRemoved(why),
       onWipedUninitialized: (wipe) => this.#onWipedUninitialized(wipe),

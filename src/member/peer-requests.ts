@@ -17,7 +17,7 @@ export interface PeerRequestsOwner {
   readonly state: State
   readonly bootstrap: Bootstrap
   /** The highest format that this code knows. */
-  readonly knows: number
+  readonly maxFormat: number
   readonly sql: Sql
   /** The member was removed, or its cluster deleted, in this turn. */
   onRemoved(why: RemovalReason): void
@@ -31,7 +31,7 @@ function say(fields: PeerResponse): () => Uint8Array {
 
 /** Takes a request, in a turn. Returns the function that builds the answer after the turn. */
 export function answerPeer(owner: PeerRequestsOwner, batch: PeerBatch): () => Uint8Array {
-  const { state, bootstrap, knows } = owner
+  const { state, bootstrap, maxFormat: knows } = owner
   if (state.kind === 'retired') return say({ rejection: state.why })
   if (batch.uninitialized)
     return say({ uninitialized: state.kind !== 'living' && !bootstrap.creating, maxFormat: knows })

@@ -33,7 +33,7 @@ export interface ClientMessageReader {
   login(login: number, token: string, client: string): void
   call(call: Call): void
   request(call: number, request: Uint8Array, last: boolean): void
-  taken(call: number, bytes: number): void
+  acks(call: number, bytes: number): void
   cancel(call: number): void
   /** Whether the rest of the message is of no use. */
   readonly isOver: boolean
@@ -52,7 +52,7 @@ export function readClientMessage(bytes: Uint8Array, parts: ClientMessageReader)
     else if (tag === ((4 << 3) | BYTES)) readRequest(r, parts)
     else if (tag === ((5 << 3) | BYTES)) {
       const [call = 0, taken = 0] = readNumbers(r, 2)
-      parts.taken(call, taken)
+      parts.acks(call, taken)
     } else if (tag === ((6 << 3) | VARINT)) parts.cancel(r.uint32())
     else if (tag === ((6 << 3) | BYTES))
       for (const end = within(r); r.pos < end; ) parts.cancel(r.uint32())

@@ -81,7 +81,7 @@ function set(module: object, to: Readonly<Record<string, number>>): void {
 export function makeReal(ports: Ports, object: string, l: Limits, incarnation: number): SimMember {
   const member = new Member(ports, {
     object,
-    knows:
+    maxFormat:
       object.endsWith('/m2') && incarnation <= l.oldLives ? CLUSTER_FORMAT - 1 : CLUSTER_FORMAT,
     leaders: l.leaders,
     corruptCheckMs: l.corruptCheckMs,

@@ -98,7 +98,7 @@ export function recordOf(
 
 /** What the default cluster says of one. */
 export function foundAt(...records: readonly ClusterRecord[]): CallResponse {
-  return { body: encodeList({ made: 0, clusters: records, deleted: [] }) }
+  return { body: encodeList({ lastGeneration: 0, clusters: records, deleted: [] }) }
 }
 
 export const write = (method: Method, id: number, timeoutMs = 3000) => ({

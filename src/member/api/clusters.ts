@@ -102,11 +102,11 @@ export class ClusterCalls {
 
   /** The records of a name; empty name: all records, the default cluster first. */
   #of(name: string): ClusterList {
-    const { made, clusters, deleted } = this.#replica.clusters.list
+    const { lastGeneration: made, clusters, deleted } = this.#replica.clusters.list
     const all = [this.#own, ...clusters]
-    if (name === '') return { made, clusters: all, deleted }
+    if (name === '') return { lastGeneration: made, clusters: all, deleted }
     return {
-      made,
+      lastGeneration: made,
       clusters: all.filter((c) => c.name === name),
       deleted: deleted.filter((g) => g.name === name),
     }

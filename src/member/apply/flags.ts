@@ -58,13 +58,13 @@ export class Flags {
   #downgrade = ''
   #format = 1
   /** The highest format that this code knows. */
-  readonly knows: number
+  readonly maxFormat: number
 
   /** @throws NewerDataError */
   constructor({ sql, host }: Pick<Ports, 'sql' | 'host'>, knows: number) {
     this.#sql = sql
     this.#logLine = (level, event, fields) => host.log(level, event, fields)
-    this.knows = knows
+    this.maxFormat = knows
     this.#take(loadFlags(sql) ?? {})
     if (this.beyond) throw new NewerDataError(this.#format, knows)
   }
@@ -76,7 +76,7 @@ export class Flags {
 
   /** The cluster's format is beyond this code: nothing more can be applied here. */
   get beyond(): boolean {
-    return this.#format > this.knows
+    return this.#format > this.maxFormat
   }
 
   /** In the order of type and member. */

@@ -19,7 +19,7 @@ import { ownWrite, type PendingWrites } from '../proposal/pending-writes.ts'
 /** What it needs of the member it is part of. */
 export interface FormatHost {
   readonly identity: { readonly id: MemberId }
-  readonly flags: Pick<Flags, 'format' | 'knows'>
+  readonly flags: Pick<Flags, 'format' | 'maxFormat'>
   readonly membership: Membership
   readonly role: Role
   readonly ticks: number
@@ -41,20 +41,20 @@ export class ClusterFormat {
   }
 
   /** The fields that every batch carries. */
-  get fields(): { readonly version: number; readonly knows: number } {
-    const { format, knows } = this.#host.flags
-    return { version: format, knows }
+  get fields(): { readonly version: number; readonly maxFormat: number } {
+    const { format, maxFormat: knows } = this.#host.flags
+    return { version: format, maxFormat: knows }
   }
 
   /** Whether this code understands messages of a format. */
   understands(format: number | null | undefined): boolean {
     this.#highest = Math.max(this.#highest, format ?? 0)
-    return this.#highest <= this.#host.flags.knows
+    return this.#highest <= this.#host.flags.maxFormat
   }
 
   /** The cluster's format, as applied or heard of, if it is beyond this code; else null. */
   get unknown(): number | null {
-    const { format, knows } = this.#host.flags
+    const { format, maxFormat: knows } = this.#host.flags
     const highest = Math.max(format, this.#highest)
     return highest > knows ? highest : null
   }
@@ -70,12 +70,13 @@ export class ClusterFormat {
   #common(): number {
     const { identity, membership, flags } = this.#host
     const others = membership.members.filter((m) => m.id !== identity.id)
-    return Math.min(flags.knows, ...others.map((m) => this.#known.get(m.id) ?? 1))
+    return Math.min(flags.maxFormat, ...others.map((m) => this.#known.get(m.id) ?? 1))
   }
 
   tick(now: number): void {
     const { flags, role, ticks, writes } = this.#host
-    if (role !== Role.Leader || ticks % ELECTION_TICKS !== 0 || flags.knows === flags.format) return
+    if (role !== Role.Leader || ticks % ELECTION_TICKS !== 0 || flags.maxFormat === flags.format)
+      return
     if (this.#underWay !== null && writes.get(this.#underWay) !== undefined) return
     const format = this.#common()
     if (format <= flags.format) return

@@ -120,14 +120,14 @@ export class ClusterDeletion {
   #due(now: number): DeletedCluster | undefined {
     const { deleted } = this.#host.clusters.list
     return deleted.find(
-      (g) => g.tries < WIPE_TRIES && g.next <= now && !this.#rounds.has(g.generation),
+      (g) => g.attempts < WIPE_TRIES && g.next <= now && !this.#rounds.has(g.generation),
     )
   }
 
   /** When the first round that is not under way is due; null: none is. */
   get #first(): number | null {
     let first: number | null = null
-    for (const { tries, next, generation } of this.#host.clusters.list.deleted) {
+    for (const { attempts: tries, next, generation } of this.#host.clusters.list.deleted) {
       if (tries < WIPE_TRIES && !this.#rounds.has(generation)) first = Math.min(first ?? next, next)
     }
     return first
@@ -186,7 +186,7 @@ export class ClusterDeletion {
     const now = this.#ports.clock.now()
     const left = cluster.objects.filter((o) => !o.wiped && !wiped.includes(o.object)).length
     const news = [...found].filter((object) => !cluster.objects.some((o) => o.object === object))
-    const tries = left > 0 ? cluster.tries + 1 : cluster.tries
+    const tries = left > 0 ? cluster.attempts + 1 : cluster.attempts
     // The members that were found are told at once. From then on they and the members that could
     // not be reached are in one round.
     const next = left > 0 && news.length === 0 ? now + WIPE_RETRY_MS * 4 ** (tries - 1) : now
@@ -195,7 +195,7 @@ export class ClusterDeletion {
       generation: cluster.generation,
       wiped,
       found: news,
-      tries,
+      attempts: tries,
       next,
     }
     this.#host.writes.addOwn(

@@ -171,7 +171,10 @@ export class CatchUp {
   /** What all members agree on beside keys and membership. */
   #shared(): SharedState {
     const { flags, clusters } = this.#host
-    return { flags: flags.toWire(), clusters: clusters.list.made === 0 ? null : clusters.toWire() }
+    return {
+      flags: flags.toWire(),
+      clusters: clusters.list.lastGeneration === 0 ? null : clusters.toWire(),
+    }
   }
 
   // ---- in ----

@@ -29,7 +29,7 @@ export interface PeersOwner {
   /** The colo that this member is in; empty: not known. */
   readonly colo: string
   /** The cluster's format, and the highest that this code knows. */
-  formats(): { readonly version: number; readonly knows: number }
+  formats(): { readonly version: number; readonly maxFormat: number }
   /** The message about leases, if there is one. */
   leaseMessage(to: MemberId): PeerBatch['lease']
   /** Whether callers may wait at this peer for a commit. */

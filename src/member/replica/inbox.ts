@@ -131,7 +131,8 @@ export class Inbox {
       if (batch.snapshot.message && toNumber(batch.snapshot.message.term) < this.#host.term)
         return 'of an older term'
       try {
-        if ((batch.snapshot.flags?.format ?? 0) > this.#host.flags.knows) return 'of a newer format'
+        if ((batch.snapshot.flags?.format ?? 0) > this.#host.flags.maxFormat)
+          return 'of a newer format'
         snapshot = this.#host.catchUp.step(batch.snapshot)
       } catch (e) {
         if (!(e instanceof RefusedError || e instanceof SnapshotFormatError)) throw e

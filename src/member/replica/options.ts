@@ -37,7 +37,7 @@ export interface ReplicaOptions {
   /** What is asked at a follower takes one round trip to the leader (raft/one-round.ts). */
   readonly oneRound: boolean
   /** The highest format of entries and messages that this member takes part in. */
-  readonly knows: number
+  readonly maxFormat: number
   /**
    * Where clients reach each member, by its name: a member that was added tells the others its own.
    */
@@ -68,7 +68,7 @@ export function withDefaults(options: Partial<ReplicaOptions>): ReplicaOptions {
     leaders: [],
     corruptCheckMs: 0,
     oneRound: true,
-    knows: CLUSTER_FORMAT,
+    maxFormat: CLUSTER_FORMAT,
     clientURLs: new Map(),
     machine: null,
     ...options,

@@ -165,7 +165,7 @@ export class Replica implements ReplicaHost {
     this.watches = openWatches(this, ports, this.#options.watchProgressMs)
     this.peers = openPeers(this, ports)
     this.peers.update(this.membership.members)
-    this.flags = new Flags(ports, this.#options.knows)
+    this.flags = new Flags(ports, this.#options.maxFormat)
     this.format = new ClusterFormat(this, ports.random)
     this.clusters = new Clusters(ports)
     this.clusterDeletion = new ClusterDeletion(this, ports)

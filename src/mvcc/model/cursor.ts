@@ -18,7 +18,7 @@ export function decodeCursor(bytes: Uint8Array): RangeCursor {
     from: c.from,
     revision: revision(toNumber(c.revision)),
     headerRevision: revision(toNumber(c.headerRevision)),
-    taken: toNumber(c.returned),
+    returned: toNumber(c.returned),
     count: toNumber(c.count),
     more: c.more,
   }

@@ -240,7 +240,7 @@ export interface RangeCursor {
   readonly revision: Revision
   readonly headerRevision: Revision
   /** How many keys were answered so far. */
-  readonly taken: number
+  readonly returned: number
   readonly count: number
   readonly more: boolean
 }

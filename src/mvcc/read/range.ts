@@ -261,19 +261,19 @@ export function* rangePage(
   }
   const whole = spanOf(r.key, r.rangeEnd)
   const span = cursor === null ? whole : { ...whole, start: cursor.from }
-  const limit = (r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER) - (cursor?.taken ?? 0)
+  const limit = (r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER) - (cursor?.returned ?? 0)
   const kvs: KeyValue[] = []
   const largest = cursor === null ? pageBytes : Number.POSITIVE_INFINITY
   const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value', { largest })
   const rest = yield* collect(store, scan, limit, pageBytes, budget, gathered, kvs)
-  const taken = (cursor?.taken ?? 0) + kvs.length
+  const taken = (cursor?.returned ?? 0) + kvs.length
   const count = cursor?.count ?? (yield* countRest(store, span, at, kvs.length, rest, budget))
   const more = r.limit > 0 && count > r.limit
   const wanted = r.limit > 0 ? Math.min(r.limit, count) : count
   const next =
     rest === null || taken >= wanted
       ? null
-      : { from: rest, revision: at.main, headerRevision, taken, count, more }
+      : { from: rest, revision: at.main, headerRevision, returned: taken, count, more }
   return { kind: 'range', kvs: finish(r, kvs), more, count, headerRevision, next }
 }
 

@@ -244,7 +244,7 @@ export class Session implements ClientMessageReader, CallOwner {
     this.#calls.get(id)?.onRequest(message, isLast)
   }
 
-  taken(id: number, bytes: number): void {
+  acks(id: number, bytes: number): void {
     this.#calls.get(id)?.acknowledge(bytes)
   }
 

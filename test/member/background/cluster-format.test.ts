@@ -20,7 +20,7 @@ afterEach(() => {
 type Knows = Record<string, number>
 
 function make(knows: Knows, config: Config = {}): Cluster {
-  const cluster = Cluster.sleepless(5, (name) => ({ knows: knows[name] ?? 1, ...config }))
+  const cluster = Cluster.sleepless(5, (name) => ({ maxFormat: knows[name] ?? 1, ...config }))
   open.push(cluster)
   return cluster
 }
@@ -84,7 +84,7 @@ describe('the format of a cluster', () => {
     const cluster = new Cluster({
       created: false,
       sleepless: true,
-      config: (name) => ({ knows: knows[name] ?? 1 }),
+      config: (name) => ({ maxFormat: knows[name] ?? 1 }),
     })
     open.push(cluster)
     const { m1, m3 } = cluster
@@ -208,7 +208,7 @@ describe('the format of a cluster', () => {
 
   test('costs no lease its end, though old code is there when the alarms go off', () => {
     const knows = all(2)
-    const cluster = new Cluster({ config: (name) => ({ knows: knows[name] ?? 1 }) })
+    const cluster = new Cluster({ config: (name) => ({ maxFormat: knows[name] ?? 1 }) })
     open.push(cluster)
     cluster.m1.grant(7, 30)
     cluster.sleep()

@@ -47,7 +47,7 @@ test('of very many removed members the last are remembered', () => {
   const [member] = new Cluster().m1.liveReplica.membership.members
   let former: readonly Former[] = []
   for (let n = 1; n <= 1000; n++)
-    former = withUnnotified({ cluster: clusterId(1n), former }, [
+    former = withUnnotified({ cluster: clusterId(1n), formerClusters: former }, [
       { ...(member as MemberInfo), id: memberId(BigInt(n)) },
     ])
   expect(former[0]?.unnotified).toHaveLength(100)
