@@ -12,7 +12,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const pagesDir = fileURLToPath(new URL('../pages', import.meta.url))
 
 /** Pages whose tables need the full width of the window. */
-const WIDE_PAGES = ['docs/reference/limits.md']
+const WIDE_PAGES = ['docs/reference/limits.md', 'docs/reference/metrics.md']
 /** The dev server regenerates the pages when one of these paths changes. */
 const WATCHED = ['docs', 'bench', 'examples', 'README.md', 'CONTRIBUTING.md', 'site/home.md']
 
@@ -49,7 +49,17 @@ export default defineConfig({
   cacheDir: 'node_modules/.cache',
   ignoreDeadLinks: 'localhostLinks',
   themeConfig: {
-    search: { provider: 'local' },
+    search: {
+      provider: 'local',
+      options: {
+        miniSearch: {
+          searchOptions: {
+            // Rank user documentation above internals and the generated API reference.
+            boostDocument: (id: string) => (/\/internals\/|client-api/.test(id) ? 0.4 : 1),
+          },
+        },
+      },
+    },
     outline: [2, 3],
     nav: [
       { text: 'Overview', link: '/overview' },
