@@ -1,6 +1,6 @@
-// Asks porcupine whether a history is linearizable. Reads {"start": State, "calls": [Call]} (see
-// ../history.ts) from stdin, writes {"verdict": "Ok"|"Illegal"|"Unknown", "near": [Call]}: where it
-// is not, the calls at which the longest attempt ended.
+// Checks a history for linearizability with Porcupine. Reads {"start": State, "calls": [Call]} from
+// stdin (see ../history.ts) and writes {"verdict": "Ok"|"Illegal"|"Unknown", "near": [Call]}. If the
+// verdict is Illegal, "near" lists the first calls missing from the longest partial linearization.
 package main
 
 import (
@@ -13,12 +13,12 @@ import (
 )
 
 type call struct {
-	Client  string  `json:"client"`
-	Request request `json:"request"`
-	Begin   float64 `json:"begin"`
-	End     float64 `json:"end"`
-	Answer  *answer `json:"answer"`
-	// Where the cluster's history has it, if that is known; else 0.
+	Client   string    `json:"client"`
+	Request  request   `json:"request"`
+	Begin    float64   `json:"begin"`
+	End      float64   `json:"end"`
+	Response *response `json:"response"`
+	// The revision that this call wrote in the cluster's history, or 0 if unknown.
 	At int64 `json:"at"`
 }
 
@@ -28,7 +28,7 @@ type history struct {
 	Seconds float64 `json:"seconds"`
 }
 
-const shown = 5
+const maxReported = 5
 
 func main() {
 	var h history
@@ -42,8 +42,8 @@ func main() {
 		end = max(end, c.Begin, c.End)
 	}
 	for i, c := range h.Calls {
-		if c.Answer == nil {
-			// It may be done at any time from its beginning on, or after all that was seen.
+		if c.Response == nil {
+			// With no response, the call may take effect at any time after it began, or never.
 			c.End = end + 1
 		}
 		operations[i] = porcupine.Operation{
@@ -54,7 +54,7 @@ func main() {
 	verdict := porcupine.CheckOperationsTimeout(model(h.Start), operations, limit)
 	near := []call{}
 	if verdict == porcupine.Illegal {
-		near = stuck(model(h.Start), operations, limit)
+		near = unlinearized(model(h.Start), operations, limit)
 	}
 	out := map[string]any{"verdict": verdict, "near": near}
 	if err := json.NewEncoder(os.Stdout).Encode(out); err != nil {
@@ -62,8 +62,8 @@ func main() {
 	}
 }
 
-// The first calls that no order of the others has room for.
-func stuck(m porcupine.Model, all []porcupine.Operation, limit time.Duration) []call {
+// Returns the first completed calls that are missing from the longest partial linearization.
+func unlinearized(m porcupine.Model, all []porcupine.Operation, limit time.Duration) []call {
 	_, info := porcupine.CheckOperationsVerbose(m, all, limit)
 	placed := map[int]bool{}
 	longest := 0
@@ -82,7 +82,7 @@ func stuck(m porcupine.Model, all []porcupine.Operation, limit time.Duration) []
 	var near []call
 	for id, operation := range all {
 		c := operation.Input.(call)
-		if !placed[id] && c.Answer != nil && len(near) < shown {
+		if !placed[id] && c.Response != nil && len(near) < maxReported {
 			near = append(near, c)
 		}
 	}

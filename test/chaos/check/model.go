@@ -15,7 +15,7 @@ type kv struct {
 	Version int64  `json:"version"`
 }
 
-// All keys, in order. Never changed, only replaced.
+// The whole key space, sorted by key. States are immutable.
 type state struct {
 	Revision int64 `json:"revision"`
 	Kvs      []kv  `json:"kvs"`
@@ -41,7 +41,7 @@ type request struct {
 	Failure []step      `json:"failure"`
 }
 
-type answer struct {
+type response struct {
 	Revision  int64  `json:"revision"`
 	Succeeded bool   `json:"succeeded"`
 	Results   [][]kv `json:"results"`
@@ -53,19 +53,19 @@ func model(start state) porcupine.Model {
 		Step: func(s, input, _ any) (bool, any) {
 			c := input.(call)
 			before := s.(state)
-			// Most calls are not next: their revision says so without any work.
+			// Fast path: the revision alone rules out most calls as the next one.
 			if c.At > 0 && c.At != before.Revision+1 {
 				return false, before
 			}
-			if c.Answer != nil &&
-				(c.Answer.Revision < before.Revision || c.Answer.Revision > before.Revision+1) {
+			if c.Response != nil &&
+				(c.Response.Revision < before.Revision || c.Response.Revision > before.Revision+1) {
 				return false, before
 			}
 			got, next := before.apply(c.Request)
 			if c.At > 0 && c.At != next.Revision {
 				return false, before
 			}
-			return c.Answer == nil || got.equals(*c.Answer), next
+			return c.Response == nil || got.equals(*c.Response), next
 		},
 		Equal: func(a, b any) bool {
 			one, other := a.(state), b.(state)
@@ -75,8 +75,8 @@ func model(start state) porcupine.Model {
 	}
 }
 
-// What etcd answers, and the state from then on.
-func (s state) apply(r request) (answer, state) {
+// Returns etcd's response to the request, and the resulting state.
+func (s state) apply(r request) (response, state) {
 	steps, succeeded := r.Success, true
 	for _, c := range r.Compare {
 		if at, found := s.find(c.Key); found && s.Kvs[at].Mod != c.Mod || !found && c.Mod != 0 {
@@ -86,9 +86,9 @@ func (s state) apply(r request) (answer, state) {
 	next := state{s.Revision, s.Kvs}
 	results := make([][]kv, len(steps))
 	for i, step := range steps {
-		results[i] = next.take(step, s.Revision+1)
+		results[i] = next.execute(step, s.Revision+1)
 	}
-	return answer{next.Revision, succeeded, results}, next
+	return response{next.Revision, succeeded, results}, next
 }
 
 func (s state) find(key string) (int, bool) {
@@ -97,8 +97,8 @@ func (s state) find(key string) (int, bool) {
 	})
 }
 
-// One step of a transaction that writes at this revision.
-func (s *state) take(t step, revision int64) []kv {
+// Executes one operation of a transaction. Writes use the given revision.
+func (s *state) execute(t step, revision int64) []kv {
 	switch {
 	case t.Put != "":
 		at, found := s.find(t.Put)
@@ -139,7 +139,7 @@ func (s *state) take(t step, revision int64) []kv {
 	}
 }
 
-func (a answer) equals(b answer) bool {
+func (a response) equals(b response) bool {
 	return a.Revision == b.Revision && a.Succeeded == b.Succeeded &&
 		slices.EqualFunc(a.Results, b.Results, slices.Equal[[]kv])
 }
