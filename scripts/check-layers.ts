@@ -1,39 +1,42 @@
 /**
- * `npm run layers`: checks that imports follow the layers of house.ts and form no cycles, that
- * docs/internals/architecture.md draws the same layers, and that only src/types.ts casts to a branded type.
+ * `npm run layers`: checks that imports follow the rules in layers.ts and form no cycles, that the
+ * table in docs/internals/architecture.md matches those rules, and that only src/types.ts casts to
+ * a branded type.
  */
 import { globSync, readFileSync } from 'node:fs'
 import {
   brandCasts,
-  brandsOf,
-  drawingOf,
-  drawn,
+  declaredBrands,
+  expectedLayerTable,
   importCycles,
-  importsOf,
-  packageRefusal,
-  refusal,
-} from './house.ts'
+  importViolation,
+  packageImportViolation,
+  parseImports,
+  parseLayerTable,
+} from './layers.ts'
 
-const wrong: string[] = []
+const problems: string[] = []
 const files = globSync('{src,packages/*/src}/**/*.{ts,tsx}').sort()
 const sources = new Map(files.map((file) => [file, readFileSync(file, 'utf8')]))
-const brands = brandsOf(readFileSync('src/types.ts', 'utf8'))
+const brands = declaredBrands(readFileSync('src/types.ts', 'utf8'))
 for (const [file, source] of sources) {
   const isPackage = file.startsWith('packages/')
-  for (const target of importsOf(source)) {
-    const why = isPackage ? packageRefusal(file, target) : refusal(file, target)
-    if (why !== undefined) wrong.push(`${file} imports ${target}: ${why}`)
+  for (const target of parseImports(source)) {
+    const violation = isPackage
+      ? packageImportViolation(file, target)
+      : importViolation(file, target)
+    if (violation !== undefined) problems.push(`${file} imports ${target}: ${violation}`)
   }
   for (const cast of isPackage ? [] : brandCasts(file, source, brands))
-    wrong.push(`${file} casts ${cast}: brands are made by the constructors of src/types.ts`)
+    problems.push(`${file} casts ${cast}: use the constructor in src/types.ts instead`)
 }
-for (const cycle of importCycles(sources)) wrong.push(`import cycle: ${cycle.join(' -> ')}`)
-const drawing = drawingOf(readFileSync('docs/internals/architecture.md', 'utf8'))
-const house = drawn()
-for (let i = 0; i < Math.max(house.length, drawing.length); i++)
-  if (drawing[i] !== house[i])
-    wrong.push(
-      `docs/internals/architecture.md draws ${drawing[i] ?? 'nothing'} where the house has ${house[i] ?? 'nothing'}`,
+for (const cycle of importCycles(sources)) problems.push(`import cycle: ${cycle.join(' -> ')}`)
+const documented = parseLayerTable(readFileSync('docs/internals/architecture.md', 'utf8'))
+const expected = expectedLayerTable()
+for (let i = 0; i < Math.max(expected.length, documented.length); i++)
+  if (documented[i] !== expected[i])
+    problems.push(
+      `docs/internals/architecture.md lists ${documented[i] ?? 'nothing'} in row ${i + 1} of its layer table, but scripts/layers.ts has ${expected[i] ?? 'nothing'}`,
     )
-for (const line of wrong) console.error(line)
-process.exit(wrong.length > 0 ? 1 : 0)
+for (const line of problems) console.error(line)
+process.exit(problems.length > 0 ? 1 : 0)

@@ -1,16 +1,16 @@
-/** The rule that arrows go down only sees every kind of import, and every room. */
+/** Tests the import rules that `npm run layers` enforces. */
 import { globSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import {
   brandCasts,
-  brandsOf,
-  drawingOf,
-  drawn,
+  declaredBrands,
+  expectedLayerTable,
   importCycles,
-  importsOf,
-  packageRefusal,
-  refusal,
-} from '../../scripts/house.ts'
+  importViolation,
+  packageImportViolation,
+  parseImports,
+  parseLayerTable,
+} from '../../scripts/layers.ts'
 
 test.each([
   ["import { a } from './a.ts'", './a.ts'],
@@ -22,8 +22,8 @@ test.each([
   ["const a = await import('./a.ts')", './a.ts'],
   ['const a = () => import(`./a.ts`)', './a.ts'],
   ["type A = import('./a.ts').A", './a.ts'],
-])('%j is an import', (source, target) =>
-  expect(importsOf(`const x = 1\n${source}\nconst y = 'from'`)).toEqual([target]),
+])('finds the import in %j', (source, target) =>
+  expect(parseImports(`const x = 1\n${source}\nconst y = 'from'`)).toEqual([target]),
 )
 
 test.each([
@@ -45,15 +45,15 @@ test.each([
   ['src/member/member.ts', 'cloudflare:workers'],
   ['src/base/hex.ts', 'hono'],
   ['src/member/member.ts', '../../test/harness/prng.ts'],
-  ['src/member/cellar/wine.ts', '../turn/jobs.ts'],
-  ['src/garden/tree.ts', '../types.ts'],
+  ['src/member/unlisted/file.ts', '../turn/jobs.ts'],
+  ['src/unlisted/file.ts', '../types.ts'],
   ['src/worker/app.ts', '@quorate/client'],
   ['src/worker/app.ts', 'quorate'],
   ['src/worker/index.ts', '@quorate/ui/assets'],
   ['src/worker/main.ts', '@quorate/client'],
   ['src/worker/app.ts', '../../packages/client/src/index.ts'],
 ])('%s may not import %s', (file, target) =>
-  expect(refusal(file, target)).toEqual(expect.any(String)),
+  expect(importViolation(file, target)).toEqual(expect.any(String)),
 )
 
 test.each([
@@ -65,29 +65,29 @@ test.each([
   ['src/bbolt/reader.ts', '../base/bytes.ts'],
   ['src/raft/core.ts', '../types.ts'],
   ['src/limits.ts', './limits/raft.ts'],
-])('%s may import %s', (file, target) => expect(refusal(file, target)).toBe(undefined))
+])('%s may import %s', (file, target) => expect(importViolation(file, target)).toBe(undefined))
 
-test('imports are seen in every file that has any', () => {
+test('finds every import in src/', () => {
   for (const file of globSync('src/**/*.ts')) {
     const source = readFileSync(file, 'utf8')
-    const named = source
+    const importLines = source
       .split('\n')
       .filter((line) => /^(import|export)\b.*\bfrom '/.test(line) || /^\} from '/.test(line)).length
-    expect(importsOf(source).length, file).toBeGreaterThanOrEqual(named)
+    expect(parseImports(source).length, file).toBeGreaterThanOrEqual(importLines)
   }
 })
 
-test('a drawing that leaves out a room, or has one more, is another house', () => {
+test('a layer table that omits a module does not match', () => {
   const lines = [
-    '## The house',
+    '## Layers',
     '',
     '```',
-    ...drawn().map((line) => `${line}   what it is`),
+    ...expectedLayerTable().map((line) => `${line}   description`),
     '```',
     '',
   ].join('\n')
-  expect(drawingOf(lines)).toEqual(drawn())
-  expect(drawingOf(lines.replace(/^ {2}sleep.*\n/m, ''))).not.toEqual(drawn())
+  expect(parseLayerTable(lines)).toEqual(expectedLayerTable())
+  expect(parseLayerTable(lines.replace(/^ {2}sleep.*\n/m, ''))).not.toEqual(expectedLayerTable())
 })
 
 test.each([
@@ -98,8 +98,10 @@ test.each([
   ['./other.ts', true],
   ['quorate/testing', true],
   ['uplot', true],
-])('a package that imports %s: %s', (target, may) =>
-  expect(packageRefusal('packages/client/src/index.ts', target) === undefined).toBe(may),
+])('a package may import %s: %s', (target, allowed) =>
+  expect(packageImportViolation('packages/client/src/index.ts', target) === undefined).toBe(
+    allowed,
+  ),
 )
 
 test('a cycle is found even if a type-only import closes it, and a diamond is not a cycle', () => {
@@ -115,13 +117,13 @@ test('a cycle is found even if a type-only import closes it, and a diamond is no
 
 test('the server package may import src/, but other packages only by name', () => {
   const file = 'packages/server/src/index.ts'
-  expect(packageRefusal(file, '../../../src/version.ts')).toBe(undefined)
-  expect(packageRefusal(file, '../../grpc/src/index.ts')).toEqual(expect.any(String))
+  expect(packageImportViolation(file, '../../../src/version.ts')).toBe(undefined)
+  expect(packageImportViolation(file, '../../grpc/src/index.ts')).toEqual(expect.any(String))
 })
 
-const BRANDS = brandsOf(readFileSync('src/types.ts', 'utf8'))
+const BRANDS = declaredBrands(readFileSync('src/types.ts', 'utf8'))
 
-test('every number with a meaning of its own has a brand', () =>
+test('terms, indexes, revisions and IDs are branded types', () =>
   expect(BRANDS).toEqual(
     expect.arrayContaining(['Term', 'LogIndex', 'MemberId', 'Revision', 'LeaseId', 'RequestId']),
   ))
@@ -132,7 +134,7 @@ test.each([
   ["const r = n as Brand<number, 'Term'>", ["as Brand<number, 'Term'>"]],
   ['const r = revision(n)', []],
   ['const all = message.revisions as Revisions', []],
-])('%j casts to a brand: %j', (source, casts) => {
+])('finds the brand casts in %j: %j', (source, casts) => {
   expect(brandCasts('src/mvcc/index.ts', source, BRANDS)).toEqual(casts)
   expect(brandCasts('src/types.ts', source, BRANDS)).toEqual([])
 })
