@@ -1,4 +1,4 @@
-/** The memory of one isolate. docs/internals/architecture.md explains how it adds up. */
+/** The memory of one isolate. docs/internals/memory.md explains how it adds up. */
 import { KiB, MiB } from './units.ts'
 
 /**

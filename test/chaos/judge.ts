@@ -28,7 +28,7 @@ export interface Observed {
   readonly jumps: readonly number[]
 }
 
-/** Each time that a clock jumps, leases may end so much earlier (docs/internals/architecture.md, Leases). */
+/** Each time that a clock jumps, leases may end so much earlier (docs/internals/leases.md). */
 const JUMP_MS = 1000
 /** No lease of ours has a longer TTL. */
 const TTL_MS = 3000

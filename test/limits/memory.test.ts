@@ -1,4 +1,4 @@
-/** Adds up the worst case of an isolate's memory. docs/internals/architecture.md, "Memory", explains the terms. */
+/** Adds up the worst case of an isolate's memory. docs/internals/memory.md explains the terms. */
 import { expect, test } from 'vitest'
 import * as limits from '../../src/limits.ts'
 import * as storeLimits from '../../src/mvcc/model/limits.ts'
@@ -52,8 +52,8 @@ const IN_THE_BUDGET: readonly Name[] = [
   'CALL_OVERHEAD_BYTES',
   'KEEPALIVE_SOCKET_BYTES',
   'KNOWN_BYTES',
-  'LONG_ANSWER_OVERHEAD_BYTES',
-  'LONG_ANSWER_PIECE_BYTES',
+  'LONG_RESPONSE_OVERHEAD_BYTES',
+  'LONG_RESPONSE_CHUNK_BYTES',
   'MAX_BODY_BYTES',
   'MAX_JSON_BYTES',
   'MAX_PAGE_BYTES',
@@ -70,7 +70,7 @@ const IN_THE_BUDGET: readonly Name[] = [
   'SESSION_BUFFER_BYTES',
   'SESSION_BYTES',
   'SESSION_LOGIN_BYTES',
-  'SESSION_PIECE_BYTES',
+  'SESSION_CHUNK_BYTES',
   'SHORT_PAGE_BYTES',
   'SNAPSHOT_BLOB_BYTES',
   'SOCKET_IDLE_BYTES',
@@ -92,7 +92,7 @@ const NOT_HEAP: readonly Name[] = [
   'INLINE_VALUE_BYTES',
   'KNOWN_KEY_BYTES',
   'LOG_TAIL_BYTES',
-  'LONG_ANSWER_FROM_BYTES',
+  'LONG_RESPONSE_FROM_BYTES',
   'LONG_KEY_BYTES',
   'MAX_ATTACHMENT_BYTES',
   'MAX_PASSWORD_BYTES',
@@ -104,7 +104,7 @@ const NOT_HEAP: readonly Name[] = [
   'RESTORE_MAX_BYTES',
   'SELF_HOSTED_MEMORY_BUDGET_BYTES',
   'SLEEP_BYTES',
-  'SMALL_ANSWER_BYTES',
+  'SMALL_RESPONSE_BYTES',
   'STREAM_BUFFER_BYTES',
   'TWO_STATES_BYTES',
   'WATCH_ACK_BYTES',

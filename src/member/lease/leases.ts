@@ -2,7 +2,7 @@
  * Leases beyond their rows. The leader reckons when they end (lease/lessor.ts), revokes leases that
  * are over by entries of its own, and answers keepalives once a quorum has confirmed that it leads
  * (leader-leases.ts). The other members pass requests on to the leader. The alarm of each makes
- * sure that leases end though nobody calls (follower-leases.ts). docs/internals/architecture.md says how late.
+ * sure that leases end though nobody calls (follower-leases.ts). See docs/internals/leases.md.
  */
 import { MAX_RENEWED } from '../../limits.ts'
 import type { Outcome, WriteRequest } from '../../mvcc/index.ts'

@@ -1,5 +1,5 @@
 /**
- * What entries did to keys is in memory alone for a while (docs/internals/architecture.md, "Storage"). A member that
+ * What entries did to keys is in memory alone for a while (docs/internals/storage.md). A member that
  * begins anew has it from its log.
  */
 import { expect, test } from 'vitest'

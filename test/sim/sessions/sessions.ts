@@ -32,7 +32,8 @@ const ROOT = {
 
 /**
  * Whether a run uses sessions: one seed in five, unless its request window is shortened. A write
- * that waits at the edge while its retry leaves that window may be applied twice (docs/internals/architecture.md).
+ * that waits at the edge while its retry leaves that window may be applied twice
+ * (docs/internals/reads-and-writes.md).
  */
 export function hasSessions(seed: bigint, { requestWindow }: Limits): boolean {
   return seed % 5n === 4n && requestWindow >= 10_000
