@@ -38,10 +38,10 @@ copy_package() { cp -R "$published/$suite" "$bin/tests" && chmod -R u+w "$bin/te
 
 if [ -n "${AS_ETCD:-}" ]; then ln -s "$etcd" "$bin/etcd"; else
   (cd "$root" && npm run --silent build -w @quorate/cli)
-  # A copy, because another build would delete the original.
+  # Use a copy, because a concurrent build would delete the original.
   cp -r "$root/packages/cli/dist" "$root/packages/cli/package.json" "$bin"
   ln -s "$root/node_modules" "$bin/node_modules"
-  # The gateway and the proxy are etcd's own, in front of our members.
+  # Use etcd's own gateway and gRPC proxy in front of Quorate members.
   cat > "$bin/etcd" <<END
 #!/bin/sh
 case \${1:-} in gateway | grpc-proxy) exec "$etcd" "\$@" ;; esac
@@ -71,7 +71,7 @@ for name in $("$bin/suite" -test.list "$pattern"); do
   (cd "$bin/tests/e2e" && TMPDIR=$bin/tmp unshare -rnpf --kill-child --mount-proc sh -c \
     'ip link set lo up && "$@"' - "$bin/suite" -test.v -test.timeout 2m -test.run "^$name\$" -bin-dir "$bin") 2>&1 |
     tee "$bin/output"
-  # Not the exit code: a test that runs alone may fail the goroutine leak check, with etcd too.
+  # Ignore the exit code: a test that runs alone may fail the goroutine leak check, with etcd too.
   grep -aqE "^--- (PASS|SKIP): $name " "$bin/output" || { failed=1 && echo "FAILED $name"; }
   rm -rf "$bin/tests/e2e" "$bin/tmp"
 done
