@@ -1,26 +1,24 @@
-name: Bug
-description: It does something else than its documentation, or than etcd, says.
+name: Bug report
+description: Quorate behaves differently from its documentation or from etcd.
 labels: [bug]
 body:
   - type: markdown
     attributes:
       value: >-
-        Does it let somebody see or do what they may not? Then please don't write it here:
-        SECURITY.md has the way.
+        Do not report security vulnerabilities here. Follow the instructions in SECURITY.md instead.
   - type: textarea
     id: happened
     attributes:
       label: What happened, and what did you expect?
-      description: Calls with their answers are best. Where etcd does otherwise, say what it does.
+      description: Include the requests and responses. If etcd behaves differently, describe how.
     validations:
       required: true
   - type: textarea
     id: steps
     attributes:
-      label: How can it be seen again?
+      label: Steps to reproduce
       description: >-
-        From an empty cluster (npm start), if it can be. A seed of the simulator or of a fuzz run is
-        as good.
+        If possible, start from an empty cluster (npm start). A simulator or fuzzer seed also works.
       render: sh
     validations:
       required: true
@@ -29,9 +27,9 @@ body:
     attributes:
       label: Where does the cluster run?
       options:
-        - On my machine (npm start, quorate dev)
+        - Locally (npm start, quorate dev)
         - Deployed on Cloudflare
-        - In an app's Worker
+        - Embedded in an app's Worker
         - In a test
     validations:
       required: true
@@ -40,7 +38,7 @@ body:
     attributes:
       label: Version and logs
       description: >-
-        What /version says (or the commit), and lines of the log around it, by the answer's
-        Quorate-Trace-Id if there is one. Neither passwords nor values are in these lines; names of
-        keys and users may be.
+        Paste the output of /version (or the commit) and the relevant log lines. You can find them
+        by the response's Quorate-Trace-Id header. Logs contain no passwords or values, but they
+        may contain key names and user names.
       render: text

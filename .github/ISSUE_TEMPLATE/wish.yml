@@ -1,16 +1,16 @@
-name: Wish
-description: Something that Quorate can't do, or makes harder than it should be.
+name: Feature request
+description: Suggest a new feature or an improvement.
 labels: [enhancement]
 body:
   - type: textarea
     id: aim
     attributes:
       label: What do you want to do?
-      description: What it is for, rather than how it would be built.
+      description: Describe your use case rather than an implementation.
     validations:
       required: true
   - type: textarea
     id: today
     attributes:
       label: How do you do it today?
-      description: With Quorate, etcd or anything else. Is it one of docs/reference/etcd-differences.md?
+      description: Describe any workaround, and mention if docs/reference/etcd-differences.md lists the gap.

@@ -12,15 +12,15 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  # All that .ci/run does anywhere: nothing is tested here that can't be tested on your machine.
+  # This job only runs .ci/run, so you can reproduce it locally.
   test:
     runs-on: ubuntu-latest
-    # .ci/run installs a browser by apt, as root.
+    # .ci/run needs root to install a browser with apt.
     container: node:24-bookworm
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
-      # Builds the etcd that Quorate is compared with.
+      # Go builds the etcd that the tests compare Quorate with.
       - uses: actions/setup-go@v6
         with:
           go-version: stable

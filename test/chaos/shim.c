@@ -1,7 +1,7 @@
 /*
- * Loaded into a member's process: its clock is wrong and its disk full as the file $SHIM says, two
- * numbers of 64 bits that may change at any time: milliseconds that the clock is ahead, and whether
- * the disk has no room.
+ * Preloaded into a member's process to inject clock skew and a full disk. The file named by $SHIM
+ * holds two 64-bit integers that may change at any time: the clock offset in milliseconds, and a
+ * flag that is nonzero while the disk is full.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -50,7 +50,7 @@ int gettimeofday(struct timeval *at, void *zone) {
   return result;
 }
 
-/* What a file has already it may write again; pipes and sockets always have room. */
+/* Only writes that grow a regular file fail. Overwrites, pipes and sockets still work. */
 static int is_full(int fd, off_t end) {
   struct stat file;
   return state[1] != 0 && fstat(fd, &file) == 0 && S_ISREG(file.st_mode) && end > file.st_size;

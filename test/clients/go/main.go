@@ -1,5 +1,5 @@
-// Uses a cluster as programs built on clientv3 do, and prints what comes of it: nothing that is a
-// server's own choice, so that two servers can be compared. clients.ts runs it.
+// Exercises a cluster through clientv3 and prints the results. The output omits values that the
+// server chooses, such as IDs, so that it can be compared between servers. Run by clients.ts.
 package main
 
 import (
@@ -33,7 +33,7 @@ func main() {
 	}{
 		{"keys", keys}, {"transactions", transactions}, {"watches", watches}, {"leases", leases},
 		{"mutexes", mutexes}, {"elections", elections}, {"stm", stm}, {"maintenance", maintenance},
-		{"refusals", refusals}, {"auth", auth},
+		{"errors", errorCases}, {"auth", auth},
 	} {
 		fmt.Println("==", part.name)
 		part.run(client)
@@ -54,7 +54,7 @@ func must(err error) {
 	}
 }
 
-func told(what string, err error) {
+func printError(what string, err error) {
 	fmt.Printf("%s: %v (%v)\n", what, err, status.Code(err))
 }
 
@@ -81,43 +81,43 @@ func keys(client *clientv3.Client) {
 	_, err = client.Compact(ctx, got.Header.Revision)
 	must(err)
 	_, err = kv.Get(ctx, "k000", clientv3.WithRev(got.Header.Revision-1))
-	told("compacted", err)
+	printError("compacted", err)
 	fmt.Println(errors.Is(err, rpctypes.ErrCompacted))
 }
 
 func transactions(client *clientv3.Client) {
 	for range 2 {
-		answer, err := client.Txn(ctx).
+		resp, err := client.Txn(ctx).
 			If(clientv3.Compare(clientv3.CreateRevision("once"), "=", 0)).
 			Then(clientv3.OpPut("once", "x"), clientv3.OpTxn(nil, []clientv3.Op{clientv3.OpGet("once")}, nil)).
 			Else(clientv3.OpGet("once", clientv3.WithCountOnly())).Commit()
 		must(err)
-		fmt.Println(answer.Succeeded, len(answer.Responses))
+		fmt.Println(resp.Succeeded, len(resp.Responses))
 	}
 }
 
 func watches(client *clientv3.Client) {
 	own, stop := context.WithCancel(clientv3.WithRequireLeader(ctx))
 	var events sync.WaitGroup
-	heard := make([]string, 50)
-	for i := range heard {
+	received := make([]string, 50)
+	for i := range received {
 		key := fmt.Sprintf("watched/%02d", i)
 		channel := client.Watch(own, key, clientv3.WithCreatedNotify(), clientv3.WithPrevKV())
 		fmt.Print((<-channel).Created, " ")
 		events.Add(1)
 		go func() {
 			defer events.Done()
-			for answer := range channel {
-				for _, event := range answer.Events {
-					heard[i] += fmt.Sprint(event.Type, string(event.Kv.Value), event.PrevKv != nil, " ")
+			for resp := range channel {
+				for _, event := range resp.Events {
+					received[i] += fmt.Sprint(event.Type, string(event.Kv.Value), event.PrevKv != nil, " ")
 				}
-				if strings.Contains(heard[i], "DELETE") {
+				if strings.Contains(received[i], "DELETE") {
 					return
 				}
 			}
 		}()
 	}
-	for i := range heard {
+	for i := range received {
 		key := fmt.Sprintf("watched/%02d", i)
 		for _, value := range []string{"1", "2"} {
 			_, err := client.Put(ctx, key, value)
@@ -128,14 +128,14 @@ func watches(client *clientv3.Client) {
 	}
 	events.Wait()
 	stop()
-	fmt.Println("\n" + strings.Join(heard, "\n"))
+	fmt.Println("\n" + strings.Join(received, "\n"))
 	compacted := <-client.Watch(ctx, "go/", clientv3.WithPrefix(), clientv3.WithRev(1))
-	told("from a compacted revision", compacted.Err())
+	printError("from a compacted revision", compacted.Err())
 	progress := client.Watch(ctx, "quiet", clientv3.WithCreatedNotify())
 	<-progress
 	must(client.RequestProgress(ctx))
-	answer := <-progress
-	fmt.Println("progress", answer.IsProgressNotify())
+	resp := <-progress
+	fmt.Println("progress", resp.IsProgressNotify())
 }
 
 func leases(client *clientv3.Client) {
@@ -154,13 +154,13 @@ func leases(client *clientv3.Client) {
 	gone := <-client.Watch(ctx, "leased")
 	fmt.Println("expired", gone.Events[0].Type)
 	_, err = client.KeepAliveOnce(ctx, grant.ID)
-	told("too late", err)
+	printError("too late", err)
 }
 
 func mutexes(client *clientv3.Client) {
 	var mutual sync.WaitGroup
 	var inside, most, all int
-	var guard sync.Mutex
+	var mu sync.Mutex
 	for range 8 {
 		mutual.Add(1)
 		go func() {
@@ -170,15 +170,15 @@ func mutexes(client *clientv3.Client) {
 			defer session.Close()
 			mutex := concurrency.NewMutex(session, "mutex")
 			must(mutex.Lock(ctx))
-			guard.Lock()
+			mu.Lock()
 			inside++
 			all++
 			most = max(most, inside)
-			guard.Unlock()
+			mu.Unlock()
 			time.Sleep(5 * time.Millisecond)
-			guard.Lock()
+			mu.Lock()
 			inside--
-			guard.Unlock()
+			mu.Unlock()
 			must(mutex.Unlock(ctx))
 		}()
 	}
@@ -201,7 +201,7 @@ func elections(client *clientv3.Client) {
 	defer session.Close()
 	election := concurrency.NewElection(session, "election")
 	_, err = election.Leader(ctx)
-	told("nobody", err)
+	printError("no leader", err)
 	leaders := election.Observe(ctx)
 	must(election.Campaign(ctx, "first"))
 	fmt.Println("leader", string((<-leaders).Kvs[0].Value))
@@ -242,17 +242,17 @@ func maintenance(client *clientv3.Client) {
 	fmt.Println(state.Version, state.StorageVersion, state.Errors, state.IsLearner, state.Leader == state.Header.MemberId)
 }
 
-func refusals(client *clientv3.Client) {
+func errorCases(client *clientv3.Client) {
 	_, err := client.Put(ctx, "large", strings.Repeat("x", 1600*1024))
-	told("large", err)
+	printError("large", err)
 	_, err = client.Put(ctx, "larger", strings.Repeat("x", 2100*1024))
-	told("larger", err)
+	printError("larger", err)
 	_, err = client.Get(ctx, "x", clientv3.WithRev(1<<40))
-	told("future", err)
+	printError("future", err)
 	_, err = client.Revoke(ctx, 99)
-	told("no lease", err)
+	printError("no lease", err)
 	_, err = client.MemberRemove(ctx, 99)
-	told("no member", err)
+	printError("no member", err)
 	short, stop := context.WithTimeout(ctx, time.Nanosecond)
 	defer stop()
 	_, err = client.Get(short, "x")
@@ -274,27 +274,27 @@ func auth(client *clientv3.Client) {
 	_, err = client.AuthEnable(ctx)
 	must(err)
 	_, err = client.Get(ctx, "x")
-	told("a stranger", err)
+	printError("unauthenticated", err)
 	root, ann := connect("root", "pw"), connect("ann", "pw")
 	_, err = ann.Put(ctx, "ann/x", "y")
-	told("ann's own", err)
+	printError("permitted key", err)
 	_, err = ann.Put(ctx, "x", "y")
-	told("another's", err)
-	refused := <-ann.Watch(ctx, "x")
-	told("another's watch", refused.Err())
+	printError("forbidden key", err)
+	denied := <-ann.Watch(ctx, "x")
+	printError("forbidden watch", denied.Err())
 	users, err := root.UserList(ctx)
 	must(err)
 	sort.Strings(users.Users)
 	fmt.Println(users.Users)
-	// Its token is void now: the client logs in anew by itself.
+	// Changing the password invalidates the token, and the client logs in again automatically.
 	_, err = root.UserChangePassword(ctx, "ann", "pw")
 	must(err)
 	_, err = ann.Get(ctx, "ann/x")
-	told("after another password", err)
+	printError("after a password change", err)
 	_, err = clientv3.New(clientv3.Config{
 		Endpoints: []string{os.Args[1]}, DialTimeout: 5 * time.Second, Username: "ann", Password: "no",
 	})
-	told("a wrong password", err)
+	printError("a wrong password", err)
 	_, err = root.AuthDisable(ctx)
 	must(err)
 }

@@ -1,5 +1,8 @@
-"""Uses a cluster as programs built on python-etcd3 do, and prints what comes of it: nothing that is a
-server's own choice. programs.ts runs it: python main.py URL."""
+"""Exercises a cluster through python-etcd3 and prints the results.
+
+The output omits values that the server chooses, such as IDs, so that it can be compared between
+servers. Run by programs.ts as: python main.py URL
+"""
 
 import io
 import sys
@@ -12,9 +15,9 @@ url = urlparse(sys.argv[1])
 client = etcd3.client(host=url.hostname, port=url.port, timeout=20)
 
 
-def refusal(call):
+def print_error(call):
     try:
-        print("not refused", call())
+        print("no error", call())
     except Exception as error:
         print(type(error).__name__, error)
 
@@ -27,7 +30,7 @@ def keys():
     print([pair.key for _, pair in client.get_range("k2", "k5", keys_only=True)])
     print(client.put_if_not_exists("k1", "x"), client.replace("k1", "1", "one"), client.get("k1")[0])
     print(client.delete("k1"), client.delete("k1"), client.delete_prefix("k").deleted)
-    refusal(lambda: client.put("", "x"))
+    print_error(lambda: client.put("", "x"))
 
 
 def transactions():
@@ -42,11 +45,11 @@ def transactions():
 
 
 def watches():
-    heard, done = [], threading.Event()
+    received, done = [], threading.Event()
 
     def on_response(response):
         for event in response.events:
-            heard.append((type(event).__name__, event.key, event.value))
+            received.append((type(event).__name__, event.key, event.value))
             if isinstance(event, etcd3.events.DeleteEvent):
                 done.set()
 
@@ -54,10 +57,10 @@ def watches():
     for key in ("w/a", "w/b"):
         client.put(key, "1")
     client.delete("w/a")
-    print(done.wait(10), heard)
+    print(done.wait(10), received)
     client.cancel_watch(watch)
     client.compact(10)
-    refusal(lambda: client.compact(10))
+    print_error(lambda: client.compact(10))
 
 
 def leases():
@@ -69,7 +72,7 @@ def leases():
 
 
 def locks():
-    # One at a time: its way to wait for another does not work with tenacity of today.
+    # No contention: the library's lock wait is broken with current versions of tenacity.
     for _ in range(2):
         with client.lock("door", ttl=20) as lock:
             print(lock.is_acquired())

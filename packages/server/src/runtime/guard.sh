@@ -1,10 +1,18 @@
 #!/bin/sh
-# Runs workerd ("$@") so that it never outlives the starter: when stdin ends, whoever held the other end is gone, however it
-# died, and workerd is killed. Not a Node script: a guard must cost nothing and have nothing in it that can fail.
-#   0  the life line     1, 2  workerd's own output     3  control messages     4  the lock of the data directory
-# Lock and output are passed on: the lock lasts until workerd too is gone, and the end of the output says that it is.
+# Runs workerd ("$@") and kills it when the parent process exits. The parent holds the write end of
+# stdin, so EOF means that it is gone, however it died. This is a shell script rather than a Node
+# script to keep it small and unlikely to fail.
+#
+# File descriptors:
+#   0     pipe from the parent, used only to detect EOF
+#   1, 2  workerd's output
+#   3     control messages
+#   4     the lock on the data directory
+#
+# workerd inherits the lock and the output. The lock is therefore held until workerd has exited too,
+# and EOF on the output signals that it has.
 if setpriv --pdeathsig KILL true 2>/dev/null; then
-  set -- setpriv --pdeathsig KILL "$@" # the kernel kills workerd should this guard be killed
+  set -- setpriv --pdeathsig KILL "$@" # the kernel kills workerd if this script is killed
 fi
 "$@" </dev/null &
 child=$!
