@@ -9,7 +9,7 @@ import { b64 } from '../../harness/encoding.ts'
 import { address, root, start, temporaryDir, waitFor } from '../../harness/processes.ts'
 
 /** They start or install something, or are nobody's to copy. */
-const LEFT_OUT = /^npm |^git clone |^git clone |quorate d(?:ev|eploy)|wrangler/
+const LEFT_OUT = /^npm |^git clone |quorate d(?:ev|eploy)|wrangler/
 /** They go on until they are stopped, and say what has changed. */
 const ENDLESS = /quorate tail|etcdctl watch|curl -N|new WebSocket/
 /** From here on a page has what was recorded, or what program.test.ts of packages/cli takes. */
