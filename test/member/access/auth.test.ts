@@ -595,7 +595,7 @@ describe('a watch', () => {
     const known = cluster.m1.watchAs({ authRequired: true, ...ann }, create('b'))
     cluster.run(1000)
     expect(stranger.taken.join()).toContain('user name is empty')
-    expect(stranger.authRequired).not.toBeNull()
+    expect(stranger.closed).not.toBeNull()
     expect(told(known)).toMatchObject([{ created: true }])
   })
 })
