@@ -1,4 +1,4 @@
-/** etcd's API by JSON, in the terms of history.ts: the same for Quorate and for etcd. */
+/** A client for etcd's JSON API that uses the types in history.ts. Works with Quorate and etcd. */
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { b64 } from '../harness/encoding.ts'
@@ -6,17 +6,19 @@ import type { CallResponse, Change, Event, Kv, Request, State, Step } from './hi
 
 export type Json = Readonly<Record<string, unknown>>
 
-/** It was not done, and never will be: the server says so, or there was none. */
+/** A definite failure: the server rejected the call, or the connection was refused. */
 export class Refused extends Error {}
 
-/** Answers after which the same call can't be done any more: etcd's codes of gRPC. */
+/** The gRPC status codes that guarantee that the call did not and will not take effect. */
 const REJECTIONS: ReadonlySet<unknown> = new Set([3, 5, 6, 9, 11])
 
 const fromB64 = (text: unknown): string => Buffer.from(String(text ?? ''), 'base64').toString()
 
 const agent = new Agent({ keepAlive: true })
 
-/** Throws {@link Refused}, or another error: then nobody knows whether it was done. */
+/**
+ * Throws {@link DefiniteFailure} if the call had no effect. Any other error is an unknown outcome.
+ */
 export async function post<T = Json>(
   url: string,
   path: string,
@@ -32,13 +34,13 @@ export async function post<T = Json>(
   try {
     code = (JSON.parse(said) as Json).code
   } catch {
-    // It is no answer of the API.
+    // The body is not an API error.
   }
   const why = `${path}: ${response.statusCode} ${said.slice(0, 200)}`
   throw REJECTIONS.has(code) ? new Refused(why) : new Error(why)
 }
 
-/** The answer as it comes in. */
+/** Sends a POST request and returns the response as a stream. */
 export function open(
   url: string,
   path: string,
@@ -58,7 +60,7 @@ export function open(
   })
 }
 
-/** Fields that are zero or empty are not sent. */
+/** The JSON API omits fields that are zero or empty. */
 interface WireKv {
   readonly key?: string
   readonly value?: string
@@ -103,7 +105,7 @@ function wireOf(step: Step): readonly [path: string, name: string, body: Json] {
   return ['/v3/kv/range', 'request_range', body]
 }
 
-/** A transaction; a single step without conditions is the call of its own that it is. */
+/** Executes a transaction. A single unconditional step is sent as a plain put, range or delete. */
 export async function ask(
   url: string,
   request: Request,
@@ -137,14 +139,14 @@ function revisionOf({ header }: { readonly header?: { readonly revision?: string
   return Number(header?.revision ?? 0)
 }
 
-/** All keys, as this member has them: `isSerializable` for without asking the others. */
+/** Reads all keys. A serializable read returns the member's local state without a quorum check. */
 export async function stateOf(url: string, ms: number, isSerializable = false): Promise<State> {
   const all = { key: b64('\0'), range_end: b64('\0'), serializable: isSerializable }
   const response = await post<WireResponse>(url, '/v3/kv/range', all, ms)
   return { revision: revisionOf(response), kvs: kvsOf(response) }
 }
 
-/** Forgets what was before this revision. */
+/** Discards the history before `revision`. */
 export async function compact(url: string, revision: number, ms: number): Promise<void> {
   await post(url, '/v3/kv/compaction', { revision: String(revision) }, ms)
 }
@@ -161,21 +163,21 @@ interface WireMember {
   readonly peerURLs?: readonly string[]
 }
 
-/** The members, by peer URL; not yet started ones too. */
+/** Returns member IDs by peer URL, including members that have not started yet. */
 export async function membersOf(url: string, ms: number): Promise<ReadonlyMap<string, string>> {
   const path = '/v3/cluster/member/list'
   const { members } = await post<{ members: readonly WireMember[] }>(url, path, {}, ms)
   return new Map(members.map(({ ID, peerURLs }) => [peerURLs?.[0] ?? '', ID]))
 }
 
-/** The state as a file, from this member. */
+/** Downloads a snapshot file from the member. */
 export async function snapshotOf(url: string, ms: number): Promise<Buffer> {
   const response = await open(url, '/v3/maintenance/snapshot', {}, AbortSignal.timeout(ms))
   const chunks = (await text(response)).trim().split('\n')
   return Buffer.concat(
     chunks.map((line) => {
       const { result } = JSON.parse(line) as { readonly result?: { readonly blob?: string } }
-      if (result === undefined) throw new Error(`no snapshot: ${line.slice(0, 200)}`)
+      if (result === undefined) throw new Error(`snapshot failed: ${line.slice(0, 200)}`)
       return Buffer.from(result.blob ?? '', 'base64')
     }),
   )
@@ -196,7 +198,7 @@ interface WatchMessage {
   readonly error?: Json
 }
 
-/** Every change from a revision on, as this member tells it, until the signal or an error. */
+/** Yields every change from revision `from` on, until the signal aborts or the watch fails. */
 export async function* watch(
   url: string,
   from: number,
@@ -210,14 +212,14 @@ export async function* watch(
     rest = lines.pop() ?? ''
     for (const line of lines) {
       const { result, error } = JSON.parse(line) as WatchMessage
-      if (error !== undefined || result?.canceled) throw new Error(`the watch ends: ${line}`)
+      if (error !== undefined || result?.canceled) throw new Error(`the watch ended: ${line}`)
       yield* changesOf(result?.events ?? [])
     }
   }
-  throw new Error('the watch ends')
+  throw new Error('the watch ended')
 }
 
-/** Events of one revision are one change. */
+/** Groups events into one change per revision. */
 function changesOf(events: readonly WireEvent[]): readonly Change[] {
   const changes: { revision: number; events: Event[] }[] = []
   for (const { type, kv = {} } of events) {

@@ -1,4 +1,4 @@
-/** A cluster whose members have machines of their own, as far as one machine has several. */
+/** A cluster in which each member has its own processes, data directory, clock and network link. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import {
   appendFileSync,
@@ -22,15 +22,18 @@ const START_MS = 60_000
 
 export interface Program {
   readonly name: 'quorate' | 'etcd'
-  /** How a member is started: flags of etcd's come behind. */
+  /** The command that starts a member. etcd's flags are appended to it. */
   readonly command: readonly string[]
-  /** Its clock can be put wrong, and its disk made full: shim.c. */
+  /** Whether the program runs with shim.c, which injects clock skew and a full disk. */
   readonly hasShim: boolean
-  /** Flags by which a new cluster of one member begins with a snapshot. */
+  /** Returns the flags that start a new single-member cluster from a snapshot. */
   readonly restore: (file: string, place: Place, dir: string) => readonly string[]
 }
 
-/** Ports of a member: what the others are told to call is the wire, which calls where it listens. */
+/**
+ * A member's name and ports. Other members connect to the fault-injecting proxy on `peer`, which
+ * forwards to `listen`.
+ */
 export interface Place {
   readonly name: string
   readonly client: number
@@ -48,7 +51,7 @@ async function placesOf(...names: string[]): Promise<Place[]> {
 
 export const urlAt = (port: number): string => `http://127.0.0.1:${port}`
 
-/** One member, dead or alive. */
+/** One member, whether or not its processes are running. */
 export class Member {
   readonly name: string
   readonly url: string
@@ -56,7 +59,7 @@ export class Member {
   readonly #command: readonly string[]
   readonly #data: string
   readonly #log: string
-  /** What its shim reads. */
+  /** The values that shim.c reads: the clock offset and the disk-full flag. */
   readonly #shim: BigInt64Array = new BigInt64Array(2)
   readonly #shimFile: string
   #child: ChildProcess | undefined
@@ -98,38 +101,38 @@ export class Member {
     this.#child = child
   }
 
-  /** All its processes at once, as if its machine were. */
+  /** Signals all of the member's processes at once, to simulate a fault of the whole machine. */
   signal(signal: NodeJS.Signals): void {
     for (const pid of familyOf(this.pid)) tell(pid, signal)
   }
 
-  /** Resolves when nothing of it is left. */
+  /** Kills the member and resolves once all of its processes have exited. */
   async kill(): Promise<void> {
     const family = familyOf(this.pid)
     this.signal('SIGKILL')
     while (family.some(isAlive)) await sleep(LOOK_MS)
   }
 
-  /** Asks it to end, and resolves when it has. */
+  /** Shuts the member down gracefully and resolves once it has exited. */
   async stop(): Promise<void> {
     const family = familyOf(this.pid)
     this.#child?.kill('SIGTERM')
     while (family.some(isAlive)) await sleep(LOOK_MS)
   }
 
-  /** Of Quorate, workerd alone, which its starter starts again. */
+  /** Kills only workerd, which Quorate's supervisor then restarts. */
   killRuntime(): void {
     for (const pid of familyOf(this.pid))
       if (statOf(String(pid))?.name === 'workerd') tell(pid, 'SIGKILL')
   }
 
-  /** Its disk is lost; it will start as one that is added to a cluster. */
+  /** Deletes the member's data. On its next start it joins as a newly added member. */
   wipe(): void {
     rmSync(this.#data, { recursive: true, force: true })
     this.#isAdded = true
   }
 
-  /** Puts its clock forward by so many milliseconds, or back. */
+  /** Moves the member's clock forward by `ms` milliseconds, or back if `ms` is negative. */
   moveClock(ms: number): void {
     this.#shim[0] = (this.#shim[0] ?? 0n) + BigInt(ms)
     this.#tellShim()
@@ -141,19 +144,19 @@ export class Member {
   }
 
   #tellShim(): void {
-    // In place: it is mapped into the process.
+    // Write in place, because the process has the file memory-mapped.
     const file = openSync(this.#shimFile, 'r+')
     writeSync(file, this.#shim, 0, this.#shim.byteLength, 0)
     closeSync(file)
   }
 
-  /** Its processes, and what each is about: R runs, S waits, T was stopped. */
+  /** Lists the member's processes and their states: R is running, S is sleeping, T is stopped. */
   get processes(): string {
     const all = familyOf(this.pid).map((pid) => statOf(String(pid)))
     return all.map((stat) => `${stat?.name ?? 'gone'} ${stat?.state ?? ''}`).join(', ')
   }
 
-  /** Whether it answers, and has asked a majority. */
+  /** Reports whether the member can serve a linearizable read. */
   async isWell(ms: number): Promise<boolean> {
     return stateOf(this.url, ms).then(
       () => true,
@@ -166,7 +169,7 @@ export class Cluster {
   readonly members: readonly Member[]
   readonly wire: Wire
   readonly program: Program
-  /** Where its members have their data and write their logs. */
+  /** The directory for the members' data and logs. */
   readonly dir: string
   readonly #onExit = (): void => {
     for (const member of this.members) member.signal('SIGKILL')
@@ -204,12 +207,12 @@ export class Cluster {
     for (const member of members) member.start()
     if ((await all.ill(START_MS)).length > 0) {
       await all.end()
-      throw new Error(`the cluster does not start: see ${dir}`)
+      throw new Error(`the cluster failed to start: see ${dir}`)
     }
     return all
   }
 
-  /** A cluster of one, which begins with a snapshot. */
+  /** Starts a single-member cluster from a snapshot. */
   static async restore(program: Program, dir: string, file: string): Promise<Cluster> {
     mkdirSync(dir, { recursive: true })
     const places = await placesOf('restored')
@@ -220,7 +223,7 @@ export class Cluster {
     return Cluster.#run(program, dir, members, places)
   }
 
-  /** Waits until all members serve; those that don't. */
+  /** Waits up to `ms` for all members to become healthy, and returns those that did not. */
   async ill(ms: number): Promise<readonly Member[]> {
     const end = performance.now() + ms
     const ill = new Set(this.members)
@@ -246,11 +249,11 @@ function tell(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal)
   } catch {
-    // It ended by itself.
+    // The process has already exited.
   }
 }
 
-/** A process and all that it has started, which did too. */
+/** Returns the IDs of a process and all of its descendants. */
 function familyOf(root: number | undefined): readonly number[] {
   if (root === undefined) return []
   const parents = new Map<number, number>()
@@ -270,7 +273,7 @@ interface Stat {
   readonly parent: number
 }
 
-/** undefined: there is no such process any more. */
+/** Returns undefined if the process no longer exists. */
 function statOf(pid: string): Stat | undefined {
   let stat: string
   try {

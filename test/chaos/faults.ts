@@ -1,4 +1,4 @@
-/** What is done to the members, each kind in a few lines. */
+/** The nemesis: the kinds of faults, and the scheduler that injects them. */
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -7,23 +7,23 @@ import { membersOf, post } from './api.ts'
 import type { Cluster, Member } from './cluster.ts'
 import type { Weather } from './wire.ts'
 
-/** How long one that was killed is left alone to start. */
+/** How long to wait for a killed member to restart before it may be targeted again. */
 const START_MS = 15_000
-/** How long a cluster may take to change its members, whatever else happens to it. */
+/** The timeout for a membership change, including retries during other faults. */
 const PERSUADE_MS = 60_000
 const RESPONSE_MS = 5000
 
 export interface Kind {
   readonly name: string
-  /** How many members it needs for itself; 'all': it waits until nothing else is wrong. */
+  /** How many members the fault targets. With 'all', it waits until no other fault is active. */
   readonly victims: number | 'all'
-  /** How often it comes, beside the others. */
+  /** The fault's relative frequency. */
   readonly weight: number
   readonly harm: (world: World) => Promise<void>
   readonly needsShim?: true
-  /** There is no such thing in an etcd. */
+  /** The fault does not apply to etcd. */
   readonly isOurs?: true
-  /** What it takes does not come back by itself: nobody may be harmed when it begins. */
+  /** The fault destroys data, so it starts only when no other fault is active. */
   readonly isLoss?: true
 }
 
@@ -35,10 +35,10 @@ interface World {
 }
 
 const BETWEEN_MS = 100
-/** An election begins after one to two seconds of silence. */
+/** Fault durations in milliseconds. An election starts after one to two seconds of silence. */
 const SHORT = [50, 600] as const
 const LONG = [1800, 3000] as const
-/** How often one member more may be harmed while another is. */
+/** The probability that a fault may overlap with a fault on another member. */
 const TWICE = 0.4
 
 export const CLOCK_AHEAD = 'clock ahead'
@@ -52,10 +52,15 @@ export const KINDS: readonly Kind[] = [
   { name: 'stop one', victims: 1, weight: 1, harm: stop },
   { name: 'short pause', victims: 1, weight: 8, harm: (world) => pause(world, SHORT) },
   { name: 'long pause', victims: 1, weight: 1, harm: (world) => pause(world, LONG) },
-  { name: 'cut off', victims: 1, weight: 3, harm: (world) => weather(world, { isCut: true }) },
-  { name: 'cut one way', victims: 1, weight: 3, harm: oneWay },
-  { name: 'slow wire', victims: 1, weight: 3, harm: slow },
-  { name: 'lossy wire', victims: 1, weight: 3, harm: lossy },
+  {
+    name: 'partition',
+    victims: 1,
+    weight: 3,
+    harm: (world) => degradeLinks(world, { isCut: true }),
+  },
+  { name: 'one-way partition', victims: 1, weight: 3, harm: oneWay },
+  { name: 'slow network', victims: 1, weight: 3, harm: slow },
+  { name: 'packet loss', victims: 1, weight: 3, harm: lossy },
   { name: 'replace one', victims: 1, weight: 1, harm: replace, isLoss: true },
   { name: CLOCK_AHEAD, victims: 1, weight: 1, harm: (world) => clock(world, 1), needsShim: true },
   { name: 'clock back', victims: 1, weight: 1, harm: (world) => clock(world, -1), needsShim: true },
@@ -63,9 +68,9 @@ export const KINDS: readonly Kind[] = [
 ]
 
 function lossy(world: World): Promise<void> {
-  // A stream of its own: the number of packets varies, and must not shift the fault's other draws.
+  // Use a separate PRNG stream: the packet count varies and must not shift the fault's other draws.
   const packets = new Prng(BigInt(world.prng.u32()), 'packets')
-  return weather(world, { isLost: () => packets.chance(0.2) })
+  return degradeLinks(world, { isLost: () => packets.chance(0.2) })
 }
 
 async function kill({ victims, prng }: World): Promise<void> {
@@ -86,7 +91,7 @@ async function killRuntime({ victims }: World): Promise<void> {
   }
 }
 
-/** As for an upgrade. */
+/** Restarts the targets gracefully, as an upgrade would. */
 async function stop({ victims }: World): Promise<void> {
   for (const member of victims) {
     await member.stop()
@@ -95,7 +100,7 @@ async function stop({ victims }: World): Promise<void> {
   }
 }
 
-/** The disk of one is lost: it is taken out of the cluster and added as a new member. */
+/** Simulates a lost disk: removes the member from the cluster and adds it back as a new member. */
 async function replace({ victims, others }: World): Promise<void> {
   for (const member of victims) {
     await member.kill()
@@ -114,7 +119,7 @@ async function replace({ victims, others }: World): Promise<void> {
   }
 }
 
-/** Asks one after the other until it is done: others may be harmed meanwhile. */
+/** Tries the members in turn until the call succeeds, since other faults may be active. */
 async function persuade(
   members: readonly Member[],
   ask: (door: string) => Promise<void>,
@@ -141,14 +146,18 @@ async function pause({ victims, prng }: World, [least, most]: readonly [number, 
   for (const member of victims) member.signal('SIGCONT')
 }
 
-/** Mostly too short for an election. */
+/** Draws a fault duration that is usually too short to trigger an election. */
 function durationOf(prng: Prng): number {
   return prng.chance(0.7) ? prng.between(...SHORT) : prng.between(...LONG)
 }
 
 type Pair = readonly [from: string, to: string]
 
-async function weather(world: World, weather: Weather, pairs = bothWays(world)): Promise<void> {
+async function degradeLinks(
+  world: World,
+  weather: Weather,
+  pairs = bothWays(world),
+): Promise<void> {
   const { cluster, prng } = world
   const ms = durationOf(prng)
   cluster.wire.set(pairs, weather, prng.chance(0.3))
@@ -170,14 +179,14 @@ function bothWays(world: World): Pair[] {
 
 function oneWay(world: World): Promise<void> {
   const pairs = world.prng.chance(0.5) ? outwards(world) : inwards(world)
-  return weather(world, { isCut: true }, pairs)
+  return degradeLinks(world, { isCut: true }, pairs)
 }
 
 function slow(world: World): Promise<void> {
-  return weather(world, { delay: world.prng.pick([30, 150, 500]) })
+  return degradeLinks(world, { delay: world.prng.pick([30, 150, 500]) })
 }
 
-/** It stays wrong from then on. */
+/** Skews the targets' clocks permanently. */
 async function clock({ victims, prng }: World, sign: 1 | -1): Promise<void> {
   const ms = prng.pick(CLOCK_MS)
   for (const member of victims) member.moveClock(sign * ms)
@@ -189,14 +198,14 @@ async function fullDisk({ victims, prng }: World): Promise<void> {
   for (const member of victims) member.setDiskFull(false)
 }
 
-/** What was wrong, and when. */
+/** A record of an injected fault. */
 export interface Fault {
   readonly kind: string
   readonly begin: number
   readonly end: number
 }
 
-/** Guards who is harmed at the moment. */
+/** Injects faults and tracks which members are affected. */
 export class Faults {
   readonly done: Fault[] = []
   readonly violations: string[] = []
@@ -212,7 +221,7 @@ export class Faults {
     this.#seed = seed
   }
 
-  /** Begins the n-th of all, as soon as there is somebody to harm. */
+  /** Starts fault number `n` as soon as enough members are unaffected by other faults. */
   async next(n: number): Promise<void> {
     const { members } = this.#cluster
     const prng = new Prng(BigInt(this.#seed), `fault ${n}`)
@@ -236,7 +245,7 @@ export class Faults {
     })
   }
 
-  /** For who looks into what went wrong, beside what members logged. */
+  /** Appends a line to faults.log, next to the members' logs, for debugging. */
   #note(...what: string[]): void {
     const line = [new Date().toISOString(), ...what].join(' ')
     appendFileSync(join(this.#cluster.dir, 'faults.log'), `${line}\n`)
@@ -250,13 +259,13 @@ export class Faults {
     try {
       await harm({ cluster: this.#cluster, prng, victims, others })
     } catch (error) {
-      this.violations.push(`${name}: it does not get well: ${error}`)
+      this.violations.push(`${name}: the cluster did not recover: ${error}`)
     }
-    this.#note('  over:', name, names)
+    this.#note('  ended:', name, names)
     this.done.push({ kind: name, begin, end: performance.now() })
   }
 
-  /** Waits until nobody is harmed any more. */
+  /** Waits until all active faults have ended. */
   async end(): Promise<void> {
     await Promise.all(this.#running)
   }

@@ -1,6 +1,6 @@
-/** What clients asked and saw, in the terms in which it is judged. */
+/** The history of client operations, in the form that the checkers read. */
 
-/** A key as a client is shown it. */
+/** A key-value pair as a client sees it. */
 export interface Kv {
   readonly key: string
   readonly value: string
@@ -10,15 +10,15 @@ export interface Kv {
 }
 
 export type Step =
-  /** `prev`: what was there before is answered too. */
+  /** With `prev`, the response includes the previous value. */
   | { readonly put: string; readonly value: string; readonly lease?: string; readonly prev?: true }
   | { readonly delete: string }
-  /** `end`: every key from here to there. */
+  /** With `end`, reads the range from `get` to `end`. */
   | { readonly get: string; readonly end?: string }
 
-/** A transaction. Whatever is asked is one: a put has no conditions and one step. */
+/** A transaction. Every request has this form: a put has no conditions and one step. */
 export interface Request {
-  /** All these keys were last written at these revisions; 0: they are not there. */
+  /** The expected mod revision of each key, or 0 if the key must not exist. */
   readonly compare: readonly { readonly key: string; readonly mod: number }[]
   readonly success: readonly Step[]
   readonly failure: readonly Step[]
@@ -27,17 +27,17 @@ export interface Request {
 export interface CallResponse {
   readonly revision: number
   readonly succeeded: boolean
-  /** For each step: what was read, deleted or there before. */
+  /** For each step, the pairs that it read, deleted or overwrote. */
   readonly results: readonly (readonly Kv[])[]
 }
 
-/** Times are milliseconds of the one clock that all clients share. */
+/** One operation in the history. Times are in milliseconds, on a clock that all clients share. */
 export interface Call {
   readonly client: string
   readonly request: Request
   readonly begin: number
   readonly end: number
-  /** null: nobody knows whether it was done, then or at any later time. */
+  /** Null if the outcome is unknown: the call may take effect at any later time, or never. */
   readonly response: CallResponse | null
 }
 
@@ -47,7 +47,7 @@ export interface Change {
   readonly events: readonly Event[]
 }
 
-/** A key was written, or deleted: then `kv` has its key and the revision alone. */
+/** A put or a delete. For a delete, `kv` has only the key and the mod revision. */
 export interface Event {
   readonly kind: 'put' | 'delete'
   readonly kv: Kv
@@ -59,7 +59,7 @@ export interface State {
   readonly kvs: readonly Kv[]
 }
 
-/** The state that changes lead to. */
+/** Returns the state that results from applying the changes. */
 export function stateAfter({ revision, kvs }: State, changes: readonly Change[]): State {
   const all = new Map(kvs.map((kv) => [kv.key, kv]))
   for (const { events } of changes) {

@@ -1,4 +1,4 @@
-/** Clients that hold leases and locks, and remember for how long they were promised them. */
+/** Clients that hold leases and locks, and record how long each was guaranteed to last. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { b64 } from '../harness/encoding.ts'
 import { Prng } from '../harness/prng.ts'
@@ -8,28 +8,28 @@ import type { Load } from './load.ts'
 const LOCKS = 2
 const TTL_S = [2, 3] as const
 const RESPONSE_MS = 2000
-/** A lock may have to be waited for. */
+/** The timeout for acquiring a lock, which may require waiting for another holder. */
 const LOCK_MS = 8000
 const AGAIN_MS = 100
 
-/** A lease with a key of its own, which is there for as long as the lease. */
+/** A lease with one attached key, which exists as long as the lease does. */
 export interface Lease {
   readonly key: string
-  /** Until then it was promised to live; earlier if its client may have ended it. */
+  /** The time until which the lease is guaranteed. Lowered if the client may have revoked it. */
   until: number
-  /** When it was asked for. */
+  /** When the grant request was sent. */
   readonly begin: number
 }
 
 export interface Hold {
   readonly lock: string
   readonly client: string
-  /** From the answer on, until it was given back or its lease may have ended. */
+  /** The lock is held from the response until it is released or its lease may have expired. */
   readonly from: number
   until: number
 }
 
-/** Guards what holders were promised. */
+/** Runs the lease and lock clients and records their guarantees. */
 export class Holders {
   readonly leases: Lease[] = []
   readonly holds: Hold[] = []
@@ -47,7 +47,7 @@ export class Holders {
     const one = async (_: unknown, i: number): Promise<void> => {
       const prng = new Prng(BigInt(seed), `holder ${round}.${i}`)
       for (let turn = 0; !this.#stopped.signal.aborted; turn++) {
-        // Whatever is not answered, its lease ends some time.
+        // Errors can be ignored, because the lease eventually expires.
         await this.#hold(`holder ${round}.${i}.${turn}`, i + turn, prng).catch(() =>
           sleep(AGAIN_MS),
         )
@@ -83,7 +83,7 @@ export class Holders {
       const hold = { lock, client, from, until: Math.min(performance.now(), lease.until) }
       this.holds.push(hold)
       const end = prng.float()
-      // Some give back the lock, some end their lease, some just leave.
+      // Release the lock, revoke the lease, or abandon both.
       if (end < 0.5) await post(door, '/v3/lock/unlock', { key }, RESPONSE_MS)
       else if (end < 0.75) {
         lease.until = Math.min(lease.until, performance.now())
@@ -104,11 +104,11 @@ export class Holders {
           { ID },
           RESPONSE_MS,
         )
-        // Without a TTL it was over before.
+        // A response without a TTL means that the lease had already expired.
         const ttl = Number(result?.TTL ?? 0)
         if (ttl > 0 && !signal.aborted) lease.until = Math.max(lease.until, sent + ttl * 1000)
       } catch {
-        // The next one may be answered.
+        // The next keepalive may succeed.
       }
       await sleep(500, undefined, { signal }).catch(() => {})
     }

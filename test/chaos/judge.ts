@@ -1,4 +1,4 @@
-/** Holds a cluster to what its clients saw. */
+/** Checks the history that clients observed for consistency violations. */
 import { spawn } from 'node:child_process'
 import { text } from 'node:stream/consumers'
 import {
@@ -16,34 +16,34 @@ import type { Hold, Lease } from './holders.ts'
 export interface Observed {
   readonly start: State
   readonly calls: readonly Call[]
-  /** All that happened after `start`, as members tell it when all is well again. */
+  /** Every change after `start`, as the members report it after the cluster has healed. */
   readonly changes: readonly Change[]
-  /** What each watch was told, from `start` on. */
+  /** The changes that each watch received after `start`. */
   readonly watches: readonly { readonly name: string; readonly changes: readonly Change[] }[]
-  /** What members had, each asked for itself alone. */
+  /** The results of serializable reads, each from a single member. */
   readonly states: readonly State[]
   readonly leases: readonly Lease[]
   readonly holds: readonly Hold[]
-  /** When a member's clock was put forward. */
+  /** The times at which a member's clock jumped forward. */
   readonly jumps: readonly number[]
 }
 
-/** Each time that a clock jumps, leases may end so much earlier (docs/internals/leases.md). */
+/** Each clock jump may expire a lease this much earlier (docs/internals/leases.md). */
 const JUMP_MS = 1000
-/** No lease of ours has a longer TTL. */
+/** The longest TTL that the clients request. */
 const TTL_MS = 3000
 
 function allowance(jumps: readonly number[], until: number): number {
   return JUMP_MS * jumps.filter((at) => at > until - TTL_MS && at < until).length
 }
 
-/** Keys that the cluster writes and deletes by itself: those of locks, and with leases. */
+/** Lock keys and leased keys, which the cluster itself may write or delete. */
 const OWN = /^(?:lock|lease)\//
 
-/** How long porcupine may think. */
+/** The time limit for Porcupine, in seconds. */
 const THINK_S = 60
 
-/** What is wrong, a sentence each; empty: nothing. */
+/** Returns one message per violation, or an empty array if the history is valid. */
 export async function judge(checker: string, observed: Observed): Promise<readonly string[]> {
   const wrong = observed.watches.flatMap(({ name, changes }) =>
     watched(name, changes, observed.changes),
@@ -53,20 +53,20 @@ export async function judge(checker: string, observed: Observed): Promise<readon
   return [...wrong, ...strange, ...(await linearizable(checker, observed.start, placed))]
 }
 
-/** A watch hears every change, once, in order. It may not have heard the latest yet. */
+/** A watch must receive every change exactly once and in order. It may lag behind. */
 function watched(name: string, heard: readonly Change[], all: readonly Change[]): string[] {
   const last = all.at(-1)?.revision ?? 0
   for (const [i, change] of heard.entries()) {
-    // Leases still end while all of it is read.
+    // Leases keep expiring while the final history is being read.
     if (change.revision > last && i >= all.length) break
     const expected = all[i]
     if (JSON.stringify(change) !== JSON.stringify(expected))
-      return [`${name} heard ${show(change)} where ${show(expected)} was next`]
+      return [`${name} received ${show(change)}, expected ${show(expected)}`]
   }
   return []
 }
 
-/** A member may be behind, but has what there was at its revision. */
+/** A member may lag, but its state must match the history at its revision. */
 function neverThere({ start, changes, states }: Observed): string[] {
   const wrong: string[] = []
   let state = start
@@ -77,12 +77,12 @@ function neverThere({ start, changes, states }: Observed): string[] {
     while ((changes[next]?.revision ?? Infinity) <= seen.revision) next++
     state = stateAfter(state, changes.slice(from, next))
     if (seen.revision === state.revision && JSON.stringify(seen) !== JSON.stringify(state))
-      wrong.push(`a member had ${show(seen)} where there was ${show(state)}`)
+      wrong.push(`a member returned ${show(seen)}, expected ${show(state)}`)
   }
   return wrong
 }
 
-/** A lease lives as long as was promised, whoever leads: nobody sees its key gone before. */
+/** No client may see a leased key deleted before the lease expires, even across leader changes. */
 function endedEarly({ leases, calls, changes, jumps }: Observed): string[] {
   const byKey = new Map(leases.map((lease) => [lease.key, lease]))
   return changes.flatMap(({ revision, events }) =>
@@ -93,7 +93,9 @@ function endedEarly({ leases, calls, changes, jumps }: Observed): string[] {
         response !== null && response.revision >= revision ? [end] : [],
       )
       const early = lease.until - Math.min(...seen) - allowance(jumps, lease.until)
-      return early > 0 ? [`${kv.key} was gone ${early.toFixed()} ms before its lease ends`] : []
+      return early > 0
+        ? [`${kv.key} was deleted ${early.toFixed()} ms before its lease expired`]
+        : []
     }),
   )
 }
@@ -105,7 +107,7 @@ function heldByTwo({ holds, jumps }: Observed): string[] {
     const before = holders.get(hold.lock)
     const until = before && before.until - allowance(jumps, before.until)
     if (until !== undefined && until > hold.from && hold.until > hold.from)
-      wrong.push(`a lock was held by two: ${show(before)} and ${show(hold)}`)
+      wrong.push(`two clients held the same lock: ${show(before)} and ${show(hold)}`)
     if (hold.until > (before?.until ?? 0)) holders.set(hold.lock, hold)
   }
   return wrong
@@ -114,13 +116,13 @@ function heldByTwo({ holds, jumps }: Observed): string[] {
 const show = (change: unknown): string => JSON.stringify(change ?? 'nothing').slice(0, 300)
 
 interface Placed extends Call {
-  /** The revision that it made; 0: unknown. */
+  /** The revision that the call wrote, or 0 if unknown. */
   readonly at: number
 }
 
 /**
- * Finds for each change who asked for it. So the search for an order knows where calls belong whose
- * fate their clients never learned, and what is there twice, or by nobody, is found by itself.
+ * Matches each change to the call that caused it. This tells the linearizability search where calls
+ * with unknown outcomes belong, and directly detects duplicate and unrequested writes.
  */
 function place({ start, calls, changes }: Observed): {
   readonly placed: readonly Placed[]
@@ -138,7 +140,10 @@ function place({ start, calls, changes }: Observed): {
   const deletions = calls
     .filter(({ response, request }) => response === null && !puts(request))
     .sort((a, b) => a.begin - b.begin)
-  /** Of two deletions whose fate nobody knows, the first that was asked can be the first done. */
+  /**
+   * Returns the earliest unmatched delete of `key` with an unknown outcome. If there are several,
+   * the first one invoked can always be ordered first.
+   */
   const deletes = (key: string | undefined): Call | undefined => {
     const i = deletions.findIndex(({ request }) =>
       request.success.some((step) => 'delete' in step && step.delete === key),
@@ -150,7 +155,7 @@ function place({ start, calls, changes }: Observed): {
   let last = start.revision
   for (const change of changes) {
     const { revision, events } = change
-    if (revision !== last + 1) strange.push(`after revision ${last} comes ${revision}`)
+    if (revision !== last + 1) strange.push(`revision ${last} is followed by ${revision}`)
     last = revision
     const written = events.find(({ kind }) => kind === 'put')?.kv.value
     const call =
@@ -159,16 +164,16 @@ function place({ start, calls, changes }: Observed): {
     if (call !== undefined) {
       const before = at.get(call)
       if (before !== undefined)
-        strange.push(`done twice, at ${before} and ${revision}: ${show(call)}`)
+        strange.push(`applied twice, at revisions ${before} and ${revision}: ${show(call)}`)
       at.set(call, revision)
     } else if (events.every(({ kv }) => OWN.test(kv.key))) own.push(ofCluster(change))
-    else strange.push(`nobody asked for ${show(change)}`)
+    else strange.push(`no client requested ${show(change)}`)
   }
   for (const [revision, call] of byRevision)
-    if (at.get(call) !== revision) strange.push(`acknowledged, and not there: ${show(call)}`)
+    if (at.get(call) !== revision) strange.push(`acknowledged write was lost: ${show(call)}`)
   const placed = calls
     .map((call) => ({ ...call, at: at.get(call) ?? 0 }))
-    // All that was done is in the history: what is not there had no effect.
+    // The list of changes is complete, so an unmatched call without a response had no effect.
     .filter(({ response, at }) => response !== null || at > 0)
   return { placed: [...placed, ...own], strange }
 }
@@ -181,7 +186,7 @@ function writes(request: Request, { succeeded, results }: CallResponse): boolean
   )
 }
 
-/** What the cluster did by itself, as a call that nobody had an answer to. */
+/** Represents a change that the cluster made itself as a call with an unknown outcome. */
 function ofCluster({ revision, events }: Change): Placed {
   const stepOf = ({ kind, kv }: Event): Step =>
     kind === 'put' ? { put: kv.key, value: kv.value } : { delete: kv.key }
@@ -204,6 +209,6 @@ async function linearizable(
   child.stdin.end(JSON.stringify({ start, calls, seconds: THINK_S }))
   const { verdict, near } = JSON.parse(await text(child.stdout)) as Verdict
   if (verdict === 'Ok') return []
-  if (verdict === 'Unknown') return [`porcupine found no verdict within ${THINK_S} s`]
+  if (verdict === 'Unknown') return [`Porcupine reached no verdict within ${THINK_S} s`]
   return [`not linearizable, near ${near.map(show).join('\n    ')}`]
 }

@@ -1,4 +1,6 @@
-/** Clients that read and write the same few keys at several doors, and remember what they saw. */
+/**
+ * Clients that read and write a few shared keys through several members, and record the history.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Prng } from '../harness/prng.ts'
 import { ask, Refused, stateOf } from './api.ts'
@@ -10,30 +12,33 @@ const PREFIX_END = 'kv0'
 const RESPONSE_MS = 3000
 const THINK_MS = 25
 const AGAIN_MS = 20
-/** How many ask a member for what it has; how many writes have a name, and how often they are sent. */
+/**
+ * The fraction of iterations that add a serializable read, the fraction of requests that have an
+ * idempotency key, and the maximum number of attempts for such a request.
+ */
 const SERIALIZABLE = 0.1
 const NAMED = 0.3
 const TRIES = 10
 
-/** Guards what clients were told. */
+/** Runs the key-value clients and records their operations. */
 export class Load {
   readonly calls: Call[] = []
   /** When writes were acknowledged. */
   readonly progress: number[] = []
-  /** What members had, each by itself. */
+  /** The results of serializable reads. */
   readonly states: State[] = []
   readonly #doors: readonly string[]
   readonly #takesNames: boolean
   readonly #stopped = new AbortController()
   #running: Promise<unknown> = Promise.resolve()
 
-  /** `takesNames`: a write may have one, and is then done once however often it is sent. */
+  /** If `supportsIdempotency` is set, some requests carry an idempotency key and are retried. */
   constructor(doors: readonly string[], takesNames: boolean) {
     this.#doors = doors
     this.#takesNames = takesNames
   }
 
-  /** `round`: what no other load of this cluster is called. */
+  /** `round` must be unique among the loads on this cluster. */
   start(clients: number, round: number, seed: string): void {
     const one = (_: unknown, i: number) => {
       const name = `${round}.${i}`
@@ -55,7 +60,7 @@ export class Load {
       const id = this.#takesNames && prng.chance(NAMED) ? hexOf(prng) : undefined
       const response = await this.ask(name, at, request, id)
       for (const { key, mod } of response?.results.flat() ?? []) known.set(key, mod)
-      // Who is not answered asks elsewhere.
+      // Fail over to the next member.
       if (response === null) at++
       await sleep(prng.exponential(THINK_MS))
     }
@@ -65,15 +70,16 @@ export class Load {
     return this.#doors[at % this.#doors.length] ?? ''
   }
 
-  /** What one member has, without asking the others. */
+  /** Records one member's local state with a serializable read. */
   async #look(door: string): Promise<void> {
     const state = await stateOf(door, RESPONSE_MS, true).catch(() => null)
     if (state !== null) this.states.push(state)
   }
 
   /**
-   * Remembers what was answered; null: nothing was. `id`: it is asked again under this name, door
-   * after door, and is still one call.
+   * Sends a request and records it in the history. Returns null if there was no response. With an
+   * idempotency key `id`, the request is retried on successive members and still counts as one
+   * call.
    */
   async ask(
     client: string,
@@ -88,7 +94,7 @@ export class Load {
       try {
         response = await ask(this.#door(door + tries), request, RESPONSE_MS, headers)
       } catch (error) {
-        // An earlier try may have been more than that.
+        // A failure is definite only on the first attempt, since an earlier one may have succeeded.
         if (tries === 0 && error instanceof Refused) return null
         await sleep(AGAIN_MS)
       }
@@ -96,7 +102,7 @@ export class Load {
     const end = performance.now()
     const isRead = request.success.every((step) => 'get' in step)
     if (response !== null && !isRead) this.progress.push(end)
-    // A read that was not answered says nothing.
+    // A read without a response does not constrain the history.
     if (response !== null || !isRead) this.calls.push({ client, request, begin, end, response })
     return response
   }
@@ -106,7 +112,7 @@ function hexOf(prng: Prng): string {
   return Buffer.from(prng.bytes(16)).toString('hex')
 }
 
-/** Each value is written once, so that it says who wrote it. */
+/** Draws a random request. Every value is unique, so it identifies the call that wrote it. */
 function draw(prng: Prng, value: string, known: ReadonlyMap<string, number>): Request {
   const [a = '', b = ''] = prng
     .shuffle(Array.from({ length: KEYS }, (_, i) => `${PREFIX}${i}`))

@@ -1,6 +1,7 @@
 /**
- * `npm run chaos`: members in processes of their own are killed, paused and cut off at random,
- * under load; then they are held to what their clients saw. The last line is "N passed, N failed".
+ * `npm run chaos`: runs each member in its own process and randomly kills, pauses and partitions
+ * them under load, then checks the recorded history. The last line of output is "N passed, N
+ * failed".
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -16,12 +17,11 @@ import { type Result, run } from './run.ts'
 import { tableOf } from './table.ts'
 
 const HELP = `npm run chaos -- [options]
-  --faults N     so many faults; without it 200, or as many as there is time for
-  --minutes N    for so long; a run that is interrupted shows the table of its whole rounds
-  --seed N       the seed of the faults and the load (default 1)
-  --only KIND    these kinds of faults alone, as the table names them: --only 'kill all,disk full'
-  --etcd DIR     then the same with etcd's binaries, etcd and etcdutl, in this directory
-`
+  --faults N     number of faults to inject (default 200, or unlimited with --minutes)
+  --minutes N    time limit; an interrupted run prints the results of its completed rounds
+  --seed N       seed for the faults and the load (default 1)
+  --only KIND    inject only these kinds of faults, for example --only 'kill all,disk full'
+  --etcd DIR     repeat the run against the etcd and etcdutl binaries in this directory`
 
 const { values } = parseArgs({
   options: {
@@ -55,7 +55,7 @@ for (const [what, observed, isRight = false] of PLANTED) {
   if ((found.length === 0) === isRight) passed++
   else {
     failed++
-    console.log(`planted: ${what}: ${found.join() || 'not found'}`)
+    console.log(`checker self-test failed: ${what}: ${found.join() || 'not detected'}`)
   }
 }
 
@@ -77,7 +77,7 @@ for (const [, { faults, violations }] of results) {
   passed += faults.length
   failed += violations.length
 }
-if (failed > 0) console.log(`what was seen, and what members logged, is in ${dir}`)
+if (failed > 0) console.log(`histories and member logs are in ${dir}`)
 else rmSync(dir, { recursive: true, force: true })
 console.log(`${passed} passed, ${failed} failed`)
 process.exit(failed === 0 ? 0 : 1)
@@ -87,20 +87,22 @@ function readKinds(names: string | undefined): readonly Kind[] {
   const wanted = names.split(',')
   const unknown = wanted.find((name) => !KINDS.some((kind) => kind.name === name))
   if (unknown !== undefined) {
-    console.log(`no fault is called ${unknown}: ${KINDS.map(({ name }) => name).join(', ')}`)
+    console.log(
+      `unknown fault "${unknown}". Valid faults: ${KINDS.map(({ name }) => name).join(', ')}`,
+    )
     process.exit(1)
   }
   return KINDS.filter(({ name }) => wanted.includes(name))
 }
 
-/** porcupine, which judges whether a history is linearizable, is written in Go. */
+/** Builds the linearizability checker, a Go program that uses Porcupine. */
 function buildChecker(): string {
   const file = join(dir, 'check')
   try {
     execFileSync('go', ['build', '-o', file, '.'], { cwd: join(root, 'test/chaos/check') })
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
-    console.log(isMissing ? 'npm run chaos needs Go: its judge is written in it' : String(error))
+    console.log(isMissing ? 'npm run chaos needs Go to build its checker' : String(error))
     console.log('0 passed, 1 failed')
     process.exit(1)
   }

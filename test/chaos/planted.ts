@@ -1,4 +1,4 @@
-/** Histories with one thing wrong each, which the judge has to find, and the one without. */
+/** Self-tests for the checker: one valid history, and histories with one violation each. */
 import type { Call, Change, Kv, Request, Step } from './history.ts'
 import type { Observed } from './judge.ts'
 
@@ -7,7 +7,7 @@ const kv = (key: string, value: string, mod: number, version = 1): Kv => {
 }
 const one = (step: Step): Request => ({ compare: [], success: [step], failure: [] })
 
-/** `at`: from when to when; the client has its answer then, or none. */
+/** Builds a call that runs from `begin` to `end`. A null `revision` means an unknown outcome. */
 function call(
   client: string,
   [begin, end]: readonly [number, number],
@@ -68,29 +68,29 @@ function heard(...changes: (Change | undefined)[]): Observed {
 
 const [first, second, third, fourth] = CHANGES
 
-export const PLANTED: readonly (readonly [what: string, observed: Observed, isRight?: true])[] = [
-  ['nothing wrong', RIGHT, true],
+export const PLANTED: readonly (readonly [name: string, observed: Observed, isValid?: true])[] = [
+  ['a valid history', RIGHT, true],
   ['a stale read', { ...RIGHT, calls: [...CALLS, call('z', [15, 16], { get: 'a' }, 3, A2)] }],
   [
-    'a value that was not there',
+    'a read of a deleted value',
     { ...RIGHT, calls: [...CALLS, call('z', [15, 16], { get: 'a' }, 5, A2)] },
   ],
   [
-    'an acknowledged write that is lost',
+    'a lost acknowledged write',
     { ...RIGHT, calls: [...CALLS, call('z', [15, 16], { put: 'c', value: 'lost' }, 6)] },
   ],
+  ['a write applied twice', { ...RIGHT, changes: [...CHANGES, put(6, kv('b', 'unknown', 6, 2))] }],
   [
-    'a write that is done twice',
-    { ...RIGHT, changes: [...CHANGES, put(6, kv('b', 'unknown', 6, 2))] },
+    'a write that no client requested',
+    { ...RIGHT, changes: [...CHANGES, put(6, kv('c', '?', 6))] },
   ],
-  ['a write that nobody asked for', { ...RIGHT, changes: [...CHANGES, put(6, kv('c', '?', 6))] }],
-  ['a member that has what never was', { ...RIGHT, states: [{ revision: 4, kvs: [A2] }] }],
-  ['a lease that ends early', { ...RIGHT, leases: [{ key: 'a', begin: 0, until: 13 }] }],
+  ['a member with a state that never existed', { ...RIGHT, states: [{ revision: 4, kvs: [A2] }] }],
+  ['a lease that expires early', { ...RIGHT, leases: [{ key: 'a', begin: 0, until: 13 }] }],
   [
-    'a lock that is held by two',
+    'a lock held by two clients',
     { ...RIGHT, holds: [...RIGHT.holds, { lock: 'l', client: 'z', from: 8, until: 10 }] },
   ],
   ['a watch that misses an event', heard(first, third, fourth)],
-  ['a watch that hears an event twice', heard(first, second, second, third)],
-  ['a watch that hears events out of order', heard(first, third, second)],
+  ['a watch that receives an event twice', heard(first, second, second, third)],
+  ['a watch that receives events out of order', heard(first, third, second)],
 ]

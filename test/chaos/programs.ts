@@ -1,4 +1,4 @@
-/** What is put to the test: Quorate as it is installed, or an etcd. */
+/** The systems under test: a production build of Quorate, or etcd. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,10 +7,10 @@ import { type Program, urlAt } from './cluster.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-/** The command line as it is installed, below `dir`: it starts much sooner than from its sources. */
+/** Builds the CLI and installs it in `dir`. The build starts much faster than the sources do. */
 export function buildQuorate(dir: string): Program {
   execFileSync('npm', ['run', '-s', 'build', '-w', '@quorate/cli'], { cwd: root })
-  // A copy, lest another build take it away meanwhile.
+  // Use a copy, so that a concurrent build cannot delete the files during the run.
   cpSync(join(root, 'packages/cli/dist'), join(dir, 'dist'), { recursive: true })
   cpSync(join(root, 'packages/cli/package.json'), join(dir, 'package.json'))
   symlinkSync(join(root, 'node_modules'), join(dir, 'node_modules'))
@@ -33,7 +33,7 @@ export function findEtcd(from: string): Program {
   return { name: 'etcd', command: [join(from, 'etcd')], hasShim: false, restore }
 }
 
-/** Has workerd run with shim.c. */
+/** Compiles shim.c and makes workerd preload it. */
 function buildShim(dir: string): void {
   const guard = join(dir, 'dist/guard.sh')
   const file = join(dir, 'shim.so')

@@ -1,4 +1,4 @@
-/** One cluster under load and faults, round by round: after each it is held to what was seen. */
+/** Runs one cluster under load and faults in rounds, and checks the history after each round. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -15,9 +15,9 @@ import { changesAt, Watches } from './watches.ts'
 const MEMBERS = 3
 const CLIENTS = 9
 const HOLDERS = 4
-/** Few enough for porcupine to go through in a second or two. */
+/** Small enough for Porcupine to check a round in a second or two. */
 const FAULTS_A_ROUND = 50
-/** After healing there is progress within seconds, on a machine that does nothing else. */
+/** The recovery timeout. On an idle machine, a healed cluster makes progress within seconds. */
 const HEALED_MS = 60_000
 const RESPONSE_MS = 30_000
 
@@ -25,7 +25,7 @@ export interface Options {
   readonly seed: string
   readonly faults: number
   readonly minutes: number
-  /** The kinds of faults that there are. */
+  /** The kinds of faults to inject. */
   readonly only: readonly Kind[]
   readonly checker: string
   readonly dir: string
@@ -34,18 +34,18 @@ export interface Options {
 export interface Result {
   readonly faults: readonly Fault[]
   readonly calls: number
-  /** Calls of which nobody knows whether they were done. */
+  /** The number of calls with an unknown outcome. */
   readonly unknown: number
-  /** When a write was acknowledged, round by round. */
+  /** The times at which writes were acknowledged, per round. */
   readonly progress: readonly (readonly number[])[]
   readonly leases: number
   readonly locks: number
-  /** The longest that a healed cluster took for its first write, in milliseconds. */
+  /** The longest time from healing to the first acknowledged write, in milliseconds. */
   readonly recovery: number
   readonly violations: readonly string[]
 }
 
-/** Yields after each round what all rounds so far have come to. */
+/** Yields the cumulative result after each round. */
 export async function* run(program: Program, options: Options): AsyncGenerator<Result> {
   const cluster = await Cluster.start(program, join(options.dir, program.name), MEMBERS)
   const end = performance.now() + options.minutes * 60_000
@@ -111,7 +111,8 @@ async function oneRound(
   const healed = performance.now()
   const goesOn = () => (load.progress.at(-1) ?? 0) > healed
   while (!goesOn() && performance.now() < healed + HEALED_MS) await sleep(10)
-  if (!goesOn()) violations.push(`no write is answered ${HEALED_MS / 1000} s after the last fault`)
+  if (!goesOn())
+    violations.push(`no write succeeded within ${HEALED_MS / 1000} s of the last fault`)
   const recovery = (load.progress.find((at) => at > healed) ?? Infinity) - healed
   const ill = await cluster.ill(HEALED_MS)
   await Promise.all([load.stop(), holders.stop()])
@@ -129,7 +130,9 @@ async function oneRound(
   }
   if (ill.length > 0) {
     for (const { name, processes } of ill)
-      violations.push(`${name} does not answer ${HEALED_MS / 1000} s after the end: ${processes}`)
+      violations.push(
+        `${name} is still unhealthy ${HEALED_MS / 1000} s after the last fault: ${processes}`,
+      )
     await watches.stop()
     return { ...result, violations }
   }
@@ -148,7 +151,7 @@ async function oneRound(
   return { ...result, violations }
 }
 
-/** What happened since; that it differs between members is a violation. */
+/** Reads the changes in a revision range from every member. Any difference is a violation. */
 async function changesOfAll(
   { members }: Cluster,
   from: number,
@@ -166,7 +169,7 @@ async function changesOfAll(
     if (hash !== first?.hash)
       violations.push(`${first?.name} and ${name} have different hashes at revision ${to}`)
     if (JSON.stringify(changes) !== JSON.stringify(first?.changes))
-      violations.push(`${first?.name} and ${name} tell different histories`)
+      violations.push(`${first?.name} and ${name} report different histories`)
   }
   return first?.changes ?? []
 }

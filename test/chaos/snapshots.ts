@@ -1,4 +1,4 @@
-/** Snapshots are taken in the midst of it all, and restored when it is over. */
+/** Takes a snapshot while faults are active, and restores it after the round. */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -11,7 +11,7 @@ const RESPONSE_MS = 30_000
 const AGAIN_MS = 200
 const TRIES = 50
 
-/** From whichever member gives one first. */
+/** Returns a snapshot from the first member that provides one, or null if all attempts fail. */
 export async function takeSnapshot(doors: readonly string[]): Promise<Buffer | null> {
   for (let i = 0; i < TRIES; i++) {
     try {
@@ -23,7 +23,7 @@ export async function takeSnapshot(doors: readonly string[]): Promise<Buffer | n
   return null
 }
 
-/** A new cluster begins with what the old one had at one of its revisions. */
+/** Checks that a cluster restored from the snapshot matches some revision of the original. */
 export async function checkSnapshot(
   program: Program,
   dir: string,
@@ -31,7 +31,7 @@ export async function checkSnapshot(
   start: State,
   changes: readonly Change[],
 ): Promise<readonly string[]> {
-  if (snapshot === null) return ['nobody gives a snapshot']
+  if (snapshot === null) return ['no member provided a snapshot']
   const place = join(dir, 'restored')
   rmSync(place, { recursive: true, force: true })
   const file = join(dir, 'snapshot.db')
@@ -39,12 +39,12 @@ export async function checkSnapshot(
   const cluster = await Cluster.restore(program, place, file)
   const restored = await stateOf(cluster.members[0]?.url ?? '', RESPONSE_MS)
   await cluster.end()
-  // Leases go on, so their keys may be gone by now.
+  // Ignore leased keys, which may have expired since the restore.
   const shown = (kvs: readonly Kv[]) =>
     JSON.stringify(kvs.filter(({ key }) => key.startsWith(PREFIX)))
   const found = shown(restored.kvs)
   const isRight = [0, ...changes.map((_, i) => i + 1)].some(
     (count) => shown(stateAfter(start, changes.slice(0, count)).kvs) === found,
   )
-  return isRight ? [] : [`a snapshot has what never was: ${found}`]
+  return isRight ? [] : [`the snapshot matches no revision in the history: ${found}`]
 }
