@@ -7,10 +7,10 @@ import type { CallResponse, Change, Event, Kv, Request, State, Step } from './hi
 export type Json = Readonly<Record<string, unknown>>
 
 /** A definite failure: the server rejected the call, or the connection was refused. */
-export class Refused extends Error {}
+export class DefiniteFailure extends Error {}
 
 /** The gRPC status codes that guarantee that the call did not and will not take effect. */
-const REJECTIONS: ReadonlySet<unknown> = new Set([3, 5, 6, 9, 11])
+const DEFINITE_FAILURE_CODES: ReadonlySet<unknown> = new Set([3, 5, 6, 9, 11])
 
 const fromB64 = (text: unknown): string => Buffer.from(String(text ?? ''), 'base64').toString()
 
@@ -28,16 +28,16 @@ export async function post<T = Json>(
 ): Promise<T> {
   const signal = AbortSignal.timeout(ms)
   const response = await open(url, path, body, signal, headers)
-  const said = await text(response)
-  if (response.statusCode === 200) return JSON.parse(said) as T
+  const responseText = await text(response)
+  if (response.statusCode === 200) return JSON.parse(responseText) as T
   let code: unknown
   try {
-    code = (JSON.parse(said) as Json).code
+    code = (JSON.parse(responseText) as Json).code
   } catch {
     // The body is not an API error.
   }
-  const why = `${path}: ${response.statusCode} ${said.slice(0, 200)}`
-  throw REJECTIONS.has(code) ? new Refused(why) : new Error(why)
+  const message = `${path}: ${response.statusCode} ${responseText.slice(0, 200)}`
+  throw DEFINITE_FAILURE_CODES.has(code) ? new DefiniteFailure(message) : new Error(message)
 }
 
 /** Sends a POST request and returns the response as a stream. */
@@ -53,7 +53,7 @@ export function open(
   return new Promise((resolve, reject) => {
     const options = { agent, method: 'POST', signal, headers: { ...headers, ...length } }
     const onError = (error: NodeJS.ErrnoException): void =>
-      reject(error.code === 'ECONNREFUSED' ? new Refused(error.message) : error)
+      reject(error.code === 'ECONNREFUSED' ? new DefiniteFailure(error.message) : error)
     httpRequest(url + path, options, resolve)
       .on('error', onError)
       .end(payload)
@@ -69,7 +69,7 @@ interface WireKv {
   readonly version?: string
 }
 
-function kvOf({ key, value, create_revision, mod_revision, version }: WireKv): Kv {
+function decodeKv({ key, value, create_revision, mod_revision, version }: WireKv): Kv {
   return {
     key: fromB64(key),
     value: fromB64(value),
@@ -88,11 +88,11 @@ interface WireResponse {
   readonly responses?: readonly Readonly<Record<string, WireResponse>>[]
 }
 
-function kvsOf({ kvs, prev_kv, prev_kvs }: WireResponse): readonly Kv[] {
-  return [...(kvs ?? []), ...(prev_kvs ?? []), ...(prev_kv ? [prev_kv] : [])].map(kvOf)
+function decodeKvs({ kvs, prev_kv, prev_kvs }: WireResponse): readonly Kv[] {
+  return [...(kvs ?? []), ...(prev_kvs ?? []), ...(prev_kv ? [prev_kv] : [])].map(decodeKv)
 }
 
-function wireOf(step: Step): readonly [path: string, name: string, body: Json] {
+function encodeStep(step: Step): readonly [path: string, name: string, body: Json] {
   if ('put' in step) {
     const { put, value, lease, prev } = step
     const body = { key: b64(put), value: b64(value), ...(lease && { lease }) }
@@ -106,7 +106,7 @@ function wireOf(step: Step): readonly [path: string, name: string, body: Json] {
 }
 
 /** Executes a transaction. A single unconditional step is sent as a plain put, range or delete. */
-export async function ask(
+export async function executeTxn(
   url: string,
   request: Request,
   ms: number,
@@ -114,13 +114,13 @@ export async function ask(
 ): Promise<CallResponse> {
   const [first, ...others] = request.success
   if (first !== undefined && others.length === 0 && request.compare.length === 0) {
-    const [path, , body] = wireOf(first)
+    const [path, , body] = encodeStep(first)
     const response = await post<WireResponse>(url, path, body, ms, headers)
-    return { revision: revisionOf(response), succeeded: true, results: [kvsOf(response)] }
+    return { revision: revisionOf(response), succeeded: true, results: [decodeKvs(response)] }
   }
-  const steps = (all: readonly Step[]) =>
-    all.map((step) => {
-      const [, name, body] = wireOf(step)
+  const steps = (branch: readonly Step[]) =>
+    branch.map((step) => {
+      const [, name, body] = encodeStep(step)
       return { [name]: body }
     })
   const compare = request.compare.map(({ key, mod }) => ({
@@ -131,7 +131,7 @@ export async function ask(
   }))
   const body = { compare, success: steps(request.success), failure: steps(request.failure) }
   const response = await post<WireResponse>(url, '/v3/kv/txn', body, ms, headers)
-  const results = (response.responses ?? []).map((one) => kvsOf(Object.values(one)[0] ?? {}))
+  const results = (response.responses ?? []).map((item) => decodeKvs(Object.values(item)[0] ?? {}))
   return { revision: revisionOf(response), succeeded: response.succeeded ?? false, results }
 }
 
@@ -140,10 +140,10 @@ function revisionOf({ header }: { readonly header?: { readonly revision?: string
 }
 
 /** Reads all keys. A serializable read returns the member's local state without a quorum check. */
-export async function stateOf(url: string, ms: number, isSerializable = false): Promise<State> {
-  const all = { key: b64('\0'), range_end: b64('\0'), serializable: isSerializable }
-  const response = await post<WireResponse>(url, '/v3/kv/range', all, ms)
-  return { revision: revisionOf(response), kvs: kvsOf(response) }
+export async function fetchState(url: string, ms: number, isSerializable = false): Promise<State> {
+  const body = { key: b64('\0'), range_end: b64('\0'), serializable: isSerializable }
+  const response = await post<WireResponse>(url, '/v3/kv/range', body, ms)
+  return { revision: revisionOf(response), kvs: decodeKvs(response) }
 }
 
 /** Discards the history before `revision`. */
@@ -151,7 +151,7 @@ export async function compact(url: string, revision: number, ms: number): Promis
   await post(url, '/v3/kv/compaction', { revision: String(revision) }, ms)
 }
 
-export async function hashOf(url: string, revision: number, ms: number): Promise<number> {
+export async function fetchHash(url: string, revision: number, ms: number): Promise<number> {
   const body = { revision: String(revision) }
   const { hash } = await post<{ hash?: number }>(url, '/v3/maintenance/hashkv', body, ms)
   return hash ?? 0
@@ -164,14 +164,14 @@ interface WireMember {
 }
 
 /** Returns member IDs by peer URL, including members that have not started yet. */
-export async function membersOf(url: string, ms: number): Promise<ReadonlyMap<string, string>> {
+export async function listMembers(url: string, ms: number): Promise<ReadonlyMap<string, string>> {
   const path = '/v3/cluster/member/list'
   const { members } = await post<{ members: readonly WireMember[] }>(url, path, {}, ms)
   return new Map(members.map(({ ID, peerURLs }) => [peerURLs?.[0] ?? '', ID]))
 }
 
 /** Downloads a snapshot file from the member. */
-export async function snapshotOf(url: string, ms: number): Promise<Buffer> {
+export async function fetchSnapshot(url: string, ms: number): Promise<Buffer> {
   const response = await open(url, '/v3/maintenance/snapshot', {}, AbortSignal.timeout(ms))
   const chunks = (await text(response)).trim().split('\n')
   return Buffer.concat(
@@ -213,17 +213,17 @@ export async function* watch(
     for (const line of lines) {
       const { result, error } = JSON.parse(line) as WatchMessage
       if (error !== undefined || result?.canceled) throw new Error(`the watch ended: ${line}`)
-      yield* changesOf(result?.events ?? [])
+      yield* groupByRevision(result?.events ?? [])
     }
   }
   throw new Error('the watch ended')
 }
 
 /** Groups events into one change per revision. */
-function changesOf(events: readonly WireEvent[]): readonly Change[] {
+function groupByRevision(events: readonly WireEvent[]): readonly Change[] {
   const changes: { revision: number; events: Event[] }[] = []
   for (const { type, kv = {} } of events) {
-    const event: Event = { kind: type === 'DELETE' ? 'delete' : 'put', kv: kvOf(kv) }
+    const event: Event = { kind: type === 'DELETE' ? 'delete' : 'put', kv: decodeKv(kv) }
     const last = changes.at(-1)
     if (last?.revision === event.kv.mod) last.events.push(event)
     else changes.push({ revision: event.kv.mod, events: [event] })

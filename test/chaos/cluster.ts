@@ -14,10 +14,10 @@ import {
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePorts } from '../harness/ports.ts'
-import { stateOf } from './api.ts'
+import { fetchState } from './api.ts'
 import { Wire } from './wire.ts'
 
-const LOOK_MS = 50
+const POLL_MS = 50
 const START_MS = 60_000
 
 export interface Program {
@@ -27,21 +27,21 @@ export interface Program {
   /** Whether the program runs with shim.c, which injects clock skew and a full disk. */
   readonly hasShim: boolean
   /** Returns the flags that start a new single-member cluster from a snapshot. */
-  readonly restore: (file: string, place: Place, dir: string) => readonly string[]
+  readonly restore: (file: string, ports: MemberPorts, dir: string) => readonly string[]
 }
 
 /**
  * A member's name and ports. Other members connect to the fault-injecting proxy on `peer`, which
  * forwards to `listen`.
  */
-export interface Place {
+export interface MemberPorts {
   readonly name: string
   readonly client: number
   readonly peer: number
   readonly listen: number
 }
 
-async function placesOf(...names: string[]): Promise<Place[]> {
+async function allocatePorts(...names: string[]): Promise<MemberPorts[]> {
   const ports = await freePorts(3 * names.length)
   return names.map((name, i) => {
     const [client = 0, peer = 0, listen = 0] = ports.slice(3 * i)
@@ -68,7 +68,7 @@ export class Member {
   constructor(
     { name: program, command }: Program,
     dir: string,
-    { name, client, peer, listen }: Place,
+    { name, client, peer, listen }: MemberPorts,
     flags: readonly string[],
   ) {
     this.name = name
@@ -103,27 +103,27 @@ export class Member {
 
   /** Signals all of the member's processes at once, to simulate a fault of the whole machine. */
   signal(signal: NodeJS.Signals): void {
-    for (const pid of familyOf(this.pid)) tell(pid, signal)
+    for (const pid of processTree(this.pid)) sendSignal(pid, signal)
   }
 
   /** Kills the member and resolves once all of its processes have exited. */
   async kill(): Promise<void> {
-    const family = familyOf(this.pid)
+    const pids = processTree(this.pid)
     this.signal('SIGKILL')
-    while (family.some(isAlive)) await sleep(LOOK_MS)
+    while (pids.some(isAlive)) await sleep(POLL_MS)
   }
 
   /** Shuts the member down gracefully and resolves once it has exited. */
   async stop(): Promise<void> {
-    const family = familyOf(this.pid)
+    const pids = processTree(this.pid)
     this.#child?.kill('SIGTERM')
-    while (family.some(isAlive)) await sleep(LOOK_MS)
+    while (pids.some(isAlive)) await sleep(POLL_MS)
   }
 
   /** Kills only workerd, which Quorate's supervisor then restarts. */
   killRuntime(): void {
-    for (const pid of familyOf(this.pid))
-      if (statOf(String(pid))?.name === 'workerd') tell(pid, 'SIGKILL')
+    for (const pid of processTree(this.pid))
+      if (readStat(String(pid))?.name === 'workerd') sendSignal(pid, 'SIGKILL')
   }
 
   /** Deletes the member's data. On its next start it joins as a newly added member. */
@@ -135,15 +135,15 @@ export class Member {
   /** Moves the member's clock forward by `ms` milliseconds, or back if `ms` is negative. */
   moveClock(ms: number): void {
     this.#shim[0] = (this.#shim[0] ?? 0n) + BigInt(ms)
-    this.#tellShim()
+    this.#writeShim()
   }
 
   setDiskFull(isFull: boolean): void {
     this.#shim[1] = isFull ? 1n : 0n
-    this.#tellShim()
+    this.#writeShim()
   }
 
-  #tellShim(): void {
+  #writeShim(): void {
     // Write in place, because the process has the file memory-mapped.
     const file = openSync(this.#shimFile, 'r+')
     writeSync(file, this.#shim, 0, this.#shim.byteLength, 0)
@@ -152,13 +152,13 @@ export class Member {
 
   /** Lists the member's processes and their states: R is running, S is sleeping, T is stopped. */
   get processes(): string {
-    const all = familyOf(this.pid).map((pid) => statOf(String(pid)))
-    return all.map((stat) => `${stat?.name ?? 'gone'} ${stat?.state ?? ''}`).join(', ')
+    const stats = processTree(this.pid).map((pid) => readStat(String(pid)))
+    return stats.map((stat) => `${stat?.name ?? 'gone'} ${stat?.state ?? ''}`).join(', ')
   }
 
   /** Reports whether the member can serve a linearizable read. */
-  async isWell(ms: number): Promise<boolean> {
-    return stateOf(this.url, ms).then(
+  async isHealthy(ms: number): Promise<boolean> {
+    return fetchState(this.url, ms).then(
       () => true,
       () => false,
     )
@@ -186,56 +186,56 @@ export class Cluster {
   static async start(program: Program, dir: string, size: number): Promise<Cluster> {
     mkdirSync(dir, { recursive: true })
     const names = Array.from({ length: size }, (_, i) => `m${i + 1}`)
-    const places = await placesOf(...names)
-    const initialMembers = places.map(({ name, peer }) => `${name}=${urlAt(peer)}`).join()
-    const members = places.map(
-      (place) => new Member(program, dir, place, ['--initial-cluster', initialMembers]),
+    const allPorts = await allocatePorts(...names)
+    const initialMembers = allPorts.map(({ name, peer }) => `${name}=${urlAt(peer)}`).join()
+    const members = allPorts.map(
+      (ports) => new Member(program, dir, ports, ['--initial-cluster', initialMembers]),
     )
-    return Cluster.#run(program, dir, members, places)
+    return Cluster.#run(program, dir, members, allPorts)
   }
 
   static async #run(
     program: Program,
     dir: string,
     members: readonly Member[],
-    places: readonly Place[],
+    allPorts: readonly MemberPorts[],
   ): Promise<Cluster> {
     const wire = new Wire()
-    for (const [i, { name, peer, listen }] of places.entries())
+    for (const [i, { name, peer, listen }] of allPorts.entries())
       await wire.join(name, peer, listen, () => members[i]?.pid)
-    const all = new Cluster(program, dir, members, wire)
+    const cluster = new Cluster(program, dir, members, wire)
     for (const member of members) member.start()
-    if ((await all.ill(START_MS)).length > 0) {
-      await all.end()
+    if ((await cluster.waitForHealth(START_MS)).length > 0) {
+      await cluster.end()
       throw new Error(`the cluster failed to start: see ${dir}`)
     }
-    return all
+    return cluster
   }
 
   /** Starts a single-member cluster from a snapshot. */
   static async restore(program: Program, dir: string, file: string): Promise<Cluster> {
     mkdirSync(dir, { recursive: true })
-    const places = await placesOf('restored')
-    const members = places.map((place) => {
-      const flags = ['--initial-cluster', `${place.name}=${urlAt(place.peer)}`]
-      return new Member(program, dir, place, [...flags, ...program.restore(file, place, dir)])
+    const allPorts = await allocatePorts('restored')
+    const members = allPorts.map((ports) => {
+      const flags = ['--initial-cluster', `${ports.name}=${urlAt(ports.peer)}`]
+      return new Member(program, dir, ports, [...flags, ...program.restore(file, ports, dir)])
     })
-    return Cluster.#run(program, dir, members, places)
+    return Cluster.#run(program, dir, members, allPorts)
   }
 
   /** Waits up to `ms` for all members to become healthy, and returns those that did not. */
-  async ill(ms: number): Promise<readonly Member[]> {
+  async waitForHealth(ms: number): Promise<readonly Member[]> {
     const end = performance.now() + ms
-    const ill = new Set(this.members)
+    const waitForHealth = new Set(this.members)
     const wait = async (member: Member): Promise<void> => {
-      while (!(await member.isWell(1000))) {
+      while (!(await member.isHealthy(1000))) {
         if (performance.now() > end) return
-        await sleep(LOOK_MS)
+        await sleep(POLL_MS)
       }
-      ill.delete(member)
+      waitForHealth.delete(member)
     }
     await Promise.all(this.members.map(wait))
-    return [...ill]
+    return [...waitForHealth]
   }
 
   async end(): Promise<void> {
@@ -245,7 +245,7 @@ export class Cluster {
   }
 }
 
-function tell(pid: number, signal: NodeJS.Signals): void {
+function sendSignal(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal)
   } catch {
@@ -254,17 +254,17 @@ function tell(pid: number, signal: NodeJS.Signals): void {
 }
 
 /** Returns the IDs of a process and all of its descendants. */
-function familyOf(root: number | undefined): readonly number[] {
+function processTree(root: number | undefined): readonly number[] {
   if (root === undefined) return []
   const parents = new Map<number, number>()
   for (const name of readdirSync('/proc')) {
-    const stat = /^\d+$/.test(name) ? statOf(name) : undefined
+    const stat = /^\d+$/.test(name) ? readStat(name) : undefined
     if (stat !== undefined) parents.set(Number(name), stat.parent)
   }
-  const family = [root]
-  for (const pid of family)
-    for (const [child, parent] of parents) if (parent === pid) family.push(child)
-  return family
+  const pids = [root]
+  for (const pid of pids)
+    for (const [child, parent] of parents) if (parent === pid) pids.push(child)
+  return pids
 }
 
 interface Stat {
@@ -274,7 +274,7 @@ interface Stat {
 }
 
 /** Returns undefined if the process no longer exists. */
-function statOf(pid: string): Stat | undefined {
+function readStat(pid: string): Stat | undefined {
   let stat: string
   try {
     stat = readFileSync(`/proc/${pid}/stat`, 'latin1')
@@ -286,6 +286,6 @@ function statOf(pid: string): Stat | undefined {
 }
 
 function isAlive(pid: number): boolean {
-  const state = statOf(String(pid))?.state
+  const state = readStat(String(pid))?.state
   return state !== undefined && state !== 'Z'
 }

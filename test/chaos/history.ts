@@ -61,15 +61,15 @@ export interface State {
 
 /** Returns the state that results from applying the changes. */
 export function stateAfter({ revision, kvs }: State, changes: readonly Change[]): State {
-  const all = new Map(kvs.map((kv) => [kv.key, kv]))
+  const byKey = new Map(kvs.map((kv) => [kv.key, kv]))
   for (const { events } of changes) {
     for (const { kind, kv } of events) {
-      if (kind === 'put') all.set(kv.key, kv)
-      else all.delete(kv.key)
+      if (kind === 'put') byKey.set(kv.key, kv)
+      else byKey.delete(kv.key)
     }
   }
   return {
     revision: changes.at(-1)?.revision ?? revision,
-    kvs: [...all.values()].sort((a, b) => (a.key < b.key ? -1 : 1)),
+    kvs: [...byKey.values()].sort((a, b) => (a.key < b.key ? -1 : 1)),
   }
 }

@@ -10,7 +10,7 @@ const TTL_S = [2, 3] as const
 const RESPONSE_MS = 2000
 /** The timeout for acquiring a lock, which may require waiting for another holder. */
 const LOCK_MS = 8000
-const AGAIN_MS = 100
+const RETRY_MS = 100
 
 /** A lease with one attached key, which exists as long as the lease does. */
 export interface Lease {
@@ -33,27 +33,27 @@ export interface Hold {
 export class Holders {
   readonly leases: Lease[] = []
   readonly holds: Hold[] = []
-  readonly #doors: readonly string[]
+  readonly #endpoints: readonly string[]
   readonly #load: Load
   readonly #stopped = new AbortController()
   #running: Promise<unknown> = Promise.resolve()
 
-  constructor(doors: readonly string[], load: Load) {
-    this.#doors = doors
+  constructor(endpoints: readonly string[], load: Load) {
+    this.#endpoints = endpoints
     this.#load = load
   }
 
   start(count: number, round: number, seed: string): void {
-    const one = async (_: unknown, i: number): Promise<void> => {
+    const runClient = async (_: unknown, i: number): Promise<void> => {
       const prng = new Prng(BigInt(seed), `holder ${round}.${i}`)
-      for (let turn = 0; !this.#stopped.signal.aborted; turn++) {
+      for (let iteration = 0; !this.#stopped.signal.aborted; iteration++) {
         // Errors can be ignored, because the lease eventually expires.
-        await this.#hold(`holder ${round}.${i}.${turn}`, i + turn, prng).catch(() =>
-          sleep(AGAIN_MS),
+        await this.#hold(`holder ${round}.${i}.${iteration}`, i + iteration, prng).catch(() =>
+          sleep(RETRY_MS),
         )
       }
     }
-    this.#running = Promise.all(Array.from({ length: count }, one))
+    this.#running = Promise.all(Array.from({ length: count }, runClient))
   }
 
   async stop(): Promise<void> {
@@ -62,44 +62,44 @@ export class Holders {
   }
 
   async #hold(client: string, at: number, prng: Prng): Promise<void> {
-    const door = this.#doors[at % this.#doors.length] ?? ''
+    const endpoint = this.#endpoints[at % this.#endpoints.length] ?? ''
     const begin = performance.now()
     const grant = { TTL: String(prng.between(...TTL_S)) }
-    const { ID, TTL } = await post<Lived>(door, '/v3/lease/grant', grant, RESPONSE_MS)
+    const { ID, TTL } = await post<LeaseResponse>(endpoint, '/v3/lease/grant', grant, RESPONSE_MS)
     const lease: Lease = { key: `lease/${ID}`, begin, until: begin + Number(TTL) * 1000 }
     const put = { put: lease.key, value: client, lease: ID }
-    await this.#load.ask(client, at, { compare: [], success: [put], failure: [] })
+    await this.#load.invoke(client, at, { compare: [], success: [put], failure: [] })
     this.leases.push(lease)
 
-    const kept = new AbortController()
-    void this.#keepAlive(lease, ID, door, kept.signal)
+    const keepAlive = new AbortController()
+    void this.#keepAlive(lease, ID, endpoint, keepAlive.signal)
     try {
       const lock = `lock/${prng.int(LOCKS)}`
-      const wanted = { name: b64(lock), lease: ID }
-      const { key } = await post<{ key: string }>(door, '/v3/lock/lock', wanted, LOCK_MS)
+      const lockRequest = { name: b64(lock), lease: ID }
+      const { key } = await post<{ key: string }>(endpoint, '/v3/lock/lock', lockRequest, LOCK_MS)
       const from = performance.now()
       await sleep(prng.between(0, 1500))
-      kept.abort()
+      keepAlive.abort()
       const hold = { lock, client, from, until: Math.min(performance.now(), lease.until) }
       this.holds.push(hold)
       const end = prng.float()
       // Release the lock, revoke the lease, or abandon both.
-      if (end < 0.5) await post(door, '/v3/lock/unlock', { key }, RESPONSE_MS)
+      if (end < 0.5) await post(endpoint, '/v3/lock/unlock', { key }, RESPONSE_MS)
       else if (end < 0.75) {
         lease.until = Math.min(lease.until, performance.now())
-        await post(door, '/v3/lease/revoke', { ID }, RESPONSE_MS)
+        await post(endpoint, '/v3/lease/revoke', { ID }, RESPONSE_MS)
       } else hold.until = lease.until
     } finally {
-      kept.abort()
+      keepAlive.abort()
     }
   }
 
-  async #keepAlive(lease: Lease, ID: string, door: string, signal: AbortSignal): Promise<void> {
+  async #keepAlive(lease: Lease, ID: string, endpoint: string, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       const sent = performance.now()
       try {
-        const { result } = await post<{ result?: Lived }>(
-          door,
+        const { result } = await post<{ result?: LeaseResponse }>(
+          endpoint,
           '/v3/lease/keepalive',
           { ID },
           RESPONSE_MS,
@@ -115,7 +115,7 @@ export class Holders {
   }
 }
 
-interface Lived extends Json {
+interface LeaseResponse extends Json {
   readonly ID: string
   readonly TTL?: string
 }

@@ -38,28 +38,39 @@ function allowance(jumps: readonly number[], until: number): number {
 }
 
 /** Lock keys and leased keys, which the cluster itself may write or delete. */
-const OWN = /^(?:lock|lease)\//
+const CLUSTER_KEYS = /^(?:lock|lease)\//
 
 /** The time limit for Porcupine, in seconds. */
-const THINK_S = 60
+const CHECK_TIMEOUT_S = 60
 
 /** Returns one message per violation, or an empty array if the history is valid. */
-export async function judge(checker: string, observed: Observed): Promise<readonly string[]> {
-  const wrong = observed.watches.flatMap(({ name, changes }) =>
-    watched(name, changes, observed.changes),
+export async function checkHistory(
+  checker: string,
+  observed: Observed,
+): Promise<readonly string[]> {
+  const violations = observed.watches.flatMap(({ name, changes }) =>
+    checkWatch(name, changes, observed.changes),
   )
-  wrong.push(...neverThere(observed), ...endedEarly(observed), ...heldByTwo(observed))
-  const { placed, strange } = place(observed)
-  return [...wrong, ...strange, ...(await linearizable(checker, observed.start, placed))]
+  violations.push(...checkStates(observed), ...checkLeases(observed), ...checkLocks(observed))
+  const { matched, anomalies } = matchChanges(observed)
+  return [
+    ...violations,
+    ...anomalies,
+    ...(await checkLinearizability(checker, observed.start, matched)),
+  ]
 }
 
 /** A watch must receive every change exactly once and in order. It may lag behind. */
-function watched(name: string, heard: readonly Change[], all: readonly Change[]): string[] {
-  const last = all.at(-1)?.revision ?? 0
-  for (const [i, change] of heard.entries()) {
+function checkWatch(
+  name: string,
+  received: readonly Change[],
+  history: readonly Change[],
+): string[] {
+  const last = history.at(-1)?.revision ?? 0
+  for (const [i, change] of received.entries()) {
     // Leases keep expiring while the final history is being read.
-    if (change.revision > last && i >= all.length) break
-    const expected = all[i]
+    if (change.revision > last && i >= history.length) break
+    const expected = history[i]
     if (JSON.stringify(change) !== JSON.stringify(expected))
       return [`${name} received ${show(change)}, expected ${show(expected)}`]
   }
@@ -67,8 +78,8 @@ function watched(name: string, heard: readonly Change[], all: readonly Change[])
 }
 
 /** A member may lag, but its state must match the history at its revision. */
-function neverThere({ start, changes, states }: Observed): string[] {
-  const wrong: string[] = []
+function checkStates({ start, changes, states }: Observed): string[] {
+  const violations: string[] = []
   let state = start
   let next = 0
   for (const seen of states.toSorted((a, b) => a.revision - b.revision)) {
@@ -77,13 +88,13 @@ function neverThere({ start, changes, states }: Observed): string[] {
     while ((changes[next]?.revision ?? Infinity) <= seen.revision) next++
     state = stateAfter(state, changes.slice(from, next))
     if (seen.revision === state.revision && JSON.stringify(seen) !== JSON.stringify(state))
-      wrong.push(`a member returned ${show(seen)}, expected ${show(state)}`)
+      violations.push(`a member returned ${show(seen)}, expected ${show(state)}`)
   }
-  return wrong
+  return violations
 }
 
 /** No client may see a leased key deleted before the lease expires, even across leader changes. */
-function endedEarly({ leases, calls, changes, jumps }: Observed): string[] {
+function checkLeases({ leases, calls, changes, jumps }: Observed): string[] {
   const byKey = new Map(leases.map((lease) => [lease.key, lease]))
   return changes.flatMap(({ revision, events }) =>
     events.flatMap(({ kind, kv }) => {
@@ -100,22 +111,22 @@ function endedEarly({ leases, calls, changes, jumps }: Observed): string[] {
   )
 }
 
-function heldByTwo({ holds, jumps }: Observed): string[] {
-  const wrong: string[] = []
+function checkLocks({ holds, jumps }: Observed): string[] {
+  const violations: string[] = []
   const holders = new Map<string, Hold>()
   for (const hold of holds.toSorted((a, b) => a.from - b.from)) {
     const before = holders.get(hold.lock)
     const until = before && before.until - allowance(jumps, before.until)
     if (until !== undefined && until > hold.from && hold.until > hold.from)
-      wrong.push(`two clients held the same lock: ${show(before)} and ${show(hold)}`)
+      violations.push(`two clients held the same lock: ${show(before)} and ${show(hold)}`)
     if (hold.until > (before?.until ?? 0)) holders.set(hold.lock, hold)
   }
-  return wrong
+  return violations
 }
 
 const show = (change: unknown): string => JSON.stringify(change ?? 'nothing').slice(0, 300)
 
-interface Placed extends Call {
+interface MatchedCall extends Call {
   /** The revision that the call wrote, or 0 if unknown. */
   readonly at: number
 }
@@ -124,70 +135,71 @@ interface Placed extends Call {
  * Matches each change to the call that caused it. This tells the linearizability search where calls
  * with unknown outcomes belong, and directly detects duplicate and unrequested writes.
  */
-function place({ start, calls, changes }: Observed): {
-  readonly placed: readonly Placed[]
-  readonly strange: readonly string[]
+function matchChanges({ start, calls, changes }: Observed): {
+  readonly matched: readonly MatchedCall[]
+  readonly anomalies: readonly string[]
 } {
-  const strange: string[] = []
+  const anomalies: string[] = []
   const byValue = new Map<string, Call>()
   const byRevision = new Map<number, Call>()
   for (const call of calls) {
     for (const step of [...call.request.success, ...call.request.failure])
       if ('put' in step) byValue.set(step.value, call)
-    if (call.response !== null && writes(call.request, call.response))
+    if (call.response !== null && didWrite(call.request, call.response))
       byRevision.set(call.response.revision, call)
   }
   const deletions = calls
-    .filter(({ response, request }) => response === null && !puts(request))
+    .filter(({ response, request }) => response === null && !hasPut(request))
     .sort((a, b) => a.begin - b.begin)
   /**
    * Returns the earliest unmatched delete of `key` with an unknown outcome. If there are several,
    * the first one invoked can always be ordered first.
    */
-  const deletes = (key: string | undefined): Call | undefined => {
+  const takeDeletion = (key: string | undefined): Call | undefined => {
     const i = deletions.findIndex(({ request }) =>
       request.success.some((step) => 'delete' in step && step.delete === key),
     )
     return i < 0 ? undefined : deletions.splice(i, 1)[0]
   }
   const at = new Map<Call, number>()
-  const own: Placed[] = []
+  const internal: MatchedCall[] = []
   let last = start.revision
   for (const change of changes) {
     const { revision, events } = change
-    if (revision !== last + 1) strange.push(`revision ${last} is followed by ${revision}`)
+    if (revision !== last + 1) anomalies.push(`revision ${last} is followed by ${revision}`)
     last = revision
     const written = events.find(({ kind }) => kind === 'put')?.kv.value
     const call =
       byRevision.get(revision) ??
-      (written === undefined ? deletes(events[0]?.kv.key) : byValue.get(written))
+      (written === undefined ? takeDeletion(events[0]?.kv.key) : byValue.get(written))
     if (call !== undefined) {
       const before = at.get(call)
       if (before !== undefined)
-        strange.push(`applied twice, at revisions ${before} and ${revision}: ${show(call)}`)
+        anomalies.push(`applied twice, at revisions ${before} and ${revision}: ${show(call)}`)
       at.set(call, revision)
-    } else if (events.every(({ kv }) => OWN.test(kv.key))) own.push(ofCluster(change))
-    else strange.push(`no client requested ${show(change)}`)
+    } else if (events.every(({ kv }) => CLUSTER_KEYS.test(kv.key)))
+      internal.push(toInternalCall(change))
+    else anomalies.push(`no client requested ${show(change)}`)
   }
   for (const [revision, call] of byRevision)
-    if (at.get(call) !== revision) strange.push(`acknowledged write was lost: ${show(call)}`)
-  const placed = calls
+    if (at.get(call) !== revision) anomalies.push(`acknowledged write was lost: ${show(call)}`)
+  const matched = calls
     .map((call) => ({ ...call, at: at.get(call) ?? 0 }))
     // The list of changes is complete, so an unmatched call without a response had no effect.
     .filter(({ response, at }) => response !== null || at > 0)
-  return { placed: [...placed, ...own], strange }
+  return { matched: [...matched, ...internal], anomalies }
 }
 
-const puts = ({ success }: Request): boolean => success.some((step) => 'put' in step)
+const hasPut = ({ success }: Request): boolean => success.some((step) => 'put' in step)
 
-function writes(request: Request, { succeeded, results }: CallResponse): boolean {
+function didWrite(request: Request, { succeeded, results }: CallResponse): boolean {
   return (succeeded ? request.success : request.failure).some(
     (step, i) => 'put' in step || ('delete' in step && results[i]?.length !== 0),
   )
 }
 
 /** Represents a change that the cluster made itself as a call with an unknown outcome. */
-function ofCluster({ revision, events }: Change): Placed {
+function toInternalCall({ revision, events }: Change): MatchedCall {
   const stepOf = ({ kind, kv }: Event): Step =>
     kind === 'put' ? { put: kv.key, value: kv.value } : { delete: kv.key }
   const request = { compare: [], success: events.map(stepOf), failure: [] }
@@ -199,16 +211,16 @@ interface Verdict {
   readonly near: readonly Call[]
 }
 
-async function linearizable(
+async function checkLinearizability(
   checker: string,
   start: State,
-  calls: readonly Placed[],
+  calls: readonly MatchedCall[],
 ): Promise<readonly string[]> {
   const child = spawn(checker, { stdio: ['pipe', 'pipe', 'inherit'] })
   child.stdin.on('error', () => {})
-  child.stdin.end(JSON.stringify({ start, calls, seconds: THINK_S }))
+  child.stdin.end(JSON.stringify({ start, calls, seconds: CHECK_TIMEOUT_S }))
   const { verdict, near } = JSON.parse(await text(child.stdout)) as Verdict
   if (verdict === 'Ok') return []
-  if (verdict === 'Unknown') return [`Porcupine reached no verdict within ${THINK_S} s`]
+  if (verdict === 'Unknown') return [`Porcupine reached no verdict within ${CHECK_TIMEOUT_S} s`]
   return [`not linearizable, near ${near.map(show).join('\n    ')}`]
 }

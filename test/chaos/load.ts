@@ -3,7 +3,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Prng } from '../harness/prng.ts'
-import { ask, Refused, stateOf } from './api.ts'
+import { DefiniteFailure, executeTxn, fetchState } from './api.ts'
 import type { Call, CallResponse, Request, State, Step } from './history.ts'
 
 const KEYS = 8
@@ -11,14 +11,14 @@ export const PREFIX = 'kv/'
 const PREFIX_END = 'kv0'
 const RESPONSE_MS = 3000
 const THINK_MS = 25
-const AGAIN_MS = 20
+const RETRY_MS = 20
 /**
  * The fraction of iterations that add a serializable read, the fraction of requests that have an
  * idempotency key, and the maximum number of attempts for such a request.
  */
-const SERIALIZABLE = 0.1
-const NAMED = 0.3
-const TRIES = 10
+const SERIALIZABLE_RATE = 0.1
+const IDEMPOTENT_RATE = 0.3
+const MAX_ATTEMPTS = 10
 
 /** Runs the key-value clients and records their operations. */
 export class Load {
@@ -27,24 +27,24 @@ export class Load {
   readonly progress: number[] = []
   /** The results of serializable reads. */
   readonly states: State[] = []
-  readonly #doors: readonly string[]
-  readonly #takesNames: boolean
+  readonly #endpoints: readonly string[]
+  readonly #supportsIdempotency: boolean
   readonly #stopped = new AbortController()
   #running: Promise<unknown> = Promise.resolve()
 
   /** If `supportsIdempotency` is set, some requests carry an idempotency key and are retried. */
-  constructor(doors: readonly string[], takesNames: boolean) {
-    this.#doors = doors
-    this.#takesNames = takesNames
+  constructor(endpoints: readonly string[], supportsIdempotency: boolean) {
+    this.#endpoints = endpoints
+    this.#supportsIdempotency = supportsIdempotency
   }
 
   /** `round` must be unique among the loads on this cluster. */
   start(clients: number, round: number, seed: string): void {
-    const one = (_: unknown, i: number) => {
+    const runClient = (_: unknown, i: number) => {
       const name = `${round}.${i}`
       return this.#client(name, i, new Prng(BigInt(seed), `client ${name}`))
     }
-    this.#running = Promise.all(Array.from({ length: clients }, one))
+    this.#running = Promise.all(Array.from({ length: clients }, runClient))
   }
 
   async stop(): Promise<void> {
@@ -52,13 +52,14 @@ export class Load {
     await this.#running
   }
 
-  async #client(name: string, door: number, prng: Prng): Promise<void> {
+  async #client(name: string, firstIndex: number, prng: Prng): Promise<void> {
     const known = new Map<string, number>()
-    for (let turn = 0, at = door; !this.#stopped.signal.aborted; turn++) {
-      if (prng.chance(SERIALIZABLE)) await this.#look(this.#door(at))
-      const request = draw(prng, `${name}.${turn}`, known)
-      const id = this.#takesNames && prng.chance(NAMED) ? hexOf(prng) : undefined
-      const response = await this.ask(name, at, request, id)
+    for (let iteration = 0, at = firstIndex; !this.#stopped.signal.aborted; iteration++) {
+      if (prng.chance(SERIALIZABLE_RATE)) await this.#readLocalState(this.#endpoint(at))
+      const request = drawRequest(prng, `${name}.${iteration}`, known)
+      const id =
+        this.#supportsIdempotency && prng.chance(IDEMPOTENT_RATE) ? randomHex(prng) : undefined
+      const response = await this.invoke(name, at, request, id)
       for (const { key, mod } of response?.results.flat() ?? []) known.set(key, mod)
       // Fail over to the next member.
       if (response === null) at++
@@ -66,13 +67,13 @@ export class Load {
     }
   }
 
-  #door(at: number): string {
-    return this.#doors[at % this.#doors.length] ?? ''
+  #endpoint(at: number): string {
+    return this.#endpoints[at % this.#endpoints.length] ?? ''
   }
 
   /** Records one member's local state with a serializable read. */
-  async #look(door: string): Promise<void> {
-    const state = await stateOf(door, RESPONSE_MS, true).catch(() => null)
+  async #readLocalState(endpoint: string): Promise<void> {
+    const state = await fetchState(endpoint, RESPONSE_MS, true).catch(() => null)
     if (state !== null) this.states.push(state)
   }
 
@@ -81,22 +82,26 @@ export class Load {
    * idempotency key `id`, the request is retried on successive members and still counts as one
    * call.
    */
-  async ask(
+  async invoke(
     client: string,
-    door: number,
+    index: number,
     request: Request,
     id?: string,
   ): Promise<CallResponse | null> {
     const begin = performance.now()
     const headers = id === undefined ? {} : { 'quorate-request-id': id }
     let response: CallResponse | null = null
-    for (let tries = 0; response === null && tries < (id === undefined ? 1 : TRIES); tries++) {
+    for (
+      let attempt = 0;
+      response === null && attempt < (id === undefined ? 1 : MAX_ATTEMPTS);
+      attempt++
+    ) {
       try {
-        response = await ask(this.#door(door + tries), request, RESPONSE_MS, headers)
+        response = await executeTxn(this.#endpoint(index + attempt), request, RESPONSE_MS, headers)
       } catch (error) {
         // A failure is definite only on the first attempt, since an earlier one may have succeeded.
-        if (tries === 0 && error instanceof Refused) return null
-        await sleep(AGAIN_MS)
+        if (attempt === 0 && error instanceof DefiniteFailure) return null
+        await sleep(RETRY_MS)
       }
     }
     const end = performance.now()
@@ -108,12 +113,12 @@ export class Load {
   }
 }
 
-function hexOf(prng: Prng): string {
+function randomHex(prng: Prng): string {
   return Buffer.from(prng.bytes(16)).toString('hex')
 }
 
 /** Draws a random request. Every value is unique, so it identifies the call that wrote it. */
-function draw(prng: Prng, value: string, known: ReadonlyMap<string, number>): Request {
+function drawRequest(prng: Prng, value: string, known: ReadonlyMap<string, number>): Request {
   const [a = '', b = ''] = prng
     .shuffle(Array.from({ length: KEYS }, (_, i) => `${PREFIX}${i}`))
     .slice(0, 2)

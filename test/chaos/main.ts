@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { KINDS, type Kind } from './faults.ts'
-import { judge } from './judge.ts'
+import { FAULT_KINDS, type FaultKind } from './faults.ts'
+import { checkHistory } from './judge.ts'
 import { PLANTED } from './planted.ts'
 import { buildQuorate, findEtcd } from './programs.ts'
 import { type Result, run } from './run.ts'
@@ -50,12 +50,12 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
 const checker = buildChecker()
 let passed = 0
 let failed = 0
-for (const [what, observed, isRight = false] of PLANTED) {
-  const found = await judge(checker, observed)
-  if ((found.length === 0) === isRight) passed++
+for (const [description, observed, isValid = false] of PLANTED) {
+  const found = await checkHistory(checker, observed)
+  if ((found.length === 0) === isValid) passed++
   else {
     failed++
-    console.log(`checker self-test failed: ${what}: ${found.join() || 'not detected'}`)
+    console.log(`checker self-test failed: ${description}: ${found.join() || 'not detected'}`)
   }
 }
 
@@ -73,7 +73,7 @@ if (values.etcd !== undefined) {
   for await (const result of run(findEtcd(values.etcd), options)) results.set('etcd', result)
 }
 process.stdout.write(tableOf([...results]))
-for (const [, { faults, violations }] of results) {
+for (const [, { nemesis: faults, violations }] of results) {
   passed += faults.length
   failed += violations.length
 }
@@ -82,17 +82,17 @@ else rmSync(dir, { recursive: true, force: true })
 console.log(`${passed} passed, ${failed} failed`)
 process.exit(failed === 0 ? 0 : 1)
 
-function readKinds(names: string | undefined): readonly Kind[] {
-  if (names === undefined) return KINDS
-  const wanted = names.split(',')
-  const unknown = wanted.find((name) => !KINDS.some((kind) => kind.name === name))
+function readKinds(names: string | undefined): readonly FaultKind[] {
+  if (names === undefined) return FAULT_KINDS
+  const requested = names.split(',')
+  const unknown = requested.find((name) => !FAULT_KINDS.some((kind) => kind.name === name))
   if (unknown !== undefined) {
     console.log(
-      `unknown fault "${unknown}". Valid faults: ${KINDS.map(({ name }) => name).join(', ')}`,
+      `unknown fault "${unknown}". Valid faults: ${FAULT_KINDS.map(({ name }) => name).join(', ')}`,
     )
     process.exit(1)
   }
-  return KINDS.filter(({ name }) => wanted.includes(name))
+  return FAULT_KINDS.filter(({ name }) => requested.includes(name))
 }
 
 /** Builds the linearizability checker, a Go program that uses Porcupine. */

@@ -5,7 +5,7 @@ import type { Observed } from './judge.ts'
 const kv = (key: string, value: string, mod: number, version = 1): Kv => {
   return { key, value, create: mod - version + 1, mod, version }
 }
-const one = (step: Step): Request => ({ compare: [], success: [step], failure: [] })
+const singleStep = (step: Step): Request => ({ compare: [], success: [step], failure: [] })
 
 /** Builds a call that runs from `begin` to `end`. A null `revision` means an unknown outcome. */
 function call(
@@ -16,7 +16,7 @@ function call(
   ...kvs: Kv[]
 ): Call {
   const response = revision === null ? null : { revision, succeeded: true, results: [kvs] }
-  return { client, request: one(step), begin, end, response }
+  return { client, request: singleStep(step), begin, end, response }
 }
 
 const put = (revision: number, written: Kv): Change => {
@@ -46,7 +46,7 @@ const CALLS: readonly Call[] = [
   call('x', [11, 12], { delete: 'a' }, 5, A2),
   call('y', [13, 14], { get: 'a' }, 5),
 ]
-const RIGHT: Observed = {
+const VALID: Observed = {
   start: { revision: 1, kvs: [] },
   calls: CALLS,
   changes: CHANGES,
@@ -61,36 +61,36 @@ const RIGHT: Observed = {
   jumps: [],
 }
 
-function heard(...changes: (Change | undefined)[]): Observed {
-  const told = changes.filter((change) => change !== undefined)
-  return { ...RIGHT, watches: [{ name: 'a watch', changes: told }] }
+function withWatch(...changes: (Change | undefined)[]): Observed {
+  const received = changes.filter((change) => change !== undefined)
+  return { ...VALID, watches: [{ name: 'a watch', changes: received }] }
 }
 
 const [first, second, third, fourth] = CHANGES
 
 export const PLANTED: readonly (readonly [name: string, observed: Observed, isValid?: true])[] = [
-  ['a valid history', RIGHT, true],
-  ['a stale read', { ...RIGHT, calls: [...CALLS, call('z', [15, 16], { get: 'a' }, 3, A2)] }],
+  ['a valid history', VALID, true],
+  ['a stale read', { ...VALID, calls: [...CALLS, call('z', [15, 16], { get: 'a' }, 3, A2)] }],
   [
     'a read of a deleted value',
-    { ...RIGHT, calls: [...CALLS, call('z', [15, 16], { get: 'a' }, 5, A2)] },
+    { ...VALID, calls: [...CALLS, call('z', [15, 16], { get: 'a' }, 5, A2)] },
   ],
   [
     'a lost acknowledged write',
-    { ...RIGHT, calls: [...CALLS, call('z', [15, 16], { put: 'c', value: 'lost' }, 6)] },
+    { ...VALID, calls: [...CALLS, call('z', [15, 16], { put: 'c', value: 'lost' }, 6)] },
   ],
-  ['a write applied twice', { ...RIGHT, changes: [...CHANGES, put(6, kv('b', 'unknown', 6, 2))] }],
+  ['a write applied twice', { ...VALID, changes: [...CHANGES, put(6, kv('b', 'unknown', 6, 2))] }],
   [
     'a write that no client requested',
-    { ...RIGHT, changes: [...CHANGES, put(6, kv('c', '?', 6))] },
+    { ...VALID, changes: [...CHANGES, put(6, kv('c', '?', 6))] },
   ],
-  ['a member with a state that never existed', { ...RIGHT, states: [{ revision: 4, kvs: [A2] }] }],
-  ['a lease that expires early', { ...RIGHT, leases: [{ key: 'a', begin: 0, until: 13 }] }],
+  ['a member with a state that never existed', { ...VALID, states: [{ revision: 4, kvs: [A2] }] }],
+  ['a lease that expires early', { ...VALID, leases: [{ key: 'a', begin: 0, until: 13 }] }],
   [
     'a lock held by two clients',
-    { ...RIGHT, holds: [...RIGHT.holds, { lock: 'l', client: 'z', from: 8, until: 10 }] },
+    { ...VALID, holds: [...VALID.holds, { lock: 'l', client: 'z', from: 8, until: 10 }] },
   ],
-  ['a watch that misses an event', heard(first, third, fourth)],
-  ['a watch that receives an event twice', heard(first, second, second, third)],
-  ['a watch that receives events out of order', heard(first, third, second)],
+  ['a watch that misses an event', withWatch(first, third, fourth)],
+  ['a watch that receives an event twice', withWatch(first, second, second, third)],
+  ['a watch that receives events out of order', withWatch(first, third, second)],
 ]

@@ -20,17 +20,17 @@ export function buildQuorate(dir: string): Program {
   return { name: 'quorate', command, hasShim: true, restore }
 }
 
-export function findEtcd(from: string): Program {
-  const restore: Program['restore'] = (file, { name, peer }, into) => {
+export function findEtcd(binDir: string): Program {
+  const restore: Program['restore'] = (file, { name, peer }, dataRoot) => {
     const cluster = ['--name', name, '--initial-cluster', `${name}=${urlAt(peer)}`]
     const advertised = ['--initial-advertise-peer-urls', urlAt(peer)]
-    const where = ['--data-dir', join(into, name), ...cluster, ...advertised]
-    execFileSync(join(from, 'etcdutl'), ['snapshot', 'restore', file, ...where], {
+    const flags = ['--data-dir', join(dataRoot, name), ...cluster, ...advertised]
+    execFileSync(join(binDir, 'etcdutl'), ['snapshot', 'restore', file, ...flags], {
       stdio: 'ignore',
     })
     return []
   }
-  return { name: 'etcd', command: [join(from, 'etcd')], hasShim: false, restore }
+  return { name: 'etcd', command: [join(binDir, 'etcd')], hasShim: false, restore }
 }
 
 /** Compiles shim.c and makes workerd preload it. */

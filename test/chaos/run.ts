@@ -2,12 +2,12 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { compact, hashOf, stateOf } from './api.ts'
+import { compact, fetchHash, fetchState } from './api.ts'
 import { Cluster, type Program } from './cluster.ts'
-import { CLOCK_AHEAD, type Fault, Faults, type Kind } from './faults.ts'
+import { CLOCK_AHEAD, type Fault, type FaultKind, Nemesis } from './faults.ts'
 import type { Change } from './history.ts'
 import { Holders } from './holders.ts'
-import { judge } from './judge.ts'
+import { checkHistory } from './judge.ts'
 import { Load } from './load.ts'
 import { checkSnapshot, takeSnapshot } from './snapshots.ts'
 import { changesAt, Watches } from './watches.ts'
@@ -16,9 +16,9 @@ const MEMBERS = 3
 const CLIENTS = 9
 const HOLDERS = 4
 /** Small enough for Porcupine to check a round in a second or two. */
-const FAULTS_A_ROUND = 50
+const FAULTS_PER_ROUND = 50
 /** The recovery timeout. On an idle machine, a healed cluster makes progress within seconds. */
-const HEALED_MS = 60_000
+const RECOVERY_TIMEOUT_MS = 60_000
 const RESPONSE_MS = 30_000
 
 export interface Options {
@@ -26,13 +26,13 @@ export interface Options {
   readonly faults: number
   readonly minutes: number
   /** The kinds of faults to inject. */
-  readonly only: readonly Kind[]
+  readonly only: readonly FaultKind[]
   readonly checker: string
   readonly dir: string
 }
 
 export interface Result {
-  readonly faults: readonly Fault[]
+  readonly nemesis: readonly Fault[]
   readonly calls: number
   /** The number of calls with an unknown outcome. */
   readonly unknown: number
@@ -51,28 +51,29 @@ export async function* run(program: Program, options: Options): AsyncGenerator<R
   const end = performance.now() + options.minutes * 60_000
   const rounds: Result[] = []
   try {
-    let left = options.faults
-    while (left > 0 && performance.now() < end) {
-      const count = Math.min(left, FAULTS_A_ROUND)
-      const round = await oneRound(cluster, rounds.length, count, options)
+    let remaining = options.faults
+    while (remaining > 0 && performance.now() < end) {
+      const count = Math.min(remaining, FAULTS_PER_ROUND)
+      const round = await runRound(cluster, rounds.length, count, options)
       rounds.push(round)
-      left -= count
+      remaining -= count
       const { calls, violations } = round
       console.log(
-        `${program.name}: round ${rounds.length}, ${round.faults.length} faults, ${calls} calls, ${violations.length} violations`,
+        `${program.name}: round ${rounds.length}, ${round.nemesis.length} faults, ${calls} calls, ${violations.length} violations`,
       )
       for (const violation of violations) console.log(`VIOLATION ${violation}`)
-      yield totalOf(rounds)
+      yield sumRounds(rounds)
     }
   } finally {
     await cluster.end()
   }
 }
 
-function totalOf(rounds: readonly Result[]): Result {
-  const sum = (of: (round: Result) => number) => rounds.reduce((all, round) => all + of(round), 0)
+function sumRounds(rounds: readonly Result[]): Result {
+  const sum = (select: (round: Result) => number) =>
+    rounds.reduce((total, round) => total + select(round), 0)
   return {
-    faults: rounds.flatMap(({ faults }) => faults),
+    nemesis: rounds.flatMap(({ nemesis: faults }) => faults),
     calls: sum(({ calls }) => calls),
     unknown: sum(({ unknown }) => unknown),
     progress: rounds.flatMap(({ progress }) => progress),
@@ -83,44 +84,44 @@ function totalOf(rounds: readonly Result[]): Result {
   }
 }
 
-async function oneRound(
+async function runRound(
   cluster: Cluster,
   round: number,
   count: number,
   { checker, dir, only, seed }: Options,
 ): Promise<Result> {
-  const doors = cluster.members.map(({ url }) => url)
-  const [door = ''] = doors
-  const start = await stateOf(door, RESPONSE_MS)
-  if (start.revision > 1) await compact(door, start.revision, RESPONSE_MS)
-  const load = new Load(doors, cluster.program.name === 'quorate')
+  const endpoints = cluster.members.map(({ url }) => url)
+  const [endpoint = ''] = endpoints
+  const start = await fetchState(endpoint, RESPONSE_MS)
+  if (start.revision > 1) await compact(endpoint, start.revision, RESPONSE_MS)
+  const load = new Load(endpoints, cluster.program.name === 'quorate')
   const watches = new Watches()
-  watches.start(doors, MEMBERS, start.revision + 1)
+  watches.start(endpoints, MEMBERS, start.revision + 1)
   load.start(CLIENTS, round, seed)
-  const holders = new Holders(doors, load)
+  const holders = new Holders(endpoints, load)
   holders.start(HOLDERS, round, seed)
-  const faults = new Faults(cluster, only, seed)
+  const nemesis = new Nemesis(cluster, only, seed)
   let snapshot: Promise<Buffer | null> = Promise.resolve(null)
   for (let i = 0; i < count; i++) {
-    if (i === count >> 1) snapshot = takeSnapshot(doors)
-    await faults.next(round * FAULTS_A_ROUND + i)
+    if (i === count >> 1) snapshot = takeSnapshot(endpoints)
+    await nemesis.next(round * FAULTS_PER_ROUND + i)
   }
-  await faults.end()
+  await nemesis.end()
 
-  const { violations } = faults
+  const { violations } = nemesis
   const healed = performance.now()
-  const goesOn = () => (load.progress.at(-1) ?? 0) > healed
-  while (!goesOn() && performance.now() < healed + HEALED_MS) await sleep(10)
-  if (!goesOn())
-    violations.push(`no write succeeded within ${HEALED_MS / 1000} s of the last fault`)
+  const hasRecovered = () => (load.progress.at(-1) ?? 0) > healed
+  while (!hasRecovered() && performance.now() < healed + RECOVERY_TIMEOUT_MS) await sleep(10)
+  if (!hasRecovered())
+    violations.push(`no write succeeded within ${RECOVERY_TIMEOUT_MS / 1000} s of the last fault`)
   const recovery = (load.progress.find((at) => at > healed) ?? Infinity) - healed
-  const ill = await cluster.ill(HEALED_MS)
+  const unhealthy = await cluster.waitForHealth(RECOVERY_TIMEOUT_MS)
   await Promise.all([load.stop(), holders.stop()])
   const { calls, progress } = load
   const unknown = calls.filter(({ response }) => response === null).length
   const { leases, holds } = holders
   const result = {
-    faults: faults.done,
+    nemesis: nemesis.done,
     calls: calls.length,
     unknown,
     progress: [progress],
@@ -128,22 +129,22 @@ async function oneRound(
     locks: holds.length,
     recovery,
   }
-  if (ill.length > 0) {
-    for (const { name, processes } of ill)
+  if (unhealthy.length > 0) {
+    for (const { name, processes } of unhealthy)
       violations.push(
-        `${name} is still unhealthy ${HEALED_MS / 1000} s after the last fault: ${processes}`,
+        `${name} is still unhealthy ${RECOVERY_TIMEOUT_MS / 1000} s after the last fault: ${processes}`,
       )
     await watches.stop()
     return { ...result, violations }
   }
 
-  const { revision } = await stateOf(door, RESPONSE_MS)
-  const changes = await changesOfAll(cluster, start.revision + 1, revision, violations)
+  const { revision } = await fetchState(endpoint, RESPONSE_MS)
+  const changes = await fetchAllChanges(cluster, start.revision + 1, revision, violations)
   await watches.stop()
-  const jumps = faults.done.flatMap(({ kind, begin }) => (kind === CLOCK_AHEAD ? [begin] : []))
+  const jumps = nemesis.done.flatMap(({ kind, begin }) => (kind === CLOCK_AHEAD ? [begin] : []))
   const { states } = load
   const observed = { start, calls, changes, watches: watches.heard, states, leases, holds, jumps }
-  violations.push(...(await judge(checker, observed)))
+  violations.push(...(await checkHistory(checker, observed)))
   const { program } = cluster
   violations.push(...(await checkSnapshot(program, dir, await snapshot, start, changes)))
   if (violations.length > 0)
@@ -152,7 +153,7 @@ async function oneRound(
 }
 
 /** Reads the changes in a revision range from every member. Any difference is a violation. */
-async function changesOfAll(
+async function fetchAllChanges(
   { members }: Cluster,
   from: number,
   to: number,
@@ -162,7 +163,7 @@ async function changesOfAll(
     members.map(async ({ name, url }) => ({
       name,
       changes: await changesAt(url, from, to),
-      hash: await hashOf(url, to, RESPONSE_MS),
+      hash: await fetchHash(url, to, RESPONSE_MS),
     })),
   )
   for (const { name, changes, hash } of others) {

@@ -2,22 +2,22 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { snapshotOf, stateOf } from './api.ts'
+import { fetchSnapshot, fetchState } from './api.ts'
 import { Cluster, type Program } from './cluster.ts'
 import { type Change, type Kv, type State, stateAfter } from './history.ts'
 import { PREFIX } from './load.ts'
 
 const RESPONSE_MS = 30_000
-const AGAIN_MS = 200
-const TRIES = 50
+const RETRY_MS = 200
+const MAX_ATTEMPTS = 50
 
 /** Returns a snapshot from the first member that provides one, or null if all attempts fail. */
-export async function takeSnapshot(doors: readonly string[]): Promise<Buffer | null> {
-  for (let i = 0; i < TRIES; i++) {
+export async function takeSnapshot(endpoints: readonly string[]): Promise<Buffer | null> {
+  for (let i = 0; i < MAX_ATTEMPTS; i++) {
     try {
-      return await snapshotOf(doors[i % doors.length] ?? '', RESPONSE_MS)
+      return await fetchSnapshot(endpoints[i % endpoints.length] ?? '', RESPONSE_MS)
     } catch {
-      await sleep(AGAIN_MS)
+      await sleep(RETRY_MS)
     }
   }
   return null
@@ -32,19 +32,19 @@ export async function checkSnapshot(
   changes: readonly Change[],
 ): Promise<readonly string[]> {
   if (snapshot === null) return ['no member provided a snapshot']
-  const place = join(dir, 'restored')
-  rmSync(place, { recursive: true, force: true })
+  const restoreDir = join(dir, 'restored')
+  rmSync(restoreDir, { recursive: true, force: true })
   const file = join(dir, 'snapshot.db')
   writeFileSync(file, snapshot)
-  const cluster = await Cluster.restore(program, place, file)
-  const restored = await stateOf(cluster.members[0]?.url ?? '', RESPONSE_MS)
+  const cluster = await Cluster.restore(program, restoreDir, file)
+  const restored = await fetchState(cluster.members[0]?.url ?? '', RESPONSE_MS)
   await cluster.end()
   // Ignore leased keys, which may have expired since the restore.
-  const shown = (kvs: readonly Kv[]) =>
+  const serialize = (kvs: readonly Kv[]) =>
     JSON.stringify(kvs.filter(({ key }) => key.startsWith(PREFIX)))
-  const found = shown(restored.kvs)
-  const isRight = [0, ...changes.map((_, i) => i + 1)].some(
-    (count) => shown(stateAfter(start, changes.slice(0, count)).kvs) === found,
+  const found = serialize(restored.kvs)
+  const isValid = [0, ...changes.map((_, i) => i + 1)].some(
+    (count) => serialize(stateAfter(start, changes.slice(0, count)).kvs) === found,
   )
-  return isRight ? [] : [`the snapshot matches no revision in the history: ${found}`]
+  return isValid ? [] : [`the snapshot matches no revision in the history: ${found}`]
 }

@@ -9,7 +9,7 @@ interface Row {
   silence: number
 }
 
-function rowsOf({ faults, progress }: Result): ReadonlyMap<string, Row> {
+function rowsOf({ nemesis: faults, progress }: Result): ReadonlyMap<string, Row> {
   const rows = new Map<string, Row>()
   const rowOf = (kind: string): Row => {
     const row = rows.get(kind) ?? { times: 0, silence: 0 }
@@ -60,7 +60,7 @@ export function tableOf(results: readonly (readonly [name: string, result: Resul
       ),
     ),
     total('first write when healed', ({ recovery }) => seconds(recovery)),
-    total('faults', ({ faults }) => faults.length),
+    total('faults', ({ nemesis: faults }) => faults.length),
     total('calls', ({ calls }) => calls),
     total('of unknown fate', ({ unknown }) => unknown),
     total('leases', ({ leases }) => leases),
