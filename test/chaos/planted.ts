@@ -1,6 +1,7 @@
 /** Self-tests for the checker: one valid history, and histories with one violation each. */
+
+import type { Observed } from './checker.ts'
 import type { Call, Change, Kv, Request, Step } from './history.ts'
-import type { Observed } from './judge.ts'
 
 const kv = (key: string, value: string, mod: number, version = 1): Kv => {
   return { key, value, create: mod - version + 1, mod, version }
