@@ -1,4 +1,4 @@
-/** Bytes as base64 and back: standard, padded. */
+/** Standard base64 encoding, with padding. */
 
 export function base64(bytes: Uint8Array): string {
   let text = ''
@@ -6,7 +6,7 @@ export function base64(bytes: Uint8Array): string {
   return btoa(text)
 }
 
-/** Throws where the text is no base64; its padding may be missing. */
+/** Decodes base64, with or without padding. Throws if the text is invalid. */
 export function bytesOfBase64(text: string): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(atob(text), (c) => c.charCodeAt(0))
 }

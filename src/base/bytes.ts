@@ -1,15 +1,18 @@
-/** Bytes: compared, joined, read as text. */
+/** Helpers for comparing, concatenating and decoding byte arrays. */
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true, fatal: false })
 
 /**
- * The bytes read as UTF-8, with every character kept: a name that begins with U+FEFF (a byte order
- * mark) differs from the name without it.
+ * Decodes UTF-8 without stripping a byte order mark, so a name that starts with U+FEFF stays
+ * distinct from the same name without it.
  */
 export function textOf(bytes: Uint8Array): string {
   return utf8.decode(bytes)
 }
 
-/** < 0, 0, > 0 as `a` sorts before, with or after `b`. */
+/**
+ * Compares lexicographically. The result is negative if a < b, zero if a = b, and positive if a >
+ * b.
+ */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const n = Math.min(a.length, b.length)
   for (let i = 0; i < n; i++) {
@@ -19,21 +22,21 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   return a.length - b.length
 }
 
-/** Not in constant time, so it must not compare secrets. */
+/** Reports whether two arrays are equal. Not constant-time, so do not use it for secrets. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false
   for (let i = a.length - 1; i >= 0; i--) if (a[i] !== b[i]) return false
   return true
 }
 
-/** The key right after `key`: no key sorts between. */
+/** Returns the smallest key that is greater than `key`. */
 export function successor(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1)
   next.set(key)
   return next
 }
 
-/** All pieces in one, copied. */
+/** Copies the chunks into one new array. */
 export function concat(chunks: readonly Uint8Array[]): Uint8Array {
   let length = 0
   for (const chunk of chunks) length += chunk.length

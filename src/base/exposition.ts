@@ -1,7 +1,4 @@
-/**
- * Prometheus' text format 0.0.4: what a family is, and how it is written. Pure: its callers keep
- * the numbers.
- */
+/** Metric types and an encoder for the Prometheus text format 0.0.4. Callers own the values. */
 
 export type Labels = Readonly<Record<string, string>>
 
@@ -10,7 +7,7 @@ export interface Sample {
   readonly value: number
 }
 
-/** One family: everything under one name. */
+/** A metric family: all time series that share a name. */
 export interface Family {
   readonly name: string
   readonly help: string
@@ -21,20 +18,22 @@ export interface Family {
   readonly histograms: readonly { readonly labels: Labels; readonly histogram: Histogram }[]
 }
 
-/** `n` upper bounds, each `factor` times the one before (Go's ExponentialBuckets). */
+/**
+ * Returns `n` bucket bounds, each `factor` times the previous one, like Go's ExponentialBuckets.
+ */
 export function exponential(first: number, factor: number, n: number): readonly number[] {
   return Array.from({ length: n }, (_, i) => Number((first * factor ** i).toPrecision(12)))
 }
 
-/** Guards how many values fell below each bound. */
+/** Counts observations in buckets with fixed upper bounds. */
 export class Histogram {
   readonly bounds: readonly number[]
-  /** Values in each bucket, not summed up. The last bucket is for values above all bounds. */
+  /** The non-cumulative count of each bucket. The last one is the +Inf bucket. */
   readonly #counts: number[]
   #sum = 0
   #count = 0
 
-  /** `bounds` ascend. */
+  /** `bounds` must be in ascending order. */
   constructor(bounds: readonly number[]) {
     this.bounds = bounds
     this.#counts = new Array<number>(bounds.length + 1).fill(0)
@@ -56,7 +55,7 @@ export class Histogram {
     this.#count++
   }
 
-  /** How many values were at most each bound; the last number counts all values. */
+  /** Returns the cumulative count for each bound, followed by the total count. */
   cumulative(): number[] {
     let sum = 0
     return this.#counts.map((n) => {
@@ -84,10 +83,7 @@ export function histogram(
   return { name, help, type: 'histogram', samples: [], histograms }
 }
 
-/**
- * The text of all families, as `/metrics` answers it. A family without samples is described as
- * well.
- */
+/** Encodes the body of `/metrics`. Families without samples still get HELP and TYPE lines. */
 export function expose(families: readonly Family[]): string {
   const lines: string[] = []
   for (const { name, help, type, samples, histograms } of families) {

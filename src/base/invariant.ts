@@ -1,28 +1,29 @@
 /**
- * Invariants are asserted in production: a member that finds one broken ends its life before it
- * writes or sends anything that follows from it. The throw aborts its whole turn.
+ * Assertions that stay enabled in production. A violation throws and aborts the whole turn, so the
+ * member restarts before it can persist or send anything based on the bad state.
  */
 type Fact = number | bigint | string
 
-/** A broken invariant: a mistake in this code, or rows that this code did not write. */
+/** An invariant violation, caused by a bug or by stored data that this code did not write. */
 export class InvariantError extends Error {
   constructor(text: string, a?: Fact, b?: Fact) {
     const facts = a === undefined ? '' : b === undefined ? ` (${a})` : ` (${a}, ${b})`
-    super(`invariant broken: ${text}${facts}`)
+    super(`invariant violated: ${text}${facts}`)
     this.name = 'InvariantError'
   }
 }
 
 /**
- * `text` says what must hold, `a` and `b` what was found. Throws InvariantError where it does not.
+ * Throws an InvariantError unless `condition` is true. `text` states the invariant, and `a` and `b`
+ * are the observed values.
  */
 export function invariant(holds: boolean, text: string, a?: Fact, b?: Fact): asserts holds {
   if (!holds) broken(text, a, b)
 }
 
 /**
- * Throws InvariantError for a condition that was tested already. So the text, which says what was
- * found, is made only when it is needed.
+ * Throws an InvariantError unconditionally. Use it after an explicit check to avoid building an
+ * expensive message on the success path.
  */
 export function broken(text: string, a?: Fact, b?: Fact): never {
   throw new InvariantError(text, a, b)

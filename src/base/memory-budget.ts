@@ -33,7 +33,7 @@ const NEWCOMER_SHARE = { principal: 8, cluster: 64 }
 /** A waiter polls, because one request cannot reliably wake another. The interval doubles. */
 const FIRST_POLL_MS = 5
 const LONGEST_POLL_MS = 80
-/** A waiter that has not polled for this long was cancelled, and loses its priority. */
+/** A waiter that has not polled for this long is assumed to be canceled, and loses its priority. */
 const WAITER_LOST_MS = 250
 /** Minimum time between two searches that find too little to evict. A search is O(n). */
 const SEARCH_INTERVAL_MS = 100
@@ -184,7 +184,7 @@ class Ledger {
     return Math.max(0, 0.75 * this.#limit - this.used)
   }
 
-  /** Releases what discarded members hold, before it crowds out caches and other optional uses. */
+  /** Releases the reservations of discarded members before they crowd out caches. */
   reclaimDiscarded(): void {
     if (this.used < this.#limit / 4) return
     const now = this.clock.now()
@@ -223,7 +223,9 @@ class Ledger {
     if (this.#waiter?.entry === entry) this.#waiter = null
   }
 
-  /** What the entry's cluster and principal would hold if the entry had `bytes`. */
+  /**
+   * Returns the totals of the entry's cluster and principal if the entry were resized to `bytes`.
+   */
   #totals({ owner, bytes: before }: Entry, bytes: number): { cluster: number; principal: number } {
     const usage = this.#clusters.get(owner.cluster)
     return {
@@ -249,7 +251,9 @@ class Ledger {
     return this.#totals(entry, bytes)[level] >= this.#totals(waiter.entry, waiter.bytes)[level]
   }
 
-  /** Reclaims what was abandoned, then evicts the longest stalled until `entry` fits. */
+  /**
+   * Reclaims abandoned reservations, then evicts stalled ones, oldest first, until `entry` fits.
+   */
   #evictFor(entry: Entry, bytes: number): boolean {
     const now = this.clock.now()
     if (Math.abs(now - this.#searchedAt) < SEARCH_INTERVAL_MS) return false

@@ -4,7 +4,7 @@ import ipaddr from 'ipaddr.js'
 /**
  * Returns the network of an address: the address itself for IPv4, and its /64 for IPv6, because one
  * customer can choose the other 64 bits. A suffix after a space (the zone of a calling Worker) is
- * kept. A text that is not an address is a network of its own.
+ * kept. A string that is not an address is returned unchanged.
  */
 export function networkOf(caller: string): string {
   const [address = '', suffix] = caller.split(' ', 2)
@@ -15,12 +15,12 @@ export function networkOf(caller: string): string {
   return suffix === undefined ? network : `${network} ${suffix}`
 }
 
-/** 48 bits of IPv6: one site has them, and has many networks in them. */
+/** Captures the /48 prefix of an IPv6 network. A site typically owns a /48, and so many /64s. */
 const SITE = /^((?:[0-9a-f]+:){3})[0-9a-f]+::\/64$/
 
 /**
- * The site of a network; null: it belongs to none. The Workers of one zone are no part of a site,
- * since all zones share its addresses.
+ * Returns the /48 that contains `network`, or null if there is none. Networks with a Worker zone
+ * suffix have no site, because all zones share the same addresses.
  */
 export function siteOf(network: string): string | null {
   const groups = SITE.exec(network)?.[1]

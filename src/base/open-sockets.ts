@@ -1,9 +1,9 @@
-/** How many sockets one holder takes: in all, and per network for callers without an identity. */
+/** Limits on open sockets: in total, and per network for unauthenticated clients. */
 import { Code, EtcdError } from '../errors.ts'
 
 /**
- * Guards the counts of sockets. The network is null for a caller that has shown an identity, and
- * where it is unknown.
+ * Counts open sockets. Pass a null network if the client is authenticated or its address is
+ * unknown.
  */
 export class OpenSockets {
   readonly #most: number
@@ -16,29 +16,29 @@ export class OpenSockets {
     this.#mostOfNetwork = mostOfNetwork
   }
 
-  /** There is no room for another socket of any caller. */
+  /** Whether the total limit has been reached. */
   get full(): boolean {
     return this.#all >= this.#most
   }
 
-  /** Why another socket is refused; null: it is not. */
+  /** Returns the error to reject a new socket with, or null if it is within the limits. */
   rejection(network: string | null): EtcdError | null {
-    // Another member, or another isolate, may have room.
+    // Retryable, because another member or isolate may have capacity.
     if (this.full)
       return new EtcdError(
         Code.Unavailable,
-        'quorate: too many open sockets: try again, or close some',
+        'quorate: too many open sockets: close some, or retry later',
       )
     if (network === null || (this.#networks.get(network) ?? 0) < this.#mostOfNetwork) return null
     return new EtcdError(
       Code.ResourceExhausted,
-      'quorate: too many open sockets of this network: close some, or show a token',
+      'quorate: too many open sockets from this network: close some, or authenticate',
     )
   }
 
   /**
-   * Whether a holder that `add` counted has twice as many sockets as are free. One holder can take
-   * two thirds of all, and some always remain for a newcomer.
+   * Reports whether `holder` has at least twice as many sockets as are still free. This caps one
+   * holder at two thirds of the total and always leaves some for new clients.
    */
   hasUsedShare(holder: string): boolean {
     return (this.#networks.get(holder) ?? 0) >= 2 * (this.#most - this.#all)

@@ -1,6 +1,6 @@
 /**
- * gRPC's codes as HTTP's, and the error within a stream that has begun. The edge uses them, and so
- * do a member's own sockets.
+ * Maps gRPC errors to HTTP statuses, stream messages and WebSocket close codes. Shared by the edge
+ * and by the sockets that members serve directly.
  */
 import { Code, type EtcdError } from '../errors.ts'
 
@@ -24,12 +24,12 @@ const STATUS: Readonly<Record<Code, readonly [number, string]>> = {
   [Code.Unauthenticated]: [401, 'Unauthorized'],
 }
 
-/** The HTTP status of an answer with this code. */
+/** Returns the HTTP status for a gRPC code. */
 export function httpStatus(code: Code): number {
   return (STATUS[code] ?? STATUS[Code.Unknown])[0]
 }
 
-/** An error as gRPC writes it in Go, which etcd puts into the reason of a watch's end. */
+/** Formats an error the way grpc-go does. etcd uses this format for a watch's `cancel_reason`. */
 export function grpcText(error: EtcdError): string {
   const name = Object.entries(Code).find(([, code]) => code === error.code)?.[0] ?? 'Unknown'
   return `rpc error: code = ${name} desc = ${error.message}`
@@ -43,10 +43,10 @@ export function streamError(error: EtcdError): string {
   return `${JSON.stringify({ error: fields })}\n`
 }
 
-/** Close codes of WebSocket: policy violated, and try again later. */
+/** The WebSocket close codes "Policy Violation" and "Try Again Later". */
 const CLOSE_REFUSED = 1008
 const CLOSE_LATER = 1013
-/** A close reason holds 123 bytes, at up to three for a char. */
+/** A close reason is limited to 123 bytes, and a UTF-16 code unit takes up to three. */
 const MAX_REASON_CHARS = 40
 
 /** The WebSocket close code for a stream that ends with `error`. */
@@ -54,7 +54,7 @@ export function closeCode(error: EtcdError): number {
   return error.code === Code.Unavailable ? CLOSE_LATER : CLOSE_REFUSED
 }
 
-/** The error's text, as much of it as a close can hold. */
+/** Returns the error message, truncated to fit in a close frame. */
 export function closeReason(error: EtcdError): string {
   return error.message.slice(0, MAX_REASON_CHARS)
 }

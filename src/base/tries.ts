@@ -1,4 +1,4 @@
-/** How often a caller may try something: so many tries at once, then so many a second. */
+/** Token bucket rate limiters for authentication attempts. */
 
 import {
   AUTH_CHECK_MS,
@@ -12,21 +12,21 @@ import { siteOf } from './network.ts'
 interface Bucket {
   left: number
   at: number
-  /** Attempts that were taken and whose result is not known yet. */
+  /** The number of attempts whose result is not known yet. */
   pending: number
-  /** When the last of them was taken. */
+  /** When the most recent pending attempt started. */
   pendingAt: number
 }
 
 /**
- * Guards the tries that each name has left. Names come from outside: neither many names nor long
- * ones may take more memory than the limits say.
+ * A rate limiter with one token bucket per name. Names are untrusted input, so both their number
+ * and their total length are bounded.
  */
 export class Tries {
   readonly #burst: number
   readonly #perSecond: number
   readonly #buckets = new Map<string, Bucket>()
-  /** Characters of all names. */
+  /** The total length of all names. */
   #chars = 0
 
   constructor(burst: number, perSecond: number) {
@@ -34,14 +34,14 @@ export class Tries {
     this.#perSecond = perSecond
   }
 
-  /** How many names are remembered, and their characters. */
+  /** The number of tracked names and their total length. */
   get held(): { readonly names: number; readonly chars: number } {
     return { names: this.#buckets.size, chars: this.#chars }
   }
 
   /**
-   * Takes one attempt, if there is one. `now` in milliseconds. `isPending`: the caller will report
-   * its result with `giveBack` or `fail`.
+   * Takes one token, or returns false if the bucket is empty. `now` is in milliseconds. If
+   * `isPending` is set, the caller must report the result with `refund` or `fail`.
    */
   take(name: string, now: number, isPending = false): boolean {
     const bucket = this.#buckets.get(name) ?? this.#add(name, now)
@@ -56,7 +56,7 @@ export class Tries {
     return true
   }
 
-  /** Whether no attempt is left, but a pending one may still be given back. */
+  /** Reports whether the bucket is empty but a pending attempt may still be refunded. */
   isBusy(name: string, now: number): boolean {
     const bucket = this.#buckets.get(name)
     return bucket !== undefined && this.#leftIn(bucket, now) < 1 && pendingIn(bucket, now) > 0
@@ -66,13 +66,13 @@ export class Tries {
     return (this.#buckets.get(name)?.pending ?? 0) > 0
   }
 
-  /** A pending attempt failed, so it counts. */
+  /** Marks a pending attempt as failed. Its token stays spent. */
   fail(name: string): void {
     const bucket = this.#buckets.get(name)
     if (bucket !== undefined) bucket.pending = Math.max(0, bucket.pending - 1)
   }
 
-  /** The try succeeded, so it does not count. */
+  /** Returns the token of an attempt that succeeded. */
   giveBack(name: string): void {
     const bucket = this.#buckets.get(name)
     if (bucket === undefined) return
@@ -98,9 +98,8 @@ export class Tries {
   }
 
   /**
-   * Forgets the name with the most tries left, the earliest of several. A name that has all its
-   * tries left is as good as a forgotten one. So a flood of other names gives no name its used
-   * tries back.
+   * Evicts the fullest bucket, or the oldest one in a tie. A full bucket is equivalent to a missing
+   * one, so an attacker cannot reset a drained bucket by flooding the limiter with other names.
    */
   #forget(now: number): void {
     let fullest = ''
@@ -123,8 +122,8 @@ function pendingIn({ pending, pendingAt }: Bucket, now: number): number {
 }
 
 /**
- * Guards the tries that each network has left (base/network.ts), and each site of IPv6, which can
- * call from tens of thousands of networks.
+ * Limits the rate per network (see base/network.ts) and also per IPv6 /48, because one site can
+ * send requests from tens of thousands of networks.
  */
 export class NetworkTries {
   readonly #networks: Tries
@@ -135,7 +134,7 @@ export class NetworkTries {
     this.#sites = new Tries(burst * TRIES_PER_SITE_FACTOR, perSecond * TRIES_PER_SITE_FACTOR)
   }
 
-  /** See `Tries.take`. */
+  /** See `RateLimiter.take`. */
   take(network: string, now: number, isPending = false): boolean {
     const site = siteOf(network)
     if (site !== null && !this.#sites.take(site, now, isPending)) return false
@@ -144,20 +143,20 @@ export class NetworkTries {
     return false
   }
 
-  /** The try succeeded, so it does not count. */
+  /** See `RateLimiter.refund`. */
   giveBack(network: string): void {
     const site = siteOf(network)
     if (site !== null) this.#sites.giveBack(site)
     this.#networks.giveBack(network)
   }
 
-  /** See `Tries.isBusy`. */
+  /** See `RateLimiter.isBusy`. */
   isBusy(network: string, now: number): boolean {
     const site = siteOf(network)
     return this.#networks.isBusy(network, now) || (site !== null && this.#sites.isBusy(site, now))
   }
 
-  /** A pending attempt failed, so it counts. */
+  /** See `RateLimiter.fail`. */
   fail(network: string): void {
     const site = siteOf(network)
     if (site !== null) this.#sites.fail(site)
@@ -166,8 +165,8 @@ export class NetworkTries {
 }
 
 /**
- * The tries of each name, each caller, and each caller known by a name: a burst, and so many a
- * second.
+ * The burst size and refill rate per user name and per network. `perName` also applies to each pair
+ * of a user and a known network.
  */
 export interface GuessLimits {
   readonly perName: readonly [burst: number, perSecond: number]
@@ -175,9 +174,8 @@ export interface GuessLimits {
 }
 
 /**
- * Guards how often passwords are tried: by name, and by the caller's network. A network from which
- * a name was right once has tries of its own for that name. So a guesser elsewhere does not shut a
- * user out where the user has been before.
+ * Limits password attempts by user name and by network. Once a user has logged in from a network,
+ * that pair gets its own bucket, so an attacker elsewhere cannot lock the user out of it.
  */
 export class Guesses {
   readonly #names: Tries
@@ -185,8 +183,8 @@ export class Guesses {
   readonly #known = new KnownNetworks()
   readonly #ofKnown: Tries
   /**
-   * What each unknown network may take of a name's attempts. It refills at half the name's rate, so
-   * that one network cannot keep the user locked out of all others.
+   * Each unknown network's share of a user's attempts. It refills at half the user's rate, so that
+   * one network cannot keep the user locked out of all others.
    */
   readonly #shares: Tries | null
 
@@ -198,8 +196,9 @@ export class Guesses {
   }
 
   /**
-   * Takes one try, if there is one. `name` null: no user has it. `network` null: unknown. `now` in
-   * milliseconds. The attempt is pending until `right`, `wrong`, `giveBack` or `undo` is called.
+   * Starts an attempt, or returns false if it exceeds a limit. `name` is null if there is no such
+   * user, and `network` is null if it is unknown. `now` is in milliseconds. The attempt is pending
+   * until `recordSuccess`, `recordFailure`, `refundUser` or `cancel` is called.
    */
   take(name: string | null, network: string | null, now: number): boolean {
     if (network !== null && this.#callers?.take(network, now, true) === false) return false
@@ -239,7 +238,7 @@ export class Guesses {
     return this.#ofKnown.hasPending(key) ? [this.#ofKnown, key] : [this.#names, name]
   }
 
-  /** The password was wrong, so the attempt counts. */
+  /** Records a wrong password. The attempt counts against all limits. */
   wrong(name: string | null, network: string | null): void {
     if (network !== null) this.#callers?.fail(network)
     if (name === null) return
@@ -248,7 +247,7 @@ export class Guesses {
     this.#shares?.fail(pair(name, network))
   }
 
-  /** The try was no guess, so it does not count for the name. */
+  /** Refunds the user's token because no password was guessed. The network is still charged. */
   giveBack(name: string, network: string | null): void {
     this.#refund(name, network)
     this.wrong(null, network)
@@ -260,13 +259,15 @@ export class Guesses {
     if (tries === this.#names) this.#shares?.giveBack(pair(name, network))
   }
 
-  /** No password was checked, so the try does not count for the network either. */
+  /** Refunds both the user's and the network's token because no password was checked. */
   undo(name: string, network: string | null): void {
     this.#refund(name, network)
     if (network !== null) this.#callers?.giveBack(network)
   }
 
-  /** The password was right: the try does not count, and the network is remembered. */
+  /**
+   * Records a correct password: refunds the attempt and marks the network as known for this user.
+   */
   right(name: string, network: string | null): void {
     this.undo(name, network)
     if (network !== null) this.#known.add(name, network)
@@ -278,11 +279,11 @@ function pair(name: string, network: string | null): string {
 }
 
 /**
- * Guards the networks in which each name was right: only the last few of each name, so that a user
- * who logs in from many does not push out those of others.
+ * The networks that each user most recently logged in from. The limit is per user, so a user with
+ * many networks cannot evict the entries of other users.
  */
 class KnownNetworks {
-  /** By name; the name that was right longest ago is the first. */
+  /** Keyed by user name, least recent login first. */
   readonly #networks = new Map<string, Set<string>>()
   #chars = 0
 

@@ -1,11 +1,11 @@
 /**
- * Serves the edge's batches of calls. Calls of many clients share a batch, so a slow or large
- * response must not hold up the others. Such a response is deferred: the batch carries
- * `{next, size}` instead, and the edge fetches the response with NEXT after reserving memory for
- * it.
+ * Serves batches of calls from the edge. Many clients share a batch, so a slow or large response
+ * must not hold up the others. Such a response is deferred: the batch carries `{next, size}`
+ * instead, and the edge fetches the response with NEXT after reserving memory for it.
  *
- * While the member works on a deferred call, NEXT returns every few seconds to say so. Work whose
- * length depends on the data then needs no timeout, and the edge still notices a lost member.
+ * While a deferred call is running, NEXT returns every few seconds as a heartbeat. Work whose
+ * duration depends on the data therefore needs no timeout, and the edge still detects a failed
+ * member.
  */
 import { Errors } from '../errors.ts'
 import {
@@ -38,28 +38,30 @@ class Slot {
   working = false
   /** Identifies the call once it has been deferred. */
   ticket = 0n
-  /** Wakes the NEXT that waits for this call. A later NEXT replaces an earlier one. */
+  /**
+   * Wakes the NEXT call that is polling for this response. A later poll replaces an earlier one.
+   */
   wake: (() => void) | null = null
   expiry: Timer | null = null
 }
 
-/** One per incarnation of a member. */
+/** Handles call batches for one incarnation of a member. */
 export class CallServer {
   readonly #member: Member
   readonly #memory: Memory
   readonly #clock: Pick<Clock, 'now'>
   readonly #deferred = new Map<bigint, Slot>()
-  /** Starts at a random number, so that a ticket of an earlier incarnation matches nothing. */
+  /** Starts at a random number, so that tickets from an earlier incarnation never match. */
   #lastTicket = new DataView(crypto.getRandomValues(new Uint8Array(8)).buffer).getBigUint64(0) >> 1n
 
-  /** `clock` is the member's, which tests can set apart from the machine's. */
+  /** `clock` is the member's clock, which tests can skew from the system clock. */
   constructor(member: Member, clock: Pick<Clock, 'now'> = Date) {
     this.#member = member
     this.#memory = member.memory
     this.#clock = clock
   }
 
-  /** Handles an encoded CallList and returns the encoded AnswerList. */
+  /** Handles an encoded CallBatch and returns the encoded ResponseBatch. */
   async list(body: Uint8Array): Promise<Response> {
     const { calls, counts, limited, acceptBytes } = CallBatch.decode(body)
     if (counts.length > 0 || limited > 0) this.#member.onEdgeCounts(counts, limited)
@@ -91,7 +93,9 @@ export class CallServer {
     return new Response(owner ? streamOf(bytes, this.#memory, owner) : bytes)
   }
 
-  /** Resolves when all calls have a response, or when waiting longer would delay those that do. */
+  /**
+   * Resolves when all calls have a response, or when waiting longer would delay the finished ones.
+   */
   #run(calls: readonly Call[]): Promise<Slot[]> {
     const { promise, resolve } = Promise.withResolvers<Slot[]>()
     const slots = calls.map(() => new Slot())
@@ -169,7 +173,7 @@ export class CallServer {
     if (slot.expiry !== null) clearTimeout(slot.expiry)
   }
 
-  /** Resolves when a deferred call has a response, or when it is time for a sign of life. */
+  /** Resolves when a deferred call has a response, or when a heartbeat is due. */
   async #poll(ticket: bigint): Promise<Slot> {
     const slot = this.#deferred.get(ticket)
     if (slot === undefined) return Object.assign(new Slot(), { response: LOST })
@@ -177,7 +181,7 @@ export class CallServer {
     const { promise, resolve } = Promise.withResolvers<void>()
     slot.wake?.()
     slot.wake = resolve
-    // A timer prevents hibernation, which costs money. There is one only while the member works.
+    // A timer prevents hibernation, which costs money, so set one only while the call is running.
     const timer = slot.working ? setTimeout(resolve, WORKING_POLL_MS) : null
     await promise
     if (timer !== null) clearTimeout(timer)
@@ -195,7 +199,10 @@ function onWorking(slot: Slot): void {
   slot.wake?.()
 }
 
-/** The ticket that a batch asks for, or 0. The member itself handles a NEXT for a range cursor. */
+/**
+ * Returns the ticket that a batch polls for, or 0. The member itself handles NEXT for range
+ * cursors.
+ */
 function ticketOf(calls: readonly Call[]): bigint {
   const [call] = calls
   if (calls.length !== 1 || call?.method !== Method.NEXT || !call.body) return 0n

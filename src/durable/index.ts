@@ -1,8 +1,8 @@
 /**
- * One cluster member as a Durable Object: gives the member the platform's storage, clock and
- * network, and answers at two origins. The Worker calls one, and the other members (peers) the
- * other; reserved host names tell them apart. The internet reaches neither, since the Worker builds
- * every request to an object anew.
+ * The Durable Object that hosts one cluster member. It provides the member with the platform's
+ * storage, clock and network, and serves two origins with reserved host names: one for the edge and
+ * one for peers. Neither is reachable from the internet, because the Worker constructs every
+ * request to an object itself.
  */
 
 import { DurableObject } from 'cloudflare:workers'
@@ -46,21 +46,21 @@ export interface MemberEnv extends MemoryEnv {
   /** etcd's --quota-backend-bytes. */
   readonly QUORATE_QUOTA_BACKEND_BYTES?: string
   /**
-   * The members that should lead: names or regions, the best first. `off`: no preference. Empty:
-   * the member that is asked for most writes.
+   * The preferred leaders: member names or regions, in order of preference. `off` disables leader
+   * placement. If empty, leadership moves to the member that receives the most writes.
    */
   readonly QUORATE_LEADERS?: string
   /** etcd's --corrupt-check-time. */
   readonly QUORATE_CORRUPT_CHECK_TIME?: string
-  /** URL that tells a member its data centre; empty: no request is made. */
+  /** The URL that a member fetches to discover its data center. Empty disables the lookup. */
   readonly QUORATE_TRACE_URL?: string
-  /** Where clients reach each member, as `name=url,name=url`. */
+  /** The client URL of each member, as `name=url,name=url`. */
   readonly QUORATE_CLIENT_URLS?: string
-  /** The machine that a member has for itself (cluster/machine.ts), as JSON; empty: none. */
+  /** The JSON configuration of a member that runs on its own machine. See cluster/machine.ts. */
   readonly QUORATE_MACHINE?: string
 }
 
-/** Guards the object's life: the member in memory, if there is one. */
+/** Routes the platform's events to a `Member`, which is created on first use. */
 export class QuorateMember extends DurableObject<MemberEnv> {
   protected readonly rows: Counter = { read: 0, written: 0 }
   readonly #sockets = new ClientSockets(this.ctx)
@@ -72,17 +72,17 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     void ctx.blockConcurrencyWhile(() => this.#alarm.load())
   }
 
-  /** Null: this life has not been asked for anything yet. */
+  /** The member, or null if this incarnation has not handled an event yet. */
   protected get member(): Member | null {
     return this.#incarnation?.member ?? null
   }
 
-  /** The region that the member was first placed in; empty: unknown. */
+  /** The region that the member was first placed in, or empty if unknown. */
   protected get region(): string {
     return this.member?.replica?.self?.region ?? ''
   }
 
-  /** The platform as the member sees it; a test puts its own in between. */
+  /** Returns the member's platform dependencies. Tests override this to wrap them. */
   protected ports(object: string): Ports {
     const slots = new Slots()
     return {
@@ -112,7 +112,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     }
   }
 
-  /** Invalid settings cost the compaction, not the member. */
+  /** An invalid setting disables auto compaction instead of taking the member down. */
   #retention(object: string): Retention | null {
     try {
       return parseRetention(
@@ -121,25 +121,27 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       )
     } catch (e) {
       if (!(e instanceof RetentionError)) throw e
-      durableHost(this.ctx, () => object).log('error', 'no auto compaction', { reason: e.message })
+      durableHost(this.ctx, () => object).log('error', 'invalid auto compaction setting', {
+        reason: e.message,
+      })
       return null
     }
   }
 
-  /** An invalid quota counts as the default. */
+  /** An invalid quota falls back to the default. */
   #quota(object: string): number {
     const text = this.env.QUORATE_QUOTA_BACKEND_BYTES
     const bytes = parseQuota(text)
-    if (bytes === null) durableHost(this.ctx, () => object).log('error', 'no such quota', { text })
+    if (bytes === null) durableHost(this.ctx, () => object).log('error', 'invalid quota', { text })
     return bytes ?? DEFAULT_QUOTA_BYTES
   }
 
-  /** An invalid time counts as none. */
+  /** An invalid interval disables the check. */
   #corruptCheck(object: string): number {
     const text = this.env.QUORATE_CORRUPT_CHECK_TIME
     const ms = parseDuration(text)
     if (ms === null)
-      durableHost(this.ctx, () => object).log('error', 'no such corrupt check time', { text })
+      durableHost(this.ctx, () => object).log('error', 'invalid corrupt check time', { text })
     return ms ?? 0
   }
 
@@ -160,7 +162,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       if (upgrade) return this.#acceptClient(member, url.searchParams, request.headers)
       return server.list(new Uint8Array(await request.arrayBuffer()))
     }
-    if (url.origin !== PEER_ORIGIN) return new Response('no such door', { status: 404 })
+    if (url.origin !== PEER_ORIGIN) return new Response('unknown origin', { status: 404 })
     if (upgrade) {
       const { rejection } = member
       if (rejection !== null) return Response.json(rejection.fields, { status: 503 })
@@ -169,9 +171,11 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     return new Response(member.peer(new Uint8Array(await request.arrayBuffer())))
   }
 
-  /** Accepts a client's WebSocket for watches, or returns why it should try another member. */
+  /**
+   * Accepts a client's watch socket, or responds with a 503 so that the edge tries another member.
+   */
   #acceptClient(member: Member, options: URLSearchParams, headers: Headers): Response {
-    // The Worker made these headers; a caller's own headers of these names never come this far.
+    // These headers are set by the edge and can be trusted. It never forwards a client's headers.
     const said = (name: string): string | null => {
       const text = headers.get(name)
       return text === null ? null : decodeURIComponent(text)

@@ -4,7 +4,7 @@ import { MEMORY_BUDGET_BYTES, MIN_MEMORY_BUDGET_BYTES } from '../limits.ts'
 import { durableClock } from './ports.ts'
 
 export interface MemoryEnv {
-  /** The size of the isolate's memory budget. Empty or "0": the default, which suits Cloudflare. */
+  /** The size of the memory budget. Empty or "0" selects the default, which suits Cloudflare. */
   readonly QUORATE_MEMORY_BUDGET_BYTES?: string
 }
 

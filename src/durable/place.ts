@@ -1,9 +1,9 @@
 /**
- * The data centre in which the object runs. Nothing on the platform tells an object so
- * (`request.cf.colo` is that of the Worker that calls it). But a request that the object makes
- * itself enters Cloudflare's network where the object is: /cdn-cgi/trace answers with lines
- * `name=value`, one of them `colo=AMS`. where.durableobjects.live measures it the same way. Quorate
- * has not verified this in production.
+ * The endpoint that reports which data center an object runs in. The platform has no API for this
+ * (`request.cf.colo` is the location of the calling Worker). However, an outbound request enters
+ * Cloudflare's network at the object's location, and /cdn-cgi/trace responds with `name=value`
+ * lines that include, for example, `colo=AMS`. where.durableobjects.live uses the same technique.
+ * We have not verified it in production.
  */
 import { COLO_TIMEOUT_MS } from '../limits.ts'
 import type { Place } from '../ports.ts'
@@ -11,7 +11,7 @@ import type { Slots } from './slots.ts'
 
 export const TRACE_URL = 'https://www.cloudflare.com/cdn-cgi/trace'
 
-/** The three letters; null: the answer has none. */
+/** Returns the three-letter data center code in a trace response, or null if it has none. */
 export function coloOf(trace: string): string | null {
   return /^colo=([A-Z]{3})$/m.exec(trace.replaceAll('\r', ''))?.[1] ?? null
 }
@@ -23,7 +23,7 @@ async function look(url: string): Promise<string | null> {
   return null
 }
 
-/** `url` empty: no request is made. */
+/** Returns a `Locator` that fetches `url`. If `url` is empty, the location is always unknown. */
 export function durablePlace(url: string, slots: Slots): Place {
   return {
     colo(done: (colo: string | null) => void): void {
@@ -38,7 +38,7 @@ export function durablePlace(url: string, slots: Slots): Place {
             slots.release()
             done(colo)
           })
-          // A life that has ended has nobody to tell.
+          // `done` throws only if the member has already aborted.
           .catch(() => {})
       })
     },

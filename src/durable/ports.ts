@@ -1,7 +1,7 @@
-/** A Durable Object's storage, clock and randomness as the ports of ../ports.ts. */
+/** Implements the interfaces in ../ports.ts on top of the Durable Object APIs. */
 import type { Alarm, Clock, Host, Random, Sql, SqlValue } from '../ports.ts'
 
-/** Rows read and written; it grows as the cursors report them. */
+/** Running totals of rows read and written, as reported by SQL cursors. */
 export interface Counter {
   read: number
   written: number
@@ -9,7 +9,7 @@ export interface Counter {
 
 export function durableSql(storage: DurableObjectStorage, rows: Counter): Sql {
   const { sql } = storage
-  /** Cursors of this turn: the rows that they read are known when they are done. */
+  /** The cursors opened in this turn. Their `rowsRead` is only final once they are consumed. */
   const cursors: SqlStorageCursor<Record<string, SqlStorageValue>>[] = []
   const count = (): void => {
     for (const cursor of cursors) rows.read += cursor.rowsRead
@@ -26,9 +26,10 @@ export function durableSql(storage: DurableObjectStorage, rows: Counter): Sql {
       rows.read += cursor.rowsRead
       rows.written += cursor.rowsWritten
     },
-    // The platform's own transaction: what is written until its event loop goes on is committed as
-    // one, and `abort` drops it at once (workerd, io/actor-sqlite.c++ and api/actor-state.c++).
-    // `transactionSync` would add a savepoint: a tenth of a put's processor time.
+    // Rely on the platform's implicit transaction: all writes before control returns to the event
+    // loop commit atomically, and `abort` discards them (see io/actor-sqlite.c++ and
+    // api/actor-state.c++ in workerd). `transactionSync` would add a savepoint, which costs a tenth
+    // of a put's CPU time.
     transaction<T>(fn: () => T): T {
       try {
         return fn()
@@ -58,7 +59,7 @@ export const durableRandom: Random = {
   },
 }
 
-/** Guards what is known of the object's alarm: reading it is asynchronous on the platform. */
+/** A synchronous view of the object's alarm. It caches the time because `getAlarm` is async. */
 export class DurableAlarm implements Alarm {
   readonly #storage: DurableObjectStorage
   #at: number | null = null
@@ -67,12 +68,12 @@ export class DurableAlarm implements Alarm {
     this.#storage = storage
   }
 
-  /** Reads what an earlier life has set, before any event of this one. */
+  /** Loads the alarm that an earlier incarnation set. Must complete before any event is handled. */
   async load(): Promise<void> {
     this.#at = await this.#storage.getAlarm()
   }
 
-  /** The alarm has gone off: it is set no more. */
+  /** Records that the alarm has fired and is no longer set. */
   onFired(): void {
     this.#at = null
   }
@@ -93,11 +94,11 @@ export class DurableAlarm implements Alarm {
 }
 
 /**
- * Logs one JSON object a line, as Workers observability indexes them. `cluster` is the name without
- * the generation.
+ * Returns a `Host` that logs one JSON object per line, which Workers Logs can index. The `cluster`
+ * field omits the generation.
  */
 export function durableHost(ctx: DurableObjectState, object: () => string): Host {
-  // An object's name has its cluster's generation, and, for a member that was added later, an id.
+  // Strip the cluster's generation, and the ID suffix of a member that was added later.
   const [, cluster = '', member = ''] = /^([^/.]*)[^/]*\/([^/.]*)/.exec(object()) ?? []
   return {
     abort: (reason) => ctx.abort(reason),

@@ -1,14 +1,14 @@
 import { MAX_CALLS_IN_FLIGHT } from '../limits.ts'
 
 /**
- * Guards how many calls of an object wait for their headers at once: the platform would queue the
- * seventh behind the others.
+ * A semaphore for an object's outbound requests that are waiting for response headers. The platform
+ * allows six and queues the rest.
  */
 export class Slots {
   readonly #queue: (() => void)[] = []
   #inFlight = 0
 
-  /** Calls `start` when there is room. Each start is followed by one release. */
+  /** Calls `start` once a slot is free. The caller must then call `release` exactly once. */
   take(start: () => void): void {
     if (this.#inFlight < MAX_CALLS_IN_FLIGHT) {
       this.#inFlight++

@@ -1,7 +1,7 @@
 /**
- * Clients' WebSockets that end in the object. The platform keeps them open while the object is out
- * of memory, and wakes it with their next message. What the member then needs to know of a socket
- * is in the socket's attachment.
+ * Client WebSockets, using the hibernation API. The platform keeps them open while the object is
+ * evicted and wakes it on the next message. Any state that must survive is stored in the socket's
+ * attachment.
  */
 
 import { invariant } from '../base/invariant.ts'
@@ -16,23 +16,25 @@ import {
 } from '../limits.ts'
 import type { ClientSocket, Sockets } from '../ports.ts'
 
-/** Codes that mean "no code": they can be received but not sent. */
+/** Reserved close codes that can be received but not sent. */
 const UNSENDABLE: readonly number[] = [1005, 1006, 1015]
-/** A close reason holds 123 bytes. */
+/** The maximum length of a close reason. */
 const MAX_REASON_BYTES = 123
 
-/** Whose share a socket counts against. Unidentified clients of no known network share user ''. */
+/**
+ * The user or network that a socket counts against. Unauthenticated clients with an unknown network
+ * share the user ''.
+ */
 export type SocketHolder = { readonly user: string } | { readonly network: string }
 
 /**
- * Guards that each WebSocket is one ClientSocket for as long as this life lasts, and that its end
- * is told once.
+ * Maps each WebSocket to a single ClientSocket per incarnation, and reports its closure only once.
  */
 export class ClientSockets implements Sockets {
   readonly #ctx: DurableObjectState
   readonly #known = new WeakMap<WebSocket, ClientSocket>()
   readonly #over = new WeakSet<WebSocket>()
-  /** Null: this life has not counted the sockets yet. */
+  /** Null until this incarnation first counts the sockets. */
   #count: { readonly open: OpenSockets; readonly at: number } | null = null
 
   constructor(ctx: DurableObjectState) {
@@ -53,14 +55,14 @@ export class ClientSockets implements Sockets {
   }
 
   /**
-   * Why another socket is refused; null: it is not. A socket that was closed here but not by its
-   * client counts: the platform holds it until the client is gone, and it can't be cut off.
-   * `now` is in milliseconds.
+   * Returns the error to reject a new socket with, or null if it is within the limits. Half-closed
+   * sockets count, because the platform holds them until the client disconnects and cannot
+   * terminate them. `now` is in milliseconds.
    */
   rejection(holder: SocketHolder, now: number): EtcdError | null {
     const rejection = this.#check(holder, now)
     if (rejection === null || now - (this.#count?.at ?? now) < SOCKETS_COUNT_MS) return rejection
-    // Some sockets may have gone without an event.
+    // Recount, because sockets can disappear without a close event.
     this.#count = null
     return this.#check(holder, now)
   }
@@ -86,13 +88,13 @@ export class ClientSockets implements Sockets {
     return this.#ctx.getTags(socket)[0] ?? null
   }
 
-  /** A new socket, and the response that gives its other end to the client. */
+  /** Creates a socket and the upgrade response for the client. */
   accept(holder: SocketHolder): { readonly socket: ClientSocket; readonly response: Response } {
     const { 0: client, 1: server } = new WebSocketPair()
     const tag = tagOf(holder)
-    // The platform answers by itself: a client may ask whether anybody is there, and wakes nobody.
+    // The platform responds to pings itself, so a client's heartbeat does not wake the object.
     this.#ctx.setWebSocketAutoResponse(new WebSocketRequestResponsePair('ping', 'pong'))
-    // The platform remembers the tag while the object is out of memory.
+    // The tag survives hibernation.
     this.#ctx.acceptWebSocket(server, [tag])
     this.#count?.open.add(tag)
     return {
@@ -101,12 +103,12 @@ export class ClientSockets implements Sockets {
     }
   }
 
-  /** The other end has closed the socket, or it broke. Null: that was told before. */
+  /** Handles a close or error event. Returns null if the socket has already been reported. */
   end(socket: WebSocket, code: number, reason: string): ClientSocket | null {
     if (this.#over.has(socket)) return null
     this.#over.add(socket)
     this.#count?.open.remove(this.#tagOf(socket))
-    // On a WebSocket that hibernates, only this code answers the other end's close frame.
+    // With the hibernation API, we have to complete the close handshake ourselves.
     if (socket.readyState !== WebSocket.CLOSED) close(socket, code, reason)
     return this.of(socket)
   }
@@ -123,7 +125,7 @@ function clientSocket(socket: WebSocket): ClientSocket {
       try {
         socket.send(data)
       } catch {
-        // The socket broke just now; its end is an event of its own.
+        // The socket has just failed. A separate event will report that.
       }
     },
     get buffered() {
@@ -136,7 +138,7 @@ function clientSocket(socket: WebSocket): ClientSocket {
     attach(bytes) {
       invariant(
         bytes.length <= MAX_ATTACHMENT_BYTES,
-        'an attachment is larger than the platform keeps',
+        "a socket attachment must fit the platform's size limit",
       )
       socket.serializeAttachment(bytes)
     },
@@ -148,11 +150,11 @@ function close(socket: WebSocket, code: number, reason: string): void {
     if (UNSENDABLE.includes(code)) socket.close()
     else socket.close(code, cut(reason))
   } catch {
-    // The socket is closed or broken already.
+    // The socket is already closed.
   }
 }
 
-/** The text, cut to what a close frame holds. */
+/** Truncates `reason` to fit in a close frame. */
 function cut(reason: string): string {
   const bytes = new TextEncoder().encode(reason)
   if (bytes.length <= MAX_REASON_BYTES) return reason

@@ -1,7 +1,7 @@
 /**
- * Members reach each other by the fetch of their objects: one request and its answer (the
- * pipeline), or a WebSocket (the stream). The host names are reserved: the Worker builds every
- * request to an object anew and never with one of these but the door's.
+ * The origin for requests between members. They call each other's `fetch` handler, either with a
+ * single request (the pipeline) or to open a WebSocket (the stream). The host name is reserved: the
+ * Worker constructs every request to an object itself, and only ever uses the edge origin.
  */
 import { hintOf } from '../cluster/regions.ts'
 import { STREAM_OPEN_MS } from '../limits.ts'
@@ -22,9 +22,8 @@ export function durableTransport(namespace: DurableObjectNamespace, slots: Slots
 }
 
 /**
- * Guards the stubs of the peers: one each, until an error shows that it is broken. A call that is
- * not answered in time is broken off: a peer that hangs would else keep the slots that calls to the
- * others need.
+ * Caches one stub per peer and discards it after an error. Requests are aborted on timeout, because
+ * a hung peer would otherwise hold the connection slots needed to reach the others.
  */
 class DurableTransport implements Transport {
   readonly #namespace: DurableObjectNamespace
@@ -81,11 +80,11 @@ class DurableTransport implements Transport {
             : { ok: false as const, reason: `status ${response.status}` }
         })
         .catch((e: unknown) => {
-          this.#stubs.delete(to.object) // broken after an error
+          this.#stubs.delete(to.object) // A stub is unusable after an error.
           return { ok: false as const, reason: e instanceof Error ? e.message : String(e) }
         })
         .then(end)
-        // A turn that throws has ended this life already; there is nobody left to tell.
+        // If the callback's turn threw, the member has already aborted.
         .catch(() => {})
     })
   }
@@ -122,7 +121,7 @@ class DurableTransport implements Transport {
         .finally(() => slots.release())
         .then((response) => {
           if (response.webSocket === null) {
-            end(`no stream: status ${response.status}`)
+            end(`WebSocket upgrade failed with status ${response.status}`)
             return
           }
           if (closed) {
@@ -164,11 +163,11 @@ function closeQuietly(socket: WebSocket, reason: string): void {
   try {
     socket.close(1000, reason.slice(0, 100))
   } catch {
-    // already closing
+    // The socket is already closing.
   }
 }
 
-/** The accepting end: the response that upgrades, and the stream it makes. */
+/** Accepts a peer's stream, passes it to `accept`, and returns the upgrade response. */
 export function acceptStream(accept: (stream: PeerStream) => StreamEvents): Response {
   const { 0: client, 1: server } = new WebSocketPair()
   let closed = false
