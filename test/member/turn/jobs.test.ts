@@ -27,7 +27,7 @@ vi.mock('../../../src/limits.ts', async (original) => {
     'PAGE_BYTES',
     'SHORT_PAGE_BYTES',
     'SLICE_BYTES',
-    'SMALL_ANSWER_BYTES',
+    'SMALL_RESPONSE_BYTES',
   ] as const
   return { ...real, ...Object.fromEntries(scaled.map((name) => [name, real[name] / 8])) }
 })
