@@ -1,5 +1,5 @@
 import { compareBytes, equalBytes } from '../base/bytes.ts'
-import { broken } from '../base/invariant.ts'
+import { failInvariant } from '../base/invariant.ts'
 import { AUTH_CACHED_USERS, AUTH_ROW_BYTES } from '../limits.ts'
 import type { Sql } from '../ports.ts'
 import { type AuthRevision, following, type LogIndex, logIndex } from '../types.ts'
@@ -322,7 +322,7 @@ export class Auth {
     const names: string[] = []
     for (const user of listUsers(this.#sql)) if (user.roles.includes(role)) names.push(user.name)
     for (const name of names) {
-      const user = readUser(this.#sql, name) ?? broken('a user is gone')
+      const user = readUser(this.#sql, name) ?? failInvariant('a user is gone')
       writeUser(this.#sql, { ...user, roles: user.roles.filter((one) => one !== role) })
     }
     return this.#changed()

@@ -40,11 +40,11 @@ export function successor(key: Uint8Array): Uint8Array {
 export function concat(chunks: readonly Uint8Array[]): Uint8Array {
   let length = 0
   for (const chunk of chunks) length += chunk.length
-  const all = new Uint8Array(length)
-  let at = 0
+  const result = new Uint8Array(length)
+  let offset = 0
   for (const chunk of chunks) {
-    all.set(chunk, at)
-    at += chunk.length
+    result.set(chunk, offset)
+    offset += chunk.length
   }
-  return all
+  return result
 }

@@ -91,35 +91,38 @@ export function expose(families: readonly Family[]): string {
       `# HELP ${name} ${help.replace(/\\/g, '\\\\').replace(/\n/g, '\\n')}`,
       `# TYPE ${name} ${type}`,
     )
-    for (const { labels, value } of samples) lines.push(line(name, labels, value))
+    for (const { labels, value } of samples) lines.push(formatSample(name, labels, value))
     for (const h of histograms) {
       const { bounds, sum, count } = h.histogram
       h.histogram.cumulative().forEach((n, i) => {
         const bound = bounds[i]
         lines.push(
-          line(
+          formatSample(
             `${name}_bucket`,
             { ...h.labels, le: bound === undefined ? '+Inf' : String(bound) },
             n,
           ),
         )
       })
-      lines.push(line(`${name}_sum`, h.labels, sum), line(`${name}_count`, h.labels, count))
+      lines.push(
+        formatSample(`${name}_sum`, h.labels, sum),
+        formatSample(`${name}_count`, h.labels, count),
+      )
     }
   }
   return `${lines.join('\n')}\n`
 }
 
-function line(name: string, labels: Labels, value: number): string {
-  const pairs = Object.entries(labels).map(([label, v]) => `${label}="${escaped(v)}"`)
-  return `${pairs.length === 0 ? name : `${name}{${pairs.join(',')}}`} ${numeral(value)}`
+function formatSample(name: string, labels: Labels, value: number): string {
+  const pairs = Object.entries(labels).map(([label, v]) => `${label}="${escapeLabel(v)}"`)
+  return `${pairs.length === 0 ? name : `${name}{${pairs.join(',')}}`} ${formatNumber(value)}`
 }
 
-function numeral(value: number): string {
+function formatNumber(value: number): string {
   if (Number.isFinite(value)) return String(value)
   return Number.isNaN(value) ? 'NaN' : value > 0 ? '+Inf' : '-Inf'
 }
 
-function escaped(text: string): string {
+function escapeLabel(text: string): string {
   return text.replace(/\\/g, '\\\\').replace(/"/g, '\\"').replace(/\n/g, '\\n')
 }

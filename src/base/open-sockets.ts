@@ -6,30 +6,30 @@ import { Code, EtcdError } from '../errors.ts'
  * unknown.
  */
 export class OpenSockets {
-  readonly #most: number
-  readonly #mostOfNetwork: number
+  readonly #max: number
+  readonly #maxPerNetwork: number
   readonly #networks = new Map<string, number>()
-  #all = 0
+  #total = 0
 
-  constructor(most: number, mostOfNetwork: number) {
-    this.#most = most
-    this.#mostOfNetwork = mostOfNetwork
+  constructor(max: number, maxPerNetwork: number) {
+    this.#max = max
+    this.#maxPerNetwork = maxPerNetwork
   }
 
   /** Whether the total limit has been reached. */
   get full(): boolean {
-    return this.#all >= this.#most
+    return this.#total >= this.#max
   }
 
   /** Returns the error to reject a new socket with, or null if it is within the limits. */
-  rejection(network: string | null): EtcdError | null {
+  checkLimit(network: string | null): EtcdError | null {
     // Retryable, because another member or isolate may have capacity.
     if (this.full)
       return new EtcdError(
         Code.Unavailable,
         'quorate: too many open sockets: close some, or retry later',
       )
-    if (network === null || (this.#networks.get(network) ?? 0) < this.#mostOfNetwork) return null
+    if (network === null || (this.#networks.get(network) ?? 0) < this.#maxPerNetwork) return null
     return new EtcdError(
       Code.ResourceExhausted,
       'quorate: too many open sockets from this network: close some, or authenticate',
@@ -41,16 +41,16 @@ export class OpenSockets {
    * holder at two thirds of the total and always leaves some for new clients.
    */
   hasUsedShare(holder: string): boolean {
-    return (this.#networks.get(holder) ?? 0) >= 2 * (this.#most - this.#all)
+    return (this.#networks.get(holder) ?? 0) >= 2 * (this.#max - this.#total)
   }
 
   add(network: string | null): void {
-    this.#all++
+    this.#total++
     if (network !== null) this.#networks.set(network, (this.#networks.get(network) ?? 0) + 1)
   }
 
   remove(network: string | null): void {
-    this.#all = Math.max(0, this.#all - 1)
+    this.#total = Math.max(0, this.#total - 1)
     if (network === null) return
     const left = (this.#networks.get(network) ?? 0) - 1
     if (left > 0) this.#networks.set(network, left)

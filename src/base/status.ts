@@ -44,14 +44,14 @@ export function streamError(error: EtcdError): string {
 }
 
 /** The WebSocket close codes "Policy Violation" and "Try Again Later". */
-const CLOSE_REFUSED = 1008
-const CLOSE_LATER = 1013
+const CLOSE_POLICY_VIOLATION = 1008
+const CLOSE_TRY_AGAIN_LATER = 1013
 /** A close reason is limited to 123 bytes, and a UTF-16 code unit takes up to three. */
 const MAX_REASON_CHARS = 40
 
 /** The WebSocket close code for a stream that ends with `error`. */
 export function closeCode(error: EtcdError): number {
-  return error.code === Code.Unavailable ? CLOSE_LATER : CLOSE_REFUSED
+  return error.code === Code.Unavailable ? CLOSE_TRY_AGAIN_LATER : CLOSE_POLICY_VIOLATION
 }
 
 /** Returns the error message, truncated to fit in a close frame. */

@@ -10,8 +10,8 @@ import {
 import { siteOf } from './network.ts'
 
 interface Bucket {
-  left: number
-  at: number
+  tokens: number
+  updatedAt: number
   /** The number of attempts whose result is not known yet. */
   pending: number
   /** When the most recent pending attempt started. */
@@ -22,7 +22,7 @@ interface Bucket {
  * A rate limiter with one token bucket per name. Names are untrusted input, so both their number
  * and their total length are bounded.
  */
-export class Tries {
+export class RateLimiter {
   readonly #burst: number
   readonly #perSecond: number
   readonly #buckets = new Map<string, Bucket>()
@@ -35,7 +35,7 @@ export class Tries {
   }
 
   /** The number of tracked names and their total length. */
-  get held(): { readonly names: number; readonly chars: number } {
+  get usage(): { readonly names: number; readonly chars: number } {
     return { names: this.#buckets.size, chars: this.#chars }
   }
 
@@ -45,10 +45,10 @@ export class Tries {
    */
   take(name: string, now: number, isPending = false): boolean {
     const bucket = this.#buckets.get(name) ?? this.#add(name, now)
-    bucket.left = this.#leftIn(bucket, now)
-    bucket.at = now
-    if (bucket.left < 1) return false
-    bucket.left--
+    bucket.tokens = this.#tokensIn(bucket, now)
+    bucket.updatedAt = now
+    if (bucket.tokens < 1) return false
+    bucket.tokens--
     if (isPending) {
       bucket.pending = pendingIn(bucket, now) + 1
       bucket.pendingAt = now
@@ -59,7 +59,7 @@ export class Tries {
   /** Reports whether the bucket is empty but a pending attempt may still be refunded. */
   isBusy(name: string, now: number): boolean {
     const bucket = this.#buckets.get(name)
-    return bucket !== undefined && this.#leftIn(bucket, now) < 1 && pendingIn(bucket, now) > 0
+    return bucket !== undefined && this.#tokensIn(bucket, now) < 1 && pendingIn(bucket, now) > 0
   }
 
   hasPending(name: string): boolean {
@@ -73,14 +73,14 @@ export class Tries {
   }
 
   /** Returns the token of an attempt that succeeded. */
-  giveBack(name: string): void {
+  refund(name: string): void {
     const bucket = this.#buckets.get(name)
     if (bucket === undefined) return
-    bucket.left = Math.min(this.#burst, bucket.left + 1)
+    bucket.tokens = Math.min(this.#burst, bucket.tokens + 1)
     bucket.pending = Math.max(0, bucket.pending - 1)
   }
 
-  #leftIn({ left, at }: Bucket, now: number): number {
+  #tokensIn({ tokens: left, updatedAt: at }: Bucket, now: number): number {
     return Math.min(this.#burst, left + (Math.max(0, now - at) / 1000) * this.#perSecond)
   }
 
@@ -89,9 +89,9 @@ export class Tries {
       this.#buckets.size >= MAX_TRIED_NAMES ||
       (this.#buckets.size > 0 && this.#chars + name.length > MAX_TRIED_CHARS)
     ) {
-      this.#forget(now)
+      this.#evict(now)
     }
-    const bucket = { left: this.#burst, at: now, pending: 0, pendingAt: now }
+    const bucket = { tokens: this.#burst, updatedAt: now, pending: 0, pendingAt: now }
     this.#buckets.set(name, bucket)
     this.#chars += name.length
     return bucket
@@ -101,15 +101,15 @@ export class Tries {
    * Evicts the fullest bucket, or the oldest one in a tie. A full bucket is equivalent to a missing
    * one, so an attacker cannot reset a drained bucket by flooding the limiter with other names.
    */
-  #forget(now: number): void {
+  #evict(now: number): void {
     let fullest = ''
-    let most = -1
+    let maxTokens = -1
     for (const [name, bucket] of this.#buckets) {
-      const left = this.#leftIn(bucket, now)
-      if (left <= most) continue
+      const left = this.#tokensIn(bucket, now)
+      if (left <= maxTokens) continue
       fullest = name
-      most = left
-      if (most >= this.#burst) break
+      maxTokens = left
+      if (maxTokens >= this.#burst) break
     }
     this.#buckets.delete(fullest)
     this.#chars -= fullest.length
@@ -125,13 +125,13 @@ function pendingIn({ pending, pendingAt }: Bucket, now: number): number {
  * Limits the rate per network (see base/network.ts) and also per IPv6 /48, because one site can
  * send requests from tens of thousands of networks.
  */
-export class NetworkTries {
-  readonly #networks: Tries
-  readonly #sites: Tries
+export class NetworkRateLimiter {
+  readonly #networks: RateLimiter
+  readonly #sites: RateLimiter
 
   constructor(burst: number, perSecond: number) {
-    this.#networks = new Tries(burst, perSecond)
-    this.#sites = new Tries(burst * TRIES_PER_SITE_FACTOR, perSecond * TRIES_PER_SITE_FACTOR)
+    this.#networks = new RateLimiter(burst, perSecond)
+    this.#sites = new RateLimiter(burst * TRIES_PER_SITE_FACTOR, perSecond * TRIES_PER_SITE_FACTOR)
   }
 
   /** See `RateLimiter.take`. */
@@ -139,15 +139,15 @@ export class NetworkTries {
     const site = siteOf(network)
     if (site !== null && !this.#sites.take(site, now, isPending)) return false
     if (this.#networks.take(network, now, isPending)) return true
-    if (site !== null) this.#sites.giveBack(site)
+    if (site !== null) this.#sites.refund(site)
     return false
   }
 
   /** See `RateLimiter.refund`. */
-  giveBack(network: string): void {
+  refund(network: string): void {
     const site = siteOf(network)
-    if (site !== null) this.#sites.giveBack(site)
-    this.#networks.giveBack(network)
+    if (site !== null) this.#sites.refund(site)
+    this.#networks.refund(network)
   }
 
   /** See `RateLimiter.isBusy`. */
@@ -168,7 +168,7 @@ export class NetworkTries {
  * The burst size and refill rate per user name and per network. `perName` also applies to each pair
  * of a user and a known network.
  */
-export interface GuessLimits {
+export interface LoginRateLimits {
   readonly perName: readonly [burst: number, perSecond: number]
   readonly perCaller: readonly [burst: number, perSecond: number] | null
 }
@@ -177,22 +177,22 @@ export interface GuessLimits {
  * Limits password attempts by user name and by network. Once a user has logged in from a network,
  * that pair gets its own bucket, so an attacker elsewhere cannot lock the user out of it.
  */
-export class Guesses {
-  readonly #names: Tries
-  readonly #callers: NetworkTries | null
+export class LoginRateLimiter {
+  readonly #names: RateLimiter
+  readonly #callers: NetworkRateLimiter | null
   readonly #known = new KnownNetworks()
-  readonly #ofKnown: Tries
+  readonly #knownPairs: RateLimiter
   /**
    * Each unknown network's share of a user's attempts. It refills at half the user's rate, so that
    * one network cannot keep the user locked out of all others.
    */
-  readonly #shares: Tries | null
+  readonly #shares: RateLimiter | null
 
-  constructor({ perName, perCaller }: GuessLimits) {
-    this.#names = new Tries(...perName)
-    this.#ofKnown = new Tries(...perName)
-    this.#callers = perCaller === null ? null : new NetworkTries(...perCaller)
-    this.#shares = perCaller === null ? null : new Tries(perName[0], perName[1] / 2)
+  constructor({ perName, perCaller }: LoginRateLimits) {
+    this.#names = new RateLimiter(...perName)
+    this.#knownPairs = new RateLimiter(...perName)
+    this.#callers = perCaller === null ? null : new NetworkRateLimiter(...perCaller)
+    this.#shares = perCaller === null ? null : new RateLimiter(perName[0], perName[1] / 2)
   }
 
   /**
@@ -203,13 +203,13 @@ export class Guesses {
   take(name: string | null, network: string | null, now: number): boolean {
     if (network !== null && this.#callers?.take(network, now, true) === false) return false
     if (name === null) return true
-    const [tries, key] = this.#triesOf(name, network)
-    const shares = this.#sharesOf(name, network)
-    if (shares?.take(pair(name, network), now, true) !== false) {
-      if (tries.take(key, now, true)) return true
-      shares?.giveBack(pair(name, network))
+    const [limiter, key] = this.#limiterFor(name, network)
+    const shares = this.#shareLimiter(name, network)
+    if (shares?.take(pairKey(name, network), now, true) !== false) {
+      if (limiter.take(key, now, true)) return true
+      shares?.refund(pairKey(name, network))
     }
-    this.wrong(null, network)
+    this.recordFailure(null, network)
     return false
   }
 
@@ -217,64 +217,64 @@ export class Guesses {
   isBusy(name: string | null, network: string | null, now: number): boolean {
     if (network !== null && this.#callers?.isBusy(network, now)) return true
     if (name === null) return false
-    const [tries, key] = this.#triesOf(name, network)
-    if (this.#sharesOf(name, network)?.isBusy(pair(name, network), now)) return true
-    return tries.isBusy(key, now)
+    const [limiter, key] = this.#limiterFor(name, network)
+    if (this.#shareLimiter(name, network)?.isBusy(pairKey(name, network), now)) return true
+    return limiter.isBusy(key, now)
   }
 
-  #sharesOf(name: string, network: string | null): Tries | null {
+  #shareLimiter(name: string, network: string | null): RateLimiter | null {
     return network === null || this.#known.has(name, network) ? null : this.#shares
   }
 
-  #triesOf(name: string, network: string | null): readonly [Tries, string] {
+  #limiterFor(name: string, network: string | null): readonly [RateLimiter, string] {
     return this.#known.has(name, network)
-      ? [this.#ofKnown, pair(name, network)]
+      ? [this.#knownPairs, pairKey(name, network)]
       : [this.#names, name]
   }
 
   /** The limiter that charged a pending attempt. The network may have become known since. */
-  #takenFrom(name: string, network: string | null): readonly [Tries, string] {
-    const key = pair(name, network)
-    return this.#ofKnown.hasPending(key) ? [this.#ofKnown, key] : [this.#names, name]
+  #chargedLimiter(name: string, network: string | null): readonly [RateLimiter, string] {
+    const key = pairKey(name, network)
+    return this.#knownPairs.hasPending(key) ? [this.#knownPairs, key] : [this.#names, name]
   }
 
   /** Records a wrong password. The attempt counts against all limits. */
-  wrong(name: string | null, network: string | null): void {
+  recordFailure(name: string | null, network: string | null): void {
     if (network !== null) this.#callers?.fail(network)
     if (name === null) return
-    const [tries, key] = this.#takenFrom(name, network)
-    tries.fail(key)
-    this.#shares?.fail(pair(name, network))
+    const [limiter, key] = this.#chargedLimiter(name, network)
+    limiter.fail(key)
+    this.#shares?.fail(pairKey(name, network))
   }
 
   /** Refunds the user's token because no password was guessed. The network is still charged. */
-  giveBack(name: string, network: string | null): void {
-    this.#refund(name, network)
-    this.wrong(null, network)
+  refundUser(name: string, network: string | null): void {
+    this.#refundToken(name, network)
+    this.recordFailure(null, network)
   }
 
-  #refund(name: string, network: string | null): void {
-    const [tries, key] = this.#takenFrom(name, network)
-    tries.giveBack(key)
-    if (tries === this.#names) this.#shares?.giveBack(pair(name, network))
+  #refundToken(name: string, network: string | null): void {
+    const [limiter, key] = this.#chargedLimiter(name, network)
+    limiter.refund(key)
+    if (limiter === this.#names) this.#shares?.refund(pairKey(name, network))
   }
 
   /** Refunds both the user's and the network's token because no password was checked. */
-  undo(name: string, network: string | null): void {
-    this.#refund(name, network)
-    if (network !== null) this.#callers?.giveBack(network)
+  cancel(name: string, network: string | null): void {
+    this.#refundToken(name, network)
+    if (network !== null) this.#callers?.refund(network)
   }
 
   /**
    * Records a correct password: refunds the attempt and marks the network as known for this user.
    */
-  right(name: string, network: string | null): void {
-    this.undo(name, network)
+  recordSuccess(name: string, network: string | null): void {
+    this.cancel(name, network)
     if (network !== null) this.#known.add(name, network)
   }
 }
 
-function pair(name: string, network: string | null): string {
+function pairKey(name: string, network: string | null): string {
   return `${network}\n${name}`
 }
 
@@ -298,7 +298,7 @@ class KnownNetworks {
     networks.add(network)
     if (networks.size > MAX_KNOWN_NETWORKS) networks.delete(first(networks) ?? '')
     this.#networks.set(name, networks)
-    this.#chars += charsOf(name, networks)
+    this.#chars += countChars(name, networks)
     while (
       this.#networks.size > MAX_TRIED_NAMES ||
       (this.#networks.size > 1 && this.#chars > MAX_TRIED_CHARS)
@@ -311,11 +311,11 @@ class KnownNetworks {
     const networks = this.#networks.get(name)
     if (networks === undefined) return
     this.#networks.delete(name)
-    this.#chars -= charsOf(name, networks)
+    this.#chars -= countChars(name, networks)
   }
 }
 
-function charsOf(name: string, networks: ReadonlySet<string>): number {
+function countChars(name: string, networks: ReadonlySet<string>): number {
   let chars = name.length
   for (const network of networks) chars += network.length
   return chars

@@ -62,10 +62,10 @@ export class CallServer {
   }
 
   /** Handles an encoded CallBatch and returns the encoded ResponseBatch. */
-  async list(body: Uint8Array): Promise<Response> {
+  async handleBatch(body: Uint8Array): Promise<Response> {
     const { calls, counts, limited, acceptBytes } = CallBatch.decode(body)
     if (counts.length > 0 || limited > 0) this.#member.onEdgeCounts(counts, limited)
-    const ticket = ticketOf(calls)
+    const ticket = polledTicket(calls)
     const slots =
       ticket === 0n
         ? await this.#run(withOwnBuffers(calls, body.length))
@@ -79,7 +79,7 @@ export class CallServer {
       if (response === null || size > Math.max(left, TINY_BYTES)) return this.#defer(slot, size)
       if (size > TINY_BYTES) left -= size
       if (size > largestBytes) [largest, largestBytes] = [slot, size]
-      this.#forget(slot)
+      this.#discard(slot)
       return response
     })
     const bytes = ResponseBatch.encode({
@@ -90,7 +90,7 @@ export class CallServer {
       now: this.#clock.now(),
     }).finish() as Uint8Array<ArrayBuffer>
     const owner = bytes.length > CHUNK_BYTES ? largest?.owner : null
-    return new Response(owner ? streamOf(bytes, this.#memory, owner) : bytes)
+    return new Response(owner ? streamResponse(bytes, this.#memory, owner) : bytes)
   }
 
   /**
@@ -163,10 +163,10 @@ export class CallServer {
 
   #expireLater(slot: Slot): void {
     if (slot.expiry !== null) clearTimeout(slot.expiry)
-    slot.expiry = setTimeout(() => this.#forget(slot), UNCLAIMED_RESPONSE_MS)
+    slot.expiry = setTimeout(() => this.#discard(slot), UNCLAIMED_RESPONSE_MS)
   }
 
-  #forget(slot: Slot): void {
+  #discard(slot: Slot): void {
     slot.response = null
     slot.reservation?.release()
     if (slot.ticket !== 0n) this.#deferred.delete(slot.ticket)
@@ -203,7 +203,7 @@ function onWorking(slot: Slot): void {
  * Returns the ticket that a batch polls for, or 0. The member itself handles NEXT for range
  * cursors.
  */
-function ticketOf(calls: readonly Call[]): bigint {
+function polledTicket(calls: readonly Call[]): bigint {
   const [call] = calls
   if (calls.length !== 1 || call?.method !== Method.NEXT || !call.body) return 0n
   try {
@@ -227,7 +227,11 @@ function withOwnBuffers(calls: readonly Call[], batchBytes: number): readonly Ca
 }
 
 /** Streams `bytes`, which stay charged to `owner` until the edge has read them or stalls. */
-function streamOf(bytes: Uint8Array, memory: Memory, owner: Owner): ReadableStream<Uint8Array> {
+function streamResponse(
+  bytes: Uint8Array,
+  memory: Memory,
+  owner: Owner,
+): ReadableStream<Uint8Array> {
   let rest: Uint8Array | null = bytes
   const drop = (): void => {
     rest = null

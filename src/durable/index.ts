@@ -25,16 +25,16 @@ import {
 import type { Ports } from '../ports.ts'
 import { CallServer } from './call-server.ts'
 import { isolateMemory, type MemoryEnv } from './memory.ts'
-import { durablePlace, TRACE_URL } from './place.ts'
+import { durableLocator, TRACE_URL } from './place.ts'
 import {
-  type Counter,
   DurableAlarm,
   durableClock,
   durableHost,
   durableRandom,
   durableSql,
+  type RowCounter,
 } from './ports.ts'
-import { Slots } from './slots.ts'
+import { ConnectionLimiter } from './slots.ts'
 import { ClientSockets } from './sockets.ts'
 import { acceptStream, durableTransport, PEER_ORIGIN } from './transport.ts'
 
@@ -62,7 +62,7 @@ export interface MemberEnv extends MemoryEnv {
 
 /** Routes the platform's events to a `Member`, which is created on first use. */
 export class QuorateMember extends DurableObject<MemberEnv> {
-  protected readonly rows: Counter = { read: 0, written: 0 }
+  protected readonly rows: RowCounter = { read: 0, written: 0 }
   readonly #sockets = new ClientSockets(this.ctx)
   readonly #alarm = new DurableAlarm(this.ctx.storage)
   #incarnation: { readonly member: Member; readonly server: CallServer } | null = null
@@ -84,15 +84,15 @@ export class QuorateMember extends DurableObject<MemberEnv> {
 
   /** Returns the member's platform dependencies. Tests override this to wrap them. */
   protected ports(object: string): Ports {
-    const slots = new Slots()
+    const limiter = new ConnectionLimiter()
     return {
       sql: durableSql(this.ctx.storage, this.rows),
       clock: durableClock,
       random: durableRandom,
-      transport: durableTransport(this.env.MEMBERS, slots),
+      transport: durableTransport(this.env.MEMBERS, limiter),
       alarm: this.#alarm,
       sockets: this.#sockets,
-      place: durablePlace(this.env.QUORATE_TRACE_URL ?? TRACE_URL, slots),
+      place: durableLocator(this.env.QUORATE_TRACE_URL ?? TRACE_URL, limiter),
       host: durableHost(this.ctx, () => object),
       memory: isolateMemory(this.env).forMember(object),
     }
@@ -160,7 +160,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     const upgrade = request.headers.get('upgrade') === 'websocket'
     if (url.origin === EDGE_ORIGIN) {
       if (upgrade) return this.#acceptClient(member, url.searchParams, request.headers)
-      return server.list(new Uint8Array(await request.arrayBuffer()))
+      return server.handleBatch(new Uint8Array(await request.arrayBuffer()))
     }
     if (url.origin !== PEER_ORIGIN) return new Response('unknown origin', { status: 404 })
     if (upgrade) {
@@ -176,25 +176,29 @@ export class QuorateMember extends DurableObject<MemberEnv> {
    */
   #acceptClient(member: Member, options: URLSearchParams, headers: Headers): Response {
     // These headers are set by the edge and can be trusted. It never forwards a client's headers.
-    const said = (name: string): string | null => {
+    const readHeader = (name: string): string | null => {
       const text = headers.get(name)
       return text === null ? null : decodeURIComponent(text)
     }
-    const network = said('quorate-network')
-    const who = JSON.parse(said('quorate-who') ?? '{}') as NonNullable<WatchOptions['who']>
+    const network = readHeader('quorate-network')
+    const credentials = JSON.parse(readHeader('quorate-who') ?? '{}') as NonNullable<
+      WatchOptions['who']
+    >
     const holder =
-      network === null ? { user: member.replica?.access.principalOf(who) ?? '' } : { network }
-    const isOfNoUse = options.has('leader') && member.replica?.mayHaveLeader === false
+      network === null
+        ? { user: member.replica?.access.principalOf(credentials) ?? '' }
+        : { network }
+    const lacksLeader = options.has('leader') && member.replica?.mayHaveLeader === false
     const rejection =
       member.rejection ??
-      (isOfNoUse ? Errors.noLeader() : this.#sockets.rejection(holder, Date.now()))
+      (lacksLeader ? Errors.noLeader() : this.#sockets.checkLimit(holder, Date.now()))
     if (rejection !== null) return Response.json(rejection.fields, { status: 503 })
     const { socket, response } = this.#sockets.accept(holder)
     member.openWatch(socket, {
       requireLeader: options.has('leader'),
       encoding: options.has('protobuf') ? 'protobuf' : 'json',
       acks: options.has('acks'),
-      who,
+      who: credentials,
       network,
     })
     return response
@@ -204,7 +208,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     const { member } = this.#get(this.ctx.id.name ?? '')
     if (member.ended) return
     member.onSocketMessage(
-      this.#sockets.of(socket),
+      this.#sockets.wrap(socket),
       typeof data === 'string' ? data : new Uint8Array(data),
     )
   }

@@ -12,12 +12,12 @@ let budget: MemoryBudget | undefined
 
 /** Returns the isolate's budget. The first call creates it with the size that `env` sets. */
 export function isolateMemory(env: MemoryEnv): MemoryBudget {
-  budget ??= new MemoryBudget(sizeOf(env.QUORATE_MEMORY_BUDGET_BYTES), durableClock)
+  budget ??= new MemoryBudget(parseBudgetSize(env.QUORATE_MEMORY_BUDGET_BYTES), durableClock)
   return budget
 }
 
 /** An invalid setting is logged and replaced by the default, so that the cluster stays up. */
-function sizeOf(text: string | undefined): number {
+function parseBudgetSize(text: string | undefined): number {
   const bytes = Number(text ?? 0)
   if (Number.isSafeInteger(bytes) && bytes >= MIN_MEMORY_BUDGET_BYTES) return bytes
   if (bytes !== 0) {

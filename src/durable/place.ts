@@ -7,35 +7,35 @@
  */
 import { COLO_TIMEOUT_MS } from '../limits.ts'
 import type { Place } from '../ports.ts'
-import type { Slots } from './slots.ts'
+import type { ConnectionLimiter } from './slots.ts'
 
 export const TRACE_URL = 'https://www.cloudflare.com/cdn-cgi/trace'
 
 /** Returns the three-letter data center code in a trace response, or null if it has none. */
-export function coloOf(trace: string): string | null {
+export function parseColo(trace: string): string | null {
   return /^colo=([A-Z]{3})$/m.exec(trace.replaceAll('\r', ''))?.[1] ?? null
 }
 
-async function look(url: string): Promise<string | null> {
+async function fetchColo(url: string): Promise<string | null> {
   const response = await fetch(url, { signal: AbortSignal.timeout(COLO_TIMEOUT_MS) })
-  if (response.ok) return coloOf(await response.text())
+  if (response.ok) return parseColo(await response.text())
   await response.body?.cancel()
   return null
 }
 
 /** Returns a `Locator` that fetches `url`. If `url` is empty, the location is always unknown. */
-export function durablePlace(url: string, slots: Slots): Place {
+export function durableLocator(url: string, limiter: ConnectionLimiter): Place {
   return {
     colo(done: (colo: string | null) => void): void {
       if (url === '') {
         done(null)
         return
       }
-      slots.take(() => {
-        look(url)
+      limiter.acquire(() => {
+        fetchColo(url)
           .catch(() => null)
           .then((colo) => {
-            slots.release()
+            limiter.release()
             done(colo)
           })
           // `done` throws only if the member has already aborted.

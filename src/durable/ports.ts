@@ -2,12 +2,12 @@
 import type { Alarm, Clock, Host, Random, Sql, SqlValue } from '../ports.ts'
 
 /** Running totals of rows read and written, as reported by SQL cursors. */
-export interface Counter {
+export interface RowCounter {
   read: number
   written: number
 }
 
-export function durableSql(storage: DurableObjectStorage, rows: Counter): Sql {
+export function durableSql(storage: DurableObjectStorage, rows: RowCounter): Sql {
   const { sql } = storage
   /** The cursors opened in this turn. Their `rowsRead` is only final once they are consumed. */
   const cursors: SqlStorageCursor<Record<string, SqlStorageValue>>[] = []

@@ -32,8 +32,8 @@ export type SocketHolder = { readonly user: string } | { readonly network: strin
  */
 export class ClientSockets implements Sockets {
   readonly #ctx: DurableObjectState
-  readonly #known = new WeakMap<WebSocket, ClientSocket>()
-  readonly #over = new WeakSet<WebSocket>()
+  readonly #wrappers = new WeakMap<WebSocket, ClientSocket>()
+  readonly #closed = new WeakSet<WebSocket>()
   /** Null until this incarnation first counts the sockets. */
   #count: { readonly open: OpenSockets; readonly at: number } | null = null
 
@@ -43,15 +43,15 @@ export class ClientSockets implements Sockets {
 
   *open(): Iterable<ClientSocket> {
     for (const socket of this.#ctx.getWebSockets())
-      if (socket.readyState === WebSocket.OPEN) yield this.of(socket)
+      if (socket.readyState === WebSocket.OPEN) yield this.wrap(socket)
   }
 
-  of(socket: WebSocket): ClientSocket {
-    const known = this.#known.get(socket)
-    if (known !== undefined) return known
-    const made = clientSocket(socket)
-    this.#known.set(socket, made)
-    return made
+  wrap(socket: WebSocket): ClientSocket {
+    const cached = this.#wrappers.get(socket)
+    if (cached !== undefined) return cached
+    const created = clientSocket(socket)
+    this.#wrappers.set(socket, created)
+    return created
   }
 
   /**
@@ -59,9 +59,9 @@ export class ClientSockets implements Sockets {
    * sockets count, because the platform holds them until the client disconnects and cannot
    * terminate them. `now` is in milliseconds.
    */
-  rejection(holder: SocketHolder, now: number): EtcdError | null {
-    const rejection = this.#check(holder, now)
-    if (rejection === null || now - (this.#count?.at ?? now) < SOCKETS_COUNT_MS) return rejection
+  checkLimit(holder: SocketHolder, now: number): EtcdError | null {
+    const checkLimit = this.#check(holder, now)
+    if (checkLimit === null || now - (this.#count?.at ?? now) < SOCKETS_COUNT_MS) return checkLimit
     // Recount, because sockets can disappear without a close event.
     this.#count = null
     return this.#check(holder, now)
@@ -70,15 +70,15 @@ export class ClientSockets implements Sockets {
   #check(holder: SocketHolder, now: number): EtcdError | null {
     const open = this.#counted(now)
     const tag = tagOf(holder)
-    const rejection = open.rejection('network' in holder ? tag : null)
-    return rejection ?? (open.hasUsedShare(tag) ? Errors.tooManyRequests() : null)
+    const checkLimit = open.checkLimit('network' in holder ? tag : null)
+    return checkLimit ?? (open.hasUsedShare(tag) ? Errors.tooManyRequests() : null)
   }
 
   #counted(now: number): OpenSockets {
     if (this.#count === null) {
       const open = new OpenSockets(MAX_CLIENT_SOCKETS, MAX_NETWORK_SOCKETS)
       for (const socket of this.#ctx.getWebSockets())
-        if (!this.#over.has(socket)) open.add(this.#tagOf(socket))
+        if (!this.#closed.has(socket)) open.add(this.#tagOf(socket))
       this.#count = { open, at: now }
     }
     return this.#count.open
@@ -98,19 +98,19 @@ export class ClientSockets implements Sockets {
     this.#ctx.acceptWebSocket(server, [tag])
     this.#count?.open.add(tag)
     return {
-      socket: this.of(server),
+      socket: this.wrap(server),
       response: new Response(null, { status: 101, webSocket: client }),
     }
   }
 
   /** Handles a close or error event. Returns null if the socket has already been reported. */
   end(socket: WebSocket, code: number, reason: string): ClientSocket | null {
-    if (this.#over.has(socket)) return null
-    this.#over.add(socket)
+    if (this.#closed.has(socket)) return null
+    this.#closed.add(socket)
     this.#count?.open.remove(this.#tagOf(socket))
     // With the hibernation API, we have to complete the close handshake ourselves.
     if (socket.readyState !== WebSocket.CLOSED) close(socket, code, reason)
-    return this.of(socket)
+    return this.wrap(socket)
   }
 }
 
@@ -148,14 +148,14 @@ function clientSocket(socket: WebSocket): ClientSocket {
 function close(socket: WebSocket, code: number, reason: string): void {
   try {
     if (UNSENDABLE.includes(code)) socket.close()
-    else socket.close(code, cut(reason))
+    else socket.close(code, truncateReason(reason))
   } catch {
     // The socket is already closed.
   }
 }
 
 /** Truncates `reason` to fit in a close frame. */
-function cut(reason: string): string {
+function truncateReason(reason: string): string {
   const bytes = new TextEncoder().encode(reason)
   if (bytes.length <= MAX_REASON_BYTES) return reason
   return new TextDecoder().decode(bytes.subarray(0, MAX_REASON_BYTES)).replace(/\ufffd+$/, '')

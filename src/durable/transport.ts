@@ -13,12 +13,15 @@ import {
   type Transport,
   type TransportResult,
 } from '../ports.ts'
-import type { Slots } from './slots.ts'
+import type { ConnectionLimiter } from './slots.ts'
 
 export const PEER_ORIGIN = 'http://peer.quorate.internal'
 
-export function durableTransport(namespace: DurableObjectNamespace, slots: Slots): Transport {
-  return new DurableTransport(namespace, slots)
+export function durableTransport(
+  namespace: DurableObjectNamespace,
+  limiter: ConnectionLimiter,
+): Transport {
+  return new DurableTransport(namespace, limiter)
 }
 
 /**
@@ -27,23 +30,23 @@ export function durableTransport(namespace: DurableObjectNamespace, slots: Slots
  */
 class DurableTransport implements Transport {
   readonly #namespace: DurableObjectNamespace
-  readonly #slots: Slots
+  readonly #limiter: ConnectionLimiter
   readonly #stubs = new Map<string, DurableObjectStub>()
 
-  constructor(namespace: DurableObjectNamespace, slots: Slots) {
+  constructor(namespace: DurableObjectNamespace, limiter: ConnectionLimiter) {
     this.#namespace = namespace
-    this.#slots = slots
+    this.#limiter = limiter
   }
 
   #stub(to: PeerAddress): DurableObjectStub {
-    const known = this.#stubs.get(to.object)
-    if (known !== undefined) return known
-    const made = this.#namespace.get(this.#namespace.idFromName(to.object), {
+    const cached = this.#stubs.get(to.object)
+    if (cached !== undefined) return cached
+    const created = this.#namespace.get(this.#namespace.idFromName(to.object), {
       ...hintOf(to.region),
       retry: { maxRetries: 0 },
     })
-    this.#stubs.set(to.object, made)
-    return made
+    this.#stubs.set(to.object, created)
+    return created
   }
 
   request(
@@ -52,12 +55,12 @@ class DurableTransport implements Transport {
     timeoutMs: number,
     done: (result: TransportResult) => void,
   ): void {
-    const slots = this.#slots
+    const limiter = this.#limiter
     const call = new AbortController()
-    let over = false
+    let settled = false
     const end = (result: TransportResult): void => {
-      if (over) return
-      over = true
+      if (settled) return
+      settled = true
       clearTimeout(timer)
       done(result)
     }
@@ -65,14 +68,14 @@ class DurableTransport implements Transport {
       call.abort()
       end({ ok: false, reason: TIMED_OUT })
     }, timeoutMs)
-    slots.take(() => {
-      if (over) {
-        slots.release()
+    limiter.acquire(() => {
+      if (settled) {
+        limiter.release()
         return
       }
       this.#stub(to)
         .fetch(`${PEER_ORIGIN}/${to.object}`, { method: 'POST', body, signal: call.signal })
-        .finally(() => slots.release())
+        .finally(() => limiter.release())
         .then(async (response) => {
           const bytes = new Uint8Array(await response.arrayBuffer())
           return response.status === 200
@@ -90,7 +93,7 @@ class DurableTransport implements Transport {
   }
 
   stream(to: PeerAddress, events: StreamEvents): PeerStream {
-    const slots = this.#slots
+    const limiter = this.#limiter
     const call = new AbortController()
     let socket: WebSocket | null = null
     let closed = false
@@ -110,15 +113,15 @@ class DurableTransport implements Transport {
       events.close(stream, reason)
     }
     const timer = setTimeout(() => end(TIMED_OUT), STREAM_OPEN_MS)
-    slots.take(() => {
+    limiter.acquire(() => {
       if (closed) {
-        slots.release()
+        limiter.release()
         return
       }
       const { signal } = call
       this.#stub(to)
         .fetch(`${PEER_ORIGIN}/${to.object}`, { headers: { Upgrade: 'websocket' }, signal })
-        .finally(() => slots.release())
+        .finally(() => limiter.release())
         .then((response) => {
           if (response.webSocket === null) {
             end(`WebSocket upgrade failed with status ${response.status}`)

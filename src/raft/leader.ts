@@ -1,6 +1,6 @@
 /** A leader's reactions to messages. */
 
-import { broken, invariant } from '../base/invariant.ts'
+import { failInvariant, invariant } from '../base/invariant.ts'
 import { logIndex, type MemberId, NO_MEMBER } from '../types.ts'
 import { decodeConfChange, leavesJoint } from './confchange.ts'
 import { becomeFollower, type Core, NO_CONTEXT } from './core.ts'
@@ -31,7 +31,7 @@ export function stepLeader(r: Core, m: Message): StepError | null {
     case MessageType.Heartbeat:
     case MessageType.Snap:
       // The message is of this very term, else step() had made this node a follower.
-      return broken('one leader per term', r.term, m.from)
+      return failInvariant('one leader per term', r.term, m.from)
   }
   const pr = r.tracker.progress.get(m.from)
   if (pr === undefined) return null

@@ -1,4 +1,4 @@
-import { broken, invariant } from '../base/invariant.ts'
+import { failInvariant, invariant } from '../base/invariant.ts'
 import { type LogIndex, logIndex } from '../types.ts'
 import type { Inflights } from './inflights.ts'
 import type { ProgressState, ProgressStatus } from './types.ts'
@@ -94,7 +94,7 @@ export class Progress {
     } else if (this.state === 'probe') {
       if (count > 0) this.paused = true
     } else {
-      broken('no append is sent to a peer that waits for a snapshot')
+      failInvariant('no append is sent to a peer that waits for a snapshot')
     }
   }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { Guesses, NetworkTries, Tries } from '../../src/base/tries.ts'
+import { LoginRateLimiter, NetworkRateLimiter, RateLimiter } from '../../src/base/tries.ts'
 import {
   AUTH_CHECK_MS,
   MAX_KNOWN_NETWORKS,
@@ -14,7 +14,7 @@ const times = (n: number, take: () => boolean): number =>
 
 describe('tries', () => {
   it('are so many at once and then so many a second, to the millisecond', () => {
-    const tries = new Tries(5, 2)
+    const tries = new RateLimiter(5, 2)
     expect(times(9, () => tries.take('a', 1000))).toBe(5)
     expect(tries.take('a', 1499)).toBe(false)
     expect(tries.take('a', 1500)).toBe(true)
@@ -25,7 +25,7 @@ describe('tries', () => {
   })
 
   it('are not gained by a clock that goes back', () => {
-    const tries = new Tries(1, 1)
+    const tries = new RateLimiter(1, 1)
     expect(tries.take('a', 10_000)).toBe(true)
     expect(tries.take('a', 0)).toBe(false)
     expect(tries.take('a', 999)).toBe(false)
@@ -33,7 +33,7 @@ describe('tries', () => {
   })
 
   it('of MAX_TRIED_NAMES names are remembered: one more forgets the first', () => {
-    const tries = new Tries(1, 0)
+    const tries = new RateLimiter(1, 0)
     for (let i = 0; i < MAX_TRIED_NAMES; i++) tries.take(`n${i}`, 0)
     expect(tries.take('n0', 0)).toBe(false)
     tries.take('one more', 0)
@@ -49,17 +49,17 @@ describe('a flood of names', () => {
   const LONG_FLOOD = MAX_TRIED_CHARS / MAX_USER_NAME_BYTES + 100
 
   it('takes no more memory than MAX_TRIED_NAMES and MAX_TRIED_CHARS say, however long they are', () => {
-    const tries = new Tries(60, 2)
+    const tries = new RateLimiter(60, 2)
     for (let i = 0; i < LONG_FLOOD; i++) tries.take(longest(i), 0)
-    expect(tries.held.chars).toBeLessThanOrEqual(MAX_TRIED_CHARS)
-    expect(tries.held.names).toBe(MAX_TRIED_CHARS / MAX_USER_NAME_BYTES)
+    expect(tries.usage.chars).toBeLessThanOrEqual(MAX_TRIED_CHARS)
+    expect(tries.usage.names).toBe(MAX_TRIED_CHARS / MAX_USER_NAME_BYTES)
     for (let i = 0; i < SHORT_FLOOD; i++) tries.take(`n${i}`, 0)
-    expect(tries.held.names).toBe(MAX_TRIED_NAMES)
-    expect(tries.held.chars).toBeLessThanOrEqual(MAX_TRIED_CHARS)
+    expect(tries.usage.names).toBe(MAX_TRIED_NAMES)
+    expect(tries.usage.chars).toBeLessThanOrEqual(MAX_TRIED_CHARS)
   })
 
   it('gives nobody back the tries that are used up', () => {
-    const tries = new Tries(60, 2)
+    const tries = new RateLimiter(60, 2)
     expect(times(99, () => tries.take('root', 0))).toBe(60)
     for (let i = 0; i < SHORT_FLOOD; i++) tries.take(`n${i}`, 10)
     for (let i = 0; i < LONG_FLOOD; i++) tries.take(longest(i), 20)
@@ -67,17 +67,17 @@ describe('a flood of names', () => {
   })
 
   it('of one who can log in does not have forgotten where others have been', () => {
-    const g = new Guesses({ perName: [1, 0], perCaller: null })
-    g.right('root', 'home')
-    for (let i = 0; i < 3 * MAX_TRIED_NAMES; i++) g.right('bob', `2001:db8:0:${i}::/64`)
+    const g = new LoginRateLimiter({ perName: [1, 0], perCaller: null })
+    g.recordSuccess('root', 'home')
+    for (let i = 0; i < 3 * MAX_TRIED_NAMES; i++) g.recordSuccess('bob', `2001:db8:0:${i}::/64`)
     g.take('root', 'elsewhere', 0)
     expect(g.take('root', 'elsewhere', 0)).toBe(false)
     expect(g.take('root', 'home', 0)).toBe(true)
   })
 
   it('MAX_KNOWN_NETWORKS of a name are remembered, the latest', () => {
-    const g = new Guesses({ perName: [1, 0], perCaller: null })
-    for (let i = 0; i <= MAX_KNOWN_NETWORKS; i++) g.right('bob', `net${i}`)
+    const g = new LoginRateLimiter({ perName: [1, 0], perCaller: null })
+    for (let i = 0; i <= MAX_KNOWN_NETWORKS; i++) g.recordSuccess('bob', `net${i}`)
     expect(g.take('bob', 'net0', 0)).toBe(true)
     expect(g.take('bob', 'net0', 0)).toBe(false)
     for (let i = 1; i <= MAX_KNOWN_NETWORKS; i++) expect(g.take('bob', `net${i}`, 0)).toBe(true)
@@ -86,7 +86,7 @@ describe('a flood of names', () => {
 
 describe('tries of networks', () => {
   it('are counted for all of a /48 of IPv6 together as well', () => {
-    const tries = new NetworkTries(5, 0)
+    const tries = new NetworkRateLimiter(5, 0)
     let n = 0
     expect(times(99, () => tries.take('2001:db8:1:1::/64', 0))).toBe(5)
     expect(times(999, () => tries.take(`2001:db8:1:${(2 + n++).toString(16)}::/64`, 0))).toBe(
@@ -97,19 +97,19 @@ describe('tries of networks', () => {
     // for both.
     expect(times(99, () => tries.take('192.0.2.1', 0))).toBe(5)
     expect(times(999, () => tries.take(`2a06:98c0:3600:0::/64 ${n++}.example`, 0))).toBe(999)
-    tries.giveBack('2001:db8:1:1::/64')
+    tries.refund('2001:db8:1:1::/64')
     expect(times(9, () => tries.take('2001:db8:1:1::/64', 0))).toBe(1)
   })
 
   it('that one network has used up cost its site nothing', () => {
-    const tries = new NetworkTries(1, 0)
+    const tries = new NetworkRateLimiter(1, 0)
     expect(times(99, () => tries.take('2001:db8:1:1::/64', 0))).toBe(1)
     expect(times(99, () => tries.take('2001:db8:1:2::/64', 0))).toBe(1)
   })
 })
 
 describe('guesses', () => {
-  const guesses = () => new Guesses({ perName: [3, 1], perCaller: [10, 1] })
+  const guesses = () => new LoginRateLimiter({ perName: [3, 1], perCaller: [10, 1] })
 
   it('at a name are counted wherever they come from, and a caller whatever it guesses at', () => {
     const g = guesses()
@@ -123,7 +123,7 @@ describe('guesses', () => {
     const g = guesses()
     for (let now = 0; now <= 5000; now += 1000)
       for (let i = 0; i < (now === 0 ? 3 : 1); i++)
-        if (g.take('root', 'attacker', now)) g.wrong('root', 'attacker')
+        if (g.take('root', 'attacker', now)) g.recordFailure('root', 'attacker')
     expect(g.take('root', 'new', 5000)).toBe(true)
   })
 
@@ -131,15 +131,15 @@ describe('guesses', () => {
     const g = guesses()
     for (let i = 0; i < 99; i++) {
       expect(g.take('root', 'home', 0)).toBe(true)
-      g.right('root', 'home')
+      g.recordSuccess('root', 'home')
     }
     expect(times(9, () => g.take('root', 'elsewhere', 0))).toBe(3)
   })
 
   it('from where the name was right before are counted apart', () => {
-    const g = new Guesses({ perName: [3, 1], perCaller: null })
+    const g = new LoginRateLimiter({ perName: [3, 1], perCaller: null })
     g.take('root', 'home', 0)
-    g.right('root', 'home')
+    g.recordSuccess('root', 'home')
     expect(times(9, () => g.take('root', 'elsewhere', 0))).toBe(3)
     expect(times(9, () => g.take('root', 'home', 0))).toBe(3)
     // Another name from there is nothing that is known.
@@ -149,14 +149,14 @@ describe('guesses', () => {
   it('without a network make nobody known', () => {
     const g = guesses()
     g.take('root', null, 0)
-    g.right('root', null)
+    g.recordSuccess('root', null)
     expect(times(9, () => g.take('root', 'elsewhere', 0))).toBe(3)
     expect(g.take('root', null, 0)).toBe(false)
   })
 
   it('of MAX_TRIED_NAMES pairs are remembered as known: one more forgets the first', () => {
-    const g = new Guesses({ perName: [1, 0], perCaller: null })
-    for (let i = 0; i <= MAX_TRIED_NAMES; i++) g.right(`user${i}`, 'home')
+    const g = new LoginRateLimiter({ perName: [1, 0], perCaller: null })
+    for (let i = 0; i <= MAX_TRIED_NAMES; i++) g.recordSuccess(`user${i}`, 'home')
     for (const name of ['user0', 'user1']) expect(g.take(name, 'elsewhere', 0)).toBe(true)
     expect(g.take('user0', 'home', 0)).toBe(false)
     expect(g.take('user1', 'home', 0)).toBe(true)
@@ -164,8 +164,8 @@ describe('guesses', () => {
 })
 
 describe('pending attempts', () => {
-  const full = (): Guesses => {
-    const guesses = new Guesses({ perName: [3, 0], perCaller: [9, 0] })
+  const full = (): LoginRateLimiter => {
+    const guesses = new LoginRateLimiter({ perName: [3, 0], perCaller: [9, 0] })
     expect(times(4, () => guesses.take('ann', 'net', 0))).toBe(3)
     return guesses
   }
@@ -174,13 +174,13 @@ describe('pending attempts', () => {
     const guesses = full()
     expect(guesses.isBusy('ann', 'net', AUTH_CHECK_MS - 1)).toBe(true)
     expect(guesses.isBusy('ann', 'net', AUTH_CHECK_MS)).toBe(false)
-    for (let i = 0; i < 3; i++) guesses.wrong('ann', 'net')
+    for (let i = 0; i < 3; i++) guesses.recordFailure('ann', 'net')
     expect([guesses.isBusy('ann', 'net', 0), guesses.take('ann', 'net', 0)]).toEqual([false, false])
   })
 
   it('are all refunded, although the first success makes their network known', () => {
     const guesses = full()
-    for (let i = 0; i < 3; i++) guesses.right('ann', 'net')
+    for (let i = 0; i < 3; i++) guesses.recordSuccess('ann', 'net')
     expect(times(4, () => guesses.take('ann', 'other', 0))).toBe(3)
   })
 })

@@ -36,7 +36,7 @@ beforeEach(() => {
 afterEach(() => void vi.useRealTimers())
 
 function post(calls: Call[], acceptBytes = 0): Promise<Response> {
-  return server.list(CallBatch.encode({ calls, acceptBytes }).finish())
+  return server.handleBatch(CallBatch.encode({ calls, acceptBytes }).finish())
 }
 
 async function send(calls: Call[], acceptBytes = 0): Promise<CallResponse[]> {

@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, test, vi } from 'vitest'
-import { coloOf, durablePlace } from '../../src/durable/place.ts'
-import { Slots } from '../../src/durable/slots.ts'
+import { durableLocator, parseColo } from '../../src/durable/place.ts'
+import { ConnectionLimiter } from '../../src/durable/slots.ts'
 import { COLO_TIMEOUT_MS, MAX_CALLS_IN_FLIGHT } from '../../src/limits.ts'
 
 const TRACE =
@@ -28,8 +28,8 @@ async function serving(status: number, body: string | null): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/cdn-cgi/trace`
 }
 
-function ask(url: string, slots = new Slots()): Promise<string | null> {
-  return new Promise((resolve) => durablePlace(url, slots).colo(resolve))
+function ask(url: string, slots = new ConnectionLimiter()): Promise<string | null> {
+  return new Promise((resolve) => durableLocator(url, slots).colo(resolve))
 }
 
 test.each([
@@ -40,7 +40,7 @@ test.each([
   ['a page', '<html>colo=AMS</html>', null],
   ['nothing', '', null],
 ])('the data centre in %s', (_, text, colo) => {
-  expect(coloOf(text)).toBe(colo)
+  expect(parseColo(text)).toBe(colo)
 })
 
 test('is asked for, and null is all that comes of trouble', async () => {
@@ -54,7 +54,7 @@ test('is asked for, and null is all that comes of trouble', async () => {
 })
 
 test('who never answers is given up, and the slot it took is free again', async () => {
-  const slots = new Slots()
+  const slots = new ConnectionLimiter()
   const deadline = new AbortController()
   const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(deadline.signal)
   const colo = ask(await serving(200, null), slots)
@@ -65,7 +65,7 @@ test('who never answers is given up, and the slot it took is free again', async 
   deadline.abort()
   expect(await colo).toBeNull()
   let started = 0
-  for (let n = 0; n < MAX_CALLS_IN_FLIGHT + 1; n++) slots.take(() => started++)
+  for (let n = 0; n < MAX_CALLS_IN_FLIGHT + 1; n++) slots.acquire(() => started++)
   expect(started).toBe(MAX_CALLS_IN_FLIGHT)
   slots.release()
   expect(started).toBe(MAX_CALLS_IN_FLIGHT + 1)

@@ -126,7 +126,7 @@ fuzz('lists that are none are refused at the door', 1000, 50_000, async (mutator
   let refused = 0
   for (let i = 0; i < times; i++) {
     const body = mutator.bytes(list)
-    const response = server.list(body).then(
+    const response = server.handleBatch(body).then(
       async (response) => ResponseBatch.decode(new Uint8Array(await response.arrayBuffer())),
       () => null,
     )

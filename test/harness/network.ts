@@ -1,6 +1,6 @@
 /** Everything between objects: latency, loss, duplicates, partitions, cut connections. */
 
-import { Slots } from '../../src/durable/slots.ts'
+import { ConnectionLimiter } from '../../src/durable/slots.ts'
 import {
   type PeerAddress,
   TIMED_OUT,
@@ -88,7 +88,7 @@ export class Network {
   messages = 0
   requests = 0
   streamMessages = 0
-  private readonly slots = new WeakMap<NodeIncarnation, Slots>()
+  private readonly slots = new WeakMap<NodeIncarnation, ConnectionLimiter>()
   private readonly lastArrival = new Map<string, number>()
   readonly streams = new Set<SimStream>()
 
@@ -203,14 +203,14 @@ export class Network {
       this.tap?.leaves(from, to.object, body, 'request')
       this.send(from, to, body, finish)
     }
-    from.whenDurable(incarnation, () => slots.take(depart))
+    from.whenDurable(incarnation, () => slots.acquire(depart))
   }
 
   /** The calls that a life of an object has under way: requests, and streams that it opens. */
-  slotsOf(incarnation: NodeIncarnation): Slots {
+  slotsOf(incarnation: NodeIncarnation): ConnectionLimiter {
     let slots = this.slots.get(incarnation)
     if (slots === undefined) {
-      slots = new Slots()
+      slots = new ConnectionLimiter()
       this.slots.set(incarnation, slots)
     }
     return slots

@@ -62,7 +62,7 @@ export class SimStream {
     const timeout = net.loop.after(STREAM_OPEN_MS, () => this.closeNear(TIMED_OUT))
     const slots = net.slotsOf(this.nearIncarnation)
     node.whenDurable(this.nearIncarnation, () =>
-      slots.take(() => {
+      slots.acquire(() => {
         this.answered = () => {
           this.answered = () => {}
           net.loop.cancel(timeout)

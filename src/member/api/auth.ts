@@ -2,7 +2,7 @@
 
 import { AuthResult, authErrorOf, NOBODY, ROOT } from '../../auth/index.ts'
 import { textOf } from '../../base/bytes.ts'
-import { Guesses } from '../../base/tries.ts'
+import { LoginRateLimiter } from '../../base/tries.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Errors } from '../../errors.ts'
 import {
@@ -37,7 +37,7 @@ export class AuthCalls {
   readonly #replica: Replica
   readonly #ports: { readonly clock: Clock; readonly random: Random }
   readonly #header: () => Header
-  readonly #guesses = new Guesses({
+  readonly #guesses = new LoginRateLimiter({
     perName: [TRIES_PER_USER, TRIES_PER_USER_AND_SECOND],
     perCaller: null,
   })
@@ -54,8 +54,8 @@ export class AuthCalls {
    */
   tell(method: Method, body: Uint8Array, call: Asker): boolean {
     const text = (): string => textOf(body)
-    if (method === Method.AUTH_RIGHT) this.#guesses.right(text(), call.network || null)
-    else if (method === Method.AUTH_WRONG) this.#guesses.wrong(text(), call.network || null)
+    if (method === Method.AUTH_RIGHT) this.#guesses.recordSuccess(text(), call.network || null)
+    else if (method === Method.AUTH_WRONG) this.#guesses.recordFailure(text(), call.network || null)
     else if (method !== Method.AUTH_ADMIT || text() === ROOT) return false
     // A closed deployment has refused a caller who is no user before this. Elsewhere only an
     // invalid token is refused.
@@ -105,7 +105,7 @@ export class AuthCalls {
 
   /** No quorum round came back: nobody got a record to check a password against. */
   onUnread(method: Method, body: Uint8Array, call: Asker): void {
-    if (method === Method.AUTH_RECORD) this.#guesses.giveBack(textOf(body), call.network || null)
+    if (method === Method.AUTH_RECORD) this.#guesses.refundUser(textOf(body), call.network || null)
   }
 
   /** The bytes to log for a call that writes; null: it is no call of auth that writes. */
@@ -113,7 +113,7 @@ export class AuthCalls {
     if (method === Method.AUTH_TOKEN_USE || decodeAuthOp(method, body) === null) return null
     if (method !== Method.AUTHENTICATE) return body
     const { name, revision } = decodeMessage(quorate.member.AuthenticateRequest, body)
-    this.#guesses.right(name, call.network || null)
+    this.#guesses.recordSuccess(name, call.network || null)
     const now = this.#ports.clock.now()
     return quorate.member.AuthenticateRequest.encode({
       name,

@@ -4,7 +4,7 @@
  */
 
 import { compareBytes } from '../../base/bytes.ts'
-import { broken } from '../../base/invariant.ts'
+import { failInvariant } from '../../base/invariant.ts'
 import { NO_LEASE, type Revision } from '../../types.ts'
 import { type Span, spanOf } from '../model/keys.ts'
 import type {
@@ -234,7 +234,7 @@ interface Kept extends KeyValue {
 
 /** The version was there, and nothing that could remove it has run. */
 function lost(): never {
-  broken('a version that was read before is gone')
+  failInvariant('a version that was read before is gone')
 }
 
 /** Whether a range can be answered in pages: it is answered in key order, all that there is. */

@@ -1,4 +1,4 @@
-import { broken } from '../../base/invariant.ts'
+import { failInvariant } from '../../base/invariant.ts'
 import type { Sql } from '../../ports.ts'
 import type { LogIndex, Revision } from '../../types.ts'
 import { HISTORY_ROW_BYTES, LONG_REVISION_ROW_BYTES, LONG_REVISION_ROWS } from '../model/limits.ts'
@@ -50,7 +50,7 @@ export class HistoryEnd {
       return
     }
     const part = this.#nextPart(rev)
-    if (part > LAST_PART) broken(`revision ${rev} has no room for another row of history`)
+    if (part > LAST_PART) failInvariant(`revision ${rev} has no room for another row of history`)
     insertRow(this.#sql, { rev, part }, row)
     const isOpen = entries === null && versions !== null
     this.#last = { rev, part, idx, bytes: isOpen ? versions.length : Number.POSITIVE_INFINITY }

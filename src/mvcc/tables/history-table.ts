@@ -2,7 +2,7 @@
  * The table `history`: all versions in the order of their revisions, many in a row, and the log
  * entries that made them. A row may end anywhere; each member has its own.
  */
-import { broken } from '../../base/invariant.ts'
+import { failInvariant } from '../../base/invariant.ts'
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { type LogIndex, logIndex, MAX_REVISION, type Revision, revision } from '../../types.ts'
 import { HISTORY_ROW_BYTES } from '../model/limits.ts'
@@ -92,7 +92,7 @@ export function nextRows(sql: Sql, { rev, part }: RowKey, count: number): Histor
 /** The row at this place, which must be there. */
 export function rowAt(sql: Sql, { rev, part }: RowKey): HistoryRow {
   const rows = sql.query(`SELECT ${COLUMNS} FROM history WHERE id = ${ID}`, rev, part)
-  return rowOf(firstRow(rows) ?? broken('a row of history is gone'))
+  return rowOf(firstRow(rows) ?? failInvariant('a row of history is gone'))
 }
 
 /** Of the rows with versions, those that go as far as revision ?1 and number ?2, or further. */

@@ -1,4 +1,4 @@
-import { broken } from '../../base/invariant.ts'
+import { failInvariant } from '../../base/invariant.ts'
 import type { Sql } from '../../ports.ts'
 import {
   following,
@@ -71,7 +71,7 @@ function byPlace(a: Place, b: Place): number {
 }
 
 function gone(): never {
-  broken('a version that may be read is gone')
+  failInvariant('a version that may be read is gone')
 }
 
 /**
@@ -212,7 +212,9 @@ export class Versions {
   /** The same version with its value, if the key's row does not have it. */
   withValue(version: Version & { readonly size: number }): Version {
     if (version.version === 0 || isInline(version)) return version
-    return this.of(version.rev, version.sub) ?? broken('the newest version is not in the history')
+    return (
+      this.of(version.rev, version.sub) ?? failInvariant('the newest version is not in the history')
+    )
   }
 
   /** The version that one change made; null: compaction has removed it. */

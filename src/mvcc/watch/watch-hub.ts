@@ -4,7 +4,7 @@
  * scan of history until they have, too. Stalled watchers have a client that takes nothing: they
  * wait, and cost no memory meanwhile.
  */
-import { broken } from '../../base/invariant.ts'
+import { failInvariant } from '../../base/invariant.ts'
 import {
   SLICE_BYTES,
   SLICE_ROWS,
@@ -104,7 +104,7 @@ export class WatchHub {
   /** Begins to watch, from spec.startRevision on. The store must be readable. */
   add(watcher: Watcher): void {
     if (this.#syncedRevision !== this.#store.revision)
-      broken('a watcher is added where no turn has settled yet')
+      failInvariant('a watcher is added where no turn has settled yet')
     const start = watcher.spec.startRevision
     watcher.next = start > 0 ? revision(start) : following(this.#syncedRevision)
     if (watcher.next > this.#syncedRevision) this.#sync(watcher)

@@ -1,5 +1,5 @@
 import { type AuthOp, AuthResult } from '../../auth/index.ts'
-import { broken } from '../../base/invariant.ts'
+import { failInvariant } from '../../base/invariant.ts'
 import { findLease, insertLease, removeLease } from '../../lease/index.ts'
 import { MAX_LEASE_TTL, SLICE_BYTES } from '../../limits.ts'
 import {
@@ -117,9 +117,9 @@ export class SlicedWrite {
   }
 
   begin(): Batch {
-    if (this.#open) broken('a batch is open already')
+    if (this.#open) failInvariant('a batch is open already')
     if (this.#store.importing !== null)
-      broken('entries can not be applied while a snapshot is received')
+      failInvariant('entries can not be applied while a snapshot is received')
     this.#open = true
     this.#budget.bytes = SLICE_BYTES
     return new ApplyBatch(this.#store, this)
@@ -138,7 +138,7 @@ export class SlicedWrite {
   ): Executed | 'slice' | 'held' {
     this.#collect = collect
     const running = this.#running ?? this.#start(index, request)
-    if (running.index !== index) broken(`entry ${running.index} is under way, not ${index}`)
+    if (running.index !== index) failInvariant(`entry ${running.index} is under way, not ${index}`)
     this.#running = running
     this.rows = 0
     if (running.executed === null) {
@@ -172,7 +172,7 @@ export class SlicedWrite {
   #start(index: LogIndex, request: KeyRequest): Running {
     const store = this.#store
     if (store.job !== null && store.job.index !== index)
-      broken(`entry ${store.job.index} is under way, not ${index}`)
+      failInvariant(`entry ${store.job.index} is under way, not ${index}`)
     const resumed = store.job !== null
     const job = store.job ?? newJob(index, following(store.revision))
     const sink = {
@@ -262,20 +262,21 @@ class ApplyBatch implements Batch {
 
   refuse(index: LogIndex, requestId: RequestId | null, result: AuthResult): WriteStep {
     this.#beginEntry(index)
-    if (this.#store.job !== null) broken(`entry ${index} is under way: it is not refused any more`)
+    if (this.#store.job !== null)
+      failInvariant(`entry ${index} is under way: it is not refused any more`)
     return this.#plain(requestId, result)
   }
 
   note(index: LogIndex, requestId: RequestId | null, result: number = Result.Ok): void {
     this.#beginEntry(index)
-    if (this.#store.job !== null) broken(`entry ${index} is under way: it is no note`)
+    if (this.#store.job !== null) failInvariant(`entry ${index} is under way: it is no note`)
     // The caller's own rows belong to an entry that it names.
     if (requestId !== null || result !== Result.Ok) this.#store.wroteRows = true
     this.#endEntry(requestId, result, false)
   }
 
   finish(): void {
-    if (this.#state === 'finished') broken('the batch is finished')
+    if (this.#state === 'finished') failInvariant('the batch is finished')
     const store = this.#store
     const sliced = this.#sliced
     const { sql } = store
@@ -311,9 +312,9 @@ class ApplyBatch implements Batch {
   }
 
   #beginEntry(index: LogIndex): void {
-    if (this.#state !== 'open') broken(`the batch is ${this.#state}`)
+    if (this.#state !== 'open') failInvariant(`the batch is ${this.#state}`)
     const { appliedIndex } = this.#store
-    if (index !== appliedIndex + 1) broken(`entry ${index} does not follow ${appliedIndex}`)
+    if (index !== appliedIndex + 1) failInvariant(`entry ${index} does not follow ${appliedIndex}`)
   }
 
   #endEntry(requestId: RequestId | null, result: number, wrote: boolean): void {
@@ -416,7 +417,7 @@ class ApplyBatch implements Batch {
   #revoked(id: LeaseId): void {
     const { sql, exports } = this.#store
     const lease = findLease(sql, id)
-    if (lease === null) broken('a revoked lease is not there')
+    if (lease === null) failInvariant('a revoked lease is not there')
     this.#store.wroteRows = true
     removeLease(sql, id)
     for (const hold of exports) hold.leaseRevoked(lease)

@@ -1,7 +1,7 @@
 /** Executes the writes that change keys, in slices, as changes of one revision. */
 
 import { successor } from '../../base/bytes.ts'
-import { broken } from '../../base/invariant.ts'
+import { failInvariant } from '../../base/invariant.ts'
 import { detachAll, findLease, listKeys } from '../../lease/index.ts'
 import { NO_LEASE, preceding } from '../../types.ts'
 import { type Span, spanOf } from '../model/keys.ts'
@@ -186,7 +186,8 @@ function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Wor
     store.versions.learn(keys)
     const held = keys.map((key) => {
       const newest = store.versions.newest(key)
-      if (newest === null || newest.version === 0) broken('a lease holds a key that is not there')
+      if (newest === null || newest.version === 0)
+        failInvariant('a lease holds a key that is not there')
       return { ...newest, key, lease: NO_LEASE }
     })
     detachAll(sql, request.id, last, end)

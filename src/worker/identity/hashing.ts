@@ -5,7 +5,7 @@
 
 import { base64, bytesOfBase64 } from '../../base/base64.ts'
 import { hexOf } from '../../base/hex.ts'
-import { NetworkTries } from '../../base/tries.ts'
+import { NetworkRateLimiter } from '../../base/tries.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as messages from '../../etcd/auth.ts'
 import { proposable } from '../../etcd/rpcs.ts'
@@ -19,7 +19,7 @@ import {
 import { bcryptCost, checkLength, hashPassword, type PasswordEnv, SALT_BYTES } from './password.ts'
 
 /** In this isolate. */
-const hashes = new NetworkTries(HASHES_PER_CALLER, HASHES_PER_CALLER_AND_SECOND)
+const hashes = new NetworkRateLimiter(HASHES_PER_CALLER, HASHES_PER_CALLER_AND_SECOND)
 
 function mayHash(network: string | null): void {
   if (network !== null && !hashes.take(network, Date.now())) throw Errors.tooManyAttempts()

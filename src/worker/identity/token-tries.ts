@@ -4,7 +4,7 @@
  * tries. Good tokens are remembered, so a guesser in the same network shuts out nobody who is in.
  */
 
-import { NetworkTries } from '../../base/tries.ts'
+import { NetworkRateLimiter } from '../../base/tries.ts'
 import { Code, Errors, type Reason } from '../../errors.ts'
 import { tokenIn } from '../../etcd/auth.ts'
 import {
@@ -18,7 +18,7 @@ import { reasonOf } from '../context/reason.ts'
 import { whenNotBusy } from './auth-queue.ts'
 
 /** In this isolate. */
-const tries = new NetworkTries(REJECTIONS_PER_CALLER, REJECTIONS_PER_CALLER_AND_SECOND)
+const tries = new NetworkRateLimiter(REJECTIONS_PER_CALLER, REJECTIONS_PER_CALLER_AND_SECOND)
 /** Tokens that were good, with their clusters. The first is the one that has been there longest. */
 const seen = new Set<string>()
 /** The network of calls whose network is unknown, on a laptop: they share one. */
@@ -99,7 +99,7 @@ export async function askStranger(
   if (!isTaken) return Errors.tooManyAttempts().fields
   const response = await asking()
   if (isLetIn(response)) {
-    tries.giveBack(key)
+    tries.refund(key)
     remember(nameOf(cluster, token))
   } else tries.fail(key)
   return response

@@ -5,7 +5,7 @@
  * never.
  */
 
-import { NetworkTries } from '../../base/tries.ts'
+import { NetworkRateLimiter } from '../../base/tries.ts'
 import { decodeListChange } from '../../cluster/list-wire.ts'
 import { Code, EtcdError, UnknownOutcome } from '../../errors.ts'
 import { decodeMemberAdd, decodeMemberChange } from '../../etcd/cluster.ts'
@@ -21,7 +21,7 @@ type What = Readonly<Record<string, string>>
 const LOOPBACK = 'loopback'
 
 /** In this isolate: a refused call may be a stranger's, and strangers must not fill the log. */
-const rejections = new NetworkTries(AUDITED_REJECTIONS, AUDITED_REJECTIONS_AND_SECOND)
+const rejections = new NetworkRateLimiter(AUDITED_REJECTIONS, AUDITED_REJECTIONS_AND_SECOND)
 /** Lines left out for that reason since the last line. */
 let leftOut = 0
 

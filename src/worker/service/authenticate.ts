@@ -2,7 +2,7 @@
 
 import { base64 } from '../../base/base64.ts'
 import { equalBytes } from '../../base/bytes.ts'
-import { Guesses } from '../../base/tries.ts'
+import { LoginRateLimiter } from '../../base/tries.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as messages from '../../etcd/auth.ts'
@@ -38,7 +38,7 @@ import type { RunningCall } from './running-call.ts'
 export type AuthEnv = JwtEnv & PasswordEnv & GateEnv
 
 /** In this isolate. */
-const guesses = new Guesses({
+const guesses = new LoginRateLimiter({
   perName: [TRIES_PER_USER, TRIES_PER_USER_AND_SECOND],
   perCaller: [TRIES_PER_CALLER, TRIES_PER_CALLER_AND_SECOND],
 })
@@ -236,7 +236,7 @@ export async function authenticate(
   await whenNotBusy(() => takeAttempt(user, network), waitMs)
   const response = await audit(context, change, 'password', async () => {
     if (attempted !== null) return settledAttempt(attempted, context.env)
-    guesses.wrong(null, network)
+    guesses.recordFailure(null, network)
     await checkPassword(password, NOTHING, context.env)
     throw Errors.authFailed()
   })
@@ -257,8 +257,8 @@ export async function isOwnersCredential(
 ): Promise<boolean> {
   await whenNotBusy(() => takeAttempt(OWNER, network))
   const same = await isSameSecret(sent, base64(new TextEncoder().encode(`${OWNER}:${password}`)))
-  if (same) guesses.right(OWNER, network)
-  else guesses.wrong(OWNER, network)
+  if (same) guesses.recordSuccess(OWNER, network)
+  else guesses.recordFailure(OWNER, network)
   return same
 }
 

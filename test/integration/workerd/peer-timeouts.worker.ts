@@ -3,7 +3,7 @@
  * with "hung" take every call and answer none.
  */
 import { DurableObject } from 'cloudflare:workers'
-import { Slots } from '../../../src/durable/slots.ts'
+import { ConnectionLimiter } from '../../../src/durable/slots.ts'
 import { durableTransport } from '../../../src/durable/transport.ts'
 import { MAX_CALLS_IN_FLIGHT } from '../../../src/limits.ts'
 import type { TransportResult } from '../../../src/ports.ts'
@@ -25,7 +25,7 @@ export class QuorateMember extends DurableObject<Env> {
 
   /** Milliseconds until each came to an end, and what that was. */
   async #callAll(): Promise<Response> {
-    const transport = durableTransport(this.env.MEMBERS, new Slots())
+    const transport = durableTransport(this.env.MEMBERS, new ConnectionLimiter())
     const began = Date.now()
     const since = (what: string) => ({ what, ms: Date.now() - began })
     const request = (object: string, timeoutMs: number) =>

@@ -109,7 +109,9 @@ async function settled(ms = 60): Promise<void> {
 }
 
 async function send(call: quorate.member.ICall, acceptBytes = 0): Promise<CallResponse> {
-  const response = await server.list(CallBatch.encode({ calls: [call], acceptBytes }).finish())
+  const response = await server.handleBatch(
+    CallBatch.encode({ calls: [call], acceptBytes }).finish(),
+  )
   return ResponseBatch.decode(new Uint8Array(await response.arrayBuffer())).responses[0] ?? {}
 }
 

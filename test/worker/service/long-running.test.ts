@@ -71,7 +71,7 @@ beforeEach(() => {
       }
       const list = quorate.member.CallBatch.encode({ calls: [...calls] }).finish()
       return quorate.member.ResponseBatch.decode(
-        new Uint8Array(await (await server.list(list)).arrayBuffer()),
+        new Uint8Array(await (await server.handleBatch(list)).arrayBuffer()),
       ).responses
     })
   }

@@ -54,7 +54,7 @@ let users = 0
 /** Opens a socket, by default for a new user. Returns the error's message, or null. */
 function open(sockets: ClientSockets, holder: SocketHolder | null, now: number): string | null {
   const who = holder ?? { user: `user${users++}` }
-  const rejection = sockets.rejection(who, now)
+  const rejection = sockets.checkLimit(who, now)
   if (rejection === null) sockets.accept(who)
   return rejection?.message ?? null
 }
@@ -110,11 +110,11 @@ it('one network of strangers holds no more than its part, also over the objectâ€
   const far = { network: 'x'.repeat(2 * MAX_SOCKET_TAG_CHARS) }
   for (let i = 0; i < MAX_NETWORK_SOCKETS; i++) expect(open(sockets, far, 0)).toBeNull()
   for (const one of [sockets, incarnation(platform)]) {
-    expect(one.rejection(far, 0)).toMatchObject({
+    expect(one.checkLimit(far, 0)).toMatchObject({
       code: 8,
       message: expect.stringContaining('of this network'),
     })
-    expect(one.rejection({ network: '203.0.113.5' }, 0)).toBeNull()
-    expect(one.rejection({ user: 'ann' }, 0)).toBeNull()
+    expect(one.checkLimit({ network: '203.0.113.5' }, 0)).toBeNull()
+    expect(one.checkLimit({ user: 'ann' }, 0)).toBeNull()
   }
 })

@@ -40,7 +40,7 @@ beforeEach(() => {
   }
   const server = new CallServer({ boot: 1n, memory: budget.forMember('a/m1'), calls } as never)
   const post = async (body: Uint8Array): Promise<Uint8Array> => {
-    const bytes = new Uint8Array(await (await server.list(body)).arrayBuffer())
+    const bytes = new Uint8Array(await (await server.handleBatch(body)).arrayBuffer())
     arrivals.push({ bytes: bytes.length, reserved: budget.used })
     return bytes
   }
