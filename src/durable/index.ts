@@ -24,8 +24,9 @@ import {
 } from '../member/index.ts'
 import type { Ports } from '../ports.ts'
 import { CallServer } from './call-server.ts'
+import { ConnectionLimiter } from './connection-limiter.ts'
+import { durableLocator, TRACE_URL } from './locator.ts'
 import { isolateMemory, type MemoryEnv } from './memory.ts'
-import { durableLocator, TRACE_URL } from './place.ts'
 import {
   DurableAlarm,
   durableClock,
@@ -34,7 +35,6 @@ import {
   durableSql,
   type RowCounter,
 } from './ports.ts'
-import { ConnectionLimiter } from './slots.ts'
 import { ClientSockets } from './sockets.ts'
 import { acceptStream, durableTransport, PEER_ORIGIN } from './transport.ts'
 

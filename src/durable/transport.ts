@@ -13,7 +13,7 @@ import {
   type Transport,
   type TransportResult,
 } from '../ports.ts'
-import type { ConnectionLimiter } from './slots.ts'
+import type { ConnectionLimiter } from './connection-limiter.ts'
 
 export const PEER_ORIGIN = 'http://peer.quorate.internal'
 

@@ -80,21 +80,21 @@ export const MIN_SECRET_CHARS = 32
 /**
  * Names: of users and networks whose tries are counted, or that are remembered as known.
  * Beyond it: the one that has the most tries left is forgotten.
- * Test: `test/base/tries.test.ts`
+ * Test: `test/base/rate-limiter.test.ts`
  */
 export const MAX_TRIED_NAMES = 10_000
 
 /**
  * Characters: of all those names together.
  * Beyond it: as of MAX_TRIED_NAMES.
- * Test: `test/base/tries.test.ts`
+ * Test: `test/base/rate-limiter.test.ts`
  */
 export const MAX_TRIED_CHARS = 1024 * KiB
 
 /**
  * Networks: where one user is known.
  * Beyond it: the one where the user was longest ago is forgotten.
- * Test: `test/base/tries.test.ts`
+ * Test: `test/base/rate-limiter.test.ts`
  */
 export const MAX_KNOWN_NETWORKS = 32
 
@@ -115,7 +115,7 @@ export const TRIES_PER_USER_AND_SECOND = 2
  * Milliseconds: how long a password or token check counts as running. If running checks use up the
  * rate limit of a user or network, further callers wait for their results.
  * Beyond it: the check counts as failed.
- * Test: `test/base/tries.test.ts`
+ * Test: `test/base/rate-limiter.test.ts`
  */
 export const AUTH_CHECK_MS = 10_000
 
@@ -164,7 +164,7 @@ export const TRIES_PER_CALLER_AND_SECOND = 4
 /**
  * Factor: by which all networks of IPv6 in one /48 have more tries than one of them.
  * Beyond it: as for one network.
- * Test: `test/base/tries.test.ts`
+ * Test: `test/base/rate-limiter.test.ts`
  */
 export const TRIES_PER_SITE_FACTOR = 8
 

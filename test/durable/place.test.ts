@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, test, vi } from 'vitest'
-import { durableLocator, parseColo } from '../../src/durable/place.ts'
-import { ConnectionLimiter } from '../../src/durable/slots.ts'
+import { ConnectionLimiter } from '../../src/durable/connection-limiter.ts'
+import { durableLocator, parseColo } from '../../src/durable/locator.ts'
 import { COLO_TIMEOUT_MS, MAX_CALLS_IN_FLIGHT } from '../../src/limits.ts'
 
 const TRACE =

@@ -1,6 +1,6 @@
 /** Everything between objects: latency, loss, duplicates, partitions, cut connections. */
 
-import { ConnectionLimiter } from '../../src/durable/slots.ts'
+import { ConnectionLimiter } from '../../src/durable/connection-limiter.ts'
 import {
   type PeerAddress,
   TIMED_OUT,

@@ -2,7 +2,7 @@
 
 import { AuthResult, authErrorOf, NOBODY, ROOT } from '../../auth/index.ts'
 import { textOf } from '../../base/bytes.ts'
-import { LoginRateLimiter } from '../../base/tries.ts'
+import { LoginRateLimiter } from '../../base/rate-limiter.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Errors } from '../../errors.ts'
 import {

@@ -5,7 +5,7 @@
 
 import { base64, bytesOfBase64 } from '../../base/base64.ts'
 import { hexOf } from '../../base/hex.ts'
-import { NetworkRateLimiter } from '../../base/tries.ts'
+import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as messages from '../../etcd/auth.ts'
 import { proposable } from '../../etcd/rpcs.ts'

@@ -4,7 +4,7 @@
  * tries. Good tokens are remembered, so a guesser in the same network shuts out nobody who is in.
  */
 
-import { NetworkRateLimiter } from '../../base/tries.ts'
+import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
 import { Code, Errors, type Reason } from '../../errors.ts'
 import { tokenIn } from '../../etcd/auth.ts'
 import {

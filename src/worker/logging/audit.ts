@@ -5,7 +5,7 @@
  * never.
  */
 
-import { NetworkRateLimiter } from '../../base/tries.ts'
+import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
 import { decodeListChange } from '../../cluster/list-wire.ts'
 import { Code, EtcdError, UnknownOutcome } from '../../errors.ts'
 import { decodeMemberAdd, decodeMemberChange } from '../../etcd/cluster.ts'

@@ -2,7 +2,7 @@
 
 import { base64 } from '../../base/base64.ts'
 import { equalBytes } from '../../base/bytes.ts'
-import { LoginRateLimiter } from '../../base/tries.ts'
+import { LoginRateLimiter } from '../../base/rate-limiter.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as messages from '../../etcd/auth.ts'

@@ -3,7 +3,7 @@
  * with "hung" take every call and answer none.
  */
 import { DurableObject } from 'cloudflare:workers'
-import { ConnectionLimiter } from '../../../src/durable/slots.ts'
+import { ConnectionLimiter } from '../../../src/durable/connection-limiter.ts'
 import { durableTransport } from '../../../src/durable/transport.ts'
 import { MAX_CALLS_IN_FLIGHT } from '../../../src/limits.ts'
 import type { TransportResult } from '../../../src/ports.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { LoginRateLimiter, NetworkRateLimiter, RateLimiter } from '../../src/base/tries.ts'
+import { LoginRateLimiter, NetworkRateLimiter, RateLimiter } from '../../src/base/rate-limiter.ts'
 import {
   AUTH_CHECK_MS,
   MAX_KNOWN_NETWORKS,

@@ -7,7 +7,7 @@
  */
 import { COLO_TIMEOUT_MS } from '../limits.ts'
 import type { Place } from '../ports.ts'
-import type { ConnectionLimiter } from './slots.ts'
+import type { ConnectionLimiter } from './connection-limiter.ts'
 
 export const TRACE_URL = 'https://www.cloudflare.com/cdn-cgi/trace'
 
