@@ -1,14 +1,11 @@
 /**
- * The peer URL of a new member: `http://<member>.<region>:2380` tells its name and the region of
- * its object.
+ * Parsing of member URLs. A new member's peer URL, `http://<member>.<region>:2380`, encodes its
+ * name and the region of its Durable Object.
  */
 import { Code, Errors, EtcdError } from '../errors.ts'
 import { parseRegion } from './regions.ts'
 
-/**
- * A new member's name, the region of its object (empty: anywhere), and its peer URLs as they are
- * kept.
- */
+/** A new member's name, region (empty for no preference) and normalized peer URLs. */
 export interface NewAddress {
   readonly name: string
   readonly region: string
@@ -18,8 +15,10 @@ export interface NewAddress {
 const OWN = /^https?:\/\/([a-z0-9-]{1,63})\.([a-z0-9-]{1,63}):\d{1,5}$/
 
 /**
- * @throws EtcdError etcd's error where etcd refuses the URLs, else one that says what a peer URL
- * looks like here
+ * Extracts a new member's name and region from its peer URL.
+ *
+ * @throws EtcdError etcd's error if etcd would reject the URLs, or an error that shows the expected
+ * form
  */
 export function parseAddress(urls: readonly string[]): NewAddress {
   const peerURLs = parsePeerURLs(urls)
@@ -27,16 +26,16 @@ export function parseAddress(urls: readonly string[]): NewAddress {
   if (name === undefined || region === undefined || peerURLs.length > 1) {
     throw new EtcdError(
       Code.InvalidArgument,
-      'quorate: the peer URL of a member is http://<member>.<region>:2380',
+      'quorate: a member needs exactly one peer URL, of the form http://<member>.<region>:2380',
     )
   }
   return { name, region: parseRegion(region), peerURLs }
 }
 
 /**
- * Peer URLs as they are kept.
+ * Validates peer URLs and returns them trimmed and sorted.
  *
- * @throws EtcdError etcd's error where etcd refuses them
+ * @throws EtcdError etcd's error if etcd would reject the URLs
  */
 export function parsePeerURLs(urls: readonly string[]): readonly string[] {
   const peerURLs = urls.map((url) => url.trim()).sort()
@@ -44,7 +43,7 @@ export function parsePeerURLs(urls: readonly string[]): readonly string[] {
   return peerURLs
 }
 
-/** Where clients reach each member, by its name: `name=url,name=url`. */
+/** Parses `name=url,name=url` into a map from member name to client URL. */
 export function parseClientURLs(text: string): ReadonlyMap<string, string> {
   const urls = new Map<string, string>()
   for (const pair of text.split(',')) {
@@ -54,7 +53,7 @@ export function parseClientURLs(text: string): ReadonlyMap<string, string> {
   return urls
 }
 
-/** As in etcd: a scheme that it knows, host and port, and no path. */
+/** Applies etcd's rules: a supported scheme, a host and port, and no path. */
 function wellFormed(url: string): boolean {
   const [, scheme, rest] = /^([a-z][a-z0-9+.-]*):\/\/(.*)$/i.exec(url) ?? []
   if (scheme === undefined || rest === undefined) return false

@@ -1,19 +1,19 @@
 /**
- * Changes of the members, pure: the checks when a change is applied (etcd's
- * ValidateConfigurationChange), and the membership after it. They are the same on every member.
+ * Pure functions that validate a membership change at apply time (etcd's
+ * ValidateConfigurationChange) and compute the new membership. Every member gets the same result.
  */
 import { type ErrorFor, Errors } from '../errors.ts'
 import { MAX_LEARNERS } from '../limits.ts'
 import type { LogIndex, MemberId } from '../types.ts'
 import type { MemberInfo, Membership } from './membership.ts'
 
-/** One change. */
+/** A change to the membership, carried by one log entry. */
 export type MemberChange =
   | { readonly kind: 'add'; readonly id: MemberId; readonly member: MemberInfo }
   | { readonly kind: 'promote'; readonly id: MemberId }
   | { readonly kind: 'update'; readonly id: MemberId; readonly peerURLs: readonly string[] }
   | { readonly kind: 'remove'; readonly id: MemberId }
-  /** The member has the state: from now on this life of its object is asked for its vote. */
+  /** The member has caught up. From now on, vote requests go to this incarnation of its object. */
   | {
       readonly kind: 'publish'
       readonly id: MemberId
@@ -21,17 +21,17 @@ export type MemberChange =
       readonly voter: boolean
       readonly clientURLs: readonly string[]
     }
-  /** A member on a machine of its own says what people call it, and where clients reach it. */
+  /** A self-hosted member announces its display name and client URLs. */
   | {
       readonly kind: 'describe'
       readonly id: MemberId
       readonly label: string
       readonly clientURLs: readonly string[]
     }
-  /** The leader found the change unfit: nothing changes. */
+  /** The leader rejected the change. Applying this entry has no effect. */
   | { readonly kind: 'refused'; readonly id: MemberId; readonly reason: number }
 
-/** Refusals by reason. Their numbers are stored: never reuse one. */
+/** Error codes by reason. The codes are persisted, so never reuse one. */
 const REJECTIONS = {
   memberNotFound: [1, Errors.memberNotFound],
   memberExists: [2, Errors.memberExists],
@@ -45,17 +45,17 @@ const REJECTIONS = {
   tooManyRemoved: [10, Errors.tooManyRemoved],
 } as const
 
-/** Why a change is refused: an error that has a number. */
+/** An error that rejects a membership change and has a persisted code. */
 export type ChangeError = ErrorFor<keyof typeof REJECTIONS>
 
-/** The number of a refusal; 0: none. */
+/** Returns the persisted code of an error, or 0 for null. */
 export function numberOfRejection(error: ChangeError | null): number {
   return error === null ? 0 : REJECTIONS[error.reason][0]
 }
 
 /**
- * The refusal with this number; null: the number is 0. A number that only newer code knows is
- * unhealthy.
+ * Returns the error for a persisted code, or null for 0. A code introduced by a newer version maps
+ * to "unhealthy cluster".
  */
 export function rejectionOf(number: number): ChangeError | null {
   if (number === 0) return null
@@ -63,7 +63,7 @@ export function rejectionOf(number: number): ChangeError | null {
   return known === undefined ? Errors.unhealthy() : known[1]()
 }
 
-/** Why the entry at `index` can't make the change; null: it can. */
+/** Validates the change in the entry at `index`. Returns null if it can be applied. */
 export function checkChange(
   m: Membership,
   change: MemberChange,
@@ -84,7 +84,8 @@ export function checkChange(
   if (member === undefined) return Errors.memberNotFound()
   if (change.kind === 'promote' && !member.learner) return Errors.notLearner()
   if (change.kind === 'promote' && member.joining) return Errors.learnerNotReady()
-  // The first life on record stays: whoever counts on its vote never asks another life.
+  // The first incarnation to be recorded is final. A candidate that counts on its vote must never
+  // get that vote from a different incarnation.
   if (change.kind === 'publish' && (!member.joining || change.voter === member.learner))
     return Errors.learnerNotReady()
   if (change.kind === 'update' && clash(m, change.id, change.peerURLs))
@@ -98,7 +99,7 @@ function clash(m: Membership, id: MemberId, urls: readonly string[]): boolean {
   )
 }
 
-/** The membership after a change that passed the check, made by the entry at `index`. */
+/** Returns the membership after the entry at `index`. The change must have passed validation. */
 export function changed(m: Membership, change: MemberChange, index: LogIndex): Membership {
   const edit = (fields: Partial<MemberInfo>): Membership => ({
     ...m,

@@ -1,4 +1,4 @@
-/** The list of clusters and its changes, as protobuf. */
+/** Protobuf encoding of the cluster list and its changes. */
 import { quorate } from '../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../proto/int64.ts'
 import { decodeMessage } from '../proto/wire.ts'
@@ -73,7 +73,10 @@ function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
   }
 }
 
-/** A change that this code does not know makes nothing, and so does nothing. */
+/**
+ * Decodes a list change. An unrecognized change becomes a removal with an empty name, which has no
+ * effect.
+ */
 export function listChangeFromWire(wire: quorate.member.IClusterChange): ListChange {
   if (wire.create) {
     const { name, id, restored, initialMembers } = recordFromWire(wire.create)

@@ -1,54 +1,54 @@
 /**
- * The list of clusters, pure. It is state of the default cluster, changed by entries of its log,
- * and the same on all its members. A cluster is on record before its first member is created, and
- * stays there until the last member knows that the cluster was deleted.
+ * Pure functions over the cluster list. The list is replicated state of the default cluster and
+ * changes only through its log. A cluster is recorded before its first member is created, and stays
+ * in the list until its last member has been notified of the deletion.
  */
 import { Code, EtcdError } from '../errors.ts'
 import { MAX_CLUSTER_LIST_BYTES, MAX_CLUSTERS } from '../limits.ts'
 import type { ClusterId } from '../types.ts'
 import { DEFAULT_CLUSTER, isName, keyOf } from './names.ts'
 
-/** A member as its cluster was created with. */
+/** A member that was specified when the cluster was created. */
 export interface InitialMember {
   readonly name: string
-  /** Location hint of its object; empty: the first call decides. */
+  /** The location hint for its object. If empty, the first call determines the location. */
   readonly region: string
-  /** URL for clients; empty: none is configured. */
+  /** The client URL, or empty if none is configured. */
   readonly clientUrl: string
 }
 
 export interface ClusterRecord {
   readonly name: string
-  /** New for each cluster; 0: the default cluster's. */
+  /** Unique for each cluster. The default cluster has generation 0. */
   readonly generation: number
   readonly id: ClusterId
-  /** Its members were created. Until then the cluster is being made. */
+  /** True once the members have been created. Until then, creation is still in progress. */
   readonly ready: boolean
-  /** It begins with the state of a snapshot. */
+  /** Whether the cluster is initialized from a snapshot. */
   readonly restored: boolean
   readonly initialMembers: readonly InitialMember[]
 }
 
-/** A deleted cluster with members that may not know it yet. */
+/** A deleted cluster whose members have not all been notified yet. */
 export interface DeletedCluster {
   readonly name: string
   readonly generation: number
   readonly id: ClusterId
   readonly objects: readonly { readonly object: string; readonly wiped: boolean }[]
-  /** How many rounds among the members left some untold. */
+  /** The number of notification rounds that failed to reach every member. */
   readonly attempts: number
-  /** When the next round is due, milliseconds since the epoch. */
+  /** When the next round is due, in milliseconds since the epoch. */
   readonly next: number
 }
 
 export interface ClusterList {
-  /** How many clusters were ever made. */
+  /** The last generation assigned, which is also the number of clusters ever created. */
   readonly lastGeneration: number
   readonly clusters: readonly ClusterRecord[]
   readonly deleted: readonly DeletedCluster[]
 }
 
-/** One change. */
+/** A change to the cluster list, carried by one log entry. */
 export type ListChange =
   | {
       readonly kind: 'make'
@@ -60,8 +60,8 @@ export type ListChange =
   | { readonly kind: 'ready'; readonly generation: number }
   | { readonly kind: 'remove'; readonly name: string }
   /**
-   * A round among the members of a deleted cluster: the members that know now, and those they knew
-   * of.
+   * The result of one round of deletion notices. `wiped` lists the members that acknowledged, and
+   * `found` lists the other members that they reported.
    */
   | {
       readonly kind: 'deletionRound'
@@ -74,39 +74,40 @@ export type ListChange =
 
 export const NO_CLUSTERS: ClusterList = { lastGeneration: 0, clusters: [], deleted: [] }
 
-/** Refusals as numbers that are stored: never reuse one. */
+/** Errors by code. The codes are persisted, so never reuse one. */
 const REASONS: Readonly<Record<number, (name: string) => EtcdError>> = {
   1: (name) =>
-    new EtcdError(Code.AlreadyExists, `quorate: cluster ${name} exists`, 'clusterExists'),
+    new EtcdError(Code.AlreadyExists, `quorate: cluster ${name} already exists`, 'clusterExists'),
   2: (name) =>
     new EtcdError(
       Code.AlreadyExists,
-      `quorate: cluster ${name} is being made with other members or regions: ask for those again, or for none, or delete it`,
+      `quorate: cluster ${name} is being created with different members or regions. Retry with the same ones or with none, or delete the cluster`,
     ),
   3: noSuchCluster,
   4: () => new EtcdError(Code.ResourceExhausted, 'quorate: too many clusters'),
-  5: () => new EtcdError(Code.Aborted, 'quorate: the cluster was deleted while it was being made'),
-  6: () => new EtcdError(Code.InvalidArgument, 'quorate: no list of clusters changes so'),
+  5: () =>
+    new EtcdError(Code.Aborted, 'quorate: the cluster was deleted while it was being created'),
+  6: () => new EtcdError(Code.InvalidArgument, 'quorate: invalid change to the cluster list'),
   7: (name) =>
     new EtcdError(
       Code.AlreadyExists,
-      `quorate: cluster ${name} is being restored: POST /clusters/${name}/restore once more goes on with it, or delete it`,
+      `quorate: cluster ${name} is being restored. Repeat POST /clusters/${name}/restore to resume, or delete the cluster`,
     ),
   8: (name) =>
     new EtcdError(
       Code.AlreadyExists,
-      `quorate: cluster ${name} is being made, without a state: POST /clusters/${name} once more goes on with it, or delete it`,
+      `quorate: cluster ${name} is being created without a snapshot. Repeat POST /clusters/${name} to resume, or delete the cluster`,
     ),
 }
 
 export function noSuchCluster(name: string): EtcdError {
   return new EtcdError(
     Code.NotFound,
-    `quorate: there is no cluster ${name}: POST /clusters/${name} makes one`,
+    `quorate: cluster ${name} does not exist. Create it with POST /clusters/${name}`,
   )
 }
 
-/** The refusal with this number; null: the number is 0. */
+/** Returns the error for a code from {@link checkListChange}, or null for 0. */
 export function rejectionOfList(reason: number, change: ListChange): EtcdError | null {
   const name = 'name' in change ? change.name : ''
   return reason === 0
@@ -114,7 +115,7 @@ export function rejectionOfList(reason: number, change: ListChange): EtcdError |
     : (REASONS[reason] ?? (REASONS[6] as (name: string) => EtcdError))(name)
 }
 
-/** Why the change can't be made, as a number; 0: it can. */
+/** Validates a change. Returns an error code, or 0 if the change can be applied. */
 export function checkList(list: ClusterList, change: ListChange): number {
   switch (change.kind) {
     case 'make': {
@@ -142,7 +143,10 @@ export function checkList(list: ClusterList, change: ListChange): number {
   }
 }
 
-/** The list after a change that passed the check; the same one where nothing changes. */
+/**
+ * Returns the list after a validated change. Creating a cluster that is already listed returns the
+ * same list.
+ */
 export function changedList(list: ClusterList, change: ListChange): ClusterList {
   switch (change.kind) {
     case 'make': {
@@ -173,7 +177,7 @@ export function changedList(list: ClusterList, change: ListChange): ClusterList 
           deleted: [...list.deleted, deletionOf(record)],
         }
       }
-      // The deletion was asked for again, so the members that could not be reached are asked again.
+      // A repeated delete request restarts notification of the members that were unreachable.
       return {
         ...list,
         deleted: list.deleted.map((g) =>
@@ -190,7 +194,7 @@ export function changedList(list: ClusterList, change: ListChange): ClusterList 
   }
 }
 
-/** The members' objects, in the order of the record. */
+/** Returns the object names of the initial members, in order. */
 function objectsOf({ name, generation, initialMembers }: ClusterRecord): string[] {
   return initialMembers.map((f) => `${keyOf(name, generation)}/${f.name}`)
 }
@@ -216,8 +220,7 @@ function afterRound(
   const objects = cluster.objects.map((o) => (wiped.includes(o.object) ? { ...o, wiped: true } : o))
   let room = 2 * MAX_CLUSTER_LIST_BYTES - bytes
   for (const object of found) {
-    // A member that finds no room here hears of the deletion from the others, when it speaks to
-    // them.
+    // A member that does not fit in the list learns of the deletion when it next contacts a peer.
     room -= OBJECT_BYTES + object.length
     if (room > 0 && !objects.some((o) => o.object === object))
       objects.push({ object, wiped: false })
@@ -241,7 +244,7 @@ function bytesOfInitialMembers(name: string, initialMembers: readonly InitialMem
   return initialMembers.reduce((sum, f) => sum + bytes(f), RECORD_BYTES + name.length)
 }
 
-/** About how many bytes the list takes on disk. */
+/** Estimates the size of the list on disk, in bytes. */
 function bytesOf({ clusters, deleted }: ClusterList): number {
   let sum = 0
   for (const { name, initialMembers } of clusters)

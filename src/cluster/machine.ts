@@ -1,14 +1,14 @@
 /**
- * What is different for a member that has a machine of its own (`quorate etcd`): it has URLs, as an
- * etcd has, where on Cloudflare the name of its object is enough to reach it.
+ * Settings of a self-hosted member (`quorate etcd`). Such a member has URLs, like an etcd member.
+ * On Cloudflare, the object name is enough to reach a member.
  */
 export interface Machine {
-  /** What people call the member. */
+  /** The member's display name. */
   readonly name: string
   readonly clientURLs: readonly string[]
-  /** Where the members are that make the cluster, by the names that it is made with. */
+  /** The peer URLs of the initial members, keyed by the names used to create the cluster. */
   readonly peerURLs: Readonly<Record<string, readonly string[]>>
-  /** The interval of Raft's ticks, in milliseconds. */
+  /** The Raft tick interval, in milliseconds. */
   readonly tickMs: number
   /** etcd's --watch-progress-notify-interval, in milliseconds. */
   readonly watchProgressMs: number
@@ -19,15 +19,15 @@ export interface Machine {
   /** etcd's --auth-token-ttl, in milliseconds. */
   readonly tokenTtlMs?: number
   /**
-   * How long others must have been heard of without a gap before members may be added or removed,
-   * in milliseconds: etcd's --strict-reconfig-check.
+   * How long peers must have been continuously connected before members may be added or removed, in
+   * milliseconds. See etcd's --strict-reconfig-check.
    */
   readonly steadyMs: number
-  /** The member sleeps when there is nothing to do, as on Cloudflare. */
+  /** Whether the member sleeps when idle, as it does on Cloudflare. */
   readonly sleeps: boolean
 }
 
-/** Reads what the starter has written as JSON; null: the member has no machine of its own. */
+/** Parses the JSON written by the launcher. Returns null if the member is not self-hosted. */
 export function parseMachine(text = ''): Machine | null {
   return text === '' ? null : (JSON.parse(text) as Machine)
 }

@@ -1,6 +1,4 @@
-/**
- * The members of a cluster: the first configuration, as changed by the log's membership entries.
- */
+/** The membership of a cluster: the initial configuration plus the changes applied from the log. */
 import type { quorate } from '../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../proto/int64.ts'
 import {
@@ -15,42 +13,42 @@ import {
 export interface MemberInfo {
   readonly id: MemberId
   readonly name: string
-  /** Name of its Durable Object; never used again for another. */
+  /** The name of its Durable Object. Object names are never reused. */
   readonly object: string
-  /** Location hint of the object's first call. */
+  /** The location hint passed with the first call to the object. */
   readonly region: string
   readonly peerURLs: readonly string[]
   readonly clientURLs: readonly string[]
   readonly learner: boolean
   /**
-   * Added, and not known to have the state yet. It may be introduced once more, and nobody asks for
-   * its vote.
+   * True if the member was added but is not yet known to have caught up. It may be introduced
+   * again, and it receives no vote requests.
    */
   readonly joining: boolean
-  /** Which life of its object has the state and is asked for its vote; 0: a founder's. */
+  /** The incarnation of its object that holds the state and may vote. 0 for an initial member. */
   readonly incarnation: bigint
-  /** What people call it, where that is not its name (cluster/machine.ts). */
+  /** The display name, if it differs from `name`. See cluster/machine.ts. */
   readonly label?: string
 }
 
 export interface Membership {
   readonly cluster: ClusterId
-  /** Ascending by id. */
+  /** Sorted by ID, ascending. */
   readonly members: readonly MemberInfo[]
-  /** Ids of former members. They never come back. */
+  /** The IDs of removed members. They can never rejoin. */
   readonly removed: readonly MemberId[]
-  /** Index of the entry that made this membership; 0: the cluster was created with it. */
+  /** The index of the entry that produced this membership, or 0 for the initial membership. */
   readonly version: LogIndex
-  /** How often the cluster began anew from one member's data. */
+  /** How many times the cluster has been recovered from a single member's data. */
   readonly generation: number
-  /** Changes of members up to this entry date from before the last new beginning, and are void. */
+  /** Membership changes up to this index predate the last recovery and are ignored. */
   readonly voidUpTo: LogIndex
 }
 
-/** A cluster has fewer entries than this. */
+/** An upper bound on the number of log entries in a cluster's lifetime. */
 const GENERATION = 2 ** 44
 
-/** How new a membership is, for callers that only want to know where the members are. */
+/** Returns a number that orders memberships, for callers that only track member addresses. */
 export function membersVersion(m: Membership): number {
   return m.generation * GENERATION + m.version
 }
@@ -113,7 +111,7 @@ export function memberFromWire(wire: quorate.member.IMember): MemberInfo {
   }
 }
 
-/** The change of one member between two memberships. */
+/** How one member differs between two memberships. */
 export interface MembershipChange {
   readonly change: 'added' | 'removed' | 'promoted' | 'updated'
   readonly member: MemberInfo
@@ -146,7 +144,7 @@ function changeOf(
   return said(old) === said(member) ? null : 'updated'
 }
 
-/** Where the members are, without the member that has gone. */
+/** Returns the member addresses, optionally excluding a member that has left. */
 export function addressesOf(
   membership: Membership,
   without: MemberId | null = null,

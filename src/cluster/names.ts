@@ -1,6 +1,6 @@
-/** Names of clusters and members, and the names of their objects. */
+/** Naming rules for clusters, members and their Durable Objects. */
 
-/** The cluster that a call without a name means. It keeps the list of all others. */
+/** The cluster used by requests that do not name one. It stores the list of all other clusters. */
 export const DEFAULT_CLUSTER = 'default'
 
 export function isName(text: string): boolean {
@@ -8,15 +8,15 @@ export function isName(text: string): boolean {
 }
 
 /**
- * The prefix of the names of a cluster's objects. Each new cluster has a new generation, so no
- * object's name is ever used twice. The default cluster is made once and has generation 0. No name
- * contains the dot.
+ * Returns the prefix of a cluster's object names. Each new cluster gets a new generation, so object
+ * names are never reused. The default cluster is created once and has generation 0. Cluster names
+ * cannot contain a dot.
  */
 export function keyOf(cluster: string, generation: number): string {
   return generation === 0 ? cluster : `${cluster}.${generation}`
 }
 
-/** The items of a variable's list, separated by commas. */
+/** Splits a comma-separated variable into its non-empty items. */
 export function listed(text: string): string[] {
   return text
     .split(',')
@@ -25,7 +25,7 @@ export function listed(text: string): string[] {
 }
 
 /**
- * The origin of the edge's requests to a member, which `QuorateMember.fetch` in durable/index.ts
- * serves. Peers use another origin.
+ * The origin of the edge's requests to a member, served by `QuorateMember.fetch` in
+ * durable/index.ts. Peers use a different origin.
  */
 export const EDGE_ORIGIN = 'http://door.quorate.internal'

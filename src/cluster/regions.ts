@@ -1,7 +1,10 @@
-/** Where the platform may place a member's object: it takes a region as a hint, followed once. */
+/**
+ * Regions for member placement. Cloudflare treats a region as a hint and uses it only when it
+ * creates the object.
+ */
 import { Code, EtcdError } from '../errors.ts'
 
-/** All regions that the platform knows. */
+/** All location hints that Cloudflare supports. */
 export const REGIONS = [
   'wnam',
   'enam',
@@ -18,24 +21,27 @@ export const REGIONS = [
 
 export type Region = (typeof REGIONS)[number]
 
-/** How callers name the region of a member that may be anywhere: the first call decides. */
+/** The region name for "no preference". The first call to the object determines its location. */
 export const ANYWHERE = 'auto'
 
 export function isRegion(text: string): text is Region {
   return (REGIONS as readonly string[]).includes(text)
 }
 
-/** A region as it is kept; empty: anywhere. Throws an EtcdError where there is no such region. */
+/**
+ * Returns a region in its stored form, which is empty for `auto`. Throws an EtcdError for an
+ * unknown region.
+ */
 export function parseRegion(text: string): string {
   if (text === ANYWHERE) return ''
   if (isRegion(text)) return text
   throw new EtcdError(
     Code.InvalidArgument,
-    `quorate: there is no region ${text.slice(0, 64)}: ${REGIONS.join(', ')}, ${ANYWHERE}`,
+    `quorate: unknown region "${text.slice(0, 64)}". Valid regions: ${REGIONS.join(', ')}, ${ANYWHERE}`,
   )
 }
 
-/** What the platform is told with the name of an object: no region that it does not know. */
+/** Returns the options for getting an object's stub. An unsupported region yields no hint. */
 export function hintOf(region: string): { readonly locationHint?: Region } {
   return isRegion(region) ? { locationHint: region } : {}
 }

@@ -1,11 +1,10 @@
-/** The clock by which leases are measured. */
 import { LEASE_CLOCK_STEP_MS } from '../limits.ts'
 import type { Clock } from '../ports.ts'
 
 /**
- * Guards a time that follows the wall clock's differences, at most a step at once and never
- * backwards. A wall clock that jumps while the member is awake makes leases end later by the jump,
- * or earlier by one step at most. Read it at every tick.
+ * A monotonic clock for lease deadlines. It advances with the wall clock, by at most
+ * LEASE_CLOCK_STEP_MS per reading. If the wall clock jumps while the member is awake, leases expire
+ * late by the size of the jump or early by at most one step. It must be read on every tick.
  */
 export class LeaseClock {
   readonly #wall: Pick<Clock, 'now'>
@@ -18,7 +17,7 @@ export class LeaseClock {
     this.#time = this.#last
   }
 
-  /** Milliseconds since the epoch, nearly. */
+  /** Returns the approximate time in milliseconds since the epoch. */
   now(): number {
     const wall = this.#wall.now()
     this.#time += Math.min(Math.max(wall - this.#last, 0), LEASE_CLOCK_STEP_MS)
@@ -26,13 +25,16 @@ export class LeaseClock {
     return this.#time
   }
 
-  /** How far it is behind the wall clock; negative: it is ahead. */
+  /** How far this clock lags the wall clock, in milliseconds. Negative if it is ahead. */
   get behind(): number {
     this.now()
     return this.#last - this.#time
   }
 
-  /** Starts anew, `behind` the wall clock. Times measured before mean nothing afterwards. */
+  /**
+   * Resets the clock to `lag` milliseconds behind the wall clock. Earlier readings cannot be
+   * compared with later ones.
+   */
   restart(behind: number): void {
     this.#last = this.#wall.now()
     this.#time = this.#last - behind

@@ -1,10 +1,10 @@
-/** Items by time, the earliest first. */
+/** An item that is ordered by time. */
 export interface Timed {
   /** Must not change while the item is in the heap. */
   readonly at: number
 }
 
-/** Guards a binary heap. */
+/** A binary min-heap ordered by `at`. */
 export class Heap<T extends Timed> {
   #items: T[] = []
 
@@ -18,7 +18,7 @@ export class Heap<T extends Timed> {
 
   /** Replaces all items. */
   fill(items: Iterable<T>): void {
-    // An array in order is a heap.
+    // A sorted array is a valid heap.
     this.#items = [...items].sort((a, b) => a.at - b.at)
   }
 

@@ -1,6 +1,6 @@
 /**
- * A lease's id in a table: 8 bytes, big-endian, two's complement. SQLite in a Durable Object loses
- * the bits that a double can't hold.
+ * Encodes a lease ID for storage as 8 big-endian bytes in two's complement. An INTEGER column would
+ * not work, because Durable Object SQLite loses the bits that a double cannot hold.
  */
 import { type LeaseId, leaseId, NO_LEASE } from '../types.ts'
 
@@ -10,12 +10,12 @@ export function leaseBytes(id: LeaseId): Uint8Array {
   return bytes
 }
 
-/** Throws RangeError where there are not eight bytes. */
+/** Decodes a stored lease ID. Throws a RangeError if there are fewer than 8 bytes. */
 export function leaseOfBytes(bytes: Uint8Array): LeaseId {
   return leaseId(new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getBigInt64(0))
 }
 
-/** A column's NULL stands for no lease. */
+/** Encodes a lease ID for a nullable column, in which NULL means no lease. */
 export function leaseColumn(id: LeaseId): Uint8Array | null {
   return id === NO_LEASE ? null : leaseBytes(id)
 }

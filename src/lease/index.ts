@@ -1,4 +1,6 @@
-/** Leases. The log grants and revokes them; the leader decides when they end. */
+/**
+ * Leases. Grants and revocations go through the log, and the leader decides when a lease expires.
+ */
 export { LeaseClock } from './clock.ts'
 export { leaseBytes, leaseColumn, leaseOfBytes } from './id.ts'
 export { type Expired, Lessor } from './lessor.ts'

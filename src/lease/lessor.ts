@@ -1,15 +1,15 @@
 /**
- * When leases end, as the leader of one term decides. Leases that were granted or kept alive in its
- * term are in memory, in a bounded set. Of all others it knows only that they were alive when its
- * term began. So they end a TTL after that, or when their row says if that is later. Times are
- * milliseconds of the lease clock.
+ * Lease expiry, as tracked by the leader during one term. A bounded in-memory set holds the leases
+ * that were granted or renewed in this term. Any other lease is assumed to have been alive when the
+ * term started, so it expires one TTL after that or at the due time in its row, whichever is later.
+ * Times are milliseconds on the lease clock.
  */
 import { LEASE_REST_SLACK_MS } from '../limits.ts'
 import { type LeaseId, type LogIndex, NO_LEASE } from '../types.ts'
 import { Heap } from './heap.ts'
 import type { DueCursor, GrantedLease } from './table.ts'
 
-/** The table of leases, as a lessor needs it. */
+/** The operations on the lease table that a lessor needs. */
 export interface LeaseRows {
   lease(id: LeaseId): GrantedLease | null
   dueLeases(after: DueCursor | null, upTo: number, limit: number): GrantedLease[]
@@ -18,50 +18,54 @@ export interface LeaseRows {
 }
 
 export interface LessorOptions {
-  /** When the term began. */
+  /** When the term started. */
   readonly start: number
-  /** This member itself wrote the rows' dues when it went to sleep, so they count as they are. */
+  /**
+   * True if this member wrote the due times itself before it went to sleep, so they can be trusted.
+   */
   readonly rested: boolean
-  /** How many leases memory holds at most. */
+  /** The maximum number of leases in memory. */
   readonly max: number
 }
 
 interface Held {
   readonly id: LeaseId
   readonly index: LogIndex
-  /** Seconds. */
+  /** In seconds. */
   readonly ttl: number
   deadline: number
-  /** The due in its row. */
+  /** The due time stored in its row. */
   due: number
   state: 'alive' | 'expiring' | 'gone'
 }
 
-/** The heap's entry for a held lease: `at` is a deadline that may have moved on since. */
+/** A heap entry for a tracked lease. The lease's deadline may have been extended beyond `at`. */
 interface HeapEntry {
   readonly at: number
   readonly held: Held
 }
 
-/** A lease whose time is over. */
+/** A lease whose TTL has elapsed. */
 export interface Expired {
   readonly id: LeaseId
   readonly index: LogIndex
 }
 
-/** Guards the deadlines of one term. */
+/** Tracks lease deadlines for one leader term. */
 export class Lessor {
   readonly #rows: LeaseRows
   readonly #options: LessorOptions
-  /** By how much the due in a row that was written before a sleep may be too early. */
+  /** How much too early a due time written before a sleep can be. */
   readonly #slack: number
   readonly #held = new Map<LeaseId, Held>()
   readonly #heap = new Heap<HeapEntry>()
-  /** Rows up to here were looked at in this term: their leases are in memory, or over. */
+  /**
+   * Rows up to this position have been loaded in this term. Their leases are in memory or expired.
+   */
   #cursor: DueCursor | null = null
-  /** Due of the first row after the cursor; null: there is none. */
+  /** The due time of the first row after the cursor, or null if there is none. */
   #nextRow: number | null
-  /** Rows up to here were compared with the clock in this term; null: all rows were. */
+  /** The position of {@link sweep}, or null once it has checked every row. */
   #swept: DueCursor | null
   #expiring = 0
 
@@ -77,40 +81,40 @@ export class Lessor {
     return this.#options.start
   }
 
-  /** Leases in memory. */
+  /** The number of leases in memory. */
   get size(): number {
     return this.#held.size
   }
 
-  /** Leases whose revoke is on its way. */
+  /** The number of leases with a pending revocation. */
   get expiring(): number {
     return this.#expiring
   }
 
-  /** A grant was applied. */
+  /** Records an applied grant. */
   granted(lease: GrantedLease, now: number): void {
     this.#hold(lease, now + lease.ttl * 1000)
     this.#nextRow = Math.min(this.#nextRow ?? lease.due, lease.due)
-    // A clock far behind may have put it where the cursor was already: it is in memory, and is not
-    // looked at again.
+    // If the granting clock was far behind, the row may sort before the cursor and will never be
+    // loaded. That is safe because the lease is now in memory.
     this.#trim()
   }
 
-  /** A revoke was applied, by whomever it was asked for. */
+  /** Records an applied revocation, whether it was caused by expiry or by a client. */
   revoked(id: LeaseId): void {
     const held = this.#held.get(id)
     if (held === undefined) return
     if (held.state === 'expiring') this.#expiring--
     held.state = 'gone'
     this.#held.delete(id)
-    // The entries of leases that are gone are dropped when they come up, or all at once when most
-    // entries are such.
+    // Stale heap entries are dropped when they reach the top, or all at once if they make up most
+    // of the heap.
     if (this.#heap.size > 2 * this.#held.size + 1000) this.#rebuild()
   }
 
   /**
-   * The revoke of this very lease was refused: it is still over, and may be taken again. False: no
-   * revoke was on its way.
+   * Records that the revocation of this grant was rejected. The lease is still expired, so {@link
+   * expire} will return it again. Returns false if no revocation was pending.
    */
   kept(id: LeaseId, index: LogIndex): boolean {
     const held = this.#held.get(id)
@@ -122,8 +126,8 @@ export class Lessor {
   }
 
   /**
-   * Begins a lease's time anew without a look at its row, if it is in memory and not over. Returns
-   * its TTL in seconds; null: `renew` decides.
+   * Renews a lease without reading its row, provided that it is in memory and has not expired.
+   * Returns its TTL in seconds, or null if the caller must fall back to `renew`.
    */
   renewHeld(id: LeaseId, now: number): number | null {
     const held = this.#held.get(id)
@@ -132,7 +136,10 @@ export class Lessor {
     return held.ttl
   }
 
-  /** Begins a lease's time anew. False: the lease is over, and its revoke decides. */
+  /**
+   * Renews a lease. Returns false if it has expired, in which case the outcome depends on its
+   * revocation.
+   */
   renew(lease: GrantedLease, now: number): boolean {
     if (this.remaining(lease, now) <= 0) return false
     const deadline = now + lease.ttl * 1000
@@ -145,7 +152,7 @@ export class Lessor {
     return true
   }
 
-  /** Milliseconds until a lease is over; zero or less: it is over. */
+  /** Returns the milliseconds until a lease expires, or zero or less if it has expired. */
   remaining(lease: GrantedLease, now: number): number {
     const held = this.#of(lease)
     if (held?.state === 'expiring') return Math.min(held.deadline - now, 0)
@@ -156,7 +163,7 @@ export class Lessor {
     return this.#held.get(id)?.state === 'expiring'
   }
 
-  /** Looks at the rows that have come due, up to `limit`; true: there are more. */
+  /** Loads up to `limit` rows that have come due. Returns true if more remain. */
   look(now: number, limit: number): boolean {
     if (this.#nextRow === null || this.#nextRow > now) return false
     const rows = this.#rows.dueLeases(this.#cursor, now, limit)
@@ -170,9 +177,9 @@ export class Lessor {
   }
 
   /**
-   * Goes once a term through the rows that are due later, up to `limit` at a time. No lease has
-   * longer than its TTL. A row with a later due was written by a clock that was ahead, and would be
-   * looked at too late.
+   * Checks up to `limit` rows that are due in the future, in a scan that runs once per term. A
+   * lease never has more than its TTL left. A later due time was written by a clock that ran ahead
+   * and is corrected, because the row would otherwise be loaded too late.
    */
   sweep(now: number, limit: number): void {
     if (this.#swept === null) return
@@ -186,7 +193,7 @@ export class Lessor {
     }
   }
 
-  /** Takes up to `limit` leases that are over; each is expiring until it is revoked. */
+  /** Returns up to `limit` expired leases and marks them as expiring until they are revoked. */
   expire(now: number, limit: number): Expired[] {
     const over: Expired[] = []
     while (over.length < limit) {
@@ -201,8 +208,8 @@ export class Lessor {
   }
 
   /**
-   * When there may be something to do next; null: all leases are on their way out, or there are
-   * none.
+   * Returns the next time at which there may be work, or null if there are no leases or all are
+   * expiring.
    */
   next(): number | null {
     const first = this.#first()?.deadline ?? null
@@ -211,8 +218,8 @@ export class Lessor {
   }
 
   /**
-   * Writes up to `limit` deadlines to their rows. True: every row now has its deadline, or a little
-   * less.
+   * Writes up to `limit` deadlines to their rows. Returns true once every row holds its deadline or
+   * a slightly earlier time.
    */
   rest(limit: number): boolean {
     let left = limit
@@ -226,13 +233,13 @@ export class Lessor {
     return true
   }
 
-  /** The held entry of this very lease, and not of an earlier one with the same id. */
+  /** Returns the in-memory entry for this grant, ignoring an earlier grant with the same ID. */
   #of(lease: GrantedLease): Held | undefined {
     const held = this.#held.get(lease.id)
     return held?.index === lease.index ? held : undefined
   }
 
-  /** The deadline of a lease that is not in memory. */
+  /** Returns the deadline of a lease that is not in memory. */
   #deadline(lease: GrantedLease): number {
     return Math.max(lease.due + this.#slack, this.#options.start + lease.ttl * 1000)
   }
@@ -251,9 +258,7 @@ export class Lessor {
     this.#heap.push({ at: deadline, held })
   }
 
-  /**
-   * The lease that ends first. On the way, it corrects heap entries whose deadline has moved on.
-   */
+  /** Returns the lease that expires first, correcting outdated heap entries as it finds them. */
   #first(): Held | null {
     for (;;) {
       const first = this.#heap.first
@@ -273,12 +278,12 @@ export class Lessor {
   }
 
   /**
-   * If memory holds too many leases, those that end last go back to their rows, some hundreds at
-   * once, so that this is rare.
+   * If too many leases are in memory, evicts those that expire last and writes their deadlines to
+   * their rows. It evicts a few hundred at a time so that it rarely has to run.
    */
   #trim(): void {
     if (this.#held.size <= this.#options.max) return
-    // A row at or before the cursor is not looked at again.
+    // A row at or before the cursor would never be loaded again, so its lease must stay in memory.
     const looked = this.#cursor?.due ?? 0
     const alive = [...this.#held.values()].filter((h) => h.state === 'alive' && h.deadline > looked)
     alive.sort((a, b) => b.deadline - a.deadline)

@@ -1,6 +1,6 @@
 /**
- * Leases and the keys attached to them, as the log says. Each member has its own opinion of when
- * they are due.
+ * Storage for leases and their attached keys. Both are replicated through the log, but each member
+ * keeps its own due times.
  */
 import {
   blob,
@@ -14,13 +14,13 @@ import {
 import { type LeaseId, type LogIndex, logIndex } from '../types.ts'
 import { leaseBytes, leaseOfBytes } from './id.ts'
 
-/** Finds the leases that come due first; a grant pays one row more for it. */
+/** Finds the leases that are due first. It costs one extra row write per grant. */
 const DUE_INDEX = 'CREATE INDEX IF NOT EXISTS lease_due ON lease(due, id)'
 
 /**
- * The tables of this folder. Only a leased key costs a row in lease_key. `idx` is the log index of
- * the grant. `due` is the earliest time at which the lease may be over, milliseconds since the
- * epoch: the grant's is the same everywhere, later ones are this member's own.
+ * The lease tables. Only keys with a lease have a row in lease_key. `idx` is the log index of the
+ * grant. `due` is the earliest time at which the lease can expire, in milliseconds since the epoch.
+ * Its initial value is the same on every member, and later updates are local.
  */
 export const LEASE_TABLES = [
   `CREATE TABLE IF NOT EXISTS lease(
@@ -33,18 +33,18 @@ export const LEASE_TABLES = [
 
 export interface Lease {
   readonly id: LeaseId
-  /** Seconds, as granted. */
+  /** The granted TTL, in seconds. */
   readonly ttl: number
 }
 
-/** A lease, the log index of its grant, and the time before which it is not over. */
+/** A lease with the log index of its grant and its earliest expiry time. */
 export interface GrantedLease extends Lease {
   readonly index: LogIndex
-  /** Milliseconds since the epoch. */
+  /** In milliseconds since the epoch. */
   readonly due: number
 }
 
-/** A place in the order of (due, id). */
+/** A position in (due, id) order. */
 export interface DueCursor {
   readonly due: number
   readonly id: LeaseId
@@ -57,7 +57,7 @@ export function findLease(sql: Sql, id: LeaseId): GrantedLease | null {
     : { id, ttl: Number(row[0]), index: logIndex(Number(row[1])), due: Number(row[2]) }
 }
 
-/** Up to `limit` leases after `after` in the order of their stored ids. */
+/** Returns up to `limit` leases after `after`, ordered by stored ID. */
 export function listLeases(sql: Sql, after: LeaseId | null, limit: number): GrantedLease[] {
   const from = after === null ? new Uint8Array(0) : leaseBytes(after)
   return grantedOf(
@@ -69,7 +69,7 @@ export function listLeases(sql: Sql, after: LeaseId | null, limit: number): Gran
   )
 }
 
-/** The same for leases granted up to an index. */
+/** Like {@link listLeases}, but only returns leases granted at or before the index `upTo`. */
 export function listGranted(
   sql: Sql,
   after: LeaseId | null,
@@ -95,7 +95,7 @@ function grantedOf(rows: Iterable<SqlValue[]>): GrantedLease[] {
   return found
 }
 
-/** Up to `limit` leases due by `upTo` that come after `after`, in the order of (due, id). */
+/** Returns up to `limit` leases after `after` that are due by `upTo`, in (due, id) order. */
 export function listDue(
   sql: Sql,
   after: DueCursor | null,
@@ -113,7 +113,7 @@ export function listDue(
   )
 }
 
-/** When the first lease after `after` is due; null: there is none. */
+/** Returns the due time of the first lease after `after`, or null if there is none. */
 export function firstDue(sql: Sql, after: DueCursor | null): number | null {
   const id = after === null ? new Uint8Array(0) : leaseBytes(after.id)
   const query = 'SELECT due FROM lease WHERE (due, id) > (+?, +?) ORDER BY due, id LIMIT 1'
@@ -121,17 +121,17 @@ export function firstDue(sql: Sql, after: DueCursor | null): number | null {
   return row === null ? null : Number(row[0])
 }
 
-/** Writes when a lease is due, by this member's own opinion. */
+/** Updates this member's local due time for a lease. */
 export function setDue(sql: Sql, id: LeaseId, due: number): void {
   sql.run('UPDATE lease SET due = ? WHERE id = +?', due, leaseBytes(id))
 }
 
 const KEYS_BEHIND = `SELECT ${SHORT_KEY} FROM lease_key
   WHERE lease = +? AND key > +? ORDER BY key LIMIT +?`
-/** How many keys are read at a time. */
+/** The number of keys read per query. */
 const KEYS_PAGE = 1000
 
-/** All keys of a lease, in byte order. */
+/** Yields all keys attached to a lease, in byte order. */
 export function* keysOf(sql: Sql, id: LeaseId): Generator<Uint8Array, void> {
   let last: Uint8Array | null = null
   for (;;) {
@@ -142,7 +142,7 @@ export function* keysOf(sql: Sql, id: LeaseId): Generator<Uint8Array, void> {
   }
 }
 
-/** The first key of a lease that is not before `from`; null: there is none. */
+/** Returns the lease's first key at or after `from`, or null if there is none. */
 export function keyFrom(sql: Sql, id: LeaseId, from: Uint8Array): Uint8Array | null {
   const text = 'SELECT key FROM lease_key WHERE lease = +? AND key >= +? ORDER BY key LIMIT 1'
   const row = firstRow(sql.query(text, leaseBytes(id), from))
@@ -152,11 +152,14 @@ export function keyFrom(sql: Sql, id: LeaseId, from: Uint8Array): Uint8Array | n
 /** A page of a lease's keys. */
 interface LeaseKeys {
   readonly keys: readonly Uint8Array[]
-  /** The lease has no more of them. */
+  /** True if this is the last page. */
   readonly ended: boolean
 }
 
-/** Up to `limit` keys of a lease after `after`, in byte order; fewer where they are long. */
+/**
+ * Returns up to `limit` of a lease's keys after `after`, in byte order. Returns fewer if the keys
+ * are long.
+ */
 export function listKeys(
   sql: Sql,
   id: LeaseId,
@@ -197,7 +200,7 @@ export function detach(sql: Sql, id: LeaseId, key: Uint8Array): void {
   sql.run('DELETE FROM lease_key WHERE lease = +? AND key = +?', leaseBytes(id), key)
 }
 
-/** Detaches all keys after `after` up to `end`: a page of {@link listKeys}. */
+/** Detaches the keys in (`after`, `end`], which is one page of {@link listKeys}. */
 export function detachAll(sql: Sql, id: LeaseId, after: Uint8Array | null, end: Uint8Array): void {
   sql.run(
     'DELETE FROM lease_key WHERE lease = +? AND key > +? AND key <= +?',
@@ -207,7 +210,7 @@ export function detachAll(sql: Sql, id: LeaseId, after: Uint8Array | null, end: 
   )
 }
 
-/** A lease of a snapshot under way: it is not seen until the whole snapshot is. */
+/** Stages a lease from an incoming snapshot. It stays invisible until the snapshot is installed. */
 export function stageLease(sql: Sql, lease: GrantedLease): void {
   const { id, ttl, index, due } = lease
   sql.run(
@@ -220,8 +223,8 @@ export function stageLease(sql: Sql, lease: GrantedLease): void {
 }
 
 /**
- * The leases that go when the staged ones become visible: they were revoked since, or revoked and
- * granted again.
+ * Returns the leases that installing the staged snapshot will remove, because they were revoked or
+ * were revoked and granted again.
  */
 export function listUnstaged(sql: Sql): GrantedLease[] {
   return grantedOf(
@@ -232,7 +235,10 @@ export function listUnstaged(sql: Sql): GrantedLease[] {
   )
 }
 
-/** Makes the staged leases the leases. Writes only the rows that differ, and removes the stage. */
+/**
+ * Replaces the leases with the staged ones and clears the staging table. Only rows that differ are
+ * written.
+ */
 export function showStagedLeases(sql: Sql): void {
   sql.run('DELETE FROM lease WHERE id NOT IN (SELECT id FROM lease_stage)')
   sql.run(

@@ -1,7 +1,7 @@
 /**
- * Compaction by time or by revision, as etcd's compactors do it. The leader runs it from the alarm.
- * A write arms the alarm; once nothing is left to compact it is not armed again, so that an idle
- * cluster sleeps.
+ * Periodic and revision-based auto compaction, as in etcd. The leader runs it from the Durable
+ * Object alarm. A write arms the alarm, and it stays disarmed once there is nothing left to compact
+ * so that an idle cluster can sleep.
  */
 
 import { encodeCompactionRequest } from '../../etcd/convert.ts'
@@ -28,7 +28,7 @@ import type { WakeReason } from '../turn/awake-reason.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
 import type { Retention } from './retention.ts'
 
-/** What compaction needs of the member it is part of. */
+/** The parts of the member that auto compaction depends on. */
 export interface CompactionHost {
   readonly store: Store
   readonly writes: PendingWrites
@@ -37,7 +37,7 @@ export interface CompactionHost {
   readonly leader: MemberId
 }
 
-/** Guards the samples, and the compaction on its way. */
+/** Samples revisions over time and proposes compactions, one at a time. */
 export class AutoCompact {
   readonly #host: CompactionHost
   readonly #ports: Pick<Ports, 'sql' | 'clock' | 'random' | 'host'>
@@ -45,11 +45,13 @@ export class AutoCompact {
   #state: CompactionState | null = null
   #underWay: RequestId | null = null
   /**
-   * The time until which the member waits awake for a leader: the alarm of an earlier life as
-   * leader went off, and nobody leads.
+   * The member stays awake until this time to wait for a leader. Set when an alarm armed by an
+   * earlier incarnation as leader fires and there is no leader.
    */
   #seeksUntil = Number.NEGATIVE_INFINITY
-  /** Milliseconds from the begin of one such wait to the next; 0: there was none yet. */
+  /**
+   * The interval between the starts of two such waits, in milliseconds. 0 before the first wait.
+   */
   #backoffMs = 0
 
   constructor(
@@ -66,18 +68,18 @@ export class AutoCompact {
     if (armed > 0) host.deadlines.set('compaction', armed)
   }
 
-  /** There is something to compact, and a leader is needed for it. */
+  /** Keeps the cluster awake while a due compaction is waiting for a leader. */
   wakeReason(): WakeReason | null {
     return this.#ports.clock.now() < this.#seeksUntil ? 'compactionDue' : null
   }
 
-  /** At the end of a turn: arms the alarm after a write. */
+  /** Runs at the end of each turn and arms the alarm after a write. */
   settle(): void {
     const { store, role, leader, deadlines, writes } = this.#host
     if (this.#retention === null || store.restoring) return
     if (role !== Role.Leader) {
       if (leader === NO_MEMBER) return
-      // The present leader begins with its own samples.
+      // The current leader takes its own samples.
       if (this.#underWay !== null) writes.take(this.#underWay)
       this.#underWay = null
       this.#state = null
@@ -93,8 +95,8 @@ export class AutoCompact {
   }
 
   /**
-   * If the other members are gone there may be no leader for days: this member waits for one again
-   * later and later, and sleeps in between.
+   * Waits for a leader with exponential backoff and sleeps in between. If the other members are
+   * gone, there may be no leader for days.
    */
   #seek(now: number): void {
     this.#seeksUntil = now + COMPACTION_SEEK_MS
@@ -112,7 +114,7 @@ export class AutoCompact {
 
   #begin(now: number): void {
     const found = loadCompactionState(this.#ports.sql)
-    // If the clock went back since, the samples lie in the future.
+    // Discard samples that lie in the future, which means that the clock was set back.
     const state =
       found !== null && (found.samples.at(-1)?.time ?? 0) <= now && found.at <= now ? found : null
     this.#state = state ?? {
@@ -125,16 +127,13 @@ export class AutoCompact {
       this.#host.deadlines.set('compaction', Math.max(this.#state.due, now))
   }
 
-  /** The revision that compaction comes to in the end. */
+  /** The revision that compaction will eventually reach. */
   get #goal(): Revision {
     const newest = this.#host.store.revision
     return this.#retention?.mode === 'revision' ? revision(newest - this.#retention.count) : newest
   }
 
-  /**
-   * There is something to compact, now or later. A store that nobody has written to is at revision
-   * 1.
-   */
+  /** Whether there is anything to compact, now or later. An untouched store is at revision 1. */
   get #hasWork(): boolean {
     const done = Math.max(this.#state?.revision ?? 0, this.#host.store.compactRevision)
     const least = this.#retention?.mode === 'revision' ? 0 : 1
@@ -150,7 +149,7 @@ export class AutoCompact {
     )
   }
 
-  /** Writes one row, beside the alarm's. */
+  /** Arms the alarm. This writes one row in addition to the alarm's own. */
   #arm(at: number): void {
     if (this.#state === null) return
     this.#state.due = Math.ceil(at)
@@ -170,12 +169,11 @@ export class AutoCompact {
     }
     const newest = this.#host.store.revision
     const last = state.samples.at(-1)
-    // A cluster that wakes often is not sampled more often.
+    // Limit the sampling rate, even if the cluster wakes often.
     if (last === undefined || (last.revision !== newest && now - last.time >= this.#interval / 2)) {
       state.samples.push({ time: now, revision: newest })
     }
-    // The first sample to keep is the one that was the newest a retention ago; older samples are of
-    // no more use.
+    // Drop all samples before the one that was current one retention period ago.
     let old = 0
     while ((state.samples[old + 1]?.time ?? Number.POSITIVE_INFINITY) <= now - retention.ms) old++
     state.samples.splice(0, old)
@@ -192,8 +190,8 @@ export class AutoCompact {
       return
     }
     if (!this.#hasWork) return
-    // While nothing is written, the next look can wait until the oldest sample that is not
-    // compacted is old enough.
+    // If there are no new writes, the next check can wait until the oldest uncompacted sample is
+    // old enough.
     const next = state.samples.find((s) => s.revision > Math.max(done, 1))
     const quiet = Math.max((next?.time ?? now) + retention.ms, state.at + every)
     this.#arm(Math.max(newest === next?.revision ? quiet : 0, now + this.#interval))
@@ -202,14 +200,14 @@ export class AutoCompact {
   #compact(to: Revision): void {
     const { clock, host, random, sql } = this.#ports
     const request = { kind: 'compaction', revision: to, physical: false } as const
-    host.log('info', 'auto compaction', { revision: to })
+    host.log('info', 'starting auto compaction', { revision: to })
     const write = ownWrite(random, {
       method: quorate.member.Method.COMPACT,
       body: encodeCompactionRequest(request),
       request,
       deadline: Number.POSITIVE_INFINITY,
       reply: () => {
-        // A refusal means that a later revision is compacted, which is as good.
+        // An error means that a later revision is already compacted, which is just as good.
         this.#underWay = null
         if (this.#state === null) return
         this.#state.revision = to

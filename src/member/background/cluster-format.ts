@@ -1,10 +1,13 @@
 /**
- * While new code is deployed, members run different code for seconds to minutes. So the running
- * code does not decide what entries and messages may hold. The cluster's _format_ does: a number in
- * the log, the lowest of what all members know. Each member says in every batch which format it
- * knows. Once the leader has heard of a higher one from all members, it proposes that. The format
- * is never lowered: older code that meets a newer format refuses to go on (NewerDataError), and
- * answers nobody, until newer code is deployed.
+ * Negotiates the cluster _format_, which determines what entries and messages may contain.
+ *
+ * During a deployment, members run different versions for seconds to minutes, so the running code
+ * cannot decide this alone. The format is a number in the log: the highest one that every member
+ * supports. Each peer batch carries the sender's maximum format, and the leader proposes an upgrade
+ * once all members have reported a higher one.
+ *
+ * The format is never lowered. Older code that encounters a newer format throws NewerDataError and
+ * serves no requests until newer code is deployed.
  */
 
 import type { Membership } from '../../cluster/membership.ts'
@@ -16,7 +19,7 @@ import type { MemberId, RequestId } from '../../types.ts'
 import type { Flags } from '../apply/flags.ts'
 import { ownWrite, type PendingWrites } from '../proposal/pending-writes.ts'
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that format negotiation depends on. */
 export interface FormatHost {
   readonly identity: { readonly id: MemberId }
   readonly flags: Pick<Flags, 'format' | 'maxFormat'>
@@ -26,13 +29,13 @@ export interface FormatHost {
   readonly writes: Pick<PendingWrites, 'get' | 'addOwn'>
 }
 
-/** Guards what the other members' code knows, as they said in this life. */
+/** Tracks the maximum format that each peer has reported during this incarnation. */
 export class ClusterFormat {
   readonly #host: FormatHost
   readonly #random: Random
   readonly #known = new Map<MemberId, number>()
   #underWay: RequestId | null = null
-  /** The highest format of other members' messages. */
+  /** The highest format seen in a peer's message. */
   #highest = 0
 
   constructor(host: FormatHost, random: Random) {
@@ -46,13 +49,13 @@ export class ClusterFormat {
     return { version: format, maxFormat: knows }
   }
 
-  /** Whether this code understands messages of a format. */
+  /** Records a message's format and reports whether this code supports every format seen so far. */
   understands(format: number | null | undefined): boolean {
     this.#highest = Math.max(this.#highest, format ?? 0)
     return this.#highest <= this.#host.flags.maxFormat
   }
 
-  /** The cluster's format, as applied or heard of, if it is beyond this code; else null. */
+  /** The highest format applied or seen if this code does not support it, otherwise null. */
   get unknown(): number | null {
     const { format, maxFormat: knows } = this.#host.flags
     const highest = Math.max(format, this.#highest)
@@ -64,8 +67,8 @@ export class ClusterFormat {
   }
 
   /**
-   * The highest format that all members know. A member not heard of in this life may run any code:
-   * it counts as format 1.
+   * Returns the highest format that all members support. A member that has not reported during this
+   * incarnation could be running any version, so it counts as format 1.
    */
   #common(): number {
     const { identity, membership, flags } = this.#host
