@@ -5,7 +5,7 @@
 import { type AuthRow, Kind } from '../auth/index.ts'
 import type { Database, Sized } from '../bbolt/index.ts'
 import { Errors } from '../errors.ts'
-import { leaseOfBytes } from '../lease/index.ts'
+import { leaseIdFromBytes } from '../lease/index.ts'
 import {
   BACKUP_FORMAT,
   bucketKey,
@@ -71,7 +71,7 @@ export class Filling<B extends Sized> {
     this.#putKeys(this.#database, chunk)
     for (const { id, ttl } of chunk.leases) {
       this.#open('lease')
-      this.#database.putBytes(...leaseEntry(leaseOfBytes(id ?? NOTHING), toNumber(ttl)))
+      this.#database.putBytes(...leaseEntry(leaseIdFromBytes(id ?? NOTHING), toNumber(ttl)))
     }
     for (const { kind, key, data } of chunk.auth) {
       const row = { kind: kind ?? 0, key: key ?? NOTHING, data: data ?? NOTHING }

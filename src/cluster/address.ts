@@ -6,13 +6,13 @@ import { Code, Errors, EtcdError } from '../errors.ts'
 import { parseRegion } from './regions.ts'
 
 /** A new member's name, region (empty for no preference) and normalized peer URLs. */
-export interface NewAddress {
+export interface NewMemberAddress {
   readonly name: string
   readonly region: string
   readonly peerURLs: readonly string[]
 }
 
-const OWN = /^https?:\/\/([a-z0-9-]{1,63})\.([a-z0-9-]{1,63}):\d{1,5}$/
+const MEMBER_PEER_URL = /^https?:\/\/([a-z0-9-]{1,63})\.([a-z0-9-]{1,63}):\d{1,5}$/
 
 /**
  * Extracts a new member's name and region from its peer URL.
@@ -20,9 +20,9 @@ const OWN = /^https?:\/\/([a-z0-9-]{1,63})\.([a-z0-9-]{1,63}):\d{1,5}$/
  * @throws EtcdError etcd's error if etcd would reject the URLs, or an error that shows the expected
  * form
  */
-export function parseAddress(urls: readonly string[]): NewAddress {
+export function parseAddress(urls: readonly string[]): NewMemberAddress {
   const peerURLs = parsePeerURLs(urls)
-  const [, name, region] = OWN.exec(peerURLs[0] ?? '') ?? []
+  const [, name, region] = MEMBER_PEER_URL.exec(peerURLs[0] ?? '') ?? []
   if (name === undefined || region === undefined || peerURLs.length > 1) {
     throw new EtcdError(
       Code.InvalidArgument,
@@ -39,7 +39,7 @@ export function parseAddress(urls: readonly string[]): NewAddress {
  */
 export function parsePeerURLs(urls: readonly string[]): readonly string[] {
   const peerURLs = urls.map((url) => url.trim()).sort()
-  if (peerURLs.length === 0 || !peerURLs.every(wellFormed)) throw Errors.badMemberURLs()
+  if (peerURLs.length === 0 || !peerURLs.every(isValidURL)) throw Errors.badMemberURLs()
   return peerURLs
 }
 
@@ -54,7 +54,7 @@ export function parseClientURLs(text: string): ReadonlyMap<string, string> {
 }
 
 /** Applies etcd's rules: a supported scheme, a host and port, and no path. */
-function wellFormed(url: string): boolean {
+function isValidURL(url: string): boolean {
   const [, scheme, rest] = /^([a-z][a-z0-9+.-]*):\/\/(.*)$/i.exec(url) ?? []
   if (scheme === undefined || rest === undefined) return false
   if (/^unixs?$/i.test(scheme)) return true

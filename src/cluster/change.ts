@@ -32,7 +32,7 @@ export type MemberChange =
   | { readonly kind: 'refused'; readonly id: MemberId; readonly reason: number }
 
 /** Error codes by reason. The codes are persisted, so never reuse one. */
-const REJECTIONS = {
+const CHANGE_ERRORS = {
   memberNotFound: [1, Errors.memberNotFound],
   memberExists: [2, Errors.memberExists],
   peerURLExists: [3, Errors.peerURLExists],
@@ -46,39 +46,39 @@ const REJECTIONS = {
 } as const
 
 /** An error that rejects a membership change and has a persisted code. */
-export type ChangeError = ErrorFor<keyof typeof REJECTIONS>
+export type ChangeError = ErrorFor<keyof typeof CHANGE_ERRORS>
 
 /** Returns the persisted code of an error, or 0 for null. */
-export function numberOfRejection(error: ChangeError | null): number {
-  return error === null ? 0 : REJECTIONS[error.reason][0]
+export function changeErrorCode(error: ChangeError | null): number {
+  return error === null ? 0 : CHANGE_ERRORS[error.reason][0]
 }
 
 /**
  * Returns the error for a persisted code, or null for 0. A code introduced by a newer version maps
  * to "unhealthy cluster".
  */
-export function rejectionOf(number: number): ChangeError | null {
-  if (number === 0) return null
-  const known = Object.values(REJECTIONS).find(([n]) => n === number)
+export function changeErrorFromCode(code: number): ChangeError | null {
+  if (code === 0) return null
+  const known = Object.values(CHANGE_ERRORS).find(([n]) => n === code)
   return known === undefined ? Errors.unhealthy() : known[1]()
 }
 
 /** Validates the change in the entry at `index`. Returns null if it can be applied. */
 export function checkChange(
-  m: Membership,
+  membership: Membership,
   change: MemberChange,
   index: LogIndex,
 ): ChangeError | null {
-  if (index <= m.voidUpTo) return Errors.unhealthy()
-  if (change.kind === 'refused') return rejectionOf(change.reason)
-  const member = m.members.find(({ id }) => id === change.id)
+  if (index <= membership.voidUpTo) return Errors.unhealthy()
+  if (change.kind === 'refused') return changeErrorFromCode(change.reason)
+  const member = membership.members.find(({ id }) => id === change.id)
   if (change.kind === 'add') {
-    if (m.removed.includes(change.id)) return Errors.memberNotFound()
+    if (membership.removed.includes(change.id)) return Errors.memberNotFound()
     if (member !== undefined) return Errors.memberExists()
     const { name, peerURLs, learner } = change.member
-    if (m.members.some((other) => other.name === name)) return Errors.peerURLExists()
-    if (clash(m, change.id, peerURLs)) return Errors.peerURLExists()
-    const learners = m.members.filter((other) => other.learner).length
+    if (membership.members.some((other) => other.name === name)) return Errors.peerURLExists()
+    if (hasPeerURLConflict(membership, change.id, peerURLs)) return Errors.peerURLExists()
+    const learners = membership.members.filter((other) => other.learner).length
     return learner && learners >= MAX_LEARNERS ? Errors.tooManyLearners() : null
   }
   if (member === undefined) return Errors.memberNotFound()
@@ -88,22 +88,30 @@ export function checkChange(
   // get that vote from a different incarnation.
   if (change.kind === 'publish' && (!member.joining || change.voter === member.learner))
     return Errors.learnerNotReady()
-  if (change.kind === 'update' && clash(m, change.id, change.peerURLs))
+  if (change.kind === 'update' && hasPeerURLConflict(membership, change.id, change.peerURLs))
     return Errors.peerURLExists()
   return null
 }
 
-function clash(m: Membership, id: MemberId, urls: readonly string[]): boolean {
-  return m.members.some(
+function hasPeerURLConflict(
+  membership: Membership,
+  id: MemberId,
+  urls: readonly string[],
+): boolean {
+  return membership.members.some(
     (other) => other.id !== id && other.peerURLs.some((url) => urls.includes(url)),
   )
 }
 
 /** Returns the membership after the entry at `index`. The change must have passed validation. */
-export function changed(m: Membership, change: MemberChange, index: LogIndex): Membership {
+export function applyMemberChange(
+  membership: Membership,
+  change: MemberChange,
+  index: LogIndex,
+): Membership {
   const edit = (fields: Partial<MemberInfo>): Membership => ({
-    ...m,
-    members: m.members.map((member) =>
+    ...membership,
+    members: membership.members.map((member) =>
       member.id === change.id ? { ...member, ...fields } : member,
     ),
     version: index,
@@ -111,8 +119,8 @@ export function changed(m: Membership, change: MemberChange, index: LogIndex): M
   switch (change.kind) {
     case 'add':
       return {
-        ...m,
-        members: [...m.members, change.member].sort((a, b) => (a.id < b.id ? -1 : 1)),
+        ...membership,
+        members: [...membership.members, change.member].sort((a, b) => (a.id < b.id ? -1 : 1)),
         version: index,
       }
     case 'promote':
@@ -129,12 +137,12 @@ export function changed(m: Membership, change: MemberChange, index: LogIndex): M
       return edit({ label: change.label, clientURLs: change.clientURLs })
     case 'remove':
       return {
-        ...m,
-        members: m.members.filter(({ id }) => id !== change.id),
-        removed: [...m.removed, change.id],
+        ...membership,
+        members: membership.members.filter(({ id }) => id !== change.id),
+        removed: [...membership.removed, change.id],
         version: index,
       }
     case 'refused':
-      return m
+      return membership
   }
 }

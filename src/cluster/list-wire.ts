@@ -12,12 +12,12 @@ import type {
 } from './list.ts'
 
 export function listToWire({
-  lastGeneration: made,
+  lastGeneration,
   clusters,
   deleted,
 }: ClusterList): quorate.member.IClusters {
   return {
-    lastGeneration: made,
+    lastGeneration,
     clusters: clusters.map(recordToWire),
     deleted: deleted.map(deletedToWire),
   }
@@ -56,7 +56,7 @@ function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
           name,
           id: fromU64(id),
           restored,
-          initialMembers: initialMembers.map((f) => ({ ...f })),
+          initialMembers: initialMembers.map((member) => ({ ...member })),
         },
       }
     }
@@ -65,9 +65,9 @@ function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
     case 'remove':
       return { remove: change.name }
     case 'deletionRound': {
-      const { generation, wiped, found, attempts: tries, next } = change
+      const { generation, wiped, found, attempts, next } = change
       return {
-        deletionRound: { generation, wiped: [...wiped], found: [...found], attempts: tries, next },
+        deletionRound: { generation, wiped: [...wiped], found: [...found], attempts, next },
       }
     }
   }
@@ -83,8 +83,12 @@ export function listChangeFromWire(wire: quorate.member.IClusterChange): ListCha
     return { kind: 'make', name, id, restored, initialMembers }
   }
   if (wire.deletionRound) {
-    const { generation, wiped, found, attempts: tries, next } = wire.deletionRound
-    const numbers = { generation: toNumber(generation), attempts: tries ?? 0, next: toNumber(next) }
+    const { generation, wiped, found, attempts, next } = wire.deletionRound
+    const numbers = {
+      generation: toNumber(generation),
+      attempts: attempts ?? 0,
+      next: toNumber(next),
+    }
     return { kind: 'deletionRound', ...numbers, wiped: wiped ?? [], found: found ?? [] }
   }
   if (wire.ready) return { kind: 'ready', generation: toNumber(wire.ready) }
@@ -105,7 +109,7 @@ function recordToWire({
     id: fromU64(id),
     ready,
     restored,
-    initialMembers: initialMembers.map((f) => ({ ...f })),
+    initialMembers: initialMembers.map((member) => ({ ...member })),
   }
 }
 
@@ -129,7 +133,7 @@ function deletedToWire({
   generation,
   id,
   objects,
-  attempts: tries,
+  attempts,
   next,
 }: DeletedCluster): quorate.member.IDeletedCluster {
   return {
@@ -137,7 +141,7 @@ function deletedToWire({
     generation,
     id: fromU64(id),
     objects: objects.map((o) => ({ ...o })),
-    attempts: tries,
+    attempts,
     next,
   }
 }

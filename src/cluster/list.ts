@@ -6,7 +6,7 @@
 import { Code, EtcdError } from '../errors.ts'
 import { MAX_CLUSTER_LIST_BYTES, MAX_CLUSTERS } from '../limits.ts'
 import type { ClusterId } from '../types.ts'
-import { DEFAULT_CLUSTER, isName, keyOf } from './names.ts'
+import { DEFAULT_CLUSTER, isName, objectPrefix } from './names.ts'
 
 /** A member that was specified when the cluster was created. */
 export interface InitialMember {
@@ -75,7 +75,7 @@ export type ListChange =
 export const NO_CLUSTERS: ClusterList = { lastGeneration: 0, clusters: [], deleted: [] }
 
 /** Errors by code. The codes are persisted, so never reuse one. */
-const REASONS: Readonly<Record<number, (name: string) => EtcdError>> = {
+const LIST_ERRORS: Readonly<Record<number, (name: string) => EtcdError>> = {
   1: (name) =>
     new EtcdError(Code.AlreadyExists, `quorate: cluster ${name} already exists`, 'clusterExists'),
   2: (name) =>
@@ -108,15 +108,15 @@ export function noSuchCluster(name: string): EtcdError {
 }
 
 /** Returns the error for a code from {@link checkListChange}, or null for 0. */
-export function rejectionOfList(reason: number, change: ListChange): EtcdError | null {
+export function listErrorFromCode(reason: number, change: ListChange): EtcdError | null {
   const name = 'name' in change ? change.name : ''
   return reason === 0
     ? null
-    : (REASONS[reason] ?? (REASONS[6] as (name: string) => EtcdError))(name)
+    : (LIST_ERRORS[reason] ?? (LIST_ERRORS[6] as (name: string) => EtcdError))(name)
 }
 
 /** Validates a change. Returns an error code, or 0 if the change can be applied. */
-export function checkList(list: ClusterList, change: ListChange): number {
+export function checkListChange(list: ClusterList, change: ListChange): number {
   switch (change.kind) {
     case 'make': {
       const { name, id, restored, initialMembers } = change
@@ -128,9 +128,10 @@ export function checkList(list: ClusterList, change: ListChange): number {
         if (record.restored !== restored) return restored ? 8 : 7
         return sameInitialMembers(record.initialMembers, initialMembers) ? 0 : 2
       }
-      if (list.deleted.some((g) => g.id === id)) return 5
+      if (list.deleted.some((cluster) => cluster.id === id)) return 5
       if (list.clusters.length + list.deleted.length >= MAX_CLUSTERS) return 4
-      return bytesOf(list) + bytesOfInitialMembers(name, initialMembers) > MAX_CLUSTER_LIST_BYTES
+      return estimateListBytes(list) + estimateRecordBytes(name, initialMembers) >
+        MAX_CLUSTER_LIST_BYTES
         ? 4
         : 0
     }
@@ -147,7 +148,7 @@ export function checkList(list: ClusterList, change: ListChange): number {
  * Returns the list after a validated change. Creating a cluster that is already listed returns the
  * same list.
  */
-export function changedList(list: ClusterList, change: ListChange): ClusterList {
+export function applyListChange(list: ClusterList, change: ListChange): ClusterList {
   switch (change.kind) {
     case 'make': {
       const { name, id, restored, initialMembers } = change
@@ -174,55 +175,60 @@ export function changedList(list: ClusterList, change: ListChange): ClusterList 
         return {
           ...list,
           clusters: list.clusters.filter((c) => c !== record),
-          deleted: [...list.deleted, deletionOf(record)],
+          deleted: [...list.deleted, toDeletedCluster(record)],
         }
       }
       // A repeated delete request restarts notification of the members that were unreachable.
       return {
         ...list,
-        deleted: list.deleted.map((g) =>
-          g.name === change.name ? { ...g, attempts: 0, next: 0 } : g,
+        deleted: list.deleted.map((cluster) =>
+          cluster.name === change.name ? { ...cluster, attempts: 0, next: 0 } : cluster,
         ),
       }
     }
     case 'deletionRound': {
-      const deleted = list.deleted.map((g) =>
-        g.generation === change.generation ? afterRound(g, change, bytesOf(list)) : g,
+      const deleted = list.deleted.map((cluster) =>
+        cluster.generation === change.generation
+          ? applyDeletionRound(cluster, change, estimateListBytes(list))
+          : cluster,
       )
-      return { ...list, deleted: deleted.filter((g) => g.objects.some(({ wiped }) => !wiped)) }
+      return {
+        ...list,
+        deleted: deleted.filter((cluster) => cluster.objects.some(({ wiped }) => !wiped)),
+      }
     }
   }
 }
 
 /** Returns the object names of the initial members, in order. */
-function objectsOf({ name, generation, initialMembers }: ClusterRecord): string[] {
-  return initialMembers.map((f) => `${keyOf(name, generation)}/${f.name}`)
+function objectNames({ name, generation, initialMembers }: ClusterRecord): string[] {
+  return initialMembers.map((member) => `${objectPrefix(name, generation)}/${member.name}`)
 }
 
-function deletionOf(record: ClusterRecord): DeletedCluster {
+function toDeletedCluster(record: ClusterRecord): DeletedCluster {
   const { name, generation, id } = record
   return {
     name,
     generation,
     id,
-    objects: objectsOf(record).map((object) => ({ object, wiped: false })),
+    objects: objectNames(record).map((object) => ({ object, wiped: false })),
     attempts: 0,
     next: 0,
   }
 }
 
-function afterRound(
+function applyDeletionRound(
   cluster: DeletedCluster,
   change: ListChange & { kind: 'deletionRound' },
   bytes: number,
 ): DeletedCluster {
   const { wiped, found, attempts, next } = change
   const objects = cluster.objects.map((o) => (wiped.includes(o.object) ? { ...o, wiped: true } : o))
-  let room = 2 * MAX_CLUSTER_LIST_BYTES - bytes
+  let capacity = 2 * MAX_CLUSTER_LIST_BYTES - bytes
   for (const object of found) {
     // A member that does not fit in the list learns of the deletion when it next contacts a peer.
-    room -= OBJECT_BYTES + object.length
-    if (room > 0 && !objects.some((o) => o.object === object))
+    capacity -= OBJECT_BYTES + object.length
+    if (capacity > 0 && !objects.some((o) => o.object === object))
       objects.push({ object, wiped: false })
   }
   return { ...cluster, objects, attempts, next }
@@ -230,7 +236,8 @@ function afterRound(
 
 function sameInitialMembers(a: readonly InitialMember[], b: readonly InitialMember[]): boolean {
   return (
-    a.length === b.length && a.every((f, i) => f.name === b[i]?.name && f.region === b[i]?.region)
+    a.length === b.length &&
+    a.every((member, i) => member.name === b[i]?.name && member.region === b[i]?.region)
   )
 }
 
@@ -238,17 +245,16 @@ const RECORD_BYTES = 48
 const INITIAL_MEMBER_BYTES = 8
 const OBJECT_BYTES = 8
 
-function bytesOfInitialMembers(name: string, initialMembers: readonly InitialMember[]): number {
-  const bytes = (f: InitialMember): number =>
-    INITIAL_MEMBER_BYTES + f.name.length + f.region.length + f.clientUrl.length
-  return initialMembers.reduce((sum, f) => sum + bytes(f), RECORD_BYTES + name.length)
+function estimateRecordBytes(name: string, initialMembers: readonly InitialMember[]): number {
+  const bytes = (member: InitialMember): number =>
+    INITIAL_MEMBER_BYTES + member.name.length + member.region.length + member.clientUrl.length
+  return initialMembers.reduce((sum, member) => sum + bytes(member), RECORD_BYTES + name.length)
 }
 
 /** Estimates the size of the list on disk, in bytes. */
-function bytesOf({ clusters, deleted }: ClusterList): number {
+function estimateListBytes({ clusters, deleted }: ClusterList): number {
   let sum = 0
-  for (const { name, initialMembers } of clusters)
-    sum += bytesOfInitialMembers(name, initialMembers)
+  for (const { name, initialMembers } of clusters) sum += estimateRecordBytes(name, initialMembers)
   for (const { name, objects } of deleted) {
     sum += RECORD_BYTES + name.length
     for (const { object } of objects) sum += OBJECT_BYTES + object.length

@@ -46,11 +46,11 @@ export interface Membership {
 }
 
 /** An upper bound on the number of log entries in a cluster's lifetime. */
-const GENERATION = 2 ** 44
+const GENERATION_STRIDE = 2 ** 44
 
 /** Returns a number that orders memberships, for callers that only track member addresses. */
 export function membersVersion(m: Membership): number {
-  return m.generation * GENERATION + m.version
+  return m.generation * GENERATION_STRIDE + m.version
 }
 
 export function membershipToWire(m: Membership): quorate.member.IMembership {
@@ -88,11 +88,11 @@ export function memberToWire(m: MemberInfo): quorate.member.IMember {
     learner: m.learner,
     joining: m.joining,
     incarnation: fromU64(m.incarnation),
-    ...labelled(m.label),
+    ...labelField(m.label),
   }
 }
 
-function labelled(label: string | null | undefined): { readonly label?: string } {
+function labelField(label: string | null | undefined): { readonly label?: string } {
   return label ? { label } : {}
 }
 
@@ -107,7 +107,7 @@ export function memberFromWire(wire: quorate.member.IMember): MemberInfo {
     learner: wire.learner ?? false,
     joining: wire.joining ?? false,
     incarnation: toU64(wire.incarnation),
-    ...labelled(wire.label),
+    ...labelField(wire.label),
   }
 }
 
@@ -121,31 +121,31 @@ export function membershipChanges(
   before: readonly MemberInfo[],
   after: readonly MemberInfo[],
 ): MembershipChange[] {
-  const was = new Map(before.map((m) => [m.id, m]))
-  const is = new Set(after.map((m) => m.id))
+  const beforeById = new Map(before.map((m) => [m.id, m]))
+  const afterIds = new Set(after.map((m) => m.id))
   const changes: MembershipChange[] = before
-    .filter((m) => !is.has(m.id))
+    .filter((m) => !afterIds.has(m.id))
     .map((member) => ({ change: 'removed', member }))
   for (const member of after) {
-    const change = changeOf(was.get(member.id), member)
+    const change = classifyChange(beforeById.get(member.id), member)
     if (change !== null) changes.push({ change, member })
   }
   return changes
 }
 
-function changeOf(
+function classifyChange(
   old: MemberInfo | undefined,
   member: MemberInfo,
 ): MembershipChange['change'] | null {
   if (old === undefined) return 'added'
   if (old.learner && !member.learner) return 'promoted'
-  const said = ({ name, label, peerURLs, clientURLs }: MemberInfo): string =>
+  const fingerprint = ({ name, label, peerURLs, clientURLs }: MemberInfo): string =>
     [label ?? name, ...peerURLs, '', ...clientURLs].join(' ')
-  return said(old) === said(member) ? null : 'updated'
+  return fingerprint(old) === fingerprint(member) ? null : 'updated'
 }
 
 /** Returns the member addresses, optionally excluding a member that has left. */
-export function addressesOf(
+export function memberAddresses(
   membership: Membership,
   without: MemberId | null = null,
 ): quorate.member.IMemberAddresses {

@@ -12,12 +12,12 @@ export function isName(text: string): boolean {
  * names are never reused. The default cluster is created once and has generation 0. Cluster names
  * cannot contain a dot.
  */
-export function keyOf(cluster: string, generation: number): string {
+export function objectPrefix(cluster: string, generation: number): string {
   return generation === 0 ? cluster : `${cluster}.${generation}`
 }
 
 /** Splits a comma-separated variable into its non-empty items. */
-export function listed(text: string): string[] {
+export function splitCommaList(text: string): string[] {
   return text
     .split(',')
     .map((item) => item.trim())

@@ -22,7 +22,7 @@ export const REGIONS = [
 export type Region = (typeof REGIONS)[number]
 
 /** The region name for "no preference". The first call to the object determines its location. */
-export const ANYWHERE = 'auto'
+export const AUTO_REGION = 'auto'
 
 export function isRegion(text: string): text is Region {
   return (REGIONS as readonly string[]).includes(text)
@@ -33,15 +33,15 @@ export function isRegion(text: string): text is Region {
  * unknown region.
  */
 export function parseRegion(text: string): string {
-  if (text === ANYWHERE) return ''
+  if (text === AUTO_REGION) return ''
   if (isRegion(text)) return text
   throw new EtcdError(
     Code.InvalidArgument,
-    `quorate: unknown region "${text.slice(0, 64)}". Valid regions: ${REGIONS.join(', ')}, ${ANYWHERE}`,
+    `quorate: unknown region "${text.slice(0, 64)}". Valid regions: ${REGIONS.join(', ')}, ${AUTO_REGION}`,
   )
 }
 
 /** Returns the options for getting an object's stub. An unsupported region yields no hint. */
-export function hintOf(region: string): { readonly locationHint?: Region } {
+export function locationHintOptions(region: string): { readonly locationHint?: Region } {
   return isRegion(region) ? { locationHint: region } : {}
 }

@@ -3,7 +3,7 @@
  * single request (the pipeline) or to open a WebSocket (the stream). The host name is reserved: the
  * Worker constructs every request to an object itself, and only ever uses the edge origin.
  */
-import { hintOf } from '../cluster/regions.ts'
+import { locationHintOptions } from '../cluster/regions.ts'
 import { STREAM_OPEN_MS } from '../limits.ts'
 import {
   type PeerAddress,
@@ -42,7 +42,7 @@ class DurableTransport implements Transport {
     const cached = this.#stubs.get(to.object)
     if (cached !== undefined) return cached
     const created = this.#namespace.get(this.#namespace.idFromName(to.object), {
-      ...hintOf(to.region),
+      ...locationHintOptions(to.region),
       retry: { maxRetries: 0 },
     })
     this.#stubs.set(to.object, created)

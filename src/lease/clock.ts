@@ -26,7 +26,7 @@ export class LeaseClock {
   }
 
   /** How far this clock lags the wall clock, in milliseconds. Negative if it is ahead. */
-  get behind(): number {
+  get lag(): number {
     this.now()
     return this.#last - this.#time
   }
@@ -35,8 +35,8 @@ export class LeaseClock {
    * Resets the clock to `lag` milliseconds behind the wall clock. Earlier readings cannot be
    * compared with later ones.
    */
-  restart(behind: number): void {
+  restart(lag: number): void {
     this.#last = this.#wall.now()
-    this.#time = this.#last - behind
+    this.#time = this.#last - lag
   }
 }

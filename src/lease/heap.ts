@@ -26,11 +26,11 @@ export class Heap<T extends Timed> {
     const items = this.#items
     let i = items.length
     while (i > 0) {
-      const up = (i - 1) >> 1
-      const parent = items[up] as T
+      const parentIndex = (i - 1) >> 1
+      const parent = items[parentIndex] as T
       if (parent.at <= item.at) break
       items[i] = parent
-      i = up
+      i = parentIndex
     }
     items[i] = item
   }
@@ -45,9 +45,9 @@ export class Heap<T extends Timed> {
       let child = 2 * i + 1
       if (child >= items.length) break
       if (child + 1 < items.length && (items[child + 1] as T).at < (items[child] as T).at) child++
-      const below = items[child] as T
-      if (last.at <= below.at) break
-      items[i] = below
+      const smallerChild = items[child] as T
+      if (last.at <= smallerChild.at) break
+      items[i] = smallerChild
       i = child
     }
     items[i] = last

@@ -11,7 +11,7 @@ export function leaseBytes(id: LeaseId): Uint8Array {
 }
 
 /** Decodes a stored lease ID. Throws a RangeError if there are fewer than 8 bytes. */
-export function leaseOfBytes(bytes: Uint8Array): LeaseId {
+export function leaseIdFromBytes(bytes: Uint8Array): LeaseId {
   return leaseId(new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getBigInt64(0))
 }
 

@@ -2,8 +2,8 @@
  * Leases. Grants and revocations go through the log, and the leader decides when a lease expires.
  */
 export { LeaseClock } from './clock.ts'
-export { leaseBytes, leaseColumn, leaseOfBytes } from './id.ts'
-export { type Expired, Lessor } from './lessor.ts'
+export { leaseBytes, leaseColumn, leaseIdFromBytes } from './id.ts'
+export { type ExpiredLease, Lessor } from './lessor.ts'
 export {
   attach,
   type DueCursor,
@@ -12,11 +12,12 @@ export {
   dropStagedLeases,
   findLease,
   firstDue,
+  firstKeyFrom,
   type GrantedLease,
   insertLease,
-  keyFrom,
-  keysOf,
+  installStagedLeases,
   LEASE_TABLES,
+  leaseKeys,
   listDue,
   listGranted,
   listKeys,
@@ -24,6 +25,5 @@ export {
   listUnstaged,
   removeLease,
   setDue,
-  showStagedLeases,
   stageLease,
 } from './table.ts'

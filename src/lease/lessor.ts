@@ -23,12 +23,12 @@ export interface LessorOptions {
   /**
    * True if this member wrote the due times itself before it went to sleep, so they can be trusted.
    */
-  readonly rested: boolean
+  readonly resumedFromSleep: boolean
   /** The maximum number of leases in memory. */
   readonly max: number
 }
 
-interface Held {
+interface TrackedLease {
   readonly id: LeaseId
   readonly index: LogIndex
   /** In seconds. */
@@ -42,11 +42,11 @@ interface Held {
 /** A heap entry for a tracked lease. The lease's deadline may have been extended beyond `at`. */
 interface HeapEntry {
   readonly at: number
-  readonly held: Held
+  readonly tracked: TrackedLease
 }
 
 /** A lease whose TTL has elapsed. */
-export interface Expired {
+export interface ExpiredLease {
   readonly id: LeaseId
   readonly index: LogIndex
 }
@@ -57,24 +57,24 @@ export class Lessor {
   readonly #options: LessorOptions
   /** How much too early a due time written before a sleep can be. */
   readonly #slack: number
-  readonly #held = new Map<LeaseId, Held>()
+  readonly #tracked = new Map<LeaseId, TrackedLease>()
   readonly #heap = new Heap<HeapEntry>()
   /**
    * Rows up to this position have been loaded in this term. Their leases are in memory or expired.
    */
   #cursor: DueCursor | null = null
   /** The due time of the first row after the cursor, or null if there is none. */
-  #nextRow: number | null
+  #nextRowDue: number | null
   /** The position of {@link sweep}, or null once it has checked every row. */
-  #swept: DueCursor | null
+  #sweepCursor: DueCursor | null
   #expiring = 0
 
   constructor(rows: LeaseRows, options: LessorOptions) {
     this.#rows = rows
     this.#options = options
-    this.#slack = options.rested ? LEASE_REST_SLACK_MS : 0
-    this.#nextRow = rows.firstDue(null)
-    this.#swept = { due: options.start, id: NO_LEASE }
+    this.#slack = options.resumedFromSleep ? LEASE_REST_SLACK_MS : 0
+    this.#nextRowDue = rows.firstDue(null)
+    this.#sweepCursor = { due: options.start, id: NO_LEASE }
   }
 
   get start(): number {
@@ -83,7 +83,7 @@ export class Lessor {
 
   /** The number of leases in memory. */
   get size(): number {
-    return this.#held.size
+    return this.#tracked.size
   }
 
   /** The number of leases with a pending revocation. */
@@ -92,36 +92,36 @@ export class Lessor {
   }
 
   /** Records an applied grant. */
-  granted(lease: GrantedLease, now: number): void {
-    this.#hold(lease, now + lease.ttl * 1000)
-    this.#nextRow = Math.min(this.#nextRow ?? lease.due, lease.due)
+  onGranted(lease: GrantedLease, now: number): void {
+    this.#track(lease, now + lease.ttl * 1000)
+    this.#nextRowDue = Math.min(this.#nextRowDue ?? lease.due, lease.due)
     // If the granting clock was far behind, the row may sort before the cursor and will never be
     // loaded. That is safe because the lease is now in memory.
-    this.#trim()
+    this.#evict()
   }
 
   /** Records an applied revocation, whether it was caused by expiry or by a client. */
-  revoked(id: LeaseId): void {
-    const held = this.#held.get(id)
-    if (held === undefined) return
-    if (held.state === 'expiring') this.#expiring--
-    held.state = 'gone'
-    this.#held.delete(id)
+  onRevoked(id: LeaseId): void {
+    const tracked = this.#tracked.get(id)
+    if (tracked === undefined) return
+    if (tracked.state === 'expiring') this.#expiring--
+    tracked.state = 'gone'
+    this.#tracked.delete(id)
     // Stale heap entries are dropped when they reach the top, or all at once if they make up most
     // of the heap.
-    if (this.#heap.size > 2 * this.#held.size + 1000) this.#rebuild()
+    if (this.#heap.size > 2 * this.#tracked.size + 1000) this.#rebuild()
   }
 
   /**
    * Records that the revocation of this grant was rejected. The lease is still expired, so {@link
    * expire} will return it again. Returns false if no revocation was pending.
    */
-  kept(id: LeaseId, index: LogIndex): boolean {
-    const held = this.#held.get(id)
-    if (held?.index !== index || held.state !== 'expiring') return false
-    held.state = 'alive'
+  onRevokeRejected(id: LeaseId, index: LogIndex): boolean {
+    const tracked = this.#tracked.get(id)
+    if (tracked?.index !== index || tracked.state !== 'expiring') return false
+    tracked.state = 'alive'
     this.#expiring--
-    this.#heap.push({ at: held.deadline, held })
+    this.#heap.push({ at: tracked.deadline, tracked })
     return true
   }
 
@@ -129,11 +129,11 @@ export class Lessor {
    * Renews a lease without reading its row, provided that it is in memory and has not expired.
    * Returns its TTL in seconds, or null if the caller must fall back to `renew`.
    */
-  renewHeld(id: LeaseId, now: number): number | null {
-    const held = this.#held.get(id)
-    if (held?.state !== 'alive' || held.deadline <= now) return null
-    held.deadline = Math.max(held.deadline, now + held.ttl * 1000)
-    return held.ttl
+  renewTracked(id: LeaseId, now: number): number | null {
+    const tracked = this.#tracked.get(id)
+    if (tracked?.state !== 'alive' || tracked.deadline <= now) return null
+    tracked.deadline = Math.max(tracked.deadline, now + tracked.ttl * 1000)
+    return tracked.ttl
   }
 
   /**
@@ -143,37 +143,37 @@ export class Lessor {
   renew(lease: GrantedLease, now: number): boolean {
     if (this.remaining(lease, now) <= 0) return false
     const deadline = now + lease.ttl * 1000
-    const held = this.#of(lease)
-    if (held !== undefined) held.deadline = Math.max(held.deadline, deadline)
+    const tracked = this.#findTracked(lease)
+    if (tracked !== undefined) tracked.deadline = Math.max(tracked.deadline, deadline)
     else {
-      this.#hold(lease, deadline)
-      this.#trim()
+      this.#track(lease, deadline)
+      this.#evict()
     }
     return true
   }
 
   /** Returns the milliseconds until a lease expires, or zero or less if it has expired. */
   remaining(lease: GrantedLease, now: number): number {
-    const held = this.#of(lease)
-    if (held?.state === 'expiring') return Math.min(held.deadline - now, 0)
-    return (held?.deadline ?? this.#deadline(lease)) - now
+    const tracked = this.#findTracked(lease)
+    if (tracked?.state === 'expiring') return Math.min(tracked.deadline - now, 0)
+    return (tracked?.deadline ?? this.#storedDeadline(lease)) - now
   }
 
   isExpiring(id: LeaseId): boolean {
-    return this.#held.get(id)?.state === 'expiring'
+    return this.#tracked.get(id)?.state === 'expiring'
   }
 
   /** Loads up to `limit` rows that have come due. Returns true if more remain. */
-  look(now: number, limit: number): boolean {
-    if (this.#nextRow === null || this.#nextRow > now) return false
+  loadDue(now: number, limit: number): boolean {
+    if (this.#nextRowDue === null || this.#nextRowDue > now) return false
     const rows = this.#rows.dueLeases(this.#cursor, now, limit)
     for (const lease of rows) {
       this.#cursor = lease
-      if (this.#of(lease) === undefined) this.#hold(lease, this.#deadline(lease))
+      if (this.#findTracked(lease) === undefined) this.#track(lease, this.#storedDeadline(lease))
     }
-    this.#trim()
-    this.#nextRow = this.#rows.firstDue(this.#cursor)
-    return this.#nextRow !== null && this.#nextRow <= now
+    this.#evict()
+    this.#nextRowDue = this.#rows.firstDue(this.#cursor)
+    return this.#nextRowDue !== null && this.#nextRowDue <= now
   }
 
   /**
@@ -182,71 +182,72 @@ export class Lessor {
    * and is corrected, because the row would otherwise be loaded too late.
    */
   sweep(now: number, limit: number): void {
-    if (this.#swept === null) return
-    const rows = this.#rows.dueLeases(this.#swept, Number.MAX_SAFE_INTEGER, limit)
-    this.#swept = rows.length < limit ? null : (rows.at(-1) ?? null)
+    if (this.#sweepCursor === null) return
+    const rows = this.#rows.dueLeases(this.#sweepCursor, Number.MAX_SAFE_INTEGER, limit)
+    this.#sweepCursor = rows.length < limit ? null : (rows.at(-1) ?? null)
     for (const lease of rows) {
       const latest = now + lease.ttl * 1000
-      if (lease.due <= latest || this.#of(lease) !== undefined) continue
+      if (lease.due <= latest || this.#findTracked(lease) !== undefined) continue
       this.#rows.setLeaseDue(lease.id, latest)
-      this.#nextRow = Math.min(this.#nextRow ?? latest, latest)
+      this.#nextRowDue = Math.min(this.#nextRowDue ?? latest, latest)
     }
   }
 
   /** Returns up to `limit` expired leases and marks them as expiring until they are revoked. */
-  expire(now: number, limit: number): Expired[] {
-    const over: Expired[] = []
-    while (over.length < limit) {
-      const held = this.#first()
-      if (held === null || held.deadline > now) break
+  expire(now: number, limit: number): ExpiredLease[] {
+    const expired: ExpiredLease[] = []
+    while (expired.length < limit) {
+      const tracked = this.#first()
+      if (tracked === null || tracked.deadline > now) break
       this.#heap.pop()
-      held.state = 'expiring'
+      tracked.state = 'expiring'
       this.#expiring++
-      over.push({ id: held.id, index: held.index })
+      expired.push({ id: tracked.id, index: tracked.index })
     }
-    return over
+    return expired
   }
 
   /**
    * Returns the next time at which there may be work, or null if there are no leases or all are
    * expiring.
    */
-  next(): number | null {
+  nextDeadline(): number | null {
     const first = this.#first()?.deadline ?? null
-    if (first === null || this.#nextRow === null) return first ?? this.#nextRow
-    return Math.min(first, this.#nextRow)
+    if (first === null || this.#nextRowDue === null) return first ?? this.#nextRowDue
+    return Math.min(first, this.#nextRowDue)
   }
 
   /**
    * Writes up to `limit` deadlines to their rows. Returns true once every row holds its deadline or
    * a slightly earlier time.
    */
-  rest(limit: number): boolean {
+  flushDeadlines(limit: number): boolean {
     let left = limit
-    for (const held of this.#held.values()) {
-      if (held.state !== 'alive') continue
-      if (held.due <= held.deadline && held.due >= held.deadline - LEASE_REST_SLACK_MS) continue
+    for (const tracked of this.#tracked.values()) {
+      if (tracked.state !== 'alive') continue
+      if (tracked.due <= tracked.deadline && tracked.due >= tracked.deadline - LEASE_REST_SLACK_MS)
+        continue
       if (left-- === 0) return false
-      held.due = held.deadline - LEASE_REST_SLACK_MS
-      this.#rows.setLeaseDue(held.id, held.due)
+      tracked.due = tracked.deadline - LEASE_REST_SLACK_MS
+      this.#rows.setLeaseDue(tracked.id, tracked.due)
     }
     return true
   }
 
   /** Returns the in-memory entry for this grant, ignoring an earlier grant with the same ID. */
-  #of(lease: GrantedLease): Held | undefined {
-    const held = this.#held.get(lease.id)
-    return held?.index === lease.index ? held : undefined
+  #findTracked(lease: GrantedLease): TrackedLease | undefined {
+    const tracked = this.#tracked.get(lease.id)
+    return tracked?.index === lease.index ? tracked : undefined
   }
 
   /** Returns the deadline of a lease that is not in memory. */
-  #deadline(lease: GrantedLease): number {
+  #storedDeadline(lease: GrantedLease): number {
     return Math.max(lease.due + this.#slack, this.#options.start + lease.ttl * 1000)
   }
 
-  #hold(lease: GrantedLease, deadline: number): void {
-    this.revoked(lease.id)
-    const held: Held = {
+  #track(lease: GrantedLease, deadline: number): void {
+    this.onRevoked(lease.id)
+    const tracked: TrackedLease = {
       id: lease.id,
       index: lease.index,
       ttl: lease.ttl,
@@ -254,26 +255,26 @@ export class Lessor {
       due: lease.due,
       state: 'alive',
     }
-    this.#held.set(lease.id, held)
-    this.#heap.push({ at: deadline, held })
+    this.#tracked.set(lease.id, tracked)
+    this.#heap.push({ at: deadline, tracked })
   }
 
   /** Returns the lease that expires first, correcting outdated heap entries as it finds them. */
-  #first(): Held | null {
+  #first(): TrackedLease | null {
     for (;;) {
       const first = this.#heap.first
       if (first === undefined) return null
-      const { held } = first
-      if (held.state === 'alive' && held.deadline <= first.at) return held
+      const { tracked } = first
+      if (tracked.state === 'alive' && tracked.deadline <= first.at) return tracked
       this.#heap.pop()
-      if (held.state === 'alive') this.#heap.push({ at: held.deadline, held })
+      if (tracked.state === 'alive') this.#heap.push({ at: tracked.deadline, tracked })
     }
   }
 
   #rebuild(): void {
     const entries: HeapEntry[] = []
-    for (const held of this.#held.values())
-      if (held.state === 'alive') entries.push({ at: held.deadline, held })
+    for (const tracked of this.#tracked.values())
+      if (tracked.state === 'alive') entries.push({ at: tracked.deadline, tracked })
     this.#heap.fill(entries)
   }
 
@@ -281,19 +282,24 @@ export class Lessor {
    * If too many leases are in memory, evicts those that expire last and writes their deadlines to
    * their rows. It evicts a few hundred at a time so that it rarely has to run.
    */
-  #trim(): void {
-    if (this.#held.size <= this.#options.max) return
+  #evict(): void {
+    if (this.#tracked.size <= this.#options.max) return
     // A row at or before the cursor would never be loaded again, so its lease must stay in memory.
-    const looked = this.#cursor?.due ?? 0
-    const alive = [...this.#held.values()].filter((h) => h.state === 'alive' && h.deadline > looked)
+    const cursorDue = this.#cursor?.due ?? 0
+    const alive = [...this.#tracked.values()].filter(
+      (h) => h.state === 'alive' && h.deadline > cursorDue,
+    )
     alive.sort((a, b) => b.deadline - a.deadline)
-    const leaving = alive.slice(0, this.#held.size - this.#options.max + (this.#options.max >> 7))
-    for (const held of leaving) {
-      if (held.due !== held.deadline) this.#rows.setLeaseDue(held.id, held.deadline)
-      held.state = 'gone'
-      this.#held.delete(held.id)
+    const evicted = alive.slice(
+      0,
+      this.#tracked.size - this.#options.max + (this.#options.max >> 7),
+    )
+    for (const tracked of evicted) {
+      if (tracked.due !== tracked.deadline) this.#rows.setLeaseDue(tracked.id, tracked.deadline)
+      tracked.state = 'gone'
+      this.#tracked.delete(tracked.id)
     }
     this.#rebuild()
-    this.#nextRow = this.#rows.firstDue(this.#cursor)
+    this.#nextRowDue = this.#rows.firstDue(this.#cursor)
   }
 }

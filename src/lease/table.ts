@@ -12,7 +12,7 @@ import {
   type SqlValue,
 } from '../ports.ts'
 import { type LeaseId, type LogIndex, logIndex } from '../types.ts'
-import { leaseBytes, leaseOfBytes } from './id.ts'
+import { leaseBytes, leaseIdFromBytes } from './id.ts'
 
 /** Finds the leases that are due first. It costs one extra row write per grant. */
 const DUE_INDEX = 'CREATE INDEX IF NOT EXISTS lease_due ON lease(due, id)'
@@ -60,7 +60,7 @@ export function findLease(sql: Sql, id: LeaseId): GrantedLease | null {
 /** Returns up to `limit` leases after `after`, ordered by stored ID. */
 export function listLeases(sql: Sql, after: LeaseId | null, limit: number): GrantedLease[] {
   const from = after === null ? new Uint8Array(0) : leaseBytes(after)
-  return grantedOf(
+  return parseLeaseRows(
     sql.query(
       'SELECT id, ttl, idx, due FROM lease WHERE id > +? ORDER BY id LIMIT +?',
       from,
@@ -79,14 +79,14 @@ export function listGranted(
   const from = after === null ? new Uint8Array(0) : leaseBytes(after)
   const query =
     'SELECT id, ttl, idx, due FROM lease WHERE id > +? AND idx <= +? ORDER BY id LIMIT +?'
-  return grantedOf(sql.query(query, from, upTo, limit))
+  return parseLeaseRows(sql.query(query, from, upTo, limit))
 }
 
-function grantedOf(rows: Iterable<SqlValue[]>): GrantedLease[] {
+function parseLeaseRows(rows: Iterable<SqlValue[]>): GrantedLease[] {
   const found: GrantedLease[] = []
   for (const row of rows) {
     found.push({
-      id: leaseOfBytes(blob(row[0])),
+      id: leaseIdFromBytes(blob(row[0])),
       ttl: Number(row[1]),
       index: logIndex(Number(row[2])),
       due: Number(row[3]),
@@ -102,7 +102,7 @@ export function listDue(
   upTo: number,
   limit: number,
 ): GrantedLease[] {
-  return grantedOf(
+  return parseLeaseRows(
     sql.query(
       'SELECT id, ttl, idx, due FROM lease WHERE (due, id) > (+?, +?) AND due <= +? ORDER BY due, id LIMIT +?',
       after?.due ?? -1,
@@ -126,13 +126,13 @@ export function setDue(sql: Sql, id: LeaseId, due: number): void {
   sql.run('UPDATE lease SET due = ? WHERE id = +?', due, leaseBytes(id))
 }
 
-const KEYS_BEHIND = `SELECT ${SHORT_KEY} FROM lease_key
+const KEYS_AFTER = `SELECT ${SHORT_KEY} FROM lease_key
   WHERE lease = +? AND key > +? ORDER BY key LIMIT +?`
 /** The number of keys read per query. */
 const KEYS_PAGE = 1000
 
 /** Yields all keys attached to a lease, in byte order. */
-export function* keysOf(sql: Sql, id: LeaseId): Generator<Uint8Array, void> {
+export function* leaseKeys(sql: Sql, id: LeaseId): Generator<Uint8Array, void> {
   let last: Uint8Array | null = null
   for (;;) {
     const { keys, ended } = listKeys(sql, id, last, KEYS_PAGE)
@@ -143,7 +143,7 @@ export function* keysOf(sql: Sql, id: LeaseId): Generator<Uint8Array, void> {
 }
 
 /** Returns the lease's first key at or after `from`, or null if there is none. */
-export function keyFrom(sql: Sql, id: LeaseId, from: Uint8Array): Uint8Array | null {
+export function firstKeyFrom(sql: Sql, id: LeaseId, from: Uint8Array): Uint8Array | null {
   const text = 'SELECT key FROM lease_key WHERE lease = +? AND key >= +? ORDER BY key LIMIT 1'
   const row = firstRow(sql.query(text, leaseBytes(id), from))
   return row === null ? null : blob(row[0])
@@ -170,7 +170,7 @@ export function listKeys(
   const { rows, ended } = readKeyRows(
     sql,
     rowsBehind(from, limit),
-    KEYS_BEHIND,
+    KEYS_AFTER,
     leaseBytes(id),
     from,
   )
@@ -227,7 +227,7 @@ export function stageLease(sql: Sql, lease: GrantedLease): void {
  * were revoked and granted again.
  */
 export function listUnstaged(sql: Sql): GrantedLease[] {
-  return grantedOf(
+  return parseLeaseRows(
     sql.query(
       `SELECT id, ttl, idx, due FROM lease AS l
        WHERE NOT EXISTS (SELECT 1 FROM lease_stage AS s WHERE s.id = l.id AND s.idx = l.idx) ORDER BY id`,
@@ -239,7 +239,7 @@ export function listUnstaged(sql: Sql): GrantedLease[] {
  * Replaces the leases with the staged ones and clears the staging table. Only rows that differ are
  * written.
  */
-export function showStagedLeases(sql: Sql): void {
+export function installStagedLeases(sql: Sql): void {
   sql.run('DELETE FROM lease WHERE id NOT IN (SELECT id FROM lease_stage)')
   sql.run(
     `INSERT OR REPLACE INTO lease(id, ttl, idx, due) SELECT id, ttl, idx, due FROM lease_stage AS s

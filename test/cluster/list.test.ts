@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import {
+  applyListChange,
   type ClusterList,
-  changedList,
-  checkList,
+  checkListChange,
   type InitialMember,
   type ListChange,
+  listErrorFromCode,
   NO_CLUSTERS,
-  rejectionOfList,
 } from '../../src/cluster/list.ts'
 import {
   decodeList,
@@ -53,15 +53,15 @@ const told = (
 function applied(list: ClusterList, ...changes: ListChange[]): ClusterList {
   for (const change of changes) {
     const logged = listChangeFromWire(quorate.member.ClusterChange.decode(encodeListChange(change)))
-    expect(rejectionOfList(checkList(list, logged), logged)?.message).toBeUndefined()
-    list = decodeList(encodeList(changedList(list, logged)))
+    expect(listErrorFromCode(checkListChange(list, logged), logged)?.message).toBeUndefined()
+    list = decodeList(encodeList(applyListChange(list, logged)))
   }
   return list
 }
 
 function refused(list: ClusterList, change: ListChange): string | undefined {
-  const reason = checkList(list, change)
-  return rejectionOfList(reason, change)?.message
+  const reason = checkListChange(list, change)
+  return listErrorFromCode(reason, change)?.message
 }
 
 test('a cluster is on record before it is ready, and each that is made has a new generation, under an old name too', () => {
@@ -123,7 +123,7 @@ describe('what is refused', () => {
   test(`the ${MAX_CLUSTERS + 1}st cluster, and as many again once one is gone for good`, () => {
     let list = NO_CLUSTERS
     for (let i = 0; i < MAX_CLUSTERS; i++)
-      list = changedList(list, make(`c${i}`, initialMembers('m1')))
+      list = applyListChange(list, make(`c${i}`, initialMembers('m1')))
     expect(refused(list, make('more'))).toBe('quorate: too many clusters')
     list = applied(list, remove('c0'))
     expect(refused(list, make('more')), 'its member does not know yet').toBe(
@@ -142,19 +142,19 @@ describe('what is refused', () => {
     }))
     let list = NO_CLUSTERS
     for (let i = 0; refused(list, make(long(i), members)) === undefined; i++)
-      list = changedList(list, make(long(i), members))
+      list = applyListChange(list, make(long(i), members))
     expect(list.clusters.length).toBeLessThan(MAX_CLUSTERS)
     const bytes = encodeList(list).length
     expect(bytes).toBeGreaterThan(0.9 * MAX_CLUSTER_LIST_BYTES)
     expect(bytes).toBeLessThan(MAX_CLUSTER_LIST_BYTES)
     // All of them deleted, nobody reached, and each knows of others: it fits a row of 2 MB still.
-    for (const { name } of list.clusters) list = changedList(list, remove(name))
+    for (const { name } of list.clusters) list = applyListChange(list, remove(name))
     for (const { generation } of list.deleted) {
       const found = Array.from(
         { length: 9 },
         (_, i) => `${long(generation)}/${long(i)}.0123456789abcdef`,
       )
-      list = changedList(list, told(generation, [], found, 1, 1_800_000_000_000))
+      list = applyListChange(list, told(generation, [], found, 1, 1_800_000_000_000))
     }
     expect(encodeList(list).length).toBeLessThan(1_950_000)
   })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { leaseBytes, leaseOfBytes } from '../../src/lease/index.ts'
+import { leaseBytes, leaseIdFromBytes } from '../../src/lease/index.ts'
 import type { LeaseId } from '../../src/types.ts'
 import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import { finish, Replica } from '../mvcc/replica.ts'
@@ -13,7 +13,7 @@ const keys = (replica: Replica, id: LeaseId) =>
 describe('leases', () => {
   it('have ids of 64 bits, signed', () => {
     for (const id of [1n, -1n, A, B, 2n ** 63n - 1n, -(2n ** 63n)] as LeaseId[])
-      expect(leaseOfBytes(leaseBytes(id))).toBe(id)
+      expect(leaseIdFromBytes(leaseBytes(id))).toBe(id)
   })
 
   it('are granted once, listed, and gone when they are revoked', () => {

@@ -11,7 +11,7 @@ function term(
   replica: Replica,
   more: Partial<ConstructorParameters<typeof Lessor>[1]> = {},
 ): Lessor {
-  return new Lessor(replica.store, { start: START, rested: false, max: 1000, ...more })
+  return new Lessor(replica.store, { start: START, resumedFromSleep: false, max: 1000, ...more })
 }
 
 /** Grants by a clock that shows `time`, milliseconds. */
@@ -41,7 +41,7 @@ describe('the lease clock', () => {
     expect(at(3_606_100)).toBe(7100)
     expect(at(100)).toBe(7100)
     expect(at(200)).toBe(7200)
-    expect(clock.behind).toBe(-7000)
+    expect(clock.lag).toBe(-7000)
     clock.restart(50)
     expect(clock.now()).toBe(150)
   })
@@ -53,16 +53,16 @@ describe('a lessor', () => {
     granted(replica, A, 10, START - 9000)
     const lessor = term(replica)
     expect(lessor.remaining(lease(replica, A), START)).toBe(10_000)
-    expect(lessor.next()).toBe(START + 1000)
-    expect(lessor.look(START + 1000, 10)).toBe(false)
-    expect(lessor.next()).toBe(START + 10_000)
+    expect(lessor.nextDeadline()).toBe(START + 1000)
+    expect(lessor.loadDue(START + 1000, 10)).toBe(false)
+    expect(lessor.nextDeadline()).toBe(START + 10_000)
     expect(lessor.expire(START + 9999, 10)).toEqual([])
     expect(lessor.expire(START + 10_000, 10)).toEqual([{ id: A, index: 1 }])
     expect(lessor.expire(START + 20_000, 10)).toEqual([])
     expect(lessor.expiring).toBe(1)
     expect(lessor.renew(lease(replica, A), START + 10_001)).toBe(false)
-    lessor.revoked(A)
-    expect([lessor.expiring, lessor.size, lessor.next()]).toEqual([0, 0, null])
+    lessor.onRevoked(A)
+    expect([lessor.expiring, lessor.size, lessor.nextDeadline()]).toEqual([0, 0, null])
   })
 
   it('reads each row that has come due once', () => {
@@ -71,10 +71,10 @@ describe('a lessor', () => {
     const lessor = term(replica)
     const before = replica.sql.rowsRead
     let slices = 1
-    while (lessor.look(START + 1000, 10)) slices++
+    while (lessor.loadDue(START + 1000, 10)) slices++
     expect(slices).toBe(5)
     expect(lessor.size).toBe(50)
-    for (let n = 0; n < 100; n++) lessor.look(START + 2000 + n, 10)
+    for (let n = 0; n < 100; n++) lessor.loadDue(START + 2000 + n, 10)
     expect(replica.sql.rowsRead - before).toBeLessThanOrEqual(50 + 5)
   })
 
@@ -86,9 +86,9 @@ describe('a lessor', () => {
     const before = replica.sql.rowsRead
     for (let n = 0; n < 20; n++) lessor.sweep(START + n, 10)
     expect(replica.sql.rowsRead - before).toBeLessThanOrEqual(31)
-    expect(lessor.look(START + 5000, 100)).toBe(false)
+    expect(lessor.loadDue(START + 5000, 100)).toBe(false)
     expect(lessor.size).toBe(30)
-    expect(lessor.look(START + 10_020, 100)).toBe(false)
+    expect(lessor.loadDue(START + 10_020, 100)).toBe(false)
     expect(lessor.expire(START + 10_020, 100)).toHaveLength(31)
   })
 
@@ -99,7 +99,7 @@ describe('a lessor', () => {
     for (let n = 1; n <= 60; n++) {
       const id = BigInt(n) as LeaseId
       granted(replica, id, 10 + ((n * 7) % 30), START)
-      lessor.granted(lease(replica, id), START)
+      lessor.onGranted(lease(replica, id), START)
       ends.set(id, START + (10 + ((n * 7) % 30)) * 1000)
     }
     for (let n = 3; n <= 60; n += 3) {
@@ -111,7 +111,7 @@ describe('a lessor', () => {
       expect(lessor.remaining(lease(replica, id), START)).toBe(at - START)
     for (let now = START; ends.size > 0; now += 500) {
       expect(lessor.size).toBeLessThanOrEqual(10)
-      expect(lessor.next()).toBeLessThanOrEqual(Math.min(...ends.values()))
+      expect(lessor.nextDeadline()).toBeLessThanOrEqual(Math.min(...ends.values()))
       for (let more = true; more; ) {
         const over = lessor.expire(now, 100)
         for (const { id } of over) {
@@ -119,14 +119,14 @@ describe('a lessor', () => {
           expect(ends.get(id)).toBeLessThanOrEqual(now)
           ends.delete(id)
           replica.apply(revoke(id))
-          lessor.revoked(id)
+          lessor.onRevoked(id)
         }
-        more = lessor.look(now, 100) || over.length > 0
+        more = lessor.loadDue(now, 100) || over.length > 0
       }
       for (const { id } of lessor.expire(now, 100)) {
         ends.delete(id)
         replica.apply(revoke(id))
-        lessor.revoked(id)
+        lessor.onRevoked(id)
       }
     }
     expect(replica.store.firstDue(null)).toBe(null)
@@ -138,12 +138,12 @@ describe('a lessor', () => {
     granted(replica, A, 10, START - 400)
     granted(replica, 8n, 10, START - 400)
     granted(replica, 9n, 100, START - 90_000) // before this term: has until its begin and its TTL
-    for (const id of [A, 8n as LeaseId]) lessor.granted(lease(replica, id), START)
+    for (const id of [A, 8n as LeaseId]) lessor.onGranted(lease(replica, id), START)
     lessor.renew(lease(replica, A), START + 3000)
     const before = replica.sql.rowsWritten
-    expect(lessor.rest(100)).toBe(true)
+    expect(lessor.flushDeadlines(100)).toBe(true)
     expect(replica.sql.rowsWritten - before).toBe(1)
-    const next = term(replica, { rested: true })
+    const next = term(replica, { resumedFromSleep: true })
     const left = [A, 8n as LeaseId, 9n as LeaseId].map((id) =>
       next.remaining(lease(replica, id), START),
     )

@@ -1,7 +1,7 @@
 /** Answers calls about the member that was asked, and about the members that it knows of. */
 import { textOf } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
-import { addressesOf } from '../../cluster/membership.ts'
+import { memberAddresses } from '../../cluster/membership.ts'
 import { Code, Errors } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
 import { AlarmType, nameOfAlarm } from '../../etcd/maintenance.ts'
@@ -45,7 +45,7 @@ export class StatusCalls {
         reply({ body: this.#status() })
         return
       case Method.MEMBER_ADDRESSES:
-        reply({ body: quorate.member.MemberAddresses.encode(addressesOf(membership)).finish() })
+        reply({ body: quorate.member.MemberAddresses.encode(memberAddresses(membership)).finish() })
         return
       case Method.MEMBER_LIST:
         if (isLearner) throw Errors.learnerNotSupported()

@@ -3,11 +3,11 @@
  * sent with a snapshot.
  */
 import {
+  applyListChange,
   type ClusterList,
-  changedList,
-  checkList,
+  checkListChange,
+  listErrorFromCode,
   NO_CLUSTERS,
-  rejectionOfList,
 } from '../../cluster/list.ts'
 import { listFromWire, listToWire } from '../../cluster/list-wire.ts'
 import type { EtcdError } from '../../errors.ts'
@@ -25,7 +25,7 @@ const FIRST_RESULT = Result.Foreign + 200
  * list.
  */
 export function rejectionOfResult(result: number, { change }: ListRequest): EtcdError | null {
-  return rejectionOfList(Math.max(0, result - FIRST_RESULT), change)
+  return listErrorFromCode(Math.max(0, result - FIRST_RESULT), change)
 }
 
 /** Guards the list as of what this member has applied. */
@@ -47,8 +47,8 @@ export class Clusters {
 
   /** Applies one entry, in apply's transaction. */
   apply({ change }: ListRequest): number {
-    const reason = checkList(this.#list, change)
-    const list = reason === 0 ? changedList(this.#list, change) : this.#list
+    const reason = checkListChange(this.#list, change)
+    const list = reason === 0 ? applyListChange(this.#list, change) : this.#list
     if (list !== this.#list) {
       this.#list = list
       saveClusters(this.#sql, this.toWire())

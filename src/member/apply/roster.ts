@@ -4,11 +4,11 @@
  */
 
 import { invariant } from '../../base/invariant.ts'
-import { changed, checkChange, numberOfRejection } from '../../cluster/change.ts'
+import { applyMemberChange, changeErrorCode, checkChange } from '../../cluster/change.ts'
 import {
-  addressesOf,
   type MemberInfo,
   type Membership,
+  memberAddresses,
   membersVersion,
 } from '../../cluster/membership.ts'
 import { type RecentEntry, Result } from '../../mvcc/index.ts'
@@ -104,12 +104,12 @@ export class Roster {
       raft.applyConfChange(voided(entry))
       return {
         reason:
-          before === null ? numberOfRejection(error) : Math.max(0, before.result - Result.Foreign),
+          before === null ? changeErrorCode(error) : Math.max(0, before.result - Result.Foreign),
         gone: null,
       }
     }
     const gone = change.kind === 'remove' ? (this.get(change.id) ?? null) : null
-    this.set(changed(this.#membership, change, index), raft.applyConfChange(entry))
+    this.set(applyMemberChange(this.#membership, change, index), raft.applyConfChange(entry))
     return { reason: 0, gone }
   }
 
@@ -121,7 +121,7 @@ export class Roster {
    * know of that commit.
    */
   removal(cluster: ClusterId, log: SqlLog, commit: LogIndex): quorate.member.IRemoval {
-    const addresses = addressesOf(this.#membership)
+    const addresses = memberAddresses(this.#membership)
     return cluster === this.#identity.cluster
       ? { ...placeOf(log, commit), addresses }
       : { addresses }

@@ -43,12 +43,12 @@ export class AutoCompact {
   readonly #ports: Pick<Ports, 'sql' | 'clock' | 'random' | 'host'>
   readonly #retention: Retention | null
   #state: CompactionState | null = null
-  #underWay: RequestId | null = null
+  #inFlight: RequestId | null = null
   /**
    * The member stays awake until this time to wait for a leader. Set when an alarm armed by an
    * earlier incarnation as leader fires and there is no leader.
    */
-  #seeksUntil = Number.NEGATIVE_INFINITY
+  #awaitLeaderUntil = Number.NEGATIVE_INFINITY
   /**
    * The interval between the starts of two such waits, in milliseconds. 0 before the first wait.
    */
@@ -70,7 +70,7 @@ export class AutoCompact {
 
   /** Keeps the cluster awake while a due compaction is waiting for a leader. */
   wakeReason(): WakeReason | null {
-    return this.#ports.clock.now() < this.#seeksUntil ? 'compactionDue' : null
+    return this.#ports.clock.now() < this.#awaitLeaderUntil ? 'compactionDue' : null
   }
 
   /** Runs at the end of each turn and arms the alarm after a write. */
@@ -80,17 +80,17 @@ export class AutoCompact {
     if (role !== Role.Leader) {
       if (leader === NO_MEMBER) return
       // The current leader takes its own samples.
-      if (this.#underWay !== null) writes.take(this.#underWay)
-      this.#underWay = null
+      if (this.#inFlight !== null) writes.take(this.#inFlight)
+      this.#inFlight = null
       this.#state = null
       this.#onLeaderKnown()
       deadlines.set('compaction', null)
       return
     }
     this.#onLeaderKnown()
-    if (this.#state === null) this.#begin(this.#ports.clock.now())
+    if (this.#state === null) this.#loadState(this.#ports.clock.now())
     const now = this.#ports.clock.now()
-    if (deadlines.get('compaction') === null && this.#underWay === null && this.#hasWork)
+    if (deadlines.get('compaction') === null && this.#inFlight === null && this.#hasWork)
       this.#arm(now + this.#interval)
   }
 
@@ -98,8 +98,8 @@ export class AutoCompact {
    * Waits for a leader with exponential backoff and sleeps in between. If the other members are
    * gone, there may be no leader for days.
    */
-  #seek(now: number): void {
-    this.#seeksUntil = now + COMPACTION_SEEK_MS
+  #awaitLeader(now: number): void {
+    this.#awaitLeaderUntil = now + COMPACTION_SEEK_MS
     this.#backoffMs = Math.min(
       Math.max(2 * this.#backoffMs, 2 * COMPACTION_SEEK_MS),
       COMPACTION_SEEK_BACKOFF_MAX_MS,
@@ -108,15 +108,17 @@ export class AutoCompact {
   }
 
   #onLeaderKnown(): void {
-    this.#seeksUntil = Number.NEGATIVE_INFINITY
+    this.#awaitLeaderUntil = Number.NEGATIVE_INFINITY
     this.#backoffMs = 0
   }
 
-  #begin(now: number): void {
-    const found = loadCompactionState(this.#ports.sql)
+  #loadState(now: number): void {
+    const stored = loadCompactionState(this.#ports.sql)
     // Discard samples that lie in the future, which means that the clock was set back.
     const state =
-      found !== null && (found.samples.at(-1)?.time ?? 0) <= now && found.at <= now ? found : null
+      stored !== null && (stored.samples.at(-1)?.time ?? 0) <= now && stored.at <= now
+        ? stored
+        : null
     this.#state = state ?? {
       samples: [{ time: now, revision: this.#host.store.revision }],
       revision: revision(0),
@@ -128,16 +130,16 @@ export class AutoCompact {
   }
 
   /** The revision that compaction will eventually reach. */
-  get #goal(): Revision {
+  get #targetRevision(): Revision {
     const newest = this.#host.store.revision
     return this.#retention?.mode === 'revision' ? revision(newest - this.#retention.count) : newest
   }
 
   /** Whether there is anything to compact, now or later. An untouched store is at revision 1. */
   get #hasWork(): boolean {
-    const done = Math.max(this.#state?.revision ?? 0, this.#host.store.compactRevision)
-    const least = this.#retention?.mode === 'revision' ? 0 : 1
-    return this.#goal > Math.max(done, least)
+    const compacted = Math.max(this.#state?.revision ?? 0, this.#host.store.compactRevision)
+    const minRevision = this.#retention?.mode === 'revision' ? 0 : 1
+    return this.#targetRevision > Math.max(compacted, minRevision)
   }
 
   /** As in etcd: a tenth of the retention, or of an hour if that is shorter. */
@@ -161,10 +163,10 @@ export class AutoCompact {
     const state = this.#state
     const retention = this.#retention
     if (retention === null) return
-    if (state === null && this.#host.leader === NO_MEMBER) this.#seek(now)
-    if (state === null || this.#host.role !== Role.Leader || this.#underWay !== null) return
+    if (state === null && this.#host.leader === NO_MEMBER) this.#awaitLeader(now)
+    if (state === null || this.#host.role !== Role.Leader || this.#inFlight !== null) return
     if (retention.mode === 'revision') {
-      if (this.#hasWork) this.#compact(this.#goal)
+      if (this.#hasWork) this.#compact(this.#targetRevision)
       return
     }
     const newest = this.#host.store.revision
@@ -174,17 +176,19 @@ export class AutoCompact {
       state.samples.push({ time: now, revision: newest })
     }
     // Drop all samples before the one that was current one retention period ago.
-    let old = 0
-    while ((state.samples[old + 1]?.time ?? Number.POSITIVE_INFINITY) <= now - retention.ms) old++
-    state.samples.splice(0, old)
+    let staleCount = 0
+    while ((state.samples[staleCount + 1]?.time ?? Number.POSITIVE_INFINITY) <= now - retention.ms)
+      staleCount++
+    state.samples.splice(0, staleCount)
     const first = state.samples[0]
-    const every = state.revision === 0 ? retention.ms : Math.min(retention.ms, COMPACTION_PERIOD_MS)
-    const done = Math.max(state.revision, this.#host.store.compactRevision)
+    const periodMs =
+      state.revision === 0 ? retention.ms : Math.min(retention.ms, COMPACTION_PERIOD_MS)
+    const compacted = Math.max(state.revision, this.#host.store.compactRevision)
     if (
       first !== undefined &&
       first.time <= now - retention.ms &&
-      now - state.at >= every &&
-      first.revision > Math.max(done, 1)
+      now - state.at >= periodMs &&
+      first.revision > Math.max(compacted, 1)
     ) {
       this.#compact(first.revision)
       return
@@ -192,9 +196,9 @@ export class AutoCompact {
     if (!this.#hasWork) return
     // If there are no new writes, the next check can wait until the oldest uncompacted sample is
     // old enough.
-    const next = state.samples.find((s) => s.revision > Math.max(done, 1))
-    const quiet = Math.max((next?.time ?? now) + retention.ms, state.at + every)
-    this.#arm(Math.max(newest === next?.revision ? quiet : 0, now + this.#interval))
+    const next = state.samples.find((s) => s.revision > Math.max(compacted, 1))
+    const idleUntil = Math.max((next?.time ?? now) + retention.ms, state.at + periodMs)
+    this.#arm(Math.max(newest === next?.revision ? idleUntil : 0, now + this.#interval))
   }
 
   #compact(to: Revision): void {
@@ -208,7 +212,7 @@ export class AutoCompact {
       deadline: Number.POSITIVE_INFINITY,
       reply: () => {
         // An error means that a later revision is already compacted, which is just as good.
-        this.#underWay = null
+        this.#inFlight = null
         if (this.#state === null) return
         this.#state.revision = to
         this.#state.at = clock.now()
@@ -216,7 +220,7 @@ export class AutoCompact {
         saveCompactionState(sql, this.#state)
       },
     })
-    this.#underWay = write.id
+    this.#inFlight = write.id
     this.#host.writes.addOwn(write)
   }
 }

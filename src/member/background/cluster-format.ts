@@ -33,8 +33,8 @@ export interface FormatHost {
 export class ClusterFormat {
   readonly #host: FormatHost
   readonly #random: Random
-  readonly #known = new Map<MemberId, number>()
-  #underWay: RequestId | null = null
+  readonly #peerFormats = new Map<MemberId, number>()
+  #inFlight: RequestId | null = null
   /** The highest format seen in a peer's message. */
   #highest = 0
 
@@ -45,43 +45,43 @@ export class ClusterFormat {
 
   /** The fields that every batch carries. */
   get fields(): { readonly version: number; readonly maxFormat: number } {
-    const { format, maxFormat: knows } = this.#host.flags
-    return { version: format, maxFormat: knows }
+    const { format, maxFormat } = this.#host.flags
+    return { version: format, maxFormat }
   }
 
   /** Records a message's format and reports whether this code supports every format seen so far. */
-  understands(format: number | null | undefined): boolean {
+  supports(format: number | null | undefined): boolean {
     this.#highest = Math.max(this.#highest, format ?? 0)
     return this.#highest <= this.#host.flags.maxFormat
   }
 
   /** The highest format applied or seen if this code does not support it, otherwise null. */
-  get unknown(): number | null {
-    const { format, maxFormat: knows } = this.#host.flags
+  get unsupportedFormat(): number | null {
+    const { format, maxFormat } = this.#host.flags
     const highest = Math.max(format, this.#highest)
-    return highest > knows ? highest : null
+    return highest > maxFormat ? highest : null
   }
 
-  onHeard(from: MemberId, knows: number | null | undefined): void {
-    this.#known.set(from, knows || 1)
+  recordPeerFormat(from: MemberId, maxFormat: number | null | undefined): void {
+    this.#peerFormats.set(from, maxFormat || 1)
   }
 
   /**
    * Returns the highest format that all members support. A member that has not reported during this
    * incarnation could be running any version, so it counts as format 1.
    */
-  #common(): number {
+  #commonFormat(): number {
     const { identity, membership, flags } = this.#host
     const others = membership.members.filter((m) => m.id !== identity.id)
-    return Math.min(flags.maxFormat, ...others.map((m) => this.#known.get(m.id) ?? 1))
+    return Math.min(flags.maxFormat, ...others.map((m) => this.#peerFormats.get(m.id) ?? 1))
   }
 
   tick(now: number): void {
     const { flags, role, ticks, writes } = this.#host
     if (role !== Role.Leader || ticks % ELECTION_TICKS !== 0 || flags.maxFormat === flags.format)
       return
-    if (this.#underWay !== null && writes.get(this.#underWay) !== undefined) return
-    const format = this.#common()
+    if (this.#inFlight !== null && writes.get(this.#inFlight) !== undefined) return
+    const format = this.#commonFormat()
     if (format <= flags.format) return
     const write = ownWrite(this.#random, {
       method: quorate.member.Method.RAISE_FORMAT,
@@ -89,7 +89,7 @@ export class ClusterFormat {
       request: { kind: 'raiseFormat', format },
       deadline: now + PROPOSAL_TIMEOUT_MS,
     })
-    this.#underWay = write.id
+    this.#inFlight = write.id
     writes.addOwn(write)
   }
 }

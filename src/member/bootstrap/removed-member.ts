@@ -6,7 +6,7 @@
  * knows of its cluster's deletion tells the others.
  */
 import type { Membership } from '../../cluster/membership.ts'
-import { addressesOf, memberToWire } from '../../cluster/membership.ts'
+import { memberAddresses, memberToWire } from '../../cluster/membership.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import { APPLY_SLICE_ROWS } from '../../limits.ts'
 import { openStore } from '../../mvcc/index.ts'
@@ -51,7 +51,7 @@ export function writeRemoval(
     ...(why === 'deleted'
       ? { deleted: true, addresses: allOf(identity, membership) }
       : {
-          addresses: why.addresses ?? addressesOf(membership, identity.id),
+          addresses: why.addresses ?? memberAddresses(membership, identity.id),
           index: why.index ?? 0,
           term: why.term ?? 0,
         }),
@@ -76,7 +76,7 @@ export function writeDeletion(
  * know of their removal.
  */
 function allOf(identity: Identity, membership: Membership): quorate.member.IMemberAddresses {
-  const addresses = addressesOf(membership, identity.id)
+  const addresses = memberAddresses(membership, identity.id)
   const unnotified = identity.formerClusters.flatMap((f) => f.unnotified.map(memberToWire))
   return { ...addresses, members: [...(addresses.members ?? []), ...unnotified] }
 }

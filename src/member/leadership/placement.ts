@@ -8,7 +8,7 @@
  * member's next one wait twice as long, until it has been quiet for a while. A failed move counts
  * as a move.
  */
-import { listed } from '../../cluster/names.ts'
+import { splitCommaList } from '../../cluster/names.ts'
 import {
   PLACEMENT_CALM_FACTOR,
   PLACEMENT_LIST_TICKS,
@@ -52,7 +52,7 @@ export type Minute = ReadonlyMap<MemberId, number>
 
 /** `QUORATE_LEADERS`: nothing, `off`, or a list. */
 export function parsePreference(text: string | undefined): Preference {
-  const names = listed(text ?? '')
+  const names = splitCommaList(text ?? '')
   return names.length === 1 && names[0] === 'off' ? null : names
 }
 

@@ -58,7 +58,7 @@ export class LeaderLeases implements LeaseRole {
     marker.clear()
     this.#lessor = new Lessor(host.store, {
       start: rested ? left.start : this.#clock.now(),
-      rested,
+      resumedFromSleep: rested,
       max,
     })
     this.#announceToAll()
@@ -81,7 +81,7 @@ export class LeaderLeases implements LeaseRole {
 
   get busy(): boolean {
     if (this.#confirmed.length > 0) return true
-    const due = this.#corrupt ? null : this.#lessor.next()
+    const due = this.#corrupt ? null : this.#lessor.nextDeadline()
     return this.#lessor.expiring > 0 || (due ?? Number.POSITIVE_INFINITY) <= this.#clock.now()
   }
 
@@ -100,8 +100,8 @@ export class LeaderLeases implements LeaseRole {
   }
 
   nextDue(): number | null {
-    const next = this.#corrupt ? null : this.#lessor.next()
-    return next === null ? null : next + this.#clock.behind
+    const next = this.#corrupt ? null : this.#lessor.nextDeadline()
+    return next === null ? null : next + this.#clock.lag
   }
 
   // ---- sleep ----
@@ -112,10 +112,10 @@ export class LeaderLeases implements LeaseRole {
    */
   beforeSleep(): boolean {
     const { marker, ports } = this.#parts
-    if (marker.value !== null || this.#lessor.next() === null) return true
-    if (!this.#lessor.rest(LEASE_SLICE_ROWS)) return false
+    if (marker.value !== null || this.#lessor.nextDeadline() === null) return true
+    if (!this.#lessor.flushDeadlines(LEASE_SLICE_ROWS)) return false
     const { start } = this.#lessor
-    marker.set({ term: this.term, start, behind: this.#clock.behind, at: ports.clock.now() })
+    marker.set({ term: this.term, start, behind: this.#clock.lag, at: ports.clock.now() })
     // With the call to sleep the other members hear when to look whether this member does its part.
     this.#announcedDue = this.nextDue()
     this.#announceToAll()
@@ -129,7 +129,7 @@ export class LeaderLeases implements LeaseRole {
    */
   noteJump(): void {
     const { marker, ports } = this.#parts
-    const { behind } = this.#clock
+    const { lag: behind } = this.#clock
     if (marker.value !== null && behind !== marker.value.behind)
       marker.set({ ...marker.value, behind, at: ports.clock.now() })
   }
@@ -196,14 +196,14 @@ export class LeaderLeases implements LeaseRole {
 
   onGranted(grant: AppliedGrant): void {
     this.#parts.marker.clear()
-    this.#lessor.granted(grant, this.#clock.now())
+    this.#lessor.onGranted(grant, this.#clock.now())
   }
 
   /** A revoke was applied, whichever member proposed it. */
   onRevoked({ request, id }: AppliedRevoke): void {
     this.#revokes.delete(request)
     this.#expiredBefore?.delete(id)
-    this.#lessor.revoked(id)
+    this.#lessor.onRevoked(id)
     this.#hasRoom = true
     this.#answerAwaiting(id)
   }
@@ -211,7 +211,8 @@ export class LeaderLeases implements LeaseRole {
   /** CORRUPT was raised while the revoke was on its way: the lease still exists. */
   onRevokeRefused({ request, id, granted }: AppliedRevoke): void {
     this.#revokes.delete(request)
-    if (granted !== undefined && this.#lessor.kept(id, granted)) this.#answerAwaiting(id)
+    if (granted !== undefined && this.#lessor.onRevokeRejected(id, granted))
+      this.#answerAwaiting(id)
   }
 
   /** Answers the callers that asked to keep a lease alive that is over. */
@@ -233,7 +234,7 @@ export class LeaderLeases implements LeaseRole {
     for (const { id, index } of over) this.#revoke(id, index)
     // Rows are looked at only if memory holds no lease that is over: so memory stays bounded.
     if (over.length > 0 || this.#lessor.expiring >= MAX_EXPIRING) return
-    this.#lessor.look(now, LEASE_SLICE_ROWS)
+    this.#lessor.loadDue(now, LEASE_SLICE_ROWS)
     this.#lessor.sweep(now, LEASE_SLICE_ROWS)
   }
 
@@ -285,7 +286,7 @@ export class LeaderLeases implements LeaseRole {
     const { host } = this.#parts
     const lessor = this.#lessor
     const now = this.#clock.now()
-    const renewed = request.renew ? lessor.renewHeld(request.id, now) : null
+    const renewed = request.renew ? lessor.renewTracked(request.id, now) : null
     if (renewed !== null) {
       this.#onRenewed(request, renewed)
       return

@@ -7,9 +7,9 @@
  */
 import {
   type ChangeError,
+  changeErrorCode,
+  changeErrorFromCode,
   type MemberChange,
-  numberOfRejection,
-  rejectionOf,
 } from '../../cluster/change.ts'
 import type { Membership } from '../../cluster/membership.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
@@ -168,7 +168,7 @@ export class ConfChanges {
     const { id, change } = changeFromEntry(entry)
     const verdict = this.#verdict(change)
     if (verdict === 'later') return false
-    const reason = numberOfRejection(verdict)
+    const reason = changeErrorCode(verdict)
     const checked =
       verdict === null ? entry : changeToEntry(id, { kind: 'refused', id: change.id, reason })
     return raft.proposeConfChange(checked) === null
@@ -176,7 +176,7 @@ export class ConfChanges {
 
   /** An entry was applied. `reason`: why it changed nothing; 0: it changed the members. */
   onApplied(id: RequestId, reason: number): void {
-    for (const one of this.#take(id)) one.done(rejectionOf(reason), false)
+    for (const one of this.#take(id)) one.done(changeErrorFromCode(reason), false)
   }
 
   /** Another member leads, or none: whatever was proposed may be lost. */

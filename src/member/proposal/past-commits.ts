@@ -35,7 +35,7 @@ export class PastCommits {
     const marks = [...this.#marks, { time, commit }]
     const forgotten = marks.findLastIndex((m) => m.commit < commit - REQUEST_WINDOW_ENTRIES)
     this.#marks = marks.slice(Math.max(0, forgotten))
-    const { behind } = this.#clock
+    const { lag: behind } = this.#clock
     savePastCommits(
       this.#sql,
       this.#marks.map((m) => ({ ...m, time: m.time + behind })),

@@ -56,7 +56,7 @@ export class Inbox {
     if (toU64(batch.to) !== this.#host.identity.id) return 'another member'
     const from = memberId(toU64(batch.from))
     if (this.#host.membership.removed.includes(from)) return REMOVED
-    return this.#format.understands(batch.version) ? null : 'of a newer format'
+    return this.#format.supports(batch.version) ? null : 'of a newer format'
   }
 
   /** Takes a batch, within a turn. */
@@ -84,7 +84,7 @@ export class Inbox {
     const { colos, sleeper, leases, catchUp } = this.#host
     this.#onHeard(from)
     colos.onColo(from, said.colo)
-    this.#format.onHeard(from, said.maxFormat)
+    this.#format.recordPeerFormat(from, said.maxFormat)
     const messages = (said.messages ?? []).map(messageFromWire)
     if (wakes || messages.length > 0 || said.wantsSnapshot) sleeper.onBatch(from, messages)
     for (const m of messages) if (m.from === from) this.#step(m)

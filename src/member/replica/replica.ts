@@ -6,7 +6,7 @@
 
 import { invariant } from '../../base/invariant.ts'
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
-import { keyOf } from '../../cluster/names.ts'
+import { objectPrefix } from '../../cluster/names.ts'
 import { ELECTION_TICKS, FLUSH_TICKS } from '../../limits.ts'
 import { openStore, type Store } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
@@ -242,7 +242,7 @@ export class Replica implements ReplicaHost {
   }
   /** The name and generation of the cluster. */
   get key(): string {
-    return keyOf(this.identity.clusterName, this.identity.generation)
+    return objectPrefix(this.identity.clusterName, this.identity.generation)
   }
   /** The leader; if Raft knows none, perhaps the leader when this member last fell asleep. */
   get likelyLeader(): MemberId {
@@ -352,7 +352,7 @@ export class Replica implements ReplicaHost {
    * null.
    */
   get unknownFormat(): number | null {
-    return this.format.unknown
+    return this.format.unsupportedFormat
   }
 
   // ---- what runs over all parts ----

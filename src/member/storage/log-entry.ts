@@ -23,7 +23,7 @@ import {
   decodeAlarm,
   decodeDowngrade,
 } from '../../etcd/maintenance.ts'
-import type { Expired } from '../../lease/index.ts'
+import type { ExpiredLease } from '../../lease/index.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
 import type { WriteRequest } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -155,7 +155,7 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
 }
 
 /** The lease that a leader's own revoke ends because it is over; null: the entry is another. */
-export function expiredLeaseOf(data: Uint8Array): Expired | null {
+export function expiredLeaseOf(data: Uint8Array): ExpiredLease | null {
   const { leaseRevoke, granted } = quorate.member.LogEntry.decode(data)
   const index = logIndex(toNumber(granted))
   return leaseRevoke && index > 0 ? { id: decodeLeaseRevoke(leaseRevoke).id, index } : null

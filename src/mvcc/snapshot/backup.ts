@@ -7,7 +7,7 @@
 import { type AuthRow, isLasting, readRows } from '../../auth/index.ts'
 import { compareBytes } from '../../base/bytes.ts'
 import { Errors } from '../../errors.ts'
-import { type GrantedLease, leaseBytes, leaseOfBytes, listGranted } from '../../lease/index.ts'
+import { type GrantedLease, leaseBytes, leaseIdFromBytes, listGranted } from '../../lease/index.ts'
 import { blob } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
@@ -270,7 +270,7 @@ export class Backup implements ExportHold {
    * same page each time.
    */
   #leases(chunk: Chunk, from: BackupPosition): BackupPosition {
-    const last = from.lease.length === 0 ? null : leaseOfBytes(from.lease)
+    const last = from.lease.length === 0 ? null : leaseIdFromBytes(from.lease)
     const there = listGranted(this.#store.sql, last, this.header.index, BACKUP_PAGE_LEASES)
     const page = [...there, ...this.#revoked]
       .map(({ id, ttl }) => ({ id: leaseBytes(id), ttl }))

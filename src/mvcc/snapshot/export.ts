@@ -2,7 +2,7 @@ import { type AuthRow, readRows } from '../../auth/index.ts'
 import { compareBytes, concat, equalBytes } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
 import { Errors } from '../../errors.ts'
-import { type GrantedLease, leaseBytes, leaseOfBytes, listLeases } from '../../lease/index.ts'
+import { type GrantedLease, leaseBytes, leaseIdFromBytes, listLeases } from '../../lease/index.ts'
 import { blob } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import {
@@ -267,7 +267,7 @@ export class Exporter implements Export, ExportHold {
 
   /** A page of leases: those granted up to the snapshot, even if they were revoked since. */
   #leases(chunk: Chunk, position: ExportPosition): ExportPosition {
-    const last = position.lease.length === 0 ? null : leaseOfBytes(position.lease)
+    const last = position.lease.length === 0 ? null : leaseIdFromBytes(position.lease)
     const page = listLeases(this.#store.sql, last, LEASE_PAGE)
     const end =
       page.length < LEASE_PAGE ? null : leaseBytes((page[page.length - 1] as GrantedLease).id)

@@ -9,9 +9,9 @@ import {
   attach,
   detach,
   dropStagedLeases,
-  leaseOfBytes,
+  installStagedLeases,
+  leaseIdFromBytes,
   listUnstaged,
-  showStagedLeases,
   stageLease,
 } from '../../lease/index.ts'
 import { blob, firstRow, type SqlValue } from '../../ports.ts'
@@ -141,7 +141,7 @@ export function importChunk(store: StoreState, data: Uint8Array): boolean {
   if (chunk.keys) takeKeys(store.sql, chunk.keys)
   for (const lease of chunk.leases) {
     const index = logIndex(toNumber(lease.index))
-    const id = leaseOfBytes(lease.id ?? NOTHING)
+    const id = leaseIdFromBytes(lease.id ?? NOTHING)
     stageLease(store.sql, { id, ttl: toNumber(lease.ttl), index, due: toNumber(lease.due) })
   }
   for (const { kind, key, data } of chunk.auth)
@@ -186,7 +186,7 @@ function finish(store: StoreState, state: ImportRow): void {
   // The entries that revoked them come with the snapshot, and are never applied here.
   if (exports.size > 0)
     for (const lease of listUnstaged(sql)) for (const hold of exports) hold.leaseRevoked(lease)
-  showStagedLeases(sql)
+  installStagedLeases(sql)
   showStagedAuth(sql)
   const { compacted, fromRevision, unpurged, revision: current, index } = state.header
   if (fromRevision === 0) {

@@ -3,9 +3,9 @@ import {
   type DueCursor,
   findLease,
   firstDue,
+  firstKeyFrom,
   type GrantedLease,
-  keyFrom,
-  keysOf,
+  leaseKeys,
   listDue,
   listLeases,
   setDue,
@@ -342,12 +342,12 @@ export class Store {
 
   /** All keys of a lease, in byte order. They are read as they are taken. */
   leaseKeys(id: LeaseId): Iterable<Uint8Array> {
-    return keysOf(this.#state.sql, id)
+    return leaseKeys(this.#state.sql, id)
   }
 
   /** The first key of a lease that is not before `from`; null: there is none. */
   leaseKeyFrom(id: LeaseId, from: Uint8Array): Uint8Array | null {
-    return keyFrom(this.#state.sql, id, from)
+    return firstKeyFrom(this.#state.sql, id, from)
   }
 
   /**

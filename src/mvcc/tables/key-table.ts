@@ -2,7 +2,7 @@
  * The table `key`: each key's newest version, and the way to the older ones. So a put overwrites
  * one small row, and a range of present values reads one row a key.
  */
-import { leaseBytes, leaseColumn, leaseOfBytes } from '../../lease/index.ts'
+import { leaseBytes, leaseColumn, leaseIdFromBytes } from '../../lease/index.ts'
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
 import { INLINE_VALUE_BYTES } from '../model/limits.ts'
@@ -40,7 +40,7 @@ function decodeVersion(
     sub: row[from + 1] as number,
     createRev: revision(row[from + 2] as number),
     version: row[from + 3] as number,
-    lease: lease === null || lease === undefined ? NO_LEASE : leaseOfBytes(blob(lease)),
+    lease: lease === null || lease === undefined ? NO_LEASE : leaseIdFromBytes(blob(lease)),
     size: row[from + 5] as number,
     value: value === null || value === undefined ? NOTHING : blob(value),
   }

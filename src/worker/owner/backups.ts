@@ -3,7 +3,7 @@
  * since the last one. The oldest backups are removed.
  */
 
-import { DEFAULT_CLUSTER, listed } from '../../cluster/names.ts'
+import { DEFAULT_CLUSTER, splitCommaList } from '../../cluster/names.ts'
 import { isolateMemory, type MemoryEnv } from '../../durable/memory.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import {
@@ -225,7 +225,10 @@ export async function scheduledBackups(
 ): Promise<void> {
   const bucket = bucketOf(env)
   const failed: string[] = []
-  for (const cluster of inTurn(listed(env.QUORATE_BACKUP_CLUSTERS ?? DEFAULT_CLUSTER), now)) {
+  for (const cluster of inTurn(
+    splitCommaList(env.QUORATE_BACKUP_CLUSTERS ?? DEFAULT_CLUSTER),
+    now,
+  )) {
     try {
       const made = await backUp(bucket, (member) => clientOf({ cluster, member }), cluster, {
         options: AS_OWNER,

@@ -1,7 +1,7 @@
 /** What an owner asks for when it makes a cluster, and how clusters are shown, in JSON. */
 import type { ClusterRecord, DeletedCluster, InitialMember } from '../../cluster/list.ts'
 import { isName } from '../../cluster/names.ts'
-import { ANYWHERE, parseRegion } from '../../cluster/regions.ts'
+import { AUTO_REGION, parseRegion } from '../../cluster/regions.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import { MAX_INITIAL_MEMBERS } from '../../limits.ts'
 import {
@@ -64,7 +64,7 @@ export function initialMembersOf(wish: Wish, env: InitialMembersEnv): readonly I
   if (bad !== undefined) throw invalid('the name of a member is 1 to 63 of a-z, 0-9 and -')
   if (new Set(members).size !== members.length) throw invalid('two members share a name')
   return members.map((name, i) => {
-    return { name, region: parseRegion(regions[i] ?? ANYWHERE), clientUrl: '' }
+    return { name, region: parseRegion(regions[i] ?? AUTO_REGION), clientUrl: '' }
   })
 }
 
@@ -87,7 +87,7 @@ export function invalid(why: string): EtcdError {
 
 export function shown({ name, generation, id, ready, initialMembers }: ClusterRecord): object {
   const byName = initialMembers.toSorted((a, b) => (a.name < b.name ? -1 : 1))
-  const members = byName.map((f) => ({ name: f.name, region: f.region || ANYWHERE }))
+  const members = byName.map((f) => ({ name: f.name, region: f.region || AUTO_REGION }))
   // The first founder draws the default cluster's id; the edge that has just had it made does not
   // know it.
   const known = id === 0n ? {} : { id: String(id) }

@@ -6,8 +6,8 @@
 
 import { parseClientURLs } from '../../cluster/address.ts'
 import type { ClusterRecord } from '../../cluster/list.ts'
-import { DEFAULT_CLUSTER, keyOf, listed } from '../../cluster/names.ts'
-import { ANYWHERE } from '../../cluster/regions.ts'
+import { DEFAULT_CLUSTER, objectPrefix, splitCommaList } from '../../cluster/names.ts'
+import { AUTO_REGION } from '../../cluster/regions.ts'
 import { ABSENT_CLUSTER_MS } from '../../limits.ts'
 import { clusterId } from '../../types.ts'
 import type { MemberAddress } from './member-addresses.ts'
@@ -92,7 +92,7 @@ export function homeRecord(env: InitialMembersEnv): ClusterRecord {
   const { members, regions } = configuredInitialMembers(env)
   const initialMembers = members.map((name, i) => {
     const region = regions[i] ?? DEFAULT_REGION
-    return { name, region: region === ANYWHERE ? '' : region, clientUrl: urls.get(name) ?? '' }
+    return { name, region: region === AUTO_REGION ? '' : region, clientUrl: urls.get(name) ?? '' }
   })
   return {
     name: DEFAULT_CLUSTER,
@@ -110,8 +110,8 @@ export function configuredInitialMembers(env: InitialMembersEnv): {
   readonly regions: readonly string[]
 } {
   return {
-    members: listed(env.QUORATE_MEMBERS ?? 'm1,m2,m3'),
-    regions: listed(env.QUORATE_REGIONS ?? 'wnam,weur,apac'),
+    members: splitCommaList(env.QUORATE_MEMBERS ?? 'm1,m2,m3'),
+    regions: splitCommaList(env.QUORATE_REGIONS ?? 'wnam,weur,apac'),
   }
 }
 
@@ -120,7 +120,7 @@ export function locationOfRecord({
   generation,
   initialMembers,
 }: ClusterRecord): ClusterLocation {
-  const key = keyOf(cluster, generation)
+  const key = objectPrefix(cluster, generation)
   const addresses = initialMembers.map(({ name, region }) => ({
     name,
     object: `${key}/${name}`,

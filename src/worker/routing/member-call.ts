@@ -3,7 +3,7 @@
  * and who was a member. This decides which member is asked first.
  */
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
-import { hintOf } from '../../cluster/regions.ts'
+import { locationHintOptions } from '../../cluster/regions.ts'
 import { isolateMemory } from '../../durable/memory.ts'
 import { Code } from '../../errors.ts'
 import { callOwner } from '../../etcd/call-owner.ts'
@@ -195,7 +195,7 @@ class RequestSender implements Sender {
     const { MEMBERS } = this.#caller.env
     this.#caller.subrequests?.add()
     // The edge counts the tries and their time itself, so the platform must not send a list again.
-    const options = { ...hintOf(region), retry: { maxRetries: 0 } }
+    const options = { ...locationHintOptions(region), retry: { maxRetries: 0 } }
     const response = await MEMBERS.get(MEMBERS.idFromName(object), options).fetch(
       `${EDGE_ORIGIN}/${object}`,
       { method: 'POST', body },

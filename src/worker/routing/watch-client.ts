@@ -3,7 +3,7 @@
  * member anew.
  */
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
-import { hintOf } from '../../cluster/regions.ts'
+import { locationHintOptions } from '../../cluster/regions.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { WATCH_OPEN_MS } from '../../limits.ts'
 import {
@@ -148,7 +148,7 @@ async function open(
   if (subrequests?.isExhausted) return { kind: 'refused', error: Errors.streamExpired() }
   subrequests?.add()
   const id = env.MEMBERS.idFromName(address.object)
-  const options = { ...hintOf(address.region), retry: { maxRetries: 0 } }
+  const options = { ...locationHintOptions(address.region), retry: { maxRetries: 0 } }
   const flags = `${call.requireLeader ? '&leader' : ''}${call.acks ? '&acks' : ''}`
   const query = `watch${flags}${call.encoding === 'protobuf' ? '&protobuf' : ''}`
   const headers: Record<string, string> = { Upgrade: 'websocket' }

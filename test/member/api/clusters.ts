@@ -4,7 +4,7 @@
  */
 import type { ClusterList, ClusterRecord, ListChange } from '../../../src/cluster/list.ts'
 import { decodeList, encodeListChange } from '../../../src/cluster/list-wire.ts'
-import { keyOf } from '../../../src/cluster/names.ts'
+import { objectPrefix } from '../../../src/cluster/names.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64 } from '../../../src/proto/int64.ts'
 import { clusterId } from '../../../src/types.ts'
@@ -24,7 +24,7 @@ export function defaultMembers(cluster: Cluster): ClusterMember[] {
 
 /** The initial members of a listed cluster. */
 export function membersOf(cluster: Cluster, record: ClusterRecord): ClusterMember[] {
-  const key = keyOf(record.name, record.generation)
+  const key = objectPrefix(record.name, record.generation)
   return record.initialMembers.map(({ name }) => cluster.object(`${key}/${name}`))
 }
 
@@ -35,7 +35,7 @@ export function addedMember(
   name: string,
   id: bigint,
 ): ClusterMember {
-  const key = keyOf(record.name, record.generation)
+  const key = objectPrefix(record.name, record.generation)
   return cluster.object(`${key}/${name}.${id.toString(16).padStart(16, '0')}`)
 }
 
@@ -105,7 +105,7 @@ export function making(name: string, names: readonly string[] = NAMES): ListChan
 export function creation({ name: cluster, generation, id, initialMembers }: ClusterRecord): ICall {
   const named = initialMembers.map((f) => ({
     ...f,
-    object: `${keyOf(cluster, generation)}/${f.name}`,
+    object: `${objectPrefix(cluster, generation)}/${f.name}`,
   }))
   const request = { cluster, generation, id: fromU64(id), initialMembers: named }
   return call(Method.CREATE, quorate.member.CreateRequest, request, { timeoutMs: 7000 })

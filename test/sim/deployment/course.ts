@@ -4,7 +4,7 @@
  * isolates that come and go, among the usual troubles. In the end each cluster has what was written
  * to it, nothing is left of those that were deleted, and each backup is a state that was.
  */
-import { keyOf } from '../../../src/cluster/names.ts'
+import { objectPrefix } from '../../../src/cluster/names.ts'
 import { FaultCounts, violated } from '../../harness/faults.ts'
 import { Loop } from '../../harness/loop.ts'
 import { Network } from '../../harness/network.ts'
@@ -237,7 +237,7 @@ class Deployment {
   private async judge(): Promise<void> {
     await this.forget()
     const living = new Set(
-      (await this.list()).map(({ name, generation }) => keyOf(name, generation)),
+      (await this.list()).map(({ name, generation }) => objectPrefix(name, generation)),
     )
     for (const cluster of this.objects.clusters.values()) {
       if (living.has(cluster.key)) this.placed(cluster)

@@ -1,7 +1,7 @@
 /** What can be seen in the folder of an app, or of a deployment of Quorate. */
 import { existsSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { ANYWHERE, isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
+import { AUTO_REGION, isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
 import {
   type Config,
   configFile,
@@ -107,7 +107,7 @@ function memberFindings(data: Config['data']): Finding[] {
   const { QUORATE_REGIONS: given, QUORATE_MEMBERS: names } = varsOf(data)
   if (typeof given !== 'string' || given === '') return found
   const regions = given.split(',').map((one) => one.trim())
-  const unknown = regions.find((one) => !isRegion(one) && one !== ANYWHERE)
+  const unknown = regions.find((one) => !isRegion(one) && one !== AUTO_REGION)
   if (unknown !== undefined)
     found.push(wrong(`there is no region ${unknown}`, `There are ${REGIONS.join(', ')}.`))
   else if (typeof names === 'string' && names.split(',').length !== regions.length)
