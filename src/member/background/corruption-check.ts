@@ -1,9 +1,11 @@
 /**
- * Looks for silent corruption: two members that have applied the same must have the same HashKV.
- * Once, some time after a write, the leader asks every member for the hash of one revision, and
- * raises CORRUPT in the name of each member that differs (etcd's --corrupt-check-time, judged as
- * etcd's check after a compaction does). It is off unless the owner sets an interval: each look
- * reads all keys of every member.
+ * Detects silent corruption. Two members that have applied the same entries must have the same
+ * HashKV.
+ *
+ * Some time after a write, the leader requests the hash of one revision from every member and
+ * raises a CORRUPT alarm for each member that differs. This corresponds to etcd's
+ * --corrupt-check-time, but the hashes are compared as in etcd's compact hash check. It is disabled
+ * unless an interval is configured, because each check reads every key on every member.
  */
 
 import type { Membership } from '../../cluster/membership.ts'
@@ -40,29 +42,31 @@ import { judge } from './hash-verdict.ts'
 
 const { Working, Done, Never } = { Working: 0, Done: 1, Never: 2 } as const
 
-/** Another member, in one look. */
+/** The state of one peer during a check. */
 interface AskedPeer {
   readonly id: MemberId
-  /** Undefined: not known yet. Null: it can't be had. */
+  /** Undefined while the hash is pending, and null if it cannot be obtained. */
   hash: number | null | undefined
   asking: boolean
-  /** Tick before which it is not asked again. */
+  /** The earliest tick at which to poll the peer again. */
   again: number
   failures: number
 }
 
-/** One look. */
+/** One attempt to compare the members' hashes. */
 interface Look {
   readonly run: HashRun
   readonly peers: readonly AskedPeer[]
-  /** Tick at which peers that have not answered are left out. */
+  /** The tick at which peers that have not responded are skipped. */
   readonly until: number
   readonly tries: number
-  /** A member has compacted further than this one had when the look began. */
+  /**
+   * True if a peer has compacted beyond this member's compact revision at the start of the check.
+   */
   overtaken: boolean
 }
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that the corruption check depends on. */
 export interface CorruptionHost {
   readonly identity: { readonly id: MemberId }
   readonly store: Store
@@ -78,9 +82,9 @@ export interface CorruptionHost {
   readonly logLine: LogLine
 }
 
-/** Guards the look under way, and the hash that another leader asks this member for. */
+/** Runs hash checks as the leader, and serves the leader's hash requests as a follower. */
 export class CorruptionCheck {
-  /** Looks that came to their end. */
+  /** The number of completed checks. */
   looks = 0
   readonly #host: CorruptionHost
   readonly #ports: Pick<Ports, 'sql' | 'clock' | 'random'>
@@ -88,15 +92,15 @@ export class CorruptionCheck {
   readonly #turn: (fn: () => void) => void
   #state: CorruptionState | null = null
   #look: Look | null = null
-  /** Alarms whose writes have not been answered yet. */
+  /** The number of CORRUPT alarms that have been proposed and are still pending. */
   #raising = 0
-  /** The alarm of an earlier life as leader went off, and nobody leads. */
+  /** True if a timer armed by an earlier incarnation as leader has fired and there is no leader. */
   #due = false
   #dueSince = 0
-  /** The hash that another leader asked for last. */
+  /** The hash most recently requested by another member. */
   #run: HashRun | null = null
 
-  /** `everyMs` 0: this member begins no look, but answers other leaders. */
+  /** If `intervalMs` is 0, this member starts no checks but still serves hash requests. */
   constructor(
     host: CorruptionHost,
     ports: Pick<Ports, 'sql' | 'clock' | 'random'>,
@@ -113,19 +117,21 @@ export class CorruptionCheck {
     if (due > 0) host.deadlines.set('corruption', due)
   }
 
-  /** A look is due or under way: it needs a leader and the other members. */
+  /**
+   * Keeps the cluster awake while a check is due or running, since it needs a leader and the peers.
+   */
   wakeReason(): WakeReason | null {
     return this.#due || this.#look !== null ? 'hashComparison' : null
   }
 
-  /** At the end of a turn: arms after a write. */
+  /** Runs at the end of each turn and schedules a check after a write. */
   settle(): void {
     const { role, leader, store, deadlines, membership } = this.#host
     if (this.#everyMs === 0 || store.restoring || membership.members.length < 2) return
     if (role !== Role.Leader) {
       this.#drop()
       if (leader === NO_MEMBER) return
-      // The present leader arms its own look.
+      // The current leader schedules its own check.
       this.#state = null
       this.#due = false
       deadlines.set('corruption', null)
@@ -141,13 +147,13 @@ export class CorruptionCheck {
       return
     const latest = this.#ports.clock.now() + this.#everyMs
     const armed = deadlines.get('corruption')
-    // An alarm further away than it can have been set means that the clock went back.
+    // A deadline more than one interval away means that the clock was set back.
     if (armed === null || armed > latest + TICK_MS) this.#arm(latest)
   }
 
   /**
-   * A member got its whole state from this one: what was checked counts as unchecked, so that a
-   * look includes that member.
+   * Called after this member has sent a full snapshot to a peer. Resets the checked revision so
+   * that another check runs and includes that peer.
    */
   onJoined(): void {
     if (this.#state !== null) this.#state = { ...this.#state, checked: revision(0) }
@@ -155,7 +161,7 @@ export class CorruptionCheck {
 
   tick(): void {
     const { ticks } = this.#host
-    // No leader was found: a later leader looks after the next write.
+    // Give up if no leader emerges. A later leader will run a check after the next write.
     if (this.#due && ticks - this.#dueSince > LEADERLESS_SLEEP_TICKS) this.#due = false
     const look = this.#look
     if (look === null) return
@@ -166,8 +172,8 @@ export class CorruptionCheck {
   }
 
   /**
-   * Answers a leader that asks for the hash of a revision. The answer comes at once; if it is
-   * Working, the leader asks again.
+   * Handles a leader's request for the hash of a revision. It responds immediately, and the leader
+   * polls for as long as the state is Working.
    */
   onRequest(request: quorate.member.IHashRequest): quorate.member.IHashResponse {
     const { store } = this.#host
@@ -193,7 +199,7 @@ export class CorruptionCheck {
     return new HashRun(store, this.#ports.clock, this.#turn, at)
   }
 
-  /** Writes one row, beside the alarm's. */
+  /** Schedules a check. This writes one row in addition to the alarm's own. */
   #arm(at: number): void {
     this.#save({ checked: this.#state?.checked ?? revision(0), due: Math.ceil(at) })
     this.#host.deadlines.set('corruption', at)
@@ -217,7 +223,7 @@ export class CorruptionCheck {
   #begin(tries: number): void {
     const { store, membership, identity, ticks } = this.#host
     this.#due = false
-    // Disarmed first: if this look kills the member, no later life must begin it again.
+    // Disarm first, so that a check that crashes the member is not repeated after the restart.
     if (tries === 1) this.#save({ checked: this.#state?.checked ?? revision(0), due: 0 })
     this.#look = {
       run: this.#hash(store.revision),
@@ -262,7 +268,7 @@ export class CorruptionCheck {
     look.overtaken = true
   }
 
-  /** Ends the look once every hash is there or can't be had. */
+  /** Completes the check once every hash has arrived or is known to be unavailable. */
   #finish(look: Look): void {
     const { result, revision } = look.run
     if (
@@ -278,7 +284,7 @@ export class CorruptionCheck {
     this.looks++
     const { identity, logLine } = this.#host
     if (result === 'failed') {
-      logLine('warn', 'no hash to compare', { revision })
+      logLine('warn', 'hash check skipped: failed to compute the local hash', { revision })
       this.#save({ checked: revision, due: 0 })
       return
     }
@@ -288,7 +294,7 @@ export class CorruptionCheck {
     hashes.set(identity.id, result.hash)
     const { corrupt, whole } = judge(hashes)
     if (corrupt.length === 0) {
-      logLine(whole ? 'info' : 'warn', 'hashes agree', {
+      logLine(whole ? 'info' : 'warn', 'hash check passed', {
         revision,
         compared: [...hashes.values()].filter((h) => h !== null).length,
       })
@@ -296,7 +302,7 @@ export class CorruptionCheck {
       return
     }
     for (const [id, hash] of hashes)
-      logLine('error', 'hash', { revision, member: this.#host.nameOf(id), hash })
+      logLine('error', 'hash mismatch', { revision, member: this.#host.nameOf(id), hash })
     this.#raise(corrupt, revision)
   }
 
@@ -307,7 +313,7 @@ export class CorruptionCheck {
     const missing = members.filter((member) => !known(member))
     let lost = false
     const over = (): void => {
-      // If an alarm was lost, it is raised after the next look.
+      // If a proposal failed, leave the revision unchecked so that the next check raises the alarm.
       if (this.#raising === 0 && !lost && this.#state !== null)
         this.#save({ checked: revision, due: 0 })
     }

@@ -1,4 +1,4 @@
-/** Hashes of all keys, made beside other work: one slice a turn, and a pause after each. */
+/** Computes HashKV in the background, one slice per turn with a pause after each. */
 import { Errors, EtcdError } from '../../errors.ts'
 import {
   HASH_PAUSE_MS,
@@ -14,24 +14,24 @@ import type { Clock } from '../../ports.ts'
 import { type Revision, revision } from '../../types.ts'
 import type { BusyReason } from '../turn/awake-reason.ts'
 
-/** How much of the member's time a hash takes. */
+/** Limits how much of the member's time a hash computation uses. */
 export interface Pace {
-  /** Rows that one slice touches. */
+  /** The number of rows read per slice. */
   readonly rows: number
-  /** Pause between two slices, in milliseconds. */
+  /** The pause between slices, in milliseconds. */
   readonly pauseMs: number
 }
 
-/** For a hash that no caller waits for. */
+/** The pace when no caller is waiting. */
 const UNHURRIED: Pace = { rows: HASH_SLICE_ROWS, pauseMs: HASH_PAUSE_MS }
-/** For a hash that a caller waits for: other work comes between its slices. */
+/** The pace when a caller is waiting. Other work still runs between slices. */
 const ASKED: Pace = { rows: SLICE_ROWS, pauseMs: 0 }
 
-/** Guards the job until it has ended. */
+/** A single hash computation. */
 export class HashRun {
-  /** Null: the run goes on. */
+  /** Null while the computation is running. */
   result: HashResponse | 'failed' | null = null
-  /** Why the run failed; null: it was stopped, or has not failed. */
+  /** The cause of the failure. Null if the run has not failed or was stopped. */
   error: EtcdError | null = null
   readonly revision: Revision
   readonly compactRevision: Revision
@@ -44,8 +44,8 @@ export class HashRun {
   #pin: Pin | null = null
 
   /**
-   * Takes the first slice at once, which is the last if there are few keys. To be made in a turn.
-   * `stepped` is called after each later slice.
+   * Runs the first slice immediately, which is enough for a small store. Must be called in a turn.
+   * `onStep` is called after each later slice.
    */
   constructor(
     store: Store,
@@ -65,7 +65,7 @@ export class HashRun {
     this.#step()
   }
 
-  /** Ends the run: nobody wants its result any more. */
+  /** Cancels the run. */
   stop(): void {
     if (this.result === null) this.#end('failed')
   }
@@ -82,7 +82,7 @@ export class HashRun {
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
       this.error = e
-      this.#end('failed') // what it reads was compacted, or replaced by a snapshot
+      this.#end('failed') // the revision was compacted, or a snapshot replaced the store
       return
     }
     const pin = this.#store.pin(revision(this.#job.pinRevision), this.#clock.now() + PIN_MS)
@@ -108,25 +108,25 @@ export class HashRun {
   }
 }
 
-/** A caller that waits for a hash. Either `done` or `fail` is called, once. */
+/** A caller that is waiting for a hash. Exactly one of `done` and `fail` is called, once. */
 export interface HashWait {
   readonly done: (response: HashResponse) => void
   readonly fail: (error: EtcdError) => void
-  /** Tells the caller that the hash is being made. */
+  /** Notifies the caller that the hash is still being computed. */
   readonly working: (() => void) | undefined
 }
 
 interface Asked {
-  /** 0: the revision that is current when the run begins. */
+  /** 0 means the current revision at the time the run starts. */
   readonly revision: Revision
   readonly waits: HashWait[]
-  /** When the first caller asked, in milliseconds. */
+  /** When the first caller made the request, in milliseconds. */
   readonly since: number
 }
 
 /**
- * Guards the hashes that callers wait for: one is made at a time, and all callers that ask for the
- * same share it.
+ * A queue of client hash requests. Hashes are computed one at a time, and callers that request the
+ * same revision share a run.
  */
 export class HashRuns {
   readonly #store: Store
@@ -146,8 +146,8 @@ export class HashRuns {
   }
 
   /**
-   * To be called in a turn. Most often the answer comes at once. Throws EtcdError too many
-   * requests.
+   * Requests a hash, which usually completes immediately. Must be called in a turn. Throws "too
+   * many requests" if the queue is full.
    */
   ask(at: Revision, wait: HashWait): void {
     const asked = this.#sharedBy(at)
@@ -155,12 +155,12 @@ export class HashRuns {
       if (this.#queue.length >= MAX_HASHES) throw Errors.tooManyRequests()
       this.#queue.push({ revision: at, waits: [wait], since: this.#clock.now() })
     } else asked.waits.push(wait)
-    // A hash is being made, this one or one before it: nobody knows for how long.
+    // This run or an earlier one is in progress, and it may take a long time.
     if (this.#running !== null) wait.working?.()
     this.#begin()
   }
 
-  /** Tells callers that have waited long that their hash is being made. */
+  /** Sends a progress notice to callers that have waited for WORKING_MS or longer. */
   tick(now: number): void {
     for (const { waits, since } of this.#running === null
       ? []
@@ -170,8 +170,8 @@ export class HashRuns {
   }
 
   /**
-   * What a caller can share; undefined: nothing. The run under way can be shared if it is of the
-   * revision asked for, and of the revision that is compacted now.
+   * Returns a request that a new caller can join, if there is one. The active run qualifies only if
+   * it has the requested revision and the current compact revision.
    */
   #sharedBy(at: Revision): Asked | undefined {
     const running = this.#running

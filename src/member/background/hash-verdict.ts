@@ -1,20 +1,23 @@
-/** Judges the members' hashes of one revision as etcd's check after a compaction does. */
+/** Compares the members' hashes of one revision, like etcd's compact hash check. */
 import { type MemberId, NO_MEMBER } from '../../types.ts'
 
-/** HashKV of one member; null: it did not answer, or could not at this compacted revision. */
+/**
+ * The HashKV of each member. Null if the member did not respond or could not compute the hash at
+ * this compact revision.
+ */
 export type Hashes = ReadonlyMap<MemberId, number | null>
 
 export interface Verdict {
-  /** The members in whose names to raise CORRUPT; NO_MEMBER: it is not known who is right. */
+  /** The members to raise CORRUPT for. NO_MEMBER means that the correct hash is unknown. */
   readonly corrupt: readonly MemberId[]
-  /** Every member was compared. */
+  /** True if every member's hash was compared. */
   readonly whole: boolean
 }
 
 /**
- * If a quorum of all members, silent ones included, has one hash, that is right, and every member
- * with another hash is corrupt. Without such a quorum nobody knows: then the alarm is the whole
- * cluster's, which etcd says with member 0.
+ * Determines which members are corrupt. If a quorum of all members, counting those that did not
+ * respond, agrees on a hash, every member with a different hash is corrupt. Without such a quorum
+ * the alarm applies to the whole cluster, which etcd indicates with member ID 0.
  */
 export function judge(hashes: Hashes): Verdict {
   const quorum = Math.floor(hashes.size / 2) + 1

@@ -9,11 +9,11 @@ import type { Clock, Timer } from '../../ports.ts'
 import type { Revision } from '../../types.ts'
 import type { BusyReason } from '../turn/awake-reason.ts'
 
-/** A caller that waits until what a compaction removed is gone from the disk. */
+/** A caller that is waiting for compacted revisions to be deleted from disk. */
 interface PhysicalWait {
   readonly revision: Revision
   readonly done: () => void
-  /** Tells the caller that it is not gone yet. */
+  /** Notifies the caller that the deletion is still in progress. */
   readonly working: (() => void) | undefined
 }
 
@@ -21,43 +21,44 @@ export interface PhysicalOwner {
   /** Runs `fn` as one turn. */
   turn(fn: () => void): void
   /**
-   * All that was compacted up to this revision is gone, `ms` milliseconds after its removal began.
+   * Called when all compacted rows up to `revision` have been deleted, which took `ms`
+   * milliseconds.
    */
   onFinished(revision: Revision, ms: number): void
 }
 
-/** Guards the slices to come, and the callers that wait. */
+/** Deletes compacted rows in slices and notifies the callers that are waiting for that. */
 export class PhysicalCompaction {
   readonly #store: Store
   readonly #clock: Clock
   readonly #owner: PhysicalOwner
   #waits: PhysicalWait[] = []
   #planned: Timer | null = null
-  /** The last slice found nothing that it may remove yet: a read or a snapshot still needs it. */
+  /** True if the last slice could delete nothing because a read or snapshot still pins the rows. */
   #held = false
-  /** When this life first saw the removal that is under way. */
+  /** When this incarnation started working on the current deletion. */
   #beganAt: number | null = null
   #triedAt = Number.NEGATIVE_INFINITY
-  /** The time until which pins of an earlier life may be missing. */
+  /** Until this time, readers may not yet have renewed the pins they held before the restart. */
   readonly #unknownPinsUntil: number
 
   constructor(store: Store, clock: Clock, owner: PhysicalOwner) {
     this.#store = store
     this.#clock = clock
     this.#owner = owner
-    // A member without a state had nothing to read, and so no pins.
+    // A member with an empty store had no readers, and therefore no pins.
     this.#unknownPinsUntil =
       store.appliedIndex === 0 ? Number.NEGATIVE_INFINITY : clock.now() + COMPACTION_GRACE_MS
   }
 
-  /** All that was compacted is gone. */
+  /** Whether all compacted rows have been deleted. */
   get done(): boolean {
     return this.#store.physicalDone(this.#store.compactRevision)
   }
 
   /**
-   * Rows are being removed, or a caller waits for that. If only a read holds the rest back, no
-   * member has to stay awake for it.
+   * Whether rows are being deleted or a caller is waiting. Rows that are merely pinned by a read do
+   * not keep the member awake.
    */
   get busy(): boolean {
     return !this.done && (!this.#held || this.#waits.length > 0)
@@ -68,8 +69,8 @@ export class PhysicalCompaction {
   }
 
   /**
-   * Calls `done` once what a compaction removed is gone from this member's disk, however long that
-   * takes.
+   * Calls `done` once the compacted rows have been deleted from this member's disk. There is no
+   * timeout.
    */
   wait(wait: PhysicalWait): void {
     if (this.#store.physicalDone(wait.revision)) wait.done()
@@ -95,14 +96,17 @@ export class PhysicalCompaction {
     }
   }
 
-  /** A sleeping member has no timer: what a read holds is removed in some later turn. */
+  /**
+   * Cancels the timer, since a sleeping member must have none. Pinned rows are deleted in a later
+   * turn.
+   */
   beforeSleep(): void {
     if (this.busy || this.#planned === null) return
     this.#clock.clearTimer(this.#planned)
     this.#planned = null
   }
 
-  /** At the end of a turn: plans the next slice, if there is one. */
+  /** Runs at the end of each turn and schedules the next slice, if any. */
   settle(asleep: boolean): void {
     if (this.#planned !== null || !this.#store.isWritable || this.done) return
     const now = this.#clock.now()
@@ -133,7 +137,10 @@ export class PhysicalCompaction {
     return strange && this.#waits.length === 0 ? COMPACTION_GRACE_MS : 0
   }
 
-  /** At most half of the grace: a caller that still reads needs the other half to renew its pin. */
+  /**
+   * The delay before the next slice. It is at most half the grace period, because an active reader
+   * needs the other half to renew its pin.
+   */
   get #pause(): number {
     if (!this.#held) return COMPACTION_PAUSE_MS
     if (this.#waits.length > 0) return COMPACTION_HELD_MS

@@ -1,11 +1,11 @@
 /** Parses `--auto-compaction-mode` and `--auto-compaction-retention` as etcd does. */
 
-/** How old, or how many, the revisions are that stay. */
+/** How much history to keep, as an age or as a number of revisions. */
 export type Retention =
   | { readonly mode: 'periodic'; readonly ms: number }
   | { readonly mode: 'revision'; readonly count: number }
 
-/** A setting that cannot be followed; its message is for the person who made it. */
+/** An invalid retention setting. The message is meant for the operator. */
 export class RetentionError extends Error {
   override name = 'RetentionError'
 }
@@ -21,11 +21,13 @@ const UNITS: Readonly<Record<string, number>> = {
   m: 60_000,
   h: HOUR_MS,
 }
-/** The longest that etcd can count, in nanoseconds of 63 bits. */
+/** The longest duration that etcd can represent: 2^63 nanoseconds. */
 const LONGEST_MS = 2 ** 63 / 1e6
 
 /**
- * Null: off. A mode or a retention that is absent or empty is etcd's default, `periodic` and `0`.
+ * Returns the retention policy, or null if auto compaction is disabled. A missing or empty mode or
+ * retention takes etcd's default, `periodic` or `0` respectively.
+ *
  * @throws RetentionError
  */
 export function parseRetention(
@@ -36,7 +38,7 @@ export function parseRetention(
   const text = retention || '0'
   if (kind !== 'periodic' && kind !== 'revision')
     throw new RetentionError(
-      `auto compaction mode ${JSON.stringify(kind)} is neither "periodic" nor "revision"`,
+      `auto compaction mode ${JSON.stringify(kind)} is invalid: expected "periodic" or "revision"`,
     )
   if (kind === 'revision') {
     const count = /^\+?\d+$/.test(text) ? Number(text) : Number.NaN
@@ -49,14 +51,14 @@ export function parseRetention(
   const ms = /^\+?\d+$/.test(text) ? Number(text) * HOUR_MS : durationMs(text)
   if (!(ms >= 0 && ms < LONGEST_MS))
     throw new RetentionError(
-      `auto compaction retention ${JSON.stringify(text)} is neither hours nor a duration such as "10m" or "1h30m"`,
+      `auto compaction retention ${JSON.stringify(text)} is invalid: expected a number of hours or a duration such as "10m" or "1h30m"`,
     )
   return ms === 0 ? null : { mode: 'periodic', ms }
 }
 
 /**
- * Parses a duration of etcd's flags, such as `10m` or `1h30m`, into milliseconds; absent or empty:
- * 0; null: it is no duration, or a negative one.
+ * Parses an etcd flag duration such as `10m` or `1h30m` into milliseconds. Returns 0 if the text is
+ * missing or empty, and null if it is invalid or negative.
  */
 export function parseDuration(text: string | undefined): number | null {
   if (!text || text === '0') return 0
@@ -64,7 +66,7 @@ export function parseDuration(text: string | undefined): number | null {
   return ms >= 0 && ms < LONGEST_MS ? ms : null
 }
 
-/** Parses a duration of Go: numbers, each with its unit. NaN: it is none. */
+/** Parses a Go duration, a sequence of numbers with units. Returns NaN if it is invalid. */
 function durationMs(text: string): number {
   const parts = /^\+?((?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/
   if (!parts.test(text)) return Number.NaN

@@ -1,7 +1,7 @@
 /**
- * How an object becomes a member. A call asks it to make a cluster, from nothing or from a state
- * that was brought to it first; or the creator of a cluster introduces it.
- * member/bootstrap/founding.ts has what is written then.
+ * Turns an uninitialized object into a member. Either the object receives a call to create a
+ * cluster, empty or from a previously uploaded snapshot, or the cluster's creator introduces it.
+ * See member/bootstrap/initial-state.ts for the state that is written.
  */
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
@@ -34,45 +34,47 @@ import {
 } from './founding.ts'
 import { isStaged, Staging } from './restore-staging.ts'
 
-/** How long machines that are to make a cluster are waited for, if most are there. */
+/** How long to wait for all self-hosted initial members before proceeding with a majority. */
 const INITIAL_MEMBERS_WAIT_MS = 3000
 
-/** Why a founder was not introduced, in the words that follow its name. */
+/**
+ * The reasons an introduction can fail. Each text follows the member's name in an error message.
+ */
 const FAILURES = {
-  unreachable: "can't be reached; it is introduced once it is back",
-  lost: 'has lost its data: replace it',
+  unreachable: 'is unreachable. It will join when it comes back',
+  lost: 'has lost its data and must be replaced',
 } as const
 type Outcome = 'introduced' | keyof typeof FAILURES
 
-/** Of the object's configuration, what its cluster begins with. */
+/** The part of the object's configuration that bootstrapping needs. */
 interface FoundingConfig extends Partial<Pick<ReplicaOptions, 'machine'>> {
-  /** Name of the object. */
+  /** The name of the Durable Object. */
   readonly object: string
 }
 
-/** What it needs of the object (member.ts). */
+/** The parts of the object (member.ts) that bootstrapping depends on. */
 export interface BootstrapOwner {
-  /** Null: the object is blank, or no member any more. */
+  /** Null if the object is uninitialized or has been removed. */
   readonly replica: Replica | null
-  /** What a removed member answers; null: the object is no removed member. */
+  /** The error that a removed member returns, or null if the object has not been removed. */
   readonly removedMember: EtcdError | null
   turn(fn: () => void): void
-  /** Called when all is written that a member begins with: the member lives from here on. */
+  /** Starts the replica. Called once the member's initial state has been written. */
   live(): void
 }
 
-/** Guards what is to become of a blank object, and which other founders are being introduced. */
+/** Initializes an object as a member, and introduces the other initial members. */
 export class Bootstrap {
   readonly #ports: Ports
   readonly #config: FoundingConfig
-  /** When this life began. */
+  /** When this incarnation started. */
   readonly #since: number
-  /** The highest format that this code knows. */
+  /** The highest format that this code supports. */
   readonly #knows: number
   readonly #owner: BootstrapOwner
   readonly #staging: Staging
   readonly #introducing = new Set<MemberId>()
-  /** 0: nobody has asked for it. */
+  /** 0 until it is first requested. */
   #incarnation = 0n
   #creating = false
 
@@ -85,7 +87,7 @@ export class Bootstrap {
     this.#staging = new Staging(ports, (fn) => owner.turn(fn))
   }
 
-  /** The object is making a cluster. */
+  /** Whether the object is currently creating a cluster. */
   get creating(): boolean {
     return this.#creating
   }
@@ -94,12 +96,12 @@ export class Bootstrap {
     this.#staging.alarm()
   }
 
-  /** Stops what is under way: nothing will come of it. */
+  /** Abandons any work in progress. */
   stop(): void {
     this.#staging.stop()
   }
 
-  /** The call that makes a cluster, in a turn. */
+  /** Handles the call that creates a cluster. Must be called in a turn. */
   create(body: Uint8Array, reply: (response: CallResponse) => void): void {
     refusing(reply, () => {
       const request = decodeMessage(quorate.member.CreateRequest, body)
@@ -109,7 +111,10 @@ export class Bootstrap {
     })
   }
 
-  /** Answers the call if this call's first try, or another call, has made a cluster here. */
+  /**
+   * Responds if the cluster was already created, by an earlier attempt of this call or by another
+   * call.
+   */
   #createdBefore(
     { identity }: Replica,
     request: quorate.member.ICreateRequest,
@@ -119,7 +124,7 @@ export class Bootstrap {
     if (id !== 0n && id !== identity.origin) {
       throw new EtcdError(
         Code.FailedPrecondition,
-        'quorate: the first founder belongs to another cluster',
+        'quorate: the first initial member already belongs to another cluster',
       )
     }
     if (this.#introducing.size === 0) this.#introduceRest()
@@ -129,7 +134,7 @@ export class Bootstrap {
   #make(request: quorate.member.ICreateRequest, reply: (response: CallResponse) => void): void {
     checkInitialMembers(request, this.#config.object)
     if (this.#creating || (!request.restored && this.#staging.busy)) {
-      const what = this.#creating ? 'made' : 'restored'
+      const what = this.#creating ? 'created' : 'restored'
       throw Errors.uninitialized(`the cluster is being ${what}`)
     }
     this.#creating = true
@@ -151,8 +156,9 @@ export class Bootstrap {
   }
 
   /**
-   * How many founders need not be there yet. On Cloudflare all are, at once. Machines are started
-   * one by one: they are waited for, but after a while a majority is enough, as for an etcd.
+   * Returns how many initial members may be unreachable. On Cloudflare, all must respond.
+   * Self-hosted members are started one by one, so after a grace period a majority is enough, as in
+   * etcd.
    */
   #mayBeAway({ initialMembers }: quorate.member.ICreateRequest): number {
     const isLate = this.#ports.clock.now() - this.#since > INITIAL_MEMBERS_WAIT_MS
@@ -160,8 +166,8 @@ export class Bootstrap {
   }
 
   /**
-   * Makes the cluster: all founders are blank, and this one holds only what the cluster begins
-   * with.
+   * Creates the cluster. At this point all initial members are uninitialized, and this object holds
+   * nothing but the cluster's initial data.
    */
   #found(
     request: quorate.member.ICreateRequest,
@@ -191,13 +197,13 @@ export class Bootstrap {
   }
 
   /**
-   * Takes a step of a restore, on the way to a cluster with a state. Only a blank object can be
-   * restored; but after the end the call that begins a restore is answered again.
+   * Handles one step of restoring a cluster from a snapshot. Only an uninitialized object can be
+   * restored, but a retry of the first step still succeeds after the restore has completed.
    */
   restore(body: Uint8Array): CallResponse {
     const { replica } = this.#owner
     if (replica !== null) return this.#restoredBefore(replica, body)
-    if (this.#creating) return rejection(Errors.uninitialized('the cluster is being made'))
+    if (this.#creating) return rejection(Errors.uninitialized('the cluster is being created'))
     return this.#staging.step(body)
   }
 
@@ -217,7 +223,8 @@ export class Bootstrap {
       !identity.restored ||
       !identity.creator
     ) {
-      const why = 'quorate: the cluster is there already: what is restored is a new one'
+      const why =
+        'quorate: the cluster already exists. A snapshot can only be restored into a new cluster'
       return rejection(new EtcdError(Code.FailedPrecondition, why, 'clusterExists'))
     }
     const { revision, compactRevision } = store
@@ -227,8 +234,8 @@ export class Bootstrap {
   }
 
   /**
-   * Introduces the founders that this member has not heard of yet; then campaigns, so that the
-   * first write needs no election.
+   * Introduces the initial members that have not been contacted yet, then campaigns so that the
+   * first write does not have to wait for an election.
    */
   #introduceRest(reply?: (response: CallResponse) => void): void {
     const { replica } = this.#owner
@@ -246,7 +253,7 @@ export class Bootstrap {
         this.#owner.turn(() => {
           this.#onIntroduced(peer, outcome)
           if (outcome !== 'introduced')
-            failure = `quorate: founder ${peer.name} ${FAILURES[outcome]}`
+            failure = `quorate: initial member ${peer.name} ${FAILURES[outcome]}`
           finish()
         }),
       )
@@ -255,9 +262,11 @@ export class Bootstrap {
   }
 
   /**
-   * Introduces a founder with one storage only, whose id is asked for and written down first: an
-   * answer can be lost, and then nothing else tells a founder that never was a member from one that
-   * has voted and lost its data. Tries for a while, but not once the founder has been heard of.
+   * Introduces an initial member, retrying a limited number of times or until it makes contact.
+   *
+   * The introduction is bound to one storage ID, which is fetched and persisted first. A response
+   * can be lost, and without the ID a member that never joined could not be distinguished from one
+   * that voted and then lost its data.
    */
   #introduce(
     replica: Replica,
@@ -289,8 +298,8 @@ export class Bootstrap {
   }
 
   /**
-   * Who has taken its introduction, or may have, counts as heard of: it may vote for others without
-   * a word to this member, and must not begin anew if it ever loses its data.
+   * Marks a peer as known if it accepted the introduction or may have. It can now vote for others
+   * without ever contacting this member, so it must not be initialized again if it loses its data.
    */
   #onIntroduced(peer: MemberInfo, outcome: Outcome): void {
     this.#introducing.delete(peer.id)
@@ -300,13 +309,17 @@ export class Bootstrap {
 
   #logCreated({ id, creator }: Identity, { members }: Membership): void {
     const names = members.map((m) => m.name)
-    this.#ports.host.log('info', 'birth', { id: id.toString(16), maker: creator, members: names })
+    this.#ports.host.log('info', 'member bootstrapped', {
+      id: id.toString(16),
+      maker: creator,
+      members: names,
+    })
   }
 
-  /** The creator of a cluster says that this object is in it. */
+  /** Handles an introduction, which tells this object that it is a member of a cluster. */
   onIntroduction(wire: quorate.member.IIntroduce): PeerResponse {
-    if ((wire.format ?? 1) > this.#knows) return { rejection: 'of a newer format' }
-    if (this.#creating) return { rejection: 'makes a cluster itself' }
+    if ((wire.format ?? 1) > this.#knows) return { rejection: 'uses a newer format' }
+    if (this.#creating) return { rejection: 'is creating a cluster itself' }
     let made: ReturnType<typeof decodeIntroduction>
     try {
       made = decodeIntroduction(wire)
@@ -325,11 +338,12 @@ export class Bootstrap {
     if (identity.incarnation === 0n) {
       const named = toU64(wire.storage)
       const own = this.#storageId(named === 0n)
-      if (named !== own) return { rejection: 'another storage', storage: fromU64(own) }
-    } else if (identity.incarnation !== this.#incarnation) return { rejection: 'another life' }
+      if (named !== own) return { rejection: 'storage ID mismatch', storage: fromU64(own) }
+    } else if (identity.incarnation !== this.#incarnation)
+      return { rejection: 'incarnation mismatch' }
     if (isStaged(this.#ports.sql)) {
       this.#staging.remove(() => {})
-      if (isStaged(this.#ports.sql)) return { rejection: 'removes what a restore left' }
+      if (isStaged(this.#ports.sql)) return { rejection: 'is cleaning up an incomplete restore' }
     }
     initStorage(this.#ports.sql, identity, membership, conf)
     this.#logCreated(identity, membership)
@@ -337,23 +351,26 @@ export class Bootstrap {
     return {}
   }
 
-  /** Names this blank object's storage, through all its lives; 0: nobody has asked for that. */
+  /**
+   * Returns the ID of this uninitialized object's storage, which survives restarts. It is 0 until
+   * `create` is first true.
+   */
   #storageId(isAsked: boolean): bigint {
     const { sql, random } = this.#ports
     if (isAsked && loadStorageId(sql) === 0n) saveStorageId(sql, mintId(random))
     return loadStorageId(sql)
   }
 
-  /** Names this life while the object is blank, for the member that introduces it. */
+  /** The ID of this incarnation of the uninitialized object, for the member that introduces it. */
   get incarnation(): bigint {
     if (this.#incarnation === 0n) this.#incarnation = mintId(this.#ports.random)
     return this.#incarnation
   }
 
   /**
-   * A peer is blank. If it never was a member, the cluster's creator introduces it. If it was one
-   * and has lost its data, an error is logged: it could vote twice in a term. It stays out until it
-   * is replaced under a new id.
+   * Handles a peer that reports being uninitialized. If it never joined, the cluster's creator
+   * introduces it. If it joined and then lost its data, it could vote twice in a term, so this logs
+   * an error and the peer stays out until it is replaced under a new ID.
    */
   uninitializedPeer(peer: MemberInfo, known: boolean): void {
     const { replica } = this.#owner

@@ -1,12 +1,14 @@
 /**
- * Begins the cluster anew with this member's data and this member alone, by an explicit call: a
- * majority is lost for good.
+ * Disaster recovery after permanent loss of quorum. On an explicit call, this member forms a new
+ * single-member cluster from its own data.
  *
- * The cluster gets a new id, so that this member and the others no longer hear each other; the
- * others' ids count as removed. Everything in this member's log is kept, committed or not. A write
- * that the others acknowledged and this log lacks is lost; a write that nobody was told of may be
- * done. Changes of members in that log are void. The others hear from this member, whoever calls
- * first, that they were removed. Each then keeps one row, and points its callers here.
+ * The cluster gets a new ID, so this member and its former peers ignore each other's Raft messages,
+ * and the peers' IDs are marked as removed. Every entry in this member's log is kept, committed or
+ * not. An acknowledged write that is missing from this log is lost, and a write that was never
+ * acknowledged may take effect. Membership changes in the log are ignored.
+ *
+ * A former peer learns of its removal at its next contact with this member, in either direction. It
+ * then keeps a single row and redirects its callers here.
  */
 
 import { Code, Errors, EtcdError } from '../../errors.ts'
@@ -29,17 +31,17 @@ import { PeerBatch, peerResponse } from '../storage/peer-codec.ts'
 import { type CallResponse, rejection } from '../turn/answer.ts'
 import { mintId } from '../turn/ids.ts'
 
-/** The result of a cluster's beginning anew, for the caller that asked for it. */
+/** The result of a recovery, as returned to the caller. */
 export interface Recovered {
   readonly cluster: ClusterId
   readonly member: MemberId
   readonly revision: Revision
-  /** How many entries were not known to be committed. */
+  /** The number of entries that were not known to be committed. */
   readonly unsure: number
   readonly lost: readonly string[]
 }
 
-/** A call to begin anew. `refused`: why its caller may not; null: it may. */
+/** A recovery request. `authError` is set if the caller is not authorized. */
 export interface RecoverCall {
   readonly call: quorate.member.ICall
   readonly refused: EtcdError | null
@@ -47,9 +49,9 @@ export interface RecoverCall {
 }
 
 /**
- * Answers the call if it is refused, or is the second try of one that was carried out. Otherwise
- * asks the other voters whether they live, and then calls `decide` with a function that says why
- * the cluster can't begin anew; null: it can.
+ * Responds immediately if the call is rejected or is a retry of a completed recovery. Otherwise
+ * probes the other voters and then calls `decide` with a check function, which returns the error
+ * that prevents recovery, or null.
  */
 export function askToRecover(
   replica: Replica,
@@ -72,27 +74,29 @@ export function askToRecover(
 }
 
 /**
- * Why the cluster can't begin anew at this member; null: it can, as far as this member alone can
- * tell.
+ * Returns the error that prevents recovery from this member, judging by local state only, or null.
  */
 function mayRecover(replica: Replica): EtcdError | null {
   const { store, membership, identity } = replica
   if (store.restoring) {
-    const how = 'it has no state: it was receiving a snapshot, or has just been added'
+    const how = 'it has no data because it was receiving a snapshot or has just been added'
     return new EtcdError(
       Code.FailedPrecondition,
-      `quorate: a cluster can't begin anew from this member: ${how}`,
+      `quorate: cannot recover the cluster from this member: ${how}`,
     )
   }
-  // The snapshot is half received; the store goes back by itself when nothing more comes.
+  // The store rolls back a partially received snapshot by itself if the transfer stalls.
   if (!store.isWritable)
-    return new EtcdError(Code.Unavailable, 'quorate: a snapshot is half received: ask again')
+    return new EtcdError(
+      Code.Unavailable,
+      'quorate: this member is receiving a snapshot. Try again later',
+    )
   return membership.members.some((m) => m.id === identity.id) ? null : Errors.memberNotFound()
 }
 
 /**
- * The answer to a second try: the cluster has begun anew, and nobody has joined since. Null: it has
- * not.
+ * Returns the response for a retry if the cluster was already recovered and no member has joined
+ * since. Otherwise returns null.
  */
 function recoveredBefore({ identity, membership, store }: Replica): Recovered | null {
   if (membership.generation === 0 || membership.members.length > 1) return null
@@ -106,8 +110,8 @@ function recoveredBefore({ identity, membership, store }: Replica): Recovered | 
 }
 
 /**
- * Asks the other voters whether they live; `done` gets the number that do, this member included,
- * and the number of all voters.
+ * Probes the other voters. `done` receives the number of live voters, including this member, and
+ * the total number of voters.
  */
 function countVoters(
   replica: Replica,
@@ -134,13 +138,14 @@ function countVoters(
   }
 }
 
-/** Why the cluster should not begin anew while a majority of voters lives; null: none does. */
+/** Returns an error if a majority of voters is still alive, or null otherwise. */
 function majorityLives(live: number, of: number): EtcdError | null {
   return live * 2 > of ? Errors.majorityAlive(live, of) : null
 }
 
 /**
- * Writes all that makes this another cluster, in the caller's transaction, the last of this life.
+ * Writes the new cluster's identity and membership in the caller's transaction, which must be the
+ * last of this incarnation.
  */
 export function recover(replica: Replica, ports: Ports, object: string): Recovered {
   const { membership, log, store, commit } = replica
@@ -169,11 +174,11 @@ export function recover(replica: Replica, ports: Ports, object: string): Recover
   }
   saveMembership(ports.sql, next, conf)
   saveKnown(ports.sql, new Set())
-  // Others may have led since this member slept as leader, and have kept leases alive.
+  // Another member may have become leader and renewed leases since this member slept as leader.
   removeLeaseSleepMarker(ports.sql)
   const lost = others.map((m) => m.name)
   const before = String(replica.identity.cluster)
-  ports.host.log('warn', 'cluster begins anew', {
+  ports.host.log('warn', 'forced new cluster', {
     object,
     cluster: String(cluster),
     before,
@@ -196,7 +201,6 @@ function randomCluster(ports: Ports, { cluster, formerClusters: former }: Identi
   }
 }
 
-/** The answer as the member gives it. */
 export function recoveredToWire(r: Recovered): Uint8Array {
   return quorate.member.Recovered.encode({
     cluster: fromU64(r.cluster),

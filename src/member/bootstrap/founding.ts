@@ -1,7 +1,7 @@
 /**
- * How a cluster is made. On a create call the first founder asks every other founder whether it is
- * blank, and goes on only if all are. Then it writes the first membership and introduces the
- * others. Later the configuration changes nothing.
+ * The initial state of a cluster. On a create call, the first initial member checks that all the
+ * others are uninitialized. It then writes the initial membership and introduces them. After that,
+ * configuration changes have no effect on the membership.
  */
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
@@ -29,9 +29,9 @@ import { RESTORED_INDEX } from './restore-staging.ts'
 type CreateRequest = quorate.member.ICreateRequest
 
 /**
- * Creates the tables of a new member, in the caller's transaction. In a cluster that began with a
- * state, an introduced member waits for that state, and has no say before: a member whose store is
- * being restored never leads.
+ * Creates a new member's tables in the caller's transaction. In a restored cluster, an introduced
+ * member must receive a snapshot before it takes part: a member whose store is being restored never
+ * becomes leader.
  */
 export function initStorage(
   sql: Sql,
@@ -47,8 +47,8 @@ export function initStorage(
 }
 
 /**
- * Creates the tables of the creator of a cluster with a state, whose store is there: the log begins
- * after the one entry that stands for the state.
+ * Creates the tables for the creator of a restored cluster, whose store is already populated. The
+ * log starts after a single entry that represents the restored state.
  */
 export function initRestoredStorage(
   ports: Ports,
@@ -72,7 +72,7 @@ export function initRestoredStorage(
 
 const RESTORED_TERM = term(1)
 
-/** @throws EtcdError when the request names no sensible cluster */
+/** @throws EtcdError if the request does not describe a valid cluster */
 export function checkInitialMembers(request: CreateRequest, self: string): void {
   const initialMembers = request.initialMembers ?? []
   const objects = new Set(initialMembers.map((f) => f.object ?? ''))
@@ -86,22 +86,25 @@ export function checkInitialMembers(request: CreateRequest, self: string): void 
   ) {
     throw new EtcdError(
       Code.InvalidArgument,
-      'quorate: a cluster needs a name and one to nine founders, each with a name and an object',
+      'quorate: a cluster needs a name and one to nine initial members, each with a name and an object',
     )
   }
   if (objects.size !== initialMembers.length || names.size !== initialMembers.length) {
-    throw new EtcdError(Code.InvalidArgument, 'quorate: two founders share a name')
+    throw new EtcdError(Code.InvalidArgument, 'quorate: initial members must have unique names')
   }
   if (initialMembers[0]?.object !== self) {
-    throw new EtcdError(Code.InvalidArgument, 'quorate: a cluster is made by its first founder')
+    throw new EtcdError(
+      Code.InvalidArgument,
+      'quorate: a cluster must be created by its first initial member',
+    )
   }
 }
 
 /**
- * Asks every other founder whether it is blank, and what format its code knows. `done` gets the
- * lowest of these and of `knows`, this member's own: the cluster begins with it. Or `done` gets the
- * reason why the cluster can't begin. `absent`: so many founders may be away, and are introduced
- * once they are there.
+ * Checks that every other initial member is uninitialized and collects their maximum formats.
+ * `done` receives the cluster's initial format, which is the lowest of those and `maxFormat`, or
+ * the error that prevents creation. Up to `maxAbsent` members may be unreachable. They are
+ * introduced when they come up.
  */
 export function askUninitialized(
   ports: Ports,
@@ -127,13 +130,13 @@ export function askUninitialized(
         if (++away > absent)
           problem ??= new EtcdError(
             Code.Unavailable,
-            `quorate: founder ${initialMember.name} can't be reached: ${result.reason}`,
+            `quorate: initial member ${initialMember.name} is unreachable: ${result.reason}`,
           )
       } else {
         const response = peerResponse(result.body)
         format = Math.min(format, response?.maxFormat || 1)
         if (!response?.uninitialized) {
-          const why = `quorate: founder ${initialMember.name} already belongs to a cluster`
+          const why = `quorate: initial member ${initialMember.name} already belongs to a cluster`
           problem = new EtcdError(Code.FailedPrecondition, why)
         }
       }
@@ -143,8 +146,8 @@ export function askUninitialized(
 }
 
 /**
- * Draws the ids of a cluster and its members, once and for good; the cluster's log begins in
- * `format`. `urls`: where members are that have machines of their own, by name.
+ * Generates the permanent IDs of a cluster and its members. The log starts in `format`. `urls`
+ * holds the peer URLs of self-hosted members, by name.
  */
 export function drawIdentities(
   ports: Ports,
@@ -162,7 +165,7 @@ export function drawIdentities(
     ids.add(id)
     const name = f.name ?? ''
     const region = f.region ?? ''
-    // A member may be called "constructor".
+    // A member could be named "constructor".
     const own = Object.hasOwn(urls, name) ? urls[name] : undefined
     return {
       id: memberId(id),
@@ -178,7 +181,10 @@ export function drawIdentities(
   })
   const first = members[0]
   if (first === undefined)
-    throw new EtcdError(Code.InvalidArgument, 'quorate: a cluster needs founders')
+    throw new EtcdError(
+      Code.InvalidArgument,
+      'quorate: a cluster needs at least one initial member',
+    )
   const sorted = [...members].sort((a, b) => (a.id < b.id ? -1 : 1))
   const conf = {
     voters: sorted.map((m) => m.id),

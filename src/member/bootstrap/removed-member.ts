@@ -1,9 +1,10 @@
 /**
- * A member that was removed, or whose cluster was deleted. It keeps one row (that it was removed,
- * and who was in the cluster then) and removes the rest in slices. It answers calls as an etcd does
- * that has been removed and stops, so that the caller goes elsewhere. It tells the members it left
- * how far the log was committed, since it may have been the only one to know. Every member that
- * knows of its cluster's deletion tells the others.
+ * A member that was removed, or whose cluster was deleted.
+ *
+ * It keeps a single tombstone row with the last known membership and deletes everything else in
+ * slices. It fails calls the way a removed etcd member does while stopping, so that clients fail
+ * over. It reports the commit index to its former peers, since it may be the only member that
+ * learned it. If the cluster was deleted, it passes that on to any member that contacts it.
  */
 import type { Membership } from '../../cluster/membership.ts'
 import { memberAddresses, memberToWire } from '../../cluster/membership.ts'
@@ -24,19 +25,22 @@ const { MemberAddresses, Method } = quorate.member
 const TABLES =
   "SELECT name FROM sqlite_master WHERE type = 'table' AND name <> 'member' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name NOT LIKE '\\_cf\\_%' ESCAPE '\\'"
 
-/** Milliseconds: until an object is woken that lost its memory before everything was removed. */
+/**
+ * The alarm delay that resumes the wipe if the object is evicted before it finishes, in
+ * milliseconds.
+ */
 const WIPE_ALARM_MS = 30_000
 
 type RowPorts = Pick<Ports, 'sql' | 'alarm' | 'clock'>
 
-/** Writes the row, in the caller's transaction. */
+/** Writes the tombstone row in the caller's transaction. */
 function write({ sql, alarm, clock }: RowPorts, row: quorate.member.IRemovedMember): void {
   saveRemovedMember(sql, row)
-  // Nobody calls an object any more that has left.
+  // A removed member gets no more calls, so only an alarm can resume an interrupted wipe.
   alarm.set(clock.now() + WIPE_ALARM_MS)
 }
 
-/** Writes the row, in the caller's transaction. */
+/** Marks this member as removed or its cluster as deleted, in the caller's transaction. */
 export function writeRemoval(
   ports: RowPorts,
   identity: Identity,
@@ -58,7 +62,7 @@ export function writeRemoval(
   })
 }
 
-/** Writes the row of a blank object, which can't become a member any more. */
+/** Writes a tombstone for an uninitialized object so that it can never become a member. */
 export function writeDeletion(
   ports: RowPorts,
   { clusterName, cluster }: quorate.member.IWipe,
@@ -72,8 +76,8 @@ export function writeDeletion(
 }
 
 /**
- * Every object that may still hold something of the cluster, including removed members that do not
- * know of their removal.
+ * Returns every object that may still hold cluster data, including removed members that have not
+ * been notified.
  */
 function allOf(identity: Identity, membership: Membership): quorate.member.IMemberAddresses {
   const addresses = memberAddresses(membership, identity.id)
@@ -81,7 +85,7 @@ function allOf(identity: Identity, membership: Membership): quorate.member.IMemb
   return { ...addresses, members: [...(addresses.members ?? []), ...unnotified] }
 }
 
-/** Guards what is left of the member. */
+/** Serves requests to a removed member and wipes its storage. */
 export class RemovedMember {
   readonly #ports: Ports
   #row: quorate.member.IRemovedMember
@@ -96,12 +100,12 @@ export class RemovedMember {
     this.#later()
   }
 
-  /** Version of the members' addresses that it last knew. */
+  /** The version of the last known member addresses. */
   get membersVersion(): number {
     return toNumber(this.#row.addresses?.version)
   }
 
-  /** The error that callers get. */
+  /** The error returned to callers. */
   get error(): EtcdError {
     return this.#row.deleted ? Errors.clusterDeleted(this.#row.clusterName ?? '') : Errors.stopped()
   }
@@ -114,7 +118,8 @@ export class RemovedMember {
 
   peer(batch: PeerBatch): Uint8Array {
     const [cluster, origin] = [toU64(this.#row.cluster), toU64(this.#row.origin)]
-    // Members that a deleted cluster left behind when it began anew hear of the deletion too.
+    // Members that were left behind by a recovery still use the original cluster ID. They must
+    // learn of the deletion too.
     const known =
       toU64(batch.cluster) === cluster ||
       (this.#row.deleted === true && toU64(batch.cluster) === origin)
@@ -126,13 +131,16 @@ export class RemovedMember {
     return PeerResponse.encode(known ? { ...wire, removedMember: this.#row } : wire).finish()
   }
 
-  /** Notes the deletion: the member had been removed before its cluster was deleted. */
+  /** Records that the cluster was deleted after this member had already been removed. */
   #delete(): void {
     this.#row = { ...this.#row, deleted: true }
     saveRemovedMember(this.#ports.sql, this.#row)
   }
 
-  /** In a turn: this life, too, may end before everything is removed. */
+  /**
+   * Rearms the alarm, since this incarnation may also end before the wipe finishes. Must be called
+   * in a turn.
+   */
   alarm(): void {
     const { alarm, clock } = this.#ports
     if (!this.#wiped) alarm.set(clock.now() + WIPE_ALARM_MS)
@@ -149,8 +157,8 @@ export class RemovedMember {
   }
 
   /**
-   * Removes one slice. The store's rows go as before a full snapshot; tables go once they are
-   * empty, or as good as.
+   * Deletes one slice. The store is cleared as it is before a full snapshot, and the tables are
+   * dropped once they are empty or nearly so.
    */
   #wipe(): void {
     const { sql } = this.#ports
