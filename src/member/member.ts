@@ -24,7 +24,7 @@ import { toU64 } from '../proto/int64.ts'
 import { type LogIndex, memberId, type Term } from '../types.ts'
 import { Calls } from './api/dispatch.ts'
 import { Bootstrap } from './bootstrap/bootstrap.ts'
-import { askToRecover, recover, recoveredToWire } from './bootstrap/force-new-cluster.ts'
+import { prepareRecovery, recover, recoveredToWire } from './bootstrap/force-new-cluster.ts'
 import { RemovedMember, writeDeletion, writeRemoval } from './bootstrap/removed-member.ts'
 import { type Inspection, inspect } from './inspection.ts'
 import { OpenCalls } from './open-calls.ts'
@@ -87,7 +87,7 @@ export class Member {
         return self.#state.kind === 'removed' ? self.#state.removed.error : null
       },
       turn: (fn) => this.#run(fn),
-      live: () => this.#openReplica(),
+      startReplica: () => this.#openReplica(),
     })
     this.#openStored()
   }
@@ -404,10 +404,10 @@ export class Member {
     call: Call,
     reply: (response: CallResponse) => void,
   ): void {
-    askToRecover(
+    prepareRecovery(
       replica,
       this.#ports,
-      { call, refused: calls.refusesRoot(call), reply },
+      { call, authError: calls.refusesRoot(call), reply },
       (rejectionOf) =>
         this.#run(() => {
           const living = this.#living

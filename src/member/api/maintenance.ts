@@ -160,7 +160,7 @@ export class Maintenance {
    */
   #hash(reply: Reply): void {
     this.#owner.needState()
-    this.#replica.hashes.ask(revision(0), {
+    this.#replica.hashes.enqueue(revision(0), {
       done: ({ hash, headerRevision }) =>
         reply({
           body: encodeHashResponse({ ...this.#owner.header(), revision: headerRevision }, hash),

@@ -211,7 +211,7 @@ export class ReadCalls {
 
   hash(at: Revision, reply: Reply): void {
     this.#owner.needState()
-    this.#replica.hashes.ask(at, {
+    this.#replica.hashes.enqueue(at, {
       done: (h) =>
         reply({ body: convert.encodeHashKVResponse(this.#owner.header(h.headerRevision), h) }),
       fail: (error) => reply(rejection(error)),

@@ -38,28 +38,28 @@ import type { WakeReason } from '../turn/awake-reason.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
 import type { LogLine } from '../turn/logger.ts'
 import { HashRun } from './hash-run.ts'
-import { judge } from './hash-verdict.ts'
+import { compareHashes } from './hash-verdict.ts'
 
 const { Working, Done, Never } = { Working: 0, Done: 1, Never: 2 } as const
 
 /** The state of one peer during a check. */
-interface AskedPeer {
+interface PeerHashState {
   readonly id: MemberId
   /** Undefined while the hash is pending, and null if it cannot be obtained. */
   hash: number | null | undefined
-  asking: boolean
+  inFlight: boolean
   /** The earliest tick at which to poll the peer again. */
-  again: number
+  nextPollTick: number
   failures: number
 }
 
 /** One attempt to compare the members' hashes. */
-interface Look {
+interface HashCheck {
   readonly run: HashRun
-  readonly peers: readonly AskedPeer[]
+  readonly peers: readonly PeerHashState[]
   /** The tick at which peers that have not responded are skipped. */
-  readonly until: number
-  readonly tries: number
+  readonly deadlineTick: number
+  readonly attempt: number
   /**
    * True if a peer has compacted beyond this member's compact revision at the start of the check.
    */
@@ -85,15 +85,15 @@ export interface CorruptionHost {
 /** Runs hash checks as the leader, and serves the leader's hash requests as a follower. */
 export class CorruptionCheck {
   /** The number of completed checks. */
-  looks = 0
+  completedChecks = 0
   readonly #host: CorruptionHost
   readonly #ports: Pick<Ports, 'sql' | 'clock' | 'random'>
-  readonly #everyMs: number
+  readonly #intervalMs: number
   readonly #turn: (fn: () => void) => void
   #state: CorruptionState | null = null
-  #look: Look | null = null
+  #check: HashCheck | null = null
   /** The number of CORRUPT alarms that have been proposed and are still pending. */
-  #raising = 0
+  #pendingAlarms = 0
   /** True if a timer armed by an earlier incarnation as leader has fired and there is no leader. */
   #due = false
   #dueSince = 0
@@ -104,14 +104,14 @@ export class CorruptionCheck {
   constructor(
     host: CorruptionHost,
     ports: Pick<Ports, 'sql' | 'clock' | 'random'>,
-    everyMs: number,
+    intervalMs: number,
     turn: (fn: () => void) => void,
   ) {
     this.#host = host
     this.#ports = ports
-    this.#everyMs = everyMs === 0 ? 0 : Math.max(everyMs, TICK_MS)
+    this.#intervalMs = intervalMs === 0 ? 0 : Math.max(intervalMs, TICK_MS)
     this.#turn = turn
-    if (everyMs === 0) return
+    if (intervalMs === 0) return
     host.deadlines.register('corruption', () => this.#onAlarm())
     const { due } = host.store.restoring ? { due: 0 } : loadCorruptionState(ports.sql)
     if (due > 0) host.deadlines.set('corruption', due)
@@ -121,15 +121,15 @@ export class CorruptionCheck {
    * Keeps the cluster awake while a check is due or running, since it needs a leader and the peers.
    */
   wakeReason(): WakeReason | null {
-    return this.#due || this.#look !== null ? 'hashComparison' : null
+    return this.#due || this.#check !== null ? 'hashComparison' : null
   }
 
   /** Runs at the end of each turn and schedules a check after a write. */
   settle(): void {
     const { role, leader, store, deadlines, membership } = this.#host
-    if (this.#everyMs === 0 || store.restoring || membership.members.length < 2) return
+    if (this.#intervalMs === 0 || store.restoring || membership.members.length < 2) return
     if (role !== Role.Leader) {
-      this.#drop()
+      this.#cancel()
       if (leader === NO_MEMBER) return
       // The current leader schedules its own check.
       this.#state = null
@@ -138,14 +138,14 @@ export class CorruptionCheck {
       return
     }
     this.#state ??= loadCorruptionState(this.#ports.sql)
-    if (this.#due) this.#begin(1)
+    if (this.#due) this.#start(1)
     if (
-      this.#look !== null ||
-      this.#raising > 0 ||
+      this.#check !== null ||
+      this.#pendingAlarms > 0 ||
       store.revision <= Math.max(this.#state.checked, 1)
     )
       return
-    const latest = this.#ports.clock.now() + this.#everyMs
+    const latest = this.#ports.clock.now() + this.#intervalMs
     const armed = deadlines.get('corruption')
     // A deadline more than one interval away means that the clock was set back.
     if (armed === null || armed > latest + TICK_MS) this.#arm(latest)
@@ -163,12 +163,13 @@ export class CorruptionCheck {
     const { ticks } = this.#host
     // Give up if no leader emerges. A later leader will run a check after the next write.
     if (this.#due && ticks - this.#dueSince > LEADERLESS_SLEEP_TICKS) this.#due = false
-    const look = this.#look
-    if (look === null) return
-    for (const peer of look.peers)
-      if (peer.hash === undefined && !peer.asking && ticks >= peer.again) this.#ask(look, peer)
-    if (ticks >= look.until) for (const peer of look.peers) peer.hash ??= null
-    if (this.#look === look) this.#finish(look)
+    const check = this.#check
+    if (check === null) return
+    for (const peer of check.peers)
+      if (peer.hash === undefined && !peer.inFlight && ticks >= peer.nextPollTick)
+        this.#requestHash(check, peer)
+    if (ticks >= check.deadlineTick) for (const peer of check.peers) peer.hash ??= null
+    if (this.#check === check) this.#finish(check)
   }
 
   /**
@@ -187,14 +188,14 @@ export class CorruptionCheck {
       this.#run.result === 'failed'
     ) {
       this.#run?.stop()
-      this.#run = this.#hash(at)
+      this.#run = this.#startHash(at)
     }
     const { result } = this.#run
     if (result === null) return { state: Working }
     return result === 'failed' ? { state: Never } : { state: Done, hash: result.hash }
   }
 
-  #hash(at: Revision): HashRun {
+  #startHash(at: Revision): HashRun {
     const { store } = this.#host
     return new HashRun(store, this.#ports.clock, this.#turn, at)
   }
@@ -213,75 +214,75 @@ export class CorruptionCheck {
   #onAlarm(): void {
     const { role, leader, ticks } = this.#host
     if (role === Role.Leader) {
-      if (this.#look === null) this.#begin(1)
+      if (this.#check === null) this.#start(1)
     } else if (leader === NO_MEMBER) {
       this.#due = true
       this.#dueSince = ticks
     }
   }
 
-  #begin(tries: number): void {
+  #start(attempt: number): void {
     const { store, membership, identity, ticks } = this.#host
     this.#due = false
     // Disarm first, so that a check that crashes the member is not repeated after the restart.
-    if (tries === 1) this.#save({ checked: this.#state?.checked ?? revision(0), due: 0 })
-    this.#look = {
-      run: this.#hash(store.revision),
+    if (attempt === 1) this.#save({ checked: this.#state?.checked ?? revision(0), due: 0 })
+    this.#check = {
+      run: this.#startHash(store.revision),
       peers: membership.members
         .filter(({ id }) => id !== identity.id)
-        .map(({ id }) => ({ id, hash: undefined, asking: false, again: 0, failures: 0 })),
-      until: ticks + HASH_TIMEOUT_TICKS,
-      tries,
+        .map(({ id }) => ({ id, hash: undefined, inFlight: false, nextPollTick: 0, failures: 0 })),
+      deadlineTick: ticks + HASH_TIMEOUT_TICKS,
+      attempt,
       overtaken: false,
     }
   }
 
-  #drop(): void {
-    this.#look?.run.stop()
-    this.#look = null
+  #cancel(): void {
+    this.#check?.run.stop()
+    this.#check = null
   }
 
-  #ask(look: Look, peer: AskedPeer): void {
-    const { run } = look
+  #requestHash(check: HashCheck, peer: PeerHashState): void {
+    const { run } = check
     const hash = { revision: run.revision, compactRevision: run.compactRevision }
-    peer.asking = true
-    this.#host.peers.ask(peer.id, { hash }, PIPELINE_TIMEOUT_MS, (answer) =>
+    peer.inFlight = true
+    this.#host.peers.ask(peer.id, { hash }, PIPELINE_TIMEOUT_MS, (result) =>
       this.#turn(() => {
-        peer.asking = false
-        peer.again = this.#host.ticks + HASH_ASK_TICKS
+        peer.inFlight = false
+        peer.nextPollTick = this.#host.ticks + HASH_ASK_TICKS
         const response =
-          typeof answer === 'string' || answer.rejection || answer.uninitialized
+          typeof result === 'string' || result.rejection || result.uninitialized
             ? null
-            : answer.hash
-        if (response) this.#onResponse(look, peer, response)
+            : result.hash
+        if (response) this.#onResponse(check, peer, response)
         else if (++peer.failures >= HASH_FAILURES) peer.hash = null
-        if (this.#look === look) this.#finish(look)
+        if (this.#check === check) this.#finish(check)
       }),
     )
   }
 
-  #onResponse(look: Look, peer: AskedPeer, response: quorate.member.IHashResponse): void {
+  #onResponse(check: HashCheck, peer: PeerHashState, response: quorate.member.IHashResponse): void {
     peer.failures = 0
     if (response.state === Done) peer.hash = response.hash ?? 0
     if (response.state !== Never) return
     peer.hash = null
-    look.overtaken = true
+    check.overtaken = true
   }
 
   /** Completes the check once every hash has arrived or is known to be unavailable. */
-  #finish(look: Look): void {
-    const { result, revision } = look.run
+  #finish(check: HashCheck): void {
+    const { result, revision } = check.run
     if (
       result === null ||
-      (result !== 'failed' && look.peers.some((peer) => peer.hash === undefined))
+      (result !== 'failed' && check.peers.some((peer) => peer.hash === undefined))
     )
       return
-    this.#drop()
-    if ((result === 'failed' || look.overtaken) && look.tries < HASH_TRIES) {
-      this.#begin(look.tries + 1)
+    this.#cancel()
+    if ((result === 'failed' || check.overtaken) && check.attempt < HASH_TRIES) {
+      this.#start(check.attempt + 1)
       return
     }
-    this.looks++
+    this.completedChecks++
     const { identity, logLine } = this.#host
     if (result === 'failed') {
       logLine('warn', 'hash check skipped: failed to compute the local hash', { revision })
@@ -289,10 +290,10 @@ export class CorruptionCheck {
       return
     }
     const hashes = new Map(
-      look.peers.map(({ id, hash }): [MemberId, number | null] => [id, hash ?? null]),
+      check.peers.map(({ id, hash }): [MemberId, number | null] => [id, hash ?? null]),
     )
     hashes.set(identity.id, result.hash)
-    const { corrupt, whole } = judge(hashes)
+    const { corrupt, complete: whole } = compareHashes(hashes)
     if (corrupt.length === 0) {
       logLine(whole ? 'info' : 'warn', 'hash check passed', {
         revision,
@@ -303,28 +304,28 @@ export class CorruptionCheck {
     }
     for (const [id, hash] of hashes)
       logLine('error', 'hash mismatch', { revision, member: this.#host.nameOf(id), hash })
-    this.#raise(corrupt, revision)
+    this.#raiseAlarms(corrupt, revision)
   }
 
-  #raise(members: readonly MemberId[], revision: Revision): void {
+  #raiseAlarms(members: readonly MemberId[], revision: Revision): void {
     const { flags, writes } = this.#host
-    const known = (member: MemberId) =>
+    const isRaised = (member: MemberId) =>
       flags.alarms.some((a) => a.member === member && a.type === AlarmType.Corrupt)
-    const missing = members.filter((member) => !known(member))
-    let lost = false
-    const over = (): void => {
+    const missing = members.filter((member) => !isRaised(member))
+    let failed = false
+    const saveIfDone = (): void => {
       // If a proposal failed, leave the revision unchecked so that the next check raises the alarm.
-      if (this.#raising === 0 && !lost && this.#state !== null)
+      if (this.#pendingAlarms === 0 && !failed && this.#state !== null)
         this.#save({ checked: revision, due: 0 })
     }
-    this.#raising += missing.length
+    this.#pendingAlarms += missing.length
     for (const member of missing) {
       raiseAlarm(writes, this.#ports, member, AlarmType.Corrupt, ({ code }) => {
-        this.#raising--
-        if (code) lost = true
-        over()
+        this.#pendingAlarms--
+        if (code) failed = true
+        saveIfDone()
       })
     }
-    over()
+    saveIfDone()
   }
 }

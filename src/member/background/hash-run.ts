@@ -15,7 +15,7 @@ import { type Revision, revision } from '../../types.ts'
 import type { BusyReason } from '../turn/awake-reason.ts'
 
 /** Limits how much of the member's time a hash computation uses. */
-export interface Pace {
+export interface HashPace {
   /** The number of rows read per slice. */
   readonly rows: number
   /** The pause between slices, in milliseconds. */
@@ -23,9 +23,9 @@ export interface Pace {
 }
 
 /** The pace when no caller is waiting. */
-const UNHURRIED: Pace = { rows: HASH_SLICE_ROWS, pauseMs: HASH_PAUSE_MS }
+const BACKGROUND_PACE: HashPace = { rows: HASH_SLICE_ROWS, pauseMs: HASH_PAUSE_MS }
 /** The pace when a caller is waiting. Other work still runs between slices. */
-const ASKED: Pace = { rows: SLICE_ROWS, pauseMs: 0 }
+const FOREGROUND_PACE: HashPace = { rows: SLICE_ROWS, pauseMs: 0 }
 
 /** A single hash computation. */
 export class HashRun {
@@ -38,8 +38,8 @@ export class HashRun {
   readonly #store: Store
   readonly #clock: Clock
   readonly #turn: (fn: () => void) => void
-  readonly #pace: Pace
-  readonly #stepped: () => void
+  readonly #pace: HashPace
+  readonly #onStep: () => void
   #job: Job<HashResponse> | null = null
   #pin: Pin | null = null
 
@@ -52,14 +52,14 @@ export class HashRun {
     clock: Clock,
     turn: (fn: () => void) => void,
     at: Revision,
-    pace = UNHURRIED,
-    stepped: () => void = () => {},
+    pace = BACKGROUND_PACE,
+    onStep: () => void = () => {},
   ) {
     this.#store = store
     this.#clock = clock
     this.#turn = turn
     this.#pace = pace
-    this.#stepped = stepped
+    this.#onStep = onStep
     this.revision = at
     this.compactRevision = store.compactRevision
     this.#step()
@@ -91,7 +91,7 @@ export class HashRun {
     this.#clock.setTimer(this.#pace.pauseMs, () =>
       this.#turn(() => {
         this.#step()
-        this.#stepped()
+        this.#onStep()
       }),
     )
   }
@@ -109,17 +109,17 @@ export class HashRun {
 }
 
 /** A caller that is waiting for a hash. Exactly one of `done` and `fail` is called, once. */
-export interface HashWait {
+export interface HashWaiter {
   readonly done: (response: HashResponse) => void
   readonly fail: (error: EtcdError) => void
   /** Notifies the caller that the hash is still being computed. */
   readonly working: (() => void) | undefined
 }
 
-interface Asked {
+interface HashRequest {
   /** 0 means the current revision at the time the run starts. */
   readonly revision: Revision
-  readonly waits: HashWait[]
+  readonly waiters: HashWaiter[]
   /** When the first caller made the request, in milliseconds. */
   readonly since: number
 }
@@ -132,8 +132,8 @@ export class HashRuns {
   readonly #store: Store
   readonly #clock: Clock
   readonly #turn: (fn: () => void) => void
-  readonly #queue: Asked[] = []
-  #running: { readonly asked: Asked; readonly run: HashRun } | null = null
+  readonly #queue: HashRequest[] = []
+  #running: { readonly request: HashRequest; readonly run: HashRun } | null = null
 
   constructor(store: Store, clock: Clock, turn: (fn: () => void) => void) {
     this.#store = store
@@ -149,23 +149,23 @@ export class HashRuns {
    * Requests a hash, which usually completes immediately. Must be called in a turn. Throws "too
    * many requests" if the queue is full.
    */
-  ask(at: Revision, wait: HashWait): void {
-    const asked = this.#sharedBy(at)
-    if (asked === undefined) {
+  enqueue(at: Revision, waiter: HashWaiter): void {
+    const request = this.#findShared(at)
+    if (request === undefined) {
       if (this.#queue.length >= MAX_HASHES) throw Errors.tooManyRequests()
-      this.#queue.push({ revision: at, waits: [wait], since: this.#clock.now() })
-    } else asked.waits.push(wait)
+      this.#queue.push({ revision: at, waiters: [waiter], since: this.#clock.now() })
+    } else request.waiters.push(waiter)
     // This run or an earlier one is in progress, and it may take a long time.
-    if (this.#running !== null) wait.working?.()
-    this.#begin()
+    if (this.#running !== null) waiter.working?.()
+    this.#startNext()
   }
 
   /** Sends a progress notice to callers that have waited for WORKING_MS or longer. */
   tick(now: number): void {
-    for (const { waits, since } of this.#running === null
+    for (const { waiters, since } of this.#running === null
       ? []
-      : [this.#running.asked, ...this.#queue]) {
-      if (now - since >= WORKING_MS) for (const { working } of waits) working?.()
+      : [this.#running.request, ...this.#queue]) {
+      if (now - since >= WORKING_MS) for (const { working } of waiters) working?.()
     }
   }
 
@@ -173,36 +173,43 @@ export class HashRuns {
    * Returns a request that a new caller can join, if there is one. The active run qualifies only if
    * it has the requested revision and the current compact revision.
    */
-  #sharedBy(at: Revision): Asked | undefined {
+  #findShared(at: Revision): HashRequest | undefined {
     const running = this.#running
     const { revision: current, compactRevision } = this.#store
     if (
       running?.run.revision === (at === 0 ? current : at) &&
       running.run.compactRevision === compactRevision
     )
-      return running.asked
-    return this.#queue.find((asked) => asked.revision === at)
+      return running.request
+    return this.#queue.find((request) => request.revision === at)
   }
 
-  #begin(): void {
+  #startNext(): void {
     while (this.#running === null) {
-      const asked = this.#queue.shift()
-      if (asked === undefined) return
-      const at = asked.revision === 0 ? this.#store.revision : revision(asked.revision)
-      const run: HashRun = new HashRun(this.#store, this.#clock, this.#turn, at, ASKED, () => {
-        this.tick(this.#clock.now())
-        if (run.result === null) return
-        this.#running = null
-        this.#answer(asked, run)
-        this.#begin()
-      })
-      if (run.result === null) this.#running = { asked, run }
-      else this.#answer(asked, run)
+      const request = this.#queue.shift()
+      if (request === undefined) return
+      const at = request.revision === 0 ? this.#store.revision : revision(request.revision)
+      const run: HashRun = new HashRun(
+        this.#store,
+        this.#clock,
+        this.#turn,
+        at,
+        FOREGROUND_PACE,
+        () => {
+          this.tick(this.#clock.now())
+          if (run.result === null) return
+          this.#running = null
+          this.#respond(request, run)
+          this.#startNext()
+        },
+      )
+      if (run.result === null) this.#running = { request, run }
+      else this.#respond(request, run)
     }
   }
 
-  #answer({ waits }: Asked, { result, error }: HashRun): void {
-    for (const { done, fail } of waits) {
+  #respond({ waiters }: HashRequest, { result, error }: HashRun): void {
+    for (const { done, fail } of waiters) {
       if (result !== null && result !== 'failed') done(result)
       else fail(error ?? Errors.stopped())
     }

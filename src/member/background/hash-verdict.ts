@@ -7,11 +7,11 @@ import { type MemberId, NO_MEMBER } from '../../types.ts'
  */
 export type Hashes = ReadonlyMap<MemberId, number | null>
 
-export interface Verdict {
+export interface HashVerdict {
   /** The members to raise CORRUPT for. NO_MEMBER means that the correct hash is unknown. */
   readonly corrupt: readonly MemberId[]
   /** True if every member's hash was compared. */
-  readonly whole: boolean
+  readonly complete: boolean
 }
 
 /**
@@ -19,15 +19,15 @@ export interface Verdict {
  * respond, agrees on a hash, every member with a different hash is corrupt. Without such a quorum
  * the alarm applies to the whole cluster, which etcd indicates with member ID 0.
  */
-export function judge(hashes: Hashes): Verdict {
+export function compareHashes(hashes: Hashes): HashVerdict {
   const quorum = Math.floor(hashes.size / 2) + 1
   const groups = new Map<number, MemberId[]>()
-  let whole = true
+  let complete = true
   for (const [id, hash] of hashes) {
-    if (hash === null) whole = false
+    if (hash === null) complete = false
     else groups.set(hash, [...(groups.get(hash) ?? []), id])
   }
-  if (groups.size < 2) return { corrupt: [], whole }
-  const wrong = [...groups.values()].filter((ids) => ids.length < quorum)
-  return { corrupt: wrong.length === groups.size ? [NO_MEMBER] : wrong.flat(), whole }
+  if (groups.size < 2) return { corrupt: [], complete }
+  const minorities = [...groups.values()].filter((ids) => ids.length < quorum)
+  return { corrupt: minorities.length === groups.size ? [NO_MEMBER] : minorities.flat(), complete }
 }

@@ -10,7 +10,7 @@ import type { Revision } from '../../types.ts'
 import type { BusyReason } from '../turn/awake-reason.ts'
 
 /** A caller that is waiting for compacted revisions to be deleted from disk. */
-interface PhysicalWait {
+interface CompactionWaiter {
   readonly revision: Revision
   readonly done: () => void
   /** Notifies the caller that the deletion is still in progress. */
@@ -32,13 +32,13 @@ export class PhysicalCompaction {
   readonly #store: Store
   readonly #clock: Clock
   readonly #owner: PhysicalOwner
-  #waits: PhysicalWait[] = []
-  #planned: Timer | null = null
+  #waiters: CompactionWaiter[] = []
+  #timer: Timer | null = null
   /** True if the last slice could delete nothing because a read or snapshot still pins the rows. */
-  #held = false
+  #blocked = false
   /** When this incarnation started working on the current deletion. */
-  #beganAt: number | null = null
-  #triedAt = Number.NEGATIVE_INFINITY
+  #startedAt: number | null = null
+  #lastAttemptAt = Number.NEGATIVE_INFINITY
   /** Until this time, readers may not yet have renewed the pins they held before the restart. */
   readonly #unknownPinsUntil: number
 
@@ -61,7 +61,7 @@ export class PhysicalCompaction {
    * not keep the member awake.
    */
   get busy(): boolean {
-    return !this.done && (!this.#held || this.#waits.length > 0)
+    return !this.done && (!this.#blocked || this.#waiters.length > 0)
   }
 
   busyReason(): BusyReason | null {
@@ -72,27 +72,27 @@ export class PhysicalCompaction {
    * Calls `done` once the compacted rows have been deleted from this member's disk. There is no
    * timeout.
    */
-  wait(wait: PhysicalWait): void {
+  wait(wait: CompactionWaiter): void {
     if (this.#store.physicalDone(wait.revision)) wait.done()
     else {
-      this.#waits.push(wait)
-      if (this.#planned !== null) this.#clock.clearTimer(this.#planned)
-      this.#planned = null
-      this.#held = false
+      this.#waiters.push(wait)
+      if (this.#timer !== null) this.#clock.clearTimer(this.#timer)
+      this.#timer = null
+      this.#blocked = false
     }
   }
 
   tick(): void {
-    this.#serve()
-    for (const { working } of this.#waits) working?.()
+    this.#notifyWaiters()
+    for (const { working } of this.#waiters) working?.()
   }
 
-  #serve(): void {
-    const waits = this.#waits
-    this.#waits = []
-    for (const wait of waits) {
+  #notifyWaiters(): void {
+    const waiters = this.#waiters
+    this.#waiters = []
+    for (const wait of waiters) {
       if (this.#store.physicalDone(wait.revision)) wait.done()
-      else this.#waits.push(wait)
+      else this.#waiters.push(wait)
     }
   }
 
@@ -101,40 +101,40 @@ export class PhysicalCompaction {
    * turn.
    */
   beforeSleep(): void {
-    if (this.busy || this.#planned === null) return
-    this.#clock.clearTimer(this.#planned)
-    this.#planned = null
+    if (this.busy || this.#timer === null) return
+    this.#clock.clearTimer(this.#timer)
+    this.#timer = null
   }
 
   /** Runs at the end of each turn and schedules the next slice, if any. */
   settle(asleep: boolean): void {
-    if (this.#planned !== null || !this.#store.isWritable || this.done) return
+    if (this.#timer !== null || !this.#store.isWritable || this.done) return
     const now = this.#clock.now()
-    if (asleep && !this.busy && now - this.#triedAt < COMPACTION_GRACE_MS / 2) return
-    if (!this.#held) this.#beganAt ??= now
-    this.#planned = this.#clock.setTimer(this.#pause, () =>
+    if (asleep && !this.busy && now - this.#lastAttemptAt < COMPACTION_GRACE_MS / 2) return
+    if (!this.#blocked) this.#startedAt ??= now
+    this.#timer = this.#clock.setTimer(this.#pause, () =>
       this.#owner.turn(() => {
-        this.#planned = null
+        this.#timer = null
         if (!this.#store.isWritable) return
         const now = this.#clock.now()
-        this.#triedAt = now
-        this.#held =
+        this.#lastAttemptAt = now
+        this.#blocked =
           this.#store.compactSlice(APPLY_SLICE_ROWS, now, this.#graceMs(now)) && !this.done
-        if (this.#held) this.#beganAt = null
-        else this.#beganAt ??= now
-        if (this.done && this.#beganAt !== null) {
-          this.#owner.onFinished(this.#store.compactRevision, now - this.#beganAt)
-          this.#beganAt = null
+        if (this.#blocked) this.#startedAt = null
+        else this.#startedAt ??= now
+        if (this.done && this.#startedAt !== null) {
+          this.#owner.onFinished(this.#store.compactRevision, now - this.#startedAt)
+          this.#startedAt = null
         }
-        this.#serve()
+        this.#notifyWaiters()
       }),
     )
   }
 
   #graceMs(now: number): number {
-    const strange =
+    const pinsUnknown =
       now < this.#unknownPinsUntil && this.#unknownPinsUntil <= now + COMPACTION_GRACE_MS
-    return strange && this.#waits.length === 0 ? COMPACTION_GRACE_MS : 0
+    return pinsUnknown && this.#waiters.length === 0 ? COMPACTION_GRACE_MS : 0
   }
 
   /**
@@ -142,8 +142,8 @@ export class PhysicalCompaction {
    * needs the other half to renew its pin.
    */
   get #pause(): number {
-    if (!this.#held) return COMPACTION_PAUSE_MS
-    if (this.#waits.length > 0) return COMPACTION_HELD_MS
+    if (!this.#blocked) return COMPACTION_PAUSE_MS
+    if (this.#waiters.length > 0) return COMPACTION_HELD_MS
     const left = this.#store.compactionWaitsUntil - this.#clock.now()
     return Math.max(COMPACTION_HELD_MS, Math.min(left, COMPACTION_GRACE_MS / 2))
   }

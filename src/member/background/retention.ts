@@ -22,7 +22,7 @@ const UNITS: Readonly<Record<string, number>> = {
   h: HOUR_MS,
 }
 /** The longest duration that etcd can represent: 2^63 nanoseconds. */
-const LONGEST_MS = 2 ** 63 / 1e6
+const MAX_DURATION_MS = 2 ** 63 / 1e6
 
 /**
  * Returns the retention policy, or null if auto compaction is disabled. A missing or empty mode or
@@ -49,7 +49,7 @@ export function parseRetention(
     return count === 0 ? null : { mode: 'revision', count }
   }
   const ms = /^\+?\d+$/.test(text) ? Number(text) * HOUR_MS : durationMs(text)
-  if (!(ms >= 0 && ms < LONGEST_MS))
+  if (!(ms >= 0 && ms < MAX_DURATION_MS))
     throw new RetentionError(
       `auto compaction retention ${JSON.stringify(text)} is invalid: expected a number of hours or a duration such as "10m" or "1h30m"`,
     )
@@ -63,7 +63,7 @@ export function parseRetention(
 export function parseDuration(text: string | undefined): number | null {
   if (!text || text === '0') return 0
   const ms = durationMs(text)
-  return ms >= 0 && ms < LONGEST_MS ? ms : null
+  return ms >= 0 && ms < MAX_DURATION_MS ? ms : null
 }
 
 /** Parses a Go duration, a sequence of numbers with units. Returns NaN if it is invalid. */

@@ -26,11 +26,11 @@ import type { PeerResponse } from '../storage/peer-codec.ts'
 import { type CallResponse, refusing, rejection } from '../turn/answer.ts'
 import { mintId } from '../turn/ids.ts'
 import {
-  askUninitialized,
   checkInitialMembers,
-  drawIdentities,
+  generateIdentities,
   initRestoredStorage,
   initStorage,
+  probeInitialMembers,
 } from './founding.ts'
 import { isStaged, Staging } from './restore-staging.ts'
 
@@ -44,10 +44,10 @@ const FAILURES = {
   unreachable: 'is unreachable. It will join when it comes back',
   lost: 'has lost its data and must be replaced',
 } as const
-type Outcome = 'introduced' | keyof typeof FAILURES
+type IntroductionResult = 'introduced' | keyof typeof FAILURES
 
 /** The part of the object's configuration that bootstrapping needs. */
-interface FoundingConfig extends Partial<Pick<ReplicaOptions, 'machine'>> {
+interface BootstrapConfig extends Partial<Pick<ReplicaOptions, 'machine'>> {
   /** The name of the Durable Object. */
   readonly object: string
 }
@@ -60,17 +60,17 @@ export interface BootstrapOwner {
   readonly removedMember: EtcdError | null
   turn(fn: () => void): void
   /** Starts the replica. Called once the member's initial state has been written. */
-  live(): void
+  startReplica(): void
 }
 
 /** Initializes an object as a member, and introduces the other initial members. */
 export class Bootstrap {
   readonly #ports: Ports
-  readonly #config: FoundingConfig
+  readonly #config: BootstrapConfig
   /** When this incarnation started. */
-  readonly #since: number
+  readonly #startedAt: number
   /** The highest format that this code supports. */
-  readonly #knows: number
+  readonly #maxFormat: number
   readonly #owner: BootstrapOwner
   readonly #staging: Staging
   readonly #introducing = new Set<MemberId>()
@@ -78,11 +78,11 @@ export class Bootstrap {
   #incarnation = 0n
   #creating = false
 
-  constructor(ports: Ports, config: FoundingConfig, knows: number, owner: BootstrapOwner) {
+  constructor(ports: Ports, config: BootstrapConfig, maxFormat: number, owner: BootstrapOwner) {
     this.#ports = ports
-    this.#knows = knows
+    this.#maxFormat = maxFormat
     this.#config = config
-    this.#since = ports.clock.now()
+    this.#startedAt = ports.clock.now()
     this.#owner = owner
     this.#staging = new Staging(ports, (fn) => owner.turn(fn))
   }
@@ -106,8 +106,8 @@ export class Bootstrap {
     refusing(reply, () => {
       const request = decodeMessage(quorate.member.CreateRequest, body)
       const { replica } = this.#owner
-      if (replica !== null) this.#createdBefore(replica, request, reply)
-      else this.#make(request, reply)
+      if (replica !== null) this.#respondAlreadyCreated(replica, request, reply)
+      else this.#startCreation(request, reply)
     })
   }
 
@@ -115,7 +115,7 @@ export class Bootstrap {
    * Responds if the cluster was already created, by an earlier attempt of this call or by another
    * call.
    */
-  #createdBefore(
+  #respondAlreadyCreated(
     { identity }: Replica,
     request: quorate.member.ICreateRequest,
     reply: (response: CallResponse) => void,
@@ -127,28 +127,31 @@ export class Bootstrap {
         'quorate: the first initial member already belongs to another cluster',
       )
     }
-    if (this.#introducing.size === 0) this.#introduceRest()
+    if (this.#introducing.size === 0) this.#introduceRemaining()
     reply({})
   }
 
-  #make(request: quorate.member.ICreateRequest, reply: (response: CallResponse) => void): void {
+  #startCreation(
+    request: quorate.member.ICreateRequest,
+    reply: (response: CallResponse) => void,
+  ): void {
     checkInitialMembers(request, this.#config.object)
     if (this.#creating || (!request.restored && this.#staging.busy)) {
-      const what = this.#creating ? 'created' : 'restored'
-      throw Errors.uninitialized(`the cluster is being ${what}`)
+      const action = this.#creating ? 'created' : 'restored'
+      throw Errors.uninitialized(`the cluster is being ${action}`)
     }
     this.#creating = true
-    askUninitialized(this.#ports, request, this.#knows, this.#mayBeAway(request), (format) =>
+    probeInitialMembers(this.#ports, request, this.#maxFormat, this.#maxAbsent(request), (format) =>
       this.#owner.turn(() => {
         this.#creating = false
         if (format instanceof EtcdError) reply(rejection(format))
         else if (this.#owner.replica !== null) reply({})
-        else if (request.restored) this.#found(request, format, reply)
+        else if (request.restored) this.#createCluster(request, format, reply)
         else {
           this.#creating = true
           this.#staging.remove(() => {
             this.#creating = false
-            this.#found(request, format, reply)
+            this.#createCluster(request, format, reply)
           })
         }
       }),
@@ -160,8 +163,8 @@ export class Bootstrap {
    * Self-hosted members are started one by one, so after a grace period a majority is enough, as in
    * etcd.
    */
-  #mayBeAway({ initialMembers }: quorate.member.ICreateRequest): number {
-    const isLate = this.#ports.clock.now() - this.#since > INITIAL_MEMBERS_WAIT_MS
+  #maxAbsent({ initialMembers }: quorate.member.ICreateRequest): number {
+    const isLate = this.#ports.clock.now() - this.#startedAt > INITIAL_MEMBERS_WAIT_MS
     return this.#config.machine && isLate ? Math.ceil((initialMembers?.length ?? 1) / 2) - 1 : 0
   }
 
@@ -169,7 +172,7 @@ export class Bootstrap {
    * Creates the cluster. At this point all initial members are uninitialized, and this object holds
    * nothing but the cluster's initial data.
    */
-  #found(
+  #createCluster(
     request: quorate.member.ICreateRequest,
     format: number,
     reply: (response: CallResponse) => void,
@@ -179,7 +182,7 @@ export class Bootstrap {
       reply(rejection(removedMember))
       return
     }
-    const made = drawIdentities(this.#ports, request, format, this.#config.machine?.peerURLs)
+    const initial = generateIdentities(this.#ports, request, format, this.#config.machine?.peerURLs)
     const { restored } = request
     if (restored) {
       try {
@@ -189,11 +192,11 @@ export class Bootstrap {
         reply(rejection(e))
         return
       }
-      initRestoredStorage(this.#ports, made, restored.flags ?? {})
-    } else initStorage(this.#ports.sql, made.identity, made.membership, made.conf)
-    this.#logCreated(made.identity, made.membership)
-    this.#owner.live()
-    this.#introduceRest(reply)
+      initRestoredStorage(this.#ports, initial, restored.flags ?? {})
+    } else initStorage(this.#ports.sql, initial.identity, initial.membership, initial.conf)
+    this.#logCreated(initial.identity, initial.membership)
+    this.#owner.startReplica()
+    this.#introduceRemaining(reply)
   }
 
   /**
@@ -202,12 +205,12 @@ export class Bootstrap {
    */
   restore(body: Uint8Array): CallResponse {
     const { replica } = this.#owner
-    if (replica !== null) return this.#restoredBefore(replica, body)
+    if (replica !== null) return this.#respondAlreadyRestored(replica, body)
     if (this.#creating) return rejection(Errors.uninitialized('the cluster is being created'))
     return this.#staging.step(body)
   }
 
-  #restoredBefore({ identity, store }: Replica, body: Uint8Array): CallResponse {
+  #respondAlreadyRestored({ identity, store }: Replica, body: Uint8Array): CallResponse {
     let step: quorate.member.RestoreStep
     try {
       step = decodeMessage(quorate.member.RestoreStep, body)
@@ -223,9 +226,9 @@ export class Bootstrap {
       !identity.restored ||
       !identity.creator
     ) {
-      const why =
+      const message =
         'quorate: the cluster already exists. A snapshot can only be restored into a new cluster'
-      return rejection(new EtcdError(Code.FailedPrecondition, why, 'clusterExists'))
+      return rejection(new EtcdError(Code.FailedPrecondition, message, 'clusterExists'))
     }
     const { revision, compactRevision } = store
     const sum = identity.sum ?? new Uint8Array(0)
@@ -237,7 +240,7 @@ export class Bootstrap {
    * Introduces the initial members that have not been contacted yet, then campaigns so that the
    * first write does not have to wait for an election.
    */
-  #introduceRest(reply?: (response: CallResponse) => void): void {
+  #introduceRemaining(reply?: (response: CallResponse) => void): void {
     const { replica } = this.#owner
     if (replica === null || !replica.identity.creator) return
     const others = replica.roster.unmet
@@ -271,28 +274,31 @@ export class Bootstrap {
   #introduce(
     replica: Replica,
     peer: MemberInfo,
-    done: (outcome: Outcome) => void,
-    tries = INTRODUCE_TRIES,
+    done: (outcome: IntroductionResult) => void,
+    attemptsLeft = INTRODUCE_TRIES,
   ): void {
     const { sql, clock } = this.#ports
     const { identity, membership, conf, roster } = replica
     const storage = loadInitialMemberStorages(sql).get(peer.id) ?? 0n
-    const again = (): void => {
+    const retry = (): void => {
       if (!roster.unmet.some(({ id }) => id === peer.id)) done('introduced')
-      else if (tries <= 1 || this.#owner.replica !== replica) done('unreachable')
-      else this.#introduce(replica, peer, done, tries - 1)
+      else if (attemptsLeft <= 1 || this.#owner.replica !== replica) done('unreachable')
+      else this.#introduce(replica, peer, done, attemptsLeft - 1)
     }
     introduce(this.#ports, identity, membership, conf, peer, { storage }, (response) => {
-      const found = response?.storage ?? null
+      const reportedStorage = response?.storage ?? null
       if (response?.rejection === '') done('introduced')
       else if (this.#owner.replica !== replica) done('unreachable')
-      else if (found === null) clock.setTimer(INTRODUCE_RETRY_MS, again)
+      else if (reportedStorage === null) clock.setTimer(INTRODUCE_RETRY_MS, retry)
       else if (storage !== 0n || roster.isKnown(peer.id)) done('lost')
       else {
         this.#owner.turn(() =>
-          saveInitialMemberStorages(sql, loadInitialMemberStorages(sql).set(peer.id, toU64(found))),
+          saveInitialMemberStorages(
+            sql,
+            loadInitialMemberStorages(sql).set(peer.id, toU64(reportedStorage)),
+          ),
         )
-        this.#introduce(replica, peer, done, tries)
+        this.#introduce(replica, peer, done, attemptsLeft)
       }
     })
   }
@@ -301,7 +307,7 @@ export class Bootstrap {
    * Marks a peer as known if it accepted the introduction or may have. It can now vote for others
    * without ever contacting this member, so it must not be initialized again if it loses its data.
    */
-  #onIntroduced(peer: MemberInfo, outcome: Outcome): void {
+  #onIntroduced(peer: MemberInfo, outcome: IntroductionResult): void {
     this.#introducing.delete(peer.id)
     if (outcome !== 'unreachable') this.#owner.replica?.roster.onHeard(peer.id)
     if (outcome === 'lost') this.uninitializedPeer(peer, true)
@@ -318,16 +324,16 @@ export class Bootstrap {
 
   /** Handles an introduction, which tells this object that it is a member of a cluster. */
   onIntroduction(wire: quorate.member.IIntroduce): PeerResponse {
-    if ((wire.format ?? 1) > this.#knows) return { rejection: 'uses a newer format' }
+    if ((wire.format ?? 1) > this.#maxFormat) return { rejection: 'uses a newer format' }
     if (this.#creating) return { rejection: 'is creating a cluster itself' }
-    let made: ReturnType<typeof decodeIntroduction>
+    let initial: ReturnType<typeof decodeIntroduction>
     try {
-      made = decodeIntroduction(wire)
+      initial = decodeIntroduction(wire)
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
       return { rejection: e.message }
     }
-    const { identity, membership, conf } = made
+    const { identity, membership, conf } = initial
     const { replica } = this.#owner
     if (replica !== null) {
       const same =
@@ -336,9 +342,9 @@ export class Bootstrap {
     }
     // An added member is addressed by its incarnation, an initial member by its storage.
     if (identity.incarnation === 0n) {
-      const named = toU64(wire.storage)
-      const own = this.#storageId(named === 0n)
-      if (named !== own) return { rejection: 'storage ID mismatch', storage: fromU64(own) }
+      const expected = toU64(wire.storage)
+      const actual = this.#storageId(expected === 0n)
+      if (expected !== actual) return { rejection: 'storage ID mismatch', storage: fromU64(actual) }
     } else if (identity.incarnation !== this.#incarnation)
       return { rejection: 'incarnation mismatch' }
     if (isStaged(this.#ports.sql)) {
@@ -347,7 +353,7 @@ export class Bootstrap {
     }
     initStorage(this.#ports.sql, identity, membership, conf)
     this.#logCreated(identity, membership)
-    this.#owner.live()
+    this.#owner.startReplica()
     return {}
   }
 
@@ -355,9 +361,9 @@ export class Bootstrap {
    * Returns the ID of this uninitialized object's storage, which survives restarts. It is 0 until
    * `create` is first true.
    */
-  #storageId(isAsked: boolean): bigint {
+  #storageId(create: boolean): bigint {
     const { sql, random } = this.#ports
-    if (isAsked && loadStorageId(sql) === 0n) saveStorageId(sql, mintId(random))
+    if (create && loadStorageId(sql) === 0n) saveStorageId(sql, mintId(random))
     return loadStorageId(sql)
   }
 

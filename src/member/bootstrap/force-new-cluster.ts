@@ -32,19 +32,19 @@ import { type CallResponse, rejection } from '../turn/answer.ts'
 import { mintId } from '../turn/ids.ts'
 
 /** The result of a recovery, as returned to the caller. */
-export interface Recovered {
+export interface RecoveryResult {
   readonly cluster: ClusterId
   readonly member: MemberId
   readonly revision: Revision
   /** The number of entries that were not known to be committed. */
-  readonly unsure: number
+  readonly unconfirmedEntries: number
   readonly lost: readonly string[]
 }
 
 /** A recovery request. `authError` is set if the caller is not authorized. */
 export interface RecoverCall {
   readonly call: quorate.member.ICall
-  readonly refused: EtcdError | null
+  readonly authError: EtcdError | null
   readonly reply: (response: CallResponse) => void
 }
 
@@ -53,22 +53,22 @@ export interface RecoverCall {
  * probes the other voters and then calls `decide` with a check function, which returns the error
  * that prevents recovery, or null.
  */
-export function askToRecover(
+export function prepareRecovery(
   replica: Replica,
   ports: Ports,
-  { call, refused, reply }: RecoverCall,
-  decide: (rejectionOf: () => EtcdError | null) => void,
+  { call, authError, reply }: RecoverCall,
+  decide: (check: () => EtcdError | null) => void,
 ): void {
   const { force } = call.body?.length
     ? decodeMessage(quorate.member.RecoverRequest, call.body)
     : { force: false }
-  const error = refused ?? mayRecover(replica)
-  const before = force ? null : recoveredBefore(replica)
+  const error = authError ?? checkRecoverable(replica)
+  const before = force ? null : previousRecovery(replica)
   if (error !== null) reply(rejection(error))
   else if (before !== null) reply({ body: recoveredToWire(before) })
   else {
-    countVoters(replica, ports, (live, of) =>
-      decide(() => mayRecover(replica) ?? (force ? null : majorityLives(live, of))),
+    countVoters(replica, ports, (live, total) =>
+      decide(() => checkRecoverable(replica) ?? (force ? null : checkQuorumLost(live, total))),
     )
   }
 }
@@ -76,13 +76,13 @@ export function askToRecover(
 /**
  * Returns the error that prevents recovery from this member, judging by local state only, or null.
  */
-function mayRecover(replica: Replica): EtcdError | null {
+function checkRecoverable(replica: Replica): EtcdError | null {
   const { store, membership, identity } = replica
   if (store.restoring) {
-    const how = 'it has no data because it was receiving a snapshot or has just been added'
+    const reason = 'it has no data because it was receiving a snapshot or has just been added'
     return new EtcdError(
       Code.FailedPrecondition,
-      `quorate: cannot recover the cluster from this member: ${how}`,
+      `quorate: cannot recover the cluster from this member: ${reason}`,
     )
   }
   // The store rolls back a partially received snapshot by itself if the transfer stalls.
@@ -98,13 +98,13 @@ function mayRecover(replica: Replica): EtcdError | null {
  * Returns the response for a retry if the cluster was already recovered and no member has joined
  * since. Otherwise returns null.
  */
-function recoveredBefore({ identity, membership, store }: Replica): Recovered | null {
+function previousRecovery({ identity, membership, store }: Replica): RecoveryResult | null {
   if (membership.generation === 0 || membership.members.length > 1) return null
   return {
     cluster: identity.cluster,
     member: identity.id,
     revision: store.revision,
-    unsure: 0,
+    unconfirmedEntries: 0,
     lost: [],
   }
 }
@@ -116,7 +116,7 @@ function recoveredBefore({ identity, membership, store }: Replica): Recovered | 
 function countVoters(
   replica: Replica,
   ports: Ports,
-  done: (live: number, of: number) => void,
+  done: (live: number, total: number) => void,
 ): void {
   const { identity, conf, membership } = replica
   const others = membership.members.filter(
@@ -139,22 +139,22 @@ function countVoters(
 }
 
 /** Returns an error if a majority of voters is still alive, or null otherwise. */
-function majorityLives(live: number, of: number): EtcdError | null {
-  return live * 2 > of ? Errors.majorityAlive(live, of) : null
+function checkQuorumLost(live: number, total: number): EtcdError | null {
+  return live * 2 > total ? Errors.majorityAlive(live, total) : null
 }
 
 /**
  * Writes the new cluster's identity and membership in the caller's transaction, which must be the
  * last of this incarnation.
  */
-export function recover(replica: Replica, ports: Ports, object: string): Recovered {
+export function recover(replica: Replica, ports: Ports, object: string): RecoveryResult {
   const { membership, log, store, commit } = replica
   store.flush()
   const identity = { ...replica.identity, formerClusters: replica.removalNotices.formerClusters }
   const [self] = membership.members.filter((m) => m.id === identity.id)
   if (self === undefined) throw Errors.memberNotFound()
   const others = membership.members.filter((m) => m !== self)
-  const cluster = randomCluster(ports, identity)
+  const cluster = newClusterId(ports, identity)
   const former = withUnnotified(identity, others)
   saveIdentity(ports.sql, { ...identity, cluster, creator: false, formerClusters: former })
   const next = {
@@ -188,25 +188,25 @@ export function recover(replica: Replica, ports: Ports, object: string): Recover
     cluster,
     member: identity.id,
     revision: store.revision,
-    unsure: log.lastIndex() - commit,
+    unconfirmedEntries: log.lastIndex() - commit,
     lost,
   }
 }
 
-function randomCluster(ports: Ports, { cluster, formerClusters: former }: Identity): ClusterId {
-  const taken = new Set<bigint>([cluster, ...former.map((f) => f.cluster)])
+function newClusterId(ports: Ports, { cluster, formerClusters: former }: Identity): ClusterId {
+  const usedIds = new Set<bigint>([cluster, ...former.map((f) => f.cluster)])
   for (;;) {
     const id = mintId(ports.random)
-    if (!taken.has(id)) return clusterId(id)
+    if (!usedIds.has(id)) return clusterId(id)
   }
 }
 
-export function recoveredToWire(r: Recovered): Uint8Array {
+export function recoveredToWire(r: RecoveryResult): Uint8Array {
   return quorate.member.Recovered.encode({
     cluster: fromU64(r.cluster),
     member: fromU64(r.member),
     revision: r.revision,
-    unconfirmedEntries: r.unsure,
+    unconfirmedEntries: r.unconfirmedEntries,
     lost: [...r.lost],
   }).finish()
 }

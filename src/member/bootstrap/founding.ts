@@ -52,11 +52,11 @@ export function initStorage(
  */
 export function initRestoredStorage(
   ports: Ports,
-  made: NewIdentity,
+  initial: NewIdentity,
   flags: quorate.member.IFlags,
 ): void {
   const { sql } = ports
-  createDisk(sql, made.identity, made.membership, made.conf)
+  createDisk(sql, initial.identity, initial.membership, initial.conf)
   createLog(sql, RESTORED_INDEX, RESTORED_TERM)
   saveHardState(sql, {
     term: RESTORED_TERM,
@@ -64,7 +64,7 @@ export function initRestoredStorage(
     commit: logIndex(0),
     lastLeader: NO_MEMBER,
   })
-  const { format } = made.identity
+  const { format } = initial.identity
   if ((flags.alarms ?? []).length > 0 || flags.downgrade || format > 1) {
     saveFlags(sql, { ...flags, version: STORAGE_FORMAT, format })
   }
@@ -75,8 +75,8 @@ const RESTORED_TERM = term(1)
 /** @throws EtcdError if the request does not describe a valid cluster */
 export function checkInitialMembers(request: CreateRequest, self: string): void {
   const initialMembers = request.initialMembers ?? []
-  const objects = new Set(initialMembers.map((f) => f.object ?? ''))
-  const names = new Set(initialMembers.map((f) => f.name ?? ''))
+  const objects = new Set(initialMembers.map((member) => member.object ?? ''))
+  const names = new Set(initialMembers.map((member) => member.name ?? ''))
   if (
     !request.cluster ||
     initialMembers.length === 0 ||
@@ -106,18 +106,18 @@ export function checkInitialMembers(request: CreateRequest, self: string): void 
  * the error that prevents creation. Up to `maxAbsent` members may be unreachable. They are
  * introduced when they come up.
  */
-export function askUninitialized(
+export function probeInitialMembers(
   ports: Ports,
   request: CreateRequest,
-  knows: number,
-  absent: number,
-  done: (found: number | EtcdError) => void,
+  maxFormat: number,
+  maxAbsent: number,
+  done: (result: number | EtcdError) => void,
 ): void {
   const others = (request.initialMembers ?? []).slice(1)
   let waiting = others.length
-  let away = 0
-  let problem: EtcdError | null = null
-  let format = knows
+  let unreachable = 0
+  let error: EtcdError | null = null
+  let format = maxFormat
   if (waiting === 0) {
     done(format)
     return
@@ -127,8 +127,8 @@ export function askUninitialized(
     const address = { object: initialMember.object ?? '', region: initialMember.region ?? '' }
     ports.transport.request(address, body, PIPELINE_TIMEOUT_MS, (result) => {
       if (!result.ok) {
-        if (++away > absent)
-          problem ??= new EtcdError(
+        if (++unreachable > maxAbsent)
+          error ??= new EtcdError(
             Code.Unavailable,
             `quorate: initial member ${initialMember.name} is unreachable: ${result.reason}`,
           )
@@ -136,11 +136,11 @@ export function askUninitialized(
         const response = peerResponse(result.body)
         format = Math.min(format, response?.maxFormat || 1)
         if (!response?.uninitialized) {
-          const why = `quorate: initial member ${initialMember.name} already belongs to a cluster`
-          problem = new EtcdError(Code.FailedPrecondition, why)
+          const message = `quorate: initial member ${initialMember.name} already belongs to a cluster`
+          error = new EtcdError(Code.FailedPrecondition, message)
         }
       }
-      if (--waiting === 0) done(problem ?? format)
+      if (--waiting === 0) done(error ?? format)
     })
   }
 }
@@ -149,7 +149,7 @@ export function askUninitialized(
  * Generates the permanent IDs of a cluster and its members. The log starts in `format`. `urls`
  * holds the peer URLs of self-hosted members, by name.
  */
-export function drawIdentities(
+export function generateIdentities(
   ports: Ports,
   request: CreateRequest,
   format: number,
@@ -159,21 +159,21 @@ export function drawIdentities(
   const cluster: ClusterId = clusterId(toU64(request.id) || random())
   const generation = toNumber(request.generation)
   const ids = new Set<bigint>()
-  const members: MemberInfo[] = (request.initialMembers ?? []).map((f) => {
+  const members: MemberInfo[] = (request.initialMembers ?? []).map((member) => {
     let id = random()
     while (ids.has(id)) id = random()
     ids.add(id)
-    const name = f.name ?? ''
-    const region = f.region ?? ''
+    const name = member.name ?? ''
+    const region = member.region ?? ''
     // A member could be named "constructor".
     const own = Object.hasOwn(urls, name) ? urls[name] : undefined
     return {
       id: memberId(id),
       name,
-      object: f.object ?? '',
+      object: member.object ?? '',
       region,
       peerURLs: own ?? [`http://${name}.${region || 'auto'}:2380`],
-      clientURLs: f.clientUrl ? [f.clientUrl] : [],
+      clientURLs: member.clientUrl ? [member.clientUrl] : [],
       learner: false,
       joining: false,
       incarnation: 0n,

@@ -34,7 +34,7 @@ const WIPE_ALARM_MS = 30_000
 type RowPorts = Pick<Ports, 'sql' | 'alarm' | 'clock'>
 
 /** Writes the tombstone row in the caller's transaction. */
-function write({ sql, alarm, clock }: RowPorts, row: quorate.member.IRemovedMember): void {
+function writeTombstone({ sql, alarm, clock }: RowPorts, row: quorate.member.IRemovedMember): void {
   saveRemovedMember(sql, row)
   // A removed member gets no more calls, so only an alarm can resume an interrupted wipe.
   alarm.set(clock.now() + WIPE_ALARM_MS)
@@ -45,19 +45,19 @@ export function writeRemoval(
   ports: RowPorts,
   identity: Identity,
   membership: Membership,
-  why: RemovalReason,
+  reason: RemovalReason,
 ): void {
-  write(ports, {
+  writeTombstone(ports, {
     clusterName: identity.clusterName,
     cluster: fromU64(identity.cluster),
     id: fromU64(identity.id),
     origin: fromU64(identity.origin),
-    ...(why === 'deleted'
-      ? { deleted: true, addresses: allOf(identity, membership) }
+    ...(reason === 'deleted'
+      ? { deleted: true, addresses: allMemberAddresses(identity, membership) }
       : {
-          addresses: why.addresses ?? memberAddresses(membership, identity.id),
-          index: why.index ?? 0,
-          term: why.term ?? 0,
+          addresses: reason.addresses ?? memberAddresses(membership, identity.id),
+          index: reason.index ?? 0,
+          term: reason.term ?? 0,
         }),
   })
 }
@@ -67,7 +67,7 @@ export function writeDeletion(
   ports: RowPorts,
   { clusterName, cluster }: quorate.member.IWipe,
 ): void {
-  write(ports, {
+  writeTombstone(ports, {
     clusterName: clusterName ?? '',
     cluster: cluster ?? 0,
     origin: cluster ?? 0,
@@ -79,7 +79,10 @@ export function writeDeletion(
  * Returns every object that may still hold cluster data, including removed members that have not
  * been notified.
  */
-function allOf(identity: Identity, membership: Membership): quorate.member.IMemberAddresses {
+function allMemberAddresses(
+  identity: Identity,
+  membership: Membership,
+): quorate.member.IMemberAddresses {
   const addresses = memberAddresses(membership, identity.id)
   const unnotified = identity.formerClusters.flatMap((f) => f.unnotified.map(memberToWire))
   return { ...addresses, members: [...(addresses.members ?? []), ...unnotified] }
@@ -97,7 +100,7 @@ export class RemovedMember {
     this.#row = row
     this.#turn = turn
     refuseSockets(ports.sockets, this.error)
-    this.#later()
+    this.#scheduleWipe()
   }
 
   /** The version of the last known member addresses. */
@@ -146,12 +149,12 @@ export class RemovedMember {
     if (!this.#wiped) alarm.set(clock.now() + WIPE_ALARM_MS)
   }
 
-  #later(): void {
+  #scheduleWipe(): void {
     if (this.#wiped) return
     this.#ports.clock.setTimer(0, () =>
       this.#turn(() => {
         this.#wipe()
-        this.#later()
+        this.#scheduleWipe()
       }),
     )
   }

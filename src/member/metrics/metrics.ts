@@ -100,7 +100,7 @@ function ofIncarnation(replica: Replica, { now, rows }: Surroundings): Family[] 
     counter(
       'quorate_hash_checks_total',
       'Times this member, as leader, compared what all members hold.',
-      replica.corruption.looks,
+      replica.corruption.completedChecks,
     ),
     counter(
       'quorate_leader_moves_total',

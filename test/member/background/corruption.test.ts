@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
-import { judge } from '../../../src/member/background/hash-verdict.ts'
+import { compareHashes } from '../../../src/member/background/hash-verdict.ts'
 import { parseDuration } from '../../../src/member/background/retention.ts'
 import { type MemberId, memberId } from '../../../src/types.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
@@ -40,8 +40,8 @@ test.each([
   ['two against two of five', [7, 7, 8, 8, null], [0n], false],
   ['the leader is alone', [7, null, null], [], false],
 ] as const)('where %s', (_, hashes, corrupt, whole) => {
-  const verdict = judge(new Map(hashes.map((hash, i) => [ids[i] as MemberId, hash])))
-  expect(verdict).toEqual({ corrupt, whole })
+  const verdict = compareHashes(new Map(hashes.map((hash, i) => [ids[i] as MemberId, hash])))
+  expect(verdict).toEqual({ corrupt, complete: whole })
 })
 
 test.each([
@@ -76,7 +76,7 @@ function rotOn(cluster: Cluster, member: ClusterMember, key: string): void {
 /** Of each member, as it knows them: who is corrupt. */
 const alarms = (cluster: Cluster) => cluster.members.map((m) => m.inspection?.alarms ?? ['gone'])
 const looks = (cluster: Cluster) =>
-  cluster.members.reduce((n, node) => n + (node.replica?.corruption.looks ?? 0), 0)
+  cluster.members.reduce((n, node) => n + (node.replica?.corruption.completedChecks ?? 0), 0)
 const everywhere = (alarm: string) => [[alarm], [alarm], [alarm]]
 
 describe('silent corruption', () => {
