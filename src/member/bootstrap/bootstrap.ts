@@ -31,7 +31,7 @@ import {
   initRestoredStorage,
   initStorage,
   probeInitialMembers,
-} from './founding.ts'
+} from './initial-state.ts'
 import { isStaged, Staging } from './restore-staging.ts'
 
 /** How long to wait for all self-hosted initial members before proceeding with a majority. */
