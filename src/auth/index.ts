@@ -1,4 +1,7 @@
-/** Users, roles, permissions and tokens, as the log made them. Nothing here knows the time. */
+/**
+ * Users, roles, permissions and tokens, as built by applying the log. This module never reads a
+ * clock.
+ */
 export { AuthResult, authErrorOf } from './results.ts'
 export {
   AUTH_TABLES,

@@ -1,17 +1,17 @@
 /**
- * What a user may read and write: the permissions of all its roles, merged into intervals of keys
- * (etcd server/auth/range_perm_cache.go).
+ * Merges the permissions of all of a user's roles into the key intervals that the user may read and
+ * write (etcd server/auth/range_perm_cache.go).
  */
 
 import { compareBytes, successor } from '../base/bytes.ts'
 import { type Interval, IntervalTree } from './tree.ts'
 import { type Permission, PermissionType } from './types.ts'
 
-/** The intervals that may be read, or those that may be written. */
+/** The key intervals of one permission type, read or write. */
 export interface Intervals {
-  /** In order; they neither overlap nor touch. */
+  /** Sorted intervals that neither overlap nor touch. */
   readonly merged: readonly Interval[]
-  /** The intervals as they were granted. */
+  /** The original intervals, before merging. */
   readonly granted: readonly Interval[]
   tree: IntervalTree | null
 }
@@ -25,13 +25,13 @@ function isOpenEnded(rangeEnd: Uint8Array): boolean {
   return rangeEnd.length === 1 && rangeEnd[0] === 0
 }
 
-/** The end of a range that begins at `key`; null: it has no end. */
+/** Returns the exclusive end of the range that starts at `key`, or null if it is unbounded. */
 function endOf(key: Uint8Array, rangeEnd: Uint8Array): Uint8Array | null {
   if (isOpenEnded(rangeEnd)) return null
   return rangeEnd.length > 0 ? rangeEnd : successor(key)
 }
 
-/** Whether a permission can be granted on the range (etcd's isValidPermissionRange). */
+/** Reports whether a permission can be granted on the range (etcd's isValidPermissionRange). */
 export function isValidPermissionRange(key: Uint8Array, rangeEnd: Uint8Array): boolean {
   if (key.length === 0) return false
   return rangeEnd.length === 0 || compareBytes(key, rangeEnd) < 0 || isOpenEnded(rangeEnd)
@@ -58,11 +58,11 @@ export function mergePermissions(permissions: readonly Permission[]): MergedPerm
   return { read: of(PermissionType.Read), write: of(PermissionType.Write) }
 }
 
-/** Whether one of the intervals contains the whole range. */
+/** Reports whether a single interval contains the whole range. */
 export function contains(intervals: Intervals, key: Uint8Array, rangeEnd: Uint8Array): boolean {
   const end = endOf(key, rangeEnd)
   if (end !== null && compareBytes(end, key) < 0) {
-    // The range is empty, and the shape of etcd's tree decides whether the caller is refused.
+    // The range is inverted. In etcd, the result then depends on the shape of the interval tree.
     intervals.tree ??= new IntervalTree(intervals.granted)
     return intervals.tree.finds(key, end)
   }
@@ -71,7 +71,7 @@ export function contains(intervals: Intervals, key: Uint8Array, rangeEnd: Uint8A
   return found.end === null || (end !== null && compareBytes(end, found.end) <= 0)
 }
 
-/** The interval that has this key; null: none has. */
+/** Returns the interval that contains `key`, or null if there is none. */
 export function intervalAt({ merged }: Intervals, key: Uint8Array): Interval | null {
   let low = 0
   let high = merged.length

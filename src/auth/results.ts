@@ -1,6 +1,6 @@
 /**
- * Auth's reasons of refusal, as numbers that are stored beside those of src/mvcc/model/results.ts:
- * never reuse one.
+ * Result codes of auth operations. They are stored together with the codes in
+ * src/mvcc/model/results.ts, so never reuse a number.
  */
 import { Errors, type EtcdError } from '../errors.ts'
 
@@ -23,9 +23,9 @@ export const AuthResult = {
   NoPasswordUser: 114,
   OldRevision: 115,
   InvalidManagement: 116,
-  /** The record has changed since the password was checked, so it is checked again. */
+  /** The auth state changed after the password was checked, so the check must be repeated. */
   StaleCheck: 117,
-  /** The user or the role would not fit into a row. */
+  /** The user or role would exceed the row size limit. */
   TooLarge: 118,
 } as const
 export type AuthResult = (typeof AuthResult)[keyof typeof AuthResult]
@@ -52,7 +52,7 @@ const ERRORS: ReadonlyMap<number, () => EtcdError> = new Map<number, () => EtcdE
   [AuthResult.TooLarge, Errors.requestTooLarge],
 ])
 
-/** The error of one of auth's numbers; null for Ok, and for numbers that are not auth's. */
+/** Returns the error for an auth result code, or null for `Ok` and for non-auth codes. */
 export function authErrorOf(result: number): EtcdError | null {
   return ERRORS.get(result)?.() ?? null
 }

@@ -1,6 +1,6 @@
 /**
- * Auth's rows. They are one table, so that all of them travel with a snapshot in the same way.
- * Staged rows belong to a snapshot under way, and are not seen until the whole snapshot is.
+ * Storage for auth data. Everything is in one table, so snapshots transfer all kinds of rows the
+ * same way. Rows of an incoming snapshot are staged and stay invisible until it is complete.
  */
 import { compareBytes, concat, textOf } from '../base/bytes.ts'
 import { blob, firstRow, type Sql } from '../ports.ts'
@@ -14,17 +14,17 @@ const NOTHING = new Uint8Array(0)
 const encoder = new TextEncoder()
 const FORMAT = 1
 
-/** Kinds of rows. The numbers are stored: never change one. */
+/** Row kinds. These numbers are stored, so never change them. */
 export const Kind = {
-  /** One row, without key. */
+  /** A single row with an empty key. */
   State: 0,
-  /** By name. */
+  /** Keyed by name. */
   User: 1,
-  /** By name. */
+  /** Keyed by name. */
   Role: 2,
-  /** By log index, 8 bytes. */
+  /** Keyed by log index (8 bytes). */
   Token: 3,
-  /** Tokens by their end, then index, 8 bytes each; no data. */
+  /** An index of tokens, keyed by expiry time and log index (8 bytes each). It has no data. */
   Expiry: 4,
 } as const
 
@@ -56,7 +56,7 @@ export interface Token {
 function checkFormat(what: string, format: number): void {
   if (format > FORMAT)
     throw new Error(
-      `${what} was written by a newer version: format ${format}, this code reads up to ${FORMAT}`,
+      `${what} was written by a newer version: format ${format}, this version supports up to ${FORMAT}`,
     )
 }
 
@@ -81,11 +81,14 @@ export function readState(sql: Sql): AuthState {
   return stateOf(read(sql, Kind.State, NOTHING))
 }
 
-/** Null: nothing was changed yet. etcd's store begins at revision 1, with auth off. */
+/**
+ * Decodes the auth state row. If there is none, returns etcd's initial state: revision 1 with auth
+ * disabled.
+ */
 export function stateOf(data: Uint8Array | null): AuthState {
   if (data === null) return { enabled: false, revision: authRevision(1), enabledAt: logIndex(0) }
   const m = wire.AuthState.decode(data)
-  checkFormat('the state of auth', m.format)
+  checkFormat('the auth state', m.format)
   return {
     enabled: m.enabled,
     revision: authRevision(toNumber(m.revision)),
@@ -105,7 +108,7 @@ export function rowOfState(state: AuthState): AuthRow {
   }
 }
 
-/** Decodes a user's row. */
+/** Decodes a user row. */
 export function userOf(name: string, data: Uint8Array): User {
   const m = wire.AuthUser.decode(data)
   checkFormat('a user', m.format)
@@ -142,19 +145,19 @@ export function removeUser(sql: Sql, name: string): void {
   remove(sql, Kind.User, encoder.encode(name))
 }
 
-/** All users, in the order of their names' bytes. They are read as they are taken. */
+/** Yields all users lazily, sorted bytewise by name. */
 export function* listUsers(sql: Sql): Generator<User, void> {
   const text = 'SELECT key, data FROM auth WHERE kind = +? ORDER BY key'
   for (const row of sql.query(text, Kind.User)) yield userOf(textOf(blob(row[0])), blob(row[1]))
 }
 
-/** A role's permissions in etcd's order; null: no such role. */
+/** Returns a role's permissions in etcd's order, or null if the role does not exist. */
 export function readRole(sql: Sql, name: string): Permission[] | null {
   const data = read(sql, Kind.Role, encoder.encode(name))
   return data === null ? null : roleOf(data)
 }
 
-/** Decodes a role's row. */
+/** Decodes a role row. */
 export function roleOf(data: Uint8Array): Permission[] {
   const m = wire.AuthRole.decode(data)
   checkFormat('a role', m.format)
@@ -181,7 +184,7 @@ export function removeRole(sql: Sql, name: string): void {
   remove(sql, Kind.Role, encoder.encode(name))
 }
 
-/** Names of all roles, in the order of their bytes. */
+/** Returns the names of all roles, sorted bytewise. */
 export function listRoles(sql: Sql): string[] {
   const names: string[] = []
   for (const row of sql.query('SELECT key FROM auth WHERE kind = +? ORDER BY key', Kind.Role)) {
@@ -207,7 +210,7 @@ export function readToken(sql: Sql, index: LogIndex): Token | null {
   return { user: m.user, secret: m.secret, expires: toNumber(m.expires) }
 }
 
-/** Writes a token; `before`: the token that it replaces. */
+/** Writes a token. `previous` is the token that it replaces, if any. */
 export function writeToken(sql: Sql, index: LogIndex, token: Token, before: Token | null): void {
   if (before !== null) remove(sql, Kind.Expiry, numberKey(before.expires, index))
   write(
@@ -225,7 +228,10 @@ export function countTokens(sql: Sql): number {
   )
 }
 
-/** Removes up to `limit` tokens that end before `time`, those that end first. Returns how many. */
+/**
+ * Removes up to `limit` tokens that expire before `time`, earliest first. Returns the number
+ * removed.
+ */
 export function removeTokens(sql: Sql, time: number, limit: number): number {
   const rows = sql.query(
     'SELECT key FROM auth WHERE kind = +? AND key < +? ORDER BY key LIMIT +?',
@@ -239,9 +245,9 @@ export function removeTokens(sql: Sql, time: number, limit: number): number {
 }
 
 /**
- * Removes `limit` tokens of the users that have most, and of each user those that end first. So one
- * user's logins never end another's before the first user's own. Reads all tokens. Returns how
- * many.
+ * Evicts `limit` tokens from the users that have the most, earliest expiry first. A user who logs
+ * in repeatedly therefore loses their own tokens before anyone else does. Scans all tokens and
+ * returns the number evicted.
  */
 export function removeTokensOfMost(sql: Sql, limit: number): number {
   const tokens: { readonly user: string; readonly key: Uint8Array; newer: number }[] = []
@@ -249,8 +255,7 @@ export function removeTokensOfMost(sql: Sql, limit: number): number {
     const { user, expires } = wire.AuthToken.decode(blob(row[1]))
     tokens.push({ user, key: concat([numberKey(toNumber(expires)), blob(row[0])]), newer: 0 })
   }
-  // Sorted so that the tokens that end last come first: each then knows how many of its user's end
-  // later.
+  // Sort by descending expiry to count, for each token, how many of the same user expire later.
   tokens.sort((a, b) => compareBytes(b.key, a.key))
   const seen = new Map<string, number>()
   for (const token of tokens) {
@@ -263,18 +268,18 @@ export function removeTokensOfMost(sql: Sql, limit: number): number {
   return gone.length
 }
 
-/** `key`: the key of its row in the order of ends. */
+/** Removes a token, given the key of its row in the expiry index. */
 function removeToken(sql: Sql, key: Uint8Array): void {
   remove(sql, Kind.Expiry, key)
   remove(sql, Kind.Token, key.slice(8))
 }
 
-/** Whether the row is lasting auth state, not a token. */
+/** Reports whether the row holds long-lived auth data, as opposed to a token. */
 export function isLasting({ kind }: AuthRow): boolean {
   return kind !== Kind.Token && kind !== Kind.Expiry
 }
 
-/** All of auth, for a snapshot. */
+/** Returns all auth rows, for a snapshot. */
 export function readRows(sql: Sql): AuthRow[] {
   const rows: AuthRow[] = []
   for (const row of sql.query('SELECT kind, key, data FROM auth ORDER BY kind, key')) {
@@ -292,7 +297,10 @@ export function stageAuth(sql: Sql, row: AuthRow): void {
   )
 }
 
-/** Makes the staged rows auth's rows. Writes only the rows that differ, and removes the stage. */
+/**
+ * Replaces the auth rows with the staged rows and clears the staging table. Only rows that differ
+ * are written.
+ */
 export function showStagedAuth(sql: Sql): void {
   sql.run('DELETE FROM auth WHERE (kind, key) NOT IN (SELECT kind, key FROM auth_stage)')
   sql.run(

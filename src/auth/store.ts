@@ -37,7 +37,7 @@ import {
   type User,
 } from './types.ts'
 
-/** Name of etcd's user and role that may do everything. */
+/** The name of etcd's superuser and of its role. */
 export const ROOT = 'root'
 const NOTHING = new Uint8Array(0)
 const EVERYTHING: Permission = {
@@ -47,16 +47,16 @@ const EVERYTHING: Permission = {
 }
 const encoder = new TextEncoder()
 
-/** A user, and the merged permissions of its roles, made when first asked for. */
+/** A cached user. The merged permissions of its roles are computed on first use. */
 interface Known {
   readonly user: User
   permissions: MergedPermissions | null
 }
 
 /**
- * Guards who may do what. The checks and their order are those of etcd (server/auth/store.go). The
- * rows are the truth; users are kept in memory until the revision changes. While auth is off, only
- * `enabled` is used.
+ * The auth store. It performs the same checks in the same order as etcd (server/auth/store.go).
+ * SQLite is the source of truth, and users are cached until the auth revision changes. While auth
+ * is disabled, only `enabled` is used.
  */
 export class Auth {
   readonly #sql: Sql
@@ -70,7 +70,7 @@ export class Auth {
     this.#tokens = new Tokens(sql, (index, user) => this.#mayHaveToken(index, user))
   }
 
-  /** The rows were replaced. */
+  /** Discards cached state after the rows have been replaced. */
   reload(): void {
     this.#state = readState(this.#sql)
     this.#known.clear()
@@ -81,39 +81,39 @@ export class Auth {
     return this.#state.enabled
   }
 
-  /** Changes with every change of users, roles and permissions. */
+  /** The auth revision, which increases with every change to users, roles or permissions. */
   get revision(): AuthRevision {
     return this.#state.revision
   }
 
-  // ---- what may be asked ----
+  // ---- queries ----
 
   user(name: string): User | null {
     return this.#find(name)?.user ?? null
   }
 
-  /** How many users are in memory. */
+  /** The number of cached users. */
   get cached(): number {
     return this.#known.size
   }
 
-  /** Names of all users. */
+  /** Returns the names of all users. */
   users(): string[] {
     return Array.from(listUsers(this.#sql), (user) => user.name)
   }
 
-  /** A role's permissions; null: no such role. */
+  /** Returns a role's permissions, or null if the role does not exist. */
   role(name: string): readonly Permission[] | null {
     const permissions = readRole(this.#sql, name)
     return name === ROOT && permissions !== null ? [EVERYTHING] : permissions
   }
 
-  /** Names of all roles. */
+  /** Returns the names of all roles. */
   roles(): string[] {
     return listRoles(this.#sql)
   }
 
-  /** Whether the principal may read or write all of a range of keys (etcd's isOpPermitted). */
+  /** Checks that the principal may read or write every key in a range (etcd's isOpPermitted). */
   permitted(
     who: Principal,
     key: Uint8Array,
@@ -133,8 +133,8 @@ export class Auth {
   }
 
   /**
-   * The same for each of many keys. `next`: the first of them from a key on; null: there is none.
-   * As many are looked at as there are permissions, not keys.
+   * Like `checkRange`, for a set of keys. `next` returns the first key of the set at or after
+   * `from`, or null if there is none. The cost depends on the number of permissions, not of keys.
    */
   permittedKeys(
     who: Principal,
@@ -154,7 +154,8 @@ export class Auth {
   }
 
   /**
-   * Whether the principal has the role root (etcd's IsAdminPermitted, which looks at no revision).
+   * Checks that the principal has the root role. Like etcd's IsAdminPermitted, it ignores the auth
+   * revision.
    */
   admin(who: Principal): AuthResult {
     if (!this.enabled) return AuthResult.Ok
@@ -168,26 +169,28 @@ export class Auth {
     return this.user(name)?.roles.includes(role) ?? false
   }
 
-  /** The user and end of a valid token `<secret>.<log index>`; null: it is not valid. */
+  /** Returns the user and expiry of a token `<secret>.<log index>`, or null if it is invalid. */
   token(text: string, now: number): TokenUse | null {
     return this.#tokens.find(text, now)
   }
 
-  /** The whole token that the entry at `index` made for this user; null: it is gone. */
+  /**
+   * Returns the token that the entry at `index` issued to `user`, or null if it no longer exists.
+   */
   tokenMadeAt(index: LogIndex, user: string): string | null {
     return this.#tokens.madeAt(index, user)
   }
 
   /**
-   * A user's tokens end when the user or its password is made anew. All tokens end when auth is
-   * disabled.
+   * Reports whether a token issued at `index` is still valid for the user. Recreating the user or
+   * changing the password invalidates that user's tokens. Disabling auth invalidates all tokens.
    */
   #mayHaveToken(index: LogIndex, name: string): boolean {
     const user = this.enabled && index > this.#state.enabledAt ? this.user(name) : null
     return user !== null && index > user.since
   }
 
-  // ---- what entries do ----
+  // ---- applying entries ----
 
   /** Applies the entry at `index`. */
   apply(op: AuthOp, index: LogIndex): AuthResult {
@@ -226,7 +229,7 @@ export class Auth {
     }
   }
 
-  /** Enabling auth does not change its revision, as in etcd. */
+  /** As in etcd, enabling auth does not change the auth revision. */
   #enable(index: LogIndex): AuthResult {
     if (this.enabled) return AuthResult.Ok
     const root = this.user(ROOT)
@@ -322,7 +325,7 @@ export class Auth {
     const names: string[] = []
     for (const user of listUsers(this.#sql)) if (user.roles.includes(role)) names.push(user.name)
     for (const name of names) {
-      const user = readUser(this.#sql, name) ?? failInvariant('a user is gone')
+      const user = readUser(this.#sql, name) ?? failInvariant('a listed user does not exist')
       writeUser(this.#sql, { ...user, roles: user.roles.filter((one) => one !== role) })
     }
     return this.#changed()
@@ -334,7 +337,7 @@ export class Auth {
       return AuthResult.InvalidManagement
     const permissions = readRole(this.#sql, role)
     if (permissions === null) return AuthResult.RoleNotFound
-    // As in etcd, only the first of several ranges that begin at the key is looked at.
+    // As in etcd, if several ranges start at the key, only the first is compared.
     const at = permissions.findIndex((p) => compareBytes(p.key, permission.key) >= 0)
     const there = permissions[at]
     if (
@@ -374,11 +377,11 @@ export class Auth {
     this.#known.clear()
   }
 
-  // ---- memory ----
+  // ---- user cache ----
 
   /**
-   * The user of this name; null: there is none. Strangers send names too, so a name without a user
-   * is not remembered.
+   * Returns the user with this name, or null. Misses are not cached, because unauthenticated
+   * clients can send arbitrary names.
    */
   #find(name: string): Known | null {
     const known = this.#known.get(name)

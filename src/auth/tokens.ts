@@ -1,29 +1,32 @@
-/** Simple tokens, `<secret>.<log index>`: the entry at that index made the token. */
+/**
+ * Simple tokens have the form `<secret>.<log index>`, where the index identifies the entry that
+ * issued the token.
+ */
 import { MAX_TOKENS, TOKEN_SKEW_MS, TOKENS_SWEPT } from '../limits.ts'
 import type { Sql } from '../ports.ts'
 import { type LogIndex, logIndex } from '../types.ts'
 import { countTokens, readToken, removeTokens, removeTokensOfMost, writeToken } from './rows.ts'
 import type { AuthOp, TokenUse } from './types.ts'
 
-/** Guards the rows of tokens. They are bounded in number, and rows of tokens that ended go. */
+/** Stores simple tokens, limits their number and removes expired ones. */
 export class Tokens {
   readonly #sql: Sql
   readonly #isValidFor: (index: LogIndex, user: string) => boolean
-  /** Null: not counted yet. */
+  /** Null until the tokens are first counted. */
   #count: number | null = null
 
-  /** `isValidFor`: whether the user, as it is now, may have a token that was made at this index. */
+  /** `isValidFor` reports whether a token issued at `index` is still valid for the user. */
   constructor(sql: Sql, isValidFor: (index: LogIndex, user: string) => boolean) {
     this.#sql = sql
     this.#isValidFor = isValidFor
   }
 
-  /** The rows were replaced. */
+  /** Discards cached state after the rows have been replaced. */
   reload(): void {
     this.#count = null
   }
 
-  /** The user and end of a token; null: it is not valid. */
+  /** Returns the user and expiry of a token, or null if it is invalid. */
   find(text: string, now: number): TokenUse | null {
     const index = indexOfToken(text)
     const token = index === null ? null : readToken(this.#sql, index)
@@ -34,7 +37,9 @@ export class Tokens {
       : null
   }
 
-  /** The whole token that the entry at `index` made for this user; null: it is gone. */
+  /**
+   * Returns the token that the entry at `index` issued to `user`, or null if it no longer exists.
+   */
   madeAt(index: LogIndex, user: string): string | null {
     const token = readToken(this.#sql, index)
     return token === null || token.user !== user ? null : `${token.secret}.${index}`
@@ -46,7 +51,10 @@ export class Tokens {
     if (this.#count !== null) this.#count++
   }
 
-  /** Several members may propose the same use of a token; the first proposal counts. */
+  /**
+   * Extends a token's lifetime. If several members propose the same use, only the first proposal
+   * takes effect.
+   */
   use(op: AuthOp & { kind: 'use' }): void {
     this.#sweep(op.now)
     const token = readToken(this.#sql, op.index)
@@ -56,7 +64,7 @@ export class Tokens {
   }
 
   /**
-   * Removes a few expired tokens. At MAX_TOKENS it also removes valid tokens of the user who has
+   * Removes a few expired tokens. At MAX_TOKENS, also evicts valid tokens from the users that have
    * the most.
    */
   #sweep(now: number): void {
@@ -66,14 +74,14 @@ export class Tokens {
   }
 }
 
-/** The log index in a token; null: the text does not have a token's form. */
+/** Returns the log index in a token, or null if the token is malformed. */
 export function indexOfToken(text: string): LogIndex | null {
   const digits = /^[^.]*\.(\d{1,16})$/.exec(text)?.[1]
   const index = digits === undefined ? Number.NaN : Number(digits)
   return Number.isSafeInteger(index) ? logIndex(index) : null
 }
 
-/** Compares in a time that does not tell where the texts differ. */
+/** Compares two strings without leaking the position of a mismatch through timing. */
 function sameText(a: string, b: string): boolean {
   let differ = a.length ^ b.length
   for (let i = 0; i < b.length; i++) differ |= a.charCodeAt(i) ^ b.charCodeAt(i)

@@ -1,11 +1,11 @@
 /**
- * The shape of etcd's tree of intervals (pkg/adt). It decides etcd's answer for a range that ends
- * before it begins, because etcd's search then leaves out branches that hold what it looks for. It
- * is a red-black tree (Cormen et al., chapter 13), ordered by begin, then end.
+ * Reproduces the shape of etcd's interval tree (pkg/adt). For an inverted range, etcd's search
+ * skips subtrees that contain a match, so its result depends on that shape. This is a red-black
+ * tree (Cormen et al., chapter 13) ordered by begin, then end.
  */
 import { compareBytes } from '../base/bytes.ts'
 
-/** Keys ≥ begin and < end; null: without end. */
+/** The keys in [begin, end). A null `end` means unbounded. */
 export interface Interval {
   readonly begin: Uint8Array
   readonly end: Uint8Array | null
@@ -13,7 +13,7 @@ export interface Interval {
 
 interface Node {
   readonly interval: Interval
-  /** The last end in the subtree. */
+  /** The largest end in the subtree. */
   max: Uint8Array | null
   left: Node | null
   right: Node | null
@@ -21,13 +21,13 @@ interface Node {
   red: boolean
 }
 
-/** Null is after all other ends. */
+/** Compares interval ends. Null (unbounded) sorts last. */
 function compareEnds(a: Uint8Array | null, b: Uint8Array | null): number {
   if (a === null || b === null) return a === b ? 0 : a === null ? 1 : -1
   return compareBytes(a, b)
 }
 
-/** Guards the tree of one user's permissions of one type. */
+/** An interval tree of one user's read or write permissions. */
 export class IntervalTree {
   #root: Node | null = null
 
@@ -80,7 +80,7 @@ export class IntervalTree {
     if (this.#root !== null) this.#root.red = false
   }
 
-  /** Moves `x` below its right child, or its left one. */
+  /** Rotates the subtree at `x` to the left or to the right. */
   #rotate(x: Node, leftward: boolean): void {
     const y = leftward ? x.right : x.left
     if (y === null) return
@@ -98,8 +98,8 @@ export class IntervalTree {
   }
 
   /**
-   * Whether etcd finds an interval that contains `begin`, when it searches from `begin` to `end`,
-   * and `end` is before `begin`.
+   * Reports whether etcd finds an interval that contains `begin` when it searches the inverted
+   * range from `begin` to `end`.
    */
   finds(begin: Uint8Array, end: Uint8Array): boolean {
     const look = (node: Node | null): boolean => {

@@ -1,32 +1,35 @@
-/** The types of auth: permissions, users, and the operations that log entries carry. */
+/** Auth types: permissions, users, and the operations stored in log entries. */
 import { type AuthRevision, authRevision, type LogIndex } from '../types.ts'
 
-/** etcd's authpb.Permission.Type. Others arrive too, are kept, and permit nothing. */
+/** etcd's authpb.Permission.Type. Unknown values are accepted and stored, but grant nothing. */
 export const PermissionType = { Read: 0, Write: 1, ReadWrite: 2 } as const
 
 export interface Permission {
   readonly type: number
   readonly key: Uint8Array
-  /** Empty: the one key; one zero byte: all keys from `key` on. */
+  /** Empty for a single key. A single zero byte means all keys from `key` on. */
   readonly rangeEnd: Uint8Array
 }
 
 export interface User {
   readonly name: string
   /**
-   * The hash, as src/worker/identity/password.ts writes it, or bcrypt's own; empty: no password
-   * fits.
+   * The password hash, in the format of src/worker/identity/password.ts or in plain bcrypt format.
+   * If empty, no password matches.
    */
   readonly password: Uint8Array
-  /** In the order of their bytes. */
+  /** Role names, sorted bytewise. */
   readonly roles: readonly string[]
   readonly noPassword: boolean
-  /** Log index of the entry that made the user or its password: older tokens are void. */
+  /**
+   * The log index of the entry that created the user or set the password. Older tokens are invalid.
+   */
   readonly since: LogIndex
 }
 
 /**
- * The caller, and the revision of auth at which it was identified; user '' and revision 0: nobody.
+ * The caller and the auth revision at which it was identified. An anonymous caller has user '' and
+ * revision 0.
  */
 export interface Principal {
   readonly user: string
@@ -36,28 +39,28 @@ export interface Principal {
 export const NOBODY: Principal = { user: '', revision: authRevision(0) }
 
 /**
- * A member that acts by itself, such as for the end of a lease: it acts as root, as in etcd. Calls
- * that only root may make check no revision.
+ * The principal of a member's internal operations, such as revoking an expired lease. As in etcd,
+ * these run as root. Root-only calls do not check the auth revision.
  */
 export const ITSELF: Principal = { user: 'root', revision: authRevision(1) }
 
-/** A token that was found valid. */
+/** A token that passed validation. */
 export interface TokenUse {
   readonly user: string
-  /** Log index of the entry that made the token: it identifies the token. */
+  /** The log index of the entry that issued the token. It identifies the token. */
   readonly index: LogIndex
   /** Milliseconds since the epoch. */
   readonly expires: number
 }
 
 /**
- * An operation on auth. Hashes, secrets and times are part of it, since applying an entry has
- * neither randomness nor a clock.
+ * An auth operation. It includes any hashes, secrets and timestamps, because applying an entry must
+ * be deterministic.
  */
 export type AuthOp =
   | { readonly kind: 'enable' }
   | { readonly kind: 'disable' }
-  /** A password was right at revision `checked`: makes a token. */
+  /** Issues a token. The password was verified at auth revision `checked`. */
   | {
       readonly kind: 'authenticate'
       readonly name: string
@@ -73,9 +76,9 @@ export type AuthOp =
       readonly now: number
       readonly expires: number
     }
-  /** For the owner: creates user and role root, and enables auth. */
+  /** For the admin API: creates the root user and role, and enables auth. */
   | { readonly kind: 'bootstrap'; readonly password: Uint8Array }
-  /** `password` null: it could not be read (etcd's answer to a hash that is not base64). */
+  /** `password` is null if the hash was not valid base64, which etcd rejects. */
   | {
       readonly kind: 'userAdd'
       readonly name: string

@@ -1,4 +1,4 @@
-/** The content of etcd's buckets beside the keys. It is encoded here, and decoded by parse.ts. */
+/** Encodes the contents of etcd's buckets other than `key`. parse.ts decodes them. */
 
 import {
   type AuthRow,
@@ -20,8 +20,8 @@ import type { LeaseId, LogIndex, Revision, Term } from '../types.ts'
 const encoder = new TextEncoder()
 
 /**
- * All of etcd's buckets, in the order in which a backup fills them. A file has each of them, even
- * if it is empty.
+ * All of etcd's buckets, in the order in which a backup fills them. A file contains every bucket,
+ * even if it is empty.
  */
 export const BUCKETS = [
   'key',
@@ -37,14 +37,14 @@ export const BUCKETS = [
 ] as const
 export type BucketName = (typeof BUCKETS)[number]
 
-/** Eight bytes, big-endian, as etcd writes numbers. */
+/** Encodes a number as etcd does: eight bytes, big-endian. */
 export function uint64Bytes(n: bigint): Uint8Array {
   const bytes = new Uint8Array(8)
   new DataView(bytes.buffer).setBigUint64(0, n)
   return bytes
 }
 
-/** A revision as etcd writes it: main, an underscore, sub. */
+/** Encodes a revision as etcd does: main revision, underscore, sub revision. */
 export function revisionBytes(main: Revision, sub = 0): Uint8Array {
   const bytes = new Uint8Array(17)
   const view = new DataView(bytes.buffer)
@@ -54,7 +54,7 @@ export function revisionBytes(main: Revision, sub = 0): Uint8Array {
   return bytes
 }
 
-/** leasepb.Lease, by its id. */
+/** Returns the key (the lease ID) and the value (a leasepb.Lease) of a lease. */
 export function leaseEntry(id: LeaseId, ttl: number): readonly [Uint8Array, Uint8Array] {
   const w = new ReverseWriter(32)
   w.number(2, ttl)
@@ -62,7 +62,7 @@ export function leaseEntry(id: LeaseId, ttl: number): readonly [Uint8Array, Uint
   return [leaseBytes(id), w.finish()]
 }
 
-/** authpb.User; etcd writes options even where there are none. */
+/** Encodes an authpb.User. Like etcd, it writes `options` even if none are set. */
 function userValue({ name, password, roles, noPassword }: User): Uint8Array {
   const w = new ReverseWriter(128)
   const { mark } = w
@@ -74,7 +74,7 @@ function userValue({ name, password, roles, noPassword }: User): Uint8Array {
   return w.finish()
 }
 
-/** authpb.Role. */
+/** Encodes an authpb.Role. */
 function roleValue(name: string, permissions: readonly Permission[]): Uint8Array {
   const w = new ReverseWriter(128)
   writePermissions(w, permissions)
@@ -96,7 +96,7 @@ function entry(bucket: BucketName, key: string, value: Uint8Array | string): Buc
   }
 }
 
-/** The entry of a row that is a user or a role; null: the row is neither. */
+/** Returns the bucket entry for a user or role row, or null for any other row. */
 export function authEntry({ kind, key, data }: AuthRow): BucketEntry | null {
   const name = textOf(key)
   if (kind === Kind.User) return { bucket: 'authUsers', key, value: userValue(userOf(name, data)) }
@@ -105,25 +105,25 @@ export function authEntry({ kind, key, data }: AuthRow): BucketEntry | null {
     : null
 }
 
-/** The state of the whole cluster, without its rows. */
+/** Cluster-wide metadata that a backup stores alongside keys, leases, users and roles. */
 export interface ClusterState {
   readonly membership: Membership
   readonly voters: readonly bigint[]
   readonly learners: readonly bigint[]
   readonly alarms: readonly Alarm[]
-  /** Target version of a downgrade under way; empty: there is none. */
+  /** The target version of a downgrade in progress, or empty if there is none. */
   readonly downgrade: string
   readonly index: LogIndex
   readonly term: Term
-  /** −1: nothing was ever compacted. */
+  /** −1 if the store has never been compacted. */
   readonly compacted: Revision
-  /** The row of auth's state; null: it was never changed. */
+  /** The auth state row, or null if auth was never changed. */
   readonly auth: AuthRow | null
   readonly clusterVersion: string
   readonly storageVersion: string
 }
 
-/** The entries of the small buckets, in the order of the buckets, then of the keys. */
+/** Returns the entries of the small buckets, sorted by bucket and then by key. */
 export function clusterEntries(state: ClusterState): BucketEntry[] {
   const { membership } = state
   const list = [
@@ -162,7 +162,7 @@ function authState(row: AuthRow | null): BucketEntry[] {
   ]
 }
 
-/** etcd keeps an alarm in its key alone. */
+/** etcd encodes an alarm entirely in the key and leaves the value empty. */
 function alarmEntry({ member, type }: Alarm): BucketEntry {
   const w = new ReverseWriter(32)
   w.number(2, type)
@@ -174,7 +174,7 @@ function hexId(id: bigint): string {
   return id.toString(16)
 }
 
-/** Ids have 64 bits, which JSON.stringify can't write. */
+/** Builds the JSON by hand, because JSON.stringify cannot write 64-bit IDs. */
 function memberJson({ id, peerURLs, learner, clientURLs, ...called }: MemberInfo): string {
   const name = called.label ?? called.name
   const { peers, ...rest } = {

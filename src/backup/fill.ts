@@ -1,6 +1,6 @@
 /**
- * Fills a database with a backup's pieces as they come, in both passes: first with sizes alone,
- * then with the bytes.
+ * Fills a bbolt database from backup chunks as they arrive. The first pass uses only sizes, and the
+ * second pass uses the data.
  */
 import { type AuthRow, Kind } from '../auth/index.ts'
 import type { Database, Sized } from '../bbolt/index.ts'
@@ -28,7 +28,7 @@ import {
 type Chunk = quorate.storage.BackupChunk
 const NOTHING = new Uint8Array(0)
 
-/** Puts the keys of a piece into etcd's bucket `key`, for one of the passes. */
+/** Adds a chunk's keys to etcd's `key` bucket. Each pass has its own implementation. */
 export type PutKeys<B extends Sized> = (database: Database<B>, chunk: Chunk) => void
 
 export const putSizes: PutKeys<Sized> = (database, { sizes }) => {
@@ -51,7 +51,7 @@ export const putKeys: PutKeys<Uint8Array> = (database, { versions }) => {
   }
 }
 
-/** Guards the progress of one pass. */
+/** One pass of filling the database. */
 export class Filling<B extends Sized> {
   readonly #database: Database<B>
   readonly #putKeys: PutKeys<B>
@@ -64,7 +64,7 @@ export class Filling<B extends Sized> {
     this.#open('key')
   }
 
-  /** The next piece: an encoded BackupChunk. Throws an EtcdError if its format is another. */
+  /** Adds the next encoded BackupChunk. Throws an EtcdError if it has a different format. */
   take(piece: Uint8Array): void {
     const chunk = quorate.storage.BackupChunk.decode(piece)
     if (chunk.format !== BACKUP_FORMAT) throw Errors.versionMismatch()
@@ -81,7 +81,7 @@ export class Filling<B extends Sized> {
     }
   }
 
-  /** Ends the pass, after the last piece. */
+  /** Finishes the pass. Call it after the last chunk. */
   end(state: Omit<ClusterState, 'auth'>): void {
     for (const entry of clusterEntries({ ...state, auth: this.#auth })) this.#put(entry)
     this.#open('meta')
@@ -92,7 +92,7 @@ export class Filling<B extends Sized> {
     this.#database.putBytes(key, value)
   }
 
-  /** Opens a bucket. Buckets that are passed over exist, and are empty. */
+  /** Opens a bucket. Any buckets skipped on the way are created empty. */
   #open(name: BucketName): void {
     const wanted = BUCKETS.indexOf(name)
     if (wanted < this.#bucket) throw new Error(`bucket ${name} is closed`)

@@ -1,6 +1,6 @@
 /**
- * What HashKV says of a database at its newest revision (src/mvcc/read/hash.ts), so that a snapshot
- * can be compared with the cluster that has begun with it.
+ * Computes a database file's HashKV at its latest revision (src/mvcc/read/hash.ts), so that a
+ * snapshot can be compared with the cluster restored from it.
  */
 import { textOf } from '../base/bytes.ts'
 import { hexOf } from '../base/hex.ts'
@@ -16,7 +16,10 @@ function mainOf(bytes: Uint8Array): bigint {
   return new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0)
 }
 
-/** Reads `size` bytes, without the sum at the end. Throws FormatError where it is no database. */
+/**
+ * Returns the HashKV of a file. `size` excludes the trailing checksum. Throws FormatError if the
+ * file is not a database.
+ */
 export async function hashKVOf(read: ReadAt, size: number): Promise<number> {
   const reader = await Reader.open(read, size)
   let compacted = 0n
@@ -31,8 +34,8 @@ export async function hashKVOf(read: ReadAt, size: number): Promise<number> {
 }
 
 /**
- * The versions that a compaction now would keep; or, if it would keep none because no key is left,
- * those that the last one kept.
+ * Returns the versions that a compaction at the latest revision would keep. If no keys remain,
+ * returns the versions that the last compaction kept instead.
  */
 async function keptOf(reader: Reader, compacted: bigint): Promise<ReadonlySet<string>> {
   const [now, then] = [new Map<string, string>(), new Map<string, string>()]

@@ -1,4 +1,4 @@
-/** The state of a cluster as etcd's database file, and back. */
+/** Converts a cluster's state to and from etcd's database file format. */
 export type { ClusterState } from './buckets.ts'
 export { Filling, putKeys, putSizes } from './fill.ts'
 export { SnapshotError } from './parse.ts'

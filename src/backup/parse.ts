@@ -1,6 +1,6 @@
 /**
- * Decodes the content of etcd's buckets: versions of keys, leases, users, roles, alarms. A file may
- * come from anybody, so anything that etcd would not write is an error.
+ * Decodes the contents of etcd's buckets: key versions, leases, users, roles and alarms. The file
+ * is untrusted, so anything that etcd would not write is an error.
  */
 
 import { type AuthRow, rowOfRole, rowOfUser } from '../auth/index.ts'
@@ -15,15 +15,15 @@ import { fromU64 } from '../proto/int64.ts'
 import { BYTES, VARINT, WireReader } from '../proto/wire.ts'
 import { type LeaseId, type LogIndex, leaseId, type Revision, revision } from '../types.ts'
 
-/** The database is not etcd's, or it can't be taken over. */
+/** Thrown if a database is not an etcd snapshot or cannot be restored. */
 export class SnapshotError extends Error {
   constructor(what: string) {
-    super(`not a snapshot that can be restored: ${what}`)
+    super(`cannot restore the snapshot: ${what}`)
     this.name = 'SnapshotError'
   }
 }
 
-/** A version of a key; `version` 0: a delete. */
+/** A version of a key. `version` is 0 for a tombstone. */
 export interface KeptVersion {
   readonly main: Revision
   readonly sub: number
@@ -35,11 +35,11 @@ export interface KeptVersion {
 }
 
 const NOTHING = new Uint8Array(0)
-/** Bound on the changes of one revision; a request with so many would be far too large. */
+/** The maximum sub revision. A request with this many changes would far exceed the size limit. */
 const MAX_SUB = 2 ** 31 - 1
 const TOMBSTONE = 0x74
 
-/** Bytes that can't be decoded are an error of the file. */
+/** Runs `read` and turns decoding errors into a SnapshotError. */
 function sound<T>(read: () => T): T {
   try {
     return read()
@@ -49,51 +49,54 @@ function sound<T>(read: () => T): T {
   }
 }
 
-/** A row may be no larger than one that a request to Quorate could have written. */
+/** Rejects a row that is larger than any Quorate request could have written. */
 function checkRow(what: string, bytes: number): void {
   if (bytes > MAX_REQUEST_BYTES)
-    throw new SnapshotError(`${what} of ${bytes} bytes, more than ${MAX_REQUEST_BYTES}`)
+    throw new SnapshotError(`${what} is ${bytes} bytes, the limit is ${MAX_REQUEST_BYTES}`)
 }
 
-/** Throws SnapshotError for a revision so high that the following ones would not be exact. */
+/** Throws SnapshotError if a revision is so high that later revisions would lose precision. */
 export function checkRevision(n: number): Revision {
   if (n > MAX_RESTORED_REVISION)
-    throw new SnapshotError(`a revision of ${n}, beyond ${MAX_RESTORED_REVISION}`)
+    throw new SnapshotError(`revision ${n} exceeds the maximum of ${MAX_RESTORED_REVISION}`)
   return revision(n)
 }
 
-/** Big-endian. A DataView for each would take five times as long. */
+/** Reads a big-endian uint64. Creating a DataView for each would be five times slower. */
 function numberOf(bytes: Uint8Array, at: number): number {
   let n = 0
   for (let i = at; i < at + 8; i++) n = n * 256 + (bytes[i] ?? 0)
-  if (n > Number.MAX_SAFE_INTEGER) throw new SnapshotError(`a number of ${n}`)
+  if (n > Number.MAX_SAFE_INTEGER) throw new SnapshotError(`number ${n} is out of range`)
   return n
 }
 
 function safe(n: bigint): number {
-  if (n < 0n || n > BigInt(Number.MAX_SAFE_INTEGER)) throw new SnapshotError(`a number of ${n}`)
+  if (n < 0n || n > BigInt(Number.MAX_SAFE_INTEGER))
+    throw new SnapshotError(`number ${n} is out of range`)
   return Number(n)
 }
 
 /**
- * An entry of bucket `key`. An entry with an empty key is the mark that `etcdutl snapshot restore
- * --bump-revision` leaves.
+ * Decodes an entry of the `key` bucket. An entry with an empty key is the marker left by `etcdutl
+ * snapshot restore --bump-revision`.
  */
 export function versionOf({ key, value }: Entry): KeptVersion {
   const tombstone = key.length === 18 && key[17] === TOMBSTONE
   if ((key.length !== 17 && !tombstone) || key[8] !== 0x5f)
-    throw new SnapshotError('a key that is no revision')
+    throw new SnapshotError('malformed revision in the key bucket')
   const [main, sub] = [checkRevision(numberOf(key, 0)), numberOf(key, 9)]
-  if (sub > MAX_SUB) throw new SnapshotError(`change ${sub} of one revision`)
+  if (sub > MAX_SUB) throw new SnapshotError(`sub revision ${sub} is out of range`)
   const kv = sound(() => keyValueOf(value))
-  checkRow('a key and its value', kv.key.length + kv.value.length)
+  checkRow('a key-value pair', kv.key.length + kv.value.length)
   if (tombstone) return { ...DELETED, main, sub, key: kv.key }
   if (kv.key.length > 0) {
     if (kv.version < 1 || kv.modRev !== main)
-      throw new SnapshotError('a version of another revision')
+      throw new SnapshotError('a key has an invalid version or mod revision')
     // A revision changes a key at most once.
     if (kv.createRev < 0 || kv.createRev > main || kv.version > main)
-      throw new SnapshotError('a version that came before its key')
+      throw new SnapshotError(
+        "a key's create revision or version is inconsistent with its mod revision",
+      )
   }
   const { key: name, version, value: content, lease } = kv
   return { main, sub, key: name, createRev: revision(kv.createRev), version, value: content, lease }
@@ -110,7 +113,7 @@ interface KeyValue {
   lease: LeaseId
 }
 
-/** mvccpb.KeyValue, without an object in between: a file has very many. */
+/** Decodes an mvccpb.KeyValue without intermediate objects, because a file contains very many. */
 function keyValueOf(message: Uint8Array): KeyValue {
   const kv: KeyValue = {
     key: NOTHING,
@@ -134,10 +137,10 @@ function keyValueOf(message: Uint8Array): KeyValue {
   return kv
 }
 
-/** A mark of compaction in bucket `meta`. */
+/** Decodes a compaction revision from the `meta` bucket. Returns −1 if it is absent. */
 export function markOf(value: Uint8Array | undefined): Revision {
   if (value === undefined) return revision(-1)
-  if (value.length < 17) throw new SnapshotError('a compaction of no revision')
+  if (value.length < 17) throw new SnapshotError('malformed compaction revision')
   return revision(numberOf(value, 0))
 }
 
@@ -145,7 +148,7 @@ export function uint64Of(value: Uint8Array | undefined): number {
   return value === undefined || value.length !== 8 ? 0 : numberOf(value, 0)
 }
 
-/** leasepb.Lease. The seconds left if they were written, else all that were granted. */
+/** Decodes a leasepb.Lease. `remaining` is in seconds, and is the full TTL if none was recorded. */
 export function leaseOf({ value }: Entry): {
   readonly id: LeaseId
   readonly ttl: number
@@ -153,7 +156,7 @@ export function leaseOf({ value }: Entry): {
 } {
   const f = sound(() => new Fields(value))
   const [ttl, remaining] = [safe(f.bigint(2)), safe(f.bigint(3))]
-  if (ttl > MAX_LEASE_TTL) throw new SnapshotError(`a lease of ${ttl} seconds`)
+  if (ttl > MAX_LEASE_TTL) throw new SnapshotError(`lease TTL of ${ttl} seconds is too large`)
   return {
     id: leaseId(f.bigint(1)),
     ttl,
@@ -161,7 +164,7 @@ export function leaseOf({ value }: Entry): {
   }
 }
 
-/** authpb.User, as a row of auth's; `since`: the log index from which its tokens count. */
+/** Converts an authpb.User to an auth row. Tokens issued up to log index `since` are invalid. */
 export function userOf({ value }: Entry, since: LogIndex): AuthRow {
   checkRow('a user', value.length)
   const f = sound(() => new Fields(value))
@@ -170,7 +173,7 @@ export function userOf({ value }: Entry, since: LogIndex): AuthRow {
   return rowOfUser({ name: f.text(1), password: f.bytes(2), roles, noPassword, since })
 }
 
-/** authpb.Role. */
+/** Converts an authpb.Role to an auth row. */
 export function roleOf({ value }: Entry): AuthRow {
   checkRow('a role', value.length)
   const f = sound(() => new Fields(value))
@@ -182,25 +185,25 @@ export function alarmOf({ key }: Entry): quorate.member.IAlarm {
   return { member: fromU64(f.uint64(1)), type: f.int32(2) }
 }
 
-/** Target version of a downgrade under way; empty: there is none. */
+/** Returns the target version of a downgrade in progress, or '' if there is none. */
 export function downgradeOf(value: Uint8Array | undefined): string {
   if (value === undefined) return ''
   let info: { 'target-version'?: unknown; enabled?: unknown } | null
   try {
     info = JSON.parse(textOf(value)) as typeof info
   } catch {
-    throw new SnapshotError('a downgrade that is no JSON')
+    throw new SnapshotError('the downgrade record is not valid JSON')
   }
   const target = info?.['target-version']
   if (info?.enabled !== true || typeof target !== 'string') return ''
   if (!/^\d{1,9}(\.\d{1,9}){1,2}$/.test(target))
-    throw new SnapshotError('a downgrade to no version')
+    throw new SnapshotError('invalid downgrade target version')
   return target
 }
 
 /**
- * Throws where the file is of a newer etcd than this code knows. An etcd before 3.6 writes no
- * version.
+ * Throws if the file was written by a newer etcd than `supported`. etcd versions before 3.6 write
+ * no storage version.
  */
 export function checkVersion(value: Uint8Array | undefined, known: string): void {
   if (value === undefined) return
@@ -208,5 +211,7 @@ export function checkVersion(value: Uint8Array | undefined, known: string): void
   const [major = 0, minor = 0] = version.split('.').map(Number)
   const [knownMajor = 0, knownMinor = 0] = known.split('.').map(Number)
   if (major !== knownMajor || !(minor <= knownMinor))
-    throw new SnapshotError(`of storage version ${version}, not ${known}`)
+    throw new SnapshotError(
+      `unsupported storage version ${version} (the newest supported is ${known})`,
+    )
 }

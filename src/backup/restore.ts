@@ -1,6 +1,6 @@
 /**
- * etcd's database as the state that a cluster begins with: the chunks that a store takes as a
- * snapshot (src/mvcc/snapshot/import.ts).
+ * Converts an etcd database into a new cluster's initial state, in the form of snapshot chunks that
+ * a store can import (src/mvcc/snapshot/import.ts).
  */
 
 import { type AuthRow, rowOfState } from '../auth/index.ts'
@@ -37,18 +37,18 @@ import {
 
 const wire = quorate.storage
 const NOTHING = new Uint8Array(0)
-/** Index of the one log entry that stands for everything before the restore. */
+/** The index of the single log entry that represents everything before the restore. */
 const INDEX = logIndex(1)
 
 export interface RestoreOptions {
   /**
-   * Raises the revision by so much and compacts all before it, like etcdutl's --bump-revision with
-   * --mark-compacted. 0: the revision stays.
+   * Increases the revision by this amount and compacts all earlier revisions, like etcdutl's
+   * --bump-revision with --mark-compacted. 0 leaves the revision unchanged.
    */
   readonly bump: number
-  /** The newest storage version that this code knows, as "3.7.0". */
+  /** The newest supported storage version, such as "3.7.0". */
   readonly storageVersion: string
-  /** Milliseconds since the epoch: each lease has its whole time from then on. */
+  /** The time at which lease TTLs restart, in milliseconds since the epoch. */
   readonly now: number
   readonly chunkRows: number
   readonly chunkBytes: number
@@ -56,7 +56,7 @@ export interface RestoreOptions {
 
 export interface RestoredState {
   readonly revision: Revision
-  /** −1: nothing was ever compacted. */
+  /** −1 if the store has never been compacted. */
   readonly compacted: Revision
   /** An encoded SnapshotHeader. */
   readonly header: Uint8Array
@@ -65,7 +65,7 @@ export interface RestoredState {
 
 type Meta = ReadonlyMap<string, Uint8Array>
 
-/** The entries of a bucket that have one of these names. */
+/** Returns the entries of a bucket whose keys are in `names`. */
 async function mapOf(reader: Reader, bucket: string, names: readonly string[]): Promise<Meta> {
   const map = new Map<string, Uint8Array>()
   for await (const { key, value } of reader.entries(bucket)) {
@@ -75,13 +75,10 @@ async function mapOf(reader: Reader, bucket: string, names: readonly string[]): 
   return map
 }
 
-/**
- * Reads which state a file holds. A pass over the keys' revisions finds the newest one. Throws
- * SnapshotError and FormatError.
- */
+/** Reads a file's revision, compaction revision and flags. Throws SnapshotError or FormatError. */
 export async function readState(reader: Reader, options: RestoreOptions): Promise<RestoredState> {
   if (!reader.buckets.includes('key') || !reader.buckets.includes('meta'))
-    throw new SnapshotError('it has no keys')
+    throw new SnapshotError('the key or meta bucket is missing')
   const meta = await mapOf(reader, 'meta', [
     'storageVersion',
     'scheduledCompactRev',
@@ -95,8 +92,8 @@ export async function readState(reader: Reader, options: RestoreOptions): Promis
   const compactedThere = higher(scheduled, finished)
   const newest = await reader.last('key')
   const main = newest === null ? 1 : versionOf(newest).main
-  // The newest revision may have been a delete that compaction removed: then etcd uses the mark of
-  // compaction.
+  // Compaction may have removed the latest revision if it was a delete. etcd then uses the
+  // compaction revision.
   const newestRevision = checkRevision(Math.max(1, main, compactedThere) + options.bump)
   const compacted = options.bump > 0 ? newestRevision : compactedThere
   const alarms: member.member.IAlarm[] = []
@@ -125,8 +122,8 @@ export async function readState(reader: Reader, options: RestoreOptions): Promis
 }
 
 /**
- * The whole state, in chunks. The last chunk makes the state visible, so it goes with the call that
- * makes the cluster.
+ * Yields the whole state in chunks. The last chunk makes the state visible, so it is sent with the
+ * call that creates the cluster.
  */
 export async function* chunksOf(
   reader: Reader,
@@ -138,11 +135,11 @@ export async function* chunksOf(
   for await (const page of reader.pages('key')) {
     for (const entry of page) {
       const version = versionOf(entry)
-      // The cluster would give its revision, or its place in one, to another change.
+      // Otherwise the cluster would assign the same revision and sub revision to another change.
       const isTwice = version.main === before?.main && version.sub === before.sub
       if (isTwice || version.main > state.revision)
         throw new SnapshotError(
-          `change ${version.sub} of revision ${version.main} out of its place`,
+          `revision ${version.main}, sub revision ${version.sub} is duplicated or out of order`,
         )
       before = version
       chunks.version(version)
@@ -176,7 +173,7 @@ export async function* chunksOf(
   yield { data: chunks.encode(true), last: true }
 }
 
-/** Guards the chunk that is being filled, and the row of history in it. */
+/** Builds snapshot chunks and the history rows in them. */
 class Chunks {
   readonly #state: RestoredState
   readonly #options: RestoreOptions
@@ -187,7 +184,7 @@ class Chunks {
   #count = 0
   #bytes = 0
   readonly #writer = new RecordWriter()
-  /** The revision of the last version that was written. */
+  /** The revision of the last version added. */
   #last: Revision | null = null
 
   constructor(state: RestoredState, options: RestoreOptions) {
@@ -200,9 +197,9 @@ class Chunks {
   }
 
   version(v: KeptVersion): void {
-    // The mark of an earlier bump: it has no key, so nobody could ever remove it.
+    // Skip the marker of an earlier revision bump. It has no key, so it could never be removed.
     if (v.key.length === 0) return
-    // The store that takes the rows links the versions of a key.
+    // The importing store links the versions of each key.
     this.#writer.add({ ...v, rev: v.main }, NO_LINKS)
     this.#last = v.main
     this.#count++
@@ -216,7 +213,7 @@ class Chunks {
     this.#last = null
   }
 
-  /** A row without versions, which has the applied index. */
+  /** Ends the history with a row that has no versions and records the applied index. */
   endOfKeys(): void {
     this.#row()
     const { revision } = this.#state
