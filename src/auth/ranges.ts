@@ -26,7 +26,7 @@ function isOpenEnded(rangeEnd: Uint8Array): boolean {
 }
 
 /** Returns the exclusive end of the range that starts at `key`, or null if it is unbounded. */
-function endOf(key: Uint8Array, rangeEnd: Uint8Array): Uint8Array | null {
+function intervalEnd(key: Uint8Array, rangeEnd: Uint8Array): Uint8Array | null {
   if (isOpenEnded(rangeEnd)) return null
   return rangeEnd.length > 0 ? rangeEnd : successor(key)
 }
@@ -39,7 +39,7 @@ export function isValidPermissionRange(key: Uint8Array, rangeEnd: Uint8Array): b
 
 function merge(permissions: readonly Permission[]): Intervals {
   const granted = permissions.map(
-    (p): Interval => ({ begin: p.key, end: endOf(p.key, p.rangeEnd) }),
+    (p): Interval => ({ begin: p.key, end: intervalEnd(p.key, p.rangeEnd) }),
   )
   const sorted = granted.toSorted((a, b) => compareBytes(a.begin, b.begin))
   const merged: { begin: Uint8Array; end: Uint8Array | null }[] = []
@@ -53,18 +53,18 @@ function merge(permissions: readonly Permission[]): Intervals {
 }
 
 export function mergePermissions(permissions: readonly Permission[]): MergedPermissions {
-  const of = (type: number): Intervals =>
+  const mergeType = (type: number): Intervals =>
     merge(permissions.filter((p) => p.type === type || p.type === PermissionType.ReadWrite))
-  return { read: of(PermissionType.Read), write: of(PermissionType.Write) }
+  return { read: mergeType(PermissionType.Read), write: mergeType(PermissionType.Write) }
 }
 
 /** Reports whether a single interval contains the whole range. */
 export function contains(intervals: Intervals, key: Uint8Array, rangeEnd: Uint8Array): boolean {
-  const end = endOf(key, rangeEnd)
+  const end = intervalEnd(key, rangeEnd)
   if (end !== null && compareBytes(end, key) < 0) {
     // The range is inverted. In etcd, the result then depends on the shape of the interval tree.
     intervals.tree ??= new IntervalTree(intervals.granted)
-    return intervals.tree.finds(key, end)
+    return intervals.tree.matchesInverted(key, end)
   }
   const found = intervalAt(intervals, key)
   if (found === null) return false

@@ -53,6 +53,6 @@ const ERRORS: ReadonlyMap<number, () => EtcdError> = new Map<number, () => EtcdE
 ])
 
 /** Returns the error for an auth result code, or null for `Ok` and for non-auth codes. */
-export function authErrorOf(result: number): EtcdError | null {
+export function authResultToError(result: number): EtcdError | null {
   return ERRORS.get(result)?.() ?? null
 }

@@ -10,12 +10,12 @@ import { type AuthRevision, authRevision, type LogIndex, logIndex } from '../typ
 import type { Permission, User } from './types.ts'
 
 const wire = quorate.storage
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const encoder = new TextEncoder()
 const FORMAT = 1
 
 /** Row kinds. These numbers are stored, so never change them. */
-export const Kind = {
+export const AuthRowKind = {
   /** A single row with an empty key. */
   State: 0,
   /** Keyed by name. */
@@ -53,10 +53,10 @@ export interface Token {
   readonly expires: number
 }
 
-function checkFormat(what: string, format: number): void {
+function checkFormat(subject: string, format: number): void {
   if (format > FORMAT)
     throw new Error(
-      `${what} was written by a newer version: format ${format}, this version supports up to ${FORMAT}`,
+      `${subject} was written by a newer version: format ${format}, this version supports up to ${FORMAT}`,
     )
 }
 
@@ -78,14 +78,14 @@ function remove(sql: Sql, kind: number, key: Uint8Array): void {
 }
 
 export function readState(sql: Sql): AuthState {
-  return stateOf(read(sql, Kind.State, NOTHING))
+  return decodeAuthState(read(sql, AuthRowKind.State, EMPTY))
 }
 
 /**
  * Decodes the auth state row. If there is none, returns etcd's initial state: revision 1 with auth
  * disabled.
  */
-export function stateOf(data: Uint8Array | null): AuthState {
+export function decodeAuthState(data: Uint8Array | null): AuthState {
   if (data === null) return { enabled: false, revision: authRevision(1), enabledAt: logIndex(0) }
   const m = wire.AuthState.decode(data)
   checkFormat('the auth state', m.format)
@@ -97,19 +97,19 @@ export function stateOf(data: Uint8Array | null): AuthState {
 }
 
 export function writeState(sql: Sql, state: AuthState): void {
-  put(sql, rowOfState(state))
+  put(sql, encodeAuthStateRow(state))
 }
 
-export function rowOfState(state: AuthState): AuthRow {
+export function encodeAuthStateRow(state: AuthState): AuthRow {
   return {
-    kind: Kind.State,
-    key: NOTHING,
+    kind: AuthRowKind.State,
+    key: EMPTY,
     data: wire.AuthState.encode({ format: FORMAT, ...state }).finish(),
   }
 }
 
 /** Decodes a user row. */
-export function userOf(name: string, data: Uint8Array): User {
+export function decodeUser(name: string, data: Uint8Array): User {
   const m = wire.AuthUser.decode(data)
   checkFormat('a user', m.format)
   return {
@@ -122,15 +122,15 @@ export function userOf(name: string, data: Uint8Array): User {
 }
 
 export function readUser(sql: Sql, name: string): User | null {
-  const data = read(sql, Kind.User, encoder.encode(name))
-  return data === null ? null : userOf(name, data)
+  const data = read(sql, AuthRowKind.User, encoder.encode(name))
+  return data === null ? null : decodeUser(name, data)
 }
 
 export function writeUser(sql: Sql, user: User): void {
-  put(sql, rowOfUser(user))
+  put(sql, encodeUserRow(user))
 }
 
-export function rowOfUser({ name, password, roles, noPassword, since }: User): AuthRow {
+export function encodeUserRow({ name, password, roles, noPassword, since }: User): AuthRow {
   const data = wire.AuthUser.encode({
     format: FORMAT,
     password,
@@ -138,56 +138,60 @@ export function rowOfUser({ name, password, roles, noPassword, since }: User): A
     noPassword,
     since,
   }).finish()
-  return { kind: Kind.User, key: encoder.encode(name), data }
+  return { kind: AuthRowKind.User, key: encoder.encode(name), data }
 }
 
 export function removeUser(sql: Sql, name: string): void {
-  remove(sql, Kind.User, encoder.encode(name))
+  remove(sql, AuthRowKind.User, encoder.encode(name))
 }
 
 /** Yields all users lazily, sorted bytewise by name. */
 export function* listUsers(sql: Sql): Generator<User, void> {
   const text = 'SELECT key, data FROM auth WHERE kind = +? ORDER BY key'
-  for (const row of sql.query(text, Kind.User)) yield userOf(textOf(blob(row[0])), blob(row[1]))
+  for (const row of sql.query(text, AuthRowKind.User))
+    yield decodeUser(textOf(blob(row[0])), blob(row[1]))
 }
 
 /** Returns a role's permissions in etcd's order, or null if the role does not exist. */
 export function readRole(sql: Sql, name: string): Permission[] | null {
-  const data = read(sql, Kind.Role, encoder.encode(name))
-  return data === null ? null : roleOf(data)
+  const data = read(sql, AuthRowKind.Role, encoder.encode(name))
+  return data === null ? null : decodeRole(data)
 }
 
 /** Decodes a role row. */
-export function roleOf(data: Uint8Array): Permission[] {
+export function decodeRole(data: Uint8Array): Permission[] {
   const m = wire.AuthRole.decode(data)
   checkFormat('a role', m.format)
   return m.permissions.map((p) => ({
     type: p.type ?? 0,
-    key: p.key ?? NOTHING,
-    rangeEnd: p.rangeEnd ?? NOTHING,
+    key: p.key ?? EMPTY,
+    rangeEnd: p.rangeEnd ?? EMPTY,
   }))
 }
 
 export function writeRole(sql: Sql, name: string, permissions: readonly Permission[]): void {
-  put(sql, rowOfRole(name, permissions))
+  put(sql, encodeRoleRow(name, permissions))
 }
 
-export function rowOfRole(name: string, permissions: readonly Permission[]): AuthRow {
+export function encodeRoleRow(name: string, permissions: readonly Permission[]): AuthRow {
   const data = wire.AuthRole.encode({
     format: FORMAT,
     permissions: permissions.map((p) => ({ ...p })),
   }).finish()
-  return { kind: Kind.Role, key: encoder.encode(name), data }
+  return { kind: AuthRowKind.Role, key: encoder.encode(name), data }
 }
 
 export function removeRole(sql: Sql, name: string): void {
-  remove(sql, Kind.Role, encoder.encode(name))
+  remove(sql, AuthRowKind.Role, encoder.encode(name))
 }
 
 /** Returns the names of all roles, sorted bytewise. */
 export function listRoles(sql: Sql): string[] {
   const names: string[] = []
-  for (const row of sql.query('SELECT key FROM auth WHERE kind = +? ORDER BY key', Kind.Role)) {
+  for (const row of sql.query(
+    'SELECT key FROM auth WHERE kind = +? ORDER BY key',
+    AuthRowKind.Role,
+  )) {
     names.push(textOf(blob(row[0])))
   }
   return names
@@ -203,7 +207,7 @@ function numberKey(...numbers: readonly number[]): Uint8Array {
 }
 
 export function readToken(sql: Sql, index: LogIndex): Token | null {
-  const data = read(sql, Kind.Token, numberKey(index))
+  const data = read(sql, AuthRowKind.Token, numberKey(index))
   if (data === null) return null
   const m = wire.AuthToken.decode(data)
   checkFormat('a token', m.format)
@@ -211,20 +215,20 @@ export function readToken(sql: Sql, index: LogIndex): Token | null {
 }
 
 /** Writes a token. `previous` is the token that it replaces, if any. */
-export function writeToken(sql: Sql, index: LogIndex, token: Token, before: Token | null): void {
-  if (before !== null) remove(sql, Kind.Expiry, numberKey(before.expires, index))
+export function writeToken(sql: Sql, index: LogIndex, token: Token, previous: Token | null): void {
+  if (previous !== null) remove(sql, AuthRowKind.Expiry, numberKey(previous.expires, index))
   write(
     sql,
-    Kind.Token,
+    AuthRowKind.Token,
     numberKey(index),
     wire.AuthToken.encode({ format: FORMAT, ...token }).finish(),
   )
-  write(sql, Kind.Expiry, numberKey(token.expires, index), NOTHING)
+  write(sql, AuthRowKind.Expiry, numberKey(token.expires, index), EMPTY)
 }
 
 export function countTokens(sql: Sql): number {
   return Number(
-    firstRow(sql.query('SELECT count(*) FROM auth WHERE kind = +?', Kind.Token))?.[0] ?? 0,
+    firstRow(sql.query('SELECT count(*) FROM auth WHERE kind = +?', AuthRowKind.Token))?.[0] ?? 0,
   )
 }
 
@@ -232,10 +236,10 @@ export function countTokens(sql: Sql): number {
  * Removes up to `limit` tokens that expire before `time`, earliest first. Returns the number
  * removed.
  */
-export function removeTokens(sql: Sql, time: number, limit: number): number {
+export function removeExpiredTokens(sql: Sql, time: number, limit: number): number {
   const rows = sql.query(
     'SELECT key FROM auth WHERE kind = +? AND key < +? ORDER BY key LIMIT +?',
-    Kind.Expiry,
+    AuthRowKind.Expiry,
     numberKey(time, 0),
     limit,
   )
@@ -249,9 +253,9 @@ export function removeTokens(sql: Sql, time: number, limit: number): number {
  * in repeatedly therefore loses their own tokens before anyone else does. Scans all tokens and
  * returns the number evicted.
  */
-export function removeTokensOfMost(sql: Sql, limit: number): number {
+export function evictTokens(sql: Sql, limit: number): number {
   const tokens: { readonly user: string; readonly key: Uint8Array; newer: number }[] = []
-  for (const row of sql.query('SELECT key, data FROM auth WHERE kind = +?', Kind.Token)) {
+  for (const row of sql.query('SELECT key, data FROM auth WHERE kind = +?', AuthRowKind.Token)) {
     const { user, expires } = wire.AuthToken.decode(blob(row[1]))
     tokens.push({ user, key: concat([numberKey(toNumber(expires)), blob(row[0])]), newer: 0 })
   }
@@ -263,24 +267,24 @@ export function removeTokensOfMost(sql: Sql, limit: number): number {
     seen.set(token.user, token.newer + 1)
   }
   tokens.sort((a, b) => b.newer - a.newer || compareBytes(a.key, b.key))
-  const gone = tokens.slice(0, limit)
-  for (const { key } of gone) removeToken(sql, key)
-  return gone.length
+  const evicted = tokens.slice(0, limit)
+  for (const { key } of evicted) removeToken(sql, key)
+  return evicted.length
 }
 
 /** Removes a token, given the key of its row in the expiry index. */
 function removeToken(sql: Sql, key: Uint8Array): void {
-  remove(sql, Kind.Expiry, key)
-  remove(sql, Kind.Token, key.slice(8))
+  remove(sql, AuthRowKind.Expiry, key)
+  remove(sql, AuthRowKind.Token, key.slice(8))
 }
 
 /** Reports whether the row holds long-lived auth data, as opposed to a token. */
-export function isLasting({ kind }: AuthRow): boolean {
-  return kind !== Kind.Token && kind !== Kind.Expiry
+export function isPermanentRow({ kind }: AuthRow): boolean {
+  return kind !== AuthRowKind.Token && kind !== AuthRowKind.Expiry
 }
 
 /** Returns all auth rows, for a snapshot. */
-export function readRows(sql: Sql): AuthRow[] {
+export function readAuthRows(sql: Sql): AuthRow[] {
   const rows: AuthRow[] = []
   for (const row of sql.query('SELECT kind, key, data FROM auth ORDER BY kind, key')) {
     rows.push({ kind: Number(row[0]), key: blob(row[1]), data: blob(row[2]) })
@@ -301,7 +305,7 @@ export function stageAuth(sql: Sql, row: AuthRow): void {
  * Replaces the auth rows with the staged rows and clears the staging table. Only rows that differ
  * are written.
  */
-export function showStagedAuth(sql: Sql): void {
+export function commitStagedAuth(sql: Sql): void {
   sql.run('DELETE FROM auth WHERE (kind, key) NOT IN (SELECT kind, key FROM auth_stage)')
   sql.run(
     `INSERT OR REPLACE INTO auth(kind, key, data) SELECT kind, key, data FROM auth_stage AS s

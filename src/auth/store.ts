@@ -14,6 +14,8 @@ import { AuthResult } from './results.ts'
 import {
   type AuthRow,
   type AuthState,
+  encodeRoleRow,
+  encodeUserRow,
   listRoles,
   listUsers,
   readRole,
@@ -21,34 +23,32 @@ import {
   readUser,
   removeRole,
   removeUser,
-  rowOfRole,
-  rowOfUser,
   writeRole,
   writeState,
   writeUser,
 } from './rows.ts'
-import { Tokens } from './tokens.ts'
+import { TokenStore } from './tokens.ts'
 import {
   type AuthOp,
   type Permission,
   PermissionType,
   type Principal,
-  type TokenUse,
   type User,
+  type ValidToken,
 } from './types.ts'
 
 /** The name of etcd's superuser and of its role. */
 export const ROOT = 'root'
-const NOTHING = new Uint8Array(0)
-const EVERYTHING: Permission = {
+const EMPTY = new Uint8Array(0)
+const ALL_KEYS: Permission = {
   type: PermissionType.ReadWrite,
-  key: NOTHING,
+  key: EMPTY,
   rangeEnd: new Uint8Array(1),
 }
 const encoder = new TextEncoder()
 
 /** A cached user. The merged permissions of its roles are computed on first use. */
-interface Known {
+interface CachedUser {
   readonly user: User
   permissions: MergedPermissions | null
 }
@@ -61,19 +61,19 @@ interface Known {
 export class Auth {
   readonly #sql: Sql
   #state: AuthState
-  readonly #known = new Map<string, Known>()
-  readonly #tokens: Tokens
+  readonly #cache = new Map<string, CachedUser>()
+  readonly #tokens: TokenStore
 
   constructor(sql: Sql) {
     this.#sql = sql
     this.#state = readState(sql)
-    this.#tokens = new Tokens(sql, (index, user) => this.#mayHaveToken(index, user))
+    this.#tokens = new TokenStore(sql, (index, user) => this.#isTokenValid(index, user))
   }
 
   /** Discards cached state after the rows have been replaced. */
   reload(): void {
     this.#state = readState(this.#sql)
-    this.#known.clear()
+    this.#cache.clear()
     this.#tokens.reload()
   }
 
@@ -94,7 +94,7 @@ export class Auth {
 
   /** The number of cached users. */
   get cached(): number {
-    return this.#known.size
+    return this.#cache.size
   }
 
   /** Returns the names of all users. */
@@ -105,7 +105,7 @@ export class Auth {
   /** Returns a role's permissions, or null if the role does not exist. */
   role(name: string): readonly Permission[] | null {
     const permissions = readRole(this.#sql, name)
-    return name === ROOT && permissions !== null ? [EVERYTHING] : permissions
+    return name === ROOT && permissions !== null ? [ALL_KEYS] : permissions
   }
 
   /** Returns the names of all roles. */
@@ -114,20 +114,20 @@ export class Auth {
   }
 
   /** Checks that the principal may read or write every key in a range (etcd's isOpPermitted). */
-  permitted(
-    who: Principal,
+  checkRange(
+    principal: Principal,
     key: Uint8Array,
     rangeEnd: Uint8Array,
     type: 'read' | 'write',
   ): AuthResult {
     if (!this.enabled) return AuthResult.Ok
-    if (who.revision === 0) return AuthResult.UserEmpty
-    if (who.revision < this.revision) return AuthResult.OldRevision
-    const known = this.#find(who.user)
-    if (known === null) return AuthResult.PermissionDenied
-    if (known.user.roles.includes(ROOT)) return AuthResult.Ok
-    known.permissions ??= this.#merge(known.user)
-    return contains(known.permissions[type], key, rangeEnd)
+    if (principal.revision === 0) return AuthResult.UserEmpty
+    if (principal.revision < this.revision) return AuthResult.OldRevision
+    const cachedUser = this.#find(principal.user)
+    if (cachedUser === null) return AuthResult.PermissionDenied
+    if (cachedUser.user.roles.includes(ROOT)) return AuthResult.Ok
+    cachedUser.permissions ??= this.#merge(cachedUser.user)
+    return contains(cachedUser.permissions[type], key, rangeEnd)
       ? AuthResult.Ok
       : AuthResult.PermissionDenied
   }
@@ -136,18 +136,18 @@ export class Auth {
    * Like `checkRange`, for a set of keys. `next` returns the first key of the set at or after
    * `from`, or null if there is none. The cost depends on the number of permissions, not of keys.
    */
-  permittedKeys(
-    who: Principal,
+  checkKeys(
+    principal: Principal,
     next: (from: Uint8Array) => Uint8Array | null,
     type: 'read' | 'write',
   ): AuthResult {
-    let from: Uint8Array | null = NOTHING
+    let from: Uint8Array | null = EMPTY
     while (from !== null) {
       const key = next(from)
       if (key === null) break
-      const result = this.permitted(who, key, NOTHING, type)
+      const result = this.checkRange(principal, key, EMPTY, type)
       if (result !== AuthResult.Ok) return result
-      const permissions = this.#find(who.user)?.permissions
+      const permissions = this.#find(principal.user)?.permissions
       from = permissions ? (intervalAt(permissions[type], key)?.end ?? null) : null
     }
     return AuthResult.Ok
@@ -157,10 +157,10 @@ export class Auth {
    * Checks that the principal has the root role. Like etcd's IsAdminPermitted, it ignores the auth
    * revision.
    */
-  admin(who: Principal): AuthResult {
+  checkAdmin(principal: Principal): AuthResult {
     if (!this.enabled) return AuthResult.Ok
-    if (who.user === '') return AuthResult.UserEmpty
-    const user = this.user(who.user)
+    if (principal.user === '') return AuthResult.UserEmpty
+    const user = this.user(principal.user)
     if (user === null) return AuthResult.UserNotFound
     return user.roles.includes(ROOT) ? AuthResult.Ok : AuthResult.PermissionDenied
   }
@@ -170,22 +170,22 @@ export class Auth {
   }
 
   /** Returns the user and expiry of a token `<secret>.<log index>`, or null if it is invalid. */
-  token(text: string, now: number): TokenUse | null {
+  token(text: string, now: number): ValidToken | null {
     return this.#tokens.find(text, now)
   }
 
   /**
    * Returns the token that the entry at `index` issued to `user`, or null if it no longer exists.
    */
-  tokenMadeAt(index: LogIndex, user: string): string | null {
-    return this.#tokens.madeAt(index, user)
+  tokenIssuedAt(index: LogIndex, user: string): string | null {
+    return this.#tokens.issuedAt(index, user)
   }
 
   /**
    * Reports whether a token issued at `index` is still valid for the user. Recreating the user or
    * changing the password invalidates that user's tokens. Disabling auth invalidates all tokens.
    */
-  #mayHaveToken(index: LogIndex, name: string): boolean {
+  #isTokenValid(index: LogIndex, name: string): boolean {
     const user = this.enabled && index > this.#state.enabledAt ? this.user(name) : null
     return user !== null && index > user.since
   }
@@ -199,7 +199,11 @@ export class Auth {
         return this.#enable(index)
       case 'disable':
         if (this.enabled)
-          this.#set({ enabled: false, revision: following(this.revision), enabledAt: logIndex(0) })
+          this.#setState({
+            enabled: false,
+            revision: following(this.revision),
+            enabledAt: logIndex(0),
+          })
         return AuthResult.Ok
       case 'authenticate':
         return this.#authenticate(op, index)
@@ -235,7 +239,7 @@ export class Auth {
     const root = this.user(ROOT)
     if (root === null) return AuthResult.RootUserNotExist
     if (!root.roles.includes(ROOT)) return AuthResult.RootRoleNotExist
-    this.#set({ enabled: true, revision: this.revision, enabledAt: index })
+    this.#setState({ enabled: true, revision: this.revision, enabledAt: index })
     return AuthResult.Ok
   }
 
@@ -247,7 +251,7 @@ export class Auth {
     ])
     writeUser(this.#sql, { name: ROOT, password, roles, noPassword: false, since: index })
     if (readRole(this.#sql, ROOT) === null) writeRole(this.#sql, ROOT, [])
-    this.#set({ enabled: true, revision: following(this.revision), enabledAt: index })
+    this.#setState({ enabled: true, revision: following(this.revision), enabledAt: index })
     return AuthResult.Ok
   }
 
@@ -256,7 +260,7 @@ export class Auth {
     if (op.checked !== this.revision) return AuthResult.StaleCheck
     const user = this.user(op.name)
     if (user === null || user.noPassword) return AuthResult.AuthFailed
-    this.#tokens.make(op, index)
+    this.#tokens.issue(op, index)
     return AuthResult.Ok
   }
 
@@ -264,7 +268,7 @@ export class Auth {
     if (op.name === '') return AuthResult.UserEmpty
     if (this.user(op.name) !== null) return AuthResult.UserExists
     if (!op.noPassword && op.password === null) return AuthResult.NoPasswordUser
-    const password = op.noPassword ? NOTHING : (op.password ?? NOTHING)
+    const password = op.noPassword ? EMPTY : (op.password ?? EMPTY)
     writeUser(this.#sql, {
       name: op.name,
       password,
@@ -272,23 +276,23 @@ export class Auth {
       noPassword: op.noPassword,
       since: index,
     })
-    return this.#changed()
+    return this.#bumpRevision()
   }
 
   #userDelete(name: string): AuthResult {
     if (this.enabled && name === ROOT) return AuthResult.InvalidManagement
     if (this.user(name) === null) return AuthResult.UserNotFound
     removeUser(this.#sql, name)
-    return this.#changed()
+    return this.#bumpRevision()
   }
 
   #userChangePassword(op: AuthOp & { kind: 'userChangePassword' }, index: LogIndex): AuthResult {
     const user = this.user(op.name)
     if (user === null) return AuthResult.UserNotFound
     if (!user.noPassword && op.password === null) return AuthResult.NoPasswordUser
-    const password = user.noPassword ? NOTHING : (op.password ?? NOTHING)
+    const password = user.noPassword ? EMPTY : (op.password ?? EMPTY)
     writeUser(this.#sql, { ...user, password, since: index })
-    return this.#changed()
+    return this.#bumpRevision()
   }
 
   #userGrantRole({ name, role }: AuthOp & { kind: 'userGrantRole' }): AuthResult {
@@ -297,9 +301,9 @@ export class Auth {
     if (role !== ROOT && readRole(this.#sql, role) === null) return AuthResult.RoleNotFound
     if (user.roles.includes(role)) return AuthResult.Ok
     const granted = { ...user, roles: sortedNames([...user.roles, role]) }
-    if (!fits(rowOfUser(granted))) return AuthResult.TooLarge
+    if (!fitsInRow(encodeUserRow(granted))) return AuthResult.TooLarge
     writeUser(this.#sql, granted)
-    return this.#changed()
+    return this.#bumpRevision()
   }
 
   #userRevokeRole(name: string, role: string): AuthResult {
@@ -308,14 +312,14 @@ export class Auth {
     if (user === null) return AuthResult.UserNotFound
     if (!user.roles.includes(role)) return AuthResult.RoleNotGranted
     writeUser(this.#sql, { ...user, roles: user.roles.filter((r) => r !== role) })
-    return this.#changed()
+    return this.#bumpRevision()
   }
 
   #roleAdd(role: string): AuthResult {
     if (role === '') return AuthResult.RoleEmpty
     if (readRole(this.#sql, role) !== null) return AuthResult.RoleExists
     writeRole(this.#sql, role, [])
-    return this.#changed()
+    return this.#bumpRevision()
   }
 
   #roleDelete(role: string): AuthResult {
@@ -326,9 +330,9 @@ export class Auth {
     for (const user of listUsers(this.#sql)) if (user.roles.includes(role)) names.push(user.name)
     for (const name of names) {
       const user = readUser(this.#sql, name) ?? failInvariant('a listed user does not exist')
-      writeUser(this.#sql, { ...user, roles: user.roles.filter((one) => one !== role) })
+      writeUser(this.#sql, { ...user, roles: user.roles.filter((other) => other !== role) })
     }
-    return this.#changed()
+    return this.#bumpRevision()
   }
 
   #roleGrantPermission({ role, permission }: AuthOp & { kind: 'roleGrantPermission' }): AuthResult {
@@ -339,42 +343,42 @@ export class Auth {
     if (permissions === null) return AuthResult.RoleNotFound
     // As in etcd, if several ranges start at the key, only the first is compared.
     const at = permissions.findIndex((p) => compareBytes(p.key, permission.key) >= 0)
-    const there = permissions[at]
+    const existing = permissions[at]
     if (
-      there !== undefined &&
-      equalBytes(there.key, permission.key) &&
-      equalBytes(there.rangeEnd, permission.rangeEnd)
+      existing !== undefined &&
+      equalBytes(existing.key, permission.key) &&
+      equalBytes(existing.rangeEnd, permission.rangeEnd)
     ) {
       permissions[at] = permission
     } else {
       permissions.push(permission)
       permissions.sort((a, b) => compareBytes(a.key, b.key))
     }
-    if (!fits(rowOfRole(role, permissions))) return AuthResult.TooLarge
+    if (!fitsInRow(encodeRoleRow(role, permissions))) return AuthResult.TooLarge
     writeRole(this.#sql, role, permissions)
-    return this.#changed()
+    return this.#bumpRevision()
   }
 
   #roleRevokePermission(role: string, key: Uint8Array, rangeEnd: Uint8Array): AuthResult {
     const permissions = readRole(this.#sql, role)
     if (permissions === null) return AuthResult.RoleNotFound
-    const left = permissions.filter(
+    const remaining = permissions.filter(
       (p) => !equalBytes(p.key, key) || !equalBytes(p.rangeEnd, rangeEnd),
     )
-    if (left.length === permissions.length) return AuthResult.PermissionNotGranted
-    writeRole(this.#sql, role, left)
-    return this.#changed()
+    if (remaining.length === permissions.length) return AuthResult.PermissionNotGranted
+    writeRole(this.#sql, role, remaining)
+    return this.#bumpRevision()
   }
 
-  #changed(): AuthResult {
-    this.#set({ ...this.#state, revision: following(this.revision) })
+  #bumpRevision(): AuthResult {
+    this.#setState({ ...this.#state, revision: following(this.revision) })
     return AuthResult.Ok
   }
 
-  #set(state: AuthState): void {
+  #setState(state: AuthState): void {
     this.#state = state
     writeState(this.#sql, state)
-    this.#known.clear()
+    this.#cache.clear()
   }
 
   // ---- user cache ----
@@ -383,15 +387,15 @@ export class Auth {
    * Returns the user with this name, or null. Misses are not cached, because unauthenticated
    * clients can send arbitrary names.
    */
-  #find(name: string): Known | null {
-    const known = this.#known.get(name)
-    if (known !== undefined) return known
+  #find(name: string): CachedUser | null {
+    const cachedUser = this.#cache.get(name)
+    if (cachedUser !== undefined) return cachedUser
     const user = readUser(this.#sql, name)
     if (user === null) return null
-    if (this.#known.size >= AUTH_CACHED_USERS) this.#known.clear()
-    const made = { user, permissions: null }
-    this.#known.set(name, made)
-    return made
+    if (this.#cache.size >= AUTH_CACHED_USERS) this.#cache.clear()
+    const entry = { user, permissions: null }
+    this.#cache.set(name, entry)
+    return entry
   }
 
   #merge(user: User): MergedPermissions {
@@ -399,7 +403,7 @@ export class Auth {
   }
 }
 
-function fits({ key, data }: AuthRow): boolean {
+function fitsInRow({ key, data }: AuthRow): boolean {
   return key.length + data.length <= AUTH_ROW_BYTES
 }
 

@@ -5,11 +5,11 @@
 import { MAX_TOKENS, TOKEN_SKEW_MS, TOKENS_SWEPT } from '../limits.ts'
 import type { Sql } from '../ports.ts'
 import { type LogIndex, logIndex } from '../types.ts'
-import { countTokens, readToken, removeTokens, removeTokensOfMost, writeToken } from './rows.ts'
-import type { AuthOp, TokenUse } from './types.ts'
+import { countTokens, evictTokens, readToken, removeExpiredTokens, writeToken } from './rows.ts'
+import type { AuthOp, ValidToken } from './types.ts'
 
 /** Stores simple tokens, limits their number and removes expired ones. */
-export class Tokens {
+export class TokenStore {
   readonly #sql: Sql
   readonly #isValidFor: (index: LogIndex, user: string) => boolean
   /** Null until the tokens are first counted. */
@@ -27,12 +27,12 @@ export class Tokens {
   }
 
   /** Returns the user and expiry of a token, or null if it is invalid. */
-  find(text: string, now: number): TokenUse | null {
-    const index = indexOfToken(text)
+  find(text: string, now: number): ValidToken | null {
+    const index = parseTokenIndex(text)
     const token = index === null ? null : readToken(this.#sql, index)
     if (index === null || token === null) return null
     if (!this.#isValidFor(index, token.user) || now >= token.expires) return null
-    return sameText(text.slice(0, text.indexOf('.')), token.secret)
+    return timingSafeEqual(text.slice(0, text.indexOf('.')), token.secret)
       ? { user: token.user, index, expires: token.expires }
       : null
   }
@@ -40,12 +40,12 @@ export class Tokens {
   /**
    * Returns the token that the entry at `index` issued to `user`, or null if it no longer exists.
    */
-  madeAt(index: LogIndex, user: string): string | null {
+  issuedAt(index: LogIndex, user: string): string | null {
     const token = readToken(this.#sql, index)
     return token === null || token.user !== user ? null : `${token.secret}.${index}`
   }
 
-  make(op: AuthOp & { kind: 'authenticate' }, index: LogIndex): void {
+  issue(op: AuthOp & { kind: 'authenticate' }, index: LogIndex): void {
     this.#sweep(op.now)
     writeToken(this.#sql, index, { user: op.name, secret: op.secret, expires: op.expires }, null)
     if (this.#count !== null) this.#count++
@@ -69,21 +69,21 @@ export class Tokens {
    */
   #sweep(now: number): void {
     this.#count ??= countTokens(this.#sql)
-    this.#count -= removeTokens(this.#sql, Math.max(0, now - TOKEN_SKEW_MS), TOKENS_SWEPT)
-    if (this.#count >= MAX_TOKENS) this.#count -= removeTokensOfMost(this.#sql, TOKENS_SWEPT)
+    this.#count -= removeExpiredTokens(this.#sql, Math.max(0, now - TOKEN_SKEW_MS), TOKENS_SWEPT)
+    if (this.#count >= MAX_TOKENS) this.#count -= evictTokens(this.#sql, TOKENS_SWEPT)
   }
 }
 
 /** Returns the log index in a token, or null if the token is malformed. */
-export function indexOfToken(text: string): LogIndex | null {
+export function parseTokenIndex(text: string): LogIndex | null {
   const digits = /^[^.]*\.(\d{1,16})$/.exec(text)?.[1]
   const index = digits === undefined ? Number.NaN : Number(digits)
   return Number.isSafeInteger(index) ? logIndex(index) : null
 }
 
 /** Compares two strings without leaking the position of a mismatch through timing. */
-function sameText(a: string, b: string): boolean {
-  let differ = a.length ^ b.length
-  for (let i = 0; i < b.length; i++) differ |= a.charCodeAt(i) ^ b.charCodeAt(i)
-  return differ === 0
+function timingSafeEqual(a: string, b: string): boolean {
+  let diff = a.length ^ b.length
+  for (let i = 0; i < b.length; i++) diff |= a.charCodeAt(i) ^ b.charCodeAt(i)
+  return diff === 0
 }

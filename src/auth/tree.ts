@@ -33,18 +33,18 @@ export class IntervalTree {
 
   constructor(intervals: readonly Interval[]) {
     for (const interval of intervals) this.#insert(interval)
-    measure(this.#root)
+    updateMax(this.#root)
   }
 
   #insert(interval: Interval): void {
     const node: Node = { interval, max: null, left: null, right: null, parent: null, red: true }
-    let below = this.#root
+    let current = this.#root
     let left = false
-    while (below !== null) {
-      node.parent = below
-      const { begin, end } = below.interval
+    while (current !== null) {
+      node.parent = current
+      const { begin, end } = current.interval
       left = (compareBytes(interval.begin, begin) || compareEnds(interval.end, end)) < 0
-      below = left ? below.left : below.right
+      current = left ? current.left : current.right
     }
     if (node.parent === null) this.#root = node
     else if (left) node.parent.left = node
@@ -56,15 +56,15 @@ export class IntervalTree {
     let node = inserted
     for (;;) {
       let parent = node.parent
-      const above = parent?.parent ?? null
-      if (parent === null || above === null || !parent.red) break
-      const onLeft = parent === above.left
-      const uncle = onLeft ? above.right : above.left
+      const grandparent = parent?.parent ?? null
+      if (parent === null || grandparent === null || !parent.red) break
+      const onLeft = parent === grandparent.left
+      const uncle = onLeft ? grandparent.right : grandparent.left
       if (uncle?.red) {
         uncle.red = false
         parent.red = false
-        above.red = true
-        node = above
+        grandparent.red = true
+        node = grandparent
         continue
       }
       if (node === (onLeft ? parent.right : parent.left)) {
@@ -74,8 +74,8 @@ export class IntervalTree {
         node = lower
       }
       parent.red = false
-      above.red = true
-      this.#rotate(above, !onLeft)
+      grandparent.red = true
+      this.#rotate(grandparent, !onLeft)
     }
     if (this.#root !== null) this.#root.red = false
   }
@@ -101,27 +101,27 @@ export class IntervalTree {
    * Reports whether etcd finds an interval that contains `begin` when it searches the inverted
    * range from `begin` to `end`.
    */
-  finds(begin: Uint8Array, end: Uint8Array): boolean {
-    const look = (node: Node | null): boolean => {
+  matchesInverted(begin: Uint8Array, end: Uint8Array): boolean {
+    const search = (node: Node | null): boolean => {
       if (node === null) return false
       const { interval } = node
-      if (compareBytes(begin, interval.begin) < 0) return look(node.left)
+      if (compareBytes(begin, interval.begin) < 0) return search(node.left)
       if (interval.end === null || compareBytes(begin, interval.end) < 0) return true
-      const on =
+      const descend =
         compareBytes(interval.begin, end) < 0 &&
         (node.max === null || compareBytes(node.max, begin) > 0)
-      return on && (look(node.left) || look(node.right))
+      return descend && (search(node.left) || search(node.right))
     }
-    return look(this.#root)
+    return search(this.#root)
   }
 }
 
-function measure(node: Node | null): Uint8Array | null {
+function updateMax(node: Node | null): Uint8Array | null {
   if (node === null) return new Uint8Array(0)
   node.max = node.interval.end
   for (const child of [node.left, node.right]) {
     if (child === null) continue
-    const max = measure(child)
+    const max = updateMax(child)
     if (compareEnds(max, node.max) > 0) node.max = max
   }
   return node.max

@@ -36,16 +36,16 @@ export interface Principal {
   readonly revision: AuthRevision
 }
 
-export const NOBODY: Principal = { user: '', revision: authRevision(0) }
+export const ANONYMOUS_PRINCIPAL: Principal = { user: '', revision: authRevision(0) }
 
 /**
  * The principal of a member's internal operations, such as revoking an expired lease. As in etcd,
  * these run as root. Root-only calls do not check the auth revision.
  */
-export const ITSELF: Principal = { user: 'root', revision: authRevision(1) }
+export const INTERNAL_PRINCIPAL: Principal = { user: 'root', revision: authRevision(1) }
 
 /** A token that passed validation. */
-export interface TokenUse {
+export interface ValidToken {
   readonly user: string
   /** The log index of the entry that issued the token. It identifies the token. */
   readonly index: LogIndex

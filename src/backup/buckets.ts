@@ -2,12 +2,12 @@
 
 import {
   type AuthRow,
-  Kind,
+  AuthRowKind,
+  decodeAuthState,
+  decodeRole,
+  decodeUser,
   type Permission,
-  roleOf,
-  stateOf,
   type User,
-  userOf,
 } from '../auth/index.ts'
 import { compareBytes, textOf } from '../base/bytes.ts'
 import type { MemberInfo, Membership } from '../cluster/membership.ts'
@@ -99,9 +99,10 @@ function entry(bucket: BucketName, key: string, value: Uint8Array | string): Buc
 /** Returns the bucket entry for a user or role row, or null for any other row. */
 export function authEntry({ kind, key, data }: AuthRow): BucketEntry | null {
   const name = textOf(key)
-  if (kind === Kind.User) return { bucket: 'authUsers', key, value: userValue(userOf(name, data)) }
-  return kind === Kind.Role
-    ? { bucket: 'authRoles', key, value: roleValue(name, roleOf(data)) }
+  if (kind === AuthRowKind.User)
+    return { bucket: 'authUsers', key, value: userValue(decodeUser(name, data)) }
+  return kind === AuthRowKind.Role
+    ? { bucket: 'authRoles', key, value: roleValue(name, decodeRole(data)) }
     : null
 }
 
@@ -155,7 +156,7 @@ function compareKeys(a: BucketEntry, b: BucketEntry): number {
 }
 
 function authState(row: AuthRow | null): BucketEntry[] {
-  const { enabled, revision } = stateOf(row?.data ?? null)
+  const { enabled, revision } = decodeAuthState(row?.data ?? null)
   return [
     entry('auth', 'authEnabled', new Uint8Array([enabled ? 1 : 0])),
     entry('auth', 'authRevision', uint64Bytes(BigInt(revision))),
@@ -175,19 +176,19 @@ function hexId(id: bigint): string {
 }
 
 /** Builds the JSON by hand, because JSON.stringify cannot write 64-bit IDs. */
-function memberJson({ id, peerURLs, learner, clientURLs, ...called }: MemberInfo): string {
-  const name = called.label ?? called.name
+function memberJson({ id, peerURLs, learner, clientURLs, ...info }: MemberInfo): string {
+  const name = info.label ?? info.name
   const { peers, ...rest } = {
     peers: peerURLs,
     ...(learner ? { isLearner: true } : {}),
     ...(name === '' ? {} : { name }),
     ...(clientURLs.length === 0 ? {} : { clientURLs }),
   }
-  const more = JSON.stringify(rest).slice(1, -1)
-  return `{"id":${id},"peerURLs":${JSON.stringify(peers)}${more === '' ? '' : `,${more}`}}`
+  const extra = JSON.stringify(rest).slice(1, -1)
+  return `{"id":${id},"peerURLs":${JSON.stringify(peers)}${extra === '' ? '' : `,${extra}`}}`
 }
 
 function confJson({ voters, learners }: ClusterState): string {
-  const more = learners.length === 0 ? '' : `"learners":[${learners.join(',')}],`
-  return `{"voters":[${voters.join(',')}],${more}"auto_leave":false}`
+  const extra = learners.length === 0 ? '' : `"learners":[${learners.join(',')}],`
+  return `{"voters":[${voters.join(',')}],${extra}"auto_leave":false}`
 }

@@ -2,7 +2,7 @@
  * Fills a bbolt database from backup chunks as they arrive. The first pass uses only sizes, and the
  * second pass uses the data.
  */
-import { type AuthRow, Kind } from '../auth/index.ts'
+import { type AuthRow, AuthRowKind } from '../auth/index.ts'
 import type { Database, Sized } from '../bbolt/index.ts'
 import { Errors } from '../errors.ts'
 import { leaseIdFromBytes } from '../lease/index.ts'
@@ -26,7 +26,7 @@ import {
 } from './buckets.ts'
 
 type Chunk = quorate.storage.BackupChunk
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** Adds a chunk's keys to etcd's `key` bucket. Each pass has its own implementation. */
 export type PutKeys<B extends Sized> = (database: Database<B>, chunk: Chunk) => void
@@ -42,17 +42,17 @@ export const putSizes: PutKeys<Sized> = (database, { sizes }) => {
 }
 
 export const putKeys: PutKeys<Uint8Array> = (database, { versions }) => {
-  for (const stretch of versions) {
-    const record = new RecordReader(stretch)
+  for (const run of versions) {
+    const record = new RecordReader(run)
     while (record.next()) {
       const { messageAt, messageBytes } = record
-      database.put(bucketKey(record), stretch.subarray(messageAt, messageAt + messageBytes))
+      database.put(bucketKey(record), run.subarray(messageAt, messageAt + messageBytes))
     }
   }
 }
 
 /** One pass of filling the database. */
-export class Filling<B extends Sized> {
+export class FillPass<B extends Sized> {
   readonly #database: Database<B>
   readonly #putKeys: PutKeys<B>
   #bucket = -1
@@ -65,17 +65,17 @@ export class Filling<B extends Sized> {
   }
 
   /** Adds the next encoded BackupChunk. Throws an EtcdError if it has a different format. */
-  take(piece: Uint8Array): void {
-    const chunk = quorate.storage.BackupChunk.decode(piece)
+  add(data: Uint8Array): void {
+    const chunk = quorate.storage.BackupChunk.decode(data)
     if (chunk.format !== BACKUP_FORMAT) throw Errors.versionMismatch()
     this.#putKeys(this.#database, chunk)
     for (const { id, ttl } of chunk.leases) {
       this.#open('lease')
-      this.#database.putBytes(...leaseEntry(leaseIdFromBytes(id ?? NOTHING), toNumber(ttl)))
+      this.#database.putBytes(...leaseEntry(leaseIdFromBytes(id ?? EMPTY), toNumber(ttl)))
     }
     for (const { kind, key, data } of chunk.auth) {
-      const row = { kind: kind ?? 0, key: key ?? NOTHING, data: data ?? NOTHING }
-      if (row.kind === Kind.State) this.#auth = row
+      const row = { kind: kind ?? 0, key: key ?? EMPTY, data: data ?? EMPTY }
+      if (row.kind === AuthRowKind.State) this.#auth = row
       const entry = authEntry(row)
       if (entry !== null) this.#put(entry)
     }
@@ -94,8 +94,8 @@ export class Filling<B extends Sized> {
 
   /** Opens a bucket. Any buckets skipped on the way are created empty. */
   #open(name: BucketName): void {
-    const wanted = BUCKETS.indexOf(name)
-    if (wanted < this.#bucket) throw new Error(`bucket ${name} is closed`)
-    while (this.#bucket < wanted) this.#database.bucket(BUCKETS[++this.#bucket] ?? '')
+    const target = BUCKETS.indexOf(name)
+    if (target < this.#bucket) throw new Error(`bucket ${name} is closed`)
+    while (this.#bucket < target) this.#database.bucket(BUCKETS[++this.#bucket] ?? '')
   }
 }

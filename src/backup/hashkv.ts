@@ -10,9 +10,9 @@ import { crc32c } from '../mvcc/read/crc32c.ts'
 
 const BUCKET = new TextEncoder().encode('key')
 const TOMBSTONE_BYTES = 18
-const MARKS = ['scheduledCompactRev', 'finishedCompactRev']
+const COMPACTION_KEYS = ['scheduledCompactRev', 'finishedCompactRev']
 
-function mainOf(bytes: Uint8Array): bigint {
+function mainRevision(bytes: Uint8Array): bigint {
   return new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0)
 }
 
@@ -20,15 +20,16 @@ function mainOf(bytes: Uint8Array): bigint {
  * Returns the HashKV of a file. `size` excludes the trailing checksum. Throws FormatError if the
  * file is not a database.
  */
-export async function hashKVOf(read: ReadAt, size: number): Promise<number> {
+export async function hashSnapshotKV(read: ReadAt, size: number): Promise<number> {
   const reader = await Reader.open(read, size)
   let compacted = 0n
   for await (const { key, value } of reader.entries('meta'))
-    if (MARKS.includes(textOf(key)) && mainOf(value) > compacted) compacted = mainOf(value)
-  const kept = compacted === 0n ? null : await keptOf(reader, compacted)
+    if (COMPACTION_KEYS.includes(textOf(key)) && mainRevision(value) > compacted)
+      compacted = mainRevision(value)
+  const kept = compacted === 0n ? null : await keptVersions(reader, compacted)
   let hash = crc32c(0, BUCKET)
   for await (const { key, value } of reader.entries('key'))
-    if (kept === null || mainOf(key) > compacted || kept.has(hexOf(key)))
+    if (kept === null || mainRevision(key) > compacted || kept.has(hexOf(key)))
       hash = crc32c(crc32c(hash, key), value)
   return hash
 }
@@ -37,13 +38,13 @@ export async function hashKVOf(read: ReadAt, size: number): Promise<number> {
  * Returns the versions that a compaction at the latest revision would keep. If no keys remain,
  * returns the versions that the last compaction kept instead.
  */
-async function keptOf(reader: Reader, compacted: bigint): Promise<ReadonlySet<string>> {
-  const [now, then] = [new Map<string, string>(), new Map<string, string>()]
+async function keptVersions(reader: Reader, compacted: bigint): Promise<ReadonlySet<string>> {
+  const [atLatest, atCompaction] = [new Map<string, string>(), new Map<string, string>()]
   for await (const { key, value } of reader.entries('key')) {
     const name = hexOf(new Fields(value).bytes(1))
-    for (const versions of mainOf(key) > compacted ? [now] : [now, then])
+    for (const versions of mainRevision(key) > compacted ? [atLatest] : [atLatest, atCompaction])
       if (key.length === TOMBSTONE_BYTES) versions.delete(name)
       else versions.set(name, hexOf(key))
   }
-  return new Set((now.size > 0 ? now : then).values())
+  return new Set((atLatest.size > 0 ? atLatest : atCompaction).values())
 }

@@ -3,7 +3,7 @@
  * is untrusted, so anything that etcd would not write is an error.
  */
 
-import { type AuthRow, rowOfRole, rowOfUser } from '../auth/index.ts'
+import { type AuthRow, encodeRoleRow, encodeUserRow } from '../auth/index.ts'
 import { textOf } from '../base/bytes.ts'
 import type { Entry } from '../bbolt/index.ts'
 import { EtcdError } from '../errors.ts'
@@ -17,14 +17,14 @@ import { type LeaseId, type LogIndex, leaseId, type Revision, revision } from '.
 
 /** Thrown if a database is not an etcd snapshot or cannot be restored. */
 export class SnapshotError extends Error {
-  constructor(what: string) {
-    super(`cannot restore the snapshot: ${what}`)
+  constructor(detail: string) {
+    super(`cannot restore the snapshot: ${detail}`)
     this.name = 'SnapshotError'
   }
 }
 
 /** A version of a key. `version` is 0 for a tombstone. */
-export interface KeptVersion {
+export interface SnapshotVersion {
   readonly main: Revision
   readonly sub: number
   readonly key: Uint8Array
@@ -34,13 +34,13 @@ export interface KeptVersion {
   readonly lease: LeaseId
 }
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** The maximum sub revision. A request with this many changes would far exceed the size limit. */
 const MAX_SUB = 2 ** 31 - 1
 const TOMBSTONE = 0x74
 
 /** Runs `read` and turns decoding errors into a SnapshotError. */
-function sound<T>(read: () => T): T {
+function decodeOrThrow<T>(read: () => T): T {
   try {
     return read()
   } catch (e) {
@@ -50,9 +50,9 @@ function sound<T>(read: () => T): T {
 }
 
 /** Rejects a row that is larger than any Quorate request could have written. */
-function checkRow(what: string, bytes: number): void {
+function checkRow(detail: string, bytes: number): void {
   if (bytes > MAX_REQUEST_BYTES)
-    throw new SnapshotError(`${what} is ${bytes} bytes, the limit is ${MAX_REQUEST_BYTES}`)
+    throw new SnapshotError(`${detail} is ${bytes} bytes, the limit is ${MAX_REQUEST_BYTES}`)
 }
 
 /** Throws SnapshotError if a revision is so high that later revisions would lose precision. */
@@ -63,14 +63,14 @@ export function checkRevision(n: number): Revision {
 }
 
 /** Reads a big-endian uint64. Creating a DataView for each would be five times slower. */
-function numberOf(bytes: Uint8Array, at: number): number {
+function readUint64(bytes: Uint8Array, at: number): number {
   let n = 0
   for (let i = at; i < at + 8; i++) n = n * 256 + (bytes[i] ?? 0)
   if (n > Number.MAX_SAFE_INTEGER) throw new SnapshotError(`number ${n} is out of range`)
   return n
 }
 
-function safe(n: bigint): number {
+function toSafeNumber(n: bigint): number {
   if (n < 0n || n > BigInt(Number.MAX_SAFE_INTEGER))
     throw new SnapshotError(`number ${n} is out of range`)
   return Number(n)
@@ -80,13 +80,13 @@ function safe(n: bigint): number {
  * Decodes an entry of the `key` bucket. An entry with an empty key is the marker left by `etcdutl
  * snapshot restore --bump-revision`.
  */
-export function versionOf({ key, value }: Entry): KeptVersion {
+export function parseVersion({ key, value }: Entry): SnapshotVersion {
   const tombstone = key.length === 18 && key[17] === TOMBSTONE
   if ((key.length !== 17 && !tombstone) || key[8] !== 0x5f)
     throw new SnapshotError('malformed revision in the key bucket')
-  const [main, sub] = [checkRevision(numberOf(key, 0)), numberOf(key, 9)]
+  const [main, sub] = [checkRevision(readUint64(key, 0)), readUint64(key, 9)]
   if (sub > MAX_SUB) throw new SnapshotError(`sub revision ${sub} is out of range`)
-  const kv = sound(() => keyValueOf(value))
+  const kv = decodeOrThrow(() => parseKeyValue(value))
   checkRow('a key-value pair', kv.key.length + kv.value.length)
   if (tombstone) return { ...DELETED, main, sub, key: kv.key }
   if (kv.key.length > 0) {
@@ -102,7 +102,7 @@ export function versionOf({ key, value }: Entry): KeptVersion {
   return { main, sub, key: name, createRev: revision(kv.createRev), version, value: content, lease }
 }
 
-const DELETED = { createRev: revision(0), version: 0, value: NOTHING, lease: leaseId(0n) }
+const DELETED = { createRev: revision(0), version: 0, value: EMPTY, lease: leaseId(0n) }
 
 interface KeyValue {
   key: Uint8Array
@@ -114,13 +114,13 @@ interface KeyValue {
 }
 
 /** Decodes an mvccpb.KeyValue without intermediate objects, because a file contains very many. */
-function keyValueOf(message: Uint8Array): KeyValue {
+function parseKeyValue(message: Uint8Array): KeyValue {
   const kv: KeyValue = {
-    key: NOTHING,
+    key: EMPTY,
     createRev: 0,
     modRev: 0,
     version: 0,
-    value: NOTHING,
+    value: EMPTY,
     lease: DELETED.lease,
   }
   const reader = new WireReader(message)
@@ -138,24 +138,24 @@ function keyValueOf(message: Uint8Array): KeyValue {
 }
 
 /** Decodes a compaction revision from the `meta` bucket. Returns −1 if it is absent. */
-export function markOf(value: Uint8Array | undefined): Revision {
+export function parseCompactRevision(value: Uint8Array | undefined): Revision {
   if (value === undefined) return revision(-1)
   if (value.length < 17) throw new SnapshotError('malformed compaction revision')
-  return revision(numberOf(value, 0))
+  return revision(readUint64(value, 0))
 }
 
-export function uint64Of(value: Uint8Array | undefined): number {
-  return value === undefined || value.length !== 8 ? 0 : numberOf(value, 0)
+export function parseUint64(value: Uint8Array | undefined): number {
+  return value === undefined || value.length !== 8 ? 0 : readUint64(value, 0)
 }
 
 /** Decodes a leasepb.Lease. `remaining` is in seconds, and is the full TTL if none was recorded. */
-export function leaseOf({ value }: Entry): {
+export function parseLease({ value }: Entry): {
   readonly id: LeaseId
   readonly ttl: number
   readonly remaining: number
 } {
-  const f = sound(() => new Fields(value))
-  const [ttl, remaining] = [safe(f.bigint(2)), safe(f.bigint(3))]
+  const f = decodeOrThrow(() => new Fields(value))
+  const [ttl, remaining] = [toSafeNumber(f.bigint(2)), toSafeNumber(f.bigint(3))]
   if (ttl > MAX_LEASE_TTL) throw new SnapshotError(`lease TTL of ${ttl} seconds is too large`)
   return {
     id: leaseId(f.bigint(1)),
@@ -165,28 +165,28 @@ export function leaseOf({ value }: Entry): {
 }
 
 /** Converts an authpb.User to an auth row. Tokens issued up to log index `since` are invalid. */
-export function userOf({ value }: Entry, since: LogIndex): AuthRow {
+export function parseUser({ value }: Entry, since: LogIndex): AuthRow {
   checkRow('a user', value.length)
-  const f = sound(() => new Fields(value))
-  const noPassword = sound(() => new Fields(f.bytes(4))).bigint(1) !== 0n
+  const f = decodeOrThrow(() => new Fields(value))
+  const noPassword = decodeOrThrow(() => new Fields(f.bytes(4))).bigint(1) !== 0n
   const roles = f.list(3).map((role) => textOf(role))
-  return rowOfUser({ name: f.text(1), password: f.bytes(2), roles, noPassword, since })
+  return encodeUserRow({ name: f.text(1), password: f.bytes(2), roles, noPassword, since })
 }
 
 /** Converts an authpb.Role to an auth row. */
-export function roleOf({ value }: Entry): AuthRow {
+export function parseRole({ value }: Entry): AuthRow {
   checkRow('a role', value.length)
-  const f = sound(() => new Fields(value))
-  return sound(() => rowOfRole(f.text(1), f.list(2).map(permissionOf)))
+  const f = decodeOrThrow(() => new Fields(value))
+  return decodeOrThrow(() => encodeRoleRow(f.text(1), f.list(2).map(permissionOf)))
 }
 
-export function alarmOf({ key }: Entry): quorate.member.IAlarm {
-  const f = sound(() => new Fields(key))
+export function parseAlarm({ key }: Entry): quorate.member.IAlarm {
+  const f = decodeOrThrow(() => new Fields(key))
   return { member: fromU64(f.uint64(1)), type: f.int32(2) }
 }
 
 /** Returns the target version of a downgrade in progress, or '' if there is none. */
-export function downgradeOf(value: Uint8Array | undefined): string {
+export function parseDowngrade(value: Uint8Array | undefined): string {
   if (value === undefined) return ''
   let info: { 'target-version'?: unknown; enabled?: unknown } | null
   try {
@@ -205,13 +205,13 @@ export function downgradeOf(value: Uint8Array | undefined): string {
  * Throws if the file was written by a newer etcd than `supported`. etcd versions before 3.6 write
  * no storage version.
  */
-export function checkVersion(value: Uint8Array | undefined, known: string): void {
+export function checkVersion(value: Uint8Array | undefined, supported: string): void {
   if (value === undefined) return
   const version = textOf(value)
   const [major = 0, minor = 0] = version.split('.').map(Number)
-  const [knownMajor = 0, knownMinor = 0] = known.split('.').map(Number)
-  if (major !== knownMajor || !(minor <= knownMinor))
+  const [supportedMajor = 0, supportedMinor = 0] = supported.split('.').map(Number)
+  if (major !== supportedMajor || !(minor <= supportedMinor))
     throw new SnapshotError(
-      `unsupported storage version ${version} (the newest supported is ${known})`,
+      `unsupported storage version ${version} (the newest supported is ${supported})`,
     )
 }

@@ -3,7 +3,7 @@
  * a store can import (src/mvcc/snapshot/import.ts).
  */
 
-import { type AuthRow, rowOfState } from '../auth/index.ts'
+import { type AuthRow, encodeAuthStateRow } from '../auth/index.ts'
 import { textOf } from '../base/bytes.ts'
 import type { Entry, Reader } from '../bbolt/index.ts'
 import { MAX_ALARMS } from '../limits.ts'
@@ -21,22 +21,22 @@ import { quorate } from '../proto/generated/storage.js'
 import { authRevision, higher, logIndex, type Revision, revision } from '../types.ts'
 import { uint64Bytes } from './buckets.ts'
 import {
-  alarmOf,
   checkRevision,
   checkVersion,
-  downgradeOf,
-  type KeptVersion,
-  leaseOf,
-  markOf,
-  roleOf,
+  parseAlarm,
+  parseCompactRevision,
+  parseDowngrade,
+  parseLease,
+  parseRole,
+  parseUint64,
+  parseUser,
+  parseVersion,
   SnapshotError,
-  uint64Of,
-  userOf,
-  versionOf,
+  type SnapshotVersion,
 } from './parse.ts'
 
 const wire = quorate.storage
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** The index of the single log entry that represents everything before the restore. */
 const INDEX = logIndex(1)
 
@@ -66,7 +66,11 @@ export interface RestoredState {
 type Meta = ReadonlyMap<string, Uint8Array>
 
 /** Returns the entries of a bucket whose keys are in `names`. */
-async function mapOf(reader: Reader, bucket: string, names: readonly string[]): Promise<Meta> {
+async function readEntries(
+  reader: Reader,
+  bucket: string,
+  names: readonly string[],
+): Promise<Meta> {
   const map = new Map<string, Uint8Array>()
   for await (const { key, value } of reader.entries(bucket)) {
     const name = textOf(key)
@@ -76,33 +80,36 @@ async function mapOf(reader: Reader, bucket: string, names: readonly string[]): 
 }
 
 /** Reads a file's revision, compaction revision and flags. Throws SnapshotError or FormatError. */
-export async function readState(reader: Reader, options: RestoreOptions): Promise<RestoredState> {
+export async function readRestoredState(
+  reader: Reader,
+  options: RestoreOptions,
+): Promise<RestoredState> {
   if (!reader.buckets.includes('key') || !reader.buckets.includes('meta'))
     throw new SnapshotError('the key or meta bucket is missing')
-  const meta = await mapOf(reader, 'meta', [
+  const meta = await readEntries(reader, 'meta', [
     'storageVersion',
     'scheduledCompactRev',
     'finishedCompactRev',
   ])
   checkVersion(meta.get('storageVersion'), options.storageVersion)
   const [scheduled, finished] = [
-    markOf(meta.get('scheduledCompactRev')),
-    markOf(meta.get('finishedCompactRev')),
+    parseCompactRevision(meta.get('scheduledCompactRev')),
+    parseCompactRevision(meta.get('finishedCompactRev')),
   ]
-  const compactedThere = higher(scheduled, finished)
+  const compactedInFile = higher(scheduled, finished)
   const newest = await reader.last('key')
-  const main = newest === null ? 1 : versionOf(newest).main
+  const main = newest === null ? 1 : parseVersion(newest).main
   // Compaction may have removed the latest revision if it was a delete. etcd then uses the
   // compaction revision.
-  const newestRevision = checkRevision(Math.max(1, main, compactedThere) + options.bump)
-  const compacted = options.bump > 0 ? newestRevision : compactedThere
+  const newestRevision = checkRevision(Math.max(1, main, compactedInFile) + options.bump)
+  const compacted = options.bump > 0 ? newestRevision : compactedInFile
   const alarms: member.member.IAlarm[] = []
   for await (const entry of reader.entries('alarm')) {
     if (alarms.length >= MAX_ALARMS)
       throw new SnapshotError(`it has more than ${MAX_ALARMS} alarms`)
-    alarms.push(alarmOf(entry))
+    alarms.push(parseAlarm(entry))
   }
-  const cluster = await mapOf(reader, 'cluster', ['downgrade'])
+  const cluster = await readEntries(reader, 'cluster', ['downgrade'])
   const purged = compacted === finished
   const header = encodeSnapshotHeader({
     index: INDEX,
@@ -117,7 +124,7 @@ export async function readState(reader: Reader, options: RestoreOptions): Promis
     revision: newestRevision,
     compacted,
     header,
-    flags: { alarms, downgrade: downgradeOf(cluster.get('downgrade')) },
+    flags: { alarms, downgrade: parseDowngrade(cluster.get('downgrade')) },
   }
 }
 
@@ -125,47 +132,47 @@ export async function readState(reader: Reader, options: RestoreOptions): Promis
  * Yields the whole state in chunks. The last chunk makes the state visible, so it is sent with the
  * call that creates the cluster.
  */
-export async function* chunksOf(
+export async function* restoreChunks(
   reader: Reader,
   state: RestoredState,
   options: RestoreOptions,
 ): AsyncGenerator<{ readonly data: Uint8Array; readonly last: boolean }> {
-  const chunks = new Chunks(state, options)
-  let before: KeptVersion | null = null
+  const chunks = new ChunkBuilder(state, options)
+  let previous: SnapshotVersion | null = null
   for await (const page of reader.pages('key')) {
     for (const entry of page) {
-      const version = versionOf(entry)
+      const version = parseVersion(entry)
       // Otherwise the cluster would assign the same revision and sub revision to another change.
-      const isTwice = version.main === before?.main && version.sub === before.sub
-      if (isTwice || version.main > state.revision)
+      const isDuplicate = version.main === previous?.main && version.sub === previous.sub
+      if (isDuplicate || version.main > state.revision)
         throw new SnapshotError(
           `revision ${version.main}, sub revision ${version.sub} is duplicated or out of order`,
         )
-      before = version
-      chunks.version(version)
+      previous = version
+      chunks.addVersion(version)
       if (chunks.full) yield { data: chunks.encode(false), last: false }
     }
   }
-  chunks.endOfKeys()
+  chunks.endKeys()
   for await (const entry of reader.entries('lease')) {
-    chunks.lease(leaseOf(entry))
+    chunks.addLease(parseLease(entry))
     if (chunks.full) yield { data: chunks.encode(false), last: false }
   }
-  for (const [bucket, rowOf] of [
-    ['authUsers', (entry: Entry) => userOf(entry, INDEX)],
-    ['authRoles', roleOf],
+  for (const [bucket, parseRow] of [
+    ['authUsers', (entry: Entry) => parseUser(entry, INDEX)],
+    ['authRoles', parseRole],
   ] as const) {
     for await (const entry of reader.entries(bucket)) {
-      chunks.auth(rowOf(entry))
+      chunks.addAuthRow(parseRow(entry))
       if (chunks.full) yield { data: chunks.encode(false), last: false }
     }
   }
-  const auth = await mapOf(reader, 'auth', ['authEnabled', 'authRevision'])
+  const auth = await readEntries(reader, 'auth', ['authEnabled', 'authRevision'])
   const enabled = auth.get('authEnabled')?.[0] === 1
-  chunks.auth(
-    rowOfState({
+  chunks.addAuthRow(
+    encodeAuthStateRow({
       enabled,
-      revision: authRevision(checkRevision(Math.max(1, uint64Of(auth.get('authRevision'))))),
+      revision: authRevision(checkRevision(Math.max(1, parseUint64(auth.get('authRevision'))))),
       enabledAt: enabled ? INDEX : logIndex(0),
     }),
   )
@@ -174,7 +181,7 @@ export async function* chunksOf(
 }
 
 /** Builds snapshot chunks and the history rows in them. */
-class Chunks {
+class ChunkBuilder {
   readonly #state: RestoredState
   readonly #options: RestoreOptions
   #number = 0n
@@ -196,7 +203,7 @@ class Chunks {
     return this.#count >= this.#options.chunkRows || this.#bytes >= this.#options.chunkBytes
   }
 
-  version(v: KeptVersion): void {
+  addVersion(v: SnapshotVersion): void {
     // Skip the marker of an earlier revision bump. It has no key, so it could never be removed.
     if (v.key.length === 0) return
     // The importing store links the versions of each key.
@@ -204,25 +211,25 @@ class Chunks {
     this.#last = v.main
     this.#count++
     this.#bytes += v.key.length + v.value.length + 40
-    if (this.#writer.length >= HISTORY_ROW_BYTES || this.full) this.#row()
+    if (this.#writer.length >= HISTORY_ROW_BYTES || this.full) this.#endRow()
   }
 
-  #row(): void {
+  #endRow(): void {
     if (this.#last === null) return
     this.#rows.push({ rev: this.#last, idx: INDEX, versions: this.#writer.take() })
     this.#last = null
   }
 
   /** Ends the history with a row that has no versions and records the applied index. */
-  endOfKeys(): void {
-    this.#row()
+  endKeys(): void {
+    this.#endRow()
     const { revision } = this.#state
-    const applied = { index: INDEX, requestId: NOTHING, result: Result.Ok, wrote: false }
+    const applied = { index: INDEX, requestId: EMPTY, result: Result.Ok, wrote: false }
     const entries = encodeEntries(revision, [applied])
     this.#rows.push({ rev: revision, idx: INDEX, entries })
   }
 
-  lease({
+  addLease({
     id,
     ttl,
     remaining,
@@ -241,19 +248,19 @@ class Chunks {
     this.#bytes += 24
   }
 
-  auth(row: AuthRow): void {
+  addAuthRow(row: AuthRow): void {
     this.#auth.push(row)
     this.#count++
     this.#bytes += row.key.length + row.data.length + 8
   }
 
   encode(last: boolean): Uint8Array {
-    const cursor = this.#number === 0n ? NOTHING : uint64Bytes(this.#number)
+    const cursor = this.#number === 0n ? EMPTY : uint64Bytes(this.#number)
     this.#number++
     const data = wire.SnapshotChunk.encode({
       format: SNAPSHOT_FORMAT,
       cursor,
-      next: last ? NOTHING : uint64Bytes(this.#number),
+      next: last ? EMPTY : uint64Bytes(this.#number),
       rows: this.#rows,
       leases: this.#leases,
       auth: this.#auth.map((row) => ({ ...row })),

@@ -3,9 +3,9 @@ import {
   Auth,
   type AuthOp,
   AuthResult,
-  authErrorOf,
+  authResultToError,
   type Permission,
-  readRows,
+  readAuthRows,
 } from '../../src/auth/index.ts'
 import { AUTH_TABLES } from '../../src/auth/rows.ts'
 import { MAX_TOKENS, TOKENS_SWEPT } from '../../src/limits.ts'
@@ -79,7 +79,7 @@ class Fixture {
   }
 
   do(op: AuthOp): string {
-    return authErrorOf(this.auth.apply(op, this.next()))?.message ?? ''
+    return authResultToError(this.auth.apply(op, this.next()))?.message ?? ''
   }
 }
 
@@ -233,8 +233,8 @@ describe('users and roles', () => {
           looks++
           return sorted.find((one) => Buffer.compare(one, from) >= 0) ?? null
         }
-        const each = sorted.map((one) => auth.permitted(who, one, bytes(''), 'write'))
-        const result = auth.permittedKeys(who, next, 'write')
+        const each = sorted.map((one) => auth.checkRange(who, one, bytes(''), 'write'))
+        const result = auth.checkKeys(who, next, 'write')
         expect(result).toBe(each.find((one) => one !== AuthResult.Ok) ?? AuthResult.Ok)
         expect(looks).toBeLessThanOrEqual(grants.length + 1)
         outcomes.add(result)
@@ -321,7 +321,7 @@ describe('tokens', () => {
     const f = new Fixture([...ENABLED, add('a')])
     const first = f.index + 1
     for (let i = 0; i < MAX_TOKENS + 1; i++) f.do(login('a', f.auth.revision, i))
-    const count = () => readRows(f.sql).filter((row) => row.kind === 3).length
+    const count = () => readAuthRows(f.sql).filter((row) => row.kind === 3).length
     expect(count()).toBe(MAX_TOKENS + 1 - TOKENS_SWEPT)
     expect(f.auth.token(`secret.${first}`, 100)).toBe(null)
     expect(f.auth.token(`secret.${first + TOKENS_SWEPT}`, 100)).not.toBe(null)
@@ -340,10 +340,10 @@ describe('tokens', () => {
     const left = (tokens: readonly string[]) =>
       tokens.filter((token) => f.auth.token(token, 20_001) !== null).length
     expect([left(theirs), left(mids), left([last])]).toEqual([2, 100, 1])
-    const count = () => readRows(f.sql).filter((row) => row.kind === 3).length
+    const count = () => readAuthRows(f.sql).filter((row) => row.kind === 3).length
     expect(count()).toBeGreaterThan(MAX_TOKENS - TOKENS_SWEPT)
     expect(count()).toBeLessThanOrEqual(MAX_TOKENS)
-    expect(readRows(f.sql).filter((row) => row.kind === 4)).toHaveLength(count())
+    expect(readAuthRows(f.sql).filter((row) => row.kind === 4)).toHaveLength(count())
   })
 
   it('are few also where all have as many: those that end first go', () => {
@@ -419,9 +419,9 @@ describe('members that apply the same entries', () => {
           const outcomes = [one.applyAll(entries(all), 1), other.applyAll(entries(all), size)]
           const shape = (o: (typeof outcomes)[0][0]) => [o?.revision, o?.error?.message, o?.token]
           expect(outcomes[1]?.map(shape)).toEqual(outcomes[0]?.map(shape))
-          expect(readRows(other.sql)).toEqual(readRows(one.sql))
+          expect(readAuthRows(other.sql)).toEqual(readAuthRows(one.sql))
           expect(other.store.auth.revision).toBe(one.store.auth.revision)
-          tokens += readRows(one.sql).filter((row) => row.kind === 3).length
+          tokens += readAuthRows(one.sql).filter((row) => row.kind === 3).length
         },
       ),
       { numRuns: RUNS },
@@ -496,8 +496,8 @@ describe('a snapshot', () => {
           receiver.applyAll(startEntries, 1)
           if (!incremental) receiver.apply({ kind: 'auth', op: add('stale') })
           sender.applyAll(entries(before), 3)
-          const want = readRows(sender.sql)
-          const old = readRows(receiver.sql)
+          const want = readAuthRows(sender.sql)
+          const old = readAuthRows(receiver.sql)
           if (incremental) {
             const from = { revision: receiver.store.revision, index: receiver.store.appliedIndex }
             const state = sender.store.beginExport(from, NOW + 1_000_000)
@@ -513,7 +513,7 @@ describe('a snapshot', () => {
               !receiver.sql.transaction(() => receiver.store.abortImport(rows))
             );
             if (state.chunk(new Uint8Array(0), 2, 10_000).next !== null)
-              expect(readRows(receiver.sql)).toEqual(old)
+              expect(readAuthRows(receiver.sql)).toEqual(old)
             state.close()
             if (receiver.store.appliedIndex === sender.store.appliedIndex) return
           }
@@ -522,9 +522,9 @@ describe('a snapshot', () => {
             const asked = later[n++]
             if (asked !== undefined) sender.apply(asked)
             receiver.crash()
-            if (receiver.store.importing !== null) expect(readRows(receiver.sql)).toEqual(old)
+            if (receiver.store.importing !== null) expect(readAuthRows(receiver.sql)).toEqual(old)
           })
-          expect(readRows(receiver.sql)).toEqual(want)
+          expect(readAuthRows(receiver.sql)).toEqual(want)
           expect([...receiver.sql.query('SELECT count(*) FROM auth_stage')]).toEqual([[0]])
           expect(receiver.store.auth.users()).toEqual(new Auth(receiver.sql).users())
           expect(outcomeOf(() => receiver.store.auth.enabled)).toBe(new Auth(receiver.sql).enabled)

@@ -4,7 +4,12 @@
  */
 import { describe, expect, it } from 'vitest'
 import { revisionBytes, uint64Bytes } from '../../src/backup/buckets.ts'
-import { chunksOf, type RestoreOptions, readState, SnapshotError } from '../../src/backup/index.ts'
+import {
+  type RestoreOptions,
+  readRestoredState,
+  restoreChunks,
+  SnapshotError,
+} from '../../src/backup/index.ts'
 import { concat } from '../../src/base/bytes.ts'
 import { FormatError, layout, PAGE_BYTES, Reader, Writer } from '../../src/bbolt/index.ts'
 import {
@@ -88,9 +93,9 @@ async function taken(file: Uint8Array, bump = 0): Promise<Uint8Array[]> {
     file.length,
   )
   const options = { ...OPTIONS, bump }
-  const state = await readState(reader, options)
+  const state = await readRestoredState(reader, options)
   const chunks: Uint8Array[] = []
-  for await (const { data } of chunksOf(reader, state, options)) chunks.push(data)
+  for await (const { data } of restoreChunks(reader, state, options)) chunks.push(data)
   return chunks
 }
 

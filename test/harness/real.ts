@@ -2,7 +2,7 @@
  * The member of src/member/ behind a node's door, and what can be seen of it. In the simulator,
  * import it after mutateSource.
  */
-import { readRows } from '../../src/auth/index.ts'
+import { readAuthRows } from '../../src/auth/index.ts'
 import type { Membership } from '../../src/cluster/membership.ts'
 import { Errors } from '../../src/errors.ts'
 import type { Member } from '../../src/member/member.ts'
@@ -114,7 +114,7 @@ function shown(membership: Membership): Inspection['membership'] {
 /** All that the members should hold alike beside their keys. */
 function authHash(revision: number, sql: Sql): number {
   let hash = revision
-  for (const { kind, key, data } of readRows(sql)) {
+  for (const { kind, key, data } of readAuthRows(sql)) {
     for (const byte of [kind, ...key, ...data]) hash = (Math.imul(hash, 31) + byte) | 0
   }
   return hash

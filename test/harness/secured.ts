@@ -1,6 +1,6 @@
 /** A cluster with auth on, for the tests of who may do what. */
 import { expect } from 'vitest'
-import { readRows } from '../../src/auth/rows.ts'
+import { readAuthRows } from '../../src/auth/rows.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { etcd } from '../proto/generated/etcd.js'
 import { Cluster } from './cluster.ts'
@@ -102,7 +102,7 @@ export function secured(cluster = new Cluster({ seed: 5 })): Secured {
 /** All of auth, by member. */
 export function tables(cluster: Cluster): unknown[][] {
   return cluster.members.map(({ disk }) =>
-    readRows(disk).map((r) => [
+    readAuthRows(disk).map((r) => [
       r.kind,
       Buffer.from(r.key).toString('hex'),
       Buffer.from(r.data).toString('hex'),

@@ -3,12 +3,12 @@
  * may make it. A check that refuses throws the EtcdError to refuse with, unless it returns one.
  */
 import {
+  ANONYMOUS_PRINCIPAL,
   type AuthResult,
-  authErrorOf,
-  indexOfToken,
-  NOBODY,
+  authResultToError,
   type Principal,
-  type TokenUse,
+  parseTokenIndex,
+  type ValidToken,
 } from '../../auth/index.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
@@ -42,7 +42,7 @@ export interface AccessOwner {
   /** This member's place among all members. */
   readonly place: () => number
   /** Called when a token is used that is past half of its lifetime. */
-  readonly onTokenUse: (use: TokenUse, now: number, expires: number) => void
+  readonly onTokenUse: (use: ValidToken, now: number, expires: number) => void
 }
 
 /** Guards which uses of tokens have been proposed; all else is the store's. */
@@ -71,7 +71,7 @@ export class Access {
     const { store } = this.#owner
     if (call.verified) return toNumber(call.verified.revision) > store.auth.revision
     if (!call.token) return false
-    const index = indexOfToken(call.token)
+    const index = parseTokenIndex(call.token)
     return index !== null && index > store.appliedIndex
   }
 
@@ -147,7 +147,7 @@ export class Access {
     return user
   }
 
-  #onUse(use: TokenUse, now: number): void {
+  #onUse(use: ValidToken, now: number): void {
     if (now - (this.#uses.get(use.index) ?? Number.NEGATIVE_INFINITY) < USE_RETRY_MS * this.#scale)
       return
     if (this.#uses.size >= MAX_USES) this.#uses.clear()
@@ -184,12 +184,12 @@ export class Access {
   /** Requires the role root while auth is on (etcd's IsAdminPermitted). */
   root(call: Credentials): void {
     const { auth } = this.#owner.store
-    if (auth.enabled) insist(auth.admin(this.whoIs(call) ?? NOBODY))
+    if (auth.enabled) insist(auth.checkAdmin(this.whoIs(call) ?? ANONYMOUS_PRINCIPAL))
   }
 
   /** Requires permission to read these keys. `watch` requires it too. */
   range(call: Credentials, key: Uint8Array, rangeEnd: Uint8Array): void {
-    this.check(call, (who) => this.#owner.store.auth.permitted(who, key, rangeEnd, 'read'))
+    this.check(call, (who) => this.#owner.store.auth.checkRange(who, key, rangeEnd, 'read'))
   }
 
   /** Requires permission to watch these keys. Returns the watch's user; empty: auth is off. */
@@ -202,7 +202,9 @@ export class Access {
   mayStillWatch(user: string, key: Uint8Array, rangeEnd: Uint8Array): EtcdError | null {
     const { auth } = this.#owner.store
     if (!auth.enabled) return null
-    return authErrorOf(auth.permitted({ user, revision: auth.revision }, key, rangeEnd, 'read'))
+    return authResultToError(
+      auth.checkRange({ user, revision: auth.revision }, key, rangeEnd, 'read'),
+    )
   }
 
   /** Requires permission for all keys of these leases; root needs none. */
@@ -216,7 +218,7 @@ export class Access {
 
   /** Any other check of the principal. */
   check(call: Credentials, permits: (who: Principal) => AuthResult): void {
-    if (this.#owner.store.auth.enabled) insist(permits(this.whoIs(call) ?? NOBODY))
+    if (this.#owner.store.auth.enabled) insist(permits(this.whoIs(call) ?? ANONYMOUS_PRINCIPAL))
   }
 
   /**
@@ -232,6 +234,6 @@ export class Access {
 }
 
 function insist(result: AuthResult): void {
-  const error = authErrorOf(result)
+  const error = authResultToError(result)
   if (error !== null) throw error
 }

@@ -16,16 +16,16 @@ export function permitsWrite(store: Store, who: Principal, request: WriteRequest
     case 'put':
       return permitsPut(store, who, request, new Map())
     case 'deleteRange': {
-      const write = auth.permitted(who, request.key, request.rangeEnd, 'write')
+      const write = auth.checkRange(who, request.key, request.rangeEnd, 'write')
       if (write !== AuthResult.Ok || !request.prevKv) return write
-      return auth.permitted(who, request.key, request.rangeEnd, 'read')
+      return auth.checkRange(who, request.key, request.rangeEnd, 'read')
     }
     case 'txn':
       return permitsTxn(store, who, request)
     case 'leaseRevoke':
       return permitsLease(store, who, request.id, 'write')
     case 'auth':
-      return NEEDS_NOBODY.includes(request.op.kind) ? AuthResult.Ok : auth.admin(who)
+      return NEEDS_NOBODY.includes(request.op.kind) ? AuthResult.Ok : auth.checkAdmin(who)
     default:
       return AuthResult.Ok
   }
@@ -45,7 +45,7 @@ export function permitsTxn(
   leases: KnownLeases = new Map(),
 ): AuthResult {
   for (const compare of txn.compare) {
-    const result = store.auth.permitted(who, compare.key, compare.rangeEnd, 'read')
+    const result = store.auth.checkRange(who, compare.key, compare.rangeEnd, 'read')
     if (result !== AuthResult.Ok) return result
   }
   for (const op of [...txn.success, ...txn.failure]) {
@@ -59,13 +59,13 @@ function permitsOp(store: Store, who: Principal, op: RequestOp, leases: KnownLea
   const { auth } = store
   switch (op.kind) {
     case 'range':
-      return auth.permitted(who, op.key, op.rangeEnd, 'read')
+      return auth.checkRange(who, op.key, op.rangeEnd, 'read')
     case 'put':
       return permitsPut(store, who, op, leases)
     case 'deleteRange': {
       // etcd checks these in the other order than for a delete outside a transaction.
-      const read = op.prevKv ? auth.permitted(who, op.key, op.rangeEnd, 'read') : AuthResult.Ok
-      return read !== AuthResult.Ok ? read : auth.permitted(who, op.key, op.rangeEnd, 'write')
+      const read = op.prevKv ? auth.checkRange(who, op.key, op.rangeEnd, 'read') : AuthResult.Ok
+      return read !== AuthResult.Ok ? read : auth.checkRange(who, op.key, op.rangeEnd, 'write')
     }
     case 'txn':
       return permitsTxn(store, who, op, leases)
@@ -82,7 +82,7 @@ function permitsPut(
   leases: KnownLeases,
 ): AuthResult {
   const { auth } = store
-  const write = auth.permitted(who, put.key, ONE_KEY, 'write')
+  const write = auth.checkRange(who, put.key, ONE_KEY, 'write')
   if (write !== AuthResult.Ok) return write
   const lease =
     put.lease === NO_LEASE
@@ -90,7 +90,7 @@ function permitsPut(
       : (leases.get(put.lease) ?? permitsLease(store, who, put.lease, 'write'))
   leases.set(put.lease, lease)
   if (lease !== AuthResult.Ok || !put.prevKv) return lease
-  return auth.permitted(who, put.key, ONE_KEY, 'read')
+  return auth.checkRange(who, put.key, ONE_KEY, 'read')
 }
 
 /** For all keys of a lease. A lease that does not exist has none. */
@@ -101,6 +101,6 @@ export function permitsLease(
   type: 'read' | 'write',
 ): AuthResult {
   const { auth } = store
-  if (auth.admin(who) === AuthResult.Ok) return AuthResult.Ok
-  return auth.permittedKeys(who, (from) => store.leaseKeyFrom(id, from), type)
+  if (auth.checkAdmin(who) === AuthResult.Ok) return AuthResult.Ok
+  return auth.checkKeys(who, (from) => store.leaseKeyFrom(id, from), type)
 }

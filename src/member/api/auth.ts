@@ -1,6 +1,6 @@
 /** Answers the calls of etcd's Auth service, and the calls with which the edge checks passwords. */
 
-import { AuthResult, authErrorOf, NOBODY, ROOT } from '../../auth/index.ts'
+import { ANONYMOUS_PRINCIPAL, AuthResult, authResultToError, ROOT } from '../../auth/index.ts'
 import { textOf } from '../../base/bytes.ts'
 import { LoginRateLimiter } from '../../base/rate-limiter.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
@@ -133,8 +133,8 @@ export class AuthCalls {
 
   #userGet(name: string, call: Credentials): Uint8Array {
     const { access, store } = this.#replica
-    const who = access.whoIs(call) ?? NOBODY
-    const admin = store.auth.admin(who)
+    const who = access.whoIs(call) ?? ANONYMOUS_PRINCIPAL
+    const admin = store.auth.checkAdmin(who)
     if (admin !== AuthResult.Ok && name !== who.user) insist(admin)
     const user = store.auth.user(name)
     if (user === null) throw Errors.userNotFound()
@@ -143,8 +143,8 @@ export class AuthCalls {
 
   #roleGet(name: string, call: Credentials): Uint8Array {
     const { access, store } = this.#replica
-    const who = access.whoIs(call) ?? NOBODY
-    const admin = store.auth.admin(who)
+    const who = access.whoIs(call) ?? ANONYMOUS_PRINCIPAL
+    const admin = store.auth.checkAdmin(who)
     if (admin !== AuthResult.Ok && !store.auth.hasRole(who.user, name)) insist(admin)
     const permissions = store.auth.role(name)
     if (permissions === null) throw Errors.roleNotFound()
@@ -174,6 +174,6 @@ export class AuthCalls {
 }
 
 function insist(result: AuthResult): void {
-  const error = authErrorOf(result)
+  const error = authResultToError(result)
   if (error !== null) throw error
 }

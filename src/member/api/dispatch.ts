@@ -1,6 +1,6 @@
 /** Answers each call to a member as etcd does. */
 
-import { AuthResult, NOBODY, type Principal } from '../../auth/index.ts'
+import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
 import { invariant } from '../../base/invariant.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
@@ -337,7 +337,7 @@ export class Calls {
     // An earlier attempt may still be applied, and only the log can order this one after it. A
     // caller can mark its own request IDs as retries at will, so that mark does not count.
     if (writes.get(id) !== undefined || (call.retry && !call.clientAssignedId)) return null
-    const may = permitsWrite(store, who ?? NOBODY, request)
+    const may = permitsWrite(store, who ?? ANONYMOUS_PRINCIPAL, request)
     return may === AuthResult.Ok ? null : errorOf(flags.refuses(request) ?? may)
   }
 

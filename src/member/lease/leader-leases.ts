@@ -2,7 +2,7 @@
  * Leases at the leader of one term: it reckons when they end, revokes leases that are over by
  * entries of its own, and answers keepalives once a quorum has confirmed that it leads.
  */
-import { ITSELF } from '../../auth/index.ts'
+import { INTERNAL_PRINCIPAL } from '../../auth/index.ts'
 import { encodeLeaseRevokeRequest } from '../../etcd/convert.ts'
 import { AlarmType } from '../../etcd/maintenance.ts'
 import { LeaseClock, Lessor } from '../../lease/index.ts'
@@ -245,7 +245,7 @@ export class LeaderLeases implements LeaseRole {
       method: quorate.member.Method.LEASE_REVOKE,
       body: encodeLeaseRevokeRequest(request),
       request,
-      who: ITSELF,
+      who: INTERNAL_PRINCIPAL,
       deadline: Number.POSITIVE_INFINITY,
     })
     this.#revokes.add(write.id)

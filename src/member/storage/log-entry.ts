@@ -3,7 +3,7 @@
  * else.
  */
 
-import { NOBODY, type Principal } from '../../auth/index.ts'
+import { ANONYMOUS_PRINCIPAL, type Principal } from '../../auth/index.ts'
 import { bytesOfHex } from '../../base/hex.ts'
 import { invariant } from '../../base/invariant.ts'
 import type { ListChange } from '../../cluster/list.ts'
@@ -147,7 +147,7 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
     id: requestIdOf(wire.requestId),
     who:
       wire.user === ''
-        ? NOBODY
+        ? ANONYMOUS_PRINCIPAL
         : { user: wire.user, revision: authRevision(toNumber(wire.authRevision)) },
     request: requestOf(wire),
     since: logIndex(toNumber(wire.since)),

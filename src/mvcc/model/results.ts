@@ -1,7 +1,7 @@
 /**
  * Why an entry of the log was refused when it was applied. The numbers are stored: never reuse one.
  */
-import { authErrorOf } from '../../auth/index.ts'
+import { authResultToError } from '../../auth/index.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 
 export const Result = {
@@ -40,6 +40,6 @@ export function errorOf(result: number): EtcdError | null {
     case Result.Corrupt:
       return Errors.corrupt()
     default:
-      return authErrorOf(result)
+      return authResultToError(result)
   }
 }

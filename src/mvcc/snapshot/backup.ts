@@ -4,7 +4,7 @@
  * its history. Memory holds the leases that are revoked meanwhile, and all of auth, which is small.
  * A reader goes through it twice, first for the sizes alone: the same cursor gives the same piece.
  */
-import { type AuthRow, isLasting, readRows } from '../../auth/index.ts'
+import { type AuthRow, isPermanentRow, readAuthRows } from '../../auth/index.ts'
 import { compareBytes } from '../../base/bytes.ts'
 import { Errors } from '../../errors.ts'
 import { type GrantedLease, leaseBytes, leaseIdFromBytes, listGranted } from '../../lease/index.ts'
@@ -130,7 +130,7 @@ export class Backup implements ExportHold {
     const { compacted } = store.compact
     this.#store = store
     this.header = { index: store.appliedIndex, revision: store.revision, compacted }
-    this.#auth = readRows(store.sql).filter(isLasting)
+    this.#auth = readAuthRows(store.sql).filter(isPermanentRow)
     this.#pin = { revision: higher(revision(0), compacted), expiresAt }
     this.#compacted = new Superseded(store, store.compact.purged, this.#pin.revision)
     store.pins.add(this.#pin)

@@ -1,4 +1,4 @@
-import { type AuthRow, readRows } from '../../auth/index.ts'
+import { type AuthRow, readAuthRows } from '../../auth/index.ts'
 import { compareBytes, concat, equalBytes } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
 import { Errors } from '../../errors.ts'
@@ -108,7 +108,7 @@ export class Exporter implements Export, ExportHold {
     const incremental = from !== null && from.revision >= Math.max(1, compacted)
     this.#store = store
     this.#keys = store.keys
-    this.#authRows = readRows(store.sql)
+    this.#authRows = readAuthRows(store.sql)
     this.header = {
       index: store.appliedIndex,
       revision: store.revision,

@@ -2,7 +2,7 @@
  * Receives a snapshot. First the rows in its way are removed, then chunks come in, invisible until
  * the last one.
  */
-import { dropStagedAuth, showStagedAuth, stageAuth } from '../../auth/index.ts'
+import { commitStagedAuth, dropStagedAuth, stageAuth } from '../../auth/index.ts'
 import { equalBytes } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
 import {
@@ -187,7 +187,7 @@ function finish(store: StoreState, state: ImportRow): void {
   if (exports.size > 0)
     for (const lease of listUnstaged(sql)) for (const hold of exports) hold.leaseRevoked(lease)
   installStagedLeases(sql)
-  showStagedAuth(sql)
+  commitStagedAuth(sql)
   const { compacted, fromRevision, unpurged, revision: current, index } = state.header
   if (fromRevision === 0) {
     store.compact = {

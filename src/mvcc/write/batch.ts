@@ -360,7 +360,7 @@ class ApplyBatch implements Batch {
     const step = this.#plain(requestId, result)
     const token =
       op.kind === 'authenticate' && result === AuthResult.Ok
-        ? auth.tokenMadeAt(index, op.name)
+        ? auth.tokenIssuedAt(index, op.name)
         : null
     return token === null || !step.done ? step : { ...step, outcome: { ...step.outcome, token } }
   }

@@ -255,7 +255,7 @@ export function recoverJob(
         }
         case 'auth': {
           if (request.op.kind !== 'authenticate') return { outcome: base }
-          const token = store.auth.tokenMadeAt(recent.index, request.op.name)
+          const token = store.auth.tokenIssuedAt(recent.index, request.op.name)
           return { outcome: token === null ? null : { ...base, token } }
         }
         default:

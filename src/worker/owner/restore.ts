@@ -6,7 +6,12 @@
  * next try removes. Otherwise this is a creation like any other (worker/owner/cluster-making.ts):
  * any cluster but the default one is first put on record, and at last marked ready.
  */
-import { chunksOf, type RestoreOptions, readState, SnapshotError } from '../../backup/index.ts'
+import {
+  type RestoreOptions,
+  readRestoredState,
+  restoreChunks,
+  SnapshotError,
+} from '../../backup/index.ts'
 import { equalBytes } from '../../base/bytes.ts'
 import { FormatError, MARK_BYTES, type ReadAt, Reader } from '../../bbolt/index.ts'
 import type { ClusterRecord } from '../../cluster/list.ts'
@@ -119,9 +124,9 @@ class Restore<E> {
   ): Promise<Begins> {
     let restored = 0
     const reader = await Reader.open(read, size)
-    const state = await readState(reader, options)
+    const state = await readRestoredState(reader, options)
     await this.#until({ header: state.header })
-    for await (const { data, last } of chunksOf(reader, state, options)) {
+    for await (const { data, last } of restoreChunks(reader, state, options)) {
       if (!last) {
         await this.#step({ chunk: data })
         restored += data.length

@@ -4,7 +4,7 @@
  * size. Only one page for each level and one piece of rows are in memory.
  */
 
-import { type ClusterState, Filling, putKeys, putSizes } from '../../backup/index.ts'
+import { type ClusterState, FillPass, putKeys, putSizes } from '../../backup/index.ts'
 import { layout, PAGE_BYTES, Writer } from '../../bbolt/index.ts'
 import { membershipFromWire } from '../../cluster/membership.ts'
 import { EtcdError } from '../../errors.ts'
@@ -169,16 +169,16 @@ export async function layOut(begun: Begun, account: Account): Promise<Backup> {
   }
 
   const layingOut = layout()
-  const sizes = new Filling(layingOut, putSizes)
-  for await (const chunk of pass(true)) sizes.take(chunk)
+  const sizes = new FillPass(layingOut, putSizes)
+  for await (const chunk of pass(true)) sizes.add(chunk)
   sizes.end(begun.state)
   const plan = layingOut.finish()
 
   async function* database(size: number): AsyncGenerator<Uint8Array> {
     const writer = new Writer(plan, size)
-    const filling = new Filling(writer.database, putKeys)
+    const filling = new FillPass(writer.database, putKeys)
     for await (const chunk of pass(false)) {
-      filling.take(chunk)
+      filling.add(chunk)
       yield* writer.ready()
     }
     filling.end(begun.state)

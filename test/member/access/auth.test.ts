@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { AuthResult, ITSELF, NOBODY } from '../../../src/auth/index.ts'
-import { readRows } from '../../../src/auth/rows.ts'
+import { ANONYMOUS_PRINCIPAL, AuthResult, INTERNAL_PRINCIPAL } from '../../../src/auth/index.ts'
+import { readAuthRows } from '../../../src/auth/rows.ts'
 import { Code } from '../../../src/errors.ts'
 import {
   AUTH_ROW_BYTES,
@@ -142,11 +142,11 @@ describe('a token', () => {
   it('is removed, once it has ended, by a later one', () => {
     const { cluster } = secured()
     for (let i = 0; i < 20; i++) login(cluster, 'ann')
-    const rows = readRows(cluster.m1.disk).length
+    const rows = readAuthRows(cluster.m1.disk).length
     expect(rows).toBeLessThan(MAX_TOKENS)
     cluster.run(TOKEN_TTL_MS * 2)
     login(cluster, 'ann')
-    expect(readRows(cluster.m1.disk).length).toBe(rows - 2 * 21)
+    expect(readAuthRows(cluster.m1.disk).length).toBe(rows - 2 * 21)
     equalTables(cluster)
   })
 
@@ -463,12 +463,12 @@ describe('what a member asks by itself', () => {
     apply({ kind: 'auth', op: { kind: 'bootstrap', password } })
     apply({ kind: 'auth', op: { kind: 'userAdd', name: 'ann', password, noPassword: false } })
     const revoke: WriteRequest = { kind: 'leaseRevoke', id: leaseId(7n) }
-    expect(permitsWrite(store, ITSELF, revoke)).toBe(AuthResult.Ok)
-    expect(permitsWrite(store, NOBODY, revoke)).toBe(AuthResult.UserEmpty)
+    expect(permitsWrite(store, INTERNAL_PRINCIPAL, revoke)).toBe(AuthResult.Ok)
+    expect(permitsWrite(store, ANONYMOUS_PRINCIPAL, revoke)).toBe(AuthResult.UserEmpty)
     expect(permitsWrite(store, { user: 'ann', revision: store.auth.revision }, revoke)).toBe(
       AuthResult.PermissionDenied,
     )
-    expect(permitsWrite(store, NOBODY, { kind: 'leaseRevoke', id: leaseId(8n) })).toBe(
+    expect(permitsWrite(store, ANONYMOUS_PRINCIPAL, { kind: 'leaseRevoke', id: leaseId(8n) })).toBe(
       AuthResult.Ok,
     )
   })
@@ -488,7 +488,7 @@ describe('an entry', () => {
       1,
     )
     expect(who).toEqual({ user: 'ann', revision: 7 })
-    expect(decodeEntry(before, 1).who).toEqual(NOBODY)
+    expect(decodeEntry(before, 1).who).toEqual(ANONYMOUS_PRINCIPAL)
   })
 })
 

@@ -3,8 +3,12 @@
  * holds just that.
  */
 
-import { Kind, roleOf as permissionsOf, userOf as userOfRow } from '../../../src/auth/index.ts'
-import { leaseOf, roleOf, userOf, versionOf } from '../../../src/backup/parse.ts'
+import {
+  AuthRowKind,
+  decodeRole as permissionsOf,
+  decodeUser as userOfRow,
+} from '../../../src/auth/index.ts'
+import { parseLease, parseRole, parseUser, parseVersion } from '../../../src/backup/parse.ts'
 import { Reader } from '../../../src/bbolt/index.ts'
 import { logIndex } from '../../../src/types.ts'
 import { violated } from '../../harness/faults.ts'
@@ -102,7 +106,7 @@ async function fileLines(file: Uint8Array, restored: number): Promise<Lines> {
     roles: [] as string[],
   }
   for await (const entry of reader.entries('key')) {
-    const v = versionOf(entry)
+    const v = parseVersion(entry)
     if (restored > 0 && v.main > restored) break
     const kv = {
       create: v.createRev,
@@ -113,16 +117,16 @@ async function fileLines(file: Uint8Array, restored: number): Promise<Lines> {
     lines.versions.push(versionLine(v.main, v.sub, text(v.key), v.version === 0 ? null : kv))
   }
   for await (const entry of reader.entries('lease')) {
-    const { id, ttl } = leaseOf(entry)
+    const { id, ttl } = parseLease(entry)
     if (restored === 0 || ttl >= LONG_TTL) lines.leases.push(`${id} ${ttl}`)
   }
   for await (const entry of reader.entries('authUsers')) {
-    const { kind, key, data } = userOf(entry, logIndex(1))
-    if (kind === Kind.User)
+    const { kind, key, data } = parseUser(entry, logIndex(1))
+    if (kind === AuthRowKind.User)
       lines.users.push(`${text(key)} ${userOfRow(text(key), data).roles.join()}`)
   }
   for await (const entry of reader.entries('authRoles')) {
-    const { key, data } = roleOf(entry)
+    const { key, data } = parseRole(entry)
     const permissions = permissionsOf(data).map(
       (p) => `${text(p.key)}-${text(p.rangeEnd)}:${p.type}`,
     )

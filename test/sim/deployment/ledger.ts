@@ -3,7 +3,7 @@
  * written to it, and nothing of another, whatever names they have and had.
  */
 
-import { versionOf } from '../../../src/backup/parse.ts'
+import { parseVersion } from '../../../src/backup/parse.ts'
 import { Reader } from '../../../src/bbolt/index.ts'
 import { violated } from '../../harness/faults.ts'
 import { text } from '../codec.ts'
@@ -174,6 +174,6 @@ export async function keysOf(file: Uint8Array): Promise<ReadonlySet<string>> {
   const read = async (offset: number, length: number) => file.subarray(offset, offset + length)
   const reader = await Reader.open(read, file.length - SUM_BYTES)
   const keys = new Set<string>()
-  for await (const entry of reader.entries('key')) keys.add(text(versionOf(entry).key))
+  for await (const entry of reader.entries('key')) keys.add(text(parseVersion(entry).key))
   return keys
 }

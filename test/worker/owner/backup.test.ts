@@ -4,7 +4,7 @@
  */
 import '../../harness/digest.ts'
 import { describe, expect, test } from 'vitest'
-import { Filling, putSizes } from '../../../src/backup/index.ts'
+import { FillPass, putSizes } from '../../../src/backup/index.ts'
 import { concat } from '../../../src/base/bytes.ts'
 import { layout, PAGE_BYTES, Reader, Writer } from '../../../src/bbolt/index.ts'
 import { BACKUP_MEMORY_BYTES } from '../../../src/limits.ts'
@@ -219,7 +219,7 @@ describe('a snapshot', () => {
       message: expect.stringContaining('different versions'),
     })
     const chunk = storage.BackupChunk.encode({ format: 1 }).finish()
-    expect(() => new Filling(layout(), putSizes).take(chunk)).toThrow('different versions')
+    expect(() => new FillPass(layout(), putSizes).add(chunk)).toThrow('different versions')
   })
 
   test('of many at a time is refused beyond a limit, until somebody has stopped reading', async () => {

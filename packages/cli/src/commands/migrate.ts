@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Client } from '@quorate/client'
 import { HashKV, Snapshot } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { hashKVOf } from '../../../../src/backup/hashkv.ts'
+import { hashSnapshotKV } from '../../../../src/backup/hashkv.ts'
 import { Rejection, restoreCall } from '../clusters.ts'
 import { clientTo, endpointsOf } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
@@ -146,7 +146,7 @@ async function hashOfFile(path: string): Promise<number> {
     const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset)
     return buffer.subarray(0, bytesRead)
   }
-  return await hashKVOf(read, size % SECTOR_BYTES === SUM_BYTES ? size - SUM_BYTES : size)
+  return await hashSnapshotKV(read, size % SECTOR_BYTES === SUM_BYTES ? size - SUM_BYTES : size)
 }
 
 /** Cloudflare takes no more in one request. */
