@@ -1,6 +1,6 @@
 /**
- * Makes `dist/`, which is what others install: `quorate` for Workers that have a cluster inside,
- * and what `@quorate/client/testing` runs. Each is one file, with all that it needs.
+ * Builds the published files in `dist/`: the `quorate` module, for Workers that embed a cluster,
+ * and the Worker that `@quorate/client/testing` runs. Each is a self-contained bundle.
  */
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -19,7 +19,7 @@ const { outputFiles, metafile } = await build({
   outdir: dist,
   write: false,
   metafile: true,
-  // Names stay as they are, for who reads a stack.
+  // Identifiers are not minified, so that stack traces stay readable.
   minifySyntax: true,
   minifyWhitespace: true,
 })
@@ -36,7 +36,7 @@ export const compatibilityFlags = ${JSON.stringify(flags)}
 )
 put(join(dist, 'LICENSES.txt'), licenses(Object.keys(metafile.inputs)))
 
-/** Whole or not at all: another build may be running, and what it makes be in use. */
+/** Writes a file atomically, because another build may be running and its output may be in use. */
 function put(path: string, contents: string | Uint8Array): void {
   const partial = `${path}.${process.pid}`
   writeFileSync(partial, contents)

@@ -1,6 +1,7 @@
 /**
- * `npm run changeset -- …`: changesets, for the server too. They see workspaces only, and npm warns
- * at each install of a root that is one: so it is one while they run.
+ * `npm run changeset -- …`: runs changesets, including for the root package. Changesets only sees
+ * workspaces, but npm warns on every install if the root is a workspace. This script therefore
+ * lists the root as a workspace only while changesets runs.
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'

@@ -1,15 +1,15 @@
-// Loaded before any script of ours, which are TypeScript: says what to do where they can't run.
-// Plain, for whatever Node is found.
+// Preloaded before our TypeScript scripts. If they cannot run, it prints how to fix that. It is
+// plain CommonJS so that any version of Node can load it.
 const { existsSync } = require('node:fs')
 const { join } = require('node:path')
 
 const modules = join(__dirname, '..', 'node_modules')
-const why = !existsSync(join(modules, 'workerd'))
-  ? 'nothing is installed here yet: run npm install first.'
+const problem = !existsSync(join(modules, 'workerd'))
+  ? 'dependencies are not installed. Run npm install first.'
   : process.features.typescript
     ? null
-    : `this Node (${process.version}) does not run TypeScript. npm install brings one that does, by an install script: run it again without --ignore-scripts, or use Node 22.18 or newer.`
-if (why !== null) {
-  process.stderr.write(`quorate: ${why}\n`)
+    : `Node ${process.version} cannot run TypeScript. Use Node 22.18 or newer, or rerun npm install without --ignore-scripts so that it installs a suitable version.`
+if (problem !== null) {
+  process.stderr.write(`quorate: ${problem}\n`)
   process.exit(1)
 }

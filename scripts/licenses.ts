@@ -1,11 +1,11 @@
-/** What has to be passed on with other people's code. */
+/** Collects the license notices that must be distributed with bundled dependencies. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
-/** Whose code is in files that esbuild has made of these, and under which terms. */
+/** Returns the name, version and license text of every package among esbuild's input files. */
 export function licenses(inputs: readonly string[]): string {
   const packages = new Set(
     inputs.flatMap((file) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []),
@@ -20,13 +20,13 @@ export function licenses(inputs: readonly string[]): string {
           ? termsInFiles(inputs.filter((file) => file.startsWith(`${path}/`))) ||
             termsInFiles(globSync(`${path}/**/*.js`, { cwd: root }))
           : readFileSync(join(root, path, license), 'utf8').trim()
-      if (terms === '') throw new Error(`${name} has no license to pass on`)
+      if (terms === '') throw new Error(`no license text found for ${name}`)
       return `${name} ${version}\n\n${terms}\n`
     })
     .join(`\n${'-'.repeat(80)}\n\n`)
 }
 
-/** Some packages say their terms at the beginning of each file alone. */
+/** Extracts the license from file headers, for packages that have no license file. */
 function termsInFiles(files: readonly string[]): string {
   const comments = files.map((file) => {
     const [comment = ''] = /^(?:\/\/.*\n)*/.exec(readFileSync(join(root, file), 'utf8')) ?? []

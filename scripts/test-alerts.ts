@@ -1,9 +1,10 @@
 /**
- * `npm run test:alerts`: a real Prometheus scrapes a cluster to which happens, one after the other,
- * what each rule of docs/alerts.yml is for: the alert has to fire, and to end when all is well
- * again. `PROMETHEUS` is its binary, else it is looked for on the PATH. A minute of the rules is a
- * second here, and their hours are a minute. The last line is "N passed, N failed". Names of alerts
- * try those alone.
+ * `npm run test:alerts`: tests the rules in docs/alerts.yml with a real Prometheus. It injects one
+ * fault after another into a cluster, and checks that each alert fires and then resolves.
+ *
+ * `PROMETHEUS` is the path of the binary, which is otherwise looked up in PATH. The rules are sped
+ * up: minutes become seconds, and hours become one minute. Pass alert names to test only those
+ * alerts. The last line of output is "N passed, N failed".
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -37,7 +38,7 @@ function run(command: string, ...args: string[]): { child: ChildProcess; output:
   return { child, output: () => output }
 }
 
-/** Whether it has become true in time. */
+/** Polls a condition. Returns false if it does not become true within WAIT_MS. */
 async function until(isTrue: () => unknown): Promise<boolean> {
   const end = performance.now() + WAIT_MS
   while (!(await isTrue())) {
@@ -47,7 +48,7 @@ async function until(isTrue: () => unknown): Promise<boolean> {
   return true
 }
 
-/** The rules, faster. What they count in hours has bounds that fit a minute. */
+/** Returns the rules with shorter durations. Hourly thresholds are scaled to fit one minute. */
 function fastRules(): string {
   return readFileSync('docs/alerts.yml', 'utf8')
     .replace(/(\[|for: )(\d+)m/g, '$1$2s')
@@ -70,11 +71,11 @@ async function call(path: string, body: object, at = url): Promise<Record<string
 const put = (key: string, bytes = 10) =>
   call('/v3/kv/put', { key: btoa(key), value: btoa('x'.repeat(bytes)) })
 
-/** What one would type into the terminal of `npm start -- --separate`. */
+/** Types a command into the terminal of `npm start -- --separate`. */
 const terminal = (line: string) => void server.child.stdin?.write(`${line}\n`)
 const healed = () => terminal('r')
 
-/** Does something again and again, for as long as the alert takes to fire. */
+/** Runs `action` every `ms` milliseconds until the returned function is called. */
 function again(what: () => unknown, ms: number): () => void {
   let isOn = true
   void (async () => {
@@ -104,7 +105,7 @@ function pidOf(name: string): number {
   return members.find((member: { name: string }) => member.name === name).pid
 }
 
-/** The process stands still for a moment, as if its thread were busy. */
+/** Suspends a member's process briefly, as if its thread were busy. */
 async function stall(name: string, ms: number): Promise<void> {
   process.kill(pidOf(name), 'SIGSTOP')
   await sleep(ms)
@@ -115,7 +116,7 @@ async function fill(mebibytes: number): Promise<void> {
   for (let i = 0; i < mebibytes; i++) await put(`fill/${i % 8}`, MIB)
 }
 
-/** All that was filled goes, and with it what stands in the way of writes. */
+/** Deletes and compacts the keys that `fill` wrote, and disarms the alarms that block writes. */
 async function empty(): Promise<void> {
   const range = { key: btoa('fill/'), range_end: btoa('fill0') }
   const { header } = await call('/v3/kv/deleterange', range)
@@ -133,23 +134,23 @@ async function disarm(): Promise<void> {
 interface Trouble {
   readonly what: string
   readonly alerts: readonly string[]
-  /** Returns, at once or later, what puts it right. */
+  /** Injects the fault, and returns a function that repairs it. */
   readonly harm: () => Promise<() => unknown>
 }
 
 const TROUBLES: readonly Trouble[] = [
   {
-    what: 'a call every three seconds, each of which wakes the cluster',
+    what: 'a request every three seconds wakes the cluster each time',
     alerts: ['QuorateWakeStorm'],
     harm: async () => again(() => put('a'), 3000),
   },
   {
-    what: 'a call now and then, between which it can not sleep',
+    what: 'occasional requests keep the cluster from sleeping',
     alerts: ['QuorateNeverAsleep'],
     harm: async () => again(() => put('a'), 1250),
   },
   {
-    what: 'a member dies',
+    what: 'a member crashes',
     alerts: ['QuorateMemberDown'],
     harm: async () => {
       terminal('k m3')
@@ -157,7 +158,7 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'a member is cut off',
+    what: 'a member is partitioned',
     alerts: ['QuoratePeerUnreachable'],
     harm: async () => {
       const stop = again(() => put('a'), 500)
@@ -169,7 +170,7 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'two members die, and people go on calling',
+    what: 'two members crash while clients keep sending requests',
     alerts: [
       'QuorateNoLeader',
       'QuorateProposalsFailing',
@@ -189,7 +190,7 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'the leader changes all the time',
+    what: 'the leader changes frequently',
     alerts: ['QuorateLeaderChanges'],
     harm: async () => {
       let next = 0
@@ -202,7 +203,7 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'the leader is busy with something else',
+    what: 'the leader stalls',
     alerts: ['QuorateHeartbeatsLate'],
     harm: async () => {
       const writes = again(() => put('a'), 200)
@@ -215,11 +216,11 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'the followers take long to answer',
+    what: 'the followers respond slowly',
     alerts: ['QuorateSlowCommit'],
     harm: async () => {
       const name = await leader()
-      // Of that very member, so that nobody else is asked meanwhile.
+      // Address the leader directly, so that the writes do not fail over to another member.
       const own = `${url}/members/${name}`
       const writes = again(() => call('/v3/kv/put', { key: 'YQ==' }, own), 50)
       const followers = MEMBERS.filter((member) => member !== name)
@@ -231,7 +232,7 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'very many keys are deleted, and others write',
+    what: 'a large delete runs while other clients write',
     alerts: ['QuorateSlowApply'],
     harm: async () => {
       for (let i = 0; i < 400; i++) {
@@ -246,7 +247,7 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'somebody watches, and reads nothing',
+    what: 'a watch client stops reading',
     alerts: ['QuorateWatchersSlow'],
     harm: async () => {
       const { hostname, port } = new URL(url)
@@ -281,7 +282,7 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'members differ',
+    what: 'a corruption alarm is raised',
     alerts: ['QuorateCorrupt'],
     harm: async () => {
       await call('/v3/maintenance/alarm', { action: 'ACTIVATE', memberID: '1', alarm: 'CORRUPT' })
@@ -308,7 +309,7 @@ const TROUBLES: readonly Trouble[] = [
   },
 ]
 
-/** Returns what says the names of the alerts that fire. */
+/** Starts Prometheus. Returns a function that lists the alerts that are firing. */
 async function startPrometheus(): Promise<() => Promise<ReadonlySet<string>>> {
   const config = {
     global: { scrape_interval: '1s', evaluation_interval: '1s' },
@@ -350,7 +351,7 @@ async function main(): Promise<void> {
     url = /serves etcd's v3 API on (\S+)/.exec(server.output())?.[1] ?? ''
     return url !== ''
   })
-  if (url === '') throw new Error(`no cluster started:\n${server.output()}`)
+  if (url === '') throw new Error(`the cluster did not start:\n${server.output()}`)
   const firing = await startPrometheus()
   const only = process.argv.slice(2)
   const count = { passed: 0, failed: 0 }
@@ -358,7 +359,7 @@ async function main(): Promise<void> {
     const began = performance.now()
     const isSo = await until(async () => (await firing()).has(alert) === fires)
     const seconds = ((performance.now() - began) / 1000).toFixed(0)
-    console.log(`  ${alert} ${isSo ? '' : 'NEVER '}${fires ? 'fires' : 'ends'} (${seconds} s)`)
+    console.log(`  ${alert} ${isSo ? '' : 'NEVER '}${fires ? 'fires' : 'resolves'} (${seconds} s)`)
     count[isSo ? 'passed' : 'failed']++
   }
   for (const { what, alerts, harm } of TROUBLES) {
@@ -373,7 +374,7 @@ async function main(): Promise<void> {
   const known = TROUBLES.flatMap(({ alerts }) => alerts)
   for (const [, name = ''] of fastRules().matchAll(/- alert: (\w+)/g))
     if (!known.includes(name)) {
-      console.log(`no trouble here is for ${name}`)
+      console.log(`no scenario covers the alert ${name}`)
       count.failed++
     }
   console.log(`${count.passed} passed, ${count.failed} failed`)
@@ -393,5 +394,5 @@ for (const child of children) {
   await ended
 }
 rmSync(dir, { recursive: true, force: true })
-// Calls that nobody waits for may still be out.
+// Exit explicitly, because abandoned requests may still be in flight.
 process.exit()

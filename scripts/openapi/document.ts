@@ -1,23 +1,23 @@
-/** The HTTP API as OpenAPI 3.1, generated from the .proto files. */
+/** Generates the OpenAPI 3.1 document for the HTTP API from the .proto files. */
 import { type Field, Kind, type MessageName, message } from '../../src/proto/json/schema.ts'
 import { QUORATE_VERSION } from '../../src/version.ts'
 import { parseProto, type RpcDefinition, rpcsOf } from '../proto/parse.ts'
 import { FIELDS, SERVICE_TAGS, TAGS } from './texts.ts'
 
-/** What was really asked and answered, by path; of a stream its first line. */
+/** Requests and responses recorded from a real cluster, by path. A stream contributes one line. */
 export type Recorded = Readonly<
   Record<string, { readonly request?: unknown; readonly response: unknown }>
 >
 
 const ERROR = {
   type: 'object',
-  description: 'A refusal, in etcd’s words.',
+  description: 'An error, in etcd’s format.',
   required: ['code', 'message'],
   properties: {
-    code: { type: 'integer', description: 'gRPC’s code.' },
+    code: { type: 'integer', description: 'The gRPC status code.' },
     message: { type: 'string' },
     details: { type: 'array', items: {} },
-    error: { type: 'string', description: 'The same as the message, where etcd repeats it.' },
+    error: { type: 'string', description: 'A copy of `message`, for older etcd clients.' },
   },
 }
 
@@ -62,13 +62,17 @@ function schemaOf(name: MessageName): object {
   return {
     type: 'object',
     ...(only.length > 0
-      ? { description: only.map((names) => `One of: ${names.join(', ')}.`).join(' ') }
+      ? {
+          description: only
+            .map((names) => `Only one of these fields can be set: ${names.join(', ')}.`)
+            .join(' '),
+        }
       : {}),
     properties: Object.fromEntries(properties),
   }
 }
 
-/** The messages that these lead to, and themselves. */
+/** Returns the given messages and all messages that they refer to, directly or indirectly. */
 function reachable(names: readonly MessageName[]): MessageName[] {
   const found = new Set<MessageName>()
   const add = (name: MessageName): void => {
@@ -100,10 +104,10 @@ function operation(rpc: RpcDefinition, recorded: Recorded): object {
       requestBody: { required: true, content: content(ref(request), example?.request) },
       responses: {
         200: {
-          description: streams ? 'A line for each message.' : 'Done.',
+          description: streams ? 'A stream of JSON messages, one per line.' : 'Success.',
           content: content(answer, example?.response),
         },
-        default: { description: 'Refused.', content: content(ref('Error'), undefined) },
+        default: { description: 'The request failed.', content: content(ref('Error'), undefined) },
       },
     },
   }
@@ -120,7 +124,7 @@ export function documentOf(recorded: Recorded): object {
       version: QUORATE_VERSION,
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
       description:
-        'etcd’s v3 API as JSON. Keys and values are base64, numbers of 64 bits are strings, and a field that has its default (0, false, empty) is not in an answer. Every path also works under /members/{member} and /clusters/{cluster}.',
+        'The etcd v3 API over HTTP and JSON. Keys and values are base64-encoded, and 64-bit integers are strings. Responses omit fields that have their default value (0, false or empty). To address a specific member or cluster, prefix any path with /members/{member} or /clusters/{cluster}.',
     },
     servers: [{ url: '/' }],
     tags: Object.entries(TAGS).map(([name, description]) => ({ name, description })),
@@ -132,7 +136,7 @@ export function documentOf(recorded: Recorded): object {
           type: 'apiKey',
           in: 'header',
           name: 'Authorization',
-          description: 'What /v3/auth/authenticate answered.',
+          description: 'The token returned by /v3/auth/authenticate.',
         },
       },
       schemas: {

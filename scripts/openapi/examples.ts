@@ -1,4 +1,6 @@
-/** Calls that the document shows, in the order in which they are made on a new cluster. */
+/**
+ * The example requests of the OpenAPI document, in the order in which they run on a new cluster.
+ */
 type Responses = ReadonlyMap<string, never>
 type Body = object | ((responses: Responses) => object)
 
@@ -6,8 +8,8 @@ const b = (text: string): string => btoa(text)
 const root = { name: 'root', password: 'a-long-password' }
 
 /**
- * By path. A function gets the answers so far, by path; their fields are not looked into here. The
- * last few switch auth on, and need the token of `/v3/auth/authenticate` from then on.
+ * Request bodies by path. A function builds its body from the earlier responses, which are untyped.
+ * The last few requests enable auth, and later ones need the token from `/v3/auth/authenticate`.
  */
 export const EXAMPLES: Readonly<Record<string, Body>> = {
   '/v3/kv/put': { key: b('flags/dark'), value: b('on') },

@@ -1,6 +1,7 @@
 /**
- * Writes docs/openapi.json, and of it the calls of docs/reference/http.md. Its examples stay as they were recorded; `--record` makes them anew, on a
- * cluster that it starts. `--check` fails where the document is stale.
+ * Generates docs/openapi.json and, from it, the endpoint reference in docs/reference/http.md. The
+ * recorded examples are kept unless `--record` is given, which starts a cluster and records them
+ * again. `--check` fails if either file is stale.
  */
 import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -53,7 +54,7 @@ async function recordAnew(): Promise<Recorded> {
       const url = /serves etcd's v3 API on (\S+)/.exec(line)?.[1]
       if (url !== undefined) return await record(url)
     }
-    throw new Error('no cluster started')
+    throw new Error('the cluster did not start')
   } finally {
     const exited = new Promise((resolve) => server.once('exit', resolve))
     server.kill('SIGINT')

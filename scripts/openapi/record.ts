@@ -1,10 +1,10 @@
-/** Makes the calls of examples.ts, and hands out what was asked and answered. */
+/** Sends the requests in examples.ts and records their responses. */
 
 import { RPCS } from '../../src/etcd/generated/rpcs.ts'
 import type { Recorded } from './document.ts'
 import { EXAMPLES } from './examples.ts'
 
-/** `url`: a new cluster that nobody else uses. @throws Error where a call is refused */
+/** `url` must be a new cluster with no other clients. Throws if a request fails. */
 export async function record(url: string): Promise<Recorded> {
   const recorded: Record<string, { request: unknown; response: unknown }> = {}
   const responses = new Map<string, never>()
@@ -28,7 +28,7 @@ async function call(url: string, body: unknown, token: string, streams: boolean)
   })
   if (!response.ok) throw new Error(`${url}: ${response.status} ${await response.text()}`)
   if (!streams) return response.json()
-  // A watch says first that it is there.
+  // Skip a watch's first message, which only confirms that it was created.
   const wanted = url.endsWith('/watch') ? /"events"/ : /./
   let text = ''
   for await (const chunk of (response.body as ReadableStream<Uint8Array>).pipeThrough(
@@ -41,5 +41,5 @@ async function call(url: string, body: unknown, token: string, streams: boolean)
       .find((one) => wanted.test(one))
     if (line !== undefined) return JSON.parse(line)
   }
-  throw new Error(`${url}: no answer`)
+  throw new Error(`${url}: the stream ended without a response`)
 }

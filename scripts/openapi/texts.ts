@@ -1,13 +1,15 @@
 /** The texts of the OpenAPI document that are not in services.proto. */
 
 export const TAGS: Readonly<Record<string, string>> = {
-  Keys: 'Keys and values are base64, numbers of 64 bits are strings.',
-  Watches: 'Every change of keys, once and in order.',
-  Leases: 'Keys that go when nobody keeps their lease alive.',
-  'Locks and elections': 'Held as long as a lease lives.',
-  Auth: 'Users, roles, and the keys that a role may read and write.',
-  Members: 'Who is in the cluster.',
-  Maintenance: 'State, alarms, hashes, snapshots.',
+  Keys: 'Read, write and delete keys. Keys and values are base64-encoded, and 64-bit integers are strings.',
+  Watches: 'Stream changes to keys. Each change is delivered once, in revision order.',
+  Leases:
+    'Leases have a time to live (TTL). When a lease expires or is revoked, its keys are deleted.',
+  'Locks and elections':
+    'Distributed locks and leader election. A lock or leadership is released when its lease ends.',
+  Auth: 'Manage users, roles and the key ranges that each role can read and write.',
+  Members: 'List and change the members of the cluster.',
+  Maintenance: 'Member status, alarms, hashes and snapshots.',
 }
 
 /** The tag of each service whose name is not its tag. */
@@ -20,25 +22,34 @@ export const SERVICE_TAGS: Readonly<Record<string, string>> = {
   Cluster: 'Members',
 }
 
-/** What a field means, where its name does not say it. `Message.field`, or `field` in all. */
+/**
+ * Descriptions of fields that are not self-explanatory. A key is `Message.field`, or `field` for
+ * all messages.
+ */
 export const FIELDS: Readonly<Record<string, string>> = {
   range_end:
-    'The first key that is not meant. Empty: `key` alone; a zero byte (`AA==`): all from `key` on; `key` with its last byte one higher: all that begin with `key`.',
-  'RangeRequest.revision': 'As it was at this revision; 0: now.',
+    'The exclusive end of the range. If empty, the range is just `key`. A zero byte (`AA==`) selects all keys from `key` on. For a prefix, use `key` with its last byte incremented.',
+  'RangeRequest.revision': 'The revision to read at. If 0, the latest revision is used.',
   'RangeRequest.serializable':
-    'What the asked member has, without asking the others: it may be old.',
-  'RangeResponse.more': 'There are more keys than `limit`.',
-  'RangeResponse.count': 'How many keys there are in the range, whatever the limit.',
-  'KeyValue.version': 'How often the key was put since it was created.',
-  'KeyValue.lease': 'The key goes when this lease ends; 0: it stays.',
-  'PutRequest.prev_kv': 'Answer with what was there before.',
-  'PutRequest.ignore_value': 'Keep the value, and change the lease alone.',
-  'PutRequest.ignore_lease': 'Keep the lease, and change the value alone.',
-  'CompactionRequest.physical': 'Answer only once the space is free.',
-  'LeaseGrantRequest.TTL': 'Seconds that it lives without a keepalive.',
-  'LeaseGrantRequest.ID': '0: the cluster chooses one.',
-  'WatchCreateRequest.start_revision': 'Begin with the changes of this revision; 0: with the next.',
-  'WatchCreateRequest.progress_notify': 'Say now and then up to where all is told.',
-  'WatchResponse.compact_revision': 'The watch began too early: begin again at this revision.',
-  'ResponseHeader.revision': 'The newest revision that the member had applied.',
+    'Read from the member’s local state without contacting a quorum. The result may be stale.',
+  'RangeResponse.more': 'Whether the range has more keys than `limit`.',
+  'RangeResponse.count': 'The total number of keys in the range, regardless of `limit`.',
+  'KeyValue.version': 'The number of times that the key has been written since it was created.',
+  'KeyValue.lease':
+    'The ID of the attached lease, or 0 for none. The key is deleted when the lease ends.',
+  'PutRequest.prev_kv': 'Return the previous key-value pair.',
+  'PutRequest.ignore_value': 'Keep the current value and update only the lease.',
+  'PutRequest.ignore_lease': 'Keep the current lease and update only the value.',
+  'CompactionRequest.physical':
+    'Wait until the compacted revisions have been removed from storage.',
+  'LeaseGrantRequest.TTL': 'The time to live in seconds. Each keepalive resets it.',
+  'LeaseGrantRequest.ID': 'The lease ID. If 0, the cluster chooses one.',
+  'WatchCreateRequest.start_revision':
+    'The revision to start watching from, inclusive. If 0, the watch starts with the next change.',
+  'WatchCreateRequest.progress_notify':
+    'Send periodic progress notifications with the revision that the watch has reached.',
+  'WatchResponse.compact_revision':
+    'Set if the watch’s revision has been compacted. Create a new watch from this revision.',
+  'ResponseHeader.revision':
+    'The latest revision that the member had applied when it served the request.',
 }

@@ -19,7 +19,7 @@ function union(items: readonly { readonly name: string }[]): string {
   return items.map(({ name }) => `\n  | '${name}'`).join('')
 }
 
-/** The fields that the tables of the edge and the port share, with their documentation. */
+/** The fields that the tables of the edge and the gRPC proxy share, with their documentation. */
 const RPC_FIELDS = `  readonly name: RpcName
   /** Its number in a session. */
   readonly id: number
