@@ -25,8 +25,8 @@ const { outputFiles, metafile } = await build({
 })
 const { date, flags } = compatibility()
 mkdirSync(dist, { recursive: true })
-for (const { path, contents } of outputFiles) put(path, contents)
-put(
+for (const { path, contents } of outputFiles) writeAtomically(path, contents)
+writeAtomically(
   join(dist, 'testing.js'),
   `import { fileURLToPath } from 'node:url'
 export const path = fileURLToPath(new URL('testing.worker.js', import.meta.url))
@@ -34,10 +34,10 @@ export const compatibilityDate = ${JSON.stringify(date)}
 export const compatibilityFlags = ${JSON.stringify(flags)}
 `,
 )
-put(join(dist, 'LICENSES.txt'), licenses(Object.keys(metafile.inputs)))
+writeAtomically(join(dist, 'LICENSES.txt'), licenses(Object.keys(metafile.inputs)))
 
 /** Writes a file atomically, because another build may be running and its output may be in use. */
-function put(path: string, contents: string | Uint8Array): void {
+function writeAtomically(path: string, contents: string | Uint8Array): void {
   const partial = `${path}.${process.pid}`
   writeFileSync(partial, contents)
   renameSync(partial, path)

@@ -17,8 +17,8 @@ export function licenses(inputs: readonly string[]): string {
       const [license] = globSync('{LICEN[CS]E,licen[cs]e}*', { cwd: join(root, path) })
       const terms =
         license === undefined
-          ? termsInFiles(inputs.filter((file) => file.startsWith(`${path}/`))) ||
-            termsInFiles(globSync(`${path}/**/*.js`, { cwd: root }))
+          ? licenseFromHeaders(inputs.filter((file) => file.startsWith(`${path}/`))) ||
+            licenseFromHeaders(globSync(`${path}/**/*.js`, { cwd: root }))
           : readFileSync(join(root, path, license), 'utf8').trim()
       if (terms === '') throw new Error(`no license text found for ${name}`)
       return `${name} ${version}\n\n${terms}\n`
@@ -27,10 +27,10 @@ export function licenses(inputs: readonly string[]): string {
 }
 
 /** Extracts the license from file headers, for packages that have no license file. */
-function termsInFiles(files: readonly string[]): string {
+function licenseFromHeaders(files: readonly string[]): string {
   const comments = files.map((file) => {
     const [comment = ''] = /^(?:\/\/.*\n)*/.exec(readFileSync(join(root, file), 'utf8')) ?? []
     return comment.replace(/^\/\/ ?/gm, '').trim()
   })
-  return [...new Set(comments)].filter((one) => /license|copyright/i.test(one)).join('\n\n')
+  return [...new Set(comments)].filter((comment) => /license|copyright/i.test(comment)).join('\n\n')
 }

@@ -3,7 +3,7 @@ import './proto/test-codec.ts'
 import { clientMessages } from './proto/client-messages.ts'
 import { codecFiles, header } from './proto/codec.ts'
 import { parseProto, rpcsOf } from './proto/parse.ts'
-import { clientRpcs, edgeRpcs, jsonSchema, portRpcs } from './proto/tables.ts'
+import { clientRpcs, edgeRpcs, jsonSchema, proxyRpcs } from './proto/tables.ts'
 
 function emit(file: string, content: string): void {
   if (existsSync(file) && readFileSync(file, 'utf8') === content) return
@@ -23,7 +23,7 @@ function emitCodec(name: string, folder: string, only?: readonly string[]): void
 
 const rpcs = rpcsOf(parseProto('services.proto'))
 emitTable('src/etcd/generated/rpcs.ts', 'services.proto', edgeRpcs(rpcs))
-emitTable('packages/grpc/src/generated/rpcs.ts', 'services.proto', portRpcs(rpcs))
+emitTable('packages/grpc/src/generated/rpcs.ts', 'services.proto', proxyRpcs(rpcs))
 emitTable('packages/client/src/generated/rpcs.ts', 'services.proto', clientRpcs(rpcs))
 
 const etcd = parseProto('etcd.proto')

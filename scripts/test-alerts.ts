@@ -65,27 +65,27 @@ async function call(path: string, body: object, at = url): Promise<Record<string
   const signal = AbortSignal.timeout(20_000)
   const request = { method: 'POST', body: JSON.stringify(body), signal }
   const response = await fetch(at + path, request).catch(() => null)
-  const answer = await response?.json().catch(() => null)
-  return (answer ?? {}) as Record<string, unknown>
+  const json = await response?.json().catch(() => null)
+  return (json ?? {}) as Record<string, unknown>
 }
 const put = (key: string, bytes = 10) =>
   call('/v3/kv/put', { key: btoa(key), value: btoa('x'.repeat(bytes)) })
 
 /** Types a command into the terminal of `npm start -- --separate`. */
 const terminal = (line: string) => void server.child.stdin?.write(`${line}\n`)
-const healed = () => terminal('r')
+const heal = () => terminal('r')
 
 /** Runs `action` every `ms` milliseconds until the returned function is called. */
-function again(what: () => unknown, ms: number): () => void {
-  let isOn = true
+function repeat(action: () => unknown, ms: number): () => void {
+  let isRunning = true
   void (async () => {
-    while (isOn) {
-      void what()
+    while (isRunning) {
+      void action()
       await sleep(ms)
     }
   })()
   return () => {
-    isOn = false
+    isRunning = false
   }
 }
 
@@ -117,7 +117,7 @@ async function fill(mebibytes: number): Promise<void> {
 }
 
 /** Deletes and compacts the keys that `fill` wrote, and disarms the alarms that block writes. */
-async function empty(): Promise<void> {
+async function freeSpace(): Promise<void> {
   const range = { key: btoa('fill/'), range_end: btoa('fill0') }
   const { header } = await call('/v3/kv/deleterange', range)
   const { revision } = header as { revision: string }
@@ -131,70 +131,70 @@ async function disarm(): Promise<void> {
     await call('/v3/maintenance/alarm', { action: 'DEACTIVATE', ...alarm })
 }
 
-interface Trouble {
-  readonly what: string
+interface Scenario {
+  readonly description: string
   readonly alerts: readonly string[]
   /** Injects the fault, and returns a function that repairs it. */
-  readonly harm: () => Promise<() => unknown>
+  readonly inject: () => Promise<() => unknown>
 }
 
-const TROUBLES: readonly Trouble[] = [
+const SCENARIOS: readonly Scenario[] = [
   {
-    what: 'a request every three seconds wakes the cluster each time',
+    description: 'a request every three seconds wakes the cluster each time',
     alerts: ['QuorateWakeStorm'],
-    harm: async () => again(() => put('a'), 3000),
+    inject: async () => repeat(() => put('a'), 3000),
   },
   {
-    what: 'occasional requests keep the cluster from sleeping',
+    description: 'occasional requests keep the cluster from sleeping',
     alerts: ['QuorateNeverAsleep'],
-    harm: async () => again(() => put('a'), 1250),
+    inject: async () => repeat(() => put('a'), 1250),
   },
   {
-    what: 'a member crashes',
+    description: 'a member crashes',
     alerts: ['QuorateMemberDown'],
-    harm: async () => {
+    inject: async () => {
       terminal('k m3')
-      return healed
+      return heal
     },
   },
   {
-    what: 'a member is partitioned',
+    description: 'a member is partitioned',
     alerts: ['QuoratePeerUnreachable'],
-    harm: async () => {
-      const stop = again(() => put('a'), 500)
+    inject: async () => {
+      const stop = repeat(() => put('a'), 500)
       terminal('c m3')
       return () => {
         stop()
-        healed()
+        heal()
       }
     },
   },
   {
-    what: 'two members crash while clients keep sending requests',
+    description: 'two members crash while clients keep sending requests',
     alerts: [
       'QuorateNoLeader',
       'QuorateProposalsFailing',
       'QuorateReadsFailing',
       'QuorateServerErrors',
     ],
-    harm: async () => {
+    inject: async () => {
       terminal('k m2 m3')
       const stops = [
-        again(() => put('a'), 300),
-        again(() => call('/v3/kv/range', { key: 'YQ==' }), 300),
+        repeat(() => put('a'), 300),
+        repeat(() => call('/v3/kv/range', { key: 'YQ==' }), 300),
       ]
       return () => {
         for (const stop of stops) stop()
-        healed()
+        heal()
       }
     },
   },
   {
-    what: 'the leader changes frequently',
+    description: 'the leader changes frequently',
     alerts: ['QuorateLeaderChanges'],
-    harm: async () => {
+    inject: async () => {
       let next = 0
-      return again(async () => {
+      return repeat(async () => {
         const path = `${url}/members/${await leader()}`
         const { members } = await call('/v3/cluster/member/list', {})
         const { ID: targetID } = (members as { ID: string }[])[next++ % 3] ?? {}
@@ -203,12 +203,12 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'the leader stalls',
+    description: 'the leader stalls',
     alerts: ['QuorateHeartbeatsLate'],
-    harm: async () => {
-      const writes = again(() => put('a'), 200)
+    inject: async () => {
+      const writes = repeat(() => put('a'), 200)
       const name = await leader()
-      const stalls = again(() => stall(name, 350), 600)
+      const stalls = repeat(() => stall(name, 350), 600)
       return () => {
         writes()
         stalls()
@@ -216,15 +216,15 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'the followers respond slowly',
+    description: 'the followers respond slowly',
     alerts: ['QuorateSlowCommit'],
-    harm: async () => {
+    inject: async () => {
       const name = await leader()
       // Address the leader directly, so that the writes do not fail over to another member.
-      const own = `${url}/members/${name}`
-      const writes = again(() => call('/v3/kv/put', { key: 'YQ==' }, own), 50)
+      const leaderUrl = `${url}/members/${name}`
+      const writes = repeat(() => call('/v3/kv/put', { key: 'YQ==' }, leaderUrl), 50)
       const followers = MEMBERS.filter((member) => member !== name)
-      const stalls = again(() => followers.map((member) => stall(member, 3500)), 6000)
+      const stalls = repeat(() => followers.map((member) => stall(member, 3500)), 6000)
       return () => {
         writes()
         stalls()
@@ -232,24 +232,24 @@ const TROUBLES: readonly Trouble[] = [
     },
   },
   {
-    what: 'a large delete runs while other clients write',
+    description: 'a large delete runs while other clients write',
     alerts: ['QuorateSlowApply'],
-    harm: async () => {
+    inject: async () => {
       for (let i = 0; i < 400; i++) {
         const success = Array.from({ length: 128 }, (_, j) => ({
           request_put: { key: btoa(`fill/${i}/${j}`), value: 'YQ==' },
         }))
         await call('/v3/kv/txn', { success })
       }
-      const writes = again(() => put('a'), 5)
-      await empty()
+      const writes = repeat(() => put('a'), 5)
+      await freeSpace()
       return writes
     },
   },
   {
-    what: 'a watch client stops reading',
+    description: 'a watch client stops reading',
     alerts: ['QuorateWatchersSlow'],
-    harm: async () => {
+    inject: async () => {
       const { hostname, port } = new URL(url)
       const body = JSON.stringify({
         create_request: { key: btoa('fill/'), range_end: btoa('fill0') },
@@ -263,44 +263,44 @@ const TROUBLES: readonly Trouble[] = [
       await fill(40)
       return () => {
         socket.destroy()
-        return empty()
+        return freeSpace()
       }
     },
   },
   {
-    what: 'the database fills up',
+    description: 'the database fills up',
     alerts: ['QuorateDatabaseNearQuota', 'QuorateNoSpace', 'QuorateLimited'],
-    harm: async () => {
+    inject: async () => {
       await fill(QUOTA_MIB - 8)
       await sleep(12_000)
       await fill(16)
-      const writes = again(() => put('a'), 500)
+      const writes = repeat(() => put('a'), 500)
       return () => {
         writes()
-        return empty()
+        return freeSpace()
       }
     },
   },
   {
-    what: 'a corruption alarm is raised',
+    description: 'a corruption alarm is raised',
     alerts: ['QuorateCorrupt'],
-    harm: async () => {
+    inject: async () => {
       await call('/v3/maintenance/alarm', { action: 'ACTIVATE', memberID: '1', alarm: 'CORRUPT' })
       return disarm
     },
   },
   {
-    what: 'a member loses its data',
+    description: 'a member loses its data',
     alerts: ['QuorateMemberLostData'],
-    harm: async () => {
+    inject: async () => {
       const { members } = await call('/v3/cluster/member/list', {})
       const lost = (members as { ID: string; name: string }[]).find(({ name }) => name === 'm3')
       terminal('k m3')
       await sleep(1000)
       rmSync(join(data, 'members/m3'), { recursive: true })
       mkdirSync(join(data, 'members/m3'))
-      healed()
-      const writes = again(() => put('a'), 500)
+      heal()
+      const writes = repeat(() => put('a'), 500)
       return () => {
         writes()
         return call('/v3/cluster/member/remove', { ID: lost?.ID })
@@ -355,25 +355,27 @@ async function main(): Promise<void> {
   const firing = await startPrometheus()
   const only = process.argv.slice(2)
   const count = { passed: 0, failed: 0 }
-  const tried = async (alert: string, fires: boolean) => {
-    const began = performance.now()
-    const isSo = await until(async () => (await firing()).has(alert) === fires)
-    const seconds = ((performance.now() - began) / 1000).toFixed(0)
-    console.log(`  ${alert} ${isSo ? '' : 'NEVER '}${fires ? 'fires' : 'resolves'} (${seconds} s)`)
-    count[isSo ? 'passed' : 'failed']++
+  const expectAlert = async (alert: string, fires: boolean) => {
+    const start = performance.now()
+    const succeeded = await until(async () => (await firing()).has(alert) === fires)
+    const seconds = ((performance.now() - start) / 1000).toFixed(0)
+    console.log(
+      `  ${alert} ${succeeded ? '' : 'NEVER '}${fires ? 'fires' : 'resolves'} (${seconds} s)`,
+    )
+    count[succeeded ? 'passed' : 'failed']++
   }
-  for (const { what, alerts, harm } of TROUBLES) {
+  for (const { description: what, alerts, inject: harm } of SCENARIOS) {
     if (only.length > 0 && !alerts.some((alert) => only.includes(alert))) continue
     console.log(what)
     await put('a')
     const heal = await harm()
-    await Promise.all(alerts.map((alert) => tried(alert, true)))
+    await Promise.all(alerts.map((alert) => expectAlert(alert, true)))
     await heal()
-    await Promise.all(alerts.map((alert) => tried(alert, false)))
+    await Promise.all(alerts.map((alert) => expectAlert(alert, false)))
   }
-  const known = TROUBLES.flatMap(({ alerts }) => alerts)
+  const covered = SCENARIOS.flatMap(({ alerts }) => alerts)
   for (const [, name = ''] of fastRules().matchAll(/- alert: (\w+)/g))
-    if (!known.includes(name)) {
+    if (!covered.includes(name)) {
       console.log(`no scenario covers the alert ${name}`)
       count.failed++
     }

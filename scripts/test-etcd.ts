@@ -27,57 +27,61 @@ const servers = new Servers(binary)
 let passed = 0
 let failed = 0
 try {
-  await judge('recorded', (etcd, quorate) => [
+  await compare('recorded', (etcd, quorate) => [
     'test/worker/http/etcd.diff.ts',
     [],
     { ETCD: etcd, QUORATE: quorate },
   ])
-  await judge('random', (etcd, quorate) => [
+  await compare('random', (etcd, quorate) => [
     'test/etcd/random.ts',
     [etcd, quorate, '--seed', seed],
     {},
   ])
-  await judge('oddities', (etcd, quorate) => [
+  await compare('oddities', (etcd, quorate) => [
     'test/etcd/oddities.ts',
     [etcd, quorate, '--seed', seed],
     {},
   ])
-  await judge('locks', (etcd, quorate) => [
+  await compare('locks', (etcd, quorate) => [
     'test/etcd/locks.ts',
     [etcd, quorate, '--seed', seed],
     {},
   ])
-  await judge('watches', (etcd, quorate) => [
+  await compare('watches', (etcd, quorate) => [
     'test/etcd/watches.ts',
     [etcd, quorate, '--seed', seed],
     {},
   ])
-  await judge('auth', (etcd, quorate) => ['test/etcd/auth.ts', [etcd, quorate, '--seed', seed], {}])
-  await judge('alarms', (etcd, quorate) => ['test/etcd/alarms.ts', [etcd, quorate], {}])
-  await judge('headers', (etcd, quorate) => ['test/etcd/headers.ts', [etcd, quorate], {}])
-  await judge('metrics', (etcd, quorate) => ['test/etcd/metrics.ts', [etcd, quorate], {}])
-  await judge('etcdctl', (etcd, quorate) => [
+  await compare('auth', (etcd, quorate) => [
+    'test/etcd/auth.ts',
+    [etcd, quorate, '--seed', seed],
+    {},
+  ])
+  await compare('alarms', (etcd, quorate) => ['test/etcd/alarms.ts', [etcd, quorate], {}])
+  await compare('headers', (etcd, quorate) => ['test/etcd/headers.ts', [etcd, quorate], {}])
+  await compare('metrics', (etcd, quorate) => ['test/etcd/metrics.ts', [etcd, quorate], {}])
+  await compare('etcdctl', (etcd, quorate) => [
     'test/clients/etcdctl.ts',
     [etcdProgram('etcdctl'), etcd, quorate],
     {},
   ])
-  await judgeCertificates()
-  await judge('quorate', async (etcd, quorate) => [
+  await compareCertificates()
+  await compare('quorate', async (etcd, quorate) => [
     'test/clients/cli.ts',
     [etcdProgram('etcdctl'), etcd, await servers.etcd(join(work, 'another')), quorate],
     {},
   ])
-  await judge('clientv3', (etcd, quorate) => [
+  await compare('clientv3', (etcd, quorate) => [
     'test/clients/programs.ts',
     [etcd, quorate, goClient()],
     {},
   ])
-  await judge('etcd3', (etcd, quorate) => [
+  await compare('etcd3', (etcd, quorate) => [
     'test/clients/programs.ts',
     [etcd, quorate, 'node', 'test/clients/node/main.cjs', nodeClient()],
     {},
   ])
-  await judge('python-etcd3', (etcd, quorate) => [
+  await compare('python-etcd3', (etcd, quorate) => [
     'test/clients/programs.ts',
     [etcd, quorate, pythonClient(), 'test/clients/python/main.py'],
     {},
@@ -130,12 +134,12 @@ function pythonClient(): string {
   return python
 }
 
-type Judgement = [file: string, args: string[], env: Record<string, string>]
+type Comparison = [file: string, args: string[], env: Record<string, string>]
 
 /** Runs a comparison script against a new single-member etcd and a new single-member Quorate. */
-async function judge(
+async function compare(
   name: string,
-  script: (etcd: string, quorate: string) => Judgement | Promise<Judgement>,
+  script: (etcd: string, quorate: string) => Comparison | Promise<Comparison>,
 ): Promise<void> {
   console.log(`== ${name}`)
   const [file, args, env] = await script(
@@ -147,7 +151,7 @@ async function judge(
 }
 
 /** Compares new servers that use TLS and client certificate authentication. */
-async function judgeCertificates(): Promise<void> {
+async function compareCertificates(): Promise<void> {
   console.log('== certificates')
   const dir = mkdtempSync(join(work, 'certificates-'))
   const flags = makeCertificates(dir)

@@ -50,20 +50,20 @@ function typeOf({ kind, enumNames, messageName }: Field): object {
 function schemaOf(name: MessageName): object {
   const { fields } = message(name)
   const oneofs = new Set(fields.map((field) => field.oneof).filter((oneof) => oneof !== null))
-  const only = [...oneofs].map((oneof) =>
+  const exclusiveFields = [...oneofs].map((oneof) =>
     fields.filter((f) => f.oneof === oneof).map((f) => f.name),
   )
   const properties = fields.map((field) => {
     const type = typeOf(field)
     const description = FIELDS[`${name}.${field.name}`] ?? FIELDS[field.name]
-    const whole = field.repeated ? { type: 'array', items: type } : type
-    return [field.name, description === undefined ? whole : { ...whole, description }] as const
+    const schema = field.repeated ? { type: 'array', items: type } : type
+    return [field.name, description === undefined ? schema : { ...schema, description }] as const
   })
   return {
     type: 'object',
-    ...(only.length > 0
+    ...(exclusiveFields.length > 0
       ? {
-          description: only
+          description: exclusiveFields
             .map((names) => `Only one of these fields can be set: ${names.join(', ')}.`)
             .join(' '),
         }
@@ -89,11 +89,11 @@ function operation(rpc: RpcDefinition, recorded: Recorded): object {
   const [path] = rpc.paths
   const [summary, ...description] = comment.split('\n')
   const example = recorded[path]
-  const answer = streams
+  const responseSchema = streams
     ? { type: 'object', properties: { result: ref(response), error: ref('Error') } }
     : ref(response)
-  const content = (schema: object, shown: unknown) => ({
-    'application/json': shown === undefined ? { schema } : { schema, example: shown },
+  const content = (schema: object, example: unknown) => ({
+    'application/json': example === undefined ? { schema } : { schema, example },
   })
   return {
     post: {
@@ -105,7 +105,7 @@ function operation(rpc: RpcDefinition, recorded: Recorded): object {
       responses: {
         200: {
           description: streams ? 'A stream of JSON messages, one per line.' : 'Success.',
-          content: content(answer, example?.response),
+          content: content(responseSchema, example?.response),
         },
         default: { description: 'The request failed.', content: content(ref('Error'), undefined) },
       },
@@ -113,7 +113,7 @@ function operation(rpc: RpcDefinition, recorded: Recorded): object {
   }
 }
 
-export function documentOf(recorded: Recorded): object {
+export function buildDocument(recorded: Recorded): object {
   const rpcs = rpcsOf(parseProto('services.proto'))
   const paths = rpcs.map((rpc) => [rpc.paths[0], operation(rpc, recorded)])
   const messages = reachable(rpcs.flatMap(({ request, response }) => [request, response]))

@@ -9,15 +9,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { documentOf, type Recorded } from './document.ts'
-import { type Document, pageOf } from './page.ts'
+import { buildDocument, type Recorded } from './document.ts'
+import { type Document, renderHttpReference } from './page.ts'
 import { record } from './record.ts'
 
 const [FILE = '', PAGE = ''] = ['openapi.json', 'reference/http.md'].map((name) =>
   fileURLToPath(new URL(`../../docs/${name}`, import.meta.url).href),
 )
 
-interface Shown {
+interface ExistingDocument {
   readonly paths: Readonly<
     Record<
       string,
@@ -32,8 +32,8 @@ interface Shown {
 }
 type Content = { readonly content: { readonly 'application/json': { readonly example?: unknown } } }
 
-function recordedBefore(): Recorded {
-  const { paths } = JSON.parse(readFileSync(FILE, 'utf8')) as Shown
+function readRecordedExamples(): Recorded {
+  const { paths } = JSON.parse(readFileSync(FILE, 'utf8')) as ExistingDocument
   const examples = Object.entries(paths).flatMap(([path, { post }]) => {
     const exampleOf = ({ content }: Content) => content['application/json'].example
     const response = exampleOf(post.responses[200])
@@ -44,7 +44,7 @@ function recordedBefore(): Recorded {
   return Object.fromEntries(examples)
 }
 
-async function recordAnew(): Promise<Recorded> {
+async function recordExamples(): Promise<Recorded> {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-openapi-'))
   const server = spawn('npm', ['start', '--', '--port', '0', '--data-dir', dir], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -63,11 +63,11 @@ async function recordAnew(): Promise<Recorded> {
   }
 }
 
-const recorded = process.argv.includes('--record') ? await recordAnew() : recordedBefore()
-const document = documentOf(recorded)
+const recorded = process.argv.includes('--record') ? await recordExamples() : readRecordedExamples()
+const document = buildDocument(recorded)
 const fresh = new Map([
   [FILE, `${JSON.stringify(document, null, 2)}\n`],
-  [PAGE, pageOf(readFileSync(PAGE, 'utf8'), document as Document)],
+  [PAGE, renderHttpReference(readFileSync(PAGE, 'utf8'), document as Document)],
 ])
 for (const [file, text] of fresh)
   if (!process.argv.includes('--check')) writeFileSync(file, text)

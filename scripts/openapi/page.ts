@@ -16,7 +16,7 @@ const FENCE = '```'
 export type Document = Pick<OpenAPI, 'tags' | 'paths' | 'components'>
 
 /** Returns `page` with everything after the marker regenerated. */
-export function pageOf(page: string, { tags, paths, components }: Document): string {
+export function renderHttpReference(page: string, { tags, paths, components }: Document): string {
   const calls = Object.entries(paths).map(([path, { post }]) => ({ path, ...post }))
   /** The heading that documents each message: the first endpoint that accepts it, or its own. */
   const headings = new Map<string, string>()
@@ -24,7 +24,7 @@ export function pageOf(page: string, { tags, paths, components }: Document): str
     const name = requestOf(requestBody)
     if (!headings.has(name)) headings.set(name, summary)
   }
-  const whole = headings.size
+  const requestCount = headings.size
   // The loop also visits the entries that it adds.
   for (const [name] of headings)
     for (const field of Object.values(components.schemas[name]?.properties ?? {})) {
@@ -39,10 +39,10 @@ export function pageOf(page: string, { tags, paths, components }: Document): str
       typeOf(schema, headings),
       schema.description ?? '',
     ])
-    const intro = description === undefined ? [] : [`${wrapped(description)}\n`]
+    const intro = description === undefined ? [] : [`${wrap(description)}\n`]
     return rows.length === 0
       ? []
-      : [...intro, ...tableOf([['Field', 'Type', 'Description'], ...rows]), '']
+      : [...intro, ...renderTable([['Field', 'Type', 'Description'], ...rows]), '']
   }
 
   const parts = [page.slice(0, page.indexOf(MARK)) + MARK]
@@ -50,12 +50,12 @@ export function pageOf(page: string, { tags, paths, components }: Document): str
     parts.push(`## ${name}\n`, `${description}\n`)
     for (const call of calls.filter((operation) => operation.tags[0] === name)) {
       parts.push(`### ${call.summary}\n`, `\`POST ${call.path}\`\n`)
-      if (call.description !== undefined) parts.push(`${wrapped(call.description)}\n`)
+      if (call.description !== undefined) parts.push(`${wrap(call.description)}\n`)
       parts.push(...fieldsOf(requestOf(call.requestBody)), ...exampleOf(call))
     }
   }
   parts.push('## Nested request types\n')
-  for (const name of [...headings.keys()].slice(whole))
+  for (const name of [...headings.keys()].slice(requestCount))
     parts.push(`### ${name}\n`, ...fieldsOf(name))
   return `${parts.join('\n').trimEnd()}\n`
 }
@@ -77,12 +77,12 @@ function typeOf(schema: Schema, headings: ReadonlyMap<string, string>): string {
   if (schema.items !== undefined) return `list of ${typeOf(schema.items, headings)}`
   const name = nameOf(schema)
   if (name !== '') return `[${name}](#${anchorOf(headings.get(name) ?? name)})`
-  if (schema.enum !== undefined) return schema.enum.map((one) => `\`${one}\``).join(', ')
+  if (schema.enum !== undefined) return schema.enum.map((value) => `\`${value}\``).join(', ')
   return schema.contentEncoding ?? schema.format ?? schema.type ?? ''
 }
 
 /** Renders a Markdown table, aligned as the formatter would align it. */
-function tableOf(rows: readonly (readonly string[])[]): string[] {
+function renderTable(rows: readonly (readonly string[])[]): string[] {
   const widths = [0, 1, 2].map((i) => Math.max(3, ...rows.map((row) => row[i]?.length ?? 0)))
   const lineOf = (row: readonly string[]) =>
     `| ${row.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join(' | ')} |`
@@ -91,6 +91,6 @@ function tableOf(rows: readonly (readonly string[])[]): string[] {
 }
 
 /** Wraps text at 100 columns. */
-function wrapped(text: string): string {
+function wrap(text: string): string {
   return text.replace(/(?=.{101})(.{1,100}) /g, '$1\n')
 }

@@ -29,7 +29,7 @@ async function call(url: string, body: unknown, token: string, streams: boolean)
   if (!response.ok) throw new Error(`${url}: ${response.status} ${await response.text()}`)
   if (!streams) return response.json()
   // Skip a watch's first message, which only confirms that it was created.
-  const wanted = url.endsWith('/watch') ? /"events"/ : /./
+  const pattern = url.endsWith('/watch') ? /"events"/ : /./
   let text = ''
   for await (const chunk of (response.body as ReadableStream<Uint8Array>).pipeThrough(
     new TextDecoderStream(),
@@ -38,7 +38,7 @@ async function call(url: string, body: unknown, token: string, streams: boolean)
     const line = text
       .split('\n')
       .slice(0, -1)
-      .find((one) => wanted.test(one))
+      .find((candidate) => pattern.test(candidate))
     if (line !== undefined) return JSON.parse(line)
   }
   throw new Error(`${url}: the stream ended without a response`)

@@ -18,13 +18,13 @@ export function clientMessages(space: protobuf.Namespace): string {
 }
 
 /** Returns a unique name for an enum: several messages could have one called `Type`. */
-function nameOf(one: protobuf.Enum): string {
-  return one.name === 'Type' ? `${one.parent?.name}Type` : one.name
+function nameOf(enumType: protobuf.Enum): string {
+  return enumType.name === 'Type' ? `${enumType.parent?.name}Type` : enumType.name
 }
 
-function enumOf(one: protobuf.Enum): string {
-  const names = Object.keys(one.values).map((name) => `'${name}'`)
-  const name = nameOf(one)
+function enumOf(enumType: protobuf.Enum): string {
+  const names = Object.keys(enumType.values).map((name) => `'${name}'`)
+  const name = nameOf(enumType)
   return `export const ${name} = [${names.join(', ')}] as const
 export type ${name} = (typeof ${name})[number]
 `

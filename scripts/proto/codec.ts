@@ -24,7 +24,10 @@ export function codecFiles(
 ): [path: string, content: string][] {
   const scratch = mkdtempSync(join(tmpdir(), 'proto-'))
   const filter = join(scratch, 'filter.json')
-  writeFileSync(filter, JSON.stringify({ messageNames: only?.map((one) => `${name}.${one}`) }))
+  writeFileSync(
+    filter,
+    JSON.stringify({ messageNames: only?.map((message) => `${name}.${message}`) }),
+  )
   // A package has its own dependency on protobufjs.
   const dependency = folder.startsWith('packages/')
     ? 'protobufjs/minimal.js'

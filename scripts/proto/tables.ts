@@ -76,7 +76,7 @@ ${rpcTable(rpcs, fields, ({ request, response, member, pages }) => ({
 }))}`
 }
 
-export function portRpcs(rpcs: readonly RpcDefinition[]): string {
+export function proxyRpcs(rpcs: readonly RpcDefinition[]): string {
   return rpcTable(rpcs, '', () => ({}))
 }
 

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Validator } from '@seriousme/openapi-schema-validator'
 import { expect, test } from 'vitest'
-import { documentOf } from '../../scripts/openapi/document.ts'
-import { pageOf } from '../../scripts/openapi/page.ts'
+import { buildDocument } from '../../scripts/openapi/document.ts'
+import { renderHttpReference } from '../../scripts/openapi/page.ts'
 import { root } from '../harness/processes.ts'
 
 const read = (name: string) => readFileSync(join(root, 'docs', name), 'utf8')
@@ -12,7 +12,7 @@ test('docs/openapi.json is OpenAPI 3.1, and current', async () => {
   const text = read('openapi.json')
   expect(await new Validator().validate(JSON.parse(text))).toMatchObject({ valid: true })
   const bare = JSON.parse(text, (key, value) => (key === 'example' ? undefined : value))
-  expect(bare, 'npm run openapi makes it anew').toEqual(documentOf({}))
+  expect(bare, 'npm run openapi makes it anew').toEqual(buildDocument({}))
   const page = read('reference/http.md')
-  expect(page, 'npm run openapi makes it anew').toBe(pageOf(page, JSON.parse(text)))
+  expect(page, 'npm run openapi makes it anew').toBe(renderHttpReference(page, JSON.parse(text)))
 })
