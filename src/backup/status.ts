@@ -1,24 +1,24 @@
-/** What `etcdutl snapshot status` says of a database. */
+/** The information that `etcdutl snapshot status` reports about a database. */
 import { hexOf } from '../base/hex.ts'
 import { type ReadAt, Reader } from '../bbolt/index.ts'
 import { Fields } from '../etcd/fields.ts'
 import { crc32c } from '../mvcc/read/crc32c.ts'
 
 export interface SnapshotStatus {
-  /** CRC32C of all that is in it. */
+  /** The CRC32C of all bucket names, keys and values. */
   readonly hash: number
   readonly revision: bigint
-  /** Keys that were there at that revision. */
+  /** The number of live keys at `revision`. */
   readonly totalKeys: number
-  /** Of storage, such as `3.7.0`; empty: it is of an etcd before 3.6. */
+  /** The storage version, such as `3.7.0`. Empty for files written before etcd 3.6. */
   readonly version: string
 }
 
 const TOMBSTONE_BYTES = 18
 
 /**
- * Reads the whole database, `size` bytes without the sum at its end. Throws FormatError where it is
- * none.
+ * Scans a whole database and returns its status. `size` excludes the trailing checksum. Throws
+ * FormatError if the file is not a database.
  */
 export async function statusOf(read: ReadAt, size: number): Promise<SnapshotStatus> {
   const reader = await Reader.open(read, size)

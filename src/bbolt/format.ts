@@ -1,35 +1,35 @@
 /**
- * The file format of bbolt, etcd's database. Its pages have one size. Two of them are meta pages,
- * which name the root of a B+tree. The leaves hold keys and values, or further trees (buckets).
- * Numbers are little-endian. https://github.com/etcd-io/bbolt
+ * The file format of bbolt, etcd's database. A file consists of fixed-size pages. Two meta pages
+ * point to the root of a B+tree, whose leaves hold key-value pairs or nested trees (buckets).
+ * Numbers are little-endian. See https://github.com/etcd-io/bbolt.
  */
 
-/** A file is not a database, or is broken. */
+/** Thrown if a file is corrupt or is not a bbolt database. */
 export class FormatError extends Error {
   constructor(what: string) {
-    super(`not a sound bbolt database: ${what}`)
+    super(`invalid bbolt database: ${what}`)
     this.name = 'FormatError'
   }
 }
 
-/** Of the files that are written here; files that are read may have another size. */
+/** The page size used for writing. Files that are read may use a different size. */
 export const PAGE_BYTES = 4096
 export const PAGE_HEADER_BYTES = 16
-/** Bytes of an element, in a leaf as in a branch. */
+/** The size of an element header, in both leaf and branch pages. */
 export const ELEMENT_BYTES = 16
-/** Bytes of a bucket's value: page of its root, and its sequence. */
+/** The size of a bucket header: its root page and its sequence number. */
 export const BUCKET_BYTES = 16
 export const META_PAGES = 2
 
 export const PageFlag = { Branch: 0x01, Leaf: 0x02, Meta: 0x04 } as const
-/** Flag of a leaf's element: its value is a bucket. */
+/** Marks a leaf element whose value is a bucket. */
 export const IS_BUCKET = 0x01
 
 const MAGIC = 0xed0cdaed
 const VERSION = 2
 /**
- * The file has no list of free pages, as in etcd (NoFreelistSync). The next writer finds the free
- * pages by walking the tree.
+ * Marks a file without a freelist, like etcd's NoFreelistSync. The next writer finds free pages by
+ * walking the tree.
  */
 const NO_FREELIST = 0xffff_ffff_ffff_ffffn
 const META_BYTES = 64
@@ -37,9 +37,9 @@ const CHECKED_BYTES = 56
 
 export interface Meta {
   readonly pageSize: number
-  /** Page of the root bucket's tree. */
+  /** The root page of the root bucket. */
   readonly root: number
-  /** All pages in use are below this one. */
+  /** The high-water mark: all pages in use have a lower ID. */
   readonly highWater: number
   readonly txid: bigint
 }
@@ -55,7 +55,7 @@ export interface PageHeader {
   readonly id: number
   readonly flags: number
   readonly count: number
-  /** How many pages after this one belong to it. */
+  /** The number of overflow pages that follow this page. */
   readonly overflow: number
 }
 
@@ -79,7 +79,7 @@ export function readHeader(view: DataView, at = 0): PageHeader {
   }
 }
 
-/** Both meta pages of a file that is written in one go. */
+/** Encodes both meta pages of a newly written file. */
 export function metaPages(root: number, highWater: number): Uint8Array {
   const pages = new Uint8Array(META_PAGES * PAGE_BYTES)
   const view = new DataView(pages.buffer)
@@ -100,8 +100,7 @@ export function metaPages(root: number, highWater: number): Uint8Array {
 }
 
 /**
- * How many bytes at the beginning of a file tell whether it is a database, even if its first meta
- * page is torn.
+ * The number of leading bytes needed to recognize a database, even if its first meta page is torn.
  */
 export const MARK_BYTES = PAGE_HEADER_BYTES + 8
 
@@ -111,7 +110,7 @@ export function isDatabase(head: Uint8Array): boolean {
   return view.getUint32(0, true) === MAGIC && view.getUint32(4, true) === VERSION
 }
 
-/** The meta page at the beginning of `bytes`; null: it is not a sound one. */
+/** Decodes the meta page at the start of `bytes`. Returns null if it is invalid. */
 export function readMeta(bytes: Uint8Array): Meta | null {
   if (bytes.length < PAGE_HEADER_BYTES + META_BYTES) return null
   const view = new DataView(bytes.buffer, bytes.byteOffset + PAGE_HEADER_BYTES, META_BYTES)

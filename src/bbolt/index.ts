@@ -1,4 +1,4 @@
-/** bbolt's file format, pure: no I/O of its own. */
+/** Reads and writes bbolt's file format. This module does no I/O itself. */
 export { FormatError, isDatabase, MARK_BYTES, PAGE_BYTES } from './format.ts'
 export { type Entry, type ReadAt, Reader } from './reader.ts'
 export type { Sized } from './tree.ts'

@@ -1,7 +1,7 @@
 /**
- * Reads a database page by page, from anywhere. It reads only what can be reached from the root:
- * free pages may hold anything, most often old content. It trusts nothing in the file: a page that
- * does not fit its place is an error.
+ * Reads a database page by page from any source. It reads only pages reachable from the root,
+ * because free pages may contain anything, usually stale data. The file is untrusted, so any
+ * inconsistent page is an error.
  */
 import { compareBytes, textOf } from '../base/bytes.ts'
 import { RESTORE_BUCKETS, RESTORE_PAGE_BYTES } from '../limits.ts'
@@ -17,10 +17,10 @@ import {
   readMeta,
 } from './format.ts'
 
-/** Reads the bytes of the file from `offset` on; fewer than `length` where the file ends. */
+/** Reads `length` bytes at `offset`, or fewer at the end of the file. */
 export type ReadAt = (offset: number, length: number) => Promise<Uint8Array>
 
-/** Deeper than any tree whose pages fit into a file. */
+/** No valid file has a tree this deep. */
 const MAX_DEPTH = 64
 
 export interface Entry {
@@ -33,11 +33,11 @@ interface Item extends Entry {
   readonly child: number
 }
 
-/** Guards the roots of one file's buckets. */
+/** Reads the buckets of one bbolt file. */
 export class Reader {
   readonly #read: ReadAt
   readonly #meta: Meta
-  /** By name: the page of a bucket in the root, or its own leaf if it is small (inline). */
+  /** Maps each bucket name to its root page, or to its leaf if the bucket is inline. */
   readonly #buckets = new Map<string, number | Uint8Array>()
 
   private constructor(read: ReadAt, meta: Meta) {
@@ -45,10 +45,11 @@ export class Reader {
     this.#meta = meta
   }
 
-  /** `size`: bytes of the database, without a checksum after it. Throws FormatError. */
+  /** Opens a database of `size` bytes, excluding any trailing checksum. Throws FormatError. */
   static async open(read: ReadAt, size: number): Promise<Reader> {
     const meta = await bestMeta(read)
-    if (meta.highWater * meta.pageSize > size) throw new FormatError('it is shorter than it says')
+    if (meta.highWater * meta.pageSize > size)
+      throw new FormatError('the file is shorter than its meta page declares')
     const reader = new Reader(read, meta)
     for await (const items of reader.#walk(meta.root))
       for (const item of items) if ((item.flags & IS_BUCKET) !== 0) reader.#addBucket(item)
@@ -56,7 +57,7 @@ export class Reader {
   }
 
   #addBucket({ key, value }: Item): void {
-    if (value.length < BUCKET_BYTES) throw new FormatError('a bucket without a place')
+    if (value.length < BUCKET_BYTES) throw new FormatError('a bucket header is truncated')
     if (this.#buckets.size >= RESTORE_BUCKETS)
       throw new FormatError(`it has more than ${RESTORE_BUCKETS} buckets`)
     const page = Number(new DataView(value.buffer, value.byteOffset, 8).getBigUint64(0, true))
@@ -67,7 +68,7 @@ export class Reader {
     return [...this.#buckets.keys()]
   }
 
-  /** The last entry of a bucket; null: it is empty. */
+  /** Returns the last entry of a bucket, or null if it is empty. */
   async last(bucket: string): Promise<Entry | null> {
     let at = this.#buckets.get(bucket)
     if (at === undefined) return null
@@ -79,18 +80,18 @@ export class Reader {
       if (child === undefined) return null
       at = child
     }
-    throw new FormatError('its pages go in a circle')
+    throw new FormatError('its pages form a cycle')
   }
 
   /**
-   * All entries of a bucket in order, without the buckets within it. None if there is no bucket of
-   * that name.
+   * Yields a bucket's entries in order, skipping nested buckets. Yields nothing if the bucket does
+   * not exist.
    */
   async *entries(bucket: string): AsyncGenerator<Entry> {
     for await (const some of this.pages(bucket)) yield* some
   }
 
-  /** The same, a page at a time: who has very many does not wait for each. */
+  /** Like `entries`, but yields a page at a time, which avoids an await for each entry. */
   async *pages(bucket: string): AsyncGenerator<readonly Entry[]> {
     const at = this.#buckets.get(bucket)
     if (at === undefined) return
@@ -111,7 +112,7 @@ export class Reader {
         continue
       }
       if (++visited > highWater || stack.length > MAX_DEPTH)
-        throw new FormatError('its pages go in a circle')
+        throw new FormatError('its pages form a cycle')
       const page = await this.#page(id)
       const { flags } = readHeader(viewOf(page))
       if (flags === PageFlag.Branch) {
@@ -121,40 +122,40 @@ export class Reader {
       const items = [...itemsOf(page, PageFlag.Leaf)]
       for (const { key } of items) {
         if (last !== null && compareBytes(last, key) >= 0)
-          throw new FormatError('keys out of their order')
+          throw new FormatError('keys are out of order')
         last = key
       }
       yield items
     }
   }
 
-  /** A page, with the pages that belong to it. */
+  /** Reads a page together with its overflow pages. */
   async #page(id: number): Promise<Uint8Array> {
     const { pageSize, highWater } = this.#meta
     if (id < 2 || id >= highWater) throw new FormatError(`page ${id} is out of bounds`)
     const page = await this.#readWhole(id * pageSize, pageSize)
     const header = readHeader(viewOf(page))
-    if (header.id !== id) throw new FormatError(`page ${id} says it is page ${header.id}`)
+    if (header.id !== id) throw new FormatError(`page ${id} has ID ${header.id} in its header`)
     if (header.overflow === 0) return page
-    // The page is read as a whole.
+    // Limit the size, because the whole page is read into memory.
     const bytes = (header.overflow + 1) * pageSize
     if (bytes > RESTORE_PAGE_BYTES)
-      throw new FormatError(`page ${id} has ${bytes} bytes, more than ${RESTORE_PAGE_BYTES}`)
+      throw new FormatError(`page ${id} is ${bytes} bytes, the limit is ${RESTORE_PAGE_BYTES}`)
     if (id + header.overflow >= highWater) throw new FormatError(`page ${id} is out of bounds`)
     return this.#readWhole(id * pageSize, bytes)
   }
 
   async #readWhole(offset: number, length: number): Promise<Uint8Array> {
     const bytes = await this.#read(offset, length)
-    if (bytes.length < length) throw new FormatError('it is cut off')
+    if (bytes.length < length) throw new FormatError('the file is truncated')
     return bytes
   }
 }
 
-/** The sound one of the two meta pages; of two sound ones the newer. */
+/** Returns the newest valid meta page. */
 async function bestMeta(read: ReadAt): Promise<Meta> {
   const first = readMeta(await read(0, 512))
-  // The second one's place depends on the size of pages, which the first one tells.
+  // The second meta page's offset is the page size. If the first is invalid, try the usual sizes.
   const sizes =
     first !== null ? [first.pageSize] : [512, 1024, 2048, 4096, 8192, 16_384, 32_768, 65_536]
   let best = first
@@ -163,29 +164,28 @@ async function bestMeta(read: ReadAt): Promise<Meta> {
     if (second !== null && second.pageSize === size && (best === null || second.txid > best.txid))
       best = second
   }
-  if (best === null) throw new FormatError('it has no sound meta page')
+  if (best === null) throw new FormatError('no valid meta page')
   return best
 }
 
 function viewOf(bytes: Uint8Array): DataView {
-  if (bytes.length < PAGE_HEADER_BYTES) throw new FormatError('it is cut off')
+  if (bytes.length < PAGE_HEADER_BYTES) throw new FormatError('a page is truncated')
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
 function* itemsOf(page: Uint8Array, kind: number): Generator<Item> {
   const view = viewOf(page)
   const { flags, count } = readHeader(view)
-  if (flags !== kind)
-    throw new FormatError(`a page of kind ${flags} where one of kind ${kind} belongs`)
+  if (flags !== kind) throw new FormatError(`expected a page of type ${kind}, found type ${flags}`)
   if (PAGE_HEADER_BYTES + count * ELEMENT_BYTES > page.length)
-    throw new FormatError('a page is too full')
+    throw new FormatError('a page has too many elements')
   const leaf = kind === PageFlag.Leaf
   let end = PAGE_HEADER_BYTES + count * ELEMENT_BYTES
   for (let i = 0, at = PAGE_HEADER_BYTES; i < count; i++, at += ELEMENT_BYTES) {
     const start = at + view.getUint32(leaf ? at + 4 : at, true)
-    // One after the other, as bbolt writes them: if they shared bytes, a small file could hold more
-    // than any disk.
-    if (start < end) throw new FormatError('two elements in one place')
+    // Elements must be sequential, as bbolt writes them. If they could overlap, a small file could
+    // expand to more data than fits on any disk.
+    if (start < end) throw new FormatError('two elements overlap')
     const middle = start + view.getUint32(leaf ? at + 8 : at + 4, true)
     end = middle + (leaf ? view.getUint32(at + 12, true) : 0)
     if (end > page.length) throw new FormatError('an element lies outside its page')

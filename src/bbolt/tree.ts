@@ -1,56 +1,55 @@
 /**
- * A B+tree, laid out in the order in which it is filled. A leaf leaves as soon as it is full, a
- * branch right after the last of its children. So memory holds one open page a level, and no page
- * is visited twice.
+ * Builds a B+tree by bulk loading. A leaf is emitted as soon as it is full, and a branch right
+ * after its last child. Only one open page per level is in memory, and no page is revisited.
  */
 import { ELEMENT_BYTES, FormatError, PAGE_BYTES, PAGE_HEADER_BYTES } from './format.ts'
 
-/** Anything with a length: for the layout alone, a size is as good as bytes. */
+/** Anything with a length. Computing the layout needs only sizes, not the bytes. */
 export interface Sized {
   readonly length: number
 }
 
 export interface Element<B extends Sized> {
   readonly key: B
-  /** In a leaf. */
+  /** Leaves only. */
   readonly value: B
-  /** In a leaf (format.ts). */
+  /** Leaves only. See format.ts. */
   readonly flags: number
-  /** In a branch: the child's page. */
+  /** Branches only: the child's page ID. */
   readonly child: number
 }
 
 export interface Node<B extends Sized> {
   readonly leaf: boolean
   readonly elements: readonly Element<B>[]
-  /** More than one if a single element needs more. */
+  /** Greater than 1 if a single element does not fit in one page. */
   readonly pages: number
 }
 
-/** Takes nodes in the order of the file; returns the number of their first page. */
+/** Receives nodes in file order. `emit` returns the ID of the node's first page. */
 export interface NodeSink<B extends Sized> {
   take(node: Node<B>): number
 }
 
-/** The format counts the elements of a page in 16 bits; a page of this size never has so many. */
+/** The bytes available for elements. A page this small cannot overflow the 16-bit element count. */
 const ROOM = PAGE_BYTES - PAGE_HEADER_BYTES
 
-/** Guards the nodes of one tree that are still open. */
+/** Builds one tree and holds its unfinished nodes. */
 export class Tree<B extends Sized> {
   readonly #sink: NodeSink<B>
   readonly #none: B
   #leaf: Element<B>[] = []
   #leafBytes = 0
-  /** From the parents of the leaves upwards. */
+  /** The open branch of each level, starting with the parents of the leaves. */
   readonly #branches: { elements: Element<B>[]; bytes: number; taken: boolean }[] = []
 
-  /** `none`: the value in a branch's elements, which have none. */
+  /** `empty` is the placeholder value for branch elements, which have no value. */
   constructor(sink: NodeSink<B>, none: B) {
     this.#sink = sink
     this.#none = none
   }
 
-  /** Keys must come in ascending order, each once. */
+  /** Adds an element. Keys must be unique and in ascending order. */
   add(key: B, value: B, flags = 0): void {
     const bytes = ELEMENT_BYTES + key.length + value.length
     if (bytes >= 2 ** 31) throw new FormatError('a value is too large')
@@ -59,15 +58,15 @@ export class Tree<B extends Sized> {
     this.#leafBytes += bytes
   }
 
-  /** The page of the root. An empty tree is an empty leaf. */
+  /** Finishes the tree and returns its root page. An empty tree is a single empty leaf. */
   finish(): number {
     if (this.#branches.length === 0) return this.#take(true, this.#leaf, this.#leafBytes)
     if (this.#leaf.length > 0) this.#closeLeaf()
     for (let level = 0; ; level++) {
       const branch = this.#branches[level]
-      if (branch === undefined) throw new Error('a tree has a root')
+      if (branch === undefined) throw new Error('the tree has no root')
       const [first] = branch.elements
-      // A branch with a single child and no sibling: the child is the root.
+      // If the top branch has a single child, that child is the root.
       if (!branch.taken && branch.elements.length === 1 && first !== undefined) return first.child
       if (!branch.taken) return this.#take(false, branch.elements, branch.bytes)
       this.#closeBranch(level)
@@ -102,7 +101,7 @@ export class Tree<B extends Sized> {
   #addChild(level: number, key: B, child: number): void {
     const bytes = ELEMENT_BYTES + key.length
     const full = (this.#branches[level]?.bytes ?? 0) + bytes > ROOM
-    // A branch has at least two children, however long their keys are.
+    // A branch needs at least two children, however long their keys are.
     if (full && (this.#branches[level]?.elements.length ?? 0) > 1) this.#closeBranch(level)
     let branch = this.#branches[level]
     if (branch === undefined) {

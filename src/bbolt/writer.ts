@@ -1,7 +1,7 @@
 /**
- * Writes a whole database from its first byte to its last. Its first pages name the root and the
- * size, so it is laid out twice: first by sizes alone (`layout`), then with the bytes (`Writer`).
- * The same sizes in the same order give the same pages.
+ * Writes a database sequentially. The meta pages come first but contain the root and the file size,
+ * so writing takes two passes: `layout` uses only sizes, and `Writer` then writes the data. The
+ * same sizes in the same order produce the same pages.
  */
 import {
   BUCKET_BYTES,
@@ -16,7 +16,7 @@ import {
 } from './format.ts'
 import { type Node, type NodeSink, type Sized, Tree } from './tree.ts'
 
-/** The content of the first pages. */
+/** The result of the layout pass, which the meta pages need. */
 export interface Plan {
   readonly root: number
   readonly pages: number
@@ -25,9 +25,7 @@ export interface Plan {
 const encoder = new TextEncoder()
 const NOTHING = new Uint8Array(0)
 
-/**
- * Guards the database that is being laid out: the open bucket, and the roots of the finished ones.
- */
+/** A database under construction. It tracks the open bucket and the roots of finished buckets. */
 export class Database<B extends Sized> implements NodeSink<B> {
   readonly #of: (bytes: Uint8Array) => B
   readonly #write: (node: Node<B>, page: number) => void
@@ -36,8 +34,8 @@ export class Database<B extends Sized> implements NodeSink<B> {
   #open: { readonly name: string; readonly tree: Tree<B> } | null = null
 
   /**
-   * `of`: what stands for bytes in this pass. `write` is called with every node, in the order of
-   * the file.
+   * `fromBytes` converts bytes to this pass's representation. `write` is called for every node, in
+   * file order.
    */
   constructor(of: (bytes: Uint8Array) => B, write: (node: Node<B>, page: number) => void) {
     this.#of = of
@@ -51,29 +49,29 @@ export class Database<B extends Sized> implements NodeSink<B> {
     return page
   }
 
-  /** Begins a bucket and ends the one before. Each name may come once. */
+  /** Closes the current bucket and opens a new one. Names must be unique. */
   bucket(name: string): void {
     this.#close()
-    if (this.#roots.has(name)) throw new Error(`two buckets are named ${name}`)
+    if (this.#roots.has(name)) throw new Error(`duplicate bucket ${name}`)
     this.#open = { name, tree: this.#tree() }
   }
 
-  /** Adds an entry to the open bucket. Keys must come in order. */
+  /** Adds an entry to the open bucket. Keys must be in ascending order. */
   put(key: B, value: B): void {
     if (this.#open === null) throw new Error('no bucket is open')
     this.#open.tree.add(key, value)
   }
 
-  /** The same, in either pass. */
+  /** Like `put`, but takes bytes in either pass. */
   putBytes(key: Uint8Array, value: Uint8Array): void {
     this.put(this.#of(key), this.#of(value))
   }
 
-  /** Ends the database: everything is in it. */
+  /** Writes the root bucket and returns the plan. Call it after the last entry. */
   finish(): Plan {
     this.#close()
     const root = this.#tree()
-    // Names are ASCII, so their order as strings is the order of their bytes.
+    // Names are ASCII, so string order equals byte order.
     for (const [name, page] of [...this.#roots].sort(([a], [b]) => (a < b ? -1 : 1))) {
       const value = new Uint8Array(BUCKET_BYTES)
       new DataView(value.buffer).setBigUint64(0, BigInt(page), true)
@@ -92,7 +90,7 @@ export class Database<B extends Sized> implements NodeSink<B> {
   }
 }
 
-/** The first pass: sizes only. */
+/** Returns a database for the first pass, which only tracks sizes. */
 export function layout(): Database<Sized> {
   return new Database<Sized>(
     (bytes) => bytes,
@@ -100,16 +98,16 @@ export function layout(): Database<Sized> {
   )
 }
 
-/** Guards the bytes of the second pass that were not taken yet. */
+/** The second pass. It encodes pages and buffers them in chunks until the caller drains them. */
 export class Writer {
   readonly database: Database<Uint8Array>
   readonly #plan: Plan
   #ready: Uint8Array[] = []
-  /** The piece that is being filled, and how much of it is. */
+  /** The chunk being filled. `#filled` is the number of bytes used. */
   #chunk: Uint8Array
   #filled = 0
 
-  /** `size`: the bytes of each piece in which the file leaves; the last may be shorter. */
+  /** `size` is the length of each output chunk in bytes. The last chunk may be shorter. */
   constructor(plan: Plan, size: number) {
     this.#plan = plan
     this.#chunk = new Uint8Array(size)
@@ -120,7 +118,7 @@ export class Writer {
     )
   }
 
-  /** The pieces that became ready since the last call, in the order of the file. */
+  /** Returns the chunks completed since the last call, in file order. */
   ready(): Uint8Array[] {
     const ready = this.#ready
     this.#ready = []
@@ -157,7 +155,10 @@ export class Writer {
     this.#filled = 0
   }
 
-  /** Throws where the content is not what the plan was made for: the first pages would be wrong. */
+  /**
+   * Finishes the file. Throws if the content does not match the plan, because the meta pages would
+   * then be wrong.
+   */
   finish(): void {
     const { root, pages } = this.database.finish()
     if (root !== this.#plan.root || pages !== this.#plan.pages)
@@ -167,7 +168,7 @@ export class Writer {
   }
 }
 
-/** `bytes` are the node's pages, all zero. */
+/** Encodes a node into `bytes`, which must be zeroed. */
 function writePages(
   bytes: Uint8Array,
   { leaf, elements, pages }: Node<Uint8Array>,

@@ -1,4 +1,7 @@
-/** The messages of etcd's Auth service: writing requests as auth's operations, and answers. */
+/**
+ * Codecs for etcd's Auth service. Decodes write requests into auth operations, and encodes
+ * responses.
+ */
 import type { AuthOp, Permission } from '../auth/types.ts'
 import { bytesOfBase64 } from '../base/base64.ts'
 import { concat } from '../base/bytes.ts'
@@ -13,8 +16,8 @@ const Method = quorate.member.Method
 type Method = quorate.member.Method
 
 /**
- * The bytes of a hash in base64, as Go reads it: standard, padded, line ends ignored. Null: the
- * text is not valid.
+ * Decodes a base64 password hash as Go does: standard alphabet, padded, line breaks ignored.
+ * Returns null if it is invalid.
  */
 function hashOf(text: string): Uint8Array | null {
   const bare = text.replace(/[\r\n]/g, '')
@@ -26,7 +29,7 @@ function hashOf(text: string): Uint8Array | null {
   }
 }
 
-/** Keys are copied, because the permission outlives the message. */
+/** Decodes a permission. The keys are copied, because the permission outlives the message. */
 export function permissionOf(body: Uint8Array): Permission {
   const f = new Fields(body)
   return { type: f.int32(1), key: f.bytes(2).slice(), rangeEnd: f.bytes(3).slice() }
@@ -57,9 +60,7 @@ function tokenUse(body: Uint8Array): AuthOp {
   }
 }
 
-/**
- * The operation on auth of a method that writes; null: the method is not auth's, or does not write.
- */
+/** Decodes an auth write. Returns null if the method is read-only or belongs to another service. */
 export function decodeAuthOp(method: Method, body: Uint8Array): AuthOp | null {
   switch (method) {
     case Method.AUTH_ENABLE:
@@ -111,12 +112,12 @@ export function decodeAuthOp(method: Method, body: Uint8Array): AuthOp | null {
   }
 }
 
-/** The name of the user or role in a request of the Auth service: its first field. */
+/** Returns the user or role name in an Auth request, which is always field 1. */
 export function nameOf(body: Uint8Array): string {
   return new Fields(body).text(1)
 }
 
-/** The answer to any write: a header, and the token where one was made. */
+/** Encodes the response to any auth write: a header, and a token if one was issued. */
 export function encodeAuthResponse(h: Header, token: string | null): Uint8Array {
   if (token === null) return encodeHeader(h)
   const w = new ReverseWriter(128)
@@ -137,7 +138,7 @@ export function encodeAuthStatusResponse(
   return w.finish()
 }
 
-/** The answer to UserGet, UserList and RoleList: they have the same shape. */
+/** Encodes a UserGet, UserList or RoleList response. All three have the same shape. */
 export function encodeNamesResponse(h: Header, names: readonly string[]): Uint8Array {
   const w = new ReverseWriter(96 + names.length * 16)
   for (let i = names.length - 1; i >= 0; i--) w.stringPresent(2, names[i] as string)
@@ -145,7 +146,7 @@ export function encodeNamesResponse(h: Header, names: readonly string[]): Uint8A
   return w.finish()
 }
 
-/** Writes permissions as field 2: a role has them there, and so does an answer about a role. */
+/** Writes permissions as field 2, which both Role and AuthRoleGetResponse use for them. */
 export function writePermissions(w: ReverseWriter, permissions: readonly Permission[]): void {
   for (let i = permissions.length - 1; i >= 0; i--) {
     const p = permissions[i] as Permission
@@ -179,7 +180,7 @@ export function decodeUserAdd(body: Uint8Array): UserAddMessage {
   return { name: f.text(1), password: f.text(2), noPassword: saysNoPassword(f) }
 }
 
-/** A UserAdd without the password; `hashed` in base64. */
+/** Encodes a UserAdd request without the plaintext password. `hashed` is in base64. */
 export function encodeUserAdd(name: string, noPassword: boolean, hashed: string): Uint8Array {
   const w = new ReverseWriter(192)
   w.string(4, hashed)
@@ -195,7 +196,7 @@ export function encodeUserAdd(name: string, noPassword: boolean, hashed: string)
 export interface ChangePasswordMessage {
   readonly name: string
   readonly password: string
-  /** In base64. */
+  /** The password hash, in base64. */
   readonly hashed: string
 }
 
@@ -204,7 +205,7 @@ export function decodeChangePassword(body: Uint8Array): ChangePasswordMessage {
   return { name: f.text(1), password: f.text(2), hashed: f.text(3) }
 }
 
-/** A UserChangePassword without the password. */
+/** Encodes a UserChangePassword request without the plaintext password. */
 export function encodeChangePassword(name: string, hashed: string): Uint8Array {
   const w = new ReverseWriter(192)
   w.string(3, hashed)
@@ -220,9 +221,7 @@ export function decodeAuthenticate(body: Uint8Array): {
   return { name: f.text(1), password: f.text(2) }
 }
 
-/**
- * An AuthenticateResponse with a token that the edge made; `begin`: everything before the token.
- */
+/** Appends a token issued by the edge to `head`, an AuthenticateResponse without a token. */
 export function addToken(begin: Uint8Array, token: string): Uint8Array {
   const w = new ReverseWriter(1024)
   w.string(2, token)

@@ -1,17 +1,17 @@
-/** etcd's Cluster service on the wire: the requests that change the members, and their answers. */
+/** Codecs for the membership changes of etcd's Cluster service. */
 
 import { BYTES, ReverseWriter, VARINT, WireReader } from '../proto/wire.ts'
 import { type MemberId, memberId } from '../types.ts'
 import { type Header, type MemberInfo, writeHeader, writeMember } from './responses.ts'
 
-/** The fields that the calls about one member may have. */
+/** The combined fields of the requests that add, update, remove or promote a member. */
 export interface MemberCall {
   readonly id: MemberId
   readonly peerURLs: readonly string[]
   readonly learner: boolean
 }
 
-/** MemberAddRequest: peer URLs and whether it is a learner. */
+/** Decodes a MemberAddRequest. */
 export function decodeMemberAdd(message: Uint8Array): MemberCall {
   const peerURLs: string[] = []
   let learner = false
@@ -25,7 +25,7 @@ export function decodeMemberAdd(message: Uint8Array): MemberCall {
   return { id: memberId(0n), peerURLs, learner }
 }
 
-/** MemberUpdateRequest, and the requests with only the id: remove and promote. */
+/** Decodes a MemberUpdateRequest, or a remove or promote request, which has only the ID. */
 export function decodeMemberChange(message: Uint8Array): MemberCall {
   const peerURLs: string[] = []
   let id = 0n
@@ -39,7 +39,7 @@ export function decodeMemberChange(message: Uint8Array): MemberCall {
   return { id: memberId(id), peerURLs, learner: false }
 }
 
-/** The answer to each of these calls: all members; only an addition has `added`. */
+/** Encodes the response to a membership change. `added` is set only for MemberAdd. */
 export function encodeMemberChangeResponse(
   h: Header,
   members: readonly MemberInfo[],

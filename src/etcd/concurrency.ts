@@ -1,13 +1,13 @@
 /**
- * The messages of etcd's lock and election services, and those parts of other calls' answers that
- * the edge needs to serve them.
+ * Codecs for etcd's Lock and Election services, and for the parts of other responses that the edge
+ * needs to implement them.
  */
 
 import { ReverseWriter } from '../proto/wire.ts'
 import { type LeaseId, leaseId, type Revision, revision } from '../types.ts'
 import { Fields } from './fields.ts'
 
-/** The key of an election's present or former leader. */
+/** The key of an election's current or former leader. */
 export interface LeaderKey {
   readonly name: Uint8Array
   readonly key: Uint8Array
@@ -26,7 +26,7 @@ export interface CampaignRequest extends LockRequest {
 }
 
 export interface ProclaimRequest {
-  /** Null: not given. */
+  /** Null if the field is absent. */
   readonly leader: LeaderKey | null
   readonly value: Uint8Array
 }
@@ -44,7 +44,7 @@ export function decodeCampaign(message: Uint8Array): CampaignRequest {
   return { ...decodeLock(message), value: new Fields(message).bytes(3) }
 }
 
-/** A proclamation; a resignation is the same without a value. */
+/** Decodes a ProclaimRequest, or a ResignRequest, which is the same without a value. */
 export function decodeProclaim(message: Uint8Array): ProclaimRequest {
   const f = new Fields(message)
   const leader = f.message(1)
@@ -56,12 +56,12 @@ function decodeLeaderKey(message: Uint8Array): LeaderKey {
   return { name: f.bytes(1), key: f.bytes(2), rev: f.bigint(3), lease: leaseId(f.bigint(4)) }
 }
 
-/** The election's name in a call that asks for its leader. */
+/** Returns the election name in a LeaderRequest. */
 export function decodeLeader(message: Uint8Array): Uint8Array {
   return new Fields(message).bytes(1)
 }
 
-/** A key as found in an answer. */
+/** A key-value pair decoded from a response. */
 export interface Found {
   readonly key: Uint8Array
   readonly value: Uint8Array
@@ -72,7 +72,7 @@ export interface Found {
 }
 
 export interface RangeResult {
-  /** The header, encoded. */
+  /** The encoded header. */
   readonly header: Uint8Array
   readonly revision: Revision
   readonly kvs: readonly Found[]
@@ -82,11 +82,11 @@ export interface TxnResult {
   readonly header: Uint8Array
   readonly revision: Revision
   readonly succeeded: boolean
-  /** The results of its ranges, in their order. */
+  /** The results of the transaction's range operations, in order. */
   readonly ranges: readonly RangeResult[]
 }
 
-/** The header of any answer, encoded. */
+/** Returns the encoded header of any response. */
 export function decodeHeader(message: Uint8Array): Uint8Array {
   return new Fields(message).bytes(1)
 }
@@ -95,7 +95,6 @@ function revisionOf(header: Uint8Array): Revision {
   return revision(Number(new Fields(header).bigint(3)))
 }
 
-/** A KeyValue. */
 export function decodeFound(wire: Uint8Array): Found {
   const f = new Fields(wire)
   return {
@@ -124,12 +123,12 @@ export function decodeTxnResponse(message: Uint8Array): TxnResult {
   return { header, revision: revisionOf(header), succeeded: f.bigint(2) !== 0n, ranges }
 }
 
-/** The id of the lease that was granted. */
+/** Returns the ID of the granted lease. */
 export function decodeLeaseGrantResponse(message: Uint8Array): LeaseId {
   return leaseId(new Fields(message).bigint(2))
 }
 
-/** An answer that has only a header. */
+/** Encodes a response that has only a header. */
 export function encodeHeaderAlone(header: Uint8Array): Uint8Array {
   const w = new ReverseWriter()
   w.bytesPresent(1, header)
@@ -162,7 +161,7 @@ export function encodeLeaderResponse(header: Uint8Array, kv: Found): Uint8Array 
   return w.finish()
 }
 
-/** Returns an encoded ResponseHeader with another revision. */
+/** Returns a copy of an encoded ResponseHeader with a different revision. */
 export function headerAt(header: Uint8Array, at: bigint): Uint8Array {
   const f = new Fields(header)
   const w = new ReverseWriter()

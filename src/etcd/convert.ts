@@ -1,6 +1,6 @@
 /**
- * Converts etcd's messages on the wire to the store's types and back: requests in (and out again,
- * for the log), answers out.
+ * Converts between etcd's wire messages and the store's types. Decodes requests, re-encodes them
+ * for the log, and encodes responses.
  */
 export * from './requests.ts'
 export * from './requests-write.ts'

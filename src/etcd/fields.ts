@@ -1,12 +1,12 @@
-/** A small message by its field numbers, for messages that are read once and as a whole. */
+/** Access to fields by number, for small messages that are decoded once and in full. */
 import { textOf } from '../base/bytes.ts'
 import { BYTES, VARINT, WireReader } from '../proto/wire.ts'
 
 const EMPTY = new Uint8Array(0)
 
 /**
- * Guards a message's fields: strings, bytes, submessages and varints. Of a field that should come
- * once, the last one counts. Bytes are views into the message.
+ * The length-delimited and varint fields of a message. If a singular field occurs more than once,
+ * the last value wins. Returned bytes are views into the message.
  */
 export class Fields {
   readonly #bytes = new Map<number, Uint8Array[]>()
@@ -28,7 +28,7 @@ export class Fields {
     }
   }
 
-  /** Null: not given. */
+  /** Returns a submessage, or null if the field is absent. */
   message(field: number): Uint8Array | null {
     return this.#bytes.get(field)?.at(-1) ?? null
   }
@@ -45,7 +45,7 @@ export class Fields {
     return textOf(this.bytes(field))
   }
 
-  /** An int64. */
+  /** Returns an int64 field. */
   bigint(field: number): bigint {
     return this.#numbers.get(field) ?? 0n
   }
@@ -54,7 +54,7 @@ export class Fields {
     return BigInt.asUintN(64, this.bigint(field))
   }
 
-  /** An int32, or an enum's number. */
+  /** Returns an int32 or enum field. */
   int32(field: number): number {
     return Number(BigInt.asIntN(32, this.bigint(field)))
   }

@@ -1,4 +1,4 @@
-/** The messages of etcd's Maintenance service that change something, and their answers. */
+/** Codecs for the state-changing calls of etcd's Maintenance service. */
 
 import { ReverseWriter } from '../proto/wire.ts'
 import { type MemberId, memberId } from '../types.ts'
@@ -13,7 +13,7 @@ export interface AlarmRequest {
   readonly kind: 'alarm'
   readonly action: number
   readonly member: MemberId
-  /** AlarmType; None in a request: all of them. */
+  /** An AlarmType. In a request, `None` means all types. */
   readonly alarm: number
 }
 
@@ -23,13 +23,13 @@ export interface DowngradeRequest {
   readonly version: string
 }
 
-/** An alarm that some member has raised, or that was raised in its name. */
+/** An alarm raised by a member or on its behalf. */
 export interface Alarm {
   readonly member: MemberId
   readonly type: number
 }
 
-/** etcd's name of an alarm's type. */
+/** Returns etcd's name for an alarm type. */
 export function nameOfAlarm(type: number): string {
   return type === AlarmType.NoSpace ? 'NOSPACE' : 'CORRUPT'
 }
@@ -71,7 +71,7 @@ export function encodeDowngradeResponse(header: Header, version: string): Uint8A
   return w.finish()
 }
 
-/** The member to which the leadership is to move. */
+/** Returns the ID of the member that should become the leader. */
 export function decodeMoveLeader(message: Uint8Array): MemberId {
   return memberId(new Fields(message).uint64(1))
 }

@@ -1,4 +1,4 @@
-/** Writes etcd's requests, from the store's types. */
+/** Encodes the store's request types as etcd messages. */
 import type {
   CompactionRequest,
   Compare,
@@ -73,7 +73,7 @@ function writeRequestOp(w: ReverseWriter, op: RequestOp): void {
   }
 }
 
-/** A repeated submessage, from the last to the first. */
+/** Writes a repeated message field, last element first. */
 function writeList<T>(
   w: ReverseWriter,
   field: number,

@@ -1,7 +1,7 @@
 /**
- * Reads etcd's requests, into the store's types. Decoded bytes are views of the message, not
- * copies. Unknown fields are skipped; of a field given twice the last counts. Throws `malformed()`
- * for bytes that are no message.
+ * Decodes etcd requests into the store's types. Decoded bytes are views of the message, not copies.
+ * Unknown fields are skipped, and the last value of a duplicated field wins. Invalid input throws
+ * `malformed()`.
  */
 import { emptyRange } from '../mvcc/model/range-defaults.ts'
 import type {
@@ -23,7 +23,7 @@ import type { LeaseId } from '../types.ts'
 import { leaseId, NO_LEASE } from '../types.ts'
 
 const EMPTY = new Uint8Array(0)
-/** How deep transactions may be nested; etcd's limit of 128 operations allows no more. */
+/** The maximum nesting depth of transactions, implied by etcd's limit of 128 operations. */
 const MAX_TXN_DEPTH = 128
 
 function readLease(r: WireReader): LeaseId {
@@ -139,7 +139,7 @@ function readDeleteRange(r: WireReader, end: number): DeleteRangeRequest {
   return q
 }
 
-/** The field of the oneof from which a target reads its operand. */
+/** Maps each compare target to the oneof field that holds its operand. */
 export const OPERAND_FIELD: Readonly<Record<number, number>> = {
   [CompareTarget.Version]: 4,
   [CompareTarget.Create]: 5,
@@ -195,7 +195,7 @@ function readCompare(r: WireReader, end: number): Compare {
   }
 }
 
-/** Reads the submessage that begins here with `read`, and no byte beyond it. */
+/** Reads the submessage at the current position with `read`, limiting the reader to its bytes. */
 function within<T>(r: WireReader, read: (r: WireReader, end: number) => T): T {
   const outer = r.end
   const end = r.submessage()
@@ -250,7 +250,7 @@ export function decodeTxn(message: Uint8Array): TxnRequest {
   return readTxn(new WireReader(message), message.length, 0)
 }
 
-/** Calls `field` for each field; it returns false for a field that it does not read. */
+/** Calls `field` for each field, and skips the field if it returns false. */
 function each(message: Uint8Array, field: (tag: number, r: WireReader) => boolean): void {
   const r = new WireReader(message)
   while (!r.done) {
@@ -271,7 +271,7 @@ export function decodeCompaction(message: Uint8Array): CompactionRequest {
   return { kind: 'compaction', revision, physical }
 }
 
-/** The grant as requested: an id of 0 asks for any id, and the TTL may be anything. */
+/** Decodes a grant without validating its TTL. An ID of 0 lets the server choose the ID. */
 export function decodeLeaseGrant(message: Uint8Array): LeaseGrantRequest {
   let id: LeaseId = NO_LEASE
   let ttl = 0
@@ -284,7 +284,7 @@ export function decodeLeaseGrant(message: Uint8Array): LeaseGrantRequest {
   return { kind: 'leaseGrant', id, ttl }
 }
 
-/** Any message whose only field is an ID in field 1. */
+/** Decodes any message whose only field is a lease ID in field 1. */
 function decodeId(message: Uint8Array): LeaseId {
   let id: LeaseId = NO_LEASE
   each(message, (tag, r) => {
@@ -305,7 +305,7 @@ export function decodeLeaseKeepAlive(message: Uint8Array): LeaseId {
 
 export interface LeaseTimeToLiveRequest {
   readonly id: LeaseId
-  /** The answer is to have the lease's keys as well. */
+  /** Whether the response should list the lease's keys. */
   readonly keys: boolean
 }
 
@@ -321,7 +321,7 @@ export function decodeLeaseTimeToLive(message: Uint8Array): LeaseTimeToLiveReque
   return { id, keys }
 }
 
-/** The revision to hash at; ≤ 0: the newest. */
+/** Returns the revision to hash at. A value ≤ 0 means the latest. */
 export function decodeHashKV(message: Uint8Array): number {
   let revision = 0
   each(message, (tag, r) => {
@@ -332,7 +332,7 @@ export function decodeHashKV(message: Uint8Array): number {
   return revision
 }
 
-/** Whether the list must be linearizable. */
+/** Returns the request's `linearizable` flag. */
 export function decodeMemberList(message: Uint8Array): boolean {
   let linearizable = false
   each(message, (tag, r) => {

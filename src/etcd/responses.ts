@@ -1,6 +1,6 @@
 /**
- * Writes etcd's answers, from the store's types. Each takes the header of the member that answers.
- * The headers of a transaction's operations are the store's own (`headerRevision`).
+ * Encodes the store's response types as etcd messages. Each encoder takes the responding member's
+ * header. Operations inside a transaction use the store's `headerRevision` instead.
  */
 import type {
   DeleteRangeResponse,
@@ -22,7 +22,7 @@ import {
 } from '../types.ts'
 
 /**
- * The member that answers, and its revision; a revision of 0 is left out, as in answers of etcd's
+ * The responding member and its revision. A revision of 0 is omitted, as in the responses of etcd's
  * Cluster service.
  */
 export interface Header {
@@ -32,7 +32,7 @@ export interface Header {
   readonly raftTerm: Term
 }
 
-/** Writes a header, in the field that every answer has it in. */
+/** Writes a header as field 1, which all responses use for it. */
 export function writeHeader(w: ReverseWriter, h: Header): void {
   const mark = w.mark
   w.number(4, h.raftTerm)
@@ -42,14 +42,14 @@ export function writeHeader(w: ReverseWriter, h: Header): void {
   w.submessage(1, mark)
 }
 
-/** Writes the header inside a transaction: a revision alone, or an empty header. */
+/** Writes the header of an operation in a transaction. It has only a revision, or is empty. */
 function writeOpHeader(w: ReverseWriter, revision: Revision | null): void {
   const mark = w.mark
   if (revision !== null) w.number(3, revision)
   w.submessage(1, mark)
 }
 
-/** Writes a key with its value, in this field. */
+/** Writes a KeyValue as field `field`. */
 export function writeKeyValue(w: ReverseWriter, field: number, kv: KeyValue): void {
   const mark = w.mark
   w.bigint(6, kv.lease)
@@ -65,7 +65,7 @@ function writeKeyValues(w: ReverseWriter, field: number, kvs: readonly KeyValue[
   for (let i = kvs.length - 1; i >= 0; i--) writeKeyValue(w, field, kvs[i] as KeyValue)
 }
 
-/** Writes an answer without its header. */
+/** Writes a response without its header. */
 function writeResponse(
   w: ReverseWriter,
   a: RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse,
@@ -95,14 +95,14 @@ function writeOp(w: ReverseWriter, a: OpResponse): void {
   w.submessage(3, op)
 }
 
-/** About how many bytes keys and values take, so that the buffer rarely grows. */
+/** Estimates the encoded size of key-value pairs, so that the buffer rarely has to grow. */
 function roomFor(kvs: readonly KeyValue[]): number {
   let n = 96
   for (const kv of kvs) n += kv.key.length + kv.value.length + 40
   return n
 }
 
-/** The same for the answer of an operation. */
+/** Estimates the encoded size of an operation's response. */
 function roomForOp(a: OpResponse): number {
   if (a.kind === 'range') return roomFor(a.kvs)
   if (a.kind === 'deleteRange') return roomFor(a.prevKvs)
@@ -129,7 +129,7 @@ export function encodeRangeResponse(h: Header, a: RangeResponse): Uint8Array {
   return encode(h, a, roomFor(a.kvs))
 }
 
-/** A later page of an answer that was cut: it has only keys and values. */
+/** Encodes a continuation page of a range response, which has only key-value pairs. */
 export function encodeRangePage(kvs: readonly KeyValue[]): Uint8Array {
   const w = new ReverseWriter(roomFor(kvs))
   writeKeyValues(w, 2, kvs)
@@ -148,7 +148,7 @@ export function encodeTxnResponse(h: Header, a: TxnResponse): Uint8Array {
   return encode(h, a, roomForTxn(a))
 }
 
-/** An answer that has only a header. */
+/** Encodes a response that has only a header. */
 export function encodeHeader(h: Header): Uint8Array {
   const w = new ReverseWriter(64)
   writeHeader(w, h)
@@ -163,7 +163,7 @@ export function encodeLeaseRevokeResponse(h: Header): Uint8Array {
   return encodeHeader(h)
 }
 
-/** The answer to a grant or a keepalive: id and seconds have the same fields in both. */
+/** Encodes a grant or keepalive response. Both use the same fields for the ID and the TTL. */
 function encodeLease(h: Header, id: LeaseId, ttl: number): Uint8Array {
   const w = new ReverseWriter(96)
   w.number(3, ttl)
@@ -176,14 +176,14 @@ export function encodeLeaseGrantResponse(h: Header, id: LeaseId, ttl: number): U
   return encodeLease(h, id, ttl)
 }
 
-/** A TTL of 0 means that there is no such lease. */
+/** A TTL of 0 means that the lease does not exist. */
 export function encodeLeaseKeepAliveResponse(h: Header, id: LeaseId, ttl: number): Uint8Array {
   return encodeLease(h, id, ttl)
 }
 
 export interface LeaseTimeToLiveResponse {
   readonly id: LeaseId
-  /** Seconds left; -1: no such lease. */
+  /** The remaining seconds, or -1 if the lease does not exist. */
   readonly ttl: number
   readonly grantedTtl: number
   readonly keys: readonly Uint8Array[]
@@ -222,7 +222,7 @@ export interface StatusResponse {
   readonly isLearner: boolean
   readonly storageVersion: string
   readonly dbSizeQuota: number
-  /** Target version of a downgrade under way; null: there is none. */
+  /** The target version of a downgrade in progress, or null if there is none. */
   readonly downgradeTarget: string | null
 }
 
@@ -250,9 +250,9 @@ export function encodeStatusResponse(h: Header, a: StatusResponse): Uint8Array {
 }
 
 export interface HashKVResponse {
-  /** Unsigned, 32 bits. */
+  /** An unsigned 32-bit integer. */
   readonly hash: number
-  /** −1: nothing was ever compacted. */
+  /** −1 if the store has never been compacted. */
   readonly compactRevision: Revision
   readonly hashRevision: Revision
 }
@@ -266,7 +266,7 @@ export function encodeHashKVResponse(h: Header, a: HashKVResponse): Uint8Array {
   return w.finish()
 }
 
-/** A member, in etcd's Cluster service. */
+/** A member as reported by etcd's Cluster service. */
 export interface MemberInfo {
   readonly id: MemberId
   readonly name: string
@@ -275,7 +275,7 @@ export interface MemberInfo {
   readonly isLearner: boolean
 }
 
-/** Writes a member, in field `field`. */
+/** Writes a Member as field `field`. */
 export function writeMember(w: ReverseWriter, field: number, m: MemberInfo): void {
   const mark = w.mark
   w.bool(5, m.isLearner)
@@ -286,7 +286,7 @@ export function writeMember(w: ReverseWriter, field: number, m: MemberInfo): voi
   w.submessage(field, mark)
 }
 
-/** etcd's header has no revision here: give one of 0. */
+/** Pass a header with revision 0, because etcd omits the revision from this response. */
 export function encodeMemberListResponse(h: Header, members: readonly MemberInfo[]): Uint8Array {
   const w = new ReverseWriter(512)
   for (let i = members.length - 1; i >= 0; i--) writeMember(w, 2, members[i] as MemberInfo)
