@@ -7,7 +7,7 @@ import { type AuthRow, encodeRoleRow, encodeUserRow } from '../auth/index.ts'
 import { textOf } from '../base/bytes.ts'
 import type { Entry } from '../bbolt/index.ts'
 import { EtcdError } from '../errors.ts'
-import { permissionOf } from '../etcd/auth.ts'
+import { decodePermission } from '../etcd/auth.ts'
 import { Fields } from '../etcd/fields.ts'
 import { MAX_LEASE_TTL, MAX_REQUEST_BYTES, MAX_RESTORED_REVISION } from '../limits.ts'
 import type { quorate } from '../proto/generated/member.js'
@@ -177,7 +177,7 @@ export function parseUser({ value }: Entry, since: LogIndex): AuthRow {
 export function parseRole({ value }: Entry): AuthRow {
   checkRow('a role', value.length)
   const f = decodeOrThrow(() => new Fields(value))
-  return decodeOrThrow(() => encodeRoleRow(f.text(1), f.list(2).map(permissionOf)))
+  return decodeOrThrow(() => encodeRoleRow(f.text(1), f.list(2).map(decodePermission)))
 }
 
 export function parseAlarm({ key }: Entry): quorate.member.IAlarm {

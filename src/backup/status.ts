@@ -20,7 +20,7 @@ const TOMBSTONE_BYTES = 18
  * Scans a whole database and returns its status. `size` excludes the trailing checksum. Throws
  * FormatError if the file is not a database.
  */
-export async function statusOf(read: ReadAt, size: number): Promise<SnapshotStatus> {
+export async function readSnapshotStatus(read: ReadAt, size: number): Promise<SnapshotStatus> {
   const reader = await Reader.open(read, size)
   const keys = new Set<string>()
   let [hash, revision, version] = [0, 0n, '']

@@ -6,8 +6,8 @@
 
 /** Thrown if a file is corrupt or is not a bbolt database. */
 export class FormatError extends Error {
-  constructor(what: string) {
-    super(`invalid bbolt database: ${what}`)
+  constructor(detail: string) {
+    super(`invalid bbolt database: ${detail}`)
     this.name = 'FormatError'
   }
 }
@@ -80,7 +80,7 @@ export function readHeader(view: DataView, at = 0): PageHeader {
 }
 
 /** Encodes both meta pages of a newly written file. */
-export function metaPages(root: number, highWater: number): Uint8Array {
+export function encodeMetaPages(root: number, highWater: number): Uint8Array {
   const pages = new Uint8Array(META_PAGES * PAGE_BYTES)
   const view = new DataView(pages.buffer)
   for (let id = 0; id < META_PAGES; id++) {
@@ -102,10 +102,10 @@ export function metaPages(root: number, highWater: number): Uint8Array {
 /**
  * The number of leading bytes needed to recognize a database, even if its first meta page is torn.
  */
-export const MARK_BYTES = PAGE_HEADER_BYTES + 8
+export const SIGNATURE_BYTES = PAGE_HEADER_BYTES + 8
 
 export function isDatabase(head: Uint8Array): boolean {
-  if (head.length < MARK_BYTES) return false
+  if (head.length < SIGNATURE_BYTES) return false
   const view = new DataView(head.buffer, head.byteOffset + PAGE_HEADER_BYTES, 8)
   return view.getUint32(0, true) === MAGIC && view.getUint32(4, true) === VERSION
 }
@@ -119,8 +119,12 @@ export function readMeta(bytes: Uint8Array): Meta | null {
   if (view.getBigUint64(56, true) !== fnv64a(checked)) return null
   const pageSize = view.getUint32(8, true)
   const [root, highWater] = [view.getBigUint64(16, true), view.getBigUint64(40, true)]
-  const sound = pageSize >= 512 && pageSize <= 1 << 20 && (pageSize & (pageSize - 1)) === 0
-  if (!sound || highWater > BigInt(Number.MAX_SAFE_INTEGER) / BigInt(pageSize) || root >= highWater)
+  const isValidSize = pageSize >= 512 && pageSize <= 1 << 20 && (pageSize & (pageSize - 1)) === 0
+  if (
+    !isValidSize ||
+    highWater > BigInt(Number.MAX_SAFE_INTEGER) / BigInt(pageSize) ||
+    root >= highWater
+  )
     return null
   return {
     pageSize,

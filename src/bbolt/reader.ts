@@ -47,7 +47,7 @@ export class Reader {
 
   /** Opens a database of `size` bytes, excluding any trailing checksum. Throws FormatError. */
   static async open(read: ReadAt, size: number): Promise<Reader> {
-    const meta = await bestMeta(read)
+    const meta = await readNewestMeta(read)
     if (meta.highWater * meta.pageSize > size)
       throw new FormatError('the file is shorter than its meta page declares')
     const reader = new Reader(read, meta)
@@ -75,8 +75,8 @@ export class Reader {
     for (let depth = 0; depth < MAX_DEPTH; depth++) {
       const page: Uint8Array = typeof at === 'number' ? await this.#page(at) : at
       if (readHeader(viewOf(page)).flags !== PageFlag.Branch)
-        return [...itemsOf(page, PageFlag.Leaf)].at(-1) ?? null
-      const child: number | undefined = [...itemsOf(page, PageFlag.Branch)].at(-1)?.child
+        return [...readItems(page, PageFlag.Leaf)].at(-1) ?? null
+      const child: number | undefined = [...readItems(page, PageFlag.Branch)].at(-1)?.child
       if (child === undefined) return null
       at = child
     }
@@ -88,7 +88,7 @@ export class Reader {
    * not exist.
    */
   async *entries(bucket: string): AsyncGenerator<Entry> {
-    for await (const some of this.pages(bucket)) yield* some
+    for await (const page of this.pages(bucket)) yield* page
   }
 
   /** Like `entries`, but yields a page at a time, which avoids an await for each entry. */
@@ -96,7 +96,7 @@ export class Reader {
     const at = this.#buckets.get(bucket)
     if (at === undefined) return
     const isEntry = ({ flags }: Item) => (flags & IS_BUCKET) === 0
-    if (typeof at !== 'number') yield [...itemsOf(at, PageFlag.Leaf)].filter(isEntry)
+    if (typeof at !== 'number') yield [...readItems(at, PageFlag.Leaf)].filter(isEntry)
     else for await (const items of this.#walk(at)) yield items.filter(isEntry)
   }
 
@@ -116,10 +116,10 @@ export class Reader {
       const page = await this.#page(id)
       const { flags } = readHeader(viewOf(page))
       if (flags === PageFlag.Branch) {
-        stack.push([...itemsOf(page, PageFlag.Branch)].map(({ child }) => child).reverse())
+        stack.push([...readItems(page, PageFlag.Branch)].map(({ child }) => child).reverse())
         continue
       }
-      const items = [...itemsOf(page, PageFlag.Leaf)]
+      const items = [...readItems(page, PageFlag.Leaf)]
       for (const { key } of items) {
         if (last !== null && compareBytes(last, key) >= 0)
           throw new FormatError('keys are out of order')
@@ -133,7 +133,7 @@ export class Reader {
   async #page(id: number): Promise<Uint8Array> {
     const { pageSize, highWater } = this.#meta
     if (id < 2 || id >= highWater) throw new FormatError(`page ${id} is out of bounds`)
-    const page = await this.#readWhole(id * pageSize, pageSize)
+    const page = await this.#readExactly(id * pageSize, pageSize)
     const header = readHeader(viewOf(page))
     if (header.id !== id) throw new FormatError(`page ${id} has ID ${header.id} in its header`)
     if (header.overflow === 0) return page
@@ -142,10 +142,10 @@ export class Reader {
     if (bytes > RESTORE_PAGE_BYTES)
       throw new FormatError(`page ${id} is ${bytes} bytes, the limit is ${RESTORE_PAGE_BYTES}`)
     if (id + header.overflow >= highWater) throw new FormatError(`page ${id} is out of bounds`)
-    return this.#readWhole(id * pageSize, bytes)
+    return this.#readExactly(id * pageSize, bytes)
   }
 
-  async #readWhole(offset: number, length: number): Promise<Uint8Array> {
+  async #readExactly(offset: number, length: number): Promise<Uint8Array> {
     const bytes = await this.#read(offset, length)
     if (bytes.length < length) throw new FormatError('the file is truncated')
     return bytes
@@ -153,7 +153,7 @@ export class Reader {
 }
 
 /** Returns the newest valid meta page. */
-async function bestMeta(read: ReadAt): Promise<Meta> {
+async function readNewestMeta(read: ReadAt): Promise<Meta> {
   const first = readMeta(await read(0, 512))
   // The second meta page's offset is the page size. If the first is invalid, try the usual sizes.
   const sizes =
@@ -173,7 +173,7 @@ function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
-function* itemsOf(page: Uint8Array, kind: number): Generator<Item> {
+function* readItems(page: Uint8Array, kind: number): Generator<Item> {
   const view = viewOf(page)
   const { flags, count } = readHeader(view)
   if (flags !== kind) throw new FormatError(`expected a page of type ${kind}, found type ${flags}`)

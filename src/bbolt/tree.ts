@@ -28,53 +28,54 @@ export interface Node<B extends Sized> {
 
 /** Receives nodes in file order. `emit` returns the ID of the node's first page. */
 export interface NodeSink<B extends Sized> {
-  take(node: Node<B>): number
+  emit(node: Node<B>): number
 }
 
 /** The bytes available for elements. A page this small cannot overflow the 16-bit element count. */
-const ROOM = PAGE_BYTES - PAGE_HEADER_BYTES
+const PAGE_CAPACITY = PAGE_BYTES - PAGE_HEADER_BYTES
 
 /** Builds one tree and holds its unfinished nodes. */
 export class Tree<B extends Sized> {
   readonly #sink: NodeSink<B>
-  readonly #none: B
+  readonly #empty: B
   #leaf: Element<B>[] = []
   #leafBytes = 0
   /** The open branch of each level, starting with the parents of the leaves. */
-  readonly #branches: { elements: Element<B>[]; bytes: number; taken: boolean }[] = []
+  readonly #branches: { elements: Element<B>[]; bytes: number; hasSibling: boolean }[] = []
 
   /** `empty` is the placeholder value for branch elements, which have no value. */
-  constructor(sink: NodeSink<B>, none: B) {
+  constructor(sink: NodeSink<B>, empty: B) {
     this.#sink = sink
-    this.#none = none
+    this.#empty = empty
   }
 
   /** Adds an element. Keys must be unique and in ascending order. */
   add(key: B, value: B, flags = 0): void {
     const bytes = ELEMENT_BYTES + key.length + value.length
     if (bytes >= 2 ** 31) throw new FormatError('a value is too large')
-    if (this.#leaf.length > 0 && this.#leafBytes + bytes > ROOM) this.#closeLeaf()
+    if (this.#leaf.length > 0 && this.#leafBytes + bytes > PAGE_CAPACITY) this.#closeLeaf()
     this.#leaf.push({ key, value, flags, child: 0 })
     this.#leafBytes += bytes
   }
 
   /** Finishes the tree and returns its root page. An empty tree is a single empty leaf. */
   finish(): number {
-    if (this.#branches.length === 0) return this.#take(true, this.#leaf, this.#leafBytes)
+    if (this.#branches.length === 0) return this.#emit(true, this.#leaf, this.#leafBytes)
     if (this.#leaf.length > 0) this.#closeLeaf()
     for (let level = 0; ; level++) {
       const branch = this.#branches[level]
       if (branch === undefined) throw new Error('the tree has no root')
       const [first] = branch.elements
       // If the top branch has a single child, that child is the root.
-      if (!branch.taken && branch.elements.length === 1 && first !== undefined) return first.child
-      if (!branch.taken) return this.#take(false, branch.elements, branch.bytes)
+      if (!branch.hasSibling && branch.elements.length === 1 && first !== undefined)
+        return first.child
+      if (!branch.hasSibling) return this.#emit(false, branch.elements, branch.bytes)
       this.#closeBranch(level)
     }
   }
 
-  #take(leaf: boolean, elements: readonly Element<B>[], bytes: number): number {
-    return this.#sink.take({
+  #emit(leaf: boolean, elements: readonly Element<B>[], bytes: number): number {
+    return this.#sink.emit({
       leaf,
       elements,
       pages: Math.max(1, Math.ceil((PAGE_HEADER_BYTES + bytes) / PAGE_BYTES)),
@@ -82,7 +83,7 @@ export class Tree<B extends Sized> {
   }
 
   #closeLeaf(): void {
-    const page = this.#take(true, this.#leaf, this.#leafBytes)
+    const page = this.#emit(true, this.#leaf, this.#leafBytes)
     const [first] = this.#leaf
     this.#leaf = []
     this.#leafBytes = 0
@@ -93,22 +94,22 @@ export class Tree<B extends Sized> {
     const branch = this.#branches[level]
     const [first] = branch?.elements ?? []
     if (branch === undefined || first === undefined) return
-    const page = this.#take(false, branch.elements, branch.bytes)
-    this.#branches[level] = { elements: [], bytes: 0, taken: true }
+    const page = this.#emit(false, branch.elements, branch.bytes)
+    this.#branches[level] = { elements: [], bytes: 0, hasSibling: true }
     this.#addChild(level + 1, first.key, page)
   }
 
   #addChild(level: number, key: B, child: number): void {
     const bytes = ELEMENT_BYTES + key.length
-    const full = (this.#branches[level]?.bytes ?? 0) + bytes > ROOM
+    const full = (this.#branches[level]?.bytes ?? 0) + bytes > PAGE_CAPACITY
     // A branch needs at least two children, however long their keys are.
     if (full && (this.#branches[level]?.elements.length ?? 0) > 1) this.#closeBranch(level)
     let branch = this.#branches[level]
     if (branch === undefined) {
-      branch = { elements: [], bytes: 0, taken: false }
+      branch = { elements: [], bytes: 0, hasSibling: false }
       this.#branches[level] = branch
     }
-    branch.elements.push({ key, value: this.#none, flags: 0, child })
+    branch.elements.push({ key, value: this.#empty, flags: 0, child })
     branch.bytes += bytes
   }
 }

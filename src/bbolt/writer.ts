@@ -6,9 +6,9 @@
 import {
   BUCKET_BYTES,
   ELEMENT_BYTES,
+  encodeMetaPages,
   IS_BUCKET,
   META_PAGES,
-  metaPages,
   PAGE_BYTES,
   PAGE_HEADER_BYTES,
   PageFlag,
@@ -23,11 +23,11 @@ export interface Plan {
 }
 
 const encoder = new TextEncoder()
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** A database under construction. It tracks the open bucket and the roots of finished buckets. */
 export class Database<B extends Sized> implements NodeSink<B> {
-  readonly #of: (bytes: Uint8Array) => B
+  readonly #fromBytes: (bytes: Uint8Array) => B
   readonly #write: (node: Node<B>, page: number) => void
   #next = META_PAGES
   readonly #roots = new Map<string, number>()
@@ -37,12 +37,12 @@ export class Database<B extends Sized> implements NodeSink<B> {
    * `fromBytes` converts bytes to this pass's representation. `write` is called for every node, in
    * file order.
    */
-  constructor(of: (bytes: Uint8Array) => B, write: (node: Node<B>, page: number) => void) {
-    this.#of = of
+  constructor(fromBytes: (bytes: Uint8Array) => B, write: (node: Node<B>, page: number) => void) {
+    this.#fromBytes = fromBytes
     this.#write = write
   }
 
-  take(node: Node<B>): number {
+  emit(node: Node<B>): number {
     const page = this.#next
     this.#next += node.pages
     this.#write(node, page)
@@ -64,7 +64,7 @@ export class Database<B extends Sized> implements NodeSink<B> {
 
   /** Like `put`, but takes bytes in either pass. */
   putBytes(key: Uint8Array, value: Uint8Array): void {
-    this.put(this.#of(key), this.#of(value))
+    this.put(this.#fromBytes(key), this.#fromBytes(value))
   }
 
   /** Writes the root bucket and returns the plan. Call it after the last entry. */
@@ -75,13 +75,13 @@ export class Database<B extends Sized> implements NodeSink<B> {
     for (const [name, page] of [...this.#roots].sort(([a], [b]) => (a < b ? -1 : 1))) {
       const value = new Uint8Array(BUCKET_BYTES)
       new DataView(value.buffer).setBigUint64(0, BigInt(page), true)
-      root.add(this.#of(encoder.encode(name)), this.#of(value), IS_BUCKET)
+      root.add(this.#fromBytes(encoder.encode(name)), this.#fromBytes(value), IS_BUCKET)
     }
     return { root: root.finish(), pages: this.#next }
   }
 
   #tree(): Tree<B> {
-    return new Tree<B>(this, this.#of(NOTHING))
+    return new Tree<B>(this, this.#fromBytes(EMPTY))
   }
 
   #close(): void {
@@ -111,7 +111,7 @@ export class Writer {
   constructor(plan: Plan, size: number) {
     this.#plan = plan
     this.#chunk = new Uint8Array(size)
-    this.#add(metaPages(plan.root, plan.pages))
+    this.#add(encodeMetaPages(plan.root, plan.pages))
     this.database = new Database<Uint8Array>(
       (bytes) => bytes,
       (node, page) => this.#write(node, page),
@@ -119,10 +119,10 @@ export class Writer {
   }
 
   /** Returns the chunks completed since the last call, in file order. */
-  ready(): Uint8Array[] {
-    const ready = this.#ready
+  drain(): Uint8Array[] {
+    const drain = this.#ready
     this.#ready = []
-    return ready
+    return drain
   }
 
   #write(node: Node<Uint8Array>, page: number): void {

@@ -19,23 +19,23 @@ type Method = quorate.member.Method
  * Decodes a base64 password hash as Go does: standard alphabet, padded, line breaks ignored.
  * Returns null if it is invalid.
  */
-function hashOf(text: string): Uint8Array | null {
-  const bare = text.replace(/[\r\n]/g, '')
-  if (bare.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(bare)) return null
+function decodeHash(text: string): Uint8Array | null {
+  const stripped = text.replace(/[\r\n]/g, '')
+  if (stripped.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(stripped)) return null
   try {
-    return bytesOfBase64(bare)
+    return bytesOfBase64(stripped)
   } catch {
     return null
   }
 }
 
 /** Decodes a permission. The keys are copied, because the permission outlives the message. */
-export function permissionOf(body: Uint8Array): Permission {
+export function decodePermission(body: Uint8Array): Permission {
   const f = new Fields(body)
   return { type: f.int32(1), key: f.bytes(2).slice(), rangeEnd: f.bytes(3).slice() }
 }
 
-function authenticate(body: Uint8Array): AuthOp {
+function decodeAuthenticateOp(body: Uint8Array): AuthOp {
   const { name, revision, secret, now, expires } = decodeMessage(
     quorate.member.AuthenticateRequest,
     body,
@@ -50,7 +50,7 @@ function authenticate(body: Uint8Array): AuthOp {
   }
 }
 
-function tokenUse(body: Uint8Array): AuthOp {
+function decodeTokenUseOp(body: Uint8Array): AuthOp {
   const { index, now, expires } = decodeMessage(quorate.member.AuthTokenUse, body)
   return {
     kind: 'use',
@@ -68,22 +68,22 @@ export function decodeAuthOp(method: Method, body: Uint8Array): AuthOp | null {
     case Method.AUTH_DISABLE:
       return { kind: 'disable' }
     case Method.AUTHENTICATE:
-      return authenticate(body)
+      return decodeAuthenticateOp(body)
     case Method.AUTH_TOKEN_USE:
-      return tokenUse(body)
+      return decodeTokenUseOp(body)
     case Method.AUTH_BOOTSTRAP:
       return { kind: 'bootstrap', password: body.slice() }
   }
   const f = new Fields(body)
   switch (method) {
     case Method.USER_ADD: {
-      const password = hashOf(f.text(4))
-      return { kind: 'userAdd', name: f.text(1), password, noPassword: saysNoPassword(f) }
+      const password = decodeHash(f.text(4))
+      return { kind: 'userAdd', name: f.text(1), password, noPassword: hasNoPassword(f) }
     }
     case Method.USER_DELETE:
       return { kind: 'userDelete', name: f.text(1) }
     case Method.USER_CHANGE_PASSWORD:
-      return { kind: 'userChangePassword', name: f.text(1), password: hashOf(f.text(3)) }
+      return { kind: 'userChangePassword', name: f.text(1), password: decodeHash(f.text(3)) }
     case Method.USER_GRANT_ROLE:
       return { kind: 'userGrantRole', name: f.text(1), role: f.text(2) }
     case Method.USER_REVOKE_ROLE:
@@ -97,7 +97,7 @@ export function decodeAuthOp(method: Method, body: Uint8Array): AuthOp | null {
       return {
         kind: 'roleGrantPermission',
         role: f.text(1),
-        permission: permission === null ? null : permissionOf(permission),
+        permission: permission === null ? null : decodePermission(permission),
       }
     }
     case Method.ROLE_REVOKE_PERMISSION:
@@ -113,7 +113,7 @@ export function decodeAuthOp(method: Method, body: Uint8Array): AuthOp | null {
 }
 
 /** Returns the user or role name in an Auth request, which is always field 1. */
-export function nameOf(body: Uint8Array): string {
+export function decodeAuthName(body: Uint8Array): string {
   return new Fields(body).text(1)
 }
 
@@ -171,13 +171,13 @@ export interface UserAddMessage {
   readonly noPassword: boolean
 }
 
-function saysNoPassword(f: Fields): boolean {
+function hasNoPassword(f: Fields): boolean {
   return new Fields(f.bytes(3)).bigint(1) !== 0n
 }
 
 export function decodeUserAdd(body: Uint8Array): UserAddMessage {
   const f = new Fields(body)
-  return { name: f.text(1), password: f.text(2), noPassword: saysNoPassword(f) }
+  return { name: f.text(1), password: f.text(2), noPassword: hasNoPassword(f) }
 }
 
 /** Encodes a UserAdd request without the plaintext password. `hashed` is in base64. */
@@ -222,14 +222,14 @@ export function decodeAuthenticate(body: Uint8Array): {
 }
 
 /** Appends a token issued by the edge to `head`, an AuthenticateResponse without a token. */
-export function addToken(begin: Uint8Array, token: string): Uint8Array {
+export function addToken(head: Uint8Array, token: string): Uint8Array {
   const w = new ReverseWriter(1024)
   w.string(2, token)
-  return concat([begin, w.finish()])
+  return concat([head, w.finish()])
 }
 
 /** Returns the token in an AuthenticateResponse. */
-export function tokenIn(response: Uint8Array): string {
+export function decodeToken(response: Uint8Array): string {
   const r = new WireReader(response)
   while (!r.done) {
     const tag = r.tag()

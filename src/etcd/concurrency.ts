@@ -62,7 +62,7 @@ export function decodeLeader(message: Uint8Array): Uint8Array {
 }
 
 /** A key-value pair decoded from a response. */
-export interface Found {
+export interface DecodedKeyValue {
   readonly key: Uint8Array
   readonly value: Uint8Array
   readonly createRevision: bigint
@@ -75,7 +75,7 @@ export interface RangeResult {
   /** The encoded header. */
   readonly header: Uint8Array
   readonly revision: Revision
-  readonly kvs: readonly Found[]
+  readonly kvs: readonly DecodedKeyValue[]
 }
 
 export interface TxnResult {
@@ -91,11 +91,11 @@ export function decodeHeader(message: Uint8Array): Uint8Array {
   return new Fields(message).bytes(1)
 }
 
-function revisionOf(header: Uint8Array): Revision {
+function decodeRevision(header: Uint8Array): Revision {
   return revision(Number(new Fields(header).bigint(3)))
 }
 
-export function decodeFound(wire: Uint8Array): Found {
+export function decodeKeyValue(wire: Uint8Array): DecodedKeyValue {
   const f = new Fields(wire)
   return {
     key: f.bytes(1),
@@ -109,7 +109,7 @@ export function decodeFound(wire: Uint8Array): Found {
 export function decodeRangeResponse(message: Uint8Array): RangeResult {
   const f = new Fields(message)
   const header = f.bytes(1)
-  return { header, revision: revisionOf(header), kvs: f.list(2).map(decodeFound) }
+  return { header, revision: decodeRevision(header), kvs: f.list(2).map(decodeKeyValue) }
 }
 
 export function decodeTxnResponse(message: Uint8Array): TxnResult {
@@ -120,7 +120,7 @@ export function decodeTxnResponse(message: Uint8Array): TxnResult {
     const range = new Fields(op).message(1)
     if (range !== null) ranges.push(decodeRangeResponse(range))
   }
-  return { header, revision: revisionOf(header), succeeded: f.bigint(2) !== 0n, ranges }
+  return { header, revision: decodeRevision(header), succeeded: f.bigint(2) !== 0n, ranges }
 }
 
 /** Returns the ID of the granted lease. */
@@ -129,7 +129,7 @@ export function decodeLeaseGrantResponse(message: Uint8Array): LeaseId {
 }
 
 /** Encodes a response that has only a header. */
-export function encodeHeaderAlone(header: Uint8Array): Uint8Array {
+export function encodeHeaderOnlyResponse(header: Uint8Array): Uint8Array {
   const w = new ReverseWriter()
   w.bytesPresent(1, header)
   return w.finish()
@@ -154,7 +154,7 @@ export function encodeCampaignResponse(header: Uint8Array, leader: LeaderKey): U
   return w.finish()
 }
 
-export function encodeLeaderResponse(header: Uint8Array, kv: Found): Uint8Array {
+export function encodeLeaderResponse(header: Uint8Array, kv: DecodedKeyValue): Uint8Array {
   const w = new ReverseWriter(kv.wire.length + 128)
   w.bytesPresent(2, kv.wire)
   w.bytesPresent(1, header)
@@ -162,7 +162,7 @@ export function encodeLeaderResponse(header: Uint8Array, kv: Found): Uint8Array 
 }
 
 /** Returns a copy of an encoded ResponseHeader with a different revision. */
-export function headerAt(header: Uint8Array, at: bigint): Uint8Array {
+export function headerWithRevision(header: Uint8Array, at: bigint): Uint8Array {
   const f = new Fields(header)
   const w = new ReverseWriter()
   for (const field of [4, 3, 2, 1]) w.bigint(field, field === 3 ? at : f.bigint(field))
@@ -184,7 +184,7 @@ export interface WatchedEvent {
   /** The encoded header of the response that carried the event. */
   readonly header: Uint8Array
   readonly isDelete: boolean
-  readonly kv: Found
+  readonly kv: DecodedKeyValue
 }
 
 export function decodeWatchResponse(message: Uint8Array): {
@@ -194,7 +194,11 @@ export function decodeWatchResponse(message: Uint8Array): {
   const f = new Fields(message)
   const events = f.list(11).map((bytes) => {
     const event = new Fields(bytes)
-    return { header: f.bytes(1), isDelete: event.int32(1) === 1, kv: decodeFound(event.bytes(2)) }
+    return {
+      header: f.bytes(1),
+      isDelete: event.int32(1) === 1,
+      kv: decodeKeyValue(event.bytes(2)),
+    }
   })
   return { canceled: f.bigint(4) !== 0n, events }
 }

@@ -30,7 +30,7 @@ export interface Alarm {
 }
 
 /** Returns etcd's name for an alarm type. */
-export function nameOfAlarm(type: number): string {
+export function alarmTypeName(type: number): string {
   return type === AlarmType.NoSpace ? 'NOSPACE' : 'CORRUPT'
 }
 

@@ -196,7 +196,7 @@ function readCompare(r: WireReader, end: number): Compare {
 }
 
 /** Reads the submessage at the current position with `read`, limiting the reader to its bytes. */
-function within<T>(r: WireReader, read: (r: WireReader, end: number) => T): T {
+function readSubmessage<T>(r: WireReader, read: (r: WireReader, end: number) => T): T {
   const outer = r.end
   const end = r.submessage()
   r.end = end
@@ -209,10 +209,11 @@ function readRequestOp(r: WireReader, end: number, depth: number): RequestOp {
   let op: RequestOp = { kind: 'empty' }
   while (r.pos < end) {
     const tag = r.tag()
-    if (tag === ((1 << 3) | BYTES)) op = within(r, readRange)
-    else if (tag === ((2 << 3) | BYTES)) op = within(r, readPut)
-    else if (tag === ((3 << 3) | BYTES)) op = within(r, readDeleteRange)
-    else if (tag === ((4 << 3) | BYTES)) op = within(r, (r, end) => readTxn(r, end, depth + 1))
+    if (tag === ((1 << 3) | BYTES)) op = readSubmessage(r, readRange)
+    else if (tag === ((2 << 3) | BYTES)) op = readSubmessage(r, readPut)
+    else if (tag === ((3 << 3) | BYTES)) op = readSubmessage(r, readDeleteRange)
+    else if (tag === ((4 << 3) | BYTES))
+      op = readSubmessage(r, (r, end) => readTxn(r, end, depth + 1))
     else r.skip(tag & 7)
   }
   return op
@@ -226,9 +227,9 @@ function readTxn(r: WireReader, end: number, depth: number): TxnRequest {
   const readOp = (r: WireReader, end: number): RequestOp => readRequestOp(r, end, depth)
   while (r.pos < end) {
     const tag = r.tag()
-    if (tag === ((1 << 3) | BYTES)) compare.push(within(r, readCompare))
-    else if (tag === ((2 << 3) | BYTES)) success.push(within(r, readOp))
-    else if (tag === ((3 << 3) | BYTES)) failure.push(within(r, readOp))
+    if (tag === ((1 << 3) | BYTES)) compare.push(readSubmessage(r, readCompare))
+    else if (tag === ((2 << 3) | BYTES)) success.push(readSubmessage(r, readOp))
+    else if (tag === ((3 << 3) | BYTES)) failure.push(readSubmessage(r, readOp))
     else r.skip(tag & 7)
   }
   return { kind: 'txn', compare, success, failure }
@@ -251,7 +252,7 @@ export function decodeTxn(message: Uint8Array): TxnRequest {
 }
 
 /** Calls `field` for each field, and skips the field if it returns false. */
-function each(message: Uint8Array, field: (tag: number, r: WireReader) => boolean): void {
+function forEachField(message: Uint8Array, field: (tag: number, r: WireReader) => boolean): void {
   const r = new WireReader(message)
   while (!r.done) {
     const tag = r.tag()
@@ -262,7 +263,7 @@ function each(message: Uint8Array, field: (tag: number, r: WireReader) => boolea
 export function decodeCompaction(message: Uint8Array): CompactionRequest {
   let revision = 0
   let physical = false
-  each(message, (tag, r) => {
+  forEachField(message, (tag, r) => {
     if (tag === ((1 << 3) | VARINT)) revision = r.int64Clamped()
     else if (tag === ((2 << 3) | VARINT)) physical = r.bool()
     else return false
@@ -275,7 +276,7 @@ export function decodeCompaction(message: Uint8Array): CompactionRequest {
 export function decodeLeaseGrant(message: Uint8Array): LeaseGrantRequest {
   let id: LeaseId = NO_LEASE
   let ttl = 0
-  each(message, (tag, r) => {
+  forEachField(message, (tag, r) => {
     if (tag === ((1 << 3) | VARINT)) ttl = r.int64Clamped()
     else if (tag === ((2 << 3) | VARINT)) id = readLease(r)
     else return false
@@ -287,7 +288,7 @@ export function decodeLeaseGrant(message: Uint8Array): LeaseGrantRequest {
 /** Decodes any message whose only field is a lease ID in field 1. */
 function decodeId(message: Uint8Array): LeaseId {
   let id: LeaseId = NO_LEASE
-  each(message, (tag, r) => {
+  forEachField(message, (tag, r) => {
     if (tag !== ((1 << 3) | VARINT)) return false
     id = readLease(r)
     return true
@@ -312,7 +313,7 @@ export interface LeaseTimeToLiveRequest {
 export function decodeLeaseTimeToLive(message: Uint8Array): LeaseTimeToLiveRequest {
   let id: LeaseId = NO_LEASE
   let keys = false
-  each(message, (tag, r) => {
+  forEachField(message, (tag, r) => {
     if (tag === ((1 << 3) | VARINT)) id = readLease(r)
     else if (tag === ((2 << 3) | VARINT)) keys = r.bool()
     else return false
@@ -324,7 +325,7 @@ export function decodeLeaseTimeToLive(message: Uint8Array): LeaseTimeToLiveReque
 /** Returns the revision to hash at. A value ≤ 0 means the latest. */
 export function decodeHashKV(message: Uint8Array): number {
   let revision = 0
-  each(message, (tag, r) => {
+  forEachField(message, (tag, r) => {
     if (tag !== ((1 << 3) | VARINT)) return false
     revision = r.int64Clamped()
     return true
@@ -335,7 +336,7 @@ export function decodeHashKV(message: Uint8Array): number {
 /** Returns the request's `linearizable` flag. */
 export function decodeMemberList(message: Uint8Array): boolean {
   let linearizable = false
-  each(message, (tag, r) => {
+  forEachField(message, (tag, r) => {
     if (tag !== ((1 << 3) | VARINT)) return false
     linearizable = r.bool()
     return true

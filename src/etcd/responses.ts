@@ -68,84 +68,86 @@ function writeKeyValues(w: ReverseWriter, field: number, kvs: readonly KeyValue[
 /** Writes a response without its header. */
 function writeResponse(
   w: ReverseWriter,
-  a: RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse,
+  response: RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse,
 ): void {
-  if (a.kind === 'range') {
-    w.number(4, a.count)
-    w.bool(3, a.more)
-    writeKeyValues(w, 2, a.kvs)
-  } else if (a.kind === 'put') {
-    if (a.prevKv !== null) writeKeyValue(w, 2, a.prevKv)
-  } else if (a.kind === 'deleteRange') {
-    writeKeyValues(w, 3, a.prevKvs)
-    w.number(2, a.deleted)
+  if (response.kind === 'range') {
+    w.number(4, response.count)
+    w.bool(3, response.more)
+    writeKeyValues(w, 2, response.kvs)
+  } else if (response.kind === 'put') {
+    if (response.prevKv !== null) writeKeyValue(w, 2, response.prevKv)
+  } else if (response.kind === 'deleteRange') {
+    writeKeyValues(w, 3, response.prevKvs)
+    w.number(2, response.deleted)
   } else {
-    for (let i = a.responses.length - 1; i >= 0; i--) writeOp(w, a.responses[i] as OpResponse)
-    w.bool(2, a.succeeded)
+    for (let i = response.responses.length - 1; i >= 0; i--)
+      writeOp(w, response.responses[i] as OpResponse)
+    w.bool(2, response.succeeded)
   }
 }
 
 const OP_FIELD = { range: 1, put: 2, deleteRange: 3, txn: 4 } as const
 
-function writeOp(w: ReverseWriter, a: OpResponse): void {
+function writeOp(w: ReverseWriter, response: OpResponse): void {
   const op = w.mark
-  writeResponse(w, a)
-  writeOpHeader(w, a.headerRevision)
-  w.submessage(OP_FIELD[a.kind], op)
+  writeResponse(w, response)
+  writeOpHeader(w, response.headerRevision)
+  w.submessage(OP_FIELD[response.kind], op)
   w.submessage(3, op)
 }
 
 /** Estimates the encoded size of key-value pairs, so that the buffer rarely has to grow. */
-function roomFor(kvs: readonly KeyValue[]): number {
+function estimateSize(kvs: readonly KeyValue[]): number {
   let n = 96
   for (const kv of kvs) n += kv.key.length + kv.value.length + 40
   return n
 }
 
 /** Estimates the encoded size of an operation's response. */
-function roomForOp(a: OpResponse): number {
-  if (a.kind === 'range') return roomFor(a.kvs)
-  if (a.kind === 'deleteRange') return roomFor(a.prevKvs)
-  if (a.kind === 'put') return a.prevKv === null ? 96 : roomFor([a.prevKv])
-  return roomForTxn(a)
+function estimateOpSize(response: OpResponse): number {
+  if (response.kind === 'range') return estimateSize(response.kvs)
+  if (response.kind === 'deleteRange') return estimateSize(response.prevKvs)
+  if (response.kind === 'put')
+    return response.prevKv === null ? 96 : estimateSize([response.prevKv])
+  return estimateTxnSize(response)
 }
 
-function roomForTxn({ responses }: TxnResponse): number {
-  return responses.reduce((n, a) => n + roomForOp(a), 96)
+function estimateTxnSize({ responses }: TxnResponse): number {
+  return responses.reduce((n, response) => n + estimateOpSize(response), 96)
 }
 
 function encode(
   h: Header,
-  a: RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse,
+  response: RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse,
   capacity: number,
 ): Uint8Array {
   const w = new ReverseWriter(capacity)
-  writeResponse(w, a)
+  writeResponse(w, response)
   writeHeader(w, h)
   return w.view()
 }
 
-export function encodeRangeResponse(h: Header, a: RangeResponse): Uint8Array {
-  return encode(h, a, roomFor(a.kvs))
+export function encodeRangeResponse(h: Header, response: RangeResponse): Uint8Array {
+  return encode(h, response, estimateSize(response.kvs))
 }
 
 /** Encodes a continuation page of a range response, which has only key-value pairs. */
 export function encodeRangePage(kvs: readonly KeyValue[]): Uint8Array {
-  const w = new ReverseWriter(roomFor(kvs))
+  const w = new ReverseWriter(estimateSize(kvs))
   writeKeyValues(w, 2, kvs)
   return w.view()
 }
 
-export function encodePutResponse(h: Header, a: PutResponse): Uint8Array {
-  return encode(h, a, a.prevKv === null ? 64 : roomFor([a.prevKv]))
+export function encodePutResponse(h: Header, response: PutResponse): Uint8Array {
+  return encode(h, response, response.prevKv === null ? 64 : estimateSize([response.prevKv]))
 }
 
-export function encodeDeleteRangeResponse(h: Header, a: DeleteRangeResponse): Uint8Array {
-  return encode(h, a, roomFor(a.prevKvs))
+export function encodeDeleteRangeResponse(h: Header, response: DeleteRangeResponse): Uint8Array {
+  return encode(h, response, estimateSize(response.prevKvs))
 }
 
-export function encodeTxnResponse(h: Header, a: TxnResponse): Uint8Array {
-  return encode(h, a, roomForTxn(a))
+export function encodeTxnResponse(h: Header, response: TxnResponse): Uint8Array {
+  return encode(h, response, estimateTxnSize(response))
 }
 
 /** Encodes a response that has only a header. */
@@ -189,12 +191,16 @@ export interface LeaseTimeToLiveResponse {
   readonly keys: readonly Uint8Array[]
 }
 
-export function encodeLeaseTimeToLiveResponse(h: Header, a: LeaseTimeToLiveResponse): Uint8Array {
+export function encodeLeaseTimeToLiveResponse(
+  h: Header,
+  response: LeaseTimeToLiveResponse,
+): Uint8Array {
   const w = new ReverseWriter()
-  for (let i = a.keys.length - 1; i >= 0; i--) w.bytesPresent(5, a.keys[i] as Uint8Array)
-  w.number(4, a.grantedTtl)
-  w.number(3, a.ttl)
-  w.bigint(2, a.id)
+  for (let i = response.keys.length - 1; i >= 0; i--)
+    w.bytesPresent(5, response.keys[i] as Uint8Array)
+  w.number(4, response.grantedTtl)
+  w.number(3, response.ttl)
+  w.bigint(2, response.id)
   writeHeader(w, h)
   return w.finish()
 }
@@ -226,25 +232,26 @@ export interface StatusResponse {
   readonly downgradeTarget: string | null
 }
 
-export function encodeStatusResponse(h: Header, a: StatusResponse): Uint8Array {
+export function encodeStatusResponse(h: Header, response: StatusResponse): Uint8Array {
   const w = new ReverseWriter()
   const mark = w.mark
-  if (a.downgradeTarget !== null) {
-    w.string(2, a.downgradeTarget)
+  if (response.downgradeTarget !== null) {
+    w.string(2, response.downgradeTarget)
     w.bool(1, true)
   }
   w.submessage(13, mark)
-  w.number(12, a.dbSizeQuota)
-  w.string(11, a.storageVersion)
-  w.bool(10, a.isLearner)
-  w.number(9, a.dbSizeInUse)
-  for (let i = a.errors.length - 1; i >= 0; i--) w.stringPresent(8, a.errors[i] as string)
-  w.number(7, a.raftAppliedIndex)
-  w.number(6, a.raftTerm)
-  w.number(5, a.raftIndex)
-  w.bigint(4, a.leader)
-  w.number(3, a.dbSize)
-  w.string(2, a.version)
+  w.number(12, response.dbSizeQuota)
+  w.string(11, response.storageVersion)
+  w.bool(10, response.isLearner)
+  w.number(9, response.dbSizeInUse)
+  for (let i = response.errors.length - 1; i >= 0; i--)
+    w.stringPresent(8, response.errors[i] as string)
+  w.number(7, response.raftAppliedIndex)
+  w.number(6, response.raftTerm)
+  w.number(5, response.raftIndex)
+  w.bigint(4, response.leader)
+  w.number(3, response.dbSize)
+  w.string(2, response.version)
   writeHeader(w, h)
   return w.finish()
 }
@@ -257,11 +264,11 @@ export interface HashKVResponse {
   readonly hashRevision: Revision
 }
 
-export function encodeHashKVResponse(h: Header, a: HashKVResponse): Uint8Array {
+export function encodeHashKVResponse(h: Header, response: HashKVResponse): Uint8Array {
   const w = new ReverseWriter(96)
-  w.number(4, a.hashRevision)
-  w.number(3, a.compactRevision)
-  w.number(2, a.hash >>> 0)
+  w.number(4, response.hashRevision)
+  w.number(3, response.compactRevision)
+  w.number(2, response.hash >>> 0)
   writeHeader(w, h)
   return w.finish()
 }

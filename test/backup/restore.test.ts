@@ -83,7 +83,7 @@ function fileOf(buckets: Buckets): Uint8Array {
     for (const [k, v] of pairs) writer.database.put(k, v)
   }
   writer.finish()
-  return concat(writer.ready())
+  return concat(writer.drain())
 }
 
 /** All chunks of a file; throws what is wrong with it. */

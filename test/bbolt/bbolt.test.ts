@@ -20,7 +20,7 @@ function fileOf(buckets: Readonly<Record<string, Pairs>>): Uint8Array {
     for (const [key, value] of pairs) writer.database.put(key, value)
   }
   writer.finish()
-  const file = concat(writer.ready())
+  const file = concat(writer.drain())
   expect(file.length).toBe(plan.pages * PAGE_BYTES)
   return file
 }
@@ -107,7 +107,7 @@ describe('what is written is read again', () => {
     let waiting = 0
     for (const [key, value] of list) {
       writer.database.put(key, value)
-      waiting = Math.max(waiting, writer.ready().length)
+      waiting = Math.max(waiting, writer.drain().length)
     }
     expect(waiting).toBeLessThanOrEqual(4)
   })

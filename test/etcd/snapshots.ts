@@ -10,7 +10,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { statusOf } from '../../src/backup/status.ts'
+import { readSnapshotStatus } from '../../src/backup/status.ts'
 import { freePorts } from '../harness/ports.ts'
 import { ask, canon, type Json, randomOf } from './compare.ts'
 import { Servers } from './servers.ts'
@@ -277,7 +277,7 @@ async function etcdOf(name: string, file: string, ...more: readonly string[]): P
   check(`${name}: etcdutl knows its version`, status.version === '3.7.0', canon(status))
   const content = readFileSync(file).subarray(0, -SUM_BYTES)
   const read = async (offset: number, length: number) => content.subarray(offset, offset + length)
-  const { revision, totalKeys, ...own } = await statusOf(read, content.length)
+  const { revision, totalKeys, ...own } = await readSnapshotStatus(read, content.length)
   const found = { ...own, revision: Number(revision), totalKey: totalKeys }
   const expected = { ...status, totalSize: undefined }
   check(`${name}: we say the same of it`, canon(found) === canon(expected), canon([found, status]))

@@ -6,12 +6,12 @@ import { LoginRateLimiter } from '../../base/rate-limiter.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Errors } from '../../errors.ts'
 import {
+  decodeAuthName,
   decodeAuthOp,
   encodeAuthResponse,
   encodeAuthStatusResponse,
   encodeNamesResponse,
   encodeRoleGetResponse,
-  nameOf,
 } from '../../etcd/auth.ts'
 import type { Header } from '../../etcd/convert.ts'
 import { MAX_USER_NAME_BYTES, TRIES_PER_USER, TRIES_PER_USER_AND_SECOND } from '../../limits.ts'
@@ -77,9 +77,9 @@ export class AuthCalls {
           return encodeAuthStatusResponse(this.#header(), store.auth.enabled, store.auth.revision)
         }
       case Method.USER_GET:
-        return () => this.#userGet(nameOf(body), call)
+        return () => this.#userGet(decodeAuthName(body), call)
       case Method.ROLE_GET:
-        return () => this.#roleGet(nameOf(body), call)
+        return () => this.#roleGet(decodeAuthName(body), call)
       case Method.USER_LIST:
         return () => this.#names(call, () => this.#replica.store.auth.users())
       case Method.ROLE_LIST:

@@ -4,7 +4,7 @@ import { invariant } from '../../base/invariant.ts'
 import { memberAddresses } from '../../cluster/membership.ts'
 import { Code, Errors } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
-import { AlarmType, nameOfAlarm } from '../../etcd/maintenance.ts'
+import { AlarmType, alarmTypeName } from '../../etcd/maintenance.ts'
 import type { Clock, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { NO_MEMBER, revision } from '../../types.ts'
@@ -72,7 +72,7 @@ export class StatusCalls {
     const { store, likelyLeader, term, commit, isLearner, flags, quota } = this.#replica
     const { size } = this.#sql
     const errors = flags.alarms.map(
-      ({ member, type }) => `memberID:${member} alarm:${nameOfAlarm(type)}`,
+      ({ member, type }) => `memberID:${member} alarm:${alarmTypeName(type)}`,
     )
     return convert.encodeStatusResponse(this.#owner.header(), {
       version: ETCD_VERSION,
@@ -116,7 +116,7 @@ export class StatusCalls {
         const { alarms } = replica.flags
         if (alarms.length === 0) reply({})
         else {
-          const message = alarms.map(({ type }) => nameOfAlarm(type)).join(' ')
+          const message = alarms.map(({ type }) => alarmTypeName(type)).join(' ')
           const body = quorate.member.Flags.encode(replica.flags.toWire()).finish()
           reply({ code: Code.FailedPrecondition, message, body })
         }

@@ -10,9 +10,9 @@ import {
   AlarmAction,
   type AlarmRequest,
   AlarmType,
+  alarmTypeName,
   DowngradeAction,
   type DowngradeRequest,
-  nameOfAlarm,
 } from '../../etcd/maintenance.ts'
 import { Result, type WriteRequest } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
@@ -122,13 +122,13 @@ export class Flags {
         this.#alarms = [...this.#alarms, { member, type }].sort(
           (a, b) => a.type - b.type || (a.member < b.member ? -1 : 1),
         )
-        this.#save('alarm raised', { member: String(member), alarm: nameOfAlarm(type) })
+        this.#save('alarm raised', { member: String(member), alarm: alarmTypeName(type) })
       }
       return FlagsResult.Done
     }
     if (action !== AlarmAction.Deactivate || !known) return FlagsResult.Nothing
     this.#alarms = this.#alarms.filter((a) => a.member !== member || a.type !== type)
-    this.#save('alarm disarmed', { member: String(member), alarm: nameOfAlarm(type) })
+    this.#save('alarm disarmed', { member: String(member), alarm: alarmTypeName(type) })
     return FlagsResult.Done
   }
 

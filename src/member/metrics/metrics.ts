@@ -3,7 +3,7 @@
  * Reading them wakes no member and changes nothing.
  */
 import { counter, expose, type Family, gauge, histogram } from '../../base/exposition.ts'
-import { AlarmType, nameOfAlarm } from '../../etcd/maintenance.ts'
+import { AlarmType, alarmTypeName } from '../../etcd/maintenance.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { QUORATE_VERSION } from '../../version.ts'
 import type { Replica } from '../replica/replica.ts'
@@ -56,7 +56,10 @@ function ofMember(replica: Replica): Family[] {
       'quorate_alarm',
       'Alarms that are raised, by the member that raised each.',
       flags.alarms.map(({ member, type }) => ({
-        labels: { member: replica.nameOf(member) || member.toString(16), alarm: nameOfAlarm(type) },
+        labels: {
+          member: replica.nameOf(member) || member.toString(16),
+          alarm: alarmTypeName(type),
+        },
         value: 1,
       })),
     ),
@@ -64,7 +67,7 @@ function ofMember(replica: Replica): Family[] {
       'quorate_alarms',
       'How many alarms of each kind are raised in the cluster.',
       [AlarmType.NoSpace, AlarmType.Corrupt].map((type) => ({
-        labels: { alarm: nameOfAlarm(type) },
+        labels: { alarm: alarmTypeName(type) },
         value: flags.alarms.filter((a) => a.type === type).length,
       })),
     ),

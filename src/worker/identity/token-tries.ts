@@ -6,7 +6,7 @@
 
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
 import { Code, Errors, type Reason } from '../../errors.ts'
-import { tokenIn } from '../../etcd/auth.ts'
+import { decodeToken } from '../../etcd/auth.ts'
 import {
   MAX_SEEN_TOKENS,
   PROPOSAL_TIMEOUT_MS,
@@ -110,7 +110,7 @@ export async function askStranger(
  * cannot lock it out before its first use. Returns the response unchanged.
  */
 export function rememberIssued(cluster: string, response: CallResponse): CallResponse {
-  if (!response.code && response.body) remember(nameOf(cluster, tokenIn(response.body)))
+  if (!response.code && response.body) remember(nameOf(cluster, decodeToken(response.body)))
   return response
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { Code, type EtcdError } from '../../errors.ts'
-import { nameOfAlarm } from '../../etcd/maintenance.ts'
+import { alarmTypeName } from '../../etcd/maintenance.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import {
@@ -44,7 +44,7 @@ async function raisedAlarms(client: MemberClient): Promise<readonly string[]> {
   const nobody = (): CallResponse => ({})
   const { code, body } = await callMember(client, checkNamed('alarms'), false).catch(nobody)
   if (code !== Code.FailedPrecondition || !body) return []
-  return quorate.member.Flags.decode(body).alarms.map(({ type }) => nameOfAlarm(type ?? 0))
+  return quorate.member.Flags.decode(body).alarms.map(({ type }) => alarmTypeName(type ?? 0))
 }
 
 /** The words of etcd's own check. */

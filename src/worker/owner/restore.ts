@@ -13,7 +13,7 @@ import {
   SnapshotError,
 } from '../../backup/index.ts'
 import { equalBytes } from '../../base/bytes.ts'
-import { FormatError, MARK_BYTES, type ReadAt, Reader } from '../../bbolt/index.ts'
+import { FormatError, type ReadAt, Reader, SIGNATURE_BYTES } from '../../bbolt/index.ts'
 import type { ClusterRecord } from '../../cluster/list.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import {
@@ -274,7 +274,7 @@ async function upload(
 ): Promise<AsyncIterable<Uint8Array>> {
   if (body === null)
     throw new EtcdError(Code.InvalidArgument, 'quorate: the body is to be the snapshot')
-  const { head, all, cancel } = await inTime(begun(body, MARK_BYTES))
+  const { head, all, cancel } = await inTime(begun(body, SIGNATURE_BYTES))
   const declared = headers.get('content-length')
   try {
     refuseForeign(head, declared === null ? null : Number(declared), skipHashCheck)
@@ -292,7 +292,7 @@ async function backup(
   bucket: Bucket,
   key: string,
 ): Promise<{ readonly bucket: Bucket; readonly key: string }> {
-  const head = await bucket.read(key, 0, MARK_BYTES)
+  const head = await bucket.read(key, 0, SIGNATURE_BYTES)
   if (head.length === 0) throw noBackup(key)
   refuseForeign(head, null, true)
   return { bucket, key }

@@ -179,11 +179,11 @@ export async function layOut(begun: Begun, account: Account): Promise<Backup> {
     const filling = new FillPass(writer.database, putKeys)
     for await (const chunk of pass(false)) {
       filling.add(chunk)
-      yield* writer.ready()
+      yield* writer.drain()
     }
     filling.end(begun.state)
     writer.finish()
-    yield* writer.ready()
+    yield* writer.drain()
   }
 
   return {

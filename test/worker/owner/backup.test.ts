@@ -428,7 +428,7 @@ async function withMark(file: Uint8Array, revision: number): Promise<Uint8Array>
   const writer = new Writer(sizes.finish(), PAGE_BYTES)
   fill(writer.database)
   writer.finish()
-  const database = concat(writer.ready())
+  const database = concat(writer.drain())
   const sum = new Uint8Array(await crypto.subtle.digest('SHA-256', database as BufferSource))
   return concat([database, sum])
 }

@@ -3,7 +3,7 @@ import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } fro
 import { open } from 'node:fs/promises'
 import { Snapshot, type SnapshotResponse } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { statusOf } from '../../../../src/backup/status.ts'
+import { readSnapshotStatus } from '../../../../src/backup/status.ts'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT, fileError } from '../errors.ts'
 import { placeOf } from '../files/place.ts'
@@ -158,7 +158,7 @@ async function look(path: string) {
       const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset)
       return buffer.subarray(0, bytesRead)
     }
-    return { totalSize, ...(await statusOf(read, totalSize)) }
+    return { totalSize, ...(await readSnapshotStatus(read, totalSize)) }
   } catch (error) {
     throw fileError(path, error)
   }

@@ -5,16 +5,16 @@
 
 import { equalBytes } from '../../../base/bytes.ts'
 import { Code, EtcdError } from '../../../errors.ts'
-import type { Found } from '../../../etcd/concurrency.ts'
+import type { DecodedKeyValue } from '../../../etcd/concurrency.ts'
 import {
   decodeCampaign,
-  decodeFound,
+  decodeKeyValue,
   decodeLeader,
   decodeProclaim,
   encodeCampaignResponse,
-  encodeHeaderAlone,
+  encodeHeaderOnlyResponse,
   encodeLeaderResponse,
-  headerAt,
+  headerWithRevision,
   type LeaderKey,
 } from '../../../etcd/concurrency.ts'
 import type { LeaseId } from '../../../types.ts'
@@ -75,13 +75,13 @@ export async function campaign(client: Client, message: Uint8Array): Promise<Uin
 export async function proclaim(client: Client, message: Uint8Array): Promise<Uint8Array> {
   const { leader, value } = decodeProclaim(message)
   const { key, rev, lease } = given(leader)
-  return encodeHeaderAlone(await say(client, key, rev, value, await client.lease(lease)))
+  return encodeHeaderOnlyResponse(await say(client, key, rev, value, await client.lease(lease)))
 }
 
 export async function resign(client: Client, message: Uint8Array): Promise<Uint8Array> {
   const { key, rev } = given(decodeProclaim(message).leader)
   const { header } = await client.txn(ifCreatedAt(key, rev, [deletion(key)]))
-  return encodeHeaderAlone(header)
+  return encodeHeaderOnlyResponse(header)
 }
 
 export async function leader(client: Client, message: Uint8Array): Promise<Uint8Array> {
@@ -99,7 +99,7 @@ export async function* observe(requests: MessageStream, call: RunningCall): Mess
   const client = new Client(call)
   const keys = keysBelow(decodeLeader(await onlyRequest(requests, call)))
   const { resumeAfter = EMPTY } = call.context.options
-  let sent = decodeFound(resumeAfter)
+  let sent = decodeKeyValue(resumeAfter)
   yield []
   // The revision from which the leader's key is watched. 0 means that the leader is not known.
   for (let from = resumeAfter.length > 0 ? Number(sent.modRevision) + 1 : 0; ; from = 0) {
@@ -124,13 +124,21 @@ export async function* observe(requests: MessageStream, call: RunningCall): Mess
 async function findLeader(
   client: Client,
   keys: Keys,
-): Promise<{ readonly header: Uint8Array; readonly kv: Found; readonly revision: number }> {
+): Promise<{
+  readonly header: Uint8Array
+  readonly kv: DecodedKeyValue
+  readonly revision: number
+}> {
   for (;;) {
     const { header, kvs, revision } = await client.range(firstOf(keys))
     if (kvs[0] !== undefined) return { header, kv: kvs[0], revision }
     for await (const { header, isDelete, kv } of client.events(keys.key, keys.rangeEnd, revision)) {
       if (isDelete) continue
-      return { header: headerAt(header, kv.modRevision), kv, revision: Number(kv.modRevision) }
+      return {
+        header: headerWithRevision(header, kv.modRevision),
+        kv,
+        revision: Number(kv.modRevision),
+      }
     }
   }
 }

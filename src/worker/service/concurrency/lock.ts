@@ -7,7 +7,7 @@ import { Code, EtcdError } from '../../../errors.ts'
 import {
   decodeLock,
   decodeUnlock,
-  encodeHeaderAlone,
+  encodeHeaderOnlyResponse,
   encodeLockResponse,
 } from '../../../etcd/concurrency.ts'
 import type { Client } from './client.ts'
@@ -33,5 +33,5 @@ export async function lock(client: Client, message: Uint8Array): Promise<Uint8Ar
 }
 
 export async function unlock(client: Client, message: Uint8Array): Promise<Uint8Array> {
-  return encodeHeaderAlone(await client.delete(decodeUnlock(message)))
+  return encodeHeaderOnlyResponse(await client.delete(decodeUnlock(message)))
 }

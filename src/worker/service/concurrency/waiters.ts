@@ -4,7 +4,7 @@
  * wakes one waiter.
  */
 
-import type { Found } from '../../../etcd/concurrency.ts'
+import type { DecodedKeyValue } from '../../../etcd/concurrency.ts'
 import { ranged } from '../../../mvcc/index.ts'
 import {
   type PutRequest,
@@ -55,7 +55,7 @@ interface Entered {
   /** Nobody is before the place. */
   readonly first: boolean
   /** The key that the same lease had there already; undefined: this call has taken the place. */
-  readonly stood: Found | undefined
+  readonly stood: DecodedKeyValue | undefined
   readonly header: Uint8Array
 }
 
@@ -88,7 +88,7 @@ export async function untilFirst(
   client: Client,
   keys: Keys,
   { key, revision }: { readonly key: Uint8Array; readonly revision: bigint },
-): Promise<{ readonly own: Found | undefined; readonly header: Uint8Array }> {
+): Promise<{ readonly own: DecodedKeyValue | undefined; readonly header: Uint8Array }> {
   const before = ranged({
     ...keys,
     limit: 1,
