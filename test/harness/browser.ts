@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { type Browser, chromium } from 'playwright-core'
 
-/** Launches the program that `CHROMIUM` names, or else the `chromium` on the PATH. */
+/** Launches the browser at `$CHROMIUM`, or `chromium` from the PATH if the variable is unset. */
 export function launchBrowser(): Promise<Browser> {
   const executablePath =
     process.env.CHROMIUM ||

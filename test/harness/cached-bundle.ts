@@ -1,4 +1,4 @@
-/** packages/server/src/runtime/bundle.ts, but each distinct Worker is bundled only once per test run. */
+/** Wraps packages/server/src/runtime/bundle.ts so that each Worker is bundled once per test run. */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -7,7 +7,7 @@ import * as uncached from '../../packages/server/src/runtime/bundle.ts'
 export const { compatibility } = uncached
 
 export const bundle: typeof uncached.bundle = (entry, members, separate = false) => {
-  // A directory that is removed when the run ends.
+  // The global setup removes this directory when the run ends.
   const dir = process.env.QUORATE_TEST_BUNDLES
   if (dir === undefined) return uncached.bundle(entry, members, separate)
   const key = JSON.stringify([resolve(entry), members, separate])

@@ -1,7 +1,4 @@
-/**
- * A cluster in one process on virtual time: for tests that play one course by hand, and for what it
- * costs.
- */
+/** An in-process cluster on virtual time, for scripted test scenarios and cost measurements. */
 import { Errors } from '../../src/errors.ts'
 import { Member } from '../../src/member/index.ts'
 import type { ReplicaOptions } from '../../src/member/replica/options.ts'
@@ -23,48 +20,53 @@ import { FakeSockets } from './sockets.ts'
 import { Trace } from './trace.ts'
 
 const { Method } = quorate.member
-/** Until an edge gives up, and how often it asks everybody. */
+/**
+ * The timeout of each attempt in `callWithFailover`, and how often it cycles through the members.
+ */
 const TIMEOUT_MS = 7000
 const ROUNDS = 24
 
-/** What a member is told when it begins, where it is not the default. */
+/** Overrides for a member's default options. */
 export type Config = Partial<ReplicaOptions>
 
 export interface ClusterOptions {
-  /** Its founders: m1, m2 and so on; 3. */
+  /** The number of initial members, named m1, m2 and so on. Defaults to 3. */
   readonly size?: number
-  /** Of all that is left to chance; 1. */
+  /** The seed for all randomness. Defaults to 1. */
   readonly seed?: number | bigint
-  /** Between any two, one way; 10. 'drawn': five in the mean, and disks are slow by chance, too. */
-  readonly latencyMs?: number | 'drawn'
+  /**
+   * One-way latency between members. Defaults to 10. With 'random', latency averages 5 ms and disk
+   * latency is random too.
+   */
+  readonly latencyMs?: number | 'random'
   /**
    * Removes all jitter: timers and alarms fire on time, and events and disk writes take no time. An
    * event therefore runs before the call that sends it returns.
    */
   readonly exact?: boolean
-  /** Members that have nothing to do stay awake. */
+  /** Prevents idle members from sleeping. */
   readonly sleepless?: boolean
-  /** Of every member, or of each of its lives, by the member's name. */
+  /** Options for all members, or a function of the member's name that is called on every start. */
   readonly config?: Config | ((name: string) => Config)
-  /** False: the objects are blank until `create`. */
+  /** If false, the members stay uninitialized until the test calls `create`. */
   readonly created?: boolean
 }
 
-/** Guards the virtual time, the network between the members, and who is there. */
+/** A set of simulated members, together with their virtual clock and network. */
 export class Cluster {
   readonly loop = new Loop()
   readonly net: Network
-  /** In the order in which they came; of other clusters too. */
+  /** All members in order of creation, including those of other clusters. */
   readonly members: ClusterMember[] = []
-  /** Requests and stream messages between members so far. */
+  /** The number of requests and stream messages sent between members. */
   messages = 0
-  /** Streams that members asked each other for: a request each. */
+  /** The number of streams that members tried to open to each other. Each costs one request. */
   streamsAsked = 0
-  /** How often members with a colo looked where they are. */
+  /** The number of location lookups by members that have a data center set. */
   looks = 0
-  /** All that members logged. */
+  /** The log lines of all members. */
   readonly log: string[] = []
-  /** Told after every event of a member. */
+  /** Called after every event that a member handles. */
   afterEvent: (member: ClusterMember) => void = () => {}
   #ids = 0
   #disposed = false
@@ -76,7 +78,7 @@ export class Cluster {
     this.net = new Network(this.loop, new Prng(BigInt(options.seed ?? 1), 'network'), faults, trace)
     this.net.tap = { leaves: () => this.messages++ }
     const { latencyMs = 10 } = options
-    if (latencyMs !== 'drawn') this.net.latency = () => latencyMs
+    if (latencyMs !== 'random') this.net.latency = () => latencyMs
     const spawn = (object: string): SimNode => this.#spawn(object, options, faults, trace).node
     for (let i = 1; i <= size; i++) spawn(`default/m${i}`)
     this.net.spawn = spawn
@@ -85,12 +87,12 @@ export class Cluster {
     this.until(() => this.leading !== null, 5000)
   }
 
-  /** Three whose members stay awake, on a network and on disks as chance has them. */
+  /** Creates three members that never sleep, with random network and disk latency. */
   static sleepless(seed: number, config: Config | ((name: string) => Config) = {}): Cluster {
-    return new Cluster({ seed, latencyMs: 'drawn', sleepless: true, config })
+    return new Cluster({ seed, latencyMs: 'random', sleepless: true, config })
   }
 
-  /** A cluster of one member, `m1`, with exact timing. */
+  /** Creates a cluster of one member, `m1`, with exact timing. */
   static single(config: Config = {}): Cluster {
     return new Cluster({ size: 1, exact: true, config })
   }
@@ -122,7 +124,7 @@ export class Cluster {
       incarnation: null,
     }
     const member = new ClusterMember(memberObject, this)
-    if (options.latencyMs !== 'drawn') node.diskMs = 0.1
+    if (options.latencyMs !== 'random') node.diskMs = 0.1
     if (options.exact) {
       node.exact = true
       node.service = 0
@@ -149,7 +151,7 @@ export class Cluster {
     return doorOf(made, counted)
   }
 
-  /** The node's own ports, with the sockets that tests hold; counts what is billed. */
+  /** Wraps the node's ports to use fake sockets, capture logs and count billable operations. */
   #counted(memberObject: MemberObject, ports: Ports): Ports {
     const { alarm, transport, place, host } = ports
     return {
@@ -191,7 +193,7 @@ export class Cluster {
     }
   }
 
-  /** The call by which m1 makes the cluster; of a state, if one was brought there. */
+  /** Builds the call that bootstraps the cluster at m1, optionally from a staged snapshot. */
   createCall(restored?: quorate.member.IRestored): ICall {
     const initialMembers = this.members.map(({ name, object }) => ({
       name,
@@ -206,7 +208,7 @@ export class Cluster {
     return this.m1.answerTo(this.createCall(restored))
   }
 
-  /** The disks' memory goes. */
+  /** Closes the members' in-memory databases. */
   dispose(): void {
     if (this.#disposed) return
     this.#disposed = true
@@ -217,16 +219,19 @@ export class Cluster {
     return requests.numberedId(++this.#ids)
   }
 
-  // ---- who is there ----
+  // ---- Members ----
 
-  /** The newest of that name. */
+  /** Returns the most recently created member of the default cluster with this name. */
   member(name: string): ClusterMember {
     const found = this.members.findLast((m) => m.name === name && m.object.startsWith('default/'))
-    if (found === undefined) throw new Error(`no member ${name}`)
+    if (found === undefined) throw new Error(`no member named ${name}`)
     return found
   }
 
-  /** The object with this name, in any cluster. Like a Durable Object, it exists on first use. */
+  /**
+   * Returns the object with this name, in any cluster. Like a Durable Object, it is created on
+   * first use.
+   */
   object(name: string): ClusterMember {
     const node = this.net.nodes.get(name) ?? this.net.spawn?.(name, '')
     return this.members.find((m) => m.node === node) as ClusterMember
@@ -252,7 +257,7 @@ export class Cluster {
     return this.member('m5')
   }
 
-  /** Who leads the default cluster in the highest term, if anybody does. */
+  /** The default cluster's leader with the highest term, or null if there is no leader. */
   get leading(): ClusterMember | null {
     const [first] = this.members
       .filter((m) => m.leads && m.object.startsWith('default/'))
@@ -262,7 +267,7 @@ export class Cluster {
 
   get leader(): ClusterMember {
     const { leading } = this
-    if (leading === null) throw new Error('nobody leads')
+    if (leading === null) throw new Error('the cluster has no leader')
     return leading
   }
 
@@ -272,15 +277,15 @@ export class Cluster {
 
   get follower(): ClusterMember {
     const [first] = this.followers
-    if (first === undefined) throw new Error('nobody follows')
+    if (first === undefined) throw new Error('the cluster has no follower')
     return first
   }
 
-  /** Of a cluster of three. */
+  /** The two followers of a three-member cluster. */
   get bothFollowers(): readonly [ClusterMember, ClusterMember] {
     const [one, other, third] = this.followers
     if (one === undefined || other === undefined || third !== undefined)
-      throw new Error('not two follow')
+      throw new Error('expected exactly two followers')
     return [one, other]
   }
 
@@ -288,17 +293,17 @@ export class Cluster {
     return this.members.filter((m) => !left.includes(m))
   }
 
-  /** Whose turn it is the n-th time, where all take turns. */
+  /** Returns the member for the n-th request in round-robin order. */
   inTurn(n: number): ClusterMember {
     return this.members[n % this.members.length] as ClusterMember
   }
 
-  /** Whether any of them knows the lease, in memory. */
+  /** Reports whether any of the running members has the lease. */
   hasLease(id: number, members: readonly ClusterMember[] = this.members): boolean {
     return members.some((m) => m.hasLease(id))
   }
 
-  // ---- time ----
+  // ---- Time ----
 
   get now(): number {
     return this.loop.now
@@ -308,15 +313,15 @@ export class Cluster {
     this.loop.run(this.loop.now + ms)
   }
 
-  /** Runs until `done`, and answers how many milliseconds that took. */
+  /** Runs until `done` returns true. Returns the elapsed virtual time in milliseconds. */
   until(done: () => boolean, patienceMs = 60_000): number {
     return this.timed(() => {
       if (!done()) this.loop.run(this.loop.now + patienceMs, done)
-      if (!done()) throw new Error(`not within ${patienceMs} ms`)
+      if (!done()) throw new Error(`condition not met within ${patienceMs} ms`)
     })
   }
 
-  /** How many milliseconds it takes. */
+  /** Returns how much virtual time `fn` takes, in milliseconds. */
   timed(course: () => void): number {
     const begin = this.loop.now
     course()
@@ -327,30 +332,30 @@ export class Cluster {
     return this.members.every((m) => m.asleep)
   }
 
-  /** Left alone until all are asleep. */
+  /** Leaves the cluster idle for `ms`. Throws unless all members are then asleep. */
   sleep(ms = 10_000): void {
     this.run(ms)
-    if (!this.asleep) throw new Error(`not asleep within ${ms} ms`)
+    if (!this.asleep) throw new Error(`the cluster did not sleep within ${ms} ms`)
   }
 
-  /** Memory of all is gone at once, as when new code is deployed; rows stay. */
+  /** Evicts all members at once, as a deploy does. Their storage survives. */
   evict(): void {
     for (const member of this.members) member.evict()
   }
 
-  /** From now on the platform's alarms go off when they should. */
+  /** Makes alarms fire without long delays from now on. */
   punctual(): void {
     for (const { node } of this.members) node.punctual = true
   }
 
-  // ---- counts ----
+  // ---- Counters ----
 
-  /** Events so far, of members and between them. */
+  /** The number of events that the loop has run, including network events. */
   get steps(): number {
     return this.loop.steps
   }
 
-  /** How often members have set their alarms: a row each. */
+  /** The number of times that members have set their alarms. Each is billed as one row written. */
   get alarmsSet(): number {
     return this.members.reduce((sum, m) => sum + m.alarmsSet, 0)
   }
@@ -359,16 +364,16 @@ export class Cluster {
     return this.members.reduce((sum, m) => sum + m.disk.rows.written, 0)
   }
 
-  /** Wakes of all members in all their lives. */
+  /** The number of times that members have woken up, across all incarnations. */
   get wakes(): number {
     return this.log.filter((line) => line.includes(' log info wake')).length
   }
 
-  // ---- changes of members ----
+  // ---- Membership changes ----
 
   /**
-   * Asks until somebody has an answer that says what became of it, as the edge does: the same
-   * request at each.
+   * Retries the call on each member in turn, as the edge does, until one returns a definite result.
+   * The retries share a request ID.
    */
   everywhere(call: ICall, at: readonly ClusterMember[] = this.members): ICallResponse | null {
     let requestId = this.mintId()
@@ -377,7 +382,7 @@ export class Cluster {
       for (const member of at) {
         if (!member.up) continue
         last = member.answerTo({ timeoutMs: TIMEOUT_MS, ...call, requestId, retry: round > 0 })
-        // A refusal stands, however often the same request is sent.
+        // This rejection is recorded under the request ID, so a retry needs a new ID.
         if (last?.message === Errors.unhealthy().message) requestId = this.mintId()
         if (
           last !== null &&
@@ -391,7 +396,7 @@ export class Cluster {
     return last
   }
 
-  /** The newcomer's id. */
+  /** Adds a member and returns its ID. */
   add(
     name: string,
     { learner = false, at }: { readonly learner?: boolean; readonly at?: ClusterMember[] } = {},

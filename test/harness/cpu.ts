@@ -1,6 +1,6 @@
 /**
- * Milliseconds that this process has computed. A test bounds work by these and not by the clock,
- * which also runs while a busy machine lets the process wait.
+ * Returns the CPU time that this process has used, in milliseconds. Tests bound work by CPU time
+ * because wall-clock time depends on the load of the machine.
  */
 export function computedMs(): number {
   const { user, system } = process.cpuUsage()

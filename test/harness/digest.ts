@@ -1,4 +1,4 @@
-/** What the platform has and Node has not: a stream that sums what is written to it. */
+/** A polyfill for `crypto.DigestStream`, which Workers has and Node lacks. SHA-256 only. */
 import { createHash } from 'node:crypto'
 
 class DigestStream extends WritableStream<Uint8Array> {

@@ -3,7 +3,7 @@ import type { Sql, SqlValue } from '../../src/ports.ts'
 
 type Statement = readonly [sql: string, bindings: readonly SqlValue[]]
 
-/** What one turn changed: kept until it can't be lost any more and an image holds it. */
+/** The writes of one turn. They are kept until a durable image includes them. */
 interface Turn {
   readonly seq: number
   readonly statements: readonly Statement[]
@@ -18,26 +18,27 @@ interface Image {
 
 const IMAGE_EVERY = 300
 
-/** Thrown by a statement because the run wanted a turn to fail there. */
+/** The error that a statement throws when a test injects a failure into a turn. */
 export class InjectedThrow extends Error {
   override name = 'InjectedThrow'
 }
 
 /**
- * The storage of one object, turn by turn. Each transaction is a turn; a write outside of one is a
- * turn of its own. Turns become durable in order, when the owner says so; a crash goes back to a
- * durable turn by loading the last image and replaying the recorded statements on it, which costs
- * the normal path no second database.
+ * The simulated storage of one Durable Object.
+ *
+ * Each transaction is a turn, and so is each write outside a transaction. Turns become durable in
+ * order, when the node calls `setDurable`. A crash rolls back to an earlier turn by loading the
+ * last image and replaying the recorded statements, so normal operation needs only one database.
  */
 export class Disk implements Sql {
-  /** Turns that wrote something, so far, and how many of them are durable. */
+  /** The number of turns that have written something, and how many of them are durable. */
   issued = 0
   durable = 0
-  /** Throws at the n-th statement from now that runs inside a transaction; 0 = never. */
+  /** Makes the n-th next statement inside a transaction throw. 0 disables this. */
   throwIn = 0
-  /** It has thrown since the last crash. */
+  /** Whether an injected error was thrown since the last crash. */
   threw = false
-  /** Told after each turn that wrote. */
+  /** Called after each turn that wrote something. */
   onTurn: (() => void) | null = null
   statementsRun = 0
   /** Whether a crash can lose turns. If not, the disk keeps no copy of them to replay. */
@@ -46,13 +47,13 @@ export class Disk implements Sql {
   private readonly perChange = new Map<string, number>()
   private db: DatabaseSync
   private statements = new Map<string, StatementSync[]>()
-  /** Rows that are being read one by one. */
+  /** The number of open cursors. */
   private cursors = 0
   private image: Image = { seq: 0, bytes: null, alarm: null }
   private nextImage: Image | null = null
   private turns: Turn[] = []
   private open: Statement[] | null = null
-  /** The open turn has told SQLite of it: one that only reads never does. */
+  /** Whether the open turn has run BEGIN. Read-only turns never do. */
   private begun = false
   private alarmAt: number | null = null
   private alarmBefore: number | null = null
@@ -74,7 +75,7 @@ export class Disk implements Sql {
     this.maybeThrow()
     if (!reads(sql)) {
       this.beforeWrite()
-      // A write with RETURNING: it runs whether or not somebody reads its rows.
+      // A write with RETURNING must run even if the caller never reads its rows.
       const rows = this.use(
         sql,
         (s) => s.all(...(bindings as Uint8Array[])) as unknown as SqlValue[][],
@@ -93,7 +94,10 @@ export class Disk implements Sql {
     this.wrote(sql, bindings)
   }
 
-  /** None where the statement is of the schema: SQLite says of it what the one before changed. */
+  /**
+   * Returns the billed rows per changed row. Returns 0 for schema statements, for which SQLite
+   * reports the change count of the previous statement.
+   */
   private rowsPerChange(sql: string): number {
     const known = this.perChange.get(sql)
     if (known !== undefined) return known
@@ -108,7 +112,7 @@ export class Disk implements Sql {
   }
 
   transaction<T>(fn: () => T): T {
-    if (this.open !== null) throw new Error('a transaction inside a transaction')
+    if (this.open !== null) throw new Error('nested transactions are not supported')
     this.open = []
     this.alarmBefore = this.alarmAt
     let result: T
@@ -131,8 +135,8 @@ export class Disk implements Sql {
   }
 
   /**
-   * As the platform bills them: an entry of a secondary index is a row too. Read are those that
-   * were handed out.
+   * Row counts as Cloudflare bills them: an entry in a secondary index counts as a row. `read`
+   * counts the rows returned to the caller.
    */
   readonly rows = { read: 0, written: 0 }
 
@@ -142,13 +146,13 @@ export class Disk implements Sql {
     return pages * 4096
   }
 
-  // ---- Alarm: it is stored with the rows ----
+  // ---- The alarm, which is stored with the rows ----
 
   get alarm(): number | null {
     return this.alarmAt
   }
 
-  /** The alarm goes off: it is gone with the turn of its handler, not before. */
+  /** Clears the alarm as part of its handler's turn, so it is restored if that turn is lost. */
   fireAlarm(): void {
     this.alarmAt = null
     this.alarmTouched = true
@@ -160,13 +164,13 @@ export class Disk implements Sql {
     if (this.open === null) this.close([])
   }
 
-  // ---- The owner's side ----
+  // ---- Called by the node ----
 
   get inTransaction(): boolean {
     return this.open !== null
   }
 
-  /** How many turns must be durable before something sent now may leave. */
+  /** Returns how many turns must be durable before the output gate releases a message sent now. */
   gate(): number {
     return this.open !== null && (this.open.length > 0 || this.alarmTouched)
       ? this.issued + 1
@@ -182,13 +186,13 @@ export class Disk implements Sql {
     }
   }
 
-  /** Memory is lost, and every turn after `seq`. */
+  /** Simulates a crash that loses every turn after `seq`. */
   crashTo(seq: number): void {
     if (seq < this.durable || seq > this.issued)
-      throw new Error(`crash to turn ${seq} of ${this.durable}..${this.issued}`)
+      throw new Error(`cannot roll back to turn ${seq}: must be in ${this.durable}..${this.issued}`)
     const lost = this.issued - seq
     const turns = lost === 0 ? this.turns : this.turns.slice(0, -lost)
-    // Where no turn is lost the database is as it will be found.
+    // If nothing is lost or still open, the database is already in the right state.
     if (this.losesTurns && (lost > 0 || this.begun || this.cursors > 0)) {
       this.reopen(this.image.bytes)
       for (const turn of turns) {
@@ -264,10 +268,10 @@ export class Disk implements Sql {
     if (this.open === null || this.throwIn === 0) return
     if (--this.throwIn > 0) return
     this.threw = true
-    throw new InjectedThrow('injected: the turn fails here')
+    throw new InjectedThrow('injected failure in the middle of a turn')
   }
 
-  /** Takes a prepared statement that nobody iterates at the moment, and gives it back. */
+  /** Checks out an idle prepared statement. Return it with `checkIn`. */
   private take(sql: string): StatementSync {
     const free = this.statements.get(sql)?.pop()
     if (free !== undefined) return free
@@ -293,7 +297,7 @@ export class Disk implements Sql {
 
   private *iterate(sql: string, bindings: readonly SqlValue[]): Generator<SqlValue[]> {
     if (!dropped.has(sql)) {
-      // All at once takes half the time of one by one.
+      // Fetching all rows at once is twice as fast as iterating.
       const rows = this.use(
         sql,
         (s) => s.all(...(bindings as Uint8Array[])) as unknown as SqlValue[][],
@@ -329,7 +333,7 @@ export class Disk implements Sql {
   }
 }
 
-/** Statements whose rows were once left unread, more than a few of them: they are read one by one. */
+/** Queries whose caller once left more than `FEW_ROWS` rows unread. These use a cursor. */
 const dropped = new Set<string>()
 const FEW_ROWS = 8
 

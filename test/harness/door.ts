@@ -1,6 +1,6 @@
 /**
- * What a node asks of its member: the door of src/member/member.ts, so that a toy can stand in for
- * it.
+ * The interface between a simulated node and its member. It mirrors src/member/member.ts, so that a
+ * stub can replace the real member.
  */
 import type { WatchOptions } from '../../src/member/index.ts'
 import type { ClientSocket, PeerStream, StreamEvents } from '../../src/ports.ts'
@@ -11,9 +11,12 @@ export type ICallResponse = quorate.member.ICallResponse
 
 export interface Inspection {
   readonly uninitialized: boolean
-  /** The cluster's own id; 0: blank. */
+  /** The cluster ID, or 0 if the member is uninitialized. */
   readonly cluster: bigint
-  /** SHA-256 of the file that its cluster was restored from, where it was the first founder. */
+  /**
+   * The SHA-256 of the snapshot that the cluster was restored from. Only the first initial member
+   * has it.
+   */
   readonly restoredFrom: Uint8Array | null
   readonly id: bigint
   readonly term: number
@@ -22,51 +25,51 @@ export interface Inspection {
   readonly leader: bigint
   readonly commit: number
   readonly applied: number
-  /** What entries up to here did is in tables. */
+  /** The last index whose effects have been flushed to SQLite. */
   readonly written: number
   readonly firstIndex: number
   readonly lastIndex: number
   readonly revision: number
   readonly compactRevision: number
-  /** The format in which the log begins; 0: blank. */
+  /** The format of the first log entries, or 0 if the member is uninitialized. */
   readonly firstFormat: number
-  /** In the middle of a full snapshot: there is no state to speak of. */
+  /** Whether a full snapshot is being installed. The state is unusable until that finishes. */
   readonly restoring: boolean
   readonly conf: {
     readonly voters: readonly bigint[]
     readonly votersOutgoing: readonly bigint[]
     readonly learners: readonly bigint[]
   }
-  /** Who is in the cluster, ascending by id, and the entry that made it so. */
+  /** The members in ascending order of ID, and the index of the entry that last changed them. */
   readonly membership: {
     readonly version: number
     readonly ids: readonly bigint[]
     readonly text: string
   }
-  /** It was a member, and was removed. */
+  /** Whether the member has been removed from its cluster. */
   readonly removedMember: boolean
-  /** null where the log does not reach. */
+  /** Returns null if the index is outside the log. */
   termOf(index: number): number | null
   entryAt(index: number): { readonly type: number; readonly data: Uint8Array } | null
-  /** One of the newest entries of this life, though the log has overwritten it since. */
+  /** Returns an entry that this incarnation appended recently, even if it was overwritten since. */
   appended(
     index: number,
   ): { readonly term: number; readonly type: number; readonly data: Uint8Array } | null
-  /** Of the keys, and of who may do what: the same on all members that have applied the same. */
+  /** Hashes the keys and the auth state. Members at the same applied index have the same hash. */
   hashKV(): number | null
-  /** Has its tables hold all that it has applied, in the caller's transaction. */
+  /** Flushes all applied entries to SQLite, in the caller's transaction. */
   flush(): void
-  /** Long work that is under way: a sliced delete, a compaction, a snapshot being received. */
+  /** The long-running job in progress: a sliced delete, a compaction or an incoming snapshot. */
   readonly longWork: string | null
-  /** It compares the members' hashes, or is about to. */
+  /** Whether a corruption check is running or about to start. */
   readonly comparesHashes: boolean
-  /** Leases that end by themselves within a run. */
+  /** The number of leases short enough to expire during a run. */
   readonly shortLeases: number
-  /** Alarms, as `member:type`. */
+  /** The active alarms, as `member:type`. */
   readonly alarms: readonly string[]
-  /** No watch is behind. */
+  /** Whether all watches have caught up with the store. */
   readonly watchesLevel: boolean
-  /** Messages of clients are in memory alone. */
+  /** Whether the member holds client messages that exist only in memory. */
   readonly holdsMessages: boolean
 }
 
@@ -78,7 +81,7 @@ export interface SimMember {
   onSocketMessage(socket: ClientSocket, data: string | Uint8Array): void
   onSocketClose(socket: ClientSocket): void
   alarm(): void
-  /** Milliseconds awake in this life, and how often it woke; absent in toys. */
+  /** Returns this incarnation's time awake in milliseconds and its wake count. Stubs omit this. */
   awake?(): { readonly ms: number; readonly times: number }
   inspect(): Inspection
 }

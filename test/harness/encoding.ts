@@ -1,16 +1,16 @@
 /** Conversions between text, bytes and base64. Text is UTF-8 unless the name says Latin-1. */
 
-/** The base64 form of text or bytes, as etcd's JSON API takes keys and values. */
+/** Encodes text or bytes as base64, as etcd's JSON API expects for keys and values. */
 export function b64(data: string | Uint8Array): string {
   return Buffer.from(data).toString('base64')
 }
 
-/** The text of a base64 field. A missing field is empty, as in etcd's JSON. */
+/** Decodes a base64 field to text. A missing field is empty, as in etcd's JSON. */
 export function unb64(encoded: string | undefined): string {
   return Buffer.from(encoded ?? '', 'base64').toString()
 }
 
-/** The bytes of text. Bytes are returned as they are. */
+/** Encodes text as UTF-8. Bytes are returned unchanged. */
 export function bytes(data: string | Uint8Array): Uint8Array {
   return typeof data === 'string' ? new TextEncoder().encode(data) : data
 }

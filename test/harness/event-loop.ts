@@ -1,7 +1,7 @@
-/** Waiting for sockets whose two ends are both in this process, without a clock. */
+/** Helpers that wait for in-process sockets without using timers. */
 import { onTestFinished, vi } from 'vitest'
 
-/** Far more turns of the event loop than an exchange between two such sockets takes. */
+/** Far more event loop turns than a round trip over such a socket takes. */
 const QUIET_TURNS = 500
 
 /** Resolves after `count` turns of the event loop. */

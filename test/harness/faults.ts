@@ -1,4 +1,4 @@
-/** Every fault by its name, and how often it really happened. */
+/** The names of all faults that a run counts. */
 export const FAULTS = [
   'request lost',
   'answer lost',
@@ -102,14 +102,14 @@ export class FaultCounts {
     for (const [fault, n] of other.counts) this.counts.set(fault, (this.counts.get(fault) ?? 0) + n)
   }
 
-  /** A member that sets no alarm can't have a late one. */
+  /** Returns the faults that never occurred. Alarm faults are exempt if no member set an alarm. */
   never(): Fault[] {
     const alarms = this.counts.has('late alarm') || this.counts.has('alarm twice')
     return FAULTS.filter((fault) => !this.counts.has(fault) && (alarms || !fault.includes('alarm')))
   }
 }
 
-/** What a check found wrong. */
+/** An invariant violation. */
 export class Violation extends Error {
   override name = 'Violation'
 }

@@ -1,7 +1,4 @@
-/**
- * Virtual time: a heap of what happens when. Two things at one moment happen in the order they were
- * planned.
- */
+/** An event in virtual time. Events with the same time run in the order they were scheduled. */
 export interface Planned {
   readonly time: number
   readonly order: number
@@ -9,9 +6,9 @@ export interface Planned {
 }
 
 export class Loop {
-  /** Milliseconds since the run began. */
+  /** Milliseconds since the start of the run. */
   now = 0
-  /** Events run so far. */
+  /** The number of events run so far. */
   steps = 0
   private order = 0
   private readonly heap: Planned[] = []
@@ -30,12 +27,12 @@ export class Loop {
     planned.fn = null
   }
 
-  /** Nothing that is planned will happen. */
+  /** Cancels all scheduled events. */
   clear(): void {
     this.heap.length = 0
   }
 
-  /** Runs until `until`, or until nothing is planned, or until `stop` says so. */
+  /** Runs events until time `until`, until none are left, or until `stop` returns true. */
   run(until: number, stop?: () => boolean): void {
     for (;;) {
       const next = this.heap[0]

@@ -1,7 +1,4 @@
-/**
- * One member of a cluster, as a test holds it: what a client asks of it, what befalls it, and what
- * can be seen of it.
- */
+/** A test's handle on one member: makes calls, injects faults and inspects state. */
 import { CALL_OVERHEAD_BYTES } from '../../src/limits.ts'
 import type { Member, WatchOptions } from '../../src/member/index.ts'
 import type { Replica } from '../../src/member/replica/replica.ts'
@@ -22,10 +19,10 @@ import { FakeSocket, type FakeSockets } from './sockets.ts'
 
 const NOTHING = new Uint8Array(0)
 const FOR_EVER = Number.POSITIVE_INFINITY
-/** Whoever asks gives up. */
+/** How long a test waits for a response. */
 const GIVE_UP_MS = 60_000
 
-/** What of its cluster a member takes part in. */
+/** The parts of `Cluster` that a member needs. */
 export interface MemberWorld {
   readonly loop: Loop
   readonly net: Network
@@ -34,8 +31,7 @@ export interface MemberWorld {
 }
 
 /**
- * A call that is not waited for. `answer`: undefined until it is answered, null if the connection
- * was cut.
+ * A call in flight. `response` is undefined until it completes, and null if the connection was cut.
  */
 export interface Pending {
   response: ICallResponse | null | undefined
@@ -48,7 +44,7 @@ export interface Lifetime {
   readonly revision: number
 }
 
-/** A member, as a list of members shows it. */
+/** An entry of a MemberList response. */
 export interface Shown {
   readonly id: bigint
   readonly name: string
@@ -57,20 +53,20 @@ export interface Shown {
 
 type Rest<F extends (...args: never[]) => ICall> = Parameters<F>
 
-/** What a member has of its own beside its node: one of each object. */
+/** Per-object state, shared by all handles on that object. */
 export interface MemberObject {
   readonly node: SimNode
-  /** Clients' sockets: they outlive the member's memory. */
+  /** The clients' sockets, which survive an eviction. */
   readonly sockets: FakeSockets
-  /** How often it has set its alarm: a row each. */
+  /** The number of times that the member has set its alarm. Each is billed as one row written. */
   alarmsSet: number
-  /** The reason for each time that it aborted itself. */
+  /** The reason for each time that the member aborted itself. */
   readonly aborts: string[]
-  /** The newest life. */
+  /** The latest incarnation. */
   incarnation: { readonly number: number; readonly member: Member; readonly ports: Ports } | null
 }
 
-/** A handle on one object of a cluster, and on who asks it. */
+/** A handle on one member, together with the metadata to attach to each call. */
 export class ClusterMember {
   readonly node: SimNode
   readonly #memberObject: MemberObject
@@ -84,18 +80,18 @@ export class ClusterMember {
     this.#about = about
   }
 
-  /** The same member, asked by somebody who says this of himself with every call. */
+  /** Returns a handle on the same member that adds `metadata`, such as a token, to every call. */
   as(about: requests.About): ClusterMember {
     return new ClusterMember(this.#memberObject, this.#world, about)
   }
 
-  // ---- what can be seen of it ----
+  // ---- State ----
 
   get object(): string {
     return this.node.object
   }
 
-  /** `m2` of `default/m2`, and of `default/m2.<id>`, which was added. */
+  /** The member's name: `m2` for both `default/m2` and `default/m2.<id>` (an added member). */
   get name(): string {
     return (this.object.split('/')[1] ?? '').split('.')[0] ?? ''
   }
@@ -104,22 +100,22 @@ export class ClusterMember {
     return this.node.disk
   }
 
-  /** It has memory. */
+  /** Whether the member is in memory. */
   get alive(): boolean {
     return this.node.alive
   }
 
-  /** It can be reached. */
+  /** Whether the member is reachable. */
   get up(): boolean {
     return this.node.up
   }
 
-  /** Nothing keeps it in memory. */
+  /** Whether the member has no timers that keep it in memory. */
   get asleep(): boolean {
     return !this.alive || this.node.timers === 0
   }
 
-  /** Its present life; null: it has no memory. */
+  /** The current incarnation, or null if the member is not in memory. */
   get incarnation(): { readonly member: Member; readonly ports: Ports } | null {
     const { incarnation } = this.#memberObject
     return this.alive && incarnation?.number === this.node.lives ? incarnation : null
@@ -136,7 +132,7 @@ export class ClusterMember {
     return incarnation.member
   }
 
-  /** The reason for each time that it aborted itself. */
+  /** The reason for each time that the member aborted itself. */
   get aborts(): readonly string[] {
     return this.#memberObject.aborts
   }
@@ -146,34 +142,34 @@ export class ClusterMember {
     return this.#memberObject.sockets
   }
 
-  /** The revision of its store. */
+  /** The store's current revision. */
   get revision(): number {
     return this.liveReplica.store.revision
   }
 
-  /** Null: it has no memory, or is in no cluster. */
+  /** The replica, or null if the member is not in memory or not in a cluster. */
   get replica(): Replica | null {
     return this.incarnation?.member.replica ?? null
   }
 
-  /** Its replica, which it must have. */
+  /** Like `replica`, but throws instead of returning null. */
   get liveReplica(): Replica {
     const { replica } = this
-    if (replica === null) throw new Error(`${this.object} does not live`)
+    if (replica === null) throw new Error(`${this.object} has no running replica`)
     return replica
   }
 
-  /** Null: it has no memory. */
+  /** The member's internal state, or null if the member is not in memory. */
   get inspection(): Inspection | null {
     return this.node.incarnation?.member?.inspect() ?? null
   }
 
-  /** 0: nobody can say. */
+  /** The member ID, or 0 if it is unknown. */
   get id(): bigint {
     return this.inspection?.id ?? 0n
   }
 
-  /** It takes itself for the leader. */
+  /** Whether the member believes that it is the leader. */
   get leads(): boolean {
     return this.inspection?.role === Role.Leader
   }
@@ -186,14 +182,14 @@ export class ClusterMember {
     return this.#memberObject.alarmsSet
   }
 
-  /** Whether it knows the lease, in memory. */
+  /** Reports whether the member is running and has the lease. */
   hasLease(id: number): boolean {
     return (this.replica?.store.lease(leaseId(BigInt(id))) ?? null) !== null
   }
 
-  // ---- calls, whatever they ask for ----
+  // ---- Generic calls ----
 
-  /** Sends a call and does not wait. */
+  /** Sends a call without waiting for the response. */
   begin(call: ICall): Pending {
     return this.#send({ requestId: this.#world.mintId(), ...this.#about, ...call })
   }
@@ -214,22 +210,25 @@ export class ClusterMember {
     return pending.response ?? null
   }
 
-  /** The answer, a refusal too. Null: the connection was cut, or nothing came for a minute. */
+  /**
+   * Sends a call and returns the response, even if it is an error. Returns null if the connection
+   * was cut or no response arrived within a minute.
+   */
   answerTo(call: ICall): ICallResponse | null {
     return this.#wait(this.begin(call))
   }
 
-  /** The same, of a call that an edge has made: nothing is added to it. */
+  /** Like `tryCall`, but for a call built by an edge: adds no request ID or metadata. */
   relay(call: ICall): ICallResponse | null {
     return this.#wait(this.#send(call))
   }
 
-  /** The answer. Throws Refused, or CutOff. */
+  /** Sends a call and returns the response. Throws `CallRejectedError` or `CallCutError`. */
   ask(call: ICall): ICallResponse {
     return accepted(this.answerTo(call))
   }
 
-  /** Sends the calls in one batch, so that one turn handles them all. Throws like `ask`. */
+  /** Sends the calls in one batch, so that one turn handles them all. Throws like `call`. */
   batch(calls: readonly ICall[]): ICallResponse[] {
     const pending = calls.map((): Pending => ({ response: undefined }))
     this.node.call(
@@ -255,7 +254,7 @@ export class ClusterMember {
     )
   }
 
-  /** Leaves memory only for small reservations. Returns the function that frees it again. */
+  /** Leaves memory only for small reservations. Returns a function that frees it again. */
   fillMemory(): () => void {
     const { memory } = this.instance
     const reservation = memory.open({ cluster: memory.cluster, principal: 'others' })
@@ -263,25 +262,25 @@ export class ClusterMember {
     return () => reservation.release()
   }
 
-  // ---- calls of a client ----
+  // ---- The etcd API ----
 
-  /** The revision that it made. */
+  /** Returns the new revision. */
   put(...request: Rest<typeof requests.put>): number {
     return toNumber(etcd.PutResponse.decode(this.#body(requests.put(...request))).header?.revision)
   }
 
-  /** The value; null: there is no such key. */
+  /** Returns the value, or null if the key does not exist. */
   get(...request: Rest<typeof requests.get>): string | null {
     const [found] = etcd.RangeResponse.decode(this.#body(requests.get(...request))).kvs
     return found === undefined ? null : Buffer.from(found.value ?? NOTHING).toString()
   }
 
-  /** Whether it has the key itself, behind or not. */
+  /** Reports whether the key exists in the member's local, possibly stale, store. */
   has(key: string): boolean {
     return this.get(key, { serializable: true }) !== null
   }
 
-  /** Keys from `key` to `rangeEnd`, as it has them itself. */
+  /** Returns the keys in [key, rangeEnd) from the member's local store. */
   keys(key: string, rangeEnd: string): string[] {
     const body = this.#body(requests.get(key, { rangeEnd, serializable: true }))
     return etcd.RangeResponse.decode(body).kvs.map((kv) =>
@@ -289,7 +288,7 @@ export class ClusterMember {
     )
   }
 
-  /** How many keys it deleted. */
+  /** Returns the number of deleted keys. */
   del(...request: Rest<typeof requests.del>): number {
     return toNumber(etcd.DeleteRangeResponse.decode(this.#body(requests.del(...request))).deleted)
   }
@@ -302,7 +301,7 @@ export class ClusterMember {
     this.ask(requests.compact(...request))
   }
 
-  /** The lease's id. */
+  /** Returns the lease ID. */
   grant(...request: Rest<typeof requests.grant>): bigint {
     return toU64(etcd.LeaseGrantResponse.decode(this.#body(requests.grant(...request))).ID)
   }
@@ -311,7 +310,7 @@ export class ClusterMember {
     this.ask(requests.revoke(...request))
   }
 
-  /** Seconds that it lives from now on; 0: there is no such lease. */
+  /** Returns the renewed TTL in seconds, or 0 if the lease does not exist. */
   keepAlive(...request: Rest<typeof requests.keepAlive>): number {
     return ttlOf(this.ask(requests.keepAlive(...request)))
   }
@@ -320,7 +319,7 @@ export class ClusterMember {
     return lifetimeOf(this.ask(requests.timeToLive(...request)))
   }
 
-  /** Alarms that the answer names, as `member:type`. */
+  /** Returns the alarms in the response, as `member:type`. */
   alarm(...request: Rest<typeof requests.alarm>): string[] {
     const { alarms } = etcd.AlarmResponse.decode(this.#body(requests.alarm(...request)))
     return alarms.map((a) => `${a.memberID}:${a.alarm}`)
@@ -330,7 +329,7 @@ export class ClusterMember {
     return etcd.StatusResponse.decode(this.#body(requests.status))
   }
 
-  /** The members, as it has them once it is level with its leader. */
+  /** Lists the members with a linearizable read. */
   list(about: requests.About = {}): Shown[] {
     const { members } = etcd.MemberListResponse.decode(this.#body(requests.memberList(about)))
     return members.map((m) => ({
@@ -340,7 +339,7 @@ export class ClusterMember {
     }))
   }
 
-  /** 0: it knows no member of that name. */
+  /** Returns the ID of the member with this name, or 0 if there is none. */
   idOf(name: string): bigint {
     return this.list().find((m) => m.name === name)?.id ?? 0n
   }
@@ -349,7 +348,7 @@ export class ClusterMember {
     this.ask(requests.moveLeader(...request))
   }
 
-  /** What `/metrics` shows of it. */
+  /** Returns the member's part of `/metrics`. */
   metricsText(): string {
     return new TextDecoder().decode(this.#body(requests.metrics))
   }
@@ -358,12 +357,12 @@ export class ClusterMember {
     return parsePrometheus(this.metricsText())
   }
 
-  /** A client's WebSocket, on which it asks for watches. It outlives the member's memory. */
+  /** Opens a watch socket and sends the requests on it. The socket survives an eviction. */
   watch(...asked: readonly object[]): FakeSocket {
     return this.watchAs({}, ...asked)
   }
 
-  /** The same, by somebody who says who he is. */
+  /** Like `watch`, with credentials. */
   watchAs(who: NonNullable<WatchOptions['who']>, ...asked: readonly object[]): FakeSocket {
     return this.watchWith({ who }, ...asked)
   }
@@ -379,56 +378,56 @@ export class ClusterMember {
     return socket
   }
 
-  /** The client asks for more on its socket. */
+  /** Sends more requests on an open watch socket. */
   say(socket: FakeSocket, ...asked: readonly object[]): void {
     this.node.event('watch', (member) => {
       for (const request of asked) member.onSocketMessage(socket, JSON.stringify(request))
     })
   }
 
-  // ---- what befalls it ----
+  // ---- Faults ----
 
   /**
-   * It is killed, and what was not on the disk is lost. Nobody reaches it until it is started, or
-   * for so long.
+   * Crashes the member and keeps it offline for `ms` or until `start`. Writes that are not yet
+   * durable may be lost.
    */
   kill(ms = FOR_EVER): void {
     this.away(ms)
     this.node.die('crash')
   }
 
-  /** Nobody reaches it, until it is started, or for so long. */
+  /** Makes the member unreachable for `ms` or until `start`. */
   away(ms = FOR_EVER): void {
     this.node.downUntil = this.#world.loop.now + ms
   }
 
-  /** It is killed, and begins anew with the next event. */
+  /** Crashes the member. The next event restarts it. */
   crash(): void {
     this.node.die('crash')
   }
 
-  /** It can be reached again. */
+  /** Makes the member reachable again. */
   start(): void {
     this.node.downUntil = 0
   }
 
-  /** Its memory is taken, as of one that is not in use. */
+  /** Evicts the member, as the platform does with an idle object. */
   evict(): void {
     this.node.die('eviction')
   }
 
-  /** Evicts it and starts it again without waiting for the next request. */
+  /** Evicts the member and starts it again without waiting for the next request. */
   restart(): void {
     this.evict()
     this.node.event('start', () => {})
   }
 
-  /** Its disk is lost. */
+  /** Crashes the member and erases its storage. */
   wipe(): void {
     this.node.die('wipe')
   }
 
-  /** Nothing passes between it and the others. */
+  /** Blocks all traffic between the member and `others`, in both directions. */
   cut(others: readonly ClusterMember[] = this.#world.members): void {
     for (const link of this.#links(others)) this.#world.net.blocked.add(link)
   }
@@ -444,12 +443,12 @@ export class ClusterMember {
   }
 }
 
-/** What a keepalive was answered. */
+/** Decodes the TTL from a LeaseKeepAlive response. */
 export function ttlOf(response: ICallResponse | null | undefined): number {
   return toNumber(etcd.LeaseKeepAliveResponse.decode(response?.body ?? NOTHING).TTL)
 }
 
-/** What a question how long a lease has to live was answered. */
+/** Decodes a LeaseTimeToLive response. */
 export function lifetimeOf(response: ICallResponse | null | undefined): Lifetime {
   const wire = etcd.LeaseTimeToLiveResponse.decode(response?.body ?? NOTHING)
   return {

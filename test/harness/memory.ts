@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm'
 setFlagsFromString('--expose-gc')
 const collect = runInNewContext('gc') as () => void
 
-/** MiB of bytes that somebody holds, once all garbage is gone. */
+/** Collects garbage and returns the size of all live ArrayBuffers, in MiB. */
 export function heldMiB(): number {
   collect()
   collect()

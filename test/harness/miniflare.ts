@@ -1,7 +1,9 @@
-/** Workers as Miniflare takes them: an app's, and Quorate's beside it. */
+/** Miniflare configurations for an application's Worker and for Quorate's. */
 import { bundle, compatibility } from './cached-bundle.ts'
 
-/** `entry`: its main module. `env`, `exports`: as in Miniflare's configuration. */
+/**
+ * Configures a Worker whose main module is `entry`. `env` and `exports` are passed to Miniflare.
+ */
 export function workerOf(name: string, entry: string, env: object, exports: object = {}) {
   const { date, flags } = compatibility()
   return {
@@ -20,7 +22,10 @@ export function workerOf(name: string, entry: string, env: object, exports: obje
   }
 }
 
-/** A Worker that has members of its own. `texts`: its variables; `env`: what else is bound. */
+/**
+ * Configures a Worker that hosts members. `vars` are its text variables and `env` its other
+ * bindings.
+ */
 export function withMembers(
   name: string,
   entry: string,

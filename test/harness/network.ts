@@ -1,4 +1,4 @@
-/** Everything between objects: latency, loss, duplicates, partitions, cut connections. */
+/** The simulated network between objects: latency, loss, duplicates, partitions and resets. */
 
 import { ConnectionLimiter } from '../../src/durable/connection-limiter.ts'
 import {
@@ -14,18 +14,18 @@ import type { Prng } from './prng.ts'
 import { SimStream } from './stream.ts'
 import type { Trace } from './trace.ts'
 
-/** Chances per message, all 0 in a healed network. */
+/** The probability of each fault per message. All are 0 in a healthy network. */
 export interface Weather {
   lose: number
   duplicate: number
   delay: number
   cut: number
   cutStream: number
-  /** Held up for longer than elections take, while what is sent after it overtakes it. */
+  /** The message is delayed for longer than an election takes, and later messages overtake it. */
   hold: number
-  /** A stream keeps its order: all that is sent after the one that is held up waits behind it. */
+  /** Like `longDelay`, but on a stream, so all later messages queue behind the delayed one. */
   holdStream: number
-  /** Of a stream that breaks: neither end hears of it. */
+  /** The probability that neither end is notified when a stream breaks. */
   untold: number
 }
 
@@ -40,26 +40,23 @@ export const FAIR: Weather = {
   untold: 0,
 }
 
-/** Sees what really leaves and arrives, for the checks. */
+/** Observes every message that is sent, for invariant checks. */
 export interface Tap {
   leaves(from: SimNode, to: string, body: Uint8Array, kind: 'request' | 'answer' | 'stream'): void
 }
 
-/** A delayed message is slow, not held up: it hardly outlives the asker's patience. */
+/** The cap on an ordinary delay, which should rarely exceed the caller's timeout. */
 const LONGEST_DELAY = 3000
 
-/** An election takes one to two seconds: what is held up is longer on its way than that. */
+/** An election takes one to two seconds, and a long delay must outlast it. */
 const HELD_UP = 3000
 const LONGEST_HOLD = 8000
 const LEADER = 2
 
-/**
- * A link that carries less than is sent: what is sent waits longer and longer, and all of it
- * arrives.
- */
+/** A link with too little bandwidth. Its latency keeps growing, but no message is lost. */
 interface Jam {
   readonly since: number
-  /** How much longer each millisecond of it makes the wait. */
+  /** The latency added per millisecond of congestion. */
   readonly growth: number
 }
 
@@ -67,14 +64,14 @@ type NodeIncarnation = NonNullable<SimNode['incarnation']>
 
 export class Network {
   weather: Weather = { ...FAIR }
-  /** Directed links that carry nothing: "from>to". */
+  /** Directed links that drop all traffic, as "from>to". */
   readonly blocked = new Set<string>()
-  /** Directed links that are slower than what is sent: "from>to". */
+  /** Directed links that are congested, keyed by "from>to". */
   readonly jams = new Map<string, Jam>()
   readonly nodes = new Map<string, SimNode>()
   /**
-   * Makes the object of a name that nobody has used before, in the region that its first caller
-   * names; absent: there is none.
+   * Creates an object on first use, in the region that its first caller asks for. If this is null,
+   * requests to unknown objects fail.
    */
   spawn: ((object: string, region: string) => SimNode) | null = null
   tap: Tap | null = null
@@ -82,9 +79,9 @@ export class Network {
   readonly prng: Prng
   readonly faults: FaultCounts
   readonly trace: Trace
-  /** Mean one-way milliseconds between two objects. */
+  /** The mean one-way latency between two objects, in milliseconds. */
   latencyMs = 5
-  /** Requests, answers and stream messages that left so far. */
+  /** The number of requests, responses and stream messages sent so far. */
   messages = 0
   requests = 0
   streamMessages = 0
@@ -99,7 +96,7 @@ export class Network {
     this.trace = trace
   }
 
-  /** Streams that keep an object in memory. */
+  /** The number of streams that keep an object in memory. */
   get heldStreams(): number {
     let n = 0
     for (const stream of this.streams) if (stream.held) n++
@@ -115,7 +112,7 @@ export class Network {
     return this.latencyMs * (0.6 + prng.exponential(0.4))
   }
 
-  /** Slows these links for a while; what waits then still arrives, streams in order. */
+  /** Congests the links for `ms`. Delayed messages still arrive, and streams stay in order. */
   jam(links: readonly string[], growth: number, ms: number): void {
     const jam = { since: this.loop.now, growth }
     for (const link of links) this.jams.set(link, jam)
@@ -124,7 +121,7 @@ export class Network {
     })
   }
 
-  /** Latency of one message, with the weather's extra. */
+  /** Returns the latency of one message in milliseconds, including injected delays. */
   travel(from: string, to: string, hold = this.weather.hold): number {
     const { prng, faults, loop } = this
     let ms = this.latency()
@@ -143,8 +140,8 @@ export class Network {
   }
 
   /**
-   * Counts what arrives late, and where that is a leader that does not know yet that another was
-   * elected meanwhile.
+   * Counts a message that arrives after a long delay. Also counts it separately if the receiver is
+   * a leader that has not yet learned of its successor.
    */
   heldUp(fault: Fault, ms: number, at: SimNode): void {
     if (ms < HELD_UP || !at.up) return
@@ -206,7 +203,7 @@ export class Network {
     from.whenDurable(incarnation, () => slots.acquire(depart))
   }
 
-  /** The calls that a life of an object has under way: requests, and streams that it opens. */
+  /** Returns the incarnation's slots for outgoing calls: requests, and streams being opened. */
   slotsOf(incarnation: NodeIncarnation): ConnectionLimiter {
     let slots = this.slots.get(incarnation)
     if (slots === undefined) {
@@ -230,7 +227,7 @@ export class Network {
     }
     const leaves = loop.now
     const deliver = (first: boolean) => {
-      // nothing is heard of it: the asker's deadline ends it
+      // The request is dropped silently, and the caller times out.
       if (this.isBlocked(from.object, to)) return
       this.heldUp('request held up', loop.now - leaves, target)
       const answerTo = first ? finish : () => {}
@@ -263,8 +260,8 @@ export class Network {
   }
 
   /**
-   * The answer's way back: it leaves when the turn that made it is durable; if that never happens
-   * the asker hears of a cut.
+   * Sends the response once its turn is durable. If the target crashes first, the caller sees a cut
+   * connection.
    */
   private serve(
     from: SimNode,
