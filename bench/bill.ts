@@ -5,7 +5,7 @@
  */
 import { Cluster } from '../test/harness/cluster.ts'
 import type { ICall } from '../test/harness/door.ts'
-import type { ClusterMember, Pending } from '../test/harness/member.ts'
+import type { ClusterMember, PendingResponse } from '../test/harness/member.ts'
 import { accepted } from '../test/harness/refused.ts'
 import type { FakeSocket } from '../test/harness/sockets.ts'
 
@@ -64,14 +64,14 @@ export class Bill {
   #messages = 0
   readonly #sockets: FakeSocket[] = []
   /** Calls that may not be answered yet. */
-  #pending: Pending[] = []
+  #pending: PendingResponse[] = []
   readonly #idleSince = new Map<ClusterMember, number>()
   readonly #lives = new Map<ClusterMember, Incarnation>()
   #awakeMs = 0
   #wakes = 0
 
   constructor() {
-    this.cluster.punctual()
+    this.cluster.disableLateAlarms()
     this.#look()
     this.cluster.run(SETTLE_MS)
   }
@@ -80,7 +80,7 @@ export class Bill {
   at(ms: number, name: string, call: ICall): void {
     this.cluster.loop.after(ms, () => {
       this.#calls++
-      this.#pending.push(this.cluster.member(name).begin(call))
+      this.#pending.push(this.cluster.member(name).send(call))
     })
   }
 
@@ -119,7 +119,7 @@ export class Bill {
   }
 
   #count(): Usage {
-    const { net, members, alarmsSet, streamsAsked, rowsWritten } = this.cluster
+    const { net, members, alarmsSet, streamsOpened: streamsAsked, rowsWritten } = this.cluster
     this.#meter()
     const sum = (of: (member: ClusterMember) => number): number =>
       members.reduce((total, m) => total + of(m), 0)

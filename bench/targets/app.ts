@@ -1,7 +1,7 @@
 /** A cluster and an app's Worker that calls it, in one workerd. */
 import { fileURLToPath } from 'node:url'
 import { Miniflare } from 'miniflare'
-import { withMembers } from '../../test/harness/miniflare.ts'
+import { workerWithMembers } from '../../test/harness/miniflare.ts'
 import { atEnd } from '../cleanup.ts'
 import { descendants } from '../processes.ts'
 
@@ -23,8 +23,8 @@ export async function startApp(): Promise<App> {
     // What members tell of themselves.
     handleStructuredLogs: () => {},
     workers: [
-      withMembers('quorate', './src/worker/index.ts', MEMBERS),
-      withMembers('app', APP, MEMBERS, {
+      workerWithMembers('quorate', './src/worker/index.ts', MEMBERS),
+      workerWithMembers('app', APP, MEMBERS, {
         QUORATE: { type: 'worker', worker: 'quorate', exportName: 'QuorateBinding', props: {} },
       }),
     ],

@@ -14,10 +14,10 @@ const TARGET = ['job', 'instance']
 
 /** A member that has done a little of everything, so that every label is there. */
 function families(): Map<string, Family> {
-  const cluster = Cluster.sleepless(7, { log: { tailRows: 4 } })
+  const cluster = Cluster.alwaysAwake(7, { log: { tailRows: 4 } })
   try {
     const [behind, other] = cluster.bothFollowers
-    behind.cut()
+    behind.partition()
     for (let i = 0; i < 40; i++) other.put(`k${i}`)
     behind.heal()
     cluster.run(3000)
@@ -112,7 +112,7 @@ test('what etcd prints and a member does not is listed with why', () => {
 })
 
 test('a member prints no more lines for more keys, calls, watches or leases', () => {
-  const cluster = Cluster.sleepless(9)
+  const cluster = Cluster.alwaysAwake(9)
   try {
     const { m1 } = cluster
     const lines = () => m1.metricsText().split('\n').length

@@ -45,7 +45,7 @@ export interface ClusterOptions {
    */
   readonly exact?: boolean
   /** Prevents idle members from sleeping. */
-  readonly sleepless?: boolean
+  readonly alwaysAwake?: boolean
   /** Options for all members, or a function of the member's name that is called on every start. */
   readonly config?: Config | ((name: string) => Config)
   /** If false, the members stay uninitialized until the test calls `create`. */
@@ -61,9 +61,9 @@ export class Cluster {
   /** The number of requests and stream messages sent between members. */
   messages = 0
   /** The number of streams that members tried to open to each other. Each costs one request. */
-  streamsAsked = 0
+  streamsOpened = 0
   /** The number of location lookups by members that have a data center set. */
-  looks = 0
+  locationLookups = 0
   /** The log lines of all members. */
   readonly log: string[] = []
   /** Called after every event that a member handles. */
@@ -76,7 +76,7 @@ export class Cluster {
     const faults = new FaultCounts()
     const trace = new Trace(null)
     this.net = new Network(this.loop, new Prng(BigInt(options.seed ?? 1), 'network'), faults, trace)
-    this.net.tap = { leaves: () => this.messages++ }
+    this.net.tap = { onSend: () => this.messages++ }
     const { latencyMs = 10 } = options
     if (latencyMs !== 'random') this.net.latency = () => latencyMs
     const spawn = (object: string): SimNode => this.#spawn(object, options, faults, trace).node
@@ -84,12 +84,12 @@ export class Cluster {
     this.net.spawn = spawn
     if (!created) return
     accepted(this.create())
-    this.until(() => this.leading !== null, 5000)
+    this.until(() => this.leaderOrNull !== null, 5000)
   }
 
   /** Creates three members that never sleep, with random network and disk latency. */
-  static sleepless(seed: number, config: Config | ((name: string) => Config) = {}): Cluster {
-    return new Cluster({ seed, latencyMs: 'random', sleepless: true, config })
+  static alwaysAwake(seed: number, config: Config | ((name: string) => Config) = {}): Cluster {
+    return new Cluster({ seed, latencyMs: 'random', alwaysAwake: true, config })
   }
 
   /** Creates a cluster of one member, `m1`, with exact timing. */
@@ -108,7 +108,7 @@ export class Cluster {
       prng: new Prng(BigInt(options.seed ?? 1), `node ${this.members.length + 1}`),
       faults,
       trace,
-      make: (ports) => this.#make(memberObject, member.name, ports, options),
+      make: (ports) => this.#createMember(memberObject, member.name, ports, options),
       afterEvent: () => this.afterEvent(member),
       afterBoot: () => {},
       afterDeath: () => {},
@@ -135,31 +135,31 @@ export class Cluster {
     return member
   }
 
-  #make(
+  #createMember(
     memberObject: MemberObject,
     name: string,
     ports: Ports,
-    { config = {}, sleepless = false }: ClusterOptions,
+    { config = {}, alwaysAwake = false }: ClusterOptions,
   ): SimMember {
-    const counted = this.#counted(memberObject, ports)
-    const made = new Member(counted, {
+    const instrumented = this.#instrumentPorts(memberObject, ports)
+    const member = new Member(instrumented, {
       object: memberObject.node.object,
-      ...(sleepless ? { sleepAfterTicks: Number.POSITIVE_INFINITY } : {}),
+      ...(alwaysAwake ? { sleepAfterTicks: Number.POSITIVE_INFINITY } : {}),
       ...(typeof config === 'function' ? config(name) : config),
     })
-    memberObject.incarnation = { number: memberObject.node.lives, member: made, ports: counted }
-    return doorOf(made, counted)
+    memberObject.incarnation = { number: memberObject.node.lives, member, ports: instrumented }
+    return doorOf(member, instrumented)
   }
 
   /** Wraps the node's ports to use fake sockets, capture logs and count billable operations. */
-  #counted(memberObject: MemberObject, ports: Ports): Ports {
+  #instrumentPorts(memberObject: MemberObject, ports: Ports): Ports {
     const { alarm, transport, place, host } = ports
     return {
       ...ports,
       sockets: memberObject.sockets,
       place: {
         colo: (done) => {
-          if (memberObject.node.colo !== null) this.looks++
+          if (memberObject.node.colo !== null) this.locationLookups++
           place.colo(done)
         },
       },
@@ -173,7 +173,7 @@ export class Cluster {
       transport: {
         ...transport,
         stream: (to, events) => {
-          this.streamsAsked++
+          this.streamsOpened++
           return transport.stream(to, events)
         },
       },
@@ -205,7 +205,7 @@ export class Cluster {
   }
 
   create(restored?: quorate.member.IRestored): ICallResponse | null {
-    return this.m1.answerTo(this.createCall(restored))
+    return this.m1.tryCall(this.createCall(restored))
   }
 
   /** Closes the members' in-memory databases. */
@@ -215,7 +215,7 @@ export class Cluster {
     for (const { disk } of this.members) disk.dispose()
   }
 
-  mintId(): Uint8Array {
+  nextRequestId(): Uint8Array {
     return requests.numberedId(++this.#ids)
   }
 
@@ -258,21 +258,21 @@ export class Cluster {
   }
 
   /** The default cluster's leader with the highest term, or null if there is no leader. */
-  get leading(): ClusterMember | null {
+  get leaderOrNull(): ClusterMember | null {
     const [first] = this.members
-      .filter((m) => m.leads && m.object.startsWith('default/'))
+      .filter((m) => m.isLeader && m.object.startsWith('default/'))
       .sort((a, b) => b.term - a.term)
     return first ?? null
   }
 
   get leader(): ClusterMember {
-    const { leading } = this
-    if (leading === null) throw new Error('the cluster has no leader')
-    return leading
+    const { leaderOrNull } = this
+    if (leaderOrNull === null) throw new Error('the cluster has no leader')
+    return leaderOrNull
   }
 
   get followers(): ClusterMember[] {
-    return this.allBut(this.leading)
+    return this.membersExcept(this.leaderOrNull)
   }
 
   get follower(): ClusterMember {
@@ -283,18 +283,18 @@ export class Cluster {
 
   /** The two followers of a three-member cluster. */
   get bothFollowers(): readonly [ClusterMember, ClusterMember] {
-    const [one, other, third] = this.followers
-    if (one === undefined || other === undefined || third !== undefined)
+    const [first, second, third] = this.followers
+    if (first === undefined || second === undefined || third !== undefined)
       throw new Error('expected exactly two followers')
-    return [one, other]
+    return [first, second]
   }
 
-  allBut(...left: readonly (ClusterMember | null)[]): ClusterMember[] {
-    return this.members.filter((m) => !left.includes(m))
+  membersExcept(...excluded: readonly (ClusterMember | null)[]): ClusterMember[] {
+    return this.members.filter((m) => !excluded.includes(m))
   }
 
   /** Returns the member for the n-th request in round-robin order. */
-  inTurn(n: number): ClusterMember {
+  roundRobin(n: number): ClusterMember {
     return this.members[n % this.members.length] as ClusterMember
   }
 
@@ -314,18 +314,18 @@ export class Cluster {
   }
 
   /** Runs until `done` returns true. Returns the elapsed virtual time in milliseconds. */
-  until(done: () => boolean, patienceMs = 60_000): number {
+  until(done: () => boolean, timeoutMs = 60_000): number {
     return this.timed(() => {
-      if (!done()) this.loop.run(this.loop.now + patienceMs, done)
-      if (!done()) throw new Error(`condition not met within ${patienceMs} ms`)
+      if (!done()) this.loop.run(this.loop.now + timeoutMs, done)
+      if (!done()) throw new Error(`condition not met within ${timeoutMs} ms`)
     })
   }
 
   /** Returns how much virtual time `fn` takes, in milliseconds. */
-  timed(course: () => void): number {
-    const begin = this.loop.now
-    course()
-    return this.loop.now - begin
+  timed(fn: () => void): number {
+    const start = this.loop.now
+    fn()
+    return this.loop.now - start
   }
 
   get asleep(): boolean {
@@ -344,7 +344,7 @@ export class Cluster {
   }
 
   /** Makes alarms fire without long delays from now on. */
-  punctual(): void {
+  disableLateAlarms(): void {
     for (const { node } of this.members) node.punctual = true
   }
 
@@ -375,15 +375,15 @@ export class Cluster {
    * Retries the call on each member in turn, as the edge does, until one returns a definite result.
    * The retries share a request ID.
    */
-  everywhere(call: ICall, at: readonly ClusterMember[] = this.members): ICallResponse | null {
-    let requestId = this.mintId()
+  callWithFailover(call: ICall, at: readonly ClusterMember[] = this.members): ICallResponse | null {
+    let requestId = this.nextRequestId()
     let last: ICallResponse | null = null
     for (let round = 0; round < ROUNDS; round++) {
       for (const member of at) {
         if (!member.up) continue
-        last = member.answerTo({ timeoutMs: TIMEOUT_MS, ...call, requestId, retry: round > 0 })
+        last = member.tryCall({ timeoutMs: TIMEOUT_MS, ...call, requestId, retry: round > 0 })
         // This rejection is recorded under the request ID, so a retry needs a new ID.
-        if (last?.message === Errors.unhealthy().message) requestId = this.mintId()
+        if (last?.message === Errors.unhealthy().message) requestId = this.nextRequestId()
         if (
           last !== null &&
           last.code !== 14 &&
@@ -402,16 +402,16 @@ export class Cluster {
     { learner = false, at }: { readonly learner?: boolean; readonly at?: ClusterMember[] } = {},
   ): bigint {
     const { body } = accepted(
-      this.everywhere(requests.memberAdd(`http://${name}.weur:2380`, learner), at),
+      this.callWithFailover(requests.memberAdd(`http://${name}.weur:2380`, learner), at),
     )
     return toU64(etcd.MemberAddResponse.decode(body ?? new Uint8Array(0)).member?.ID)
   }
 
   promote(id: bigint, at?: readonly ClusterMember[]): void {
-    accepted(this.everywhere(requests.memberPromote(id), at))
+    accepted(this.callWithFailover(requests.memberPromote(id), at))
   }
 
   remove(id: bigint, at?: readonly ClusterMember[]): void {
-    accepted(this.everywhere(requests.memberRemove(id), at))
+    accepted(this.callWithFailover(requests.memberRemove(id), at))
   }
 }

@@ -54,7 +54,7 @@ export class Disk implements Sql {
   private turns: Turn[] = []
   private open: Statement[] | null = null
   /** Whether the open turn has run BEGIN. Read-only turns never do. */
-  private begun = false
+  private hasBegun = false
   private alarmAt: number | null = null
   private alarmBefore: number | null = null
   private alarmTouched = false
@@ -73,14 +73,14 @@ export class Disk implements Sql {
 
   query(sql: string, ...bindings: SqlValue[]): Iterable<SqlValue[]> {
     this.maybeThrow()
-    if (!reads(sql)) {
+    if (!isReadOnly(sql)) {
       this.beforeWrite()
       // A write with RETURNING must run even if the caller never reads its rows.
       const rows = this.use(
         sql,
         (s) => s.all(...(bindings as Uint8Array[])) as unknown as SqlValue[][],
       )
-      this.wrote(sql, bindings)
+      this.recordWrite(sql, bindings)
       return rows
     }
     return this.iterate(sql, bindings)
@@ -91,7 +91,7 @@ export class Disk implements Sql {
     this.beforeWrite()
     const { changes } = this.use(sql, (s) => s.run(...(bindings as Uint8Array[])))
     this.rows.written += Number(changes) * this.rowsPerChange(sql)
-    this.wrote(sql, bindings)
+    this.recordWrite(sql, bindings)
   }
 
   /**
@@ -99,8 +99,8 @@ export class Disk implements Sql {
    * reports the change count of the previous statement.
    */
   private rowsPerChange(sql: string): number {
-    const known = this.perChange.get(sql)
-    if (known !== undefined) return known
+    const cached = this.perChange.get(sql)
+    if (cached !== undefined) return cached
     if (!/^\s*(?:INSERT|REPLACE|UPDATE|DELETE)\b/i.test(sql)) return 0
     const table = /\b(?:INTO|UPDATE|FROM)\s+(\w+)/i.exec(sql)?.[1] ?? ''
     const indexes = this.db.prepare(
@@ -119,18 +119,18 @@ export class Disk implements Sql {
     try {
       result = fn()
     } catch (error) {
-      if (this.begun) this.rollback.run()
-      this.begun = false
+      if (this.hasBegun) this.rollback.run()
+      this.hasBegun = false
       this.open = null
       this.alarmAt = this.alarmBefore
       this.alarmTouched = false
       throw error
     }
-    if (this.begun) this.commit.run()
-    this.begun = false
+    if (this.hasBegun) this.commit.run()
+    this.hasBegun = false
     const statements = this.open
     this.open = null
-    if (statements.length > 0 || this.alarmTouched) this.close(statements)
+    if (statements.length > 0 || this.alarmTouched) this.finishTurn(statements)
     return result
   }
 
@@ -161,7 +161,7 @@ export class Disk implements Sql {
   setAlarm(at: number | null): void {
     this.alarmAt = at
     this.alarmTouched = true
-    if (this.open === null) this.close([])
+    if (this.open === null) this.finishTurn([])
   }
 
   // ---- Called by the node ----
@@ -193,7 +193,7 @@ export class Disk implements Sql {
     const lost = this.issued - seq
     const turns = lost === 0 ? this.turns : this.turns.slice(0, -lost)
     // If nothing is lost or still open, the database is already in the right state.
-    if (this.losesTurns && (lost > 0 || this.begun || this.cursors > 0)) {
+    if (this.losesTurns && (lost > 0 || this.hasBegun || this.cursors > 0)) {
       this.reopen(this.image.bytes)
       for (const turn of turns) {
         this.begin.run()
@@ -209,7 +209,7 @@ export class Disk implements Sql {
     this.durable = seq
     this.throwIn = 0
     this.threw = false
-    this.begun = false
+    this.hasBegun = false
     this.open = null
     this.alarmTouched = false
   }
@@ -242,17 +242,17 @@ export class Disk implements Sql {
   }
 
   private beforeWrite(): void {
-    if (this.open === null || this.begun) return
+    if (this.open === null || this.hasBegun) return
     this.begin.run()
-    this.begun = true
+    this.hasBegun = true
   }
 
-  private wrote(sql: string, bindings: readonly SqlValue[]): void {
+  private recordWrite(sql: string, bindings: readonly SqlValue[]): void {
     if (this.open !== null) this.open.push([sql, bindings])
-    else this.close([[sql, bindings]])
+    else this.finishTurn([[sql, bindings]])
   }
 
-  private close(statements: readonly Statement[]): void {
+  private finishTurn(statements: readonly Statement[]): void {
     this.issued++
     this.alarmTouched = false
     if (this.losesTurns) this.turns.push({ seq: this.issued, statements, alarm: this.alarmAt })
@@ -272,7 +272,7 @@ export class Disk implements Sql {
   }
 
   /** Checks out an idle prepared statement. Return it with `checkIn`. */
-  private take(sql: string): StatementSync {
+  private checkOut(sql: string): StatementSync {
     const free = this.statements.get(sql)?.pop()
     if (free !== undefined) return free
     const statement = this.db.prepare(sql)
@@ -280,42 +280,42 @@ export class Disk implements Sql {
     return statement
   }
 
-  private give(sql: string, statement: StatementSync): void {
+  private checkIn(sql: string, statement: StatementSync): void {
     const list = this.statements.get(sql)
     if (list === undefined) this.statements.set(sql, [statement])
     else list.push(statement)
   }
 
   private use<T>(sql: string, fn: (statement: StatementSync) => T): T {
-    const statement = this.take(sql)
+    const statement = this.checkOut(sql)
     try {
       return fn(statement)
     } finally {
-      this.give(sql, statement)
+      this.checkIn(sql, statement)
     }
   }
 
   private *iterate(sql: string, bindings: readonly SqlValue[]): Generator<SqlValue[]> {
-    if (!dropped.has(sql)) {
+    if (!cursorQueries.has(sql)) {
       // Fetching all rows at once is twice as fast as iterating.
       const rows = this.use(
         sql,
         (s) => s.all(...(bindings as Uint8Array[])) as unknown as SqlValue[][],
       )
-      let handed = 0
+      let returned = 0
       try {
         for (const row of rows) {
-          handed++
+          returned++
           this.rows.read++
           yield row
         }
       } finally {
-        if (rows.length > handed + FEW_ROWS) dropped.add(sql)
+        if (rows.length > returned + FEW_ROWS) cursorQueries.add(sql)
       }
       return
     }
     const db = this.db
-    const statement = this.take(sql)
+    const statement = this.checkOut(sql)
     this.cursors++
     try {
       for (const row of statement.iterate(...(bindings as Uint8Array[])) as unknown as Iterable<
@@ -327,23 +327,23 @@ export class Disk implements Sql {
     } finally {
       if (db === this.db) {
         this.cursors--
-        this.give(sql, statement)
+        this.checkIn(sql, statement)
       }
     }
   }
 }
 
 /** Queries whose caller once left more than `FEW_ROWS` rows unread. These use a cursor. */
-const dropped = new Set<string>()
+const cursorQueries = new Set<string>()
 const FEW_ROWS = 8
 
-const kinds = new Map<string, boolean>()
+const readOnlyCache = new Map<string, boolean>()
 
-function reads(sql: string): boolean {
-  let known = kinds.get(sql)
-  if (known === undefined) {
-    known = /^\s*(SELECT|WITH|EXPLAIN|PRAGMA|VALUES)/i.test(sql)
-    kinds.set(sql, known)
+function isReadOnly(sql: string): boolean {
+  let cached = readOnlyCache.get(sql)
+  if (cached === undefined) {
+    cached = /^\s*(SELECT|WITH|EXPLAIN|PRAGMA|VALUES)/i.test(sql)
+    readOnlyCache.set(sql, cached)
   }
-  return known
+  return cached
 }

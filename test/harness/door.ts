@@ -62,19 +62,19 @@ export interface Inspection {
   /** The long-running job in progress: a sliced delete, a compaction or an incoming snapshot. */
   readonly longWork: string | null
   /** Whether a corruption check is running or about to start. */
-  readonly comparesHashes: boolean
+  readonly checkingCorruption: boolean
   /** The number of leases short enough to expire during a run. */
   readonly shortLeases: number
   /** The active alarms, as `member:type`. */
   readonly alarms: readonly string[]
   /** Whether all watches have caught up with the store. */
-  readonly watchesLevel: boolean
+  readonly watchesSynced: boolean
   /** Whether the member holds client messages that exist only in memory. */
   readonly holdsMessages: boolean
 }
 
 export interface SimMember {
-  calls(list: readonly ICall[], reply: (i: number, response: ICallResponse) => void): void
+  calls(batch: readonly ICall[], reply: (i: number, response: ICallResponse) => void): void
   peer(body: Uint8Array): Uint8Array
   acceptStream(stream: PeerStream): StreamEvents
   openWatch(socket: ClientSocket, options: WatchOptions): void

@@ -103,7 +103,7 @@ export class FaultCounts {
   }
 
   /** Returns the faults that never occurred. Alarm faults are exempt if no member set an alarm. */
-  never(): Fault[] {
+  missing(): Fault[] {
     const alarms = this.counts.has('late alarm') || this.counts.has('alarm twice')
     return FAULTS.filter((fault) => !this.counts.has(fault) && (alarms || !fault.includes('alarm')))
   }
@@ -114,6 +114,6 @@ export class Violation extends Error {
   override name = 'Violation'
 }
 
-export function violated(what: string): never {
-  throw new Violation(what)
+export function violated(message: string): never {
+  throw new Violation(message)
 }

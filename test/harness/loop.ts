@@ -1,5 +1,5 @@
 /** An event in virtual time. Events with the same time run in the order they were scheduled. */
-export interface Planned {
+export interface ScheduledEvent {
   readonly time: number
   readonly order: number
   fn: (() => void) | null
@@ -11,20 +11,20 @@ export class Loop {
   /** The number of events run so far. */
   steps = 0
   private order = 0
-  private readonly heap: Planned[] = []
+  private readonly heap: ScheduledEvent[] = []
 
-  at(time: number, fn: () => void): Planned {
-    const planned = { time: Math.max(time, this.now), order: this.order++, fn }
-    this.push(planned)
-    return planned
+  at(time: number, fn: () => void): ScheduledEvent {
+    const event = { time: Math.max(time, this.now), order: this.order++, fn }
+    this.push(event)
+    return event
   }
 
-  after(ms: number, fn: () => void): Planned {
+  after(ms: number, fn: () => void): ScheduledEvent {
     return this.at(this.now + ms, fn)
   }
 
-  cancel(planned: Planned): void {
-    planned.fn = null
+  cancel(event: ScheduledEvent): void {
+    event.fn = null
   }
 
   /** Cancels all scheduled events. */
@@ -48,16 +48,16 @@ export class Loop {
     this.now = Math.max(this.now, until)
   }
 
-  private push(item: Planned): void {
+  private push(item: ScheduledEvent): void {
     const heap = this.heap
     let i = heap.length
     heap.push(item)
     while (i > 0) {
-      const up = (i - 1) >> 1
-      const parent = heap[up] as Planned
+      const parentIndex = (i - 1) >> 1
+      const parent = heap[parentIndex] as ScheduledEvent
       if (!before(item, parent)) break
       heap[i] = parent
-      i = up
+      i = parentIndex
     }
     heap[i] = item
   }
@@ -70,17 +70,20 @@ export class Loop {
     for (;;) {
       let child = 2 * i + 1
       if (child >= heap.length) break
-      if (child + 1 < heap.length && before(heap[child + 1] as Planned, heap[child] as Planned))
+      if (
+        child + 1 < heap.length &&
+        before(heap[child + 1] as ScheduledEvent, heap[child] as ScheduledEvent)
+      )
         child++
-      const down = heap[child] as Planned
-      if (!before(down, last)) break
-      heap[i] = down
+      const smallerChild = heap[child] as ScheduledEvent
+      if (!before(smallerChild, last)) break
+      heap[i] = smallerChild
       i = child
     }
     heap[i] = last
   }
 }
 
-function before(a: Planned, b: Planned): boolean {
+function before(a: ScheduledEvent, b: ScheduledEvent): boolean {
   return a.time < b.time || (a.time === b.time && a.order < b.order)
 }

@@ -17,27 +17,27 @@ import { accepted } from './refused.ts'
 import * as requests from './requests.ts'
 import { FakeSocket, type FakeSockets } from './sockets.ts'
 
-const NOTHING = new Uint8Array(0)
-const FOR_EVER = Number.POSITIVE_INFINITY
+const EMPTY = new Uint8Array(0)
+const FOREVER = Number.POSITIVE_INFINITY
 /** How long a test waits for a response. */
-const GIVE_UP_MS = 60_000
+const CALL_TIMEOUT_MS = 60_000
 
 /** The parts of `Cluster` that a member needs. */
-export interface MemberWorld {
+export interface ClusterContext {
   readonly loop: Loop
   readonly net: Network
   readonly members: readonly ClusterMember[]
-  mintId(): Uint8Array
+  nextRequestId(): Uint8Array
 }
 
 /**
  * A call in flight. `response` is undefined until it completes, and null if the connection was cut.
  */
-export interface Pending {
+export interface PendingResponse {
   response: ICallResponse | null | undefined
 }
 
-export interface Lifetime {
+export interface LeaseTimeToLive {
   readonly ttl: number
   readonly granted: number
   readonly keys: string[]
@@ -45,13 +45,13 @@ export interface Lifetime {
 }
 
 /** An entry of a MemberList response. */
-export interface Shown {
+export interface ListedMember {
   readonly id: bigint
   readonly name: string
   readonly learner: boolean
 }
 
-type Rest<F extends (...args: never[]) => ICall> = Parameters<F>
+type ArgsOf<F extends (...args: never[]) => ICall> = Parameters<F>
 
 /** Per-object state, shared by all handles on that object. */
 export interface MemberObject {
@@ -70,19 +70,19 @@ export interface MemberObject {
 export class ClusterMember {
   readonly node: SimNode
   readonly #memberObject: MemberObject
-  readonly #world: MemberWorld
-  readonly #about: requests.About
+  readonly #cluster: ClusterContext
+  readonly #metadata: requests.About
 
-  constructor(memberObject: MemberObject, world: MemberWorld, about: requests.About = {}) {
+  constructor(memberObject: MemberObject, cluster: ClusterContext, metadata: requests.About = {}) {
     this.node = memberObject.node
     this.#memberObject = memberObject
-    this.#world = world
-    this.#about = about
+    this.#cluster = cluster
+    this.#metadata = metadata
   }
 
   /** Returns a handle on the same member that adds `metadata`, such as a token, to every call. */
-  as(about: requests.About): ClusterMember {
-    return new ClusterMember(this.#memberObject, this.#world, about)
+  as(metadata: requests.About): ClusterMember {
+    return new ClusterMember(this.#memberObject, this.#cluster, metadata)
   }
 
   // ---- State ----
@@ -170,7 +170,7 @@ export class ClusterMember {
   }
 
   /** Whether the member believes that it is the leader. */
-  get leads(): boolean {
+  get isLeader(): boolean {
     return this.inspection?.role === Role.Leader
   }
 
@@ -190,23 +190,23 @@ export class ClusterMember {
   // ---- Generic calls ----
 
   /** Sends a call without waiting for the response. */
-  begin(call: ICall): Pending {
-    return this.#send({ requestId: this.#world.mintId(), ...this.#about, ...call })
+  send(call: ICall): PendingResponse {
+    return this.#dispatch({ requestId: this.#cluster.nextRequestId(), ...this.#metadata, ...call })
   }
 
-  #send(call: ICall): Pending {
-    const pending: Pending = { response: undefined }
+  #dispatch(call: ICall): PendingResponse {
+    const pending: PendingResponse = { response: undefined }
     this.node.call([call], (_, response) => {
       pending.response = response
     })
     return pending
   }
 
-  #wait(pending: Pending): ICallResponse | null {
-    const { loop } = this.#world
+  #wait(pending: PendingResponse): ICallResponse | null {
+    const { loop } = this.#cluster
     const done = () => pending.response !== undefined
     // With exact timing, a call that completes at once must not advance the clock.
-    if (!(this.node.exact && done())) loop.run(loop.now + GIVE_UP_MS, done)
+    if (!(this.node.exact && done())) loop.run(loop.now + CALL_TIMEOUT_MS, done)
     return pending.response ?? null
   }
 
@@ -214,42 +214,46 @@ export class ClusterMember {
    * Sends a call and returns the response, even if it is an error. Returns null if the connection
    * was cut or no response arrived within a minute.
    */
-  answerTo(call: ICall): ICallResponse | null {
-    return this.#wait(this.begin(call))
+  tryCall(call: ICall): ICallResponse | null {
+    return this.#wait(this.send(call))
   }
 
   /** Like `tryCall`, but for a call built by an edge: adds no request ID or metadata. */
   relay(call: ICall): ICallResponse | null {
-    return this.#wait(this.#send(call))
+    return this.#wait(this.#dispatch(call))
   }
 
   /** Sends a call and returns the response. Throws `CallRejectedError` or `CallCutError`. */
-  ask(call: ICall): ICallResponse {
-    return accepted(this.answerTo(call))
+  call(call: ICall): ICallResponse {
+    return accepted(this.tryCall(call))
   }
 
   /** Sends the calls in one batch, so that one turn handles them all. Throws like `call`. */
   batch(calls: readonly ICall[]): ICallResponse[] {
-    const pending = calls.map((): Pending => ({ response: undefined }))
+    const pending = calls.map((): PendingResponse => ({ response: undefined }))
     this.node.call(
-      calls.map((call) => ({ requestId: this.#world.mintId(), ...this.#about, ...call })),
+      calls.map((call) => ({
+        requestId: this.#cluster.nextRequestId(),
+        ...this.#metadata,
+        ...call,
+      })),
       (i, response) => {
-        ;(pending[i] as Pending).response = response
+        ;(pending[i] as PendingResponse).response = response
       },
     )
-    return pending.map((one) => accepted(this.#wait(one)))
+    return pending.map((entry) => accepted(this.#wait(entry)))
   }
 
   #body(call: ICall): Uint8Array {
-    return this.ask(call).body ?? NOTHING
+    return this.call(call).body ?? EMPTY
   }
 
   /** Fills the anonymous user's share of memory with reads that wait a few seconds. */
-  crowd(): void {
-    const later = { ...requests.get('a', { serializable: true }), minRevision: 1_000_000 }
+  exhaustAnonymousShare(): void {
+    const futureRead = { ...requests.get('a', { serializable: true }), minRevision: 1_000_000 }
     const length = this.node.memoryBytes / CALL_OVERHEAD_BYTES
     this.node.call(
-      Array.from({ length }, () => ({ ...later })),
+      Array.from({ length }, () => ({ ...futureRead })),
       () => {},
     )
   }
@@ -265,14 +269,14 @@ export class ClusterMember {
   // ---- The etcd API ----
 
   /** Returns the new revision. */
-  put(...request: Rest<typeof requests.put>): number {
+  put(...request: ArgsOf<typeof requests.put>): number {
     return toNumber(etcd.PutResponse.decode(this.#body(requests.put(...request))).header?.revision)
   }
 
   /** Returns the value, or null if the key does not exist. */
-  get(...request: Rest<typeof requests.get>): string | null {
+  get(...request: ArgsOf<typeof requests.get>): string | null {
     const [found] = etcd.RangeResponse.decode(this.#body(requests.get(...request))).kvs
-    return found === undefined ? null : Buffer.from(found.value ?? NOTHING).toString()
+    return found === undefined ? null : Buffer.from(found.value ?? EMPTY).toString()
   }
 
   /** Reports whether the key exists in the member's local, possibly stale, store. */
@@ -283,44 +287,42 @@ export class ClusterMember {
   /** Returns the keys in [key, rangeEnd) from the member's local store. */
   keys(key: string, rangeEnd: string): string[] {
     const body = this.#body(requests.get(key, { rangeEnd, serializable: true }))
-    return etcd.RangeResponse.decode(body).kvs.map((kv) =>
-      Buffer.from(kv.key ?? NOTHING).toString(),
-    )
+    return etcd.RangeResponse.decode(body).kvs.map((kv) => Buffer.from(kv.key ?? EMPTY).toString())
   }
 
   /** Returns the number of deleted keys. */
-  del(...request: Rest<typeof requests.del>): number {
+  del(...request: ArgsOf<typeof requests.del>): number {
     return toNumber(etcd.DeleteRangeResponse.decode(this.#body(requests.del(...request))).deleted)
   }
 
-  txn(...request: Rest<typeof requests.txn>): etcd.TxnResponse {
+  txn(...request: ArgsOf<typeof requests.txn>): etcd.TxnResponse {
     return etcd.TxnResponse.decode(this.#body(requests.txn(...request)))
   }
 
-  compact(...request: Rest<typeof requests.compact>): void {
-    this.ask(requests.compact(...request))
+  compact(...request: ArgsOf<typeof requests.compact>): void {
+    this.call(requests.compact(...request))
   }
 
   /** Returns the lease ID. */
-  grant(...request: Rest<typeof requests.grant>): bigint {
+  grant(...request: ArgsOf<typeof requests.grant>): bigint {
     return toU64(etcd.LeaseGrantResponse.decode(this.#body(requests.grant(...request))).ID)
   }
 
-  revoke(...request: Rest<typeof requests.revoke>): void {
-    this.ask(requests.revoke(...request))
+  revoke(...request: ArgsOf<typeof requests.revoke>): void {
+    this.call(requests.revoke(...request))
   }
 
   /** Returns the renewed TTL in seconds, or 0 if the lease does not exist. */
-  keepAlive(...request: Rest<typeof requests.keepAlive>): number {
-    return ttlOf(this.ask(requests.keepAlive(...request)))
+  keepAlive(...request: ArgsOf<typeof requests.keepAlive>): number {
+    return decodeKeepAliveTtl(this.call(requests.keepAlive(...request)))
   }
 
-  timeToLive(...request: Rest<typeof requests.timeToLive>): Lifetime {
-    return lifetimeOf(this.ask(requests.timeToLive(...request)))
+  timeToLive(...request: ArgsOf<typeof requests.timeToLive>): LeaseTimeToLive {
+    return decodeTimeToLive(this.call(requests.timeToLive(...request)))
   }
 
   /** Returns the alarms in the response, as `member:type`. */
-  alarm(...request: Rest<typeof requests.alarm>): string[] {
+  alarm(...request: ArgsOf<typeof requests.alarm>): string[] {
     const { alarms } = etcd.AlarmResponse.decode(this.#body(requests.alarm(...request)))
     return alarms.map((a) => `${a.memberID}:${a.alarm}`)
   }
@@ -330,8 +332,8 @@ export class ClusterMember {
   }
 
   /** Lists the members with a linearizable read. */
-  list(about: requests.About = {}): Shown[] {
-    const { members } = etcd.MemberListResponse.decode(this.#body(requests.memberList(about)))
+  listMembers(metadata: requests.About = {}): ListedMember[] {
+    const { members } = etcd.MemberListResponse.decode(this.#body(requests.memberList(metadata)))
     return members.map((m) => ({
       id: toU64(m.ID),
       name: m.name ?? '',
@@ -341,11 +343,11 @@ export class ClusterMember {
 
   /** Returns the ID of the member with this name, or 0 if there is none. */
   idOf(name: string): bigint {
-    return this.list().find((m) => m.name === name)?.id ?? 0n
+    return this.listMembers().find((m) => m.name === name)?.id ?? 0n
   }
 
-  moveLeader(...request: Rest<typeof requests.moveLeader>): void {
-    this.ask(requests.moveLeader(...request))
+  moveLeader(...request: ArgsOf<typeof requests.moveLeader>): void {
+    this.call(requests.moveLeader(...request))
   }
 
   /** Returns the member's part of `/metrics`. */
@@ -358,30 +360,30 @@ export class ClusterMember {
   }
 
   /** Opens a watch socket and sends the requests on it. The socket survives an eviction. */
-  watch(...asked: readonly object[]): FakeSocket {
-    return this.watchAs({}, ...asked)
+  watch(...watchRequests: readonly object[]): FakeSocket {
+    return this.watchAs({}, ...watchRequests)
   }
 
   /** Like `watch`, with credentials. */
-  watchAs(who: NonNullable<WatchOptions['who']>, ...asked: readonly object[]): FakeSocket {
-    return this.watchWith({ who }, ...asked)
+  watchAs(who: NonNullable<WatchOptions['who']>, ...watchRequests: readonly object[]): FakeSocket {
+    return this.watchWith({ who }, ...watchRequests)
   }
 
   /** Like `watch`, with options for the stream. */
-  watchWith(options: Partial<WatchOptions>, ...asked: readonly object[]): FakeSocket {
+  watchWith(options: Partial<WatchOptions>, ...watchRequests: readonly object[]): FakeSocket {
     const socket = new FakeSocket()
     this.node.event('watch', (member) => {
       this.#memberObject.sockets.all.add(socket)
       member.openWatch(socket, { requireLeader: false, encoding: 'json', acks: false, ...options })
-      for (const request of asked) member.onSocketMessage(socket, JSON.stringify(request))
+      for (const request of watchRequests) member.onSocketMessage(socket, JSON.stringify(request))
     })
     return socket
   }
 
   /** Sends more requests on an open watch socket. */
-  say(socket: FakeSocket, ...asked: readonly object[]): void {
+  sendOnWatch(socket: FakeSocket, ...watchRequests: readonly object[]): void {
     this.node.event('watch', (member) => {
-      for (const request of asked) member.onSocketMessage(socket, JSON.stringify(request))
+      for (const request of watchRequests) member.onSocketMessage(socket, JSON.stringify(request))
     })
   }
 
@@ -391,14 +393,14 @@ export class ClusterMember {
    * Crashes the member and keeps it offline for `ms` or until `start`. Writes that are not yet
    * durable may be lost.
    */
-  kill(ms = FOR_EVER): void {
-    this.away(ms)
+  kill(ms = FOREVER): void {
+    this.takeOffline(ms)
     this.node.die('crash')
   }
 
   /** Makes the member unreachable for `ms` or until `start`. */
-  away(ms = FOR_EVER): void {
-    this.node.downUntil = this.#world.loop.now + ms
+  takeOffline(ms = FOREVER): void {
+    this.node.downUntil = this.#cluster.loop.now + ms
   }
 
   /** Crashes the member. The next event restarts it. */
@@ -428,12 +430,12 @@ export class ClusterMember {
   }
 
   /** Blocks all traffic between the member and `others`, in both directions. */
-  cut(others: readonly ClusterMember[] = this.#world.members): void {
-    for (const link of this.#links(others)) this.#world.net.blocked.add(link)
+  partition(others: readonly ClusterMember[] = this.#cluster.members): void {
+    for (const link of this.#links(others)) this.#cluster.net.blocked.add(link)
   }
 
-  heal(others: readonly ClusterMember[] = this.#world.members): void {
-    for (const link of this.#links(others)) this.#world.net.blocked.delete(link)
+  heal(others: readonly ClusterMember[] = this.#cluster.members): void {
+    for (const link of this.#links(others)) this.#cluster.net.blocked.delete(link)
   }
 
   #links(others: readonly ClusterMember[]): string[] {
@@ -444,13 +446,13 @@ export class ClusterMember {
 }
 
 /** Decodes the TTL from a LeaseKeepAlive response. */
-export function ttlOf(response: ICallResponse | null | undefined): number {
-  return toNumber(etcd.LeaseKeepAliveResponse.decode(response?.body ?? NOTHING).TTL)
+export function decodeKeepAliveTtl(response: ICallResponse | null | undefined): number {
+  return toNumber(etcd.LeaseKeepAliveResponse.decode(response?.body ?? EMPTY).TTL)
 }
 
 /** Decodes a LeaseTimeToLive response. */
-export function lifetimeOf(response: ICallResponse | null | undefined): Lifetime {
-  const wire = etcd.LeaseTimeToLiveResponse.decode(response?.body ?? NOTHING)
+export function decodeTimeToLive(response: ICallResponse | null | undefined): LeaseTimeToLive {
+  const wire = etcd.LeaseTimeToLiveResponse.decode(response?.body ?? EMPTY)
   return {
     ttl: toNumber(wire.TTL),
     granted: toNumber(wire.grantedTTL),

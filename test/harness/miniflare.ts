@@ -4,7 +4,7 @@ import { bundle, compatibility } from './cached-bundle.ts'
 /**
  * Configures a Worker whose main module is `entry`. `env` and `exports` are passed to Miniflare.
  */
-export function workerOf(name: string, entry: string, env: object, exports: object = {}) {
+export function workerConfig(name: string, entry: string, env: object, exports: object = {}) {
   const { date, flags } = compatibility()
   return {
     config: {
@@ -26,17 +26,17 @@ export function workerOf(name: string, entry: string, env: object, exports: obje
  * Configures a Worker that hosts members. `vars` are its text variables and `env` its other
  * bindings.
  */
-export function withMembers(
+export function workerWithMembers(
   name: string,
   entry: string,
-  texts: Readonly<Record<string, string>>,
+  vars: Readonly<Record<string, string>>,
   env: object = {},
 ) {
-  const variables = Object.entries({ QUORATE_TRACE_URL: '', ...texts }).map(
+  const variables = Object.entries({ QUORATE_TRACE_URL: '', ...vars }).map(
     ([key, value]) => [key, { type: 'text', value }] as const,
   )
   const MEMBERS = { type: 'durable-object', worker: name, exportName: 'QuorateMember' }
-  return workerOf(
+  return workerConfig(
     name,
     entry,
     { ...Object.fromEntries(variables), MEMBERS, ...env },

@@ -15,46 +15,46 @@ import { SimStream } from './stream.ts'
 import type { Trace } from './trace.ts'
 
 /** The probability of each fault per message. All are 0 in a healthy network. */
-export interface Weather {
-  lose: number
+export interface FaultRates {
+  drop: number
   duplicate: number
   delay: number
   cut: number
   cutStream: number
   /** The message is delayed for longer than an election takes, and later messages overtake it. */
-  hold: number
+  longDelay: number
   /** Like `longDelay`, but on a stream, so all later messages queue behind the delayed one. */
-  holdStream: number
+  longStreamDelay: number
   /** The probability that neither end is notified when a stream breaks. */
-  untold: number
+  silentBreak: number
 }
 
-export const FAIR: Weather = {
-  lose: 0,
+export const NO_FAULTS: FaultRates = {
+  drop: 0,
   duplicate: 0,
   delay: 0,
   cut: 0,
   cutStream: 0,
-  hold: 0,
-  holdStream: 0,
-  untold: 0,
+  longDelay: 0,
+  longStreamDelay: 0,
+  silentBreak: 0,
 }
 
 /** Observes every message that is sent, for invariant checks. */
 export interface Tap {
-  leaves(from: SimNode, to: string, body: Uint8Array, kind: 'request' | 'answer' | 'stream'): void
+  onSend(from: SimNode, to: string, body: Uint8Array, kind: 'request' | 'answer' | 'stream'): void
 }
 
 /** The cap on an ordinary delay, which should rarely exceed the caller's timeout. */
-const LONGEST_DELAY = 3000
+const MAX_DELAY_MS = 3000
 
 /** An election takes one to two seconds, and a long delay must outlast it. */
-const HELD_UP = 3000
-const LONGEST_HOLD = 8000
+const MIN_LONG_DELAY_MS = 3000
+const MAX_LONG_DELAY_MS = 8000
 const LEADER = 2
 
 /** A link with too little bandwidth. Its latency keeps growing, but no message is lost. */
-interface Jam {
+interface Congestion {
   readonly since: number
   /** The latency added per millisecond of congestion. */
   readonly growth: number
@@ -63,11 +63,11 @@ interface Jam {
 type NodeIncarnation = NonNullable<SimNode['incarnation']>
 
 export class Network {
-  weather: Weather = { ...FAIR }
+  faultRates: FaultRates = { ...NO_FAULTS }
   /** Directed links that drop all traffic, as "from>to". */
   readonly blocked = new Set<string>()
   /** Directed links that are congested, keyed by "from>to". */
-  readonly jams = new Map<string, Jam>()
+  readonly congested = new Map<string, Congestion>()
   readonly nodes = new Map<string, SimNode>()
   /**
    * Creates an object on first use, in the region that its first caller asks for. If this is null,
@@ -113,23 +113,26 @@ export class Network {
   }
 
   /** Congests the links for `ms`. Delayed messages still arrive, and streams stay in order. */
-  jam(links: readonly string[], growth: number, ms: number): void {
-    const jam = { since: this.loop.now, growth }
-    for (const link of links) this.jams.set(link, jam)
+  congest(links: readonly string[], growth: number, ms: number): void {
+    const congestion = { since: this.loop.now, growth }
+    for (const link of links) this.congested.set(link, congestion)
     this.loop.after(ms, () => {
-      for (const link of links) if (this.jams.get(link) === jam) this.jams.delete(link)
+      for (const link of links)
+        if (this.congested.get(link) === congestion) this.congested.delete(link)
     })
   }
 
   /** Returns the latency of one message in milliseconds, including injected delays. */
-  travel(from: string, to: string, hold = this.weather.hold): number {
+  transitTime(from: string, to: string, longDelayRate = this.faultRates.longDelay): number {
     const { prng, faults, loop } = this
     let ms = this.latency()
-    if (hold > 0 && prng.chance(hold)) ms += HELD_UP + prng.float() * (LONGEST_HOLD - HELD_UP)
-    const jam = this.jams.get(`${from}>${to}`)
-    if (jam !== undefined) ms += Math.min((loop.now - jam.since) * jam.growth, LONGEST_HOLD)
-    if (this.weather.delay > 0 && prng.chance(this.weather.delay)) {
-      ms += Math.min(prng.exponential(300), LONGEST_DELAY)
+    if (longDelayRate > 0 && prng.chance(longDelayRate))
+      ms += MIN_LONG_DELAY_MS + prng.float() * (MAX_LONG_DELAY_MS - MIN_LONG_DELAY_MS)
+    const congestion = this.congested.get(`${from}>${to}`)
+    if (congestion !== undefined)
+      ms += Math.min((loop.now - congestion.since) * congestion.growth, MAX_LONG_DELAY_MS)
+    if (this.faultRates.delay > 0 && prng.chance(this.faultRates.delay)) {
+      ms += Math.min(prng.exponential(300), MAX_DELAY_MS)
       faults.hit('message delayed')
     }
     const link = `${from}>${to}`
@@ -143,14 +146,14 @@ export class Network {
    * Counts a message that arrives after a long delay. Also counts it separately if the receiver is
    * a leader that has not yet learned of its successor.
    */
-  heldUp(fault: Fault, ms: number, at: SimNode): void {
-    if (ms < HELD_UP || !at.up) return
+  countLongDelay(fault: Fault, ms: number, receiver: SimNode): void {
+    if (ms < MIN_LONG_DELAY_MS || !receiver.up) return
     this.faults.hit(fault)
-    const seen = at.incarnation?.member?.inspect()
-    if (seen?.role !== LEADER) return
+    const state = receiver.incarnation?.member?.inspect()
+    if (state?.role !== LEADER) return
     for (const node of this.nodes.values()) {
       const other = node.incarnation?.member?.inspect()
-      if (other?.role === LEADER && other.term > seen.term) {
+      if (other?.role === LEADER && other.term > state.term) {
         this.faults.hit('held up to a deposed leader')
         return
       }
@@ -197,7 +200,7 @@ export class Network {
       state = 'out'
       this.messages++
       this.requests++
-      this.tap?.leaves(from, to.object, body, 'request')
+      this.tap?.onSend(from, to.object, body, 'request')
       this.send(from, to, body, finish)
     }
     from.whenDurable(incarnation, () => slots.acquire(depart))
@@ -219,41 +222,41 @@ export class Network {
     body: Uint8Array,
     finish: (r: TransportResult) => void,
   ): void {
-    const { loop, prng, faults, weather } = this
+    const { loop, prng, faults, faultRates } = this
     const target = this.nodes.get(to) ?? this.spawn?.(to, region)
     if (target === undefined) {
       loop.after(this.latency(), () => finish({ ok: false, reason: 'no such object' }))
       return
     }
-    const leaves = loop.now
+    const sentAt = loop.now
     const deliver = (first: boolean) => {
       // The request is dropped silently, and the caller times out.
       if (this.isBlocked(from.object, to)) return
-      this.heldUp('request held up', loop.now - leaves, target)
-      const answerTo = first ? finish : () => {}
-      const refused = () => {
+      this.countLongDelay('request held up', loop.now - sentAt, target)
+      const respond = first ? finish : () => {}
+      const onRefused = () => {
         if (first) faults.hit('connection refused')
-        loop.after(this.latency(), () => answerTo({ ok: false, reason: 'refused' }))
+        loop.after(this.latency(), () => respond({ ok: false, reason: 'refused' }))
       }
       target.event(
         'peer',
-        (member) => this.serve(from, target, member.peer(body), answerTo),
-        refused,
+        (member) => this.sendResponse(from, target, member.peer(body), respond),
+        onRefused,
       )
     }
-    if (prng.chance(weather.lose)) {
+    if (prng.chance(faultRates.drop)) {
       faults.hit('request lost')
-    } else if (prng.chance(weather.cut)) {
+    } else if (prng.chance(faultRates.cut)) {
       faults.hit('connection cut')
-      if (prng.chance(0.5)) loop.after(this.travel(from.object, to), () => deliver(false))
+      if (prng.chance(0.5)) loop.after(this.transitTime(from.object, to), () => deliver(false))
       loop.after(this.latency(), () => finish({ ok: false, reason: 'cut' }))
     } else {
-      loop.after(this.travel(from.object, to), () => deliver(true))
+      loop.after(this.transitTime(from.object, to), () => deliver(true))
     }
-    if (weather.duplicate > 0 && prng.chance(weather.duplicate)) {
+    if (faultRates.duplicate > 0 && prng.chance(faultRates.duplicate)) {
       faults.hit('request duplicated')
       loop.after(
-        this.travel(from.object, to) + Math.min(prng.exponential(100), LONGEST_DELAY),
+        this.transitTime(from.object, to) + Math.min(prng.exponential(100), MAX_DELAY_MS),
         () => deliver(false),
       )
     }
@@ -263,13 +266,13 @@ export class Network {
    * Sends the response once its turn is durable. If the target crashes first, the caller sees a cut
    * connection.
    */
-  private serve(
+  private sendResponse(
     from: SimNode,
     target: SimNode,
     response: Uint8Array,
     finish: (r: TransportResult) => void,
   ): void {
-    const { loop, prng, faults, weather } = this
+    const { loop, prng, faults, faultRates } = this
     const incarnation = target.incarnation
     if (incarnation === null) return
     const cut = () => loop.after(this.latency(), () => finish({ ok: false, reason: 'cut' }))
@@ -277,16 +280,16 @@ export class Network {
     target.whenDurable(incarnation, () => {
       incarnation.mourners.delete(cut)
       this.messages++
-      this.tap?.leaves(target, from.object, response, 'answer')
+      this.tap?.onSend(target, from.object, response, 'answer')
       if (this.isBlocked(target.object, from.object)) return
-      if (prng.chance(weather.lose)) {
+      if (prng.chance(faultRates.drop)) {
         faults.hit('answer lost')
         return
       }
-      const leaves = loop.now
-      loop.after(this.travel(target.object, from.object), () => {
+      const sentAt = loop.now
+      loop.after(this.transitTime(target.object, from.object), () => {
         if (this.isBlocked(target.object, from.object)) return
-        this.heldUp('answer held up', loop.now - leaves, from)
+        this.countLongDelay('answer held up', loop.now - sentAt, from)
         finish({ ok: true, body: response })
       })
     })

@@ -10,7 +10,7 @@ import type { ClientSocket, Host, Ports, Reservation, Timer } from '../../src/po
 import { Disk } from './disk.ts'
 import type { ICall, ICallResponse, SimMember } from './door.ts'
 import { type Fault, type FaultCounts, Violation, violated } from './faults.ts'
-import type { Loop, Planned } from './loop.ts'
+import type { Loop, ScheduledEvent } from './loop.ts'
 import type { Prng } from './prng.ts'
 import type { Trace } from './trace.ts'
 
@@ -24,7 +24,7 @@ export type Death = 'crash' | 'throw' | 'abort' | 'eviction' | 'wipe'
 interface Incarnation {
   readonly number: number
   member: SimMember | null
-  readonly timers: Set<Planned>
+  readonly timers: Set<ScheduledEvent>
   /** What was sent and waits for turns to be durable, in order. */
   readonly outbox: { readonly gate: number; readonly leave: () => void }[]
   /** Told when this life ends. */
@@ -113,7 +113,7 @@ export class SimNode {
   private dying: Death | null = null
   private durableAt = 0
   private abortReason = ''
-  private alarmPlan: Planned | null = null
+  private alarmPlan: ScheduledEvent | null = null
   /** The alarm that is planned. */
   private alarmFor: number | null = null
   private readonly host: Host
@@ -335,7 +335,7 @@ export class SimNode {
         return planned
       },
       clearTimer: (timer) => {
-        const planned = timer as Planned
+        const planned = timer as ScheduledEvent
         incarnation.timers.delete(planned)
         loop.cancel(planned)
       },
@@ -453,7 +453,7 @@ export class SimNode {
       // left.
       if (issued > durable) this.becomeDurable(issued)
       keep = issued
-      const level = incarnation?.member?.inspect().watchesLevel ?? false
+      const level = incarnation?.member?.inspect().watchesSynced ?? false
       for (const socket of this.sockets) socket.levelWhenEvicted = level
       if (this.sockets.size > 0) faults.hit('eviction with open watches')
     } else if (issued > durable) {

@@ -43,10 +43,10 @@ const UNINITIALIZED: Inspection = {
   hashKV: () => null,
   flush: () => {},
   longWork: null,
-  comparesHashes: false,
+  checkingCorruption: false,
   shortLeases: 0,
   alarms: [],
-  watchesLevel: false,
+  watchesSynced: false,
   holdsMessages: false,
 }
 
@@ -234,7 +234,7 @@ class Seen implements Inspection {
   get alarms() {
     return this.replica.flags.alarms.map((a) => `${a.member}:${a.type}`)
   }
-  get comparesHashes() {
+  get checkingCorruption() {
     return this.replica.corruption.wakeReason() !== null
   }
   get shortLeases() {
@@ -244,7 +244,7 @@ class Seen implements Inspection {
   get holdsMessages() {
     return this.replica.watches.holdsMessages
   }
-  get watchesLevel() {
+  get watchesSynced() {
     const { store, watches } = this.replica
     return !store.restoring && !watches.hub.behind && watches.hub.syncedRevision === store.revision
   }

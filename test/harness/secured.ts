@@ -55,7 +55,7 @@ export const authRecord = (name: string): ICall => ({
 
 /** How often auth has changed. */
 export function authRevision(member: ClusterMember): number {
-  const { body } = member.ask(call(Method.AUTH_STATUS, etcd.AuthStatusRequest, {}))
+  const { body } = member.call(call(Method.AUTH_STATUS, etcd.AuthStatusRequest, {}))
   return Number(etcd.AuthStatusResponse.decode(body ?? bytes('')).authRevision)
 }
 
@@ -68,13 +68,13 @@ export function tokenOf(response: ICallResponse | null | undefined): string {
  * it.
  */
 export function authenticate(cluster: Cluster, name: string, about: About = {}): ICall {
-  const record = AuthRecord.decode(cluster.m1.ask(authRecord(name)).body ?? bytes(''))
+  const record = AuthRecord.decode(cluster.m1.call(authRecord(name)).body ?? bytes(''))
   return call(Method.AUTHENTICATE, AuthenticateRequest, { name, revision: record.revision }, about)
 }
 
 /** What a client says of itself that has logged in. */
 export function login(cluster: Cluster, name: string, at = cluster.m1): { readonly token: string } {
-  return { token: tokenOf(at.ask(authenticate(cluster, name))) }
+  return { token: tokenOf(at.call(authenticate(cluster, name))) }
 }
 
 export interface Secured {
@@ -87,12 +87,12 @@ export interface Secured {
 /** Three members; root, and ann who has role r: keys from a to c. */
 export function secured(cluster = new Cluster({ seed: 5 })): Secured {
   const { m1 } = cluster
-  for (const name of ['root', 'ann']) m1.ask(addUser(name))
-  for (const role of ['root', 'r']) m1.ask(addRole(role))
-  m1.ask(permit('a', 'c'))
-  m1.ask(grantRole('root', 'root'))
-  m1.ask(grantRole('ann', 'r'))
-  m1.ask(enable())
+  for (const name of ['root', 'ann']) m1.call(addUser(name))
+  for (const role of ['root', 'r']) m1.call(addRole(role))
+  m1.call(permit('a', 'c'))
+  m1.call(grantRole('root', 'root'))
+  m1.call(grantRole('ann', 'r'))
+  m1.call(enable())
   const logins = { root: login(cluster, 'root'), ann: login(cluster, 'ann') }
   // Until every member knows of both.
   cluster.run(1000)

@@ -99,7 +99,7 @@ export class SimStream {
       fail('no such object')
       return
     }
-    net.loop.after(net.travel(this.fromObject, this.toObject), () => {
+    net.loop.after(net.transitTime(this.fromObject, this.toObject), () => {
       if (
         net.isBlocked(this.fromObject, this.toObject) ||
         net.isBlocked(this.toObject, this.fromObject)
@@ -143,15 +143,15 @@ export class SimStream {
     node.whenDurable(incarnation, () => {
       net.messages++
       net.streamMessages++
-      net.tap?.leaves(node, to, body, 'stream')
-      if (net.weather.cutStream > 0 && net.prng.chance(net.weather.cutStream)) {
+      net.tap?.onSend(node, to, body, 'stream')
+      if (net.faultRates.cutStream > 0 && net.prng.chance(net.faultRates.cutStream)) {
         net.faults.hit('stream cut')
         this.cut()
         return
       }
       way.last = Math.max(
         way.last + 0.01,
-        net.loop.now + net.travel(from, to, net.weather.holdStream),
+        net.loop.now + net.transitTime(from, to, net.faultRates.longStreamDelay),
       )
       way.queue.push({ sent: net.loop.now, at: way.last, body })
       this.pump(isNear)
@@ -191,7 +191,7 @@ export class SimStream {
     if (head !== undefined) {
       const receiver = isNear ? net.nodes.get(this.toObject) : this.node
       if (receiver !== undefined)
-        net.heldUp('stream message held up', net.loop.now - head.sent, receiver)
+        net.countLongDelay('stream message held up', net.loop.now - head.sent, receiver)
       if (isNear) this.toFar('message', (events) => events.message(this.far, head.body))
       else this.toNear('message', (events) => events.message(this.near, head.body))
     }
@@ -224,8 +224,8 @@ export class SimStream {
 
   /** By chance no end is told: a machine lost its power, or something between two forgot them. */
   private isUntold(): boolean {
-    const { weather, prng, faults } = this.net
-    if (weather.untold === 0 || !prng.chance(weather.untold)) return false
+    const { faultRates: weather, prng, faults } = this.net
+    if (weather.silentBreak === 0 || !prng.chance(weather.silentBreak)) return false
     faults.hit('stream dead and nobody told')
     return true
   }

@@ -10,7 +10,7 @@ import {
 } from '../../src/mvcc/index.ts'
 import { quorate } from '../../src/proto/generated/storage.js'
 import { logIndex, NO_LEASE, revision } from '../../src/types.ts'
-import { heldMiB } from '../harness/memory.ts'
+import { liveBufferMiB } from '../harness/memory.ts'
 import { versionsOn } from '../harness/versions.ts'
 import { finish, NOW, Replica, requestIdOf } from './replica.ts'
 import { compaction, del, put, range, txn } from './requests.ts'
@@ -269,11 +269,11 @@ it('does not hold the large values that it removes', () => {
     replica.log.length = 0
   }
   replica.apply(compaction(replica.store.revision))
-  const before = heldMiB()
+  const before = liveBufferMiB()
   let most = 0
   const run = replica.sql.run.bind(replica.sql)
   replica.sql.run = (text, ...bindings) => {
-    most = Math.max(most, heldMiB())
+    most = Math.max(most, liveBufferMiB())
     run(text, ...bindings)
   }
   replica.compactAll()

@@ -6,7 +6,7 @@ import { EtcdError } from '../../src/errors.ts'
 import { PagedJSON, readJSON, requestFromJSON, writeJSON } from '../../src/proto/json/protojson.ts'
 import { type Field, Kind, type MessageName, message } from '../../src/proto/json/schema.ts'
 import { scan } from '../../src/proto/json/syntax.ts'
-import { computedMs } from '../harness/cpu.ts'
+import { cpuTimeMs } from '../harness/cpu.ts'
 import fc from '../harness/fast-check.ts'
 import { messageNames } from './message-names.ts'
 
@@ -324,17 +324,17 @@ describe('what is no JSON', () => {
   })
 
   it('what is wrong at the end of a long text is found in no time', () => {
-    const started = computedMs()
+    const started = cpuTimeMs()
     const fault = new Uint8Array([0xff, 0x22, 0x7d])
     for (const char of ['a', 'é', '😀', '\\u0061']) {
       const json = concat([encoder.encode(`{"key":"${char.repeat(300_000)}`), fault])
       expect(() => readJSON('PutRequest', json)).toThrow('invalid UTF-8 in string')
     }
-    expect(computedMs() - started).toBeLessThan(3000)
+    expect(cpuTimeMs() - started).toBeLessThan(3000)
   })
 
   it('huge numbers take no time', () => {
-    const started = computedMs()
+    const started = cpuTimeMs()
     const digits = '9'.repeat(1_000_000)
     for (const n of [
       digits,
@@ -356,6 +356,6 @@ describe('what is no JSON', () => {
         expect((e as Error).message.length).toBeLessThan(400)
       }
     }
-    expect(computedMs() - started).toBeLessThan(1000)
+    expect(cpuTimeMs() - started).toBeLessThan(1000)
   })
 })

@@ -5,7 +5,7 @@
 
 import type { FaultCounts } from '../harness/faults.ts'
 import type { Loop } from '../harness/loop.ts'
-import { FAIR, type Network, type Weather } from '../harness/network.ts'
+import { type FaultRates, type Network, NO_FAULTS } from '../harness/network.ts'
 import type { Death, SimNode } from '../harness/node.ts'
 import type { Prng } from '../harness/prng.ts'
 import type { StepChecker } from './check/steps.ts'
@@ -30,7 +30,7 @@ export class Chaos {
   private readonly prng: Prng
   private readonly troubles: Trouble[]
   private readonly meanMs: number
-  private readonly stormy: Weather
+  private readonly stormy: FaultRates
   /** Virtual seconds that its troubles need. */
   readonly takesTime: number = 0
   private active = false
@@ -78,20 +78,20 @@ export class Chaos {
       rate = 0
     }
     this.stormy = {
-      lose: prng.chance(0.5) ? rate : 0,
+      drop: prng.chance(0.5) ? rate : 0,
       duplicate: prng.chance(0.5) ? rate * 2 : 0,
       delay: prng.chance(0.5) ? rate * 4 : 0,
       cut: prng.chance(0.5) ? rate : 0,
       cutStream: prng.chance(0.5) ? rate / 4 : 0,
-      hold: prng.chance(0.5) ? rate : 0,
-      holdStream: prng.chance(0.5) ? rate / 50 : 0,
-      untold: prng.pick([0, 0, 0, 0.3, 1]),
+      longDelay: prng.chance(0.5) ? rate : 0,
+      longStreamDelay: prng.chance(0.5) ? rate / 50 : 0,
+      silentBreak: prng.pick([0, 0, 0, 0.3, 1]),
     }
   }
 
   start(): void {
     this.active = true
-    Object.assign(this.world.net.weather, this.stormy)
+    Object.assign(this.world.net.faultRates, this.stormy)
     this.world.clients.loss = this.prng.pick([0, 0, 0.01, 0.05])
     this.plan()
   }
@@ -105,9 +105,9 @@ export class Chaos {
   heal(): void {
     this.active = false
     const { net, nodes, clients } = this.world
-    Object.assign(net.weather, FAIR)
+    Object.assign(net.faultRates, NO_FAULTS)
     net.blocked.clear()
-    net.jams.clear()
+    net.congested.clear()
     clients.loss = 0
     for (const node of nodes) {
       node.downUntil = 0
@@ -202,7 +202,7 @@ export class Chaos {
     const look = () => {
       if (!this.active || patience-- === 0) return
       const behind = nodes.find(
-        (n) => n.sockets.size > 0 && n.incarnation?.member?.inspect().watchesLevel === false,
+        (n) => n.sockets.size > 0 && n.incarnation?.member?.inspect().watchesSynced === false,
       )
       if (behind !== undefined) {
         faults.hit('eviction with a watch behind')
@@ -265,7 +265,7 @@ export class Chaos {
   private jam(): void {
     const [a, b] = this.prng.shuffle(this.world.nodes)
     if (a === undefined || b === undefined) return
-    this.world.net.jam(
+    this.world.net.congest(
       [`${a.object}>${b.object}`],
       this.prng.pick([1, 3, 6]),
       this.prng.exponential(4000),
@@ -282,7 +282,7 @@ export class Chaos {
     const one = leader !== undefined && this.prng.chance(0.9) ? leader : this.node()
     const others = nodes.filter((n) => n !== one)
     const ms = this.prng.between(500, 2000)
-    net.jam(
+    net.congest(
       others.map((n) => `${n.object}>${one.object}`),
       this.prng.pick([3, 6]),
       ms * 3,

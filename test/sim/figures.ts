@@ -75,7 +75,7 @@ export class Figures {
     )
     for (const fault of FAULTS)
       console.log(`  ${fault.padEnd(28)} ${faults.counts.get(fault) ?? 0}`)
-    const never = faults.never()
+    const never = faults.missing()
     if (wantAllFaults && n >= SEEDS_FOR_ALL_FAULTS && never.length > 0) {
       sums.failed++
       console.log(`never happened: ${never.join(', ')}`)

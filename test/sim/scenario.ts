@@ -185,7 +185,7 @@ class World {
     const initialMembers = changes && !replaces ? shape.between(1, options.nodes) : options.nodes
     for (let i = 1; i <= initialMembers; i++) make(`default/m${i}`)
     net.spawn = make
-    net.tap = { leaves: (from, to, body, kind) => checker.leaves(from, to, body, kind) }
+    net.tap = { onSend: (from, to, body, kind) => checker.leaves(from, to, body, kind) }
     this.clientWorld = {
       loop,
       prng: new Prng(seed, 'clients'),
@@ -658,7 +658,7 @@ class World {
       // A look that is under way, or the alarm that came of it.
       const cut = healthy.some((n) => {
         const seen = n.incarnation?.member?.inspect()
-        return seen !== undefined && (seen.comparesHashes || seen.applied < seen.lastIndex)
+        return seen !== undefined && (seen.checkingCorruption || seen.applied < seen.lastIndex)
       })
       for (const node of healthy) node.die('eviction')
       // Nobody looks again by himself.

@@ -7,7 +7,7 @@ import { expect, inject, onTestFinished, test } from 'vitest'
 import { connect } from '../../packages/client/src/index.ts'
 import { Client } from '../../packages/grpc/test/client.ts'
 import { b64, bytes, text } from '../harness/encoding.ts'
-import { withMembers, workerOf } from '../harness/miniflare.ts'
+import { workerConfig, workerWithMembers } from '../harness/miniflare.ts'
 import { sharedCluster } from '../harness/shared-deployment.ts'
 import { etcd } from '../proto/generated/etcd.js'
 
@@ -93,8 +93,8 @@ test('binding: an app writes, reads and watches', async () => {
   const miniflare = new Miniflare({
     telemetry: { enabled: false },
     workers: [
-      workerOf('app', './test/smoke/app.worker.ts', { QUORATE }),
-      withMembers('quorate', './src/worker/index.ts', {
+      workerConfig('app', './test/smoke/app.worker.ts', { QUORATE }),
+      workerWithMembers('quorate', './src/worker/index.ts', {
         QUORATE_MEMBERS: 'm1,m2,m3',
         QUORATE_REGIONS: 'wnam,weur,apac',
       }),

@@ -18,7 +18,7 @@ export class LockQueue {
 
   /** All keys that start with a letter, in order of creation. */
   get order(): string[] {
-    const { body } = this.m1.ask(get('a', { rangeEnd: '{', serializable: true }))
+    const { body } = this.m1.call(get('a', { rangeEnd: '{', serializable: true }))
     return etcd.RangeResponse.decode(body ?? new Uint8Array(0))
       .kvs.toSorted((a, b) => toNumber(a.createRevision) - toNumber(b.createRevision))
       .map(({ key }) => text(key))

@@ -8,10 +8,10 @@ import { Cluster } from '../../harness/cluster.ts'
 import { put } from '../../harness/requests.ts'
 
 test('more concurrent writes than the request window holds are each applied once', () => {
-  const cluster = new Cluster({ sleepless: true })
+  const cluster = new Cluster({ alwaysAwake: true })
   const before = cluster.leader.put('a')
   const asked = cluster.members.flatMap((member) =>
-    Array.from({ length: REQUEST_WINDOW_ENTRIES * 0.45 }, () => member.begin(put('b'))),
+    Array.from({ length: REQUEST_WINDOW_ENTRIES * 0.45 }, () => member.send(put('b'))),
   )
   cluster.run(7000)
   expect(asked.filter(({ response }) => !response || response.code).length).toBe(0)

@@ -1,7 +1,7 @@
 import { Miniflare } from 'miniflare'
 import { expect, test } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
-import { withMembers } from '../../harness/miniflare.ts'
+import { workerWithMembers } from '../../harness/miniflare.ts'
 import { post, waitFor } from '../../harness/processes.ts'
 import { rounds } from '../../harness/seed.ts'
 import { create, eventsOf, type RawWatch, socketWatch } from './raw.ts'
@@ -17,7 +17,7 @@ async function start(
   const entry = './test/integration/workerd/forgetful.worker.ts'
   const miniflare = new Miniflare({
     telemetry: { enabled: false },
-    workers: [withMembers('quorate', entry, { QUORATE_MEMBERS: 'm1' })],
+    workers: [workerWithMembers('quorate', entry, { QUORATE_MEMBERS: 'm1' })],
   } as never)
   onTestFinished(() => miniflare.dispose())
   const url = (await miniflare.ready).origin

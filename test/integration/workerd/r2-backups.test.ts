@@ -1,7 +1,7 @@
 import { Miniflare } from 'miniflare'
 import { expect, onTestFinished, test } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
-import { withMembers } from '../../harness/miniflare.ts'
+import { workerWithMembers } from '../../harness/miniflare.ts'
 import { post, waitFor } from '../../harness/processes.ts'
 import { WAIT_MS } from './server.ts'
 import { hashOf } from './workload.ts'
@@ -49,7 +49,7 @@ test('backups into R2: one a change, the oldest go, and a cluster of the newest 
 
 /** Starts a Worker with one member and an R2 bucket, and returns its URL. */
 async function withBucket(): Promise<string> {
-  const worker = withMembers(
+  const worker = workerWithMembers(
     'quorate',
     './test/integration/workerd/backups.worker.ts',
     { QUORATE_MEMBERS: 'm1', QUORATE_BACKUP_KEEP: '3' },

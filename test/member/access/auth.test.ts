@@ -22,7 +22,7 @@ import {
 } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
-import type { Pending } from '../../harness/member.ts'
+import type { PendingResponse } from '../../harness/member.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
 import { accepted, outcome, rejection } from '../../harness/refused.ts'
 import * as requests from '../../harness/requests.ts'
@@ -84,11 +84,11 @@ describe('a token', () => {
     const before = lastIndex(cluster)
     const { m1, m2, m3 } = cluster
     const begin = cluster.now
-    const reads: Pending[] = []
+    const reads: PendingResponse[] = []
     while (cluster.now < begin + 10 * TOKEN_TTL_MS) {
       for (const m of [m3, m1, m2]) {
         cluster.run(3000)
-        reads.push(m.as(ann).begin(get('a', own)))
+        reads.push(m.as(ann).send(get('a', own)))
       }
     }
     cluster.run(3000)
@@ -132,10 +132,10 @@ describe('a token', () => {
     m1.as(root).put('k')
     // In the second half of its time a token's use is noted by a write of the member's own.
     cluster.run(0.6 * TOKEN_TTL_MS)
-    m2.cut()
-    m3.cut()
+    m2.partition()
+    m3.partition()
     for (const size of [1_000_000, 32_768, 1024, 16, 1])
-      for (let i = 0; i < 64; i++) m1.as(root).begin(put('k', new Uint8Array(size)))
+      for (let i = 0; i < 64; i++) m1.as(root).send(put('k', new Uint8Array(size)))
     expect(m1.as(ann).has('a')).toBe(false)
   })
 
@@ -156,7 +156,7 @@ describe('a token', () => {
     ['auth off and on again', [disable(), enable()]],
   ] as const)('is void after %s', (_, changes) => {
     const { cluster, root, ann } = secured()
-    for (const change of changes) cluster.m2.as(root).ask(change)
+    for (const change of changes) cluster.m2.as(root).call(change)
     cluster.run(1000) // all members know
     for (const m of cluster.members) expect(rejection(() => m.as(ann).put('a'))).toBe(INVALID_TOKEN)
   })
@@ -171,7 +171,7 @@ describe('a token', () => {
     'x.9007199254740993',
   ])('%s is none', (token) => {
     const { cluster } = secured()
-    expect(cluster.m2.as({ token }).answerTo(put('a'))).toMatchObject({
+    expect(cluster.m2.as({ token }).tryCall(put('a'))).toMatchObject({
       code: Code.Unauthenticated,
       message: INVALID_TOKEN,
     })
@@ -183,10 +183,10 @@ describe('a second try', () => {
     const { cluster } = secured()
     const { m3, members } = cluster
     const asked = authenticate(cluster, 'ann', { requestId: fixedId(3) })
-    const calls = members.map((m) => m.begin(asked))
+    const calls = members.map((m) => m.send(asked))
     cluster.run(3000)
     cluster.run(100_000)
-    const last = m3.ask({ ...asked, retry: true })
+    const last = m3.call({ ...asked, retry: true })
     const tokens = [...calls.map(({ response }) => response), last].map(tokenOf)
     expect(tokens).toHaveLength(4)
     expect(new Set(tokens).size).toBe(1)
@@ -196,7 +196,7 @@ describe('a second try', () => {
 
   it('of granting a lease without an id gets the same lease', () => {
     const cluster = new Cluster({ seed: 5 })
-    const calls = cluster.members.map((m) => m.begin(grant(0, 60, { requestId: fixedId(3) })))
+    const calls = cluster.members.map((m) => m.send(grant(0, 60, { requestId: fixedId(3) })))
     cluster.run(3000)
     const granted = calls.map(({ response }) =>
       String(etcd.LeaseGrantResponse.decode(response?.body ?? bytes('')).ID),
@@ -214,10 +214,10 @@ describe('a second try', () => {
     const { cluster, root, ann } = secured()
     // A retry by the edge always goes through the log.
     const asked = put('c', 'v', { ...ann, requestId: fixedId(3), retry: true })
-    expect(rejection(() => cluster.m2.ask(asked))).toBe(DENIED)
-    cluster.m1.as(root).ask(permit('c'))
+    expect(rejection(() => cluster.m2.call(asked))).toBe(DENIED)
+    cluster.m1.as(root).call(permit('c'))
     cluster.run(1000)
-    expect(rejection(() => cluster.m3.ask({ ...asked, retry: true }))).toBe(DENIED)
+    expect(rejection(() => cluster.m3.call({ ...asked, retry: true }))).toBe(DENIED)
     cluster.m3.as(ann).put('c')
   })
 })
@@ -229,10 +229,10 @@ describe('what the edge has verified', () => {
     const ann = { verified: { user: 'ann', revision } }
     cluster.m2.as(ann).put('a')
     cluster.m2.as(ann).get('a', own)
-    cluster.m1.as(root).ask(permit('c'))
+    cluster.m1.as(root).call(permit('c'))
     cluster.run(1000)
     for (const asked of [put('a'), get('a', own)]) {
-      expect(rejection(() => cluster.m3.as(ann).ask(asked))).toBe(OLD_REVISION)
+      expect(rejection(() => cluster.m3.as(ann).call(asked))).toBe(OLD_REVISION)
     }
     cluster.m3.as({ verified: { user: 'ann', revision: 0 } }).put('c')
   })
@@ -243,7 +243,7 @@ describe('what the edge has verified', () => {
     const verified = { user: 'nobody', revision }
     expect(rejection(() => cluster.m1.as({ verified }).put('a'))).toBe(DENIED)
     const list = call(Method.USER_LIST, etcd.AuthUserListRequest, {}, { verified })
-    expect(rejection(() => cluster.m1.ask(list))).toBe('etcdserver: user name not found')
+    expect(rejection(() => cluster.m1.call(list))).toBe('etcdserver: user name not found')
   })
 })
 
@@ -256,7 +256,7 @@ describe('what the edge has verified for a time', () => {
     m1.as({ verified }).put('a')
     cluster.run(60_001)
     for (const asked of [put('a'), get('a', own)]) {
-      expect(rejection(() => m1.as({ verified }).ask(asked))).toBe(INVALID_TOKEN)
+      expect(rejection(() => m1.as({ verified }).call(asked))).toBe(INVALID_TOKEN)
     }
     m1.as({ verified: { ...verified, expires: 0 } }).put('a')
   })
@@ -267,14 +267,14 @@ describe('a token that a member has not heard of yet', () => {
     const { cluster } = secured()
     const { m3 } = cluster
     cluster.run(1000)
-    m3.cut()
+    m3.partition()
     return { cluster, m3, ann: login(cluster, 'ann') }
   }
 
   it('is asked the others for where the deployment is open, or the edge has seen it to be good', () => {
     for (const more of [{}, { authRequired: true, tokenSeen: true }]) {
       const { cluster, m3, ann } = lagging()
-      const call = m3.as({ ...ann, ...more }).begin(get('a', { ...own, timeoutMs: 7000 }))
+      const call = m3.as({ ...ann, ...more }).send(get('a', { ...own, timeoutMs: 7000 }))
       cluster.run(500)
       expect(call.response).toBeUndefined()
       m3.heal()
@@ -286,7 +286,7 @@ describe('a token that a member has not heard of yet', () => {
   it('is refused at once where anybody could have made it up', () => {
     const { cluster, m3, ann } = lagging()
     const ms = cluster.timed(() => {
-      const response = m3.as({ ...ann, authRequired: true }).answerTo(get('a', own))
+      const response = m3.as({ ...ann, authRequired: true }).tryCall(get('a', own))
       expect(response).toMatchObject({ code: Code.Unauthenticated })
     })
     expect(ms).toBeLessThan(100)
@@ -297,8 +297,8 @@ describe('names of nobody', () => {
   it('that no user can have are not looked up', () => {
     const { cluster } = secured()
     const record = (n: number) => authRecord('n'.repeat(n))
-    cluster.m1.ask(record(MAX_USER_NAME_BYTES))
-    expect(rejection(() => cluster.m1.ask(record(MAX_USER_NAME_BYTES + 1)))).toContain(
+    cluster.m1.call(record(MAX_USER_NAME_BYTES))
+    expect(rejection(() => cluster.m1.call(record(MAX_USER_NAME_BYTES + 1)))).toContain(
       'authentication failed',
     )
   })
@@ -308,8 +308,8 @@ describe('a password that was checked against what has changed since', () => {
   it('is checked again', () => {
     const { cluster, root } = secured()
     const asked = authenticate(cluster, 'ann')
-    cluster.m1.as(root).ask(permit('c'))
-    expect(cluster.m2.answerTo(asked)?.code).toBe(Code.Aborted)
+    cluster.m1.as(root).call(permit('c'))
+    expect(cluster.m2.tryCall(asked)?.code).toBe(Code.Aborted)
     login(cluster, 'ann', cluster.m2)
   })
 })
@@ -321,8 +321,8 @@ describe('records of users', () => {
     for (let i = 0; i < TRIES_PER_USER * 2; i++) login(cluster, 'root')
     let given = 0
     for (; given < 2 * TRIES_PER_USER; given++) {
-      const response = cluster.m1.answerTo(record)
-      cluster.m1.ask({ ...record, method: Method.AUTH_WRONG })
+      const response = cluster.m1.tryCall(record)
+      cluster.m1.call({ ...record, method: Method.AUTH_WRONG })
       if ((response?.code ?? 0) === 0) continue
       expect(response).toMatchObject({
         code: Code.ResourceExhausted,
@@ -332,17 +332,17 @@ describe('records of users', () => {
     }
     expect(given).toBeLessThan(2 * TRIES_PER_USER)
     expect(given).toBeGreaterThan(TRIES_PER_USER / 2)
-    cluster.m1.ask(authRecord('root'))
+    cluster.m1.call(authRecord('root'))
     cluster.run(10_000)
-    cluster.m1.ask(record)
+    cluster.m1.call(record)
   })
 
   it('that nobody could get do not count', () => {
     const { cluster } = secured()
     const { m1 } = cluster
-    m1.cut()
+    m1.partition()
     for (let i = 0; i < 3; i++) {
-      const asked = Array.from({ length: TRIES_PER_USER }, () => m1.begin(authRecord('ann')))
+      const asked = Array.from({ length: TRIES_PER_USER }, () => m1.send(authRecord('ann')))
       cluster.run(8000)
       for (const { response } of asked) expect(response?.code).toBe(Code.Unavailable)
     }
@@ -350,7 +350,7 @@ describe('records of users', () => {
 
   it('of nobody look like any', () => {
     const { cluster } = secured()
-    const { body } = cluster.m1.ask(authRecord('nobody'))
+    const { body } = cluster.m1.call(authRecord('nobody'))
     expect(AuthRecord.decode(body ?? bytes(''))).toMatchObject({
       noPassword: false,
       password: new Uint8Array(0),
@@ -369,10 +369,10 @@ describe('a user by name of a certificate', () => {
     const ann = m2.as(verified('ann'))
     ann.put('a')
     expect(rejection(() => ann.put('x'))).toBe(DENIED)
-    m2.as(root).ask(addUser('bob'))
+    m2.as(root).call(addUser('bob'))
     ann.put('b')
-    m2.as(verified('root')).ask(addUser('carl'))
-    expect(rejection(() => ann.ask(addUser('dora')))).toBe(DENIED)
+    m2.as(verified('root')).call(addUser('carl'))
+    expect(rejection(() => ann.call(addUser('dora')))).toBe(DENIED)
   })
 
   it('of whom nobody has heard may do what etcd lets such a one do: nothing with keys', () => {
@@ -380,8 +380,8 @@ describe('a user by name of a certificate', () => {
     const mallory = cluster.m1.as(verified('mallory'))
     expect(rejection(() => mallory.put('a'))).toBe(DENIED)
     expect(rejection(() => mallory.get('a', own))).toBe(DENIED)
-    expect(rejection(() => mallory.ask(addUser('eve')))).toBe('etcdserver: user name not found')
-    mallory.ask(call(Method.MEMBER_LIST, etcd.MemberListRequest, {}))
+    expect(rejection(() => mallory.call(addUser('eve')))).toBe('etcdserver: user name not found')
+    mallory.call(call(Method.MEMBER_LIST, etcd.MemberListRequest, {}))
   })
 })
 
@@ -395,19 +395,19 @@ describe('a deployment that is closed to strangers', () => {
     const status = call(Method.AUTH_STATUS, etcd.AuthStatusRequest, {})
     const all = [get('a', own), put('a'), list, status]
     for (const asked of all) {
-      expect(rejection(() => m2.as({ authRequired: closed }).ask(asked))).toBe(
+      expect(rejection(() => m2.as({ authRequired: closed }).call(asked))).toBe(
         'etcdserver: user name is empty',
       )
-      expect(rejection(() => m2.as({ authRequired: closed, token: 'x.1' }).ask(asked))).toBe(
+      expect(rejection(() => m2.as({ authRequired: closed, token: 'x.1' }).call(asked))).toBe(
         INVALID_TOKEN,
       )
     }
-    for (const asked of all) m2.as({ authRequired: closed, ...ann }).ask(asked)
+    for (const asked of all) m2.as({ authRequired: closed, ...ann }).call(asked)
     // By name of a certificate: at whatever revision auth has.
     const verified = (user: string) =>
       m2.as({ authRequired: closed, verified: { user, revision: 0 } })
-    for (const asked of all) verified('ann').ask(asked)
-    for (const asked of all) expect(rejection(() => verified('mallory').ask(asked))).toBe(DENIED)
+    for (const asked of all) verified('ann').call(asked)
+    for (const asked of all) expect(rejection(() => verified('mallory').call(asked))).toBe(DENIED)
   })
 
   it('answers nobody at all while the auth of its cluster is off; its owner switches it on, once', () => {
@@ -418,13 +418,13 @@ describe('a deployment that is closed to strangers', () => {
     const bootstrap = (hash: string) =>
       cluster.m2
         .as({ authRequired: closed })
-        .ask({ method: Method.AUTH_BOOTSTRAP, body: bytes(hash) })
+        .call({ method: Method.AUTH_BOOTSTRAP, body: bytes(hash) })
     bootstrap('hash')
     const root = cluster.m1.as({ ...login(cluster, 'root', cluster.m3), authRequired: closed })
     cluster.run(1000) // a closed member waits for no token that anybody could have made up
     root.put('a')
     bootstrap('another hash')
-    const { body } = cluster.m1.ask(authRecord('root'))
+    const { body } = cluster.m1.call(authRecord('root'))
     expect(new TextDecoder().decode(AuthRecord.decode(body ?? bytes('')).password)).toBe('hash')
     root.put('b')
     equalTables(cluster)
@@ -436,10 +436,10 @@ describe('a member that was away', () => {
     const { cluster, root, ann } = secured()
     const away = cluster.m3
     away.evict()
-    away.away()
+    away.takeOffline()
     for (let i = 0; i < 60; i++) cluster.m1.as(ann).put(`b${i}`)
-    cluster.m1.as(root).ask(permit('c'))
-    cluster.m1.as(root).ask(addUser('bob'))
+    cluster.m1.as(root).call(permit('c'))
+    cluster.m1.as(root).call(addUser('bob'))
     away.start()
     cluster.run(5000)
     away.as(ann).put('c')
@@ -535,7 +535,7 @@ describe('a watch', () => {
       const roots = m2.watchAs(root, create('b'))
       cluster.run(15_000)
       if (evicted) cluster.evict()
-      cluster.m1.as(root).ask(forbid('a', 'c'))
+      cluster.m1.as(root).call(forbid('a', 'c'))
       cluster.m1.as(root).put('b')
       cluster.run(2000)
       expect(told(anns).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
@@ -549,9 +549,9 @@ describe('a watch', () => {
     const { follower } = cluster
     const anns = follower.watchAs(ann, create('b'))
     cluster.run(500)
-    follower.cut()
-    const [other] = cluster.allBut(follower)
-    other?.as(root).ask(forbid('a', 'c'))
+    follower.partition()
+    const [other] = cluster.membersExcept(follower)
+    other?.as(root).call(forbid('a', 'c'))
     other?.as(root).put('b')
     follower.heal()
     cluster.run(5000)
@@ -563,12 +563,12 @@ describe('a watch', () => {
     const cluster = new Cluster({ size: 1, seed: 5 })
     const { m1 } = cluster
     const socket = m1.watch(create('b'))
-    m1.ask(addUser('root'))
-    m1.ask(addRole('root'))
-    m1.ask(grantRole('root', 'root'))
+    m1.call(addUser('root'))
+    m1.call(addRole('root'))
+    m1.call(grantRole('root', 'root'))
     cluster.run(100)
     expect(told(socket).length).toBe(1)
-    m1.ask(enable())
+    m1.call(enable())
     cluster.run(100)
     expect(told(socket).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
   })
@@ -580,7 +580,7 @@ describe('a watch', () => {
     cluster.run(TOKEN_TTL_MS + 1000)
     m1.restart()
     m1.as(login(cluster, 'root')).put('b')
-    m1.say(socket, create('bb'))
+    m1.sendOnWatch(socket, create('bb'))
     cluster.run(1000)
     expect(told(socket)).toMatchObject([
       { created: true },
@@ -612,10 +612,10 @@ it('leases end while auth is on', () => {
 it('rejects a permission that would make its role too large for a row', () => {
   const { cluster, root } = secured()
   const m1 = cluster.m1.as(root)
-  m1.ask(permit('a'.repeat(AUTH_ROW_BYTES * 0.6)))
-  expect(rejection(() => m1.ask(permit('b'.repeat(AUTH_ROW_BYTES * 0.6))))).toBe(
+  m1.call(permit('a'.repeat(AUTH_ROW_BYTES * 0.6)))
+  expect(rejection(() => m1.call(permit('b'.repeat(AUTH_ROW_BYTES * 0.6))))).toBe(
     'etcdserver: request is too large',
   )
-  m1.ask(permit('c'))
+  m1.call(permit('c'))
   equalTables(cluster)
 })

@@ -32,7 +32,7 @@ test('no kind of denied write reaches the log, at any member', () => {
         addRole('mine', about),
         disable(about),
       ]
-      for (const call of calls) expect(outcome(() => member.ask(call))).toBe(DENIED)
+      for (const call of calls) expect(outcome(() => member.call(call))).toBe(DENIED)
     }
     expect(outcome(() => member.put('a'))).toBe('3 etcdserver: user name is empty')
   }
@@ -42,9 +42,9 @@ test('no kind of denied write reaches the log, at any member', () => {
 test('a follower that has missed the grant of a permission accepts the write', () => {
   const { cluster, root, ann } = secured()
   const { leader, follower } = cluster
-  follower.cut()
-  leader.ask(permit('x', '', root))
-  const pending = follower.begin(put('x', 'v', ann))
+  follower.partition()
+  leader.call(permit('x', '', root))
+  const pending = follower.send(put('x', 'v', ann))
   cluster.run(300)
   expect(pending.response).toBeUndefined()
   follower.heal()

@@ -29,7 +29,7 @@ function joined(): {
   cluster.afterEvent = (member) => {
     if (member.name === 'm4' && member.inspection?.restoring) cluster.net.latency = () => 100_000
   }
-  cluster.m1.as(root).ask(memberAdd('http://m4.weur:2380'))
+  cluster.m1.as(root).call(memberAdd('http://m4.weur:2380'))
   cluster.until(() => cluster.members.at(-1)?.inspection?.restoring === true, 30_000)
   return { cluster, root, late: cluster.m4 }
 }
@@ -48,10 +48,10 @@ describe('a member without its state', () => {
     const { cluster, root, late } = joined()
     expect(late.inspection?.restoring).toBe(true)
     for (const who of [{}, root]) {
-      const told = late.as(who).begin(asked)
+      const told = late.as(who).send(asked)
       cluster.until(() => told.response !== undefined, 500_000)
       expect(told.response?.message).toMatch(/is being restored from a snapshot/)
     }
-    late.ask({ method: Method.MEMBER_ADDRESSES })
+    late.call({ method: Method.MEMBER_ADDRESSES })
   })
 })

@@ -56,14 +56,14 @@ describe('a cluster beside the default one', () => {
   test('is not the place of the list', () => {
     const cluster = new Cluster()
     const [a1] = membersOf(cluster, addCluster(cluster, 'a')) as Three
-    const said = outcome(() => a1.ask({ method: Method.CLUSTER_LIST }))
+    const said = outcome(() => a1.call({ method: Method.CLUSTER_LIST }))
     expect(said).toBe('9 quorate: the default cluster keeps the list of clusters')
   })
 
   test('a watch of who was verified for this very cluster goes on after a sleep; for another it never begins', () => {
     const cluster = new Cluster()
     const [m1] = membersOf(cluster, addCluster(cluster, 'prod')) as Three
-    m1.ask({ method: Method.AUTH_BOOTSTRAP, body: Buffer.from('$hash') })
+    m1.call({ method: Method.AUTH_BOOTSTRAP, body: Buffer.from('$hash') })
     const create = { create_request: { key: 'aw==' } }
     const who = (cluster: string) => ({ verified: { user: 'root', revision: 0, cluster } })
     const socket = m1.watchAs(who('prod.1'), create)
@@ -74,7 +74,7 @@ describe('a cluster beside the default one', () => {
     for (const { taken } of foreign) expect(taken.join()).toContain('"canceled":true')
     expect(socket.taken).toHaveLength(1)
     m1.evict()
-    m1.say(socket, create)
+    m1.sendOnWatch(socket, create)
     cluster.run(1000)
     expect(socket.taken).toHaveLength(2)
     expect(socket.taken.join()).not.toContain('canceled')
@@ -88,11 +88,11 @@ describe('a cluster beside the default one', () => {
   })
 
   test('the list comes with a snapshot', () => {
-    const cluster = Cluster.sleepless(3, { log: { tailRows: 4, tailBytes: 1, rowBytes: 256 } })
+    const cluster = Cluster.alwaysAwake(3, { log: { tailRows: 4, tailBytes: 1, rowBytes: 256 } })
     onTestFinished(() => cluster.dispose())
     const { leader, follower: behind } = cluster
-    behind.cut()
-    leader.ask(listChange(making('a', ['m1'])))
+    behind.partition()
+    leader.call(listChange(making('a', ['m1'])))
     for (let i = 0; i < 50; i++) leader.put(`k${i}`)
     expect(leader.liveReplica.log.firstIndex()).toBeGreaterThan(behind.liveReplica.log.lastIndex())
     behind.heal()
@@ -174,9 +174,9 @@ describe('a cluster that is deleted', () => {
     const socket = second.watch({ create_request: { key: 'aw==' } })
     cluster.run(1000)
     // A write that waits, since its member is alone.
-    second.cut()
-    third.cut()
-    const waiting = second.begin(put('k'))
+    second.partition()
+    third.partition()
+    const waiting = second.send(put('k'))
     cluster.run(1000)
     second.heal(defaultMembers(cluster))
     deleteCluster(cluster, 'prod')
@@ -222,9 +222,9 @@ test('a cluster that began anew from one member is deleted with those it left be
   const [m1, m2, m3] = nodes as Three
   m1.put('k')
   cluster.run(5000)
-  m2.cut()
-  m3.cut()
-  m1.ask({ method: Method.RECOVER, timeoutMs: 30_000 })
+  m2.partition()
+  m3.partition()
+  m1.call({ method: Method.RECOVER, timeoutMs: 30_000 })
   expect(m1.incarnation?.member).toBeDefined()
   expect(
     outcome(() => bootstrap(cluster, record)),
@@ -264,7 +264,7 @@ describe('interrupted', () => {
       const cluster = new Cluster()
       const record = register(cluster, 'prod')
       const [m1] = membersOf(cluster, record) as Three
-      m1.begin(creation(record))
+      m1.send(creation(record))
       cluster.run(ms)
       m1.crash()
       let said = outcome(() => bootstrap(cluster, record))
@@ -288,10 +288,10 @@ describe('interrupted', () => {
       const head = cluster.leader
       const other = defaultMembers(cluster).find((m) => m !== head) as ClusterMember
       const call = listChange(making('prod'), { requestId: fixedId(5), timeoutMs: 7000 })
-      other.begin(call)
+      other.send(call)
       cluster.run(ms)
       head.kill(600_000)
-      other.ask({ ...call, retry: true })
+      other.call({ ...call, retry: true })
       const { clusters } = readList(cluster, 'prod', other)
       expect(clusters).toMatchObject([{ name: 'prod', generation: 1, ready: false }])
       expect(readList(cluster, '', other).lastGeneration).toBe(1)
@@ -313,7 +313,7 @@ describe('interrupted', () => {
     const cluster = new Cluster()
     const record = register(cluster, 'prod')
     const [m1, m2] = membersOf(cluster, record) as Three
-    m2.cut()
+    m2.partition()
     expect(outcome(() => bootstrap(cluster, record))).toContain(
       "14 quorate: founder m2 can't be reached",
     )
@@ -346,9 +346,7 @@ describe('rounds of a deletion', () => {
       m2.put('k')
       const head = cluster.leader
       const other = defaultMembers(cluster).find((m) => m !== head) as ClusterMember
-      const deletion = other.begin(
-        listChange({ kind: 'remove', name: 'prod' }, { timeoutMs: 7000 }),
-      )
+      const deletion = other.send(listChange({ kind: 'remove', name: 'prod' }, { timeoutMs: 7000 }))
       cluster.run(15 + ms)
       head.kill(600_000)
       cluster.run(60_000)
@@ -365,8 +363,8 @@ describe('rounds of a deletion', () => {
     const cluster = new Cluster()
     const record = addCluster(cluster, 'prod')
     const [, m2, m3] = membersOf(cluster, record) as Three
-    m2.cut()
-    m3.cut()
+    m2.partition()
+    m3.partition()
     expect(deleteCluster(cluster, 'prod')).toMatchObject({
       clusters: [],
       deleted: [{ name: 'prod', attempts: 1 }],
@@ -389,7 +387,7 @@ describe('rounds of a deletion', () => {
     const cluster = new Cluster()
     const record = addCluster(cluster, 'prod')
     const [, m2] = membersOf(cluster, record) as Three
-    m2.cut()
+    m2.partition()
     deleteCluster(cluster, 'prod')
     const head = cluster.leader
     cluster.run(20_000)
@@ -404,7 +402,7 @@ describe('rounds of a deletion', () => {
     const cluster = new Cluster()
     const record = addCluster(cluster, 'prod')
     const [, m2] = membersOf(cluster, record) as Three
-    m2.cut()
+    m2.partition()
     deleteCluster(cluster, 'prod')
     cluster.run(4 * 24 * HOUR)
     expect(readList(cluster, 'prod', cluster.m1).deleted).toMatchObject([{ attempts: WIPE_TRIES }])
@@ -426,7 +424,7 @@ describe('rounds of a deletion', () => {
     m1.grant(0, 600)
     cluster.run(20_000)
     // The default cluster can't reach it, its own can.
-    m2.cut(defaultMembers(cluster))
+    m2.partition(defaultMembers(cluster))
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ deleted: [{ name: 'prod' }] })
     expect(storedNames(m2).length).toBeGreaterThan(1)
     cluster.run(20 * 60_000)

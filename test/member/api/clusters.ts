@@ -46,7 +46,7 @@ export function register(cluster: Cluster, name: string, names = NAMES): Cluster
 
 /** Step 2: tells its first member to create it. */
 export function bootstrap(cluster: Cluster, record: ClusterRecord): void {
-  membersOf(cluster, record)[0]?.ask(creation(record))
+  membersOf(cluster, record)[0]?.call(creation(record))
 }
 
 /** Step 3: marks it as ready in the list. */
@@ -75,7 +75,7 @@ export function readList(cluster: Cluster, name = '', at?: ClusterMember): Clust
 }
 
 function askForList(cluster: Cluster, request: ICall, at = defaultMembers(cluster)): ClusterList {
-  return decodeList(accepted(cluster.everywhere(request, at)).body ?? bytes(''))
+  return decodeList(accepted(cluster.callWithFailover(request, at)).body ?? bytes(''))
 }
 
 /** What an object stores: the names of its tables, and of the rows in `member`. */

@@ -25,7 +25,7 @@ const EPOCH = 1_800_000_000_000
 function fillWindow(cluster: Cluster, value = ''): void {
   const { leader } = cluster
   for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 50; i += 50) {
-    const asked = Array.from({ length: 50 }, () => leader.begin(put('b', value)))
+    const asked = Array.from({ length: 50 }, () => leader.send(put('b', value)))
     cluster.until(() => asked.every((one) => one.response !== undefined))
   }
 }
@@ -58,27 +58,27 @@ test('the age of a request maps to a commit index, also after a restart or a clo
 test('a second try that comes too late is not done again, and its caller hears that nobody knows', () => {
   const cluster = new Cluster()
   const { m1, m2 } = cluster
-  const named = { ...put('a', 'old'), requestId: cluster.mintId() }
-  m1.ask(named)
+  const named = { ...put('a', 'old'), requestId: cluster.nextRequestId() }
+  m1.call(named)
   m1.put('a', 'new')
   cluster.run(1000)
   const again = { ...named, retry: true, ageMs: 1000 }
-  expect(m2.ask(again).code).toBeFalsy()
+  expect(m2.call(again).code).toBeFalsy()
   fillWindow(cluster)
-  const late = m2.answerTo({ ...again, ageMs: cluster.now + 1000 })
+  const late = m2.tryCall({ ...again, ageMs: cluster.now + 1000 })
   expect([late?.code, late?.unknown]).toEqual([4, true])
   expect(m1.get('a')).toBe('new')
 })
 
 test('a first try that was held up at a member that was cut off does not undo a newer write', () => {
-  const cluster = new Cluster({ sleepless: true })
+  const cluster = new Cluster({ alwaysAwake: true })
   const { leader, follower } = cluster
   leader.put('a', 'first')
-  follower.cut()
-  const call = { ...put('a', 'old'), requestId: cluster.mintId(), timeoutMs: 60_000 }
-  const first = follower.begin(call)
+  follower.partition()
+  const call = { ...put('a', 'old'), requestId: cluster.nextRequestId(), timeoutMs: 60_000 }
+  const first = follower.send(call)
   cluster.run(20_000)
-  leader.ask({ ...call, retry: true, ageMs: 20_000 })
+  leader.call({ ...call, retry: true, ageMs: 20_000 })
   leader.put('a', 'new')
   fillWindow(cluster, 'v'.repeat(2000))
   follower.heal()
@@ -90,10 +90,10 @@ test('a first try that was held up at a member that was cut off does not undo a 
 })
 
 test('more writes at once than the request window holds are all done, each once', () => {
-  const cluster = new Cluster({ sleepless: true })
+  const cluster = new Cluster({ alwaysAwake: true })
   const before = cluster.leader.put('a')
   const asked = cluster.members.flatMap((member) =>
-    Array.from({ length: REQUEST_WINDOW_ENTRIES * 0.45 }, () => member.begin(put('b'))),
+    Array.from({ length: REQUEST_WINDOW_ENTRIES * 0.45 }, () => member.send(put('b'))),
   )
   cluster.run(7000)
   expect(asked.filter(({ response }) => !response || response.code).length).toBe(0)
@@ -105,10 +105,14 @@ test.each(['stays up', 'restarts', 'receives a snapshot'])(
   (history) => {
     const cluster = new Cluster()
     const { leader, follower } = cluster
-    const call = { ...put('a', 'old'), requestId: cluster.mintId(), sentAt: follower.node.now() }
-    leader.ask({ ...call, retry: true })
+    const call = {
+      ...put('a', 'old'),
+      requestId: cluster.nextRequestId(),
+      sentAt: follower.node.now(),
+    }
+    leader.call({ ...call, retry: true })
     leader.put('a', 'new')
-    if (history === 'receives a snapshot') follower.cut()
+    if (history === 'receives a snapshot') follower.partition()
     fillWindow(cluster, history === 'receives a snapshot' ? 'v'.repeat(2000) : '')
     follower.heal()
     cluster.run(10_000)
@@ -116,23 +120,23 @@ test.each(['stays up', 'restarts', 'receives a snapshot'])(
     const snapshots = sampleOf(leader.metrics(), 'etcd_network_snapshot_send_success', to) ?? 0
     expect(snapshots > 0).toBe(history === 'receives a snapshot')
     if (history === 'restarts') cluster.evict()
-    expect(follower.answerTo(call)?.reason).toBe('writeTooOld')
+    expect(follower.tryCall(call)?.reason).toBe('writeTooOld')
     expect(follower.get('a')).toBe('new')
     // The member still accepts a write that was sent just now.
-    follower.ask({ ...put('a', 'newest'), sentAt: follower.node.now() })
+    follower.call({ ...put('a', 'newest'), sentAt: follower.node.now() })
   },
 )
 
 describe('a delayed change of membership does not undo a newer one', () => {
   const urlOf = (region: string) => `do://${region}/m1`
   const setUp = () => {
-    const cluster = new Cluster({ sleepless: true })
+    const cluster = new Cluster({ alwaysAwake: true })
     const { leader, follower } = cluster
     const id = leader.idOf('m1')
-    const call = { ...memberUpdate(id, urlOf('weur')), requestId: cluster.mintId() }
+    const call = { ...memberUpdate(id, urlOf('weur')), requestId: cluster.nextRequestId() }
     const overtake = () => {
-      leader.ask({ ...call, retry: true })
-      leader.ask(memberUpdate(id, urlOf('apac')))
+      leader.call({ ...call, retry: true })
+      leader.call(memberUpdate(id, urlOf('apac')))
       fillWindow(cluster)
     }
     const urls = () => leader.liveReplica.roster.get(memberId(id))?.peerURLs
@@ -143,7 +147,7 @@ describe('a delayed change of membership does not undo a newer one', () => {
     const { follower, call, overtake, urls } = setUp()
     const sentAt = follower.node.now()
     overtake()
-    expect(follower.answerTo({ ...call, sentAt })?.reason).toBe('writeTooOld')
+    expect(follower.tryCall({ ...call, sentAt })?.reason).toBe('writeTooOld')
     expect(urls()).toEqual([urlOf('apac')])
   })
 
@@ -152,7 +156,7 @@ describe('a delayed change of membership does not undo a newer one', () => {
     const { changes } = leader.liveReplica
     const deliver = changes.onForwarded.bind(changes)
     const held = vi.spyOn(changes, 'onForwarded').mockImplementation(() => {})
-    follower.begin(call)
+    follower.send(call)
     cluster.until(() => held.mock.calls.length > 0)
     overtake()
     leader.liveReplica.turn(() => {

@@ -35,7 +35,7 @@ afterEach(() => {
 })
 
 function make(config: Config = {}): Cluster {
-  const cluster = Cluster.sleepless(11, config)
+  const cluster = Cluster.alwaysAwake(11, config)
   open.push(cluster)
   return cluster
 }
@@ -47,8 +47,8 @@ describe('alarms', () => {
   test('large writes above the quota wait for its alarm while there is room', () => {
     const cluster = make({ quotaBytes: 300_000 })
     const { m1, m2, m3 } = cluster
-    for (const member of [m2, m3]) member.cut()
-    const large = Array.from({ length: 100 }, () => m1.begin(put('a', new Uint8Array(2 ** 20))))
+    for (const member of [m2, m3]) member.partition()
+    const large = Array.from({ length: 100 }, () => m1.send(put('a', new Uint8Array(2 ** 20))))
     cluster.run(100)
     const refused = large.filter(({ response }) => response !== undefined)
     // Each is charged twice its size, and one user gets four fifths of the budget.
@@ -119,8 +119,8 @@ describe('alarms', () => {
     m1.alarm(Activate, AlarmType.NoSpace, 1n)
     cluster.evict()
     expect(m1.alarm(Get, 0)).toEqual(['1:1'])
-    m3.cut()
-    const asked = cluster.allBut(m3, cluster.leading)[0] ?? m1
+    m3.partition()
+    const asked = cluster.membersExcept(m3, cluster.leaderOrNull)[0] ?? m1
     asked.alarm(Deactivate, AlarmType.NoSpace, 1n)
     asked.alarm(Activate, AlarmType.NoSpace, 2n)
     for (let i = 0; i < 200; i++) asked.del(`k${i}`)
@@ -144,13 +144,13 @@ describe('alarms', () => {
     m3.alarm(Activate, AlarmType.Corrupt, 3n)
     for (const write of [put('b'), del('a'), compact(2), grant(6, 5), revoke(5)]) {
       expect(
-        rejection(() => m3.ask(write)),
+        rejection(() => m3.call(write)),
         `method ${write.method}`,
       ).toBe(CORRUPT)
     }
     expect(m3.get('a')).toBe('v')
-    expect(rejection(() => m3.ask(check('data_corruption')))).toBe('alarm activated: CORRUPT')
-    expect(rejection(() => m3.ask(check('alarms')))).toBe('CORRUPT')
+    expect(rejection(() => m3.call(check('data_corruption')))).toBe('alarm activated: CORRUPT')
+    expect(rejection(() => m3.call(check('alarms')))).toBe('CORRUPT')
     cluster.run(20_000)
     expect(cluster.hasLease(5)).toBe(true)
     expect(m3.timeToLive(5)).toMatchObject({ keys: ['a'] })
@@ -181,7 +181,7 @@ describe('the lead', () => {
   test('does not move to a member that is cut off: the caller hears when its time is up, and writes go on', () => {
     const cluster = make()
     const { leader, follower: target } = cluster
-    target.cut()
+    target.partition()
     const late = 'etcdserver: request timed out, leader transfer took too long'
     expect(rejection(() => leader.moveLeader(target.id, { timeoutMs: 3000 }))).toBe(late)
     cluster.run(3000)
@@ -204,7 +204,7 @@ describe('the lead', () => {
 test('a downgrade is validated against the version below, and shows in the status until it is cancelled', () => {
   const { m1 } = make()
   const ask = (action: number, version: string): unknown =>
-    m1.ask({
+    m1.call({
       method: Method.DOWNGRADE,
       body: encodeDowngrade({ kind: 'downgrade', action, version }),
     })
@@ -225,16 +225,16 @@ test('defragment answers when what was compacted is gone from the disk', () => {
   m1.compact(30)
   const { store } = m1.liveReplica
   expect(store.physicalDone(30)).toBe(false)
-  m1.ask(defragment)
+  m1.call(defragment)
   expect(store.physicalDone(30)).toBe(true)
 })
 
 test('the hash is the same on all members', () => {
   const cluster = make()
-  for (let i = 0; i < 5; i++) cluster.inTurn(i).put(`k${i}`)
+  for (let i = 0; i < 5; i++) cluster.roundRobin(i).put(`k${i}`)
   cluster.run(500)
   const hashes = cluster.members.map((m) => {
-    const { body } = m.ask({ method: Method.HASH })
+    const { body } = m.call({ method: Method.HASH })
     return etcd.HashResponse.decode(body ?? new Uint8Array(0)).hash
   })
   expect(new Set(hashes).size).toBe(1)

@@ -26,7 +26,7 @@ afterEach(() => {
 
 /** A cluster with an answer of four pages. */
 function filled(config: Config = {}): Cluster {
-  const cluster = Cluster.sleepless(21, config)
+  const cluster = Cluster.alwaysAwake(21, config)
   open.push(cluster)
   for (const key of KEYS) cluster.m1.put(key, VALUE)
   return cluster
@@ -57,17 +57,17 @@ function take({ keys }: Reading, { body, next }: ICallResponse): Reading {
 }
 
 function begin(member: ClusterMember): Reading {
-  return take({ keys: [], next: null }, member.ask(requests.get('p/', { rangeEnd: 'p0' })))
+  return take({ keys: [], next: null }, member.call(requests.get('p/', { rangeEnd: 'p0' })))
 }
 
 function page(member: ClusterMember, { next }: Reading): ICallResponse {
   if (next === null) throw new Error('there is no more')
-  return member.ask({ method: Method.NEXT, body: next })
+  return member.call({ method: Method.NEXT, body: next })
 }
 
 /** As the edge does while its client takes what it has. */
 function hold(cluster: Cluster, { next }: Reading): void {
-  for (const m of cluster.members) m.ask({ method: Method.HOLD, body: next ?? bytes('') })
+  for (const m of cluster.members) m.call({ method: Method.HOLD, body: next ?? bytes('') })
 }
 
 /** Reads to the end, each page at the next of these members. */
@@ -114,10 +114,10 @@ test('any member goes on with it, once the edge has said that it is being read',
 test('a member that is behind goes on with it once it has come as far', () => {
   const cluster = filled()
   const { leader, follower: behind } = cluster
-  behind.cut()
+  behind.partition()
   leader.put('last')
   const reading = begin(leader)
-  const call = behind.begin({ method: Method.NEXT, body: reading.next, timeoutMs: 5000 })
+  const call = behind.send({ method: Method.NEXT, body: reading.next, timeoutMs: 5000 })
   cluster.run(500)
   expect(call.response).toBe(undefined)
   behind.heal()
@@ -175,7 +175,7 @@ test('it keeps no member awake, and what it held goes once somebody comes after 
   expect(cluster.members.map((n) => n.node.timers)).toEqual([0, 0, 0])
   rest(cluster.members, reading)
   cluster.run(2 * PIN_MS)
-  for (const m of cluster.members) m.ask({ method: Method.MEMBER_ADDRESSES })
+  for (const m of cluster.members) m.call({ method: Method.MEMBER_ADDRESSES })
   cluster.run(20_000)
   expect(cluster.members.map(rows)).toEqual([0, 0, 0])
   expect(cluster.members.map((n) => n.node.timers)).toEqual([0, 0, 0])
@@ -184,7 +184,7 @@ test('it keeps no member awake, and what it held goes once somebody comes after 
 test('who may read was asked when it began: auth that comes on does not end it, and nothing new is let in', () => {
   const cluster = filled()
   const reading = begin(cluster.m2)
-  cluster.m2.ask({ method: Method.AUTH_BOOTSTRAP, body: bytes('$pbkdf2-sha256$1$AAAA$AAAA') })
+  cluster.m2.call({ method: Method.AUTH_BOOTSTRAP, body: bytes('$pbkdf2-sha256$1$AAAA$AAAA') })
   cluster.run(1000)
   expect(rejection(() => begin(cluster.m2))).toMatch(/user name is empty/)
   rest(cluster.members, reading)
@@ -194,7 +194,7 @@ test('it needs no leader, nor a majority', () => {
   const cluster = filled()
   const { m2 } = cluster
   const reading = begin(m2)
-  for (const m of cluster.members) m.cut()
+  for (const m of cluster.members) m.partition()
   cluster.run(10_000)
   rest([m2], reading)
 })
@@ -205,7 +205,7 @@ test('of another cluster nobody goes on with it', () => {
   const wire = quorate.member.Continuation.decode(reading.next ?? bytes(''))
   const body = quorate.member.Continuation.encode({ ...wire, cluster: 77 }).finish()
   for (const method of [Method.NEXT, Method.HOLD]) {
-    expect(outcome(() => cluster.m2.ask({ method, body }))).toMatch(/^14 /)
+    expect(outcome(() => cluster.m2.call({ method, body }))).toMatch(/^14 /)
   }
 })
 
@@ -217,7 +217,7 @@ test('who waits for a compaction to be gone from the disk waits for who reads it
 
   const other = filled()
   hold(other, begin(other.m2))
-  const waiting = other.m1.begin(requests.compact(overwrite(other), { physical: true }))
+  const waiting = other.m1.send(requests.compact(overwrite(other), { physical: true }))
   other.run(PIN_MS - 5000)
   expect(waiting.response).toBeUndefined()
   expect(rows(other.m1)).toBe(2 * KEYS.length)

@@ -47,7 +47,7 @@ function atOnce(
   cluster: Cluster,
   asked: readonly (readonly [ClusterMember, ICall])[],
 ): readonly (ICallResponse | null)[] {
-  const calls = asked.map(([member, one]) => member.begin(one))
+  const calls = asked.map(([member, one]) => member.send(one))
   cluster.run(8000)
   return calls.map(({ response }) => response ?? null)
 }
@@ -59,9 +59,9 @@ test('tries of a large write wait while there is room; beyond that their outcome
   const cluster = new Cluster()
   const { m1, m2, m3 } = cluster
   for (const fill of [1, 2]) {
-    for (const member of [m2, m3]) member.cut()
+    for (const member of [m2, m3]) member.partition()
     const large = put('a', new Uint8Array(2 ** 20), { requestId: fixedId(fill), retry: true })
-    const tries = Array.from({ length: 100 }, () => m1.begin(large))
+    const tries = Array.from({ length: 100 }, () => m1.send(large))
     cluster.run(100)
     const refused = tries.filter(({ response }) => response !== undefined)
     expect(refused).toHaveLength(100 - 31)
@@ -96,7 +96,7 @@ describe('members that have different requests waiting under one id', () => {
     const cluster = new Cluster({ seed: 5 })
     const { m1, m2, m3, members } = cluster
     for (let from = 0; from < 3000; from += 120)
-      m1.ask(requests.manyPuts(120, (i) => `many/${from + i}`))
+      m1.call(requests.manyPuts(120, (i) => `many/${from + i}`))
     const requestId = fixedId(9)
     const remove = del('many/', { rangeEnd: 'many0', requestId })
     atOnce(cluster, [
@@ -120,7 +120,7 @@ describe('two who log in under one id at one member', () => {
     const ann = cluster.m1.as({ token: tokenOf(one) })
     expect(two?.message).toBe('quorate: another request waits under this request id')
     ann.put('a')
-    expect(rejection(() => ann.ask(addUser('evil')))).toBe('etcdserver: permission denied')
+    expect(rejection(() => ann.call(addUser('evil')))).toBe('etcdserver: permission denied')
     cluster.m1.as(root).put('a')
   })
 })
@@ -137,7 +137,7 @@ describe('a name that a caller gives to a request', () => {
     const revision = revisionOf(responses[0] ?? null)
     expect(responses.map(revisionOf)).toEqual([revision, revision, revision])
     cluster.m1.as(ann).put('a')
-    expect(revisionOf(cluster.m3.ask(asked))).toBe(revision)
+    expect(revisionOf(cluster.m3.call(asked))).toBe(revision)
     equalKeys(cluster)
   })
 
@@ -152,7 +152,7 @@ describe('a name that a caller gives to a request', () => {
         [cluster.m2, named(first(), ann)],
         [cluster.m3, named(second(), ann)],
       ] as const
-      const responses = together ? atOnce(cluster, calls) : calls.map(([m, asked]) => m.ask(asked))
+      const responses = together ? atOnce(cluster, calls) : calls.map(([m, asked]) => m.call(asked))
       for (const response of responses) expect(response?.message ?? '').toBe('')
       expect(new Set(responses.map(revisionOf)).size).toBe(2)
       equalKeys(cluster)
@@ -161,18 +161,18 @@ describe('a name that a caller gives to a request', () => {
 
   it('opens nothing: who asks for more under a name of his own is asked for his permission', () => {
     const { cluster, root } = secured()
-    cluster.m1.as(root).ask(addUser('low'))
+    cluster.m1.as(root).call(addUser('low'))
     const low = { verified: { user: 'low', revision: 0 } }
-    cluster.m2.ask(named(grant(0, 60), low))
+    cluster.m2.call(named(grant(0, 60), low))
     cluster.m2.as(root).put('secret', 'hunter2')
     const everything = reads(new Uint8Array(1), new Uint8Array(1))
     for (const m of cluster.members) {
       for (const who of [low, {}]) {
-        const response = m.answerTo(named(txn([writes('x', 't'), everything]), who))
+        const response = m.tryCall(named(txn([writes('x', 't'), everything]), who))
         expect(response?.message).toMatch(/permission denied|user name is empty/)
         expect(response?.body ?? bytes('')).toHaveLength(0)
       }
-      expect(rejection(() => m.ask(named(addUser('evil'), low)))).toBe(
+      expect(rejection(() => m.call(named(addUser('evil'), low)))).toBe(
         'etcdserver: permission denied',
       )
     }
@@ -186,11 +186,11 @@ describe('a name that a caller gives to a request', () => {
     const { m1, m2 } = cluster
     const theirs = others(ann)
     // Refused to them, and done for root.
-    m1.answerTo(named(put('z', 'theirs'), theirs))
-    m1.answerTo(named(grant(0, 60), theirs))
-    m1.ask(named(put('z', 'mine'), root))
+    m1.tryCall(named(put('z', 'theirs'), theirs))
+    m1.tryCall(named(grant(0, 60), theirs))
+    m1.call(named(put('z', 'mine'), root))
     expect(m1.as(root).get('z')).toBe('mine')
-    m2.ask(named(put('z', 'theirs'), root))
+    m2.call(named(put('z', 'theirs'), root))
     expect(m1.as(root).get('z')).toBe('theirs')
     equalKeys(cluster)
   })
@@ -217,14 +217,14 @@ describe('a name that a caller gives to a request', () => {
       for (let i = 0; i < 3; i++) m1.as(root).put('a', String(i))
       for (const theirs of [ann, {}]) {
         for (const m of members) {
-          m.answerTo(named(put('a', 'theirs'), theirs))
-          m.answerTo(named(make, theirs))
+          m.tryCall(named(put('a', 'theirs'), theirs))
+          m.tryCall(named(make, theirs))
         }
       }
-      if (missing) expect(rejection(() => m1.as(root).ask(look))).toMatch(/not found/)
-      for (const m of members) m.ask(named(make, root))
+      if (missing) expect(rejection(() => m1.as(root).call(look))).toMatch(/not found/)
+      for (const m of members) m.call(named(make, root))
       // It was done: what is asked now tells.
-      const said = m1.answerTo({ ...look, ...root, requestId: fixedId(1) })?.message ?? ''
+      const said = m1.tryCall({ ...look, ...root, requestId: fixedId(1) })?.message ?? ''
       expect(said).toBe(missing ? '' : 'etcdserver: mvcc: required revision has been compacted')
       equalTables(cluster)
     },
@@ -236,10 +236,10 @@ describe('a name that a caller gives to a request', () => {
     const change = (hash: string) => named(changePassword('ann', hash), root)
     const revision = () => authRevision(m1.as(root))
     const before = revision()
-    m1.ask(change(HASH))
-    m2.ask(change(Buffer.from('another').toString('base64')))
+    m1.call(change(HASH))
+    m2.call(change(Buffer.from('another').toString('base64')))
     expect(revision()).toBe(before + 2)
-    m3.ask(change(HASH))
+    m3.call(change(HASH))
     expect(revision()).toBe(before + 2)
   })
 
@@ -268,11 +268,11 @@ describe('a second try', () => {
   it('of what may be seen no more tells nothing', () => {
     const { cluster, root, ann } = secured()
     const asked = seeing(ann)
-    cluster.m2.ask(asked)
-    cluster.m1.as(root).ask(forbid('a', 'c'))
+    cluster.m2.call(asked)
+    cluster.m1.as(root).call(forbid('a', 'c'))
     cluster.run(1000)
     for (const m of cluster.members) {
-      const response = m.answerTo(asked)
+      const response = m.tryCall(asked)
       expect(response).toMatchObject({ message: 'etcdserver: permission denied' })
       expect(response?.body ?? bytes('')).toHaveLength(0)
       expect(response?.unknown ?? false).toBe(false)
@@ -282,23 +282,23 @@ describe('a second try', () => {
   it('at a member that has not heard yet that auth has changed says that the outcome is unknown', () => {
     const { cluster, root, ann } = secured()
     const asked = seeing(ann)
-    cluster.m2.ask(asked)
-    cluster.follower.as(root).ask(permit('x'))
+    cluster.m2.call(asked)
+    cluster.follower.as(root).call(permit('x'))
     // Nothing waits in between: the leader hears of the commit after the follower that was asked.
     const old = { message: 'etcdserver: revision of auth store is old', unknown: true }
-    expect(cluster.leader.answerTo(asked)).toMatchObject(old)
+    expect(cluster.leader.tryCall(asked)).toMatchObject(old)
     cluster.run(1000)
-    cluster.leader.ask(asked)
+    cluster.leader.call(asked)
   })
 
   it('of what was refused only since auth had changed just then is done, once', () => {
     const { cluster, root, ann } = secured()
     const asked = seeing(ann)
-    cluster.follower.as(root).ask(permit('x'))
+    cluster.follower.as(root).call(permit('x'))
     const old = { message: 'etcdserver: revision of auth store is old', unknown: true }
-    expect(cluster.leader.answerTo(asked)).toMatchObject(old)
+    expect(cluster.leader.tryCall(asked)).toMatchObject(old)
     cluster.run(1000)
-    const responses = [cluster.leader, cluster.follower].map((m) => m.ask(asked))
+    const responses = [cluster.leader, cluster.follower].map((m) => m.call(asked))
     const revisions = responses.map(
       ({ body }) => etcd.TxnResponse.decode(body ?? bytes('')).header?.revision,
     )

@@ -36,14 +36,14 @@ function turnsOf(m1: ClusterMember, run: () => void): number {
 test('deletes of keys that are gone already are done a few at a time', () => {
   const cluster = Cluster.single()
   const { m1 } = cluster
-  for (let n = 0; n < 10; n++) m1.ask(manyPuts(100, (i) => `k${n}/${i}`))
+  for (let n = 0; n < 10; n++) m1.call(manyPuts(100, (i) => `k${n}/${i}`))
   m1.del('k', { rangeEnd: 'l' })
   cluster.run(100)
   const deletion = call(Method.TXN, etcd.TxnRequest, {
     success: many(128, () => deletes('k', 'l')),
   })
   const turns = turnsOf(m1, () => {
-    const pending = many(5, () => m1.begin(deletion))
+    const pending = many(5, () => m1.send(deletion))
     cluster.run(5000)
     expect(pending.filter(({ response }) => response)).toHaveLength(5)
   })
@@ -77,14 +77,14 @@ test('a lease is checked once for all the puts of a transaction', () => {
 })
 
 test('a transaction that compares for long is answered when it is done, not timed out', () => {
-  const cluster = new Cluster({ size: 1, sleepless: true })
+  const cluster = new Cluster({ size: 1, alwaysAwake: true })
   onTestFinished(() => cluster.dispose())
   const { m1 } = cluster
-  for (let k = 0; k < 400; k++) m1.ask(manyPuts(100, (i) => `k${k}-${i}`))
+  for (let k = 0; k < 400; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
   m1.node.service = 200
   const allExist = { key: bytes('k'), rangeEnd: bytes('l'), result: 1, version: 0 }
   const from = cluster.now
-  const asked = m1.begin(
+  const asked = m1.send(
     call(Method.TXN, etcd.TxnRequest, { compare: [allExist], success: [writes('x')] }),
   )
   cluster.until(() => asked.response !== undefined)

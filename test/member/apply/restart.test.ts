@@ -7,7 +7,7 @@ import { Cluster } from '../../harness/cluster.ts'
 import { outcome } from '../../harness/refused.ts'
 
 test('the log is kept until what its entries did is written, however little it should hold', () => {
-  const c = Cluster.sleepless(3, { log: { tailRows: 16 } })
+  const c = Cluster.alwaysAwake(3, { log: { tailRows: 16 } })
   const { m1, m2, m3 } = c
   const keys = Array.from({ length: 200 }, (_, i) => `k${i}`)
   for (const key of keys) {
@@ -21,13 +21,13 @@ test('the log is kept until what its entries did is written, however little it s
 })
 
 test('who has shown a write shows it after a restart too, or says that it can not yet', () => {
-  const c = Cluster.sleepless(3)
+  const c = Cluster.alwaysAwake(3)
   const follower = c.follower
   for (let i = 0; i < 20; i++) {
     const key = `k${i}`
     c.leader.put(key)
     c.until(() => follower.has(key))
-    follower.cut()
+    follower.partition()
     follower.crash()
     let shown = true
     const told = outcome(() => (shown = follower.has(key)))
@@ -39,14 +39,14 @@ test('who has shown a write shows it after a restart too, or says that it can no
 })
 
 test('a read that asks for a revision, too, shows no less than an earlier life has shown', () => {
-  const c = Cluster.sleepless(3)
+  const c = Cluster.alwaysAwake(3)
   const { follower } = c
   const old = c.leader.put('old')
   for (let i = 0; i < 20; i++) {
     const key = `k${i}`
     c.leader.put(key)
     c.until(() => follower.has(key))
-    follower.cut()
+    follower.partition()
     follower.crash()
     let shown: string | null = ''
     const read = () => follower.get(key, { serializable: true, minRevision: old, timeoutMs: 500 })

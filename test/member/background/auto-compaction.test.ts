@@ -49,7 +49,7 @@ describe('compaction by the alarm', () => {
     Math.max(...Array.from({ length: times }, () => cluster.leader.put('k')))
 
   it('by time leaves what is younger than the retention, and ends when all is compacted', () => {
-    cluster = Cluster.sleepless(1, {
+    cluster = Cluster.alwaysAwake(1, {
       ...SLOW_TICKS,
       retention: { mode: 'periodic', ms: 10 * MINUTE },
     })
@@ -70,7 +70,7 @@ describe('compaction by the alarm', () => {
   })
 
   it('by time goes on after a sleep of all, by the alarm alone', () => {
-    cluster = Cluster.sleepless(2, {
+    cluster = Cluster.alwaysAwake(2, {
       ...SLOW_TICKS,
       retention: { mode: 'periodic', ms: 10 * MINUTE },
     })
@@ -84,7 +84,7 @@ describe('compaction by the alarm', () => {
     ['time', { mode: 'periodic', ms: 10 * MINUTE }],
     ['revision', { mode: 'revision', count: 2 }],
   ])('by %s gets done by members that sleep whenever they can', (_, retention) => {
-    cluster = Cluster.sleepless(5, { retention })
+    cluster = Cluster.alwaysAwake(5, { retention })
     const newest = put(5)
     const goal = retention.mode === 'revision' ? newest - 2 : newest
     for (;;) {
@@ -98,7 +98,7 @@ describe('compaction by the alarm', () => {
   })
 
   it('keeps nobody awake who is left alone', () => {
-    cluster = Cluster.sleepless(5, {
+    cluster = Cluster.alwaysAwake(5, {
       retention: { mode: 'periodic', ms: 10 * MINUTE },
       sleepAfterTicks: 10,
     })
@@ -115,7 +115,7 @@ describe('compaction by the alarm', () => {
   })
 
   it('by revision leaves as many as it should, every five minutes', () => {
-    cluster = Cluster.sleepless(3, { ...SLOW_TICKS, retention: { mode: 'revision', count: 10 } })
+    cluster = Cluster.alwaysAwake(3, { ...SLOW_TICKS, retention: { mode: 'revision', count: 10 } })
     put(5)
     cluster.run(6 * MINUTE)
     expect(compacted()).toBe(-1)
@@ -129,7 +129,7 @@ describe('compaction by the alarm', () => {
   })
 
   it('is off where nobody asks for it', () => {
-    cluster = Cluster.sleepless(4, SLOW_TICKS)
+    cluster = Cluster.alwaysAwake(4, SLOW_TICKS)
     put(20)
     cluster.run(120 * MINUTE)
     expect(compacted()).toBe(-1)

@@ -20,7 +20,7 @@ afterEach(() => {
 type Knows = Record<string, number>
 
 function make(knows: Knows, config: Config = {}): Cluster {
-  const cluster = Cluster.sleepless(5, (name) => ({ maxFormat: knows[name] ?? 1, ...config }))
+  const cluster = Cluster.alwaysAwake(5, (name) => ({ maxFormat: knows[name] ?? 1, ...config }))
   open.push(cluster)
   return cluster
 }
@@ -83,7 +83,7 @@ describe('the format of a cluster', () => {
   function withLateInitialMember(knows: Knows): Cluster {
     const cluster = new Cluster({
       created: false,
-      sleepless: true,
+      alwaysAwake: true,
       config: (name) => ({ maxFormat: knows[name] ?? 1 }),
     })
     open.push(cluster)
@@ -153,7 +153,7 @@ describe('the format of a cluster', () => {
     untilAllAre(cluster, 2)
     Object.assign(knows, all(3))
     const [away, here] = cluster.bothFollowers
-    away.cut()
+    away.partition()
     cluster.evict()
     here.put('a')
     cluster.run(20_000)
@@ -188,7 +188,7 @@ describe('the format of a cluster', () => {
     cluster.evict()
     // It says that it knows more, and is cut off before it hears what came of that.
     other.put('a')
-    old.cut()
+    old.partition()
     cluster.until(() => other.replica?.flags.format === 2)
     deploy(old, knows, 1)
     const socket = old.watch({ create_request: { key: btoa('b') } })

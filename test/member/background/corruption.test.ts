@@ -19,8 +19,8 @@ afterEach(() => {
 const AWAKE = { sleepAfterTicks: Number.POSITIVE_INFINITY }
 
 function make(config: Config = {}): Cluster {
-  const cluster = Cluster.sleepless(3, { corruptCheckMs: HOUR, sleepAfterTicks: 10, ...config })
-  cluster.punctual()
+  const cluster = Cluster.alwaysAwake(3, { corruptCheckMs: HOUR, sleepAfterTicks: 10, ...config })
+  cluster.disableLateAlarms()
   open.push(cluster)
   return cluster
 }
@@ -141,7 +141,7 @@ describe('silent corruption', () => {
     const cluster = make({ ...AWAKE, corruptCheckMs: MINUTE })
     cluster.m1.put('a')
     rotOn(cluster, cluster.m2, 'a')
-    cluster.m3.cut()
+    cluster.m3.partition()
     cluster.run(2 * MINUTE)
     expect(alarms(cluster).slice(0, 2)).toEqual([['0:2'], ['0:2']])
   })
@@ -166,7 +166,7 @@ describe('silent corruption', () => {
     rotOn(cluster, cluster.m2, 'a')
     const { id } = cluster.m2
     cluster.run(MINUTE / 2)
-    cluster.m1.cut()
+    cluster.m1.partition()
     cluster.run(MINUTE)
     cluster.m1.heal()
     cluster.m3.put('b')
@@ -177,9 +177,9 @@ describe('silent corruption', () => {
 
 test('a look goes on in slices while writes and a compaction come in between, and finds nothing wrong', () => {
   const cluster = make({ ...AWAKE, corruptCheckMs: 5000 })
-  for (let n = 0; n < 40; n++) cluster.m1.ask(manyPuts(100, (i) => `k${n}.${i}`))
+  for (let n = 0; n < 40; n++) cluster.m1.call(manyPuts(100, (i) => `k${n}.${i}`))
   for (let n = 0; n < 200; n++) {
-    cluster.inTurn(n).put('x')
+    cluster.roundRobin(n).put('x')
     cluster.run(77)
     if (n % 10 === 9) cluster.m1.compact((cluster.m1.inspection?.revision ?? 0) - 5)
   }
@@ -189,7 +189,7 @@ test('a look goes on in slices while writes and a compaction come in between, an
 
 test('a look reads one row for very many versions, at each member', () => {
   const cluster = make({ ...AWAKE, corruptCheckMs: 60_000 })
-  for (let n = 0; n < 40; n++) cluster.m1.ask(manyPuts(100, (i) => `k${n}.${i}`))
+  for (let n = 0; n < 40; n++) cluster.m1.call(manyPuts(100, (i) => `k${n}.${i}`))
   cluster.run(1000)
   const before = cluster.members.map((node) => node.disk.rows.read)
   cluster.run(120_000)
@@ -206,7 +206,7 @@ test('a cluster without its majority gives up looking, and sleeps', () => {
   cluster.m1.put('a')
   cluster.run(20_000)
   cluster.evict()
-  for (const member of [cluster.m2, cluster.m3]) member.away()
+  for (const member of [cluster.m2, cluster.m3]) member.takeOffline()
   cluster.run(2 * HOUR)
   expect(cluster.m1.node.timers).toBe(0)
   const { steps } = cluster

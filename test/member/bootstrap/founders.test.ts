@@ -10,7 +10,7 @@ import { put } from '../../harness/requests.ts'
 /** A cluster whose creation began so many milliseconds ago. */
 function beingMade(ms: number): Cluster {
   const cluster = new Cluster({ created: false })
-  cluster.m1.begin(cluster.createCall())
+  cluster.m1.send(cluster.createCall())
   cluster.run(ms)
   return cluster
 }
@@ -22,16 +22,16 @@ describe.each(MOMENTS)('%i ms after a cluster was asked for', (ms) => {
   it('no write is lost with a founder’s data, though the creator was away', () => {
     const cluster = beingMade(ms)
     const { m1, m2, m3 } = cluster
-    m1.cut()
+    m1.partition()
     m1.crash()
     cluster.run(50)
     const wasMember = m3.replica !== null
     if (wasMember) m2.put('a')
-    m2.cut()
+    m2.partition()
     m3.wipe()
     m1.heal([m3])
     m1.start()
-    m1.begin(cluster.createCall())
+    m1.send(cluster.createCall())
     cluster.run(10_000)
     if (wasMember) {
       expect(m3.replica).toBeNull()
@@ -47,7 +47,7 @@ describe.each(MOMENTS)('%i ms after a cluster was asked for', (ms) => {
     const { m1, m2, m3 } = cluster
     for (const member of [m1, m3]) member.crash()
     m1.start()
-    m1.begin(cluster.createCall())
+    m1.send(cluster.createCall())
     cluster.run(10_000)
     m2.kill()
     cluster.run(5000)
@@ -60,11 +60,11 @@ it('a founder that lost its data is not introduced again because its answer was 
   const cluster = beingMade(0)
   const { m1, m3 } = cluster
   cluster.until(() => m3.replica !== null)
-  m3.cut()
+  m3.partition()
   cluster.run(50)
   m3.heal()
   const from = cluster.now
-  m3.begin(put('a'))
+  m3.send(put('a'))
   cluster.until(() => m1.liveReplica.roster.unmet.length === 0)
   expect(cluster.now - from).toBeLessThan(PIPELINE_TIMEOUT_MS - 100)
   m3.wipe()
@@ -80,7 +80,7 @@ it('a founder that lost its data is not introduced again by the one that made th
   )
   // Their answers are on their way, and nothing else has been heard of them.
   cluster.run(10.5)
-  m1.cut()
+  m1.partition()
   m1.crash()
   m2.put('a')
   m3.wipe()
@@ -98,14 +98,14 @@ it('an introduction that was held up finds no founder that has lost its data sin
   const introductions = bodies.flat().filter((body) => peerBatch(body)?.introduce)
   expect(introductions).not.toEqual([])
   m3.wipe()
-  m3.answerTo(put('a'))
+  m3.tryCall(put('a'))
   for (const body of introductions) m3.incarnation?.member.peer(body)
   expect(m3.incarnation?.member.inspect()).toEqual({ uninitialized: true })
 })
 
 it('who makes a cluster hears of a founder that lost its storage before it was introduced', () => {
   const cluster = new Cluster({ created: false })
-  const creation = cluster.m1.begin(cluster.createCall())
+  const creation = cluster.m1.send(cluster.createCall())
   cluster.run(45)
   cluster.m3.wipe()
   cluster.run(1000)
@@ -116,7 +116,7 @@ it('a founder that is removed before it was introduced keeps nothing', () => {
   const cluster = beingMade(35)
   const { m1, m2, m3 } = cluster
   const tables = () => [...m3.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")]
-  m3.cut()
+  m3.partition()
   cluster.run(30_000)
   expect(tables()).toHaveLength(1)
   cluster.remove(m1.idOf('m3'), [m1, m2])
@@ -129,7 +129,7 @@ it('a founder that is removed before it was introduced keeps nothing', () => {
 it('a creator falls silent whose cluster is deleted while it introduces a founder', () => {
   const cluster = beingMade(25)
   const { m1, m3 } = cluster
-  m3.cut()
+  m3.partition()
   cluster.run(500)
   const wipe = { cluster: fromU64(m1.liveReplica.identity.origin), clusterName: 'default' }
   const body = PeerBatch.encode({ version: WIRE_VERSION, wipe }).finish()

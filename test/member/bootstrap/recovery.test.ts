@@ -33,7 +33,7 @@ function recover(
   member: ClusterMember,
   force = false,
 ): { readonly lost: string[]; readonly cluster: bigint } {
-  const { body } = member.ask(
+  const { body } = member.call(
     call(Method.RECOVER, quorate.member.RecoverRequest, { force }, { timeoutMs: 7000 }),
   )
   const { lost, cluster } = quorate.member.Recovered.decode(body ?? new Uint8Array(0))
@@ -59,13 +59,13 @@ describe('a majority of three is lost', () => {
     expect(Number(after?.revision)).toBeGreaterThanOrEqual(Number(before?.revision))
     m2.put('c')
     for (const key of ['a', 'b', 'c']) expect(m2.has(key)).toBe(true)
-    expect(m2.list().map((m) => m.name)).toEqual(['m2'])
+    expect(m2.listMembers().map((m) => m.name)).toEqual(['m2'])
     expect(m2.timeToLive(77).ttl).toBeGreaterThan(500)
     for (const name of ['m1', 'm3']) {
       c.add(name, { at: [m2] })
       c.run(5000)
     }
-    const names = m2.list().map((m) => m.name)
+    const names = m2.listMembers().map((m) => m.name)
     expect(names.toSorted()).toEqual(['m1', 'm2', 'm3'])
     // Those of before are other objects.
     expect(c.m3.has('a')).toBe(true)
@@ -81,7 +81,7 @@ describe('a majority of three is lost', () => {
     c.run(1000)
     lose(c, behind)
     for (let i = 0; i < 40; i++) leader.put(`k${i}`)
-    leader.ask(compact(41))
+    leader.call(compact(41))
     behind.start()
     c.until(() => behind.replica?.store.importing?.header.fromRevision === 0)
     lose(c, leader, other)
@@ -116,7 +116,7 @@ describe('a majority of three is lost', () => {
       c.run(20_000)
       back(c, old1, old3)
       // The two are a majority of what they know, until they hear from the third.
-      if (caller === 'the old ones') old1.answerTo({ ...linearizable, timeoutMs: 3000 })
+      if (caller === 'the old ones') old1.tryCall({ ...linearizable, timeoutMs: 3000 })
       else lone.put('wake')
       c.run(5000)
       for (const old of [old1, old3])
@@ -124,7 +124,7 @@ describe('a majority of three is lost', () => {
           outcome(() => old.put('theirs')),
           caller,
         ).toBe('14 etcdserver: server stopped')
-      const addresses = old1.ask({ method: Method.MEMBER_ADDRESSES })
+      const addresses = old1.call({ method: Method.MEMBER_ADDRESSES })
       expect(
         quorate.member.MemberAddresses.decode(addresses.body ?? new Uint8Array(0)).members.map(
           (m) => m.name,
@@ -132,13 +132,13 @@ describe('a majority of three is lost', () => {
       ).toEqual(['m2'])
       expect(lone.has('mine')).toBe(true)
       lone.put('after')
-      expect(lone.list()).toHaveLength(1)
+      expect(lone.listMembers()).toHaveLength(1)
     }
   })
 
   it('is for root, where auth is on', () => {
     const c = new Cluster()
-    c.m1.ask({ method: Method.AUTH_BOOTSTRAP, body: Buffer.from('$hash') })
+    c.m1.call({ method: Method.AUTH_BOOTSTRAP, body: Buffer.from('$hash') })
     c.run(1000)
     lose(c, c.m1, c.m3)
     const as = (who: object) => outcome(() => recover(c.m2.as(who)))
@@ -168,32 +168,32 @@ describe('a change of members is in the log that is left', () => {
       const c = new Cluster({ seed: SEED + events - 1 })
       c.m1.put('a')
       const lone = c.follower
-      const others = c.allBut(lone)
+      const others = c.membersExcept(lone)
       let left = events
       c.afterEvent = () => {
         if (--left !== 0) return
         c.loop.after(0, () => {
-          for (const m of c.allBut(lone)) m.kill()
+          for (const m of c.membersExcept(lone)) m.kill()
         })
       }
       const { leader } = c
-      leader.begin(memberAdd('http://m4.weur:2380', events % 2 === 0, { timeoutMs: 3000 }))
-      if (events % 3 === 0) leader.begin({ ...memberRemove(lone.id), timeoutMs: 3000 })
+      leader.send(memberAdd('http://m4.weur:2380', events % 2 === 0, { timeoutMs: 3000 }))
+      if (events % 3 === 0) leader.send({ ...memberRemove(lone.id), timeoutMs: 3000 })
       c.run(8000)
       c.afterEvent = () => {}
-      const newcomers = c.allBut(lone, ...others)
+      const newcomers = c.membersExcept(lone, ...others)
       lose(c, ...others, ...newcomers)
       // it had been removed
       if (outcome(() => lone.put('x')) === '14 etcdserver: server stopped') return
       recover(lone)
       lone.crash()
       lone.put('b')
-      expect(lone.list()).toHaveLength(1)
+      expect(lone.listMembers()).toHaveLength(1)
       // Everybody comes back, and the newcomer too: none of them is heard.
       back(c, ...others, ...newcomers)
       c.run(10_000)
       lone.put('c')
-      expect(lone.list()).toHaveLength(1)
+      expect(lone.listMembers()).toHaveLength(1)
       c.add('m5', { at: [lone] })
       c.run(5000)
       for (const key of ['a', 'b', 'c']) expect(c.m5.has(key), key).toBe(true)
@@ -216,7 +216,7 @@ describe('a change of members is in the log that is left', () => {
       recover(c.m2)
       c.m2.put('b')
       for (const key of ['a', 'b']) expect(c.m2.has(key)).toBe(true)
-      expect(c.m2.list()).toHaveLength(1)
+      expect(c.m2.listMembers()).toHaveLength(1)
     },
   )
 })

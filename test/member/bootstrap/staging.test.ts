@@ -11,7 +11,7 @@ test('a restore that was given up for another does not begin again, however late
   const { m1 } = new Cluster({ created: false })
   const step = (id: number, what: quorate.member.IRestoreStep): boolean => {
     const body = RestoreStep.encode({ ...what, id: new Uint8Array(16).fill(id) }).finish()
-    const response = m1.ask({ method: Method.RESTORE, body })
+    const response = m1.call({ method: Method.RESTORE, body })
     return RestoreProgress.decode(response.body ?? new Uint8Array(0)).more
   }
   const begin = (id: number): boolean => step(id, { start: true })

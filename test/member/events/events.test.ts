@@ -15,13 +15,13 @@ afterEach(() => {
 })
 
 function make(config: Config = {}): Cluster {
-  const cluster = Cluster.sleepless(3, config)
+  const cluster = Cluster.alwaysAwake(3, config)
   open.push(cluster)
   return cluster
 }
 
 const events = (member: ClusterMember, who: About = {}) =>
-  Events.decode(member.ask({ method: Method.EVENTS, ...who }).body ?? new Uint8Array(0))
+  Events.decode(member.call({ method: Method.EVENTS, ...who }).body ?? new Uint8Array(0))
 
 /** Why it has led or stopped to, the newest last. */
 const leaders = (member: ClusterMember) =>
@@ -43,7 +43,7 @@ describe('why the leader changed', () => {
     first.moveLeader(second.id)
     expect(leaders(second)).toEqual([`HANDOVER ${first.name} ${second.term}`])
     second.kill(60_000)
-    cluster.until(() => cluster.leading !== null && cluster.leader.name !== second.name)
+    cluster.until(() => cluster.leaderOrNull !== null && cluster.leader.name !== second.name)
     const third = cluster.leader
     const told = `SILENCE ${second.name} ${third.term}`
     expect(leaders(third).at(-1)).toBe(told)
@@ -55,8 +55,8 @@ describe('why the leader changed', () => {
     const cluster = make()
     const { leader } = cluster
     const { term } = leader
-    leader.cut()
-    cluster.until(() => !leader.leads)
+    leader.partition()
+    cluster.until(() => !leader.isLeader)
     expect(leaders(leader)).toEqual([`NO_MAJORITY ${term}`])
   })
 
@@ -77,8 +77,8 @@ describe('what people have changed', () => {
     const { cluster, root, ann } = secured()
     open.push(cluster)
     const { m1, now: before } = cluster
-    m1.ask({ ...addUser('bob', root), ...change('user_add') })
-    const refused = () => m1.ask({ ...addUser('eve', ann), ...change('stranger') })
+    m1.call({ ...addUser('bob', root), ...change('user_add') })
+    const refused = () => m1.call({ ...addUser('eve', ann), ...change('stranger') })
     expect(rejection(refused)).toBe('etcdserver: permission denied')
     const all = events(m1, root).changes
     expect(all).toMatchObject([{ user: 'root', change: '{"change":"user_add"}' }])
@@ -88,7 +88,7 @@ describe('what people have changed', () => {
   test('is remembered also where the cluster began anew by it', () => {
     const { m1, m2, m3 } = make()
     for (const gone of [m2, m3]) gone.kill()
-    m1.ask({ method: Method.RECOVER, timeoutMs: 7000, ...change('recover') })
+    m1.call({ method: Method.RECOVER, timeoutMs: 7000, ...change('recover') })
     expect(changes(m1)).toEqual(['{"change":"recover"}'])
   })
 
@@ -103,12 +103,12 @@ describe('what people have changed', () => {
   test(`is the last ${MAX_CHANGE_EVENTS}, of compactions the last one`, () => {
     const { m1 } = make()
     const names = Array.from({ length: MAX_CHANGE_EVENTS }, (_, i) => `user${i}`)
-    m1.ask({ ...addUser('first'), ...change('first') })
-    for (const name of names.slice(1)) m1.ask({ ...addUser(name), ...change(name) })
+    m1.call({ ...addUser('first'), ...change('first') })
+    for (const name of names.slice(1)) m1.call({ ...addUser(name), ...change(name) })
     expect(changes(m1)).toHaveLength(MAX_CHANGE_EVENTS)
     for (let i = 0; i < 3; i++) {
       const revision = m1.put('a')
-      m1.ask({ ...compact(revision), ...change(`compact ${i}`) })
+      m1.call({ ...compact(revision), ...change(`compact ${i}`) })
     }
     const kept = changes(m1)
     expect(kept).toHaveLength(MAX_CHANGE_EVENTS)

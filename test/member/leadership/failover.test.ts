@@ -12,7 +12,7 @@ const ELECTION_AND_WRITE_MS = 3 * ROUND_TRIP_MS
 
 /** A cluster whose members have never slept. */
 function running(size = 3): Cluster {
-  const cluster = new Cluster({ size, exact: true, latencyMs: ONE_WAY_MS, sleepless: true })
+  const cluster = new Cluster({ size, exact: true, latencyMs: ONE_WAY_MS, alwaysAwake: true })
   onTestFinished(() => cluster.dispose())
   cluster.m1.put('a')
   cluster.run(1000)
@@ -51,7 +51,7 @@ describe('after all members restart', () => {
     cluster.sleep()
     const { leader, follower } = cluster
     crashAll(cluster)
-    leader.away()
+    leader.takeOffline()
     expect(cluster.timed(() => follower.put('b'))).toBe(ROUND_TRIP_MS + ELECTION_AND_WRITE_MS)
   })
 
@@ -62,7 +62,7 @@ describe('after all members restart', () => {
     const cluster = running()
     const { leader, follower } = cluster
     crashAll(cluster)
-    leader.cut()
+    leader.partition()
     fixDraws(follower, draw)
     expect(cluster.timed(() => follower.put('b'))).toBe(ticks * TICK_MS + ELECTION_AND_WRITE_MS)
   })
@@ -70,7 +70,7 @@ describe('after all members restart', () => {
 
 describe.each([
   { fault: 'dies', lose: (leader: ClusterMember) => leader.kill() },
-  { fault: 'is partitioned', lose: (leader: ClusterMember) => leader.cut() },
+  { fault: 'is partitioned', lose: (leader: ClusterMember) => leader.partition() },
 ])('after an active leader $fault', ({ lose }) => {
   // The other follower draws the longest timeout. The first stays below it to avoid a split vote.
   test.each([
@@ -84,7 +84,7 @@ describe.each([
     fixDraws(second, (n) => n - 1)
     // Both followers draw new timeouts and start their ticks now.
     crashAll(cluster)
-    for (const follower of [first, second]) follower.begin(get('a'))
+    for (const follower of [first, second]) follower.send(get('a'))
     cluster.run(5 * TICK_MS)
     const lastTick = cluster.now
     // The last heartbeat arrives within this tick.

@@ -24,10 +24,10 @@ afterEach(() => {
 const FAR: Readonly<Record<string, number>> = { 'm1 m2': 70, 'm1 m3': 80, 'm2 m3': 10 }
 
 function make(config: Config = {}): Cluster {
-  const cluster = Cluster.sleepless(5, config)
+  const cluster = Cluster.alwaysAwake(5, config)
   open.push(cluster)
   const name = (object: string) => object.split('/')[1]
-  cluster.net.travel = (from, to) => FAR[[name(from), name(to)].sort().join(' ')] ?? 0
+  cluster.net.transitTime = (from, to) => FAR[[name(from), name(to)].sort().join(' ')] ?? 0
   for (const { node } of cluster.members) node.diskMs = 0.1
   return cluster
 }
@@ -99,7 +99,7 @@ test('a list moves it without a write, once the cluster has been awake for a whi
 
 test('it does not move to a member that is cut off, and goes there when that one is back', () => {
   const cluster = make({ leaders: ['m2'] })
-  cluster.m2.cut()
+  cluster.m2.partition()
   traffic(cluster, cluster.m3, 2 * MINUTE)
   expect(moves(cluster)).toBe(0)
   cluster.m2.heal()
@@ -126,12 +126,12 @@ test('it does not move to a learner, but once that votes', () => {
 test('it does not move while a delete of very many keys is under way', () => {
   const cluster = make({ leaders: ['m2'] })
   const { m1 } = cluster
-  for (let n = 0; n < 20; n++) m1.ask(manyPuts(128, (i) => `k${n}.${i}`))
+  for (let n = 0; n < 20; n++) m1.call(manyPuts(128, (i) => `k${n}.${i}`))
   const leader = cluster.leader.liveReplica
   cluster.until(() => leader.ticks >= 299)
   expect(moves(cluster)).toBe(0)
   m1.node.service = 90
-  const call = m1.begin(del('k', { rangeEnd: 'l', timeoutMs: 30_000 }))
+  const call = m1.send(del('k', { rangeEnd: 'l', timeoutMs: 30_000 }))
   cluster.until(() => leader.store.pendingJob !== null)
   let inTheMidst = 0
   cluster.until(() => {

@@ -64,7 +64,7 @@ test('who does not know, never hears, or says nonsense is nowhere, and all goes 
 
 test('it is asked once a life, by who is awake, and keeps nobody awake', () => {
   const made = cluster('AMS', 'SJC', 'NRT')
-  const asked = made.looks
+  const asked = made.locationLookups
   expect(asked).toBe(3)
   made.run(20_000)
   const { steps } = made
@@ -72,8 +72,8 @@ test('it is asked once a life, by who is awake, and keeps nobody awake', () => {
   expect(made.steps).toBe(steps)
   made.m1.put('a')
   made.run(20_000)
-  expect(made.looks).toBe(3)
+  expect(made.locationLookups).toBe(3)
   made.evict()
   made.run(600_000)
-  expect(made.looks).toBe(3)
+  expect(made.locationLookups).toBe(3)
 })

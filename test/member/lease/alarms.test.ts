@@ -12,7 +12,7 @@ function forgotten(cluster: Cluster): void {
 
 function newCluster(size = 3): Cluster {
   const cluster = new Cluster({ size, seed: 5 })
-  cluster.punctual()
+  cluster.disableLateAlarms()
   return cluster
 }
 
@@ -45,7 +45,7 @@ test('a lease kept alive while all sleep in between: three alarms are set for a 
     cluster.run(290_000)
     expect(cluster.alarmsSet).toBe(alarmsSet)
     expect(cluster.wakes).toBe(wakes)
-    cluster.inTurn(n).keepAlive(7)
+    cluster.roundRobin(n).keepAlive(7)
     cluster.run(10_000)
     expect(cluster.alarmsSet - alarmsSet).toBeLessThanOrEqual(4)
   }
@@ -84,7 +84,7 @@ test.each([
     const end = cluster.now + 40_000
     forgotten(cluster)
     // Whatever begins a life of its own meanwhile wakes nobody.
-    leader.begin(status)
+    leader.send(status)
     const { wakes } = cluster
     cluster.loop.run(end - 1500)
     expect(cluster.wakes).toBe(wakes)
@@ -116,7 +116,7 @@ test.each([
   'of %i members a lease ends though all forgot while awake, and each then sets an alarm for %s',
   (size, _, config) => {
     const cluster = new Cluster({ size, seed: 5, config })
-    cluster.punctual()
+    cluster.disableLateAlarms()
     cluster.m1.put('x')
     cluster.m1.grant(7, 30)
     const granted = cluster.now

@@ -19,8 +19,8 @@ const AWAKE = { sleepAfterTicks: Number.POSITIVE_INFINITY }
 const corrupt = (action: number) => requests.alarm(action, AlarmType.Corrupt, 3n)
 
 function make(config: Config = {}): Cluster {
-  const cluster = Cluster.sleepless(7, { sleepAfterTicks: 10, ...config })
-  cluster.punctual()
+  const cluster = Cluster.alwaysAwake(7, { sleepAfterTicks: 10, ...config })
+  cluster.disableLateAlarms()
   open.push(cluster)
   return cluster
 }
@@ -31,7 +31,7 @@ function over(cluster: Cluster, many = 1, passes = HOUR): void {
     cluster.m1.grant(id, 10)
     cluster.m1.put(`k${id}`, 'v', { lease: id })
   }
-  cluster.m2.ask(corrupt(AlarmAction.Activate))
+  cluster.m2.call(corrupt(AlarmAction.Activate))
   cluster.run(passes)
 }
 
@@ -77,7 +77,7 @@ describe('while CORRUPT stands', () => {
     const cluster = make(AWAKE)
     over(cluster, 1, 60_000)
     for (let n = 0; n < 50; n++) {
-      const ms = cluster.timed(() => expect(cluster.inTurn(n).keepAlive(1)).toBe(0))
+      const ms = cluster.timed(() => expect(cluster.roundRobin(n).keepAlive(1)).toBe(0))
       expect(ms).toBeLessThan(1000)
     }
     expect(cluster.hasLease(1)).toBe(true)
@@ -86,7 +86,7 @@ describe('while CORRUPT stands', () => {
   test('one that is not over is kept alive', () => {
     const cluster = make(AWAKE)
     cluster.m1.grant(1, 10)
-    cluster.m2.ask(corrupt(AlarmAction.Activate))
+    cluster.m2.call(corrupt(AlarmAction.Activate))
     for (let n = 0; n < 5; n++) {
       cluster.run(6000)
       expect(cluster.m3.keepAlive(1)).toBe(10)
@@ -104,7 +104,7 @@ describe('once CORRUPT is disarmed', () => {
     const cluster = make()
     over(cluster, 5)
     meanwhile(cluster)
-    cluster.m2.ask(corrupt(AlarmAction.Deactivate))
+    cluster.m2.call(corrupt(AlarmAction.Deactivate))
     // Who leads anew can't know of keepalives: a whole TTL.
     cluster.until(() => [1, 2, 3, 4, 5].every((id) => !cluster.hasLease(id)), 20_000)
     cluster.run(20_000)
@@ -116,11 +116,11 @@ describe('once CORRUPT is disarmed', () => {
     over(cluster)
     const { leader } = cluster
     const applied = (n: ClusterMember) => n.replica?.flags.alarms.length === 0
-    leader.begin(corrupt(AlarmAction.Deactivate))
+    leader.send(corrupt(AlarmAction.Deactivate))
     cluster.until(() => cluster.followers.every(applied))
-    const others = cluster.allBut(leader)
+    const others = cluster.membersExcept(leader)
     cluster.evict()
-    leader.away()
+    leader.takeOffline()
     cluster.until(() => !cluster.hasLease(1, others), 120_000)
   })
 
@@ -133,18 +133,18 @@ describe('once CORRUPT is disarmed', () => {
     // Both are in the log before either is applied.
     const left = () => (replica.leases.nextDue() ?? 0) - leader.node.now()
     while (left() > 300) cluster.run(10)
-    leader.cut()
-    leader.begin(corrupt(AlarmAction.Activate))
+    leader.partition()
+    leader.send(corrupt(AlarmAction.Activate))
     cluster.until(() => replica.leases.busy === true, 1000)
     cluster.run(150) // a tick, which proposes it
     expect(replica.flags.alarms).toEqual([])
     leader.heal()
     cluster.until(() => replica.flags.has(AlarmType.Corrupt) === true)
     cluster.run(20_000)
-    expect(cluster.leading?.replica).toBe(replica)
+    expect(cluster.leaderOrNull?.replica).toBe(replica)
     expect(replica.leases.busy).toBe(false)
     expect(cluster.hasLease(1)).toBe(true)
-    cluster.m2.ask(corrupt(AlarmAction.Deactivate))
+    cluster.m2.call(corrupt(AlarmAction.Deactivate))
     cluster.until(() => !cluster.hasLease(1), 3000)
   })
 })

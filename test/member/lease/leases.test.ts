@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
-import { lifetimeOf, type Pending, ttlOf } from '../../harness/member.ts'
+import { decodeKeepAliveTtl, decodeTimeToLive, type PendingResponse } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
 import { rejection } from '../../harness/refused.ts'
 import {
@@ -34,7 +34,7 @@ function rest(): void {
 
 describe('a lease', () => {
   it('ends after its TTL, not before, and all its keys go in one revision', () => {
-    cluster = Cluster.sleepless(1)
+    cluster = Cluster.alwaysAwake(1)
     const f = cluster.follower
     const from = cluster.now
     f.grant(7, 5)
@@ -53,7 +53,7 @@ describe('a lease', () => {
   })
 
   it('is kept alive by any member, without a row', () => {
-    cluster = Cluster.sleepless(2)
+    cluster = Cluster.alwaysAwake(2)
     cluster.m1.grant(7, 5)
     cluster.run(2000)
     const issued = cluster.members.map((n) => n.disk.issued)
@@ -77,7 +77,7 @@ describe('a lease', () => {
   })
 
   it('is kept alive together with others, each answered in its place and counted by itself', () => {
-    cluster = Cluster.sleepless(4)
+    cluster = Cluster.alwaysAwake(4)
     const f = cluster.follower
     for (const id of [7, 8]) f.grant(id, 5)
     const kept = () => {
@@ -86,26 +86,26 @@ describe('a lease', () => {
     }
     f.keepAlive(7)
     cluster.run(3000)
-    const { body } = f.ask(keepAlives([8, 9, 7]))
+    const { body } = f.call(keepAlives([8, 9, 7]))
     const responses = Keepalives.decode(body ?? new Uint8Array(0)).messages
-    expect(responses.map((response) => ttlOf({ body: response }))).toEqual([5, 0, 5])
+    expect(responses.map((response) => decodeKeepAliveTtl({ body: response }))).toEqual([5, 0, 5])
     expect(kept()).toEqual([4, 4])
     cluster.run(3000)
     expect([7, 8].map((id) => cluster.hasLease(id))).toEqual([true, true])
-    expect(f.ask(keepAlives([])).code ?? 0).toBe(0)
+    expect(f.call(keepAlives([])).code ?? 0).toBe(0)
   })
 
   it('is kept alive though more reads wait at the leader than it takes', () => {
-    cluster = Cluster.sleepless(4)
+    cluster = Cluster.alwaysAwake(4)
     cluster.m1.grant(7, 5)
-    cluster.leader.crowd()
+    cluster.leader.exhaustAnonymousShare()
     expect(rejection(() => cluster.leader.get('a'))).toContain('too many requests')
     expect(cluster.follower.keepAlive(7)).toBe(5)
     expect(cluster.leader.keepAlive(7)).toBe(5)
   })
 
   it('is answered 0 once its revoke is on its way', () => {
-    cluster = Cluster.sleepless(3)
+    cluster = Cluster.alwaysAwake(3)
     const { leader } = cluster
     const [a, b] = cluster.bothFollowers
     leader.grant(7, 2)
@@ -113,15 +113,15 @@ describe('a lease', () => {
     // Far apart: there is time to ask while the revoke is out.
     cluster.net.latencyMs = 300
     cluster.until(() => (leader.replica?.leases.busy ?? false) || !cluster.hasLease(7), 5000)
-    const calls = [a, b, leader].map((m) => m.begin(keepAlive(7)))
+    const calls = [a, b, leader].map((m) => m.send(keepAlive(7)))
     expect(leader.hasLease(7)).toBe(true)
     cluster.until(() => calls.every(({ response }) => response !== undefined))
     expect(leader.hasLease(7)).toBe(false)
-    expect(calls.map(({ response }) => ttlOf(response))).toEqual([0, 0, 0])
+    expect(calls.map(({ response }) => decodeKeepAliveTtl(response))).toEqual([0, 0, 0])
   })
 
   it('that is revoked and granted again under its id begins anew', () => {
-    cluster = Cluster.sleepless(4)
+    cluster = Cluster.alwaysAwake(4)
     const { leader } = cluster
     leader.grant(7, 3)
     cluster.run(2000)
@@ -134,39 +134,39 @@ describe('a lease', () => {
   })
 
   it('is not shown with the keys of a later lease with its id', () => {
-    cluster = new Cluster({ size: 1, sleepless: true })
+    cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster
     m1.grant(7, 600)
     const release = m1.fillMemory()
-    const asked = m1.begin(timeToLive(7))
+    const asked = m1.send(timeToLive(7))
     cluster.run(100)
     m1.revoke(7)
     m1.grant(7, 30)
     m1.put('later', 'v', { lease: 7 })
     release()
     cluster.until(() => asked.response !== undefined)
-    expect(lifetimeOf(asked.response)).not.toMatchObject({ granted: 600, keys: ['later'] })
+    expect(decodeTimeToLive(asked.response)).not.toMatchObject({ granted: 600, keys: ['later'] })
   })
 
   it('is not shown with half of its keys, though the answer has waited for room', () => {
-    cluster = new Cluster({ size: 1, sleepless: true })
+    cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster
     m1.grant(7, 600)
     const leased = (key: string) => ({ requestPut: { key: bytes(key), lease: 7 } })
     for (let k = 0; k < 30; k++) m1.txn(Array.from({ length: 100 }, (_, i) => leased(`k${k}-${i}`)))
     cluster.run(1000)
     const release = m1.fillMemory()
-    const asked = m1.begin(timeToLive(7))
+    const asked = m1.send(timeToLive(7))
     cluster.run(100)
-    m1.begin(revoke(7))
+    m1.send(revoke(7))
     cluster.until(() => m1.liveReplica.store.pendingJob !== null)
     release()
     cluster.until(() => asked.response !== undefined)
-    expect([0, 3000]).toContain(lifetimeOf(asked.response).keys.length)
+    expect([0, 3000]).toContain(decodeTimeToLive(asked.response).keys.length)
   })
 
   it('keeps no key that another lease took, or that was put without', () => {
-    cluster = Cluster.sleepless(5)
+    cluster = Cluster.alwaysAwake(5)
     const { leader } = cluster
     leader.grant(7, 3)
     leader.grant(8, 60)
@@ -187,16 +187,16 @@ describe('after a change of leader a lease', () => {
   ] as const)('whose leader %s ends at most a TTL late, never early', (_, how) => {
     for (const [i, seed] of seeds(4, 20).entries()) {
       cluster?.dispose()
-      cluster = Cluster.sleepless(seed)
+      cluster = Cluster.alwaysAwake(seed)
       const old = cluster.leader
       old.grant(7, 6)
       cluster.run(3000 + (i % 4) * 100)
       expect(cluster.follower.keepAlive(7)).toBe(6)
       const renewed = cluster.now
       cluster.run(1000)
-      if (how === 'partition') old.cut()
+      if (how === 'partition') old.partition()
       else old.kill(60_000)
-      const others = cluster.allBut(old)
+      const others = cluster.membersExcept(old)
       cluster.until(() => !cluster.hasLease(7, others))
       expect(cluster.now - renewed).toBeGreaterThanOrEqual(6000)
       // An election of up to some two seconds, then one TTL.
@@ -205,17 +205,17 @@ describe('after a change of leader a lease', () => {
   })
 
   it('is not kept alive by who led before', () => {
-    cluster = Cluster.sleepless(20)
+    cluster = Cluster.alwaysAwake(20)
     const old = cluster.leader
     old.grant(7, 3)
     cluster.run(500)
-    old.cut()
+    old.partition()
     // Asked at once, while it still believes that it leads, and again until it no longer does.
     const asked = [0, 100, 300, 900].map((ms) => {
       cluster.run(ms)
-      return old.begin(keepAlive(7, { timeoutMs: 30_000 }))
+      return old.send(keepAlive(7, { timeoutMs: 30_000 }))
     })
-    const others = cluster.allBut(old)
+    const others = cluster.membersExcept(old)
     cluster.until(() => !cluster.hasLease(7, others), 30_000)
     expect(old.hasLease(7)).toBe(true)
     expect(asked.map((c) => c.response)).toEqual([undefined, undefined, undefined, undefined])
@@ -225,18 +225,18 @@ describe('after a change of leader a lease', () => {
     expect(old.hasLease(7)).toBe(true)
     old.heal()
     cluster.until(() => asked.every((c) => c.response !== undefined), 30_000)
-    expect(asked.map((c) => ttlOf(c.response))).toEqual([0, 0, 0, 0])
+    expect(asked.map((c) => decodeKeepAliveTtl(c.response))).toEqual([0, 0, 0, 0])
   })
 
   it('is not ended by a revoke of who led before, that its new leader never had', () => {
-    cluster = Cluster.sleepless(22)
+    cluster = Cluster.alwaysAwake(22)
     const old = cluster.leader
     old.grant(7, 6)
     cluster.run(5600)
-    old.cut()
-    const others = cluster.allBut(old)
+    old.partition()
+    const others = cluster.membersExcept(old)
     cluster.until(() => (old.replica?.writes.size ?? 0) > 0, 2000)
-    cluster.until(() => others.some((n) => n === cluster.leading), 10_000)
+    cluster.until(() => others.some((n) => n === cluster.leaderOrNull), 10_000)
     expect(cluster.leader.keepAlive(7)).toBe(6)
     const renewed = cluster.now
     old.heal()
@@ -245,12 +245,12 @@ describe('after a change of leader a lease', () => {
   })
 
   it('has its questions answered by the new leader', () => {
-    cluster = Cluster.sleepless(21)
+    cluster = Cluster.alwaysAwake(21)
     const old = cluster.leader
     const a = cluster.follower
     a.grant(7, 60)
-    old.cut()
-    const asked = a.begin(keepAlive(7, { timeoutMs: 20_000 }))
+    old.partition()
+    const asked = a.send(keepAlive(7, { timeoutMs: 20_000 }))
     cluster.until(() => asked.response !== undefined, 20_000)
     expect(asked.response?.code ?? 0).toBe(0)
     expect(a.keepAlive(7)).toBe(60)
@@ -264,7 +264,7 @@ describe('where clocks jump a lease', () => {
   ])(
     'ends at its time within a second, though the clock of its leader jumps an hour %s',
     (_, jump) => {
-      cluster = Cluster.sleepless(30)
+      cluster = Cluster.alwaysAwake(30)
       const { leader } = cluster
       leader.grant(7, 10)
       const from = cluster.now
@@ -277,7 +277,7 @@ describe('where clocks jump a lease', () => {
   )
 
   it('ends, though its asker’s clock was days behind or before', () => {
-    cluster = Cluster.sleepless(31)
+    cluster = Cluster.alwaysAwake(31)
     const [a, b] = cluster.bothFollowers
     a.node.clockOffset = -3 * 86_400_000
     b.node.clockOffset = 3 * 86_400_000
@@ -292,7 +292,7 @@ describe('where clocks jump a lease', () => {
 
 describe('after a change of leader, where clocks jumped', () => {
   it('a lease whose asker’s clock was days before ends at most a TTL late', () => {
-    cluster = Cluster.sleepless(32)
+    cluster = Cluster.alwaysAwake(32)
     const old = cluster.leader
     const a = cluster.follower
     a.node.clockOffset = 3 * 86_400_000
@@ -309,7 +309,7 @@ describe('asleep, a lease', () => {
   it('keeps its remaining time over a planned sleep of its leader', () => {
     for (const seed of seeds(2, 20)) {
       cluster?.dispose()
-      cluster = Cluster.sleepless(seed)
+      cluster = Cluster.alwaysAwake(seed)
       const { leader } = cluster
       leader.grant(7, 30)
       cluster.run(10_000)
@@ -331,7 +331,7 @@ describe('asleep, a lease', () => {
   it('ends by the alarm, though nobody calls', () => {
     for (const seed of seeds(2, 20)) {
       cluster?.dispose()
-      cluster = Cluster.sleepless(seed)
+      cluster = Cluster.alwaysAwake(seed)
       const { leader } = cluster
       leader.grant(7, 20)
       cluster.run(3000)
@@ -346,20 +346,20 @@ describe('asleep, a lease', () => {
   })
 
   it('ends although its leader never comes back', () => {
-    cluster = Cluster.sleepless(60)
+    cluster = Cluster.alwaysAwake(60)
     const old = cluster.leader
     old.grant(7, 20)
     cluster.run(1000)
-    old.away()
+    old.takeOffline()
     cluster.evict()
-    const others = cluster.allBut(old)
+    const others = cluster.membersExcept(old)
     cluster.run(15_000)
     expect(others.map((n) => n.alive)).toEqual([false, false])
     cluster.until(() => others.every((n) => n.alive) && !cluster.hasLease(7, others), 120_000)
   })
 
   it('is never ended early by what an earlier sleep left, if it was renewed since', () => {
-    cluster = Cluster.sleepless(61)
+    cluster = Cluster.alwaysAwake(61)
     const { leader } = cluster
     leader.grant(7, 10)
     cluster.run(4000)
@@ -370,25 +370,27 @@ describe('asleep, a lease', () => {
     cluster.run(500)
     cluster.evict()
     cluster.run(1000)
-    leader.begin(status)
+    leader.send(status)
     cluster.until(
       () =>
-        cluster.members.some((n) => n.alive) && cluster.leading !== null && !cluster.hasLease(7),
+        cluster.members.some((n) => n.alive) &&
+        cluster.leaderOrNull !== null &&
+        !cluster.hasLease(7),
       60_000,
     )
     expect(cluster.now - renewed).toBeGreaterThanOrEqual(10_000)
   })
 
   it('is never ended early by a rest, if another led in between', () => {
-    cluster = Cluster.sleepless(62)
+    cluster = Cluster.alwaysAwake(62)
     const old = cluster.leader
     old.grant(7, 15)
     cluster.run(1000)
     rest()
     cluster.run(20)
-    old.away(6000)
+    old.takeOffline(6000)
     old.evict()
-    cluster.until(() => cluster.leading !== null, 20_000)
+    cluster.until(() => cluster.leaderOrNull !== null, 20_000)
     expect(cluster.leader.keepAlive(7)).toBe(15)
     const renewed = cluster.now
     cluster.run(8000)
@@ -396,14 +398,16 @@ describe('asleep, a lease', () => {
     const { leader } = cluster
     cluster.until(() => old.alive)
     leader.kill(60_000)
-    cluster.until(() => cluster.leading !== null && !cluster.hasLease(7, cluster.allBut(leader)))
+    cluster.until(
+      () => cluster.leaderOrNull !== null && !cluster.hasLease(7, cluster.membersExcept(leader)),
+    )
     expect(cluster.now - renewed).toBeGreaterThanOrEqual(15_000)
   })
 })
 
 describe('killed at any moment', () => {
   it('a member that its alarm wakes alone is armed again, each time later', () => {
-    cluster = Cluster.sleepless(90)
+    cluster = Cluster.alwaysAwake(90)
     const { leader } = cluster
     leader.grant(7, 3)
     for (const other of cluster.followers) other.kill()
@@ -427,7 +431,7 @@ describe('killed at any moment', () => {
     for (const seed of seeds(15, 100)) {
       const prng = new Prng(BigInt(seed), 'deaths')
       cluster?.dispose()
-      cluster = Cluster.sleepless(seed)
+      cluster = Cluster.alwaysAwake(seed)
       cluster.leader.grant(7, 4)
       const from = cluster.now
       // About when the lease ends, when members wake up, elect, revoke and apply: here one, there
@@ -449,10 +453,10 @@ describe('killed at any moment', () => {
 
 describe('many leases', () => {
   it('that are due at once all end, a thousand at a time', () => {
-    cluster = Cluster.sleepless(70)
+    cluster = Cluster.alwaysAwake(70)
     const { leader } = cluster
-    const calls: Pending[] = []
-    for (let id = 1; id <= 5000; id++) calls.push(leader.begin(grant(id, 4)))
+    const calls: PendingResponse[] = []
+    for (let id = 1; id <= 5000; id++) calls.push(leader.send(grant(id, 4)))
     cluster.until(() => calls.every(({ response }) => response !== undefined))
     expect(calls.every(({ response }) => response !== null && !response?.code)).toBe(true)
     const from = cluster.now
@@ -468,7 +472,7 @@ describe('many leases', () => {
   })
 
   it('do not fill the memory of their leader, and end at their time all the same', () => {
-    cluster = Cluster.sleepless(71, { maxRenewed: 20 })
+    cluster = Cluster.alwaysAwake(71, { maxRenewed: 20 })
     const { leader } = cluster
     for (let id = 1; id <= 100; id++) leader.grant(id, 20 + (id % 10))
     const from = cluster.now

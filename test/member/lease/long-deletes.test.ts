@@ -1,7 +1,7 @@
 /** Keepalives while a delete that takes many turns holds up the log. */
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
-import { ttlOf } from '../../harness/member.ts'
+import { decodeKeepAliveTtl } from '../../harness/member.ts'
 import { del, grant, keepAlive, manyPuts, revoke } from '../../harness/requests.ts'
 
 // Small slices, so that a delete of a few thousand keys takes many turns.
@@ -15,15 +15,15 @@ afterEach(() => cluster.dispose())
 
 describe('a lease', () => {
   it('is kept alive while a delete of very many keys takes longer than it lasts', () => {
-    cluster = new Cluster({ size: 1, sleepless: true })
+    cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster
-    for (let k = 0; k < 25; k++) m1.ask(manyPuts(100, (i) => `k${k}-${i}`))
+    for (let k = 0; k < 25; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
     m1.grant(7, 2)
     m1.node.service = 200
-    const deletion = m1.begin(del('k', { rangeEnd: 'l' }))
+    const deletion = m1.send(del('k', { rangeEnd: 'l' }))
     const from = cluster.now
     while (deletion.response === undefined) {
-      m1.begin(keepAlive(7))
+      m1.send(keepAlive(7))
       cluster.run(500)
     }
     expect(cluster.now - from).toBeGreaterThan(3000)
@@ -32,36 +32,36 @@ describe('a lease', () => {
   })
 
   it('is not kept alive where an earlier term’s revoke waits behind such a delete', () => {
-    cluster = new Cluster({ size: 1, sleepless: true })
+    cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster
-    for (let k = 0; k < 50; k++) m1.ask(manyPuts(100, (i) => `k${k}-${i}`))
+    for (let k = 0; k < 50; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
     m1.grant(7, 2)
     m1.grant(8, 60)
     m1.node.service = 200
-    m1.begin(del('k', { rangeEnd: 'l' }))
+    m1.send(del('k', { rangeEnd: 'l' }))
     cluster.until(() => m1.liveReplica.counters.leasesExpired === 1)
     cluster.run(1000)
     m1.kill(10)
     cluster.run(50)
-    const [over, alive] = [m1.begin(keepAlive(7)), m1.begin(keepAlive(8))]
+    const [over, alive] = [m1.send(keepAlive(7)), m1.send(keepAlive(8))]
     cluster.until(() => alive.response !== undefined)
-    expect(ttlOf(alive.response)).toBe(60)
+    expect(decodeKeepAliveTtl(alive.response)).toBe(60)
     expect(m1.hasLease(7)).toBe(true)
     m1.node.service = 0.05
     cluster.until(() => over.response !== undefined)
-    expect(ttlOf(over.response)).toBe(0)
+    expect(decodeKeepAliveTtl(over.response)).toBe(0)
   })
 
   it('is kept alive where what waits there is the revoke of an earlier lease with its id', () => {
-    cluster = new Cluster({ size: 1, sleepless: true })
+    cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster
-    for (let k = 0; k < 75; k++) m1.ask(manyPuts(100, (i) => `${k < 25 ? 'j' : 'k'}${k}-${i}`))
+    for (let k = 0; k < 75; k++) m1.call(manyPuts(100, (i) => `${k < 25 ? 'j' : 'k'}${k}-${i}`))
     m1.grant(7, 2)
     m1.node.service = 200
-    m1.begin(del('j', { rangeEnd: 'k' }))
-    m1.begin(revoke(7))
-    const granted = m1.begin(grant(7, 3))
-    m1.begin(del('k', { rangeEnd: 'l' }))
+    m1.send(del('j', { rangeEnd: 'k' }))
+    m1.send(revoke(7))
+    const granted = m1.send(grant(7, 3))
+    m1.send(del('k', { rangeEnd: 'l' }))
     cluster.until(() => granted.response !== undefined)
     expect(m1.liveReplica.counters.leasesExpired).toBe(1)
     m1.kill(10)

@@ -40,14 +40,14 @@ const untilTick = (offsetMs: number): number => (TICK_MS - offsetMs) % TICK_MS
 
 describe.each([0, 1, TICK_MS - 1])('in an awake cluster, %i ms after a tick', (offsetMs) => {
   test('a lease expires at the first tick at which its TTL is over', () => {
-    const cluster = newCluster({ sleepless: true })
+    const cluster = newCluster({ alwaysAwake: true })
     cluster.run(TICK_MS + offsetMs)
     const granted = grant(cluster, cluster.follower)
     expect(expiry(cluster, granted)).toBe(TTL_MS + untilTick(offsetMs))
   })
 
   test('a keepalive in the last millisecond restarts the whole TTL', () => {
-    const cluster = newCluster({ sleepless: true })
+    const cluster = newCluster({ alwaysAwake: true })
     cluster.run(TICK_MS + offsetMs + 1)
     grant(cluster)
     cluster.run(TTL_MS - 1)
@@ -89,7 +89,7 @@ describe.each([1, 3])('in a cluster of %i', (size) => {
   )
 
   test('a lease has a whole TTL from the restart after all members crash', () => {
-    const cluster = newCluster({ size, sleepless: true })
+    const cluster = newCluster({ size, alwaysAwake: true })
     grant(cluster)
     cluster.run(TTL_MS - 1)
     for (const member of cluster.members) member.crash()
@@ -100,11 +100,11 @@ describe.each([1, 3])('in a cluster of %i', (size) => {
 })
 
 test('a lease has a whole TTL from the election of a new leader', () => {
-  const cluster = newCluster({ sleepless: true })
+  const cluster = newCluster({ alwaysAwake: true })
   grant(cluster)
   cluster.run(TTL_MS / 2)
   cluster.leader.kill()
-  cluster.until(() => cluster.leading !== null)
+  cluster.until(() => cluster.leaderOrNull !== null)
   expect(expiry(cluster, cluster.now)).toBe(TTL_MS)
 })
 

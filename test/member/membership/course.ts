@@ -7,7 +7,7 @@ import { toU64 } from '../../../src/proto/int64.ts'
 import { Role } from '../../../src/raft/index.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ICall } from '../../harness/door.ts'
-import type { ClusterMember, Pending } from '../../harness/member.ts'
+import type { ClusterMember, PendingResponse } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
 import { accepted, outcome } from '../../harness/refused.ts'
 import {
@@ -35,14 +35,14 @@ export function course(size: number, seed: bigint): void {
     if (other !== object) throw new Error(`${other} and ${object} lead in term ${seen.term}`)
     leaders.set(seen.term, object)
   }
-  const puts: { readonly key: string; readonly pending: Pending }[] = []
+  const puts: { readonly key: string; readonly pending: PendingResponse }[] = []
   let names = size
   let wipes = 1
   const anyone = (): ClusterMember => {
     const up = c.members.filter((m) => m.up)
     return prng.pick(up.length > 0 ? up : c.members)
   }
-  const begin = (call: ICall): Pending => anyone().begin({ timeoutMs: 7000, ...call })
+  const begin = (call: ICall): PendingResponse => anyone().send({ timeoutMs: 7000, ...call })
   const ids = (): bigint[] =>
     [...new Set(c.members.map((m) => m.id))].filter((id) => id !== 0n).concat(77n)
   for (let step = 0; step < 60; step++) {
@@ -56,11 +56,11 @@ export function course(size: number, seed: bigint): void {
       begin(memberAdd(peerURL, learner))
     } else if (dice === 11) begin(memberPromote(prng.pick(ids())))
     else if (dice < 14) begin(memberRemove(prng.pick(ids())))
-    else if (dice < 17) (dice === 14 ? (c.leading ?? anyone()) : anyone()).kill(prng.int(3000))
+    else if (dice < 17) (dice === 14 ? (c.leaderOrNull ?? anyone()) : anyone()).kill(prng.int(3000))
     else if (dice === 17) {
       const cut = anyone()
-      const others = c.allBut(cut)
-      cut.cut(others)
+      const others = c.membersExcept(cut)
+      cut.partition(others)
       c.loop.after(prng.int(4000), () => cut.heal(others))
     } else if (dice === 18 && wipes > 0) {
       const shown = c.members.slice(size).find((m) => m.inspection?.restoring)
@@ -74,13 +74,13 @@ export function course(size: number, seed: bigint): void {
   c.net.blocked.clear()
   for (const m of c.members) m.start()
   c.run(15_000)
-  const list = accepted(c.everywhere(memberList()))
+  const list = accepted(c.callWithFailover(memberList()))
   const { members } = etcd.MemberListResponse.decode(list.body ?? new Uint8Array(0))
   const present = c.members.filter((m) => members.some(({ ID }) => toU64(ID) === m.inspection?.id))
   expect(present.length).toBeGreaterThan(0)
-  accepted(c.everywhere(put('end')))
+  accepted(c.callWithFailover(put('end')))
   // Who slept through it hears of it when asked.
-  for (const m of present) m.answerTo({ ...linearizable, timeoutMs: 5000 })
+  for (const m of present) m.tryCall({ ...linearizable, timeoutMs: 5000 })
   c.run(5000)
   const acknowledged = puts.filter(
     ({ pending: { response } }) => outcome(() => accepted(response ?? null)) === 'ok',

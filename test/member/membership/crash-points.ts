@@ -23,14 +23,16 @@ function describeLeaderCrash(stride: number, offset: number): void {
       c.m1.put('a')
       const crashSoon = (): void => {
         c.loop.after(ms, () => {
-          c.leading?.kill(4000)
+          c.leaderOrNull?.kill(4000)
         })
       }
       crashSoon()
       const id = c.add('m4', { learner: true })
       c.run(8000)
       const at = c.members.find((m) => m.up && m.name !== 'm4') ?? c.m1
-      expect(at.list().filter((m) => m.id === id)).toEqual([{ id, name: 'm4', learner: true }])
+      expect(at.listMembers().filter((m) => m.id === id)).toEqual([
+        { id, name: 'm4', learner: true },
+      ])
       crashSoon()
       // A second try of a promotion that was made says so, as the first would have.
       // A leader that has only just begun does not know yet how far the learner is.
@@ -45,7 +47,7 @@ function describeLeaderCrash(stride: number, offset: number): void {
       c.remove(gone, [c.m1, c.m3, c.m4])
       c.run(8000)
       c.m4.put('b')
-      const names = c.m4.list().map((m) => m.name)
+      const names = c.m4.listMembers().map((m) => m.name)
       expect(names.sort()).toEqual(['m1', 'm3', 'm4'])
       expect(c.m4.has('a')).toBe(true)
     })
@@ -76,7 +78,7 @@ function describeGrowAndShrink(stride: number, offset: number): void {
           )
           c.run(4000)
           // Whoever lost its memory sleeps: the next call to anybody brings the newcomer to life.
-          c.m1.list()
+          c.m1.listMembers()
           c.run(4000)
           expect(
             outcome(() => c.m2.put('b')),
@@ -97,7 +99,7 @@ function describeGrowAndShrink(stride: number, offset: number): void {
             `written alone, step ${step}`,
           ).toBe('ok')
           for (const key of ['a', 'b']) expect(left.has(key), `${key}, step ${step}`).toBe(true)
-          expect(left.list()).toHaveLength(1)
+          expect(left.listMembers()).toHaveLength(1)
           c.dispose()
         }
       },

@@ -26,9 +26,9 @@ describe('adding', () => {
     const c = new Cluster()
     c.m1.put('a')
     const id = c.add('m4', { at: [c.m2] })
-    expect(c.m1.list().find((m) => m.id === id)).toEqual({ id, name: '', learner: false })
+    expect(c.m1.listMembers().find((m) => m.id === id)).toEqual({ id, name: '', learner: false })
     c.run(3000)
-    expect(c.m3.list().find((m) => m.id === id)).toEqual({ id, name: 'm4', learner: false })
+    expect(c.m3.listMembers().find((m) => m.id === id)).toEqual({ id, name: 'm4', learner: false })
     expect(c.m4.has('a')).toBe(true)
     // One of four is gone, and another has lost its memory: without the newcomer's vote nothing
     // could be written.
@@ -42,20 +42,20 @@ describe('adding', () => {
   it('brings a member to life though more reads wait at the leader than it takes', () => {
     const c = new Cluster()
     c.m1.put('a')
-    c.m1.crowd()
+    c.m1.exhaustAnonymousShare()
     const { lives } = c.m1.node
     const id = c.add('m4', { at: [c.m1] })
     c.run(3000)
     expect(c.m1.node.lives).toBe(lives)
-    expect(c.m2.list().find((m) => m.id === id)?.name).toBe('m4')
+    expect(c.m2.listMembers().find((m) => m.id === id)?.name).toBe('m4')
   })
 
   it('takes what a machine says of itself though a hundred changes wait there', () => {
     const c = new Cluster({ config: (name) => (name === 'm1' ? { machine } : {}) })
     const { lives } = c.m1.node
-    c.m2.cut()
-    c.m3.cut()
-    for (let n = 0; n < MAX_MEMBER_CHANGES; n++) c.m1.begin(memberAdd(`http://x${n}.weur:2380`))
+    c.m2.partition()
+    c.m3.partition()
+    for (let n = 0; n < MAX_MEMBER_CHANGES; n++) c.m1.send(memberAdd(`http://x${n}.weur:2380`))
     c.run(5000)
     expect(c.m1.node.lives).toBe(lives)
   })
@@ -69,7 +69,7 @@ describe('adding', () => {
     c.run(ms)
     const { leader, follower } = c
     leader.moveLeader(leader.idOf(follower.name))
-    expect(outcome(() => follower.ask(memberAdd('http://m4.weur:2380')))).toBe(expected)
+    expect(outcome(() => follower.call(memberAdd('http://m4.weur:2380')))).toBe(expected)
   })
 
   it('refuses a second learner, a name that is taken, and what is no URL', () => {
@@ -80,7 +80,7 @@ describe('adding', () => {
     )
     expect(outcome(() => c.add('m4'))).toBe('9 etcdserver: Peer URLs already exists')
     expect(outcome(() => c.add('m1'))).toBe('9 etcdserver: Peer URLs already exists')
-    expect(outcome(() => accepted(c.everywhere(memberAdd('m6'))))).toBe(
+    expect(outcome(() => accepted(c.callWithFailover(memberAdd('m6'))))).toBe(
       '3 etcdserver: given member URLs are invalid',
     )
   })
@@ -90,7 +90,7 @@ describe('adding', () => {
     c.m1.put('a')
     const urlOf = (letters: number) => `http://${'a'.repeat(letters)}:2380`
     const update = (letters: number) =>
-      outcome(() => accepted(c.everywhere(memberUpdate(c.m1.id, urlOf(letters)))))
+      outcome(() => accepted(c.callWithFailover(memberUpdate(c.m1.id, urlOf(letters)))))
     expect(update(MEMBER_CHANGE_BYTES)).toBe('3 etcdserver: request is too large')
     expect(update(1000)).toBe('ok')
   })
@@ -140,7 +140,7 @@ describe('adding', () => {
       '9 etcdserver: can only promote a learner member',
     )
     expect(outcome(() => c.promote(77n))).toBe('5 etcdserver: member not found')
-    expect(c.m4.list()).toHaveLength(4)
+    expect(c.m4.listMembers()).toHaveLength(4)
   })
 })
 
@@ -152,9 +152,9 @@ describe('removing', () => {
     c.remove(gone.id, [gone])
     c.run(2000)
     expect(outcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
-    const [one, other] = c.allBut(gone) as [ClusterMember, ClusterMember]
+    const [one, other] = c.membersExcept(gone) as [ClusterMember, ClusterMember]
     one.put('b')
-    expect(other.list()).toHaveLength(2)
+    expect(other.listMembers()).toHaveLength(2)
     const tables = [...gone.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")].map(
       String,
     )
@@ -172,7 +172,7 @@ describe('removing', () => {
     c.remove(gone.id, [gone])
     c.run(3000)
     left.put('b')
-    expect(left.list()).toHaveLength(1)
+    expect(left.listMembers()).toHaveLength(1)
   })
 
   it('tells a member that was cut off when it comes back', () => {
@@ -191,11 +191,11 @@ describe('removing', () => {
   it('goes on at once with the living, though many that are gone never hear of it', () => {
     const c = new Cluster({ size: 9 })
     c.m1.put('a')
-    const gone = c.allBut(c.leader).slice(0, 6)
+    const gone = c.membersExcept(c.leader).slice(0, 6)
     for (const member of gone) {
       const { id } = member
-      member.cut()
-      c.remove(id, c.allBut(...gone))
+      member.partition()
+      c.remove(id, c.membersExcept(...gone))
       c.run(500)
     }
     // Seconds in which the removed ones are told in vain, again and again.
@@ -236,7 +236,7 @@ describe('five from three, and back to one', () => {
       c.run(10_000)
       expect(
         at()
-          .list()
+          .listMembers()
           .map((m) => m.name),
       ).toContain(name)
     }
@@ -250,7 +250,7 @@ describe('five from three, and back to one', () => {
       c.run(5000)
       here.put(`after ${name}`)
     }
-    expect(c.m5.list().map((m) => m.name)).toEqual(['m5'])
+    expect(c.m5.listMembers().map((m) => m.name)).toEqual(['m5'])
     for (let i = 1; i <= keys; i++) expect(c.m5.has(`k${i}`)).toBe(true)
   })
 })
@@ -263,7 +263,7 @@ describe('a newcomer loses its data', () => {
       c.m1.put('a')
       const id = c.add('m4')
       c.run(ms)
-      const started = c.m1.list().find((m) => m.id === id)?.name === 'm4'
+      const started = c.m1.listMembers().find((m) => m.id === id)?.name === 'm4'
       if (c.members.length === 4) c.m4.wipe()
       c.run(8000)
       c.m1.put('b')
@@ -296,7 +296,7 @@ describe('a founder that was away when the cluster was made', () => {
     c.create()
     c.afterEvent = () => {}
     m1.put('a')
-    accepted(c.everywhere(memberUpdate(m1.idOf('m2'), 'http://m2.apac:2380'), [m1]))
+    accepted(c.callWithFailover(memberUpdate(m1.idOf('m2'), 'http://m2.apac:2380'), [m1]))
     expect(m1.inspection?.membership.version).toBeGreaterThan(0)
     c.afterEvent = ({ object, inspection: seen }) => {
       if (seen === null || seen.uninitialized !== false || seen.restoring) return

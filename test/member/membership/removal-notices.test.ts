@@ -12,9 +12,9 @@ test('a removed member that is back is told though another is gone for good and 
   const { m1, m2, m3, m4, m5 } = cluster
   m1.put('a')
   const ids = [m1.idOf('m5'), m1.idOf('m4')] as const
-  m5.cut()
+  m5.partition()
   cluster.remove(ids[0], [m1])
-  m4.cut()
+  m4.partition()
   cluster.remove(ids[1], [m1])
   cluster.run(60_000)
   m5.heal()
@@ -34,7 +34,7 @@ test('a removed member takes little room at those that remember it, however long
   m1.put('a')
   for (let n = 0; n < 5; n++) {
     const id = cluster.add(`x${n}`, { learner: true, at: [m1] })
-    accepted(cluster.everywhere(memberUpdate(id, `http://${'a'.repeat(15_000)}:2380`), [m1]))
+    accepted(cluster.callWithFailover(memberUpdate(id, `http://${'a'.repeat(15_000)}:2380`), [m1]))
     cluster.remove(id, [m1])
   }
   for (const { disk } of cluster.members.slice(0, 3)) {

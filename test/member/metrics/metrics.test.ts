@@ -158,7 +158,7 @@ describe('by etcd’s names', () => {
     const cluster = new Cluster({ seed: 5 })
     const keys = () => sampleOf(cluster.m1.metrics(), 'etcd_debugging_mvcc_keys_total')
     for (const key of ['a', 'b', 'b', 'c']) cluster.m1.put(key)
-    cluster.m1.ask(del('a'))
+    cluster.m1.call(del('a'))
     expect(keys()).toBe(2)
     cluster.m1.kill(10)
     cluster.run(50)
@@ -182,7 +182,7 @@ describe('by etcd’s names', () => {
   it('a peer that is gone is told by calls that fail, and by what is heard of it again', () => {
     const cluster = new Cluster({ seed: 5 })
     const { m1, m3 } = cluster
-    m3.cut([m1])
+    m3.partition([m1])
     for (let i = 0; i < 5; i++) {
       m1.put('a')
       cluster.run(2000)
@@ -201,10 +201,10 @@ describe('by etcd’s names', () => {
   })
 
   it('a snapshot is counted by who sent it and by who took it, and both say so', () => {
-    const cluster = Cluster.sleepless(7, { log: { tailRows: 4 } })
+    const cluster = Cluster.alwaysAwake(7, { log: { tailRows: 4 } })
     onTestFinished(() => cluster.dispose())
     const [behind, other] = cluster.bothFollowers
-    behind.cut()
+    behind.partition()
     for (let i = 0; i < 40; i++) other.put(`k${i}`)
     behind.heal()
     const { leader } = cluster
@@ -237,7 +237,7 @@ describe('by etcd’s names', () => {
     // A delete of very many keys shows only once a second entry says so: a round more.
     const cluster = new Cluster({ seed: 5, latencyMs: SLOW_APPLY_MS })
     const { m1 } = cluster
-    for (let k = 0; k < 30; k++) m1.ask(manyPuts(100, (i) => `k${k}-${i}`))
+    for (let k = 0; k < 30; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
     m1.del('k', { rangeEnd: 'l', timeoutMs: 60_000 })
     const m = m1.metrics()
     expect(sampleOf(m, 'etcd_server_slow_apply_total')).toBeGreaterThan(0)
@@ -250,7 +250,7 @@ describe('by etcd’s names', () => {
 })
 
 test('what the edge tells of is summed up, and is no more than so many lines', () => {
-  const cluster = Cluster.sleepless(7)
+  const cluster = Cluster.alwaysAwake(7)
   onTestFinished(() => cluster.dispose())
   const { m1 } = cluster
   const counted = (path: string, status: number, count: number, limited = 0): void =>

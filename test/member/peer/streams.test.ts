@@ -5,11 +5,11 @@ import { Cluster } from '../../harness/cluster.ts'
 
 /** Neither end of a stream that breaks hears of it. */
 function untold(seed = 3): Cluster {
-  const cluster = Cluster.sleepless(seed)
+  const cluster = Cluster.alwaysAwake(seed)
   cluster.m1.put('a')
   cluster.run(3000)
   expect(cluster.net.heldStreams).toBeGreaterThan(0)
-  cluster.net.weather.untold = 1
+  cluster.net.faultRates.silentBreak = 1
   return cluster
 }
 
@@ -43,7 +43,7 @@ test('who hangs since the last sleep holds up a write for a second at most', () 
     cluster.m1.put('a')
     cluster.sleep()
     const { leader } = cluster
-    for (const member of cluster.allBut(leader).slice(first, first + 3)) member.cut()
+    for (const member of cluster.membersExcept(leader).slice(first, first + 3)) member.partition()
     expect(cluster.timed(() => leader.put('b'))).toBeLessThan(1000)
     expect(cluster.timed(() => leader.put('b'))).toBeLessThan(100)
   }

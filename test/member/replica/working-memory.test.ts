@@ -30,7 +30,7 @@ test('caches are charged, and are evicted when a caller needs the memory', () =>
 })
 
 test('a follower and a leader whose budgets are full still replicate, without caches', () => {
-  cluster = Cluster.sleepless(1)
+  cluster = Cluster.alwaysAwake(1)
   const { leader } = cluster
   const [full, caller] = cluster.bothFollowers
   for (const { instance } of [leader, full])

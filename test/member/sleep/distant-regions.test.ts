@@ -9,10 +9,12 @@ test('nine around the world fall asleep after each write, whichever answered lat
   for (const seed of seeds(5, 50)) {
     const cluster = new Cluster({ size: 9, seed, latencyMs: 100 })
     const { net, leader } = cluster
-    const others = cluster.allBut(leader).map(({ object }) => ({ object, at: net.prng.float() }))
+    const others = cluster
+      .membersExcept(leader)
+      .map(({ object }) => ({ object, at: net.prng.float() }))
     others.sort((a, b) => a.at - b.at)
     const roundTrips = new Map(others.map(({ object }, i) => [object, ROUND_TRIPS[i] ?? 0]))
-    net.travel = (from, to) => {
+    net.transitTime = (from, to) => {
       const ms = (roundTrips.get(from) ?? 0) + (roundTrips.get(to) ?? 0)
       return ms * (0.5 + 0.025 * net.prng.float()) + 0.3
     }

@@ -25,7 +25,7 @@ test('a first write at a follower of five that lost their memory takes three rou
 test('of seven that wake three hang: a first write waits for no answer of theirs', () => {
   for (const seed of SEEDS) {
     const cluster = forgetful(7, seed)
-    for (const name of ['m2', 'm3', 'm4']) cluster.member(name).cut()
+    for (const name of ['m2', 'm3', 'm4']) cluster.member(name).partition()
     expect(cluster.timed(() => cluster.member('m7').put('b'))).toBeLessThan(2000)
   }
 })

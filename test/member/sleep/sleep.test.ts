@@ -38,7 +38,7 @@ test('nine around the world fall asleep, though an object has only five calls at
   const cluster = new Cluster({ size: 9, latencyMs: 1 })
   const place = (object: string): number => Number(/m(\d)/.exec(object)?.[1])
   // One way, in milliseconds: up to 180 between m1 and m9.
-  cluster.net.travel = (from, to) => 20 + 20 * Math.abs(place(from) - place(to))
+  cluster.net.transitTime = (from, to) => 20 + 20 * Math.abs(place(from) - place(to))
   for (const name of ['m1', 'm5', 'm9']) {
     cluster.member(name).put('a')
     cluster.sleep(20_000)
@@ -51,7 +51,7 @@ test('any member can be asked for anything, whether or not it has kept its memor
       for (const call of [put('b'), get('a')]) {
         const cluster = sleeping(3)
         if (!kept) cluster.evict()
-        expect(cluster.timed(() => cluster.member(name).ask(call))).toBeLessThan(200)
+        expect(cluster.timed(() => cluster.member(name).call(call))).toBeLessThan(200)
         cluster.sleep()
       }
     }
@@ -71,7 +71,7 @@ describe('round trips until the first answer', () => {
       const cluster = sleeping(3, RTT / 2)
       const member = cluster[role]
       if (evicted) cluster.evict()
-      return Math.round(cluster.timed(() => member.ask(call)) / RTT)
+      return Math.round(cluster.timed(() => member.call(call)) / RTT)
     }
     expect([rounds(false), rounds(true)]).toEqual([kept, lost])
   })
@@ -111,7 +111,7 @@ test('a write that was lost with its leader does not come back after a sleep', (
   const { leader: old, followers } = cluster
   // The leader's write reaches nobody, and its memory goes with everybody's.
   for (const other of followers) other.kill()
-  old.begin(put('lost'))
+  old.send(put('lost'))
   cluster.run(50)
   old.kill()
   for (const other of followers) other.start()
@@ -175,7 +175,7 @@ test('alone and asked for nothing, a member gives up looking for a leader', () =
   const cluster = new Cluster({ seed: SEED })
   cluster.m1.put('a')
   const alone = cluster.follower
-  for (const m of cluster.allBut(alone)) m.kill()
+  for (const m of cluster.membersExcept(alone)) m.kill()
   cluster.run(120_000)
   expect(alone.node.timers).toBe(0)
   // Back again, they answer whoever asks.
@@ -188,8 +188,8 @@ test('who was away when the others fell asleep is told of what it missed, and al
     const cluster = sleeping(3)
     const away = cluster.follower
     const watch = away.watch({ create_request: { key: btoa('b') } })
-    const others = cluster.allBut(away)
-    away.cut()
+    const others = cluster.membersExcept(away)
+    away.partition()
     others[0]?.put('b', 'news')
     cluster.run(8000)
     expect(others.map(({ asleep }) => asleep)).toEqual([true, true])
@@ -209,7 +209,7 @@ test('who stays away is looked for six times an hour, and the others sleep meanw
   const cluster = sleeping(3)
   const away = cluster.follower
   away.kill()
-  cluster.allBut(away)[0]?.put('b', 'news')
+  cluster.membersExcept(away)[0]?.put('b', 'news')
   cluster.run(3_600_000)
   const { wakes } = cluster
   for (const evicted of [false, true]) {
@@ -226,11 +226,11 @@ test('who stays away is looked for six times an hour, and the others sleep meanw
 test('who was away is told also where the others lost each other meanwhile', () => {
   const cluster = sleeping(3)
   const away = cluster.follower
-  const [one, other] = cluster.allBut(away)
-  away.cut()
+  const [one, other] = cluster.membersExcept(away)
+  away.partition()
   one?.put('b', 'news')
   cluster.run(500)
-  other?.cut()
+  other?.partition()
   cluster.run(20_000)
   for (const member of cluster.members) member.heal()
   cluster.run(600_000)
@@ -240,8 +240,8 @@ test('who was away is told also where the others lost each other meanwhile', () 
 test('who was away is told also where the clock went back as he was looked for', () => {
   const cluster = sleeping(3)
   const away = cluster.follower
-  const others = cluster.allBut(away)
-  away.cut()
+  const others = cluster.membersExcept(away)
+  away.partition()
   others[0]?.put('b', 'news')
   cluster.run(5000)
   const { wakes } = cluster
@@ -261,7 +261,7 @@ function hasLease({ disk }: ClusterMember): boolean {
 test('a lease ends in time though all have slept, with their memory and without', () => {
   for (const evicted of [false, true]) {
     const cluster = sleeping(3)
-    cluster.punctual()
+    cluster.disableLateAlarms()
     cluster.m2.grant(7, 30)
     const granted = cluster.now
     cluster.sleep()
@@ -280,12 +280,12 @@ test('a lease ends in time though all have slept, with their memory and without'
 test('a lease that is kept alive by calls that wake the cluster keeps its time over each sleep', () => {
   for (const evicted of [false, true]) {
     const cluster = sleeping(3)
-    cluster.punctual()
+    cluster.disableLateAlarms()
     cluster.m2.grant(7, 30)
     for (let i = 0; i < 6; i++) {
       cluster.sleep(20_000)
       if (evicted) cluster.evict()
-      expect(cluster.inTurn(i).keepAlive(7)).toBe(30)
+      expect(cluster.roundRobin(i).keepAlive(7)).toBe(30)
     }
     const renewed = cluster.now
     cluster.loop.run(renewed + 60_000, () => !hasLease(cluster.m1))
@@ -297,14 +297,14 @@ test('a lease that is kept alive by calls that wake the cluster keeps its time o
 test('a lease ends although the leader is gone for good while all sleep', () => {
   for (const evicted of [false, true]) {
     const cluster = sleeping(3)
-    cluster.punctual()
+    cluster.disableLateAlarms()
     cluster.m2.grant(7, 30)
     const granted = cluster.now
     cluster.run(5000)
     const { leader } = cluster
     if (evicted) cluster.evict()
     leader.kill()
-    const others = cluster.allBut(leader)
+    const others = cluster.membersExcept(leader)
     const gone = () => !others.some(hasLease)
     cluster.loop.run(granted + 200_000, gone)
     // At most a TTL late, and what the alarms of those who don't lead are later.
@@ -317,7 +317,7 @@ test('a lease ends although the leader is gone for good while all sleep', () => 
 
 test('somebody who waits at a member keeps the cluster awake until he is answered', () => {
   const cluster = sleeping(3)
-  const waiting = cluster.follower.begin(
+  const waiting = cluster.follower.send(
     get('a', { serializable: true, minRevision: 3, timeoutMs: 4000 }),
   )
   cluster.run(3000)

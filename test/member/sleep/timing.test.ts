@@ -77,7 +77,7 @@ test('the leader waits twice as long after a busy follower declines to sleep', (
   const { leader, follower } = cluster
   const start = cluster.now
   leader.put('b')
-  follower.begin(get('a', { serializable: true, minRevision: 99, timeoutMs: IDLE_MS + TICK_MS }))
+  follower.send(get('a', { serializable: true, minRevision: 99, timeoutMs: IDLE_MS + TICK_MS }))
   const secondAttemptMs = (2 * SLEEP_AFTER_TICKS + SLEEP_QUIET_TICKS) * TICK_MS
   expect(sleepTimes(cluster, start, [leader])).toEqual([IDLE_MS + secondAttemptMs + 2 * ONE_WAY_MS])
 })
@@ -85,9 +85,9 @@ test('the leader waits twice as long after a busy follower declines to sleep', (
 test('a member without a leader or callers sleeps after LEADERLESS_SLEEP_TICKS', () => {
   const cluster = sleeping()
   const { follower } = cluster
-  follower.cut()
+  follower.partition()
   // The read wakes the member and times out in its first tick.
-  follower.begin(get('a', { timeoutMs: 1 }))
+  follower.send(get('a', { timeoutMs: 1 }))
   cluster.until(() => follower.liveReplica.leader === NO_MEMBER)
   expect(sleepTimes(cluster, cluster.now, [follower])).toEqual([
     (LEADERLESS_SLEEP_TICKS + 1) * TICK_MS,

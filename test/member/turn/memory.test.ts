@@ -6,7 +6,7 @@ import { SqlLog } from '../../../src/member/storage/sql-log.ts'
 import { EntryType } from '../../../src/raft/index.ts'
 import { logIndex, NO_MEMBER, term } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import { heldMiB } from '../../harness/memory.ts'
+import { liveBufferMiB } from '../../harness/memory.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
 import * as requests from '../../harness/requests.ts'
 import { finish, Replica } from '../../mvcc/replica.ts'
@@ -15,14 +15,14 @@ import { put, range } from '../../mvcc/requests.ts'
 test('large writes are not held once they are answered', () => {
   const cluster = Cluster.single()
   const { m1 } = cluster
-  const before = heldMiB()
+  const before = liveBufferMiB()
   const pending = Array.from({ length: 60 }, (_, i) =>
-    m1.begin(requests.put(`large/${i}`, new Uint8Array(2 ** 20))),
+    m1.send(requests.put(`large/${i}`, new Uint8Array(2 ** 20))),
   )
   cluster.run(5000)
   expect(pending.filter(({ response }) => response)).toHaveLength(60)
   // The newest are kept for members that are a little behind.
-  expect(heldMiB() - before).toBeLessThan(16)
+  expect(liveBufferMiB() - before).toBeLessThan(16)
 })
 
 test('of entries that wait to be applied few are held, and all come in their order', () => {
@@ -32,14 +32,14 @@ test('of entries that wait to be applied few are held, and all come in their ord
   const conf = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
   const log = new SqlLog(sql, null, () => ({ hardState, conf }))
   const backlog = new Backlog(log)
-  const before = heldMiB()
+  const before = liveBufferMiB()
   for (let i = 1; i <= 60; i++) {
     const data = new Uint8Array(i % 3 === 0 ? 10 : 2 ** 20).fill(i)
     const entry = { index: logIndex(i), term: term(1), type: EntryType.Normal, data }
     log.append([entry])
     backlog.push(entry)
   }
-  expect(heldMiB() - before).toBeLessThan(12)
+  expect(liveBufferMiB() - before).toBeLessThan(12)
   for (let i = 1; i <= 60; i++) {
     const { index, data } = backlog.first() ?? {}
     expect([index, data?.length, data?.[0]]).toEqual([i, i % 3 === 0 ? 10 : 2 ** 20, i])
@@ -55,7 +55,7 @@ test('a count is remembered without what came beside its request', () => {
     keys.map((request) => ({ request, id: null })),
     300,
   )
-  const before = heldMiB()
+  const before = liveBufferMiB()
   for (let i = 0; i < 40; i++) {
     const list = new Uint8Array(2 ** 20)
     list.set(Buffer.from(`kl${i}`))
@@ -63,5 +63,5 @@ test('a count is remembered without what came beside its request', () => {
     const { count } = finish(replica.store.read({ ...range(''), key, rangeEnd, countOnly: true }))
     expect(count).toBe(300)
   }
-  expect(heldMiB() - before).toBeLessThan(4)
+  expect(liveBufferMiB() - before).toBeLessThan(4)
 })

@@ -21,7 +21,7 @@ test.each(['together', 'one by one'])(
   (how) => {
     const cluster = new Cluster()
     const { m1 } = cluster
-    for (let from = 0; from < KEYS; from += 100) m1.ask(manyPuts(100, (i) => `k${from + i}`))
+    for (let from = 0; from < KEYS; from += 100) m1.call(manyPuts(100, (i) => `k${from + i}`))
     const revision = m1.put('other', '1')
     const all = m1.watch({
       create_request: { key: btoa('k'), range_end: btoa('l'), prev_kv: true },
@@ -30,9 +30,9 @@ test.each(['together', 'one by one'])(
     cluster.run(100)
     const calls = [del('k', { rangeEnd: 'l' }), compact(revision + 1), put('other', '2')]
     if (how === 'together') {
-      const asked = calls.map((call) => m1.begin(call))
+      const asked = calls.map((call) => m1.send(call))
       cluster.until(() => asked.every(({ response }) => response !== undefined))
-    } else for (const call of calls) m1.ask(call)
+    } else for (const call of calls) m1.call(call)
     cluster.run(10_000)
     for (const socket of [all, other])
       expect(toldTo(socket).filter(({ canceled }) => canceled)).toEqual([])
@@ -49,7 +49,7 @@ test('a client that takes nothing holds no history, and loses only watches whose
   const cluster = new Cluster()
   const { m1 } = cluster
   for (let from = 0; from < KEYS; from += 100)
-    m1.ask(manyPuts(100, (i) => `k${from + i}`.padEnd(200, '-')))
+    m1.call(manyPuts(100, (i) => `k${from + i}`.padEnd(200, '-')))
   const socket = m1.watch(
     { create_request: { key: btoa('k'), range_end: btoa('l'), watch_id: 1 } },
     { create_request: { key: btoa('touched'), watch_id: 2 } },
@@ -57,7 +57,7 @@ test('a client that takes nothing holds no history, and loses only watches whose
   )
   cluster.run(100)
   socket.fast = false
-  m1.ask(del('k', { rangeEnd: 'l' }))
+  m1.call(del('k', { rangeEnd: 'l' }))
   m1.put('touched')
   const revision = m1.put('other')
   m1.compact(revision)

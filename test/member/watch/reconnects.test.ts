@@ -34,7 +34,7 @@ test('many watches that begin in the past share scans of history, and none misse
   for (let n = 0; n < SOCKETS * EACH; n++) {
     const socket = sockets[n % SOCKETS]
     if (socket === undefined) throw new Error('no socket')
-    m1.say(socket, { create_request: { key: btoa(`k${n % 50}`), start_revision } })
+    m1.sendOnWatch(socket, { create_request: { key: btoa(`k${n % 50}`), start_revision } })
     if (n % 10 === 9) cluster.run(1)
   }
   cluster.run(500)
@@ -56,7 +56,7 @@ test('they wait the longer for each other, the more events a scan reads, however
   const asked = countQueries(m1)
   const socket = m1.watch()
   const watch = (n: number): void =>
-    m1.say(socket, { create_request: { key: btoa(`k${n % 128}`), start_revision } })
+    m1.sendOnWatch(socket, { create_request: { key: btoa(`k${n % 128}`), start_revision } })
   watch(0)
   cluster.run(1000)
   const scan = asked.queries
@@ -75,6 +75,6 @@ test('a watch that comes alone is told of the past at once', () => {
   const { m1 } = Cluster.single()
   m1.put('a')
   const socket = m1.watch()
-  m1.say(socket, { create_request: { key: btoa('a'), start_revision: 1 } })
+  m1.sendOnWatch(socket, { create_request: { key: btoa('a'), start_revision: 1 } })
   expect(socket.taken).toHaveLength(2)
 })

@@ -12,7 +12,7 @@ it("empty streams of users without a role leave room for root's watch and writes
   const { cluster, root } = secured(Cluster.single())
   const { m1 } = cluster
   const opened = ['eve', 'mallory'].map((user) => {
-    m1.as(root).ask(addUser(user))
+    m1.as(root).call(addUser(user))
     const [first, second] = [login(cluster, user), login(cluster, user)]
     let streams = 0
     while (m1.watchAs(first).closed === null) streams++
@@ -48,9 +48,9 @@ it('a user whose watches have used up their share still gets events and can canc
     while (m1.watch(request).taken[0]?.endsWith('"created":true}}'));
   }
   expect(m1.node.callerBytes()).toBeLessThan(MEMORY_BUDGET_BYTES / 2)
-  m1.say(socket, create('k'.repeat(10_000)))
+  m1.sendOnWatch(socket, create('k'.repeat(10_000)))
   m1.put('a', LARGE)
-  m1.say(socket, { cancel_request: { watch_id: 0 } })
+  m1.sendOnWatch(socket, { cancel_request: { watch_id: 0 } })
   cluster.run(100)
   expect(socket.taken.map((text) => JSON.parse(text).result)).toMatchObject([
     { created: true },

@@ -38,7 +38,7 @@ describe('a stream of watches', () => {
   it('tells a watch of what happens to its key, one response a revision', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
-    m1.say(socket, create('a'), create('a', { range_end: b64('c'), prev_kv: true }))
+    m1.sendOnWatch(socket, create('a'), create('a', { range_end: b64('c'), prev_kv: true }))
     expect(heard(socket)).toEqual([
       { at: '1', created: true },
       { at: '1', watch_id: '1', created: true },
@@ -67,7 +67,7 @@ describe('a stream of watches', () => {
     const { m1 } = Cluster.single()
     for (let i = 0; i < 5; i++) m1.put('a', String(i))
     const socket = m1.watch()
-    m1.say(socket, create('a', { start_revision: 4 }))
+    m1.sendOnWatch(socket, create('a', { start_revision: 4 }))
     expect(heard(socket)).toEqual([
       { at: '6', created: true },
       { at: '6', events: [4, 5, 6].map((r) => ({ kv: kv('a', String(r - 2), 2, r, r - 1) })) },
@@ -79,7 +79,11 @@ describe('a stream of watches', () => {
   it('filters puts or deletes, and sends nothing where all is filtered', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
-    m1.say(socket, create('a', { filters: ['NOPUT'] }), create('a', { filters: ['NODELETE'] }))
+    m1.sendOnWatch(
+      socket,
+      create('a', { filters: ['NOPUT'] }),
+      create('a', { filters: ['NODELETE'] }),
+    )
     heard(socket)
     m1.put('a', '1')
     m1.del('a')
@@ -93,7 +97,7 @@ describe('a stream of watches', () => {
     const cluster = Cluster.single({ watchProgressMs: 1000 })
     const { m1 } = cluster
     const socket = m1.watch()
-    m1.say(
+    m1.sendOnWatch(
       socket,
       create('a', { progress_notify: true }),
       create('b', { progress_notify: true }),
@@ -114,7 +118,7 @@ describe('a stream of watches', () => {
     m1.restart()
     cluster.run(1200)
     expect(heard(socket)).toEqual([{ at: '2' }, { at: '2', watch_id: '1' }])
-    m1.say(socket, cancel(0), cancel(1))
+    m1.sendOnWatch(socket, cancel(0), cancel(1))
     cluster.run(1200)
     heard(socket)
     expect(m1.disk.alarm).toBeNull()
@@ -127,8 +131,8 @@ describe('a stream of watches', () => {
     m1.restart()
     const fragments = m1.watch()
     const whole = m1.watch()
-    m1.say(fragments, create('a', { range_end: b64('b'), fragment: true, prev_kv: true }))
-    m1.say(whole, create('a', { range_end: b64('b'), prev_kv: true }))
+    m1.sendOnWatch(fragments, create('a', { range_end: b64('b'), fragment: true, prev_kv: true }))
+    m1.sendOnWatch(whole, create('a', { range_end: b64('b'), prev_kv: true }))
     const value = Buffer.alloc(1_000_000, 'x')
     for (let i = 0; i < 20; i++) m1.put(`a${String(i).padStart(2, '0')}`, value)
     heard(fragments)
@@ -211,21 +215,21 @@ describe('a stream that is asked', () => {
       ],
     ]
     for (const [request, responses] of conversation) {
-      m1.say(socket, request)
+      m1.sendOnWatch(socket, request)
       // One after the other at one moment: history is scanned for those that come together.
       cluster.run(100)
       expect(heard(socket), JSON.stringify(request)).toEqual(responses)
     }
-    m1.say(socket, create('q'), create('q'))
+    m1.sendOnWatch(socket, create('q'), create('q'))
     expect(heard(socket)).toMatchObject([{ watch_id: '5' }, { watch_id: '6' }])
-    m1.say(socket, create('q'))
+    m1.sendOnWatch(socket, create('q'))
     expect(heard(socket)).toMatchObject([{ watch_id: '8' }])
   })
 
   it('ends with an error at what is no request, where nothing is watched', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
-    m1.say(socket, create('a'), cancel(0))
+    m1.sendOnWatch(socket, create('a'), cancel(0))
     heard(socket)
     m1.instance.onSocketMessage(socket, '{bad')
     expect(heard(socket)).toEqual([
@@ -241,7 +245,7 @@ describe('a stream that is asked', () => {
     (junk) => {
       const { m1 } = Cluster.single()
       const socket = m1.watch()
-      m1.say(socket, create('a'))
+      m1.sendOnWatch(socket, create('a'))
       for (const text of [
         junk,
         JSON.stringify(create('b')),
@@ -290,11 +294,11 @@ describe('a stream that is asked', () => {
       canceled: true,
       cancel_reason: 'etcdserver: too many requests',
     }
-    for (let i = 0; i < 5; i++) m1.say(socket, create(`${i}${'k'.repeat(1_500_000)}`))
+    for (let i = 0; i < 5; i++) m1.sendOnWatch(socket, create(`${i}${'k'.repeat(1_500_000)}`))
     heard(socket)
-    m1.say(socket, create(`5${'k'.repeat(1_500_000)}`))
+    m1.sendOnWatch(socket, create(`5${'k'.repeat(1_500_000)}`))
     expect(heard(socket)).toMatchObject([tooMany])
-    m1.say(socket, cancel(0), create(`5${'k'.repeat(1_500_000)}`))
+    m1.sendOnWatch(socket, cancel(0), create(`5${'k'.repeat(1_500_000)}`))
     expect(heard(socket)).toMatchObject([{ canceled: true }, { watch_id: '5', created: true }])
     m1.restart()
     cluster.run(50)
@@ -346,7 +350,7 @@ describe('a stream whose client is slow', () => {
     const slow = m1.watch()
     const quick = m1.watch()
     slow.fast = false
-    for (const socket of [slow, quick]) m1.say(socket, create('a'))
+    for (const socket of [slow, quick]) m1.sendOnWatch(socket, create('a'))
     const value = Buffer.alloc(100_000, 'x')
     for (let i = 0; i < 100; i++) m1.put('a', value)
     expect(quick.taken).toHaveLength(101)
@@ -382,7 +386,7 @@ describe('a stream whose client is slow', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const edge = m1.watchWith({ acks: true })
-    m1.say(edge, create('a'))
+    m1.sendOnWatch(edge, create('a'))
     const bytes = () => edge.taken.reduce((n, t) => n + Buffer.byteLength(t), 0)
     const acknowledge = (total: number) => m1.instance.onSocketMessage(edge, String(total))
     const value = Buffer.alloc(100_000, 'x')
@@ -409,7 +413,7 @@ describe('a stream whose member loses its memory', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const socket = m1.watch()
-    m1.say(socket, create('a', { watch_id: '-5' }))
+    m1.sendOnWatch(socket, create('a', { watch_id: '-5' }))
     m1.put('a', '1')
     m1.restart()
     cluster.run(100)
@@ -427,7 +431,7 @@ describe('a stream whose member loses its memory', () => {
     const socket = m1.watch(create('a'))
     m1.put('b', '1')
     m1.node.die('eviction')
-    m1.say(socket, { progress_request: {} })
+    m1.sendOnWatch(socket, { progress_request: {} })
     cluster.run(1000)
     expect(heard(socket)).toEqual([
       { at: '1', created: true },
@@ -440,7 +444,7 @@ describe('a stream whose member loses its memory', () => {
     const { m1 } = cluster
     const quiet = m1.watch()
     const rested = m1.watch()
-    for (const socket of [quiet, rested]) m1.say(socket, create('q'))
+    for (const socket of [quiet, rested]) m1.sendOnWatch(socket, create('q'))
     for (let i = 0; i < 20; i++) m1.put('a', String(i))
     m1.compact(15, { physical: true })
     m1.restart()
@@ -467,12 +471,12 @@ describe('a stream whose member loses its memory', () => {
     const socket = m1.watch()
     const rows = m1.disk.rows.written
     for (let i = 0; i < 10_000; i++) {
-      m1.say(socket, create(`key/${i}`))
+      m1.sendOnWatch(socket, create(`key/${i}`))
       if (i === 5000) m1.restart()
     }
     expect(m1.disk.rows.written - rows).toBeLessThan(60)
     expect(heard(socket)).toHaveLength(10_000)
-    m1.say(socket, create('one more'))
+    m1.sendOnWatch(socket, create('one more'))
     expect(heard(socket)).toMatchObject([
       { canceled: true, cancel_reason: 'etcdserver: too many requests' },
     ])
@@ -484,7 +488,7 @@ describe('a stream whose member loses its memory', () => {
       { watch_id: '777' },
       { watch_id: '9999' },
     ])
-    m1.say(socket, cancel(777))
+    m1.sendOnWatch(socket, cancel(777))
     m1.restart()
     cluster.run(100)
     heard(socket)
@@ -503,9 +507,9 @@ describe('a stream whose member loses its memory', () => {
     for (let i = 0; i < 3000; i += 500) {
       m1.batch(Array.from({ length: 500 }, (_, k) => put(`a${String(i + k).padStart(4, '0')}`, '')))
     }
-    m1.say(socket, create('a', { range_end: b64('b') }), create('a0007'))
+    m1.sendOnWatch(socket, create('a', { range_end: b64('b') }), create('a0007'))
     heard(socket)
-    m1.begin(del('a', { rangeEnd: 'b' }))
+    m1.send(del('a', { rangeEnd: 'b' }))
     const { revision } = m1
     expect(heard(socket)).toEqual([])
     for (let n = 0; n < 100 && m1.revision === revision; n++) {

@@ -54,10 +54,10 @@ function newNode(id: bigint): { readonly node: SimNode; show(commit: number, rol
       hashKV: () => null,
       flush: () => {},
       longWork: null,
-      comparesHashes: false,
+      checkingCorruption: false,
       shortLeases: 0,
       alarms: [],
-      watchesLevel: true,
+      watchesSynced: true,
       holdsMessages: false,
     }
   }

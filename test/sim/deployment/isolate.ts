@@ -7,7 +7,7 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64 } from '../../../src/proto/int64.ts'
 import type { ICall, ICallResponse } from '../../harness/door.ts'
 import type { FaultCounts } from '../../harness/faults.ts'
-import type { Planned } from '../../harness/loop.ts'
+import type { ScheduledEvent } from '../../harness/loop.ts'
 import type { Network } from '../../harness/network.ts'
 import { EPOCH, type SimNode } from '../../harness/node.ts'
 import type { Prng } from '../../harness/prng.ts'
@@ -78,7 +78,7 @@ export class Isolate {
   private readonly world: IsolateWorld
   private readonly edge: Edge['edge']
   private readonly env: object
-  private readonly timers = new Set<Planned>()
+  private readonly timers = new Set<ScheduledEvent>()
   private readonly sockets: EdgeSocket[] = []
   /** Resolves when the isolate is gone. */
   private readonly gone: Promise<null>
@@ -115,7 +115,7 @@ export class Isolate {
         super(at.length === 0 ? now() : at[0])
       }
     }
-    const plan = (fn: () => void, ms: number, again: boolean): { planned: Planned } => {
+    const plan = (fn: () => void, ms: number, again: boolean): { planned: ScheduledEvent } => {
       const timer = { planned: this.after(ms, () => run()) }
       const run = (): void => {
         if (again) timer.planned = this.after(ms, run)
@@ -123,7 +123,7 @@ export class Isolate {
       }
       return timer
     }
-    const cancel = (timer?: { readonly planned: Planned } | null): void => {
+    const cancel = (timer?: { readonly planned: ScheduledEvent } | null): void => {
       if (timer) time.loop.cancel(timer.planned)
     }
     const { subtle, DigestStream } = crypto as typeof crypto & { readonly DigestStream: unknown }
@@ -155,7 +155,7 @@ export class Isolate {
     return module
   }
 
-  private after(ms: number, fn: () => void): Planned {
+  private after(ms: number, fn: () => void): ScheduledEvent {
     const { time } = this.world
     const planned = time.loop.after(Math.max(ms, 0.1), () => {
       this.timers.delete(planned)

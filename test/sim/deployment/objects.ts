@@ -46,7 +46,7 @@ export class Objects {
     const { net } = world
     net.spawn = (object, region) => this.object(object, region)
     net.tap = {
-      leaves: (from, to, body, kind) =>
+      onSend: (from, to, body, kind) =>
         this.clusterOf(from.object).checker.leaves(from, to, body, kind),
     }
   }

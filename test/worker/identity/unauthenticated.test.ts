@@ -162,7 +162,7 @@ describe('guessing, through a real member', () => {
     // The one that is asked first comes last, so that it has had no time to forget.
     for (const member of defaultMembers(d.cluster).toReversed()) {
       let given = 0
-      while (member.answerTo({ ...record, network: 'far' })?.code !== 8)
+      while (member.tryCall({ ...record, network: 'far' })?.code !== 8)
         expect(++given).toBeLessThan(3 * TRIES_PER_USER)
     }
     await login('', 'root', PASSWORD, home)

@@ -57,7 +57,7 @@ const uninitialized = (size: number, seed: number): Cluster =>
 function writeAll(cluster: Cluster, count: number, write: (i: number) => ICall): void {
   const calls = Array.from({ length: count }, (_, i) => ({
     ...write(i),
-    requestId: cluster.mintId(),
+    requestId: cluster.nextRequestId(),
   }))
   let succeeded = 0
   cluster.m1.node.call(calls, (_, response) => {
@@ -90,7 +90,7 @@ async function fileOf(client: MemberClient): Promise<Uint8Array> {
 
 /** HashKV at a member, as it answers it; null: it does not. */
 function hash(member: ClusterMember, revision = 0): unknown {
-  const response = member.answerTo(call(Method.HASH_KV, etcd.HashKVRequest, { revision }))
+  const response = member.tryCall(call(Method.HASH_KV, etcd.HashKVRequest, { revision }))
   if (response === null || response.code) return null
   const { hash, compactRevision, hashRevision } = etcd.HashKVResponse.decode(
     response.body ?? new Uint8Array(0),
@@ -372,7 +372,7 @@ describe('a restore', () => {
     // At once, before anybody else has the state.
     initialMember.kill(30_000)
     expect(outcome(() => cluster.m2.put('x', '', { timeoutMs: 5000 }))).toMatch(/^14 /)
-    for (const m of [cluster.m2, cluster.m3]) expect(m.leads).toBe(false)
+    for (const m of [cluster.m2, cluster.m3]) expect(m.isLeader).toBe(false)
     cluster.run(31_000)
     cluster.m1.put('y', 'z')
     source.m1.put('y', 'z')

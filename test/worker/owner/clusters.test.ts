@@ -342,7 +342,7 @@ describe('the edge remembers where a cluster is', () => {
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-old'))
     for (const member of membersOf(d.cluster, old)) {
       d.lost.add(member.object)
-      member.cut()
+      member.partition()
     }
     deleteCluster(d.cluster, name)
     addCluster(d.cluster, name)
@@ -439,7 +439,7 @@ describe('cut off on the way, at whichever call', () => {
     const record = addCluster(d.cluster, name)
     const [, m2] = membersOf(d.cluster, record)
     if (m2 === undefined) throw new Error('three members')
-    m2.cut()
+    m2.partition()
     const gone = await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')
     expect(gone).toMatchObject({ name, state: 'deleting', members: [{ name: 'm2' }] })
     expect(await d.ok(`/clusters/${name}`, {}, {}, 'GET')).toEqual(gone)

@@ -147,7 +147,7 @@ describe('a backup', () => {
     )
     // The edge asks m1 first, and does not know that it is cut off.
     const [m1, ...others] = members
-    m1?.cut(others)
+    m1?.partition(others)
     d.cluster.run(5000)
     others[0]?.put('k2')
     const behind = m1?.inspection?.revision

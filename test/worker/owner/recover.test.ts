@@ -107,12 +107,12 @@ describe('recover', () => {
   it('tells how many voters live only to who may recover', async () => {
     const { cluster, root, ann } = secured()
     // No quorum confirms anything to this member.
-    cluster.m2.cut()
+    cluster.m2.partition()
     const { post, asked } = edge(
       ({ method, body, token = '' }) =>
         cluster
           .member(asked.at(-1)?.target.member ?? '')
-          .answerTo({ method, body, token }) as CallResponse,
+          .tryCall({ method, body, token }) as CallResponse,
     )
     const told = async (headers = {}) => (await post('/members/m2/recover', '', headers)).text()
     expect(await told()).toContain('etcdserver: user name is empty')

@@ -67,14 +67,21 @@ function serve(calls: readonly Call[]): CallResponse[] {
 function fillWindow(): void {
   for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 1000; i += 500) {
     vi.setSystemTime(Date.now() + 10)
-    serve(Array.from({ length: 500 }, () => put('other', 'x', { requestId: cluster.mintId() })))
+    serve(
+      Array.from({ length: 500 }, () => put('other', 'x', { requestId: cluster.nextRequestId() })),
+    )
   }
 }
 
 /** Sends a put through the edge to the one member, as a self-hosted member's edge does. */
 async function edgePut(value: string, more: Partial<ClientCall> = {}): Promise<CallResponse> {
   const client = clusterClient({ cluster: `delayed-${clusters}`, member: 'm1' }, fake.caller)
-  const call = { ...put('k', value), requestId: cluster.mintId(), timeoutMs: 7000, minRevision: 0 }
+  const call = {
+    ...put('k', value),
+    requestId: cluster.nextRequestId(),
+    timeoutMs: 7000,
+    minRevision: 0,
+  }
   const response = client.call({ ...call, ...more } as ClientCall)
   await vi.advanceTimersByTimeAsync(1000)
   return response
@@ -117,11 +124,11 @@ test.each([HOUR_MS, -HOUR_MS])('a clock skew of %i ms costs one retry, once', as
 })
 
 test('the edge does not revive a delayed attempt whose caller has retried elsewhere', async () => {
-  const requestId = cluster.mintId()
+  const requestId = cluster.nextRequestId()
   behave((calls) => {
     behave(serve)
     serve([put('k', 'old', { requestId, clientAssignedId: true, retry: true })])
-    serve([put('k', 'new', { requestId: cluster.mintId() })])
+    serve([put('k', 'new', { requestId: cluster.nextRequestId() })])
     fillWindow()
     return serve(calls)
   })
@@ -143,7 +150,7 @@ test('time in the queue of the edge counts for a retry, but not for a first atte
     client.call({
       ...put('k'),
       ...{
-        requestId: cluster.mintId(),
+        requestId: cluster.nextRequestId(),
         timeoutMs: 7000,
         minRevision: 0,
         clientAssignedId: true,

@@ -111,7 +111,7 @@ async function timed(call: Promise<CallResponse>): Promise<{ response: CallRespo
 /** How often a key was written. */
 function version(key: string): number {
   const body = etcd.RangeRequest.encode({ key: bytes(key) }).finish()
-  const response = m1.ask({ method: Method.RANGE, body })
+  const response = m1.call({ method: Method.RANGE, body })
   return toNumber(etcd.RangeResponse.decode(response.body ?? new Uint8Array(0)).kvs[0]?.version)
 }
 

@@ -91,7 +91,7 @@ function fill(lease: LeaseId = NO_LEASE): void {
       put(`key/${String(from + i).padStart(6, '0')}`, lease),
     )
     const txn: TxnRequest = { kind: 'txn', compare: [], success, failure: [] }
-    m1.ask({ method: Method.TXN, body: convert.encodeTxnRequest(txn) })
+    m1.call({ method: Method.TXN, body: convert.encodeTxnRequest(txn) })
   }
   m1.node.service = 1000
 }
@@ -103,7 +103,7 @@ function call(
   { write = false, ownMs = 0 } = {},
 ): Promise<CallResponse> {
   const target = { cluster: `growth-${clusters}`, member: null }
-  const requestId = cluster.mintId()
+  const requestId = cluster.nextRequestId()
   const timeoutMs = ownMs || PROPOSAL_TIMEOUT_MS
   const asked = { method, body, timeoutMs, minRevision: 0, ...(write ? { requestId } : {}) }
   return callMember(clusterClient(target, fake.caller), asked, ownMs > 0)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Miniflare } from 'miniflare'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { withMembers, workerOf } from '../../../../test/harness/miniflare.ts'
+import { workerConfig, workerWithMembers } from '../../../../test/harness/miniflare.ts'
 import { temporaryDir } from '../../../../test/harness/processes.ts'
 import { copyOfRepository, npmBuild } from '../../../../test/harness/repository.ts'
 import { compatibility } from '../../../server/src/runtime/bundle.ts'
@@ -22,7 +22,7 @@ const cli = join(copyOfRepository(), 'packages/cli')
 const password = 'a good password'
 
 function quorate(name: string, env: Readonly<Record<string, string>>) {
-  return withMembers(name, './src/worker/index.ts', env)
+  return workerWithMembers(name, './src/worker/index.ts', env)
 }
 
 function binding(to: string, props: object) {
@@ -48,7 +48,7 @@ beforeAll(async () => {
   miniflare = new Miniflare({
     telemetry: { enabled: false },
     workers: [
-      workerOf('app', fileURLToPath(new URL('bound.worker.ts', import.meta.url)), bindings),
+      workerConfig('app', fileURLToPath(new URL('bound.worker.ts', import.meta.url)), bindings),
       quorate('open', { QUORATE_MEMBERS: 'm1,m2,m3', QUORATE_REGIONS: 'wnam,weur,apac' }),
       quorate('other', { QUORATE_MEMBERS: 'm1' }),
       quorate('closed', { QUORATE_MEMBERS: 'm1', QUORATE_ROOT_PASSWORD: password }),

@@ -9,7 +9,7 @@ import { parse } from 'smol-toml'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { createTestHarness } from 'wrangler'
 import { launchBrowser } from '../../../../test/harness/browser.ts'
-import { withMembers } from '../../../../test/harness/miniflare.ts'
+import { workerWithMembers } from '../../../../test/harness/miniflare.ts'
 import { copyOfRepository, npmBuild } from '../../../../test/harness/repository.ts'
 import { connect } from '../../src/index.ts'
 
@@ -47,7 +47,7 @@ test.each(['embedded', 'discovery'])(
     const { compatibility_flags: flags = [] } = parse(
       readFileSync(join(folder, 'wrangler.toml'), 'utf8'),
     )
-    const { config } = withMembers('app', join(folder, 'index.ts'), {})
+    const { config } = workerWithMembers('app', join(folder, 'index.ts'), {})
     const workers = [{ config: { ...config, compatibilityFlags: flags } }]
     // Not by wrangler's own server, which does not pass on that a caller has gone.
     const miniflare = new Miniflare({ telemetry: { enabled: false }, workers } as never)

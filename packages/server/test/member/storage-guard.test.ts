@@ -18,7 +18,7 @@ describe('a database compared with a recorded position', () => {
   }
 
   test('never counts as lost across truncations of the log and restarts', () => {
-    const cluster = Cluster.sleepless(1)
+    const cluster = Cluster.alwaysAwake(1)
     onTestFinished(() => cluster.dispose())
     const recorded = new Map<string, Position>()
     cluster.afterEvent = (member) => {
@@ -29,10 +29,10 @@ describe('a database compared with a recorded position', () => {
     }
     cluster.m1.put('a')
     const old = cluster.leader
-    const others = cluster.allBut(old)
-    old.cut()
-    for (let i = 0; i < 10; i++) old.begin(put(`uncommitted ${i}`))
-    cluster.until(() => others.some(({ leads }) => leads))
+    const others = cluster.membersExcept(old)
+    old.partition()
+    for (let i = 0; i < 10; i++) old.send(put(`uncommitted ${i}`))
+    cluster.until(() => others.some(({ isLeader: leads }) => leads))
     const tail = old.liveReplica.log.lastIndex()
     old.heal()
     cluster.until(() => old.liveReplica.log.lastIndex() < tail)
@@ -45,7 +45,7 @@ describe('a database compared with a recorded position', () => {
   })
 
   test('counts as lost if it is behind in any respect, or belongs to another member', () => {
-    const cluster = Cluster.sleepless(1)
+    const cluster = Cluster.alwaysAwake(1)
     onTestFinished(() => cluster.dispose())
     cluster.leader.put('a')
     const now = positionOf(cluster.leader.liveReplica, null)
