@@ -4,9 +4,9 @@
  * seconds, as the platform does.
  */
 import { Cluster } from '../test/harness/cluster.ts'
-import type { ICall } from '../test/harness/door.ts'
 import type { ClusterMember, PendingResponse } from '../test/harness/member.ts'
 import { accepted } from '../test/harness/refused.ts'
+import type { ICall } from '../test/harness/sim-member.ts'
 import type { FakeSocket } from '../test/harness/sockets.ts'
 
 const LATENCY_MS = 80

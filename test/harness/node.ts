@@ -8,10 +8,10 @@ import { LEASE_CLOCK_STEP_MS, MEMORY_BUDGET_BYTES } from '../../src/limits.ts'
 import { MEMBER_PRINCIPAL } from '../../src/member/replica/working-memory.ts'
 import type { ClientSocket, Host, Ports, Reservation, Timer } from '../../src/ports.ts'
 import { Disk } from './disk.ts'
-import type { ICall, ICallResponse, SimMember } from './door.ts'
 import { type Fault, type FaultCounts, Violation, violated } from './faults.ts'
 import type { Loop, ScheduledEvent } from './loop.ts'
 import type { Prng } from './prng.ts'
+import type { ICall, ICallResponse, SimMember } from './sim-member.ts'
 import type { Trace } from './trace.ts'
 
 /** Milliseconds: who waits for silence waits longer than this for one more alarm. */

@@ -12,7 +12,7 @@ import type { Ports, Sql } from '../../src/ports.ts'
 import type { Entry } from '../../src/raft/index.ts'
 import { logIndex } from '../../src/types.ts'
 import { Disk } from './disk.ts'
-import type { Inspection, SimMember } from './door.ts'
+import type { Inspection, SimMember } from './sim-member.ts'
 
 const STOPPED = Errors.stopped().message
 

@@ -2,7 +2,7 @@
  * What becomes of a call that is not done: an error of its own kind, and ways for a test to look at
  * it.
  */
-import type { ICallResponse } from './door.ts'
+import type { ICallResponse } from './sim-member.ts'
 
 /** etcd's refusal: its message, byte for byte, and its code. */
 export class Refused extends Error {

@@ -6,8 +6,8 @@
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
 import { etcd } from '../proto/generated/etcd.js'
-import type { ICall } from './door.ts'
 import { bytes } from './encoding.ts'
+import type { ICall } from './sim-member.ts'
 
 export const { Keepalives, Method } = quorate.member
 export type Method = quorate.member.Method

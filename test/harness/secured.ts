@@ -4,10 +4,10 @@ import { readAuthRows } from '../../src/auth/rows.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { etcd } from '../proto/generated/etcd.js'
 import { Cluster } from './cluster.ts'
-import type { ICall, ICallResponse } from './door.ts'
 import { bytes } from './encoding.ts'
 import type { ClusterMember } from './member.ts'
 import { type About, call, Method } from './requests.ts'
+import type { ICall, ICallResponse } from './sim-member.ts'
 
 const { AuthenticateRequest, AuthRecord } = quorate.member
 /** What an edge makes of a password: these tests never look into it. */

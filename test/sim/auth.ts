@@ -6,8 +6,8 @@
  */
 
 import { quorate } from '../../src/proto/generated/member.js'
-import type { ICall } from '../harness/door.ts'
 import type { Prng } from '../harness/prng.ts'
+import type { ICall } from '../harness/sim-member.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import { type ClientWorld, send } from './client.ts'
 import { bytesOf } from './codec.ts'

@@ -5,12 +5,12 @@
 
 import { idOfNamed } from '../../src/member/api/request-id.ts'
 import { quorate } from '../../src/proto/generated/member.js'
-import type { ICall, ICallResponse } from '../harness/door.ts'
 import type { FaultCounts } from '../harness/faults.ts'
 import type { Loop } from '../harness/loop.ts'
 import type { Network } from '../harness/network.ts'
 import type { SimNode } from '../harness/node.ts'
 import type { Prng } from '../harness/prng.ts'
+import type { ICall, ICallResponse } from '../harness/sim-member.ts'
 import type { Trace } from '../harness/trace.ts'
 import type { Renewal } from './check/leases.ts'
 import { decode, encode, memberIdOf, methodOf } from './codec.ts'

@@ -3,7 +3,7 @@
  * its own, and is loaded by its name.
  */
 import type { quorate } from '../../src/proto/generated/member.js'
-import type { ICall, ICallResponse } from '../harness/door.ts'
+import type { ICall, ICallResponse } from '../harness/sim-member.ts'
 
 export type Ask = (call: ICall) => Promise<ICallResponse>
 

@@ -6,10 +6,10 @@
 
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64, toU64 } from '../../src/proto/int64.ts'
-import type { ICallResponse } from '../harness/door.ts'
 import { violated } from '../harness/faults.ts'
 import type { SimNode } from '../harness/node.ts'
 import type { Prng } from '../harness/prng.ts'
+import type { ICallResponse } from '../harness/sim-member.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import type { StepChecker } from './check/steps.ts'
 import { type ClientWorld, send } from './client.ts'

@@ -5,9 +5,9 @@
  */
 
 import { quorate } from '../../src/proto/generated/member.js'
-import type { ICall, ICallResponse } from '../harness/door.ts'
 import type { SimNode } from '../harness/node.ts'
 import type { Prng } from '../harness/prng.ts'
+import type { ICall, ICallResponse } from '../harness/sim-member.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import type { AuthChange } from './check/auth-model.ts'
 import type { StepChecker } from './check/steps.ts'

@@ -4,8 +4,8 @@ import { Member } from '../../src/member/member.ts'
 import * as storeLimits from '../../src/mvcc/model/limits.ts'
 import type { Ports } from '../../src/ports.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
-import type { SimMember } from '../harness/door.ts'
 import { doorOf, rememberAppended } from '../harness/real.ts'
+import type { SimMember } from '../harness/sim-member.ts'
 import type { Limits } from './limits.ts'
 
 rememberAppended()

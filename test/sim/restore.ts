@@ -6,12 +6,12 @@
 
 import { Code, Errors } from '../../src/errors.ts'
 import { quorate } from '../../src/proto/generated/member.js'
-import type { ICall, ICallResponse } from '../harness/door.ts'
 import { type FaultCounts, violated } from '../harness/faults.ts'
 import type { Loop } from '../harness/loop.ts'
 import { Network } from '../harness/network.ts'
 import { EPOCH, SimNode } from '../harness/node.ts'
 import { Prng } from '../harness/prng.ts'
+import type { ICall, ICallResponse } from '../harness/sim-member.ts'
 import type { Trace } from '../harness/trace.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import { replayOf, type Taken } from './backups.ts'

@@ -3,9 +3,9 @@ import '../../harness/digest.ts'
 import { afterAll, expect, vi } from 'vitest'
 import { SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
 import { Api } from '../../harness/api.ts'
-import type { ICallResponse } from '../../harness/door.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
+import type { ICallResponse } from '../../harness/sim-member.ts'
 import { Deployment } from '../../worker/deployment.ts'
 
 export function useDeployment() {

@@ -9,11 +9,11 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64 } from '../../../src/proto/int64.ts'
 import { clusterId } from '../../../src/types.ts'
 import type { Cluster } from '../../harness/cluster.ts'
-import type { ICall } from '../../harness/door.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { accepted } from '../../harness/refused.ts'
 import { call, Method } from '../../harness/requests.ts'
+import type { ICall } from '../../harness/sim-member.ts'
 
 const NAMES = ['m1', 'm2', 'm3']
 

@@ -3,7 +3,6 @@ import { encodeListChange } from '../../../src/cluster/list-wire.ts'
 import { idOfNamed } from '../../../src/member/api/request-id.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { Cluster } from '../../harness/cluster.ts'
-import type { ICall, ICallResponse } from '../../harness/door.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { rejection } from '../../harness/refused.ts'
@@ -21,6 +20,7 @@ import {
   secured,
   tokenOf,
 } from '../../harness/secured.ts'
+import type { ICall, ICallResponse } from '../../harness/sim-member.ts'
 import { versionsOn } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 

@@ -6,7 +6,6 @@ import { expect } from 'vitest'
 import { toU64 } from '../../../src/proto/int64.ts'
 import { Role } from '../../../src/raft/index.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import type { ICall } from '../../harness/door.ts'
 import type { ClusterMember, PendingResponse } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
 import { accepted, outcome } from '../../harness/refused.ts'
@@ -18,6 +17,7 @@ import {
   memberRemove,
   put,
 } from '../../harness/requests.ts'
+import type { ICall } from '../../harness/sim-member.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 /**

@@ -3,10 +3,10 @@ import { SLEEP_ENTRIES } from '../../../src/limits.ts'
 import { Sleep, type SleepOwner } from '../../../src/member/sleep/sleep-protocol.ts'
 import type { Clock } from '../../../src/ports.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import type { ICall } from '../../harness/door.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { outcome, rejection } from '../../harness/refused.ts'
 import { get, put } from '../../harness/requests.ts'
+import type { ICall } from '../../harness/sim-member.ts'
 
 const SEED = 7
 

@@ -2,9 +2,10 @@
  * Who is in the cluster must be the same for all who have applied as much, change one at a time,
  * and never bring back who was removed.
  */
-import type { Inspection } from '../../harness/door.ts'
+
 import { violated } from '../../harness/faults.ts'
 import type { SimNode } from '../../harness/node.ts'
+import type { Inspection } from '../../harness/sim-member.ts'
 
 /** A membership that was in force. */
 export interface Known {

@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
-import type { Inspection } from '../../harness/door.ts'
 import type { SimNode } from '../../harness/node.ts'
+import type { Inspection } from '../../harness/sim-member.ts'
 import { StepChecker } from './steps.ts'
 
 const FOLLOWER = 0

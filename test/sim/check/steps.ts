@@ -1,8 +1,8 @@
 /** What must hold after every event of every member. */
 import { quorate } from '../../../src/proto/generated/member.js'
-import type { Inspection } from '../../harness/door.ts'
 import { violated } from '../../harness/faults.ts'
 import type { SimNode } from '../../harness/node.ts'
+import type { Inspection } from '../../harness/sim-member.ts'
 import { num } from '../codec.ts'
 import { type Known, MemberChecker } from './members.ts'
 
