@@ -13,7 +13,7 @@ export interface Count {
 export interface Part {
   readonly name: string
   readonly command: readonly [program: string, ...args: string[]]
-  /** Added to its environment. */
+  /** Extra environment variables. */
   readonly env?: Readonly<Record<string, string>>
   /** The lines of output to show while it runs. All output is shown if it fails. */
   readonly progress?: RegExp
@@ -37,7 +37,7 @@ export interface RunOptions {
   readonly print: (line: string) => void
 }
 
-/** Runs every part, also after a failure. Returns the results in the order in which they ended. */
+/** Runs every part, even after a failure. Returns the results in order of completion. */
 export async function runStages(stages: readonly Stage[], options: RunOptions): Promise<Result[]> {
   const results: Result[] = []
   const runTrack = async (track: Track): Promise<void> => {
@@ -90,7 +90,7 @@ function verdictOf({ passed, failed, skipped = 0 }: Count): string {
   return `${passed} passed${failed > 0 ? `, ${failed} FAILED` : ''}${skipped > 0 ? `, ${skipped} skipped` : ''}`
 }
 
-/** The failures, then the count and the time of each part. */
+/** Returns the lines of the summary: the failures, then the counts and duration of each part. */
 export function summaryOf(results: readonly Result[]): string[] {
   return [
     ...results.flatMap(({ name, failures = [] }) => failures.map((f) => `FAILED ${name}: ${f}`)),

@@ -82,7 +82,7 @@ const stages = SUITES[suite] ?? usage(`the suite must be one of ${Object.keys(SU
 const names = stages.flat(2).map(({ name }) => name)
 const only = values.only?.split(',') ?? names
 for (const name of only)
-  if (!names.includes(name)) usage(`no part is named ${name}. The parts: ${names.join(', ')}`)
+  if (!names.includes(name)) usage(`unknown part "${name}". Valid parts: ${names.join(', ')}`)
 const chosen = stages.map((stage) =>
   stage.map((track) => track.filter(({ name }) => only.includes(name))),
 )

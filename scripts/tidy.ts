@@ -6,10 +6,10 @@ import { globSync, readFileSync } from 'node:fs'
 import { CONTENTS } from '../site/contents.ts'
 import { readPages } from '../site/pages.ts'
 
-/** Of code: comments and empty lines do not count. */
+/** The maximum lines of code in a file, not counting comments and blank lines. */
 const MAX_LINES = 400
 const MAX_COLUMNS = 100
-/** Of one class, counted alike: it guards one thing. */
+/** The maximum lines of code in a class, which should have a single responsibility. */
 const MAX_CLASS_LINES = 300
 const COMMENT_LINE = /^\s*(?:\/\*|\*|\/\/)/
 const GENERATED = /\/generated\//
@@ -26,18 +26,19 @@ function read(pattern: string): ReadonlyMap<string, string> {
 function looksAtLines(file: string, text: string): void {
   const lines = text.split('\n')
   const code = codeLines(text)
-  if (code > MAX_LINES) wrong.push(`${file}: ${code} lines of code, ${MAX_LINES} at most`)
+  if (code > MAX_LINES) wrong.push(`${file}: ${code} lines of code, the limit is ${MAX_LINES}`)
   for (const [body, name] of text.matchAll(/^(?:export )?class (\w+)[\s\S]*?^\}$/gm)) {
     const own = codeLines(body)
     if (own > MAX_CLASS_LINES)
-      wrong.push(`${file}: class ${name} has ${own} lines of code, ${MAX_CLASS_LINES} at most`)
+      wrong.push(`${file}: class ${name} has ${own} lines of code, the limit is ${MAX_CLASS_LINES}`)
   }
   lines.forEach((line, i) => {
     const at = `${file}:${i + 1}`
     const comment = COMMENT_LINE.test(line) || / \/\/ /.test(line)
     if (comment && line.length > MAX_COLUMNS)
-      wrong.push(`${at}: a comment of ${line.length} columns`)
-    if (/^\s*private (?!constructor)/.test(line)) wrong.push(`${at}: private members are #members`)
+      wrong.push(`${at}: comment is ${line.length} columns wide, the limit is ${MAX_COLUMNS}`)
+    if (/^\s*private (?!constructor)/.test(line))
+      wrong.push(`${at}: use a #private member instead of the private keyword`)
   })
 }
 
@@ -45,13 +46,15 @@ function codeLines(text: string): number {
   return text.split('\n').filter((line) => line.trim() !== '' && !COMMENT_LINE.test(line)).length
 }
 
-/** Prose is as narrow as code. Tables may be wider, and code blocks are as they must be. */
+/** Checks the line width of a Markdown page. Tables and code blocks are exempt. */
 function looksAtPage(file: string, text: string): void {
   let isCode = false
   text.split('\n').forEach((line, i) => {
     if (line.trimStart().startsWith('```')) isCode = !isCode
     else if (!isCode && !line.startsWith('|') && [...line].length > MAX_COLUMNS)
-      wrong.push(`${file}:${i + 1}: prose of ${line.length} columns`)
+      wrong.push(
+        `${file}:${i + 1}: line is ${line.length} columns wide, the limit is ${MAX_COLUMNS}`,
+      )
   })
 }
 

@@ -1,5 +1,5 @@
 /**
- * The entry point of every HTTP request. It decides whether the request may enter, resolves its
+ * The entry point of every HTTP request. It checks whether the request is allowed, resolves its
  * cluster, builds its context, and passes it to the router (routes.ts).
  */
 
@@ -63,8 +63,8 @@ export class App<E extends EdgeEnv> {
   }
 
   /**
-   * Returns the request's context, or the response to a request that goes no further. `asserted`
-   * is the client's address if the gRPC port has relayed the request.
+   * Returns the request's context, or a response if the request ends here. `asserted` is the
+   * client's address if the gRPC proxy relayed the request.
    */
   #enter(
     {
@@ -121,6 +121,9 @@ function decodePath(path: string): string {
   try {
     return decodeURIComponent(path.startsWith('/v3/') ? path : path.replace(/%2f/gi, '%252f'))
   } catch {
-    throw new EtcdError(Code.InvalidArgument, 'quorate: the URL is badly escaped')
+    throw new EtcdError(
+      Code.InvalidArgument,
+      'quorate: the URL path contains an invalid percent-encoding',
+    )
   }
 }

@@ -14,7 +14,7 @@ import { membersWatch } from './routing/watch-client.ts'
 
 export type Env = MembersEnv & EdgeEnv
 
-/** How the edge reaches members: through routing/. */
+/** The edge's connections to members, implemented in routing/. */
 export const ports: EdgePorts<Env> = {
   client: clusterClient,
   watch: membersWatch,
@@ -23,7 +23,7 @@ export const ports: EdgePorts<Env> = {
   forget: (cluster) => forgetLocation(cluster, null),
 }
 
-/** Creates the handlers that the platform calls. They serve `pages` beside the API. */
+/** Creates the handlers that the platform calls. They serve `pages` in addition to the API. */
 export function createEdge(pages?: Pages) {
   const app = new App<Env>(ports, pages)
   return {

@@ -1,7 +1,7 @@
 /**
- * Quorate inside an app's own Worker: what `import … from 'quorate'` gives. The app exports
- * QuorateMember and binds it as MEMBERS; its variables configure Quorate as those of wrangler.toml
- * do.
+ * The `quorate` module, which embeds a cluster in an app's own Worker. The app exports
+ * QuorateMember and binds it as MEMBERS. Configuration comes from the app's variables, which are
+ * the same as in Quorate's wrangler.toml.
  */
 import { waitUntil } from 'cloudflare:workers'
 import {
@@ -17,16 +17,18 @@ import { type Env, edge, ports } from './edge.ts'
 
 export { QuorateBinding, QuorateMember } from './index.ts'
 
-/** For whom the app itself calls, as in the `props` of a service binding. */
+/**
+ * The user, cluster and key prefix of the app's own calls, as in the `props` of a service binding.
+ */
 export interface QuorateOptions extends BindingProps {
-  /** Where the app's router has `fetch`: `/quorate`. Without it at the root. */
+  /** The path at which the app mounts `fetch`, such as `/quorate`. Defaults to the root. */
   readonly path?: string | undefined
 }
 
 export interface Quorate {
-  /** `connect` of @quorate/client takes it: no request leaves the Worker but for the members. */
+  /** Pass this to `connect` from @quorate/client. Calls go straight to the members. */
   readonly binding: EmbeddedBinding
-  /** Serves etcd's API to others. Who gets in is said as for a deployment of Quorate alone. */
+  /** Serves etcd's HTTP API. Access control is the same as for a standalone deployment. */
   readonly fetch: (request: Request) => Promise<Response>
 }
 
@@ -42,8 +44,9 @@ const isPath = (path: unknown): boolean =>
   path === undefined || (typeof path === 'string' && /^(\/[^/?#\s]+)*$/.test(path))
 
 /**
- * The cluster of this Worker. Nothing is sent, so it may stand at the top of a module. Throws a
- * TypeError if `env` has no `MEMBERS` or an option is invalid.
+ * Returns a handle to the cluster embedded in this Worker. It performs no I/O, so it is safe to
+ * call at the top level of a module. Throws a TypeError if `env` has no `MEMBERS` or an option is
+ * invalid.
  */
 export function createQuorate(env: Env, options: QuorateOptions = {}): Quorate {
   const problem =
@@ -70,13 +73,13 @@ export function createQuorate(env: Env, options: QuorateOptions = {}): Quorate {
   }
 }
 
-/** The path without that of the router; null: it lies elsewhere. */
+/** Strips the mount point from a path. Returns null if the path is outside of it. */
 function innerPath(path: string, mount: string): string | null {
   if (path === mount) return '/'
   return path.startsWith(`${mount}/`) ? path.slice(mount.length) : null
 }
 
-/** A redirect leads to where the caller finds the same. */
+/** Adds the mount point to the location of a same-origin redirect. */
 function outward(response: Response, { href, origin }: URL, path: string): Response {
   const location = response.headers.get('location')
   if (location === null || path === '') return response

@@ -28,36 +28,43 @@ import { type BindingProps, problemOfProps } from './props.ts'
 
 export type { BindingProps }
 
-/** What goes with a call beside its request, as in a session (docs/reference/session-protocol.md). */
+/**
+ * Per-call options. They match the fields of a session call (docs/reference/session-protocol.md).
+ */
 export interface BindingCallOptions {
-  /** 16 random bytes: a write that is sent again under the same ones is done once. */
+  /**
+   * The idempotency key: 16 random bytes. A write that is retried with the same key is applied
+   * once.
+   */
   readonly requestId?: Uint8Array | undefined
-  /** Of a write that is sent again: milliseconds since it was first sent. */
+  /** For a retried write, the milliseconds since the first attempt. */
   readonly ageMs?: number | undefined
   /** A read waits until its member has applied this revision. */
   readonly minRevision?: bigint | undefined
-  /** Where the caller is, as `request.cf` says it: the nearest member is asked first. */
+  /** The caller's location, in the shape of `request.cf`. The nearest member is tried first. */
   readonly near?: object | undefined
 }
 
-/** Why a call was refused. */
+/** The error of a failed call. */
 export interface BindingRejection {
-  /** gRPC's status code. */
+  /** The gRPC status code. */
   readonly code: number
-  /** etcd's own words. */
+  /** The error message. It matches etcd's if etcd has the same error. */
   readonly text: string
   /** The error's stable name (docs/reference/errors.md). */
   readonly reason: string
-  /** The write may have been done. */
+  /** Whether the outcome is unknown: the write may or may not have been applied. */
   readonly unknown: boolean
 }
 
-/** The response's message in protobuf; a long one as the body of a Response, as it is read. */
+/**
+ * The protobuf-encoded response, or an error. A large response is streamed in a `Response` body.
+ */
 export type BindingResponse = Uint8Array | Response | BindingRejection
 
-/** A binding, for one request of whoever has it. */
+/** The state of a binding during one request of the calling Worker. */
 export interface Bindings<E> {
-  /** The edge's own. */
+  /** The edge's unrestricted ports. */
   readonly ports: EdgePorts<E>
   readonly env: E
   readonly ctx: Pick<ExecutionContext, 'waitUntil'>
@@ -84,11 +91,14 @@ export async function callByBinding(
     if (!isValid || typeof minRevision !== 'bigint' || typeof ageMs !== 'number')
       throw new EtcdError(
         Code.InvalidArgument,
-        'quorate: a call is bytes, its revision a bigint, and its age a number',
+        'quorate: invalid call: request and requestId must be Uint8Arrays, minRevision a bigint, and ageMs a number',
       )
     const rpc = rpcById(method)
     if (rpc === undefined || rpc.member === null)
-      throw new EtcdError(Code.Unimplemented, `quorate: method ${method} needs a session`)
+      throw new EtcdError(
+        Code.Unimplemented,
+        `quorate: method ${method} is only available in a session`,
+      )
     checkRequestMessage(rpc, request)
     const fields = {
       timeoutMs: 0,
@@ -108,7 +118,10 @@ export async function callByBinding(
   }
 }
 
-/** Opens a session (docs/reference/session-protocol.md). Its calls run as the binding's user, whatever their login. */
+/**
+ * Opens a session (docs/reference/session-protocol.md). Its calls run as the binding's user,
+ * regardless of any login.
+ */
 export async function sessionByBinding(
   binding: Bindings<BindingEnv>,
   near: object | undefined,
@@ -163,16 +176,20 @@ function requestScope<E extends BindingEnv>(
   }
 }
 
-/** What the props say. Throws an EtcdError where nothing is done for them. */
+/**
+ * Converts props to a binding's restrictions. Throws an EtcdError if they are invalid or lack a
+ * required user.
+ */
 function boundOf(props: BindingProps, closed: boolean): Bound {
   const problem = problemOfProps(props)
   if (problem !== null)
     throw new EtcdError(Code.PermissionDenied, `quorate: invalid binding props: ${problem}`)
   const { user, cluster = DEFAULT_CLUSTER, prefix = '' } = props
-  if (closed && !user) throw refused('this deployment is closed, and its props name no user')
+  if (closed && !user)
+    throw refused("this deployment requires authentication. Set user in the binding's props")
   return {
     target: { cluster, member: null },
-    // At the revision that auth has when the call is served, as with a certificate.
+    // As with a certificate, the user is checked against the current auth revision.
     verified: user ? { user, revision: authRevision(0), cluster: null, by: 'binding' } : null,
     authRequired: closed,
     prefix: encoder.encode(prefix),
@@ -180,5 +197,5 @@ function boundOf(props: BindingProps, closed: boolean): Bound {
 }
 
 function refused(why: string): EtcdError {
-  return new EtcdError(Code.PermissionDenied, `quorate: nothing is done for this binding: ${why}`)
+  return new EtcdError(Code.PermissionDenied, `quorate: binding rejected: ${why}`)
 }

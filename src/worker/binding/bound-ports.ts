@@ -1,7 +1,7 @@
 /**
- * The ways to one cluster's members, as one user, to the keys below one prefix. Whoever gets these
- * ports instead of the edge's own can't leave that: user and cluster are set here, over whatever a
- * call says, and a call for other keys goes to no member.
+ * Wraps the edge's ports to confine a binding to one cluster, one user and one key prefix. The
+ * wrapper overrides the user and cluster of every call, and rejects calls for other keys before
+ * they reach a member.
  */
 
 import { compareBytes, concat } from '../../base/bytes.ts'
@@ -32,18 +32,18 @@ import {
   type Target,
 } from '../context/contract.ts'
 
-/** Whom calls are made for, and what they may reach. */
+/** The identity of a binding and the keys that it may access. */
 export interface Bound {
   readonly target: Target
-  /** Null: nobody. */
+  /** The binding's user, or null if it is anonymous. */
   readonly verified: CallOptions['verified']
-  /** Strangers may not call this deployment. */
+  /** Whether the deployment rejects unauthenticated clients. */
   readonly authRequired: boolean
-  /** All keys begin with it. */
+  /** The binding may only access keys with this prefix. */
   readonly prefix: Uint8Array
 }
 
-/** One key, or those from `key` to `rangeEnd`, as etcd's requests name them. */
+/** A single key, or the range from `key` to `rangeEnd`, as in etcd's requests. */
 interface Keys {
   readonly key: Uint8Array
   readonly rangeEnd: Uint8Array
@@ -52,7 +52,7 @@ interface Keys {
 const ONE_KEY = new Uint8Array(0)
 
 export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
-  const { target, verified, authRequired: closed, prefix } = bound
+  const { target, verified, authRequired, prefix } = bound
   const reach = prefix.length === 0 ? null : new Reach(prefix)
   return {
     client(_, context) {
@@ -61,7 +61,7 @@ export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
         async call({ token: _token, verified: _verified, authRequired: _closed, ...asked }) {
           const who = {
             ...(verified === null ? {} : { verified }),
-            ...(closed ? { authRequired: closed } : {}),
+            ...(authRequired ? { authRequired } : {}),
           }
           const call = { ...asked, ...who }
           return reach === null ? client.call(call) : callWithin(reach, client, call)
@@ -70,7 +70,7 @@ export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
     },
     async watch(_, context, { requireLeader, acks }) {
       // Always protobuf, which is what `boundSocket` checks.
-      const call = { requireLeader, acks, token: null, verified, authRequired: closed }
+      const call = { requireLeader, acks, token: null, verified, authRequired }
       const socket = await ports.watch(target, context, { ...call, encoding: 'protobuf' })
       return reach === null ? socket : boundSocket(socket, reach)
     },
@@ -81,12 +81,15 @@ export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
 }
 
 function ownersOnly(): EtcdError {
-  return new EtcdError(Code.PermissionDenied, 'quorate: a binding makes no clusters')
+  return new EtcdError(
+    Code.PermissionDenied,
+    'quorate: a binding cannot create clusters. Use the admin API',
+  )
 }
 
 /**
- * Makes a call if its keys, and the keys of every lease it uses, are within reach. This is the rule
- * that etcd applies to users: a caller may use a lease only if it can access all of its keys.
+ * Makes a call if its keys, and the keys of every lease it uses, have the allowed prefix. etcd
+ * applies the same rule to users: a caller may use a lease only if it can access all of its keys.
  */
 async function callWithin(
   reach: Reach,
@@ -112,7 +115,7 @@ async function callWithin(
   return call.method === Method.LEASE_TIME_TO_LIVE ? checked(response) : response
 }
 
-/** The call that lists the keys of a lease. */
+/** Returns the call that lists the keys of a lease. */
 function keysOfLease(id: LeaseId): Pick<ClientCall, 'method' | 'body'> {
   // Both requests have the ID in their first field.
   const lease = encodeLeaseRevokeRequest({ kind: 'leaseRevoke', id })
@@ -120,7 +123,7 @@ function keysOfLease(id: LeaseId): Pick<ClientCall, 'method' | 'body'> {
   return { method: Method.LEASE_TIME_TO_LIVE, body: concat([lease, keys]) }
 }
 
-/** The keys in a LeaseTimeToLiveResponse. */
+/** Returns the keys in an encoded LeaseTimeToLiveResponse. */
 function keysIn(response: Uint8Array): Uint8Array[] {
   const keys: Uint8Array[] = []
   const reader = new WireReader(response)
@@ -140,10 +143,10 @@ const WITHOUT_KEYS: readonly Method[] = [
   Method.HOLD,
 ]
 
-/** Knows which keys may be reached. */
+/** Checks that requests only access keys with a given prefix. */
 class Reach {
   readonly #prefix: Uint8Array
-  /** The first key behind them; null: there is none. */
+  /** The exclusive end of the prefix's range, or null if the range is unbounded. */
   readonly #end: Uint8Array | null
 
   constructor(prefix: Uint8Array) {
@@ -204,16 +207,16 @@ class Reach {
     const prefix = new TextDecoder().decode(this.#prefix)
     return new EtcdError(
       Code.PermissionDenied,
-      `quorate: this binding reaches only keys that begin with ${JSON.stringify(prefix)}`,
+      `quorate: this binding can only access keys with the prefix ${JSON.stringify(prefix)}`,
     )
   }
 }
 
-/** A stream of watches: `send` throws an EtcdError for a watch of other keys. */
+/** Wraps a watch socket so that `send` throws an EtcdError for a watch outside the prefix. */
 function boundSocket(socket: MemberSocket, reach: Reach): MemberSocket {
   return {
     send(data) {
-      // Text is an acknowledgement.
+      // Text messages are acknowledgments.
       for (const message of typeof data === 'string' ? [] : unframe(data)) {
         const request = decodeWatchRequest(message)
         if (request.kind === 'create') reach.keys(request.spec)

@@ -1,17 +1,17 @@
-/** The settings of a binding. They limit what it can access, so any mistake is an error. */
+/** The settings of a binding. They restrict its access, so any invalid setting is an error. */
 import { isName } from '../../cluster/names.ts'
 
 /** The identity and scope of a binding. */
 export interface BindingProps {
   /** The cluster user whose permissions apply. Required if the deployment has a password. */
   readonly user?: string | undefined
-  /** One of the deployment's clusters; `default` without it. */
+  /** The name of the cluster. Defaults to `default`. */
   readonly cluster?: string | undefined
   /** Restricts the binding to keys with this prefix. If present, it must not be empty. */
   readonly prefix?: string
 }
 
-/** What a field must be, and the test for it. */
+/** A description of a field's valid values, and the function that checks them. */
 type Rule = readonly [expected: string, test: (value: unknown) => boolean]
 
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== ''
@@ -26,7 +26,10 @@ const RULES: Readonly<Record<string, Rule>> = {
   prefix: ['a non-empty string (omit it to allow all keys)', isText],
 }
 
-/** Returns what is wrong with `props`, or null. `more`: rules for additional fields. */
+/**
+ * Returns a description of what is wrong with `props`, or null. `extraRules` allows additional
+ * fields.
+ */
 export function problemOfProps(props: unknown, more?: typeof RULES): string | null {
   const rules = more === undefined ? RULES : { ...RULES, ...more }
   const isObject = typeof props === 'object' && props !== null

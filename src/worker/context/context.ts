@@ -64,7 +64,7 @@ export const DEFAULT_OPTIONS: CallOptions = {
   requireLeader: false,
 }
 
-/** Options for a call that the edge makes as root, on behalf of the deployment's owner. */
+/** Options for a call that the edge makes as root, on behalf of the deployment's admin. */
 export const AS_OWNER: CallOptions = {
   ...DEFAULT_OPTIONS,
   verified: { user: 'root', revision: authRevision(0), cluster: null, by: 'schedule' },
@@ -95,7 +95,7 @@ export interface RequestScope<E = unknown> {
   readonly subrequests: Subrequests
   /** Set by a session, whose many calls share one platform timer. */
   readonly timers: SharedTimers | undefined
-  /** The isolate's memory budget, and who is charged for this caller's share. */
+  /** The isolate's memory budget. `owner` is charged for the memory that this caller uses. */
   readonly memory: Memory
   readonly owner: Owner
 }
@@ -109,15 +109,15 @@ export interface CallContext<E = unknown> extends RequestScope<E> {
  * enforce its user and prefix (binding/bound-ports.ts).
  */
 export interface EdgePorts<E> {
-  /** Returns a client for unary calls: `clusterClient` in routing/cluster-client.ts. */
+  /** Returns a client for unary calls. See `clusterClient` in routing/cluster-client.ts. */
   client(target: Target, scope: RequestScope<E>): MemberClient
   /**
-   * Opens a watch socket: `membersWatch` in routing/watch-client.ts. Rejects with an EtcdError if
-   * no member accepts it.
+   * Opens a watch socket (see routing/watch-client.ts). Rejects with an EtcdError if no member
+   * accepts it.
    */
   watch(target: Target, scope: RequestScope<E>, call: WatchCall): Promise<MemberSocket>
   /**
-   * Has the first initial member create a cluster's members, from `restored` if a snapshot was
+   * Asks the first initial member to bootstrap a cluster, from `restored` if a snapshot was
    * uploaded to it. Existing members are left unchanged.
    */
   create(

@@ -5,109 +5,113 @@ import type { AuthRevision } from '../../types.ts'
 export const Method = quorate.member.Method
 export type Method = quorate.member.Method
 
-/** What a member answers; a field that is absent is empty, zero or false. */
+/** A member's response. An absent field is empty, zero or false. */
 export type CallResponse = quorate.member.ICallResponse
 
-/** The cluster, and perhaps the member, that a call is for. */
+/** The cluster, and optionally the member, that a call is addressed to. */
 export interface Target {
   readonly cluster: string
-  /** The name of the very member that must answer; null: the nearest that can. */
+  /** The name of the member that must serve the call, or null for the nearest available member. */
   readonly member: string | null
 }
 
-/** A user, as the edge has verified it. */
+/** A user whose identity the edge has verified. */
 export interface Verified {
   readonly user: string
-  /** Revision of auth at which the user was named; 0: none, as with a certificate. */
+  /**
+   * The auth revision at which the user logged in, or 0 if there was no login, as with a
+   * certificate.
+   */
   readonly revision: AuthRevision
-  /** When the verification ends, milliseconds since the epoch; absent: never. */
+  /** When the credential expires, in milliseconds since the epoch. Absent if it never expires. */
   readonly expires?: number
-  /** The cluster that it is good in, as its members call it (cluster/names.ts); null: any. */
+  /** The internal name of the cluster that it is valid for (cluster/names.ts), or null for any. */
   readonly cluster: string | null
 }
 
-/** The caller for whom the edge makes a call of its own. */
+/** The caller on whose behalf the edge makes a call. */
 export interface Asker {
   /**
-   * The cluster whose user it is, as the members call that cluster (cluster/names.ts); empty: it is
-   * the deployment's owner, or nobody.
+   * The internal name of the user's cluster (cluster/names.ts). Empty for the deployment's admin
+   * and for anonymous callers.
    */
   readonly cluster: string
-  /** Empty: nobody. */
+  /** Empty for an anonymous caller. */
   readonly user: string
 }
 
 export interface ClientCall {
   readonly method: Method
-  /** The etcd request, encoded and valid. */
+  /** The encoded etcd request, already validated. */
   readonly body: Uint8Array
-  /** 16 bytes, on every write, the same on every try. */
+  /** The 16-byte request ID. Every write has one, and it stays the same across retries. */
   readonly requestId?: Uint8Array
   /**
-   * The caller named the request: the name is unique only among this caller's own requests, and the
-   * request may have been sent before.
+   * Whether the client chose the request ID. Such an ID is unique only among that client's
+   * requests, and the request may have been sent before.
    */
   readonly clientAssignedId?: boolean
-  /** The call may have been sent before, by an earlier call with the same id. */
+  /** Whether an earlier call may have sent the same request ID. */
   readonly retry?: boolean
   /**
-   * When the request may first have been sent, milliseconds since the epoch on this machine's
-   * clock; absent: now.
+   * The earliest time at which the request may have been sent, in milliseconds since the epoch on
+   * this machine's clock. Defaults to now.
    */
   readonly firstSentAt?: number
-  /** For how many milliseconds an answer is of use. */
+  /** How long the caller waits for a response, in milliseconds. */
   readonly timeoutMs: number
-  /** The earliest revision to read at; 0: any. */
+  /** The earliest revision that a read may be served at, or 0 for any. */
   readonly minRevision: number
   /** The caller's token, without `Bearer`. */
   readonly token?: string
   /** The verified user, instead of a token. */
   readonly verified?: Verified
-  /** Strangers may not call this deployment. */
+  /** Whether the deployment rejects unauthenticated clients. */
   readonly authRequired?: boolean
-  /** For a call that checks a password: the caller's network. */
+  /** The caller's network. Set for calls that check a password. */
   readonly network?: string
-  /** The answer is to say whose token it was. */
+  /** Asks the member to return the token's user, for the audit log. */
   readonly audited?: boolean
-  /** What the audit log says of this change, for the member to remember. */
+  /** The audit log's description of this change, which the member records. */
   readonly change?: string
-  /** The caller that named the request, if the call goes without a token. */
+  /** The caller that chose the request ID, if the call is sent without a token. */
   readonly onBehalfOf?: Asker
-  /** What that caller asks for that is not in the body. */
+  /** Parameters of that caller's request that are not in the body. */
   readonly extraParams?: string
-  /** Refuse at once where no leader is known (etcd's `hasleader` metadata). */
+  /** Whether to fail immediately if the member has no leader (etcd's `hasleader` metadata). */
   readonly requireLeader?: boolean
-  /** The call goes to each member that the target means, and their answers are dropped. */
+  /** Sends the call to every member of the target and discards the responses. */
   readonly forAll?: boolean
 }
 
 /**
- * Calls one target; `clusterClient` in routing/cluster-client.ts implements it. `call` resolves
- * with an answer even when the member refuses. If there is no answer, it rejects: with an EtcdError
- * where the reason is known, with any other error where it is not. Then the outcome of a write is
- * unknown. A call for the rest of an answer (NEXT) goes first to the member that gave the part
- * before.
+ * A client for one target, implemented by `clusterClient` in routing/cluster-client.ts.
+ *
+ * `call` resolves whenever a member responds, even with an error. If no member responds, it
+ * rejects: with an EtcdError if the cause is known, and otherwise with any other error, in which
+ * case the outcome of a write is unknown. A NEXT call goes first to the member that sent the
+ * previous part of the response.
  */
 export interface MemberClient {
   call(call: ClientCall): Promise<CallResponse>
 }
 
-/** How a stream of watches is opened. */
+/** The options for opening a watch stream. */
 export interface WatchCall {
-  /** The stream ends when no leader is known (etcd's `hasleader` metadata). */
+  /** Whether the stream ends when the member has no leader (etcd's `hasleader` metadata). */
   readonly requireLeader: boolean
   /** JSON in text messages, or protobuf in binary messages (proto/frames.ts). */
   readonly encoding: WatchEncoding
   /**
-   * The opener acknowledges what its own reader has consumed, in text messages with the decimal
-   * total of bytes. Otherwise the member watches the socket's buffer.
+   * Whether the opener acknowledges the data that its own client has read, by sending the decimal
+   * byte total in text messages. Otherwise the member monitors the socket's buffer.
    */
   readonly acks: boolean
   /** The caller's token, without `Bearer`. */
   readonly token: string | null
   /** The verified user, instead of a token. */
   readonly verified: Verified | null
-  /** Strangers may not call this deployment. */
+  /** Whether the deployment rejects unauthenticated clients. */
   readonly authRequired: boolean
 }
 
@@ -119,7 +123,7 @@ export interface MemberSocket {
   accept(): void
   send(data: string | Uint8Array): void
   close(code: number, reason: string): void
-  /** Absent where the platform does not tell it. */
+  /** Absent if the platform does not report it. */
   readonly bufferedAmount?: number | undefined
   addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void
   addEventListener(type: 'close' | 'error', listener: () => void): void

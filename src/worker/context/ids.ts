@@ -1,6 +1,6 @@
 /**
- * Request ids: 16 random bytes for each write. Many are drawn at a time, since one draw costs more
- * than the rest of a call's checks.
+ * Generates request IDs: 16 random bytes per write. They are generated in batches, because one call
+ * to `getRandomValues` costs more than all of a request's validation.
  */
 const SIZE = 16
 const DRAWN = 64

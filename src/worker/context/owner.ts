@@ -10,7 +10,7 @@ import type { Identity, RequestScope } from './context.ts'
 /** Users by cluster and token. An entry may be stale, and grants nothing. */
 const users = new Map<string, string>()
 
-/** Returns who is charged for the memory that a caller's calls use. */
+/** Returns the owner that is charged for the memory of a caller's calls. */
 export function memoryOwner(
   { target, network, authRequired }: Pick<RequestScope, 'target' | 'network' | 'authRequired'>,
   { token, verified }: Identity,

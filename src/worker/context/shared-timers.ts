@@ -1,17 +1,17 @@
 /**
- * Timers for very many waits, most of which end before their time: one of the platform's own costs
- * more than all the rest of such a wait.
+ * Cheap timers for large numbers of timeouts, most of which are canceled before they fire. A
+ * platform timer per call would cost more than the rest of the wait.
  */
 
-/** Milliseconds that a timer may be late. */
+/** How late a timer may fire, in milliseconds. */
 const TICK_MS = 50
 
-/** Guards the functions that are due, all on one of the platform's timers. */
+/** Multiplexes many timers onto one platform timer. */
 export class SharedTimers {
-  /** By function: when it is due, milliseconds since the epoch. */
+  /** The deadline of each callback, in milliseconds since the epoch. */
   readonly #due = new Map<() => void, number>()
   #timer: ReturnType<typeof setTimeout> | null = null
-  /** When the platform's timer goes off. */
+  /** When the platform timer fires. */
   #at = 0
 
   /** Calls `fn` once, after at least `ms` milliseconds. */
@@ -25,7 +25,7 @@ export class SharedTimers {
     this.#due.delete(fn)
   }
 
-  /** Nothing is due any more. */
+  /** Cancels all timers. */
   stop(): void {
     this.#due.clear()
     if (this.#timer !== null) clearTimeout(this.#timer)

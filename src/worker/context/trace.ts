@@ -1,8 +1,11 @@
 /**
- * A request's name in the logs of the edge and the members, and where its time went. A caller that
- * sends `traceparent` has named the request. Else the name of a write is the request id that the
- * edge minted: the entry carries it to every member. Any other request has a number from this
- * isolate. The name in Quorate-Request-Id is never logged.
+ * A request's trace ID, which identifies it in the logs of the edge and the members, and its
+ * timings.
+ *
+ * The ID comes from the caller's `traceparent` header if there is one. Otherwise a write uses the
+ * request ID that the edge generated, which the log entry carries to every member, and any other
+ * request gets a sequence number from this isolate. The idempotency key in Quorate-Request-Id is
+ * never logged.
  */
 import { hexOf } from '../../base/hex.ts'
 import type { CallResponse } from './contract.ts'
@@ -11,8 +14,8 @@ const TRACEPARENT = /^[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-[0-9a-f]{16}-[0-9a-f]{
 const HALF = 16
 
 /**
- * Of this isolate. It is drawn when first needed, since Workers has no randomness at an isolate's
- * start.
+ * This isolate's random ID prefix. It is generated on first use, because Workers does not allow
+ * random numbers during startup.
  */
 let prefix = ''
 let minted = 0
@@ -22,7 +25,7 @@ function mint(): string {
   return prefix + (++minted).toString(16).padStart(HALF, '0')
 }
 
-/** Guards one request's name and times. */
+/** The trace ID and timings of one request. */
 export class Trace {
   readonly #given: string | null
   #id: string | null
@@ -32,7 +35,7 @@ export class Trace {
   #answer: CallResponse = {}
   #forStrangers = false
 
-  /** `traceparent`: the caller's header (W3C Trace Context). An invalid header counts as none. */
+  /** `traceparent` is the caller's W3C Trace Context header. An invalid header is ignored. */
   constructor(traceparent: string | null) {
     this.#given = traceparent === null ? null : (TRACEPARENT.exec(traceparent)?.[1] ?? null)
     this.#id = this.#given
@@ -45,9 +48,9 @@ export class Trace {
   }
 
   /**
-   * The name that a call tells a member beside its request id; empty: the request id is the name.
-   * `requestId`: the id that the edge minted; undefined: there is none, or the caller named the
-   * request.
+   * Returns the trace ID to send with a call, or an empty string if it equals the request ID.
+   * `requestId` is the ID that the edge generated. It is undefined if there is none or the client
+   * chose it.
    */
   nameOf(requestId: Uint8Array | undefined): string {
     if (requestId === undefined || requestId.length === 0 || this.#given !== null) return this.id
@@ -57,8 +60,8 @@ export class Trace {
   }
 
   /**
-   * Notes one call to a member: the milliseconds that it waited in the edge, and those from there
-   * to the answer.
+   * Records one call to a member: the milliseconds that it was queued at the edge, and the
+   * milliseconds until the response arrived.
    */
   took(member: string, edgeMs: number, memberMs: number, response: CallResponse): void {
     this.#member = member
@@ -68,16 +71,16 @@ export class Trace {
   }
 
   /**
-   * The deployment is closed: a caller that is refused may be a stranger, and is told no member and
-   * no times.
+   * Omits the member name and timings from errors. Call this if authentication is required, because
+   * the caller of a failed request may be unauthenticated.
    */
   serveStrangers(): void {
     this.#forStrangers = true
   }
 
   /**
-   * `Server-Timing`: the name, and the times if a member was asked. The waits within the member are
-   * those of the last call.
+   * The `Server-Timing` value: the trace ID, and the timings if a member was called. The member's
+   * internal timings are those of the last call.
    */
   get timing(): string {
     if (this.#member === '') return `trace;desc=${this.id}`
@@ -90,16 +93,14 @@ export class Trace {
     return text
   }
 
-  /**
-   * What the caller is told of it: all, or the name alone if it is refused and may be a stranger.
-   */
+  /** Returns the `Server-Timing` value for the caller. See {@link redactErrors}. */
   timingFor(isRefused: boolean): string {
     return isRefused && this.#forStrangers ? `trace;desc=${this.id}` : this.timing
   }
 
   /**
-   * Adds the name and times to an answer, as one header, because each header costs as much as half
-   * of the rest of an answer. A refusal also has the name in a header of its own.
+   * Adds the trace ID and timings to a response. They share one header, because each header costs
+   * half as much as the rest of the response. An error also gets a separate trace ID header.
    */
   stamp(response: Response): Response {
     const { status } = response

@@ -12,13 +12,13 @@ import { inTime, jsonTooLarge } from '../http/body.ts'
 import type { Batch, MessageStream } from '../service/responses.ts'
 import { sizeOfBatch } from '../service/responses.ts'
 
-/** Bytes that are parsed at a time. It bounds a batch, however small its documents are. */
+/** The number of bytes parsed at a time. This bounds a batch, however small its documents are. */
 const SLICE_BYTES = 4096
 const EMPTY = new Uint8Array(0)
 
 /**
  * The JSON documents of a body, converted to protobuf. The first document, and any document that
- * has started, must arrive within BODY_TIMEOUT_MS. What it holds is charged to the budget.
+ * has started, must arrive within BODY_TIMEOUT_MS. Buffered data is charged to the memory budget.
  */
 export class RequestBody implements MessageStream {
   readonly #rpc: Rpc
