@@ -50,8 +50,8 @@ export async function runStages(stages: readonly Stage[], options: RunOptions): 
 async function runPart(part: Part, { env, print }: RunOptions): Promise<Result> {
   const { name, progress } = part
   const [program, ...args] = part.command
-  const say = (line: string) => print(`[${name}] ${line}`)
-  say('started')
+  const log = (line: string) => print(`[${name}] ${line}`)
+  log('started')
   const started = performance.now()
   const child = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -61,7 +61,7 @@ async function runPart(part: Part, { env, print }: RunOptions): Promise<Result> 
   for (const input of [child.stdout, child.stderr])
     createInterface({ input }).on('line', (line) => {
       lines.push(line)
-      if (progress?.test(line)) say(line.trim())
+      if (progress?.test(line)) log(line.trim())
     })
   const succeeded = await new Promise<boolean>((resolve) => {
     child.once('error', (error) => {
@@ -74,7 +74,7 @@ async function runPart(part: Part, { env, print }: RunOptions): Promise<Result> 
   const seconds = (performance.now() - started) / 1000
   const result = { ...countOf(part, output, succeeded), name, seconds }
   if (result.failed > 0) print(`\n${output}\n`)
-  say(`${verdictOf(result)} in ${seconds.toFixed(1)} s`)
+  log(`${verdictOf(result)} in ${seconds.toFixed(1)} s`)
   return result
 }
 

@@ -14,31 +14,33 @@ const MAX_CLASS_LINES = 300
 const COMMENT_LINE = /^\s*(?:\/\*|\*|\/\/)/
 const GENERATED = /\/generated\//
 
-const house = read('{src,packages/*/src}/**/*.{ts,tsx}')
-const wrong: string[] = []
+const sources = read('{src,packages/*/src}/**/*.{ts,tsx}')
+const problems: string[] = []
 
 function read(pattern: string): ReadonlyMap<string, string> {
   const files = globSync(pattern, { exclude: (name) => name === 'node_modules' })
-  const own = files.filter((file) => !GENERATED.test(file)).sort()
-  return new Map(own.map((file) => [file, readFileSync(file, 'utf8')]))
+  const handwritten = files.filter((file) => !GENERATED.test(file)).sort()
+  return new Map(handwritten.map((file) => [file, readFileSync(file, 'utf8')]))
 }
 
-function looksAtLines(file: string, text: string): void {
+function checkSource(file: string, text: string): void {
   const lines = text.split('\n')
   const code = codeLines(text)
-  if (code > MAX_LINES) wrong.push(`${file}: ${code} lines of code, the limit is ${MAX_LINES}`)
+  if (code > MAX_LINES) problems.push(`${file}: ${code} lines of code, the limit is ${MAX_LINES}`)
   for (const [body, name] of text.matchAll(/^(?:export )?class (\w+)[\s\S]*?^\}$/gm)) {
-    const own = codeLines(body)
-    if (own > MAX_CLASS_LINES)
-      wrong.push(`${file}: class ${name} has ${own} lines of code, the limit is ${MAX_CLASS_LINES}`)
+    const classLines = codeLines(body)
+    if (classLines > MAX_CLASS_LINES)
+      problems.push(
+        `${file}: class ${name} has ${classLines} lines of code, the limit is ${MAX_CLASS_LINES}`,
+      )
   }
   lines.forEach((line, i) => {
     const at = `${file}:${i + 1}`
     const comment = COMMENT_LINE.test(line) || / \/\/ /.test(line)
     if (comment && line.length > MAX_COLUMNS)
-      wrong.push(`${at}: comment is ${line.length} columns wide, the limit is ${MAX_COLUMNS}`)
+      problems.push(`${at}: comment is ${line.length} columns wide, the limit is ${MAX_COLUMNS}`)
     if (/^\s*private (?!constructor)/.test(line))
-      wrong.push(`${at}: use a #private member instead of the private keyword`)
+      problems.push(`${at}: use a #private member instead of the private keyword`)
   })
 }
 
@@ -47,22 +49,22 @@ function codeLines(text: string): number {
 }
 
 /** Checks the line width of a Markdown page. Tables and code blocks are exempt. */
-function looksAtPage(file: string, text: string): void {
+function checkPage(file: string, text: string): void {
   let isCode = false
   text.split('\n').forEach((line, i) => {
     if (line.trimStart().startsWith('```')) isCode = !isCode
     else if (!isCode && !line.startsWith('|') && [...line].length > MAX_COLUMNS)
-      wrong.push(
+      problems.push(
         `${file}:${i + 1}: line is ${line.length} columns wide, the limit is ${MAX_COLUMNS}`,
       )
   })
 }
 
-for (const [file, text] of house) looksAtLines(file, text)
-for (const [file, text] of read('{*,docs/**/*,bench/*,packages/*}.md')) looksAtPage(file, text)
-wrong.push(...readPages('.').brokenLinks)
+for (const [file, text] of sources) checkSource(file, text)
+for (const [file, text] of read('{*,docs/**/*,bench/*,packages/*}.md')) checkPage(file, text)
+problems.push(...readPages('.').brokenLinks)
 const listed = CONTENTS.flatMap(({ pages }) => pages)
 for (const page of globSync('docs/**/*.md'))
-  if (!listed.includes(page)) wrong.push(`${page} is not in site/contents.ts`)
-for (const line of wrong) console.error(line)
-process.exit(wrong.length > 0 ? 1 : 0)
+  if (!listed.includes(page)) problems.push(`${page} is not in site/contents.ts`)
+for (const line of problems) console.error(line)
+process.exit(problems.length > 0 ? 1 : 0)

@@ -48,10 +48,10 @@ export class App<E extends EdgeEnv> {
     try {
       const assertion = headers.get(CLIENT_HEADER)
       const client = assertion === null ? null : await assertedAddress(assertion, env)
-      const entered = this.#enter({ request, headers, env, trace }, client, ctx)
-      if (entered instanceof Response) response = entered
+      const result = this.#enter({ request, headers, env, trace }, client, ctx)
+      if (result instanceof Response) response = result
       else {
-        context = entered
+        context = result
         response = await this.#router.route(context)
       }
     } catch (e) {
@@ -78,11 +78,11 @@ export class App<E extends EdgeEnv> {
   ): RequestContext<E> | Response {
     const { method, url } = request
     const { authority, path } = splitURL(url)
-    const entering = { method, headers, request }
-    const rejection = rejectionOf(entering, authority, env) ?? guessable(env)
+    const incoming = { method, headers, request }
+    const rejection = rejectionOf(incoming, authority, env) ?? guessable(env)
     if (rejection !== null) return errorResponse(rejection)
-    const detour = isDoubtful(entering, authority, env) ? detourOf(url) : null
-    if (detour !== null) return redirect(detour)
+    const challengeUrl = isDoubtful(incoming, authority, env) ? detourOf(url) : null
+    if (challengeUrl !== null) return redirect(challengeUrl)
     if (method === 'OPTIONS') return preflight()
     const resolved = resolve(path, headers.get('quorate-cluster'))
     if (resolved === null)

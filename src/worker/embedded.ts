@@ -12,7 +12,7 @@ import {
   scopeOfBinding,
   sessionByBinding,
 } from './binding/binding.ts'
-import { problemOfProps } from './binding/props.ts'
+import { validateProps } from './binding/props.ts'
 import { type Env, edge, ports } from './edge.ts'
 
 export { QuorateBinding, QuorateMember } from './index.ts'
@@ -51,7 +51,7 @@ const isPath = (path: unknown): boolean =>
 export function createQuorate(env: Env, options: QuorateOptions = {}): Quorate {
   const problem =
     typeof env?.MEMBERS?.idFromName === 'function'
-      ? problemOfProps(options, { path: ['like "/quorate", with no trailing slash', isPath] })
+      ? validateProps(options, { path: ['like "/quorate", with no trailing slash', isPath] })
       : 'env.MEMBERS is missing. Bind the Durable Object class QuorateMember as MEMBERS'
   if (problem !== null) throw new TypeError(`createQuorate: ${problem}`)
   const { path = '', ...props } = options
@@ -64,23 +64,23 @@ export function createQuorate(env: Env, options: QuorateOptions = {}): Quorate {
     },
     fetch: async (request) => {
       const url = new URL(request.url)
-      const inner = innerPath(url.pathname, path)
+      const inner = stripMount(url.pathname, path)
       if (inner === null) return new Response('404 page not found\n', { status: 404 })
       url.pathname = inner
       const response = await edge.fetch(path === '' ? request : new Request(url, request), env, ctx)
-      return outward(response, url, path)
+      return rewriteRedirect(response, url, path)
     },
   }
 }
 
 /** Strips the mount point from a path. Returns null if the path is outside of it. */
-function innerPath(path: string, mount: string): string | null {
+function stripMount(path: string, mount: string): string | null {
   if (path === mount) return '/'
   return path.startsWith(`${mount}/`) ? path.slice(mount.length) : null
 }
 
 /** Adds the mount point to the location of a same-origin redirect. */
-function outward(response: Response, { href, origin }: URL, path: string): Response {
+function rewriteRedirect(response: Response, { href, origin }: URL, path: string): Response {
   const location = response.headers.get('location')
   if (location === null || path === '') return response
   const to = new URL(location, href)

@@ -21,7 +21,7 @@ import {
   type Target,
   type WatchCall,
 } from '../../src/worker/context/contract.ts'
-import { errorOfRejection } from '../../src/worker/context/reason.ts'
+import { errorFromResponse } from '../../src/worker/context/reason.ts'
 import type { EdgeEnv } from '../../src/worker/routes.ts'
 import type { Caller } from '../../src/worker/routing/caller.ts'
 import type { Call } from '../../src/worker/transport/call-batcher.ts'
@@ -232,7 +232,7 @@ export class Fake {
       this.watched.push({ ...call, target })
       const accepted = this.accept(`${target.cluster}/${target.member ?? 'm1'}`)
       if (accepted instanceof FakeSocket) return accepted
-      throw errorOfRejection(accepted)
+      throw errorFromResponse(accepted)
     },
     forget: () => {},
   }

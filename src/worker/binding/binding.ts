@@ -23,8 +23,8 @@ import { unary } from '../service/service.ts'
 import { checkRequestMessage, optionsOfCall, PROTOBUF_ENCODING } from '../session/protobuf.ts'
 import type { SessionEnv } from '../session/session.ts'
 import { openSession } from '../session/upgrade.ts'
-import { type Bound, boundPorts } from './bound-ports.ts'
-import { type BindingProps, problemOfProps } from './props.ts'
+import { type BindingRestrictions, boundPorts } from './bound-ports.ts'
+import { type BindingProps, validateProps } from './props.ts'
 
 export type { BindingProps }
 
@@ -63,7 +63,7 @@ export interface BindingRejection {
 export type BindingResponse = Uint8Array | Response | BindingRejection
 
 /** The state of a binding during one request of the calling Worker. */
-export interface Bindings<E> {
+export interface BindingContext<E> {
   /** The edge's unrestricted ports. */
   readonly ports: EdgePorts<E>
   readonly env: E
@@ -73,19 +73,19 @@ export interface Bindings<E> {
 
 type BindingEnv = SessionEnv & MemoryEnv
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const encoder = new TextEncoder()
 
 /** Runs one unary RPC, given by its number in services.proto. Never rejects. */
 export async function callByBinding(
-  binding: Bindings<BindingEnv>,
+  binding: BindingContext<BindingEnv>,
   method: number,
   request: Uint8Array,
-  given?: BindingCallOptions,
+  callOptions?: BindingCallOptions,
 ): Promise<BindingResponse> {
   const trace = new Trace(null)
   try {
-    const { requestId = NOTHING, ageMs = 0, minRevision = 0n, near } = given ?? {}
+    const { requestId = EMPTY, ageMs = 0, minRevision = 0n, near } = callOptions ?? {}
     const scope = requestScope(binding, near, trace)
     const isValid = request instanceof Uint8Array && requestId instanceof Uint8Array
     if (!isValid || typeof minRevision !== 'bigint' || typeof ageMs !== 'number')
@@ -123,7 +123,7 @@ export async function callByBinding(
  * regardless of any login.
  */
 export async function sessionByBinding(
-  binding: Bindings<BindingEnv>,
+  binding: BindingContext<BindingEnv>,
   near: object | undefined,
 ): Promise<Response> {
   const trace = new Trace(null)
@@ -139,8 +139,8 @@ export async function sessionByBinding(
  * Identifies the binding's deployment and props, so that the client shares cached values only
  * between equal bindings. Null if the props are invalid. No member is called.
  */
-export function scopeOfBinding({ env, props }: Bindings<MembersEnv>): string | null {
-  if (problemOfProps(props) !== null) return null
+export function scopeOfBinding({ env, props }: BindingContext<MembersEnv>): string | null {
+  if (validateProps(props) !== null) return null
   const { user, cluster = DEFAULT_CLUSTER, prefix } = props
   // An object ID is a hash of the name and the namespace, which is unique to the deployment.
   return env.MEMBERS.idFromName(JSON.stringify([user, cluster, prefix])).toString()
@@ -148,12 +148,12 @@ export function scopeOfBinding({ env, props }: Bindings<MembersEnv>): string | n
 
 /** Returns the scope of a binding's call. Throws an EtcdError if its props are invalid. */
 function requestScope<E extends BindingEnv>(
-  { ports, env, ctx, props }: Bindings<E>,
+  { ports, env, ctx, props }: BindingContext<E>,
   near: object | undefined,
   trace: Trace,
 ): RequestScope<E> {
-  const closed = closedToStrangers(env)
-  const bound = boundOf(props, closed)
+  const authRequired = closedToStrangers(env)
+  const bound = restrictionsOf(props, authRequired)
   const { target, verified } = bound
   return {
     env,
@@ -161,7 +161,7 @@ function requestScope<E extends BindingEnv>(
     target,
     // Bindings skip the edge's token check. `boundPorts` tells members whether auth is required.
     authRequired: false,
-    autoCreate: !closed,
+    autoCreate: !authRequired,
     address: null,
     network: null,
     isLoopback: false,
@@ -180,22 +180,24 @@ function requestScope<E extends BindingEnv>(
  * Converts props to a binding's restrictions. Throws an EtcdError if they are invalid or lack a
  * required user.
  */
-function boundOf(props: BindingProps, closed: boolean): Bound {
-  const problem = problemOfProps(props)
+function restrictionsOf(props: BindingProps, authRequired: boolean): BindingRestrictions {
+  const problem = validateProps(props)
   if (problem !== null)
     throw new EtcdError(Code.PermissionDenied, `quorate: invalid binding props: ${problem}`)
   const { user, cluster = DEFAULT_CLUSTER, prefix = '' } = props
-  if (closed && !user)
-    throw refused("this deployment requires authentication. Set user in the binding's props")
+  if (authRequired && !user)
+    throw bindingRejected(
+      "this deployment requires authentication. Set user in the binding's props",
+    )
   return {
     target: { cluster, member: null },
     // As with a certificate, the user is checked against the current auth revision.
     verified: user ? { user, revision: authRevision(0), cluster: null, by: 'binding' } : null,
-    authRequired: closed,
+    authRequired,
     prefix: encoder.encode(prefix),
   }
 }
 
-function refused(why: string): EtcdError {
-  return new EtcdError(Code.PermissionDenied, `quorate: binding rejected: ${why}`)
+function bindingRejected(detail: string): EtcdError {
+  return new EtcdError(Code.PermissionDenied, `quorate: binding rejected: ${detail}`)
 }

@@ -33,7 +33,7 @@ import {
 } from '../context/contract.ts'
 
 /** The identity of a binding and the keys that it may access. */
-export interface Bound {
+export interface BindingRestrictions {
   readonly target: Target
   /** The binding's user, or null if it is anonymous. */
   readonly verified: CallOptions['verified']
@@ -44,27 +44,30 @@ export interface Bound {
 }
 
 /** A single key, or the range from `key` to `rangeEnd`, as in etcd's requests. */
-interface Keys {
+interface KeyRange {
   readonly key: Uint8Array
   readonly rangeEnd: Uint8Array
 }
 
 const ONE_KEY = new Uint8Array(0)
 
-export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
-  const { target, verified, authRequired, prefix } = bound
-  const reach = prefix.length === 0 ? null : new Reach(prefix)
+export function boundPorts<E>(
+  ports: EdgePorts<E>,
+  restrictions: BindingRestrictions,
+): EdgePorts<E> {
+  const { target, verified, authRequired, prefix } = restrictions
+  const checker = prefix.length === 0 ? null : new PrefixChecker(prefix)
   return {
     client(_, context) {
       const client = ports.client(target, context)
       return {
-        async call({ token: _token, verified: _verified, authRequired: _closed, ...asked }) {
-          const who = {
+        async call({ token: _token, verified: _verified, authRequired: _authRequired, ...rest }) {
+          const identity = {
             ...(verified === null ? {} : { verified }),
             ...(authRequired ? { authRequired } : {}),
           }
-          const call = { ...asked, ...who }
-          return reach === null ? client.call(call) : callWithin(reach, client, call)
+          const call = { ...rest, ...identity }
+          return checker === null ? client.call(call) : callWithinPrefix(checker, client, call)
         },
       }
     },
@@ -72,15 +75,15 @@ export function boundPorts<E>(ports: EdgePorts<E>, bound: Bound): EdgePorts<E> {
       // Always protobuf, which is what `boundSocket` checks.
       const call = { requireLeader, acks, token: null, verified, authRequired }
       const socket = await ports.watch(target, context, { ...call, encoding: 'protobuf' })
-      return reach === null ? socket : boundSocket(socket, reach)
+      return checker === null ? socket : boundSocket(socket, checker)
     },
-    create: () => Promise.reject(ownersOnly()),
-    initialMember: () => ({ call: () => Promise.reject(ownersOnly()) }),
+    create: () => Promise.reject(cannotCreateClusters()),
+    initialMember: () => ({ call: () => Promise.reject(cannotCreateClusters()) }),
     forget: () => {},
   }
 }
 
-function ownersOnly(): EtcdError {
+function cannotCreateClusters(): EtcdError {
   return new EtcdError(
     Code.PermissionDenied,
     'quorate: a binding cannot create clusters. Use the admin API',
@@ -91,16 +94,17 @@ function ownersOnly(): EtcdError {
  * Makes a call if its keys, and the keys of every lease it uses, have the allowed prefix. etcd
  * applies the same rule to users: a caller may use a lease only if it can access all of its keys.
  */
-async function callWithin(
-  reach: Reach,
+async function callWithinPrefix(
+  checker: PrefixChecker,
   client: MemberClient,
   call: ClientCall,
 ): Promise<CallResponse> {
-  const leases = new Set(reach.check(call))
+  const leases = new Set(checker.check(call))
   leases.delete(NO_LEASE)
-  const { requestId: _id, clientAssignedId: _named, retry: _retry, ...lookup } = call
+  const { requestId: _id, clientAssignedId: _assigned, retry: _retry, ...lookup } = call
   const checked = (response: CallResponse): CallResponse => {
-    for (const key of keysIn(response.body ?? ONE_KEY)) reach.keys({ key, rangeEnd: ONE_KEY })
+    for (const key of keysIn(response.body ?? ONE_KEY))
+      checker.checkRange({ key, rangeEnd: ONE_KEY })
     return response
   }
   const deadline = Date.now() + call.timeoutMs
@@ -144,7 +148,7 @@ const WITHOUT_KEYS: readonly Method[] = [
 ]
 
 /** Checks that requests only access keys with a given prefix. */
-class Reach {
+class PrefixChecker {
   readonly #prefix: Uint8Array
   /** The exclusive end of the prefix's range, or null if the range is unbounded. */
   readonly #end: Uint8Array | null
@@ -160,13 +164,13 @@ class Reach {
   check({ method, body }: Pick<ClientCall, 'method' | 'body'>): readonly LeaseId[] {
     switch (method) {
       case Method.RANGE:
-        return this.#op(decodeRange(body))
+        return this.#checkOp(decodeRange(body))
       case Method.PUT:
-        return this.#op(decodePut(body))
+        return this.#checkOp(decodePut(body))
       case Method.DELETE_RANGE:
-        return this.#op(decodeDeleteRange(body))
+        return this.#checkOp(decodeDeleteRange(body))
       case Method.TXN:
-        return this.#op(decodeTxn(body))
+        return this.#checkOp(decodeTxn(body))
       case Method.LEASE_REVOKE:
         return [decodeLeaseRevoke(body).id]
       case Method.LEASE_TIME_TO_LIVE:
@@ -177,33 +181,33 @@ class Reach {
         return decodeMessage(quorate.member.Keepalives, body).messages.map(decodeLeaseKeepAlive)
       default:
         if (WITHOUT_KEYS.includes(method)) return []
-        throw this.#rejection()
+        throw this.#deniedError()
     }
   }
 
-  keys({ key, rangeEnd }: Keys): void {
+  checkRange({ key, rangeEnd }: KeyRange): void {
     const isOpenEnded = rangeEnd.length === 1 && rangeEnd[0] === 0
     const isBelow = isOpenEnded
       ? this.#end === null
       : this.#end === null || compareBytes(rangeEnd, this.#end) <= 0
-    const begins = compareBytes(key.subarray(0, this.#prefix.length), this.#prefix) === 0
-    if (!begins || !isBelow) throw this.#rejection()
+    const hasPrefix = compareBytes(key.subarray(0, this.#prefix.length), this.#prefix) === 0
+    if (!hasPrefix || !isBelow) throw this.#deniedError()
   }
 
-  #op(op: RequestOp): LeaseId[] {
+  #checkOp(op: RequestOp): LeaseId[] {
     if (op.kind === 'txn') {
-      for (const compare of op.compare) this.keys(compare)
-      return [...op.success, ...op.failure].flatMap((one) => this.#op(one))
+      for (const compare of op.compare) this.checkRange(compare)
+      return [...op.success, ...op.failure].flatMap((nested) => this.#checkOp(nested))
     }
     if (op.kind === 'put') {
-      this.keys({ key: op.key, rangeEnd: ONE_KEY })
+      this.checkRange({ key: op.key, rangeEnd: ONE_KEY })
       return [op.lease]
     }
-    if (op.kind !== 'empty') this.keys(op)
+    if (op.kind !== 'empty') this.checkRange(op)
     return []
   }
 
-  #rejection(): EtcdError {
+  #deniedError(): EtcdError {
     const prefix = new TextDecoder().decode(this.#prefix)
     return new EtcdError(
       Code.PermissionDenied,
@@ -213,13 +217,13 @@ class Reach {
 }
 
 /** Wraps a watch socket so that `send` throws an EtcdError for a watch outside the prefix. */
-function boundSocket(socket: MemberSocket, reach: Reach): MemberSocket {
+function boundSocket(socket: MemberSocket, checker: PrefixChecker): MemberSocket {
   return {
     send(data) {
       // Text messages are acknowledgments.
       for (const message of typeof data === 'string' ? [] : unframe(data)) {
         const request = decodeWatchRequest(message)
-        if (request.kind === 'create') reach.keys(request.spec)
+        if (request.kind === 'create') checker.checkRange(request.spec)
       }
       socket.send(data)
     },

@@ -30,8 +30,8 @@ const RULES: Readonly<Record<string, Rule>> = {
  * Returns a description of what is wrong with `props`, or null. `extraRules` allows additional
  * fields.
  */
-export function problemOfProps(props: unknown, more?: typeof RULES): string | null {
-  const rules = more === undefined ? RULES : { ...RULES, ...more }
+export function validateProps(props: unknown, extraRules?: typeof RULES): string | null {
+  const rules = extraRules === undefined ? RULES : { ...RULES, ...extraRules }
   const isObject = typeof props === 'object' && props !== null
   if (!isObject || Object.getPrototypeOf(Object.getPrototypeOf(props) ?? props) !== null)
     return `expected a plain object, got ${show(props)}`

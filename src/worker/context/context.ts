@@ -13,7 +13,7 @@ import type {
   MemberClient,
   MemberSocket,
   Target,
-  Verified,
+  VerifiedUser,
   WatchCall,
 } from './contract.ts'
 import type { SharedTimers } from './shared-timers.ts'
@@ -28,7 +28,7 @@ export interface Identity {
   /** A token that only the members can check. */
   readonly token: string | null
   /** A user that the edge has verified itself (identity/identity.ts). */
-  readonly verified: (Verified & { readonly by: VerifiedBy }) | null
+  readonly verified: (VerifiedUser & { readonly by: VerifiedBy }) | null
 }
 
 /** What the caller sent with a call: HTTP headers, fields of a session's call, or arguments. */
@@ -65,7 +65,7 @@ export const DEFAULT_OPTIONS: CallOptions = {
 }
 
 /** Options for a call that the edge makes as root, on behalf of the deployment's admin. */
-export const AS_OWNER: CallOptions = {
+export const AS_ADMIN: CallOptions = {
   ...DEFAULT_OPTIONS,
   verified: { user: 'root', revision: authRevision(0), cluster: null, by: 'schedule' },
 }

@@ -16,7 +16,7 @@ export interface Target {
 }
 
 /** A user whose identity the edge has verified. */
-export interface Verified {
+export interface VerifiedUser {
   readonly user: string
   /**
    * The auth revision at which the user logged in, or 0 if there was no login, as with a
@@ -30,7 +30,7 @@ export interface Verified {
 }
 
 /** The caller on whose behalf the edge makes a call. */
-export interface Asker {
+export interface OriginalCaller {
   /**
    * The internal name of the user's cluster (cluster/names.ts). Empty for the deployment's admin
    * and for anonymous callers.
@@ -65,7 +65,7 @@ export interface ClientCall {
   /** The caller's token, without `Bearer`. */
   readonly token?: string
   /** The verified user, instead of a token. */
-  readonly verified?: Verified
+  readonly verified?: VerifiedUser
   /** Whether the deployment rejects unauthenticated clients. */
   readonly authRequired?: boolean
   /** The caller's network. Set for calls that check a password. */
@@ -75,7 +75,7 @@ export interface ClientCall {
   /** The audit log's description of this change, which the member records. */
   readonly change?: string
   /** The caller that chose the request ID, if the call is sent without a token. */
-  readonly onBehalfOf?: Asker
+  readonly onBehalfOf?: OriginalCaller
   /** Parameters of that caller's request that are not in the body. */
   readonly extraParams?: string
   /** Whether to fail immediately if the member has no leader (etcd's `hasleader` metadata). */
@@ -110,7 +110,7 @@ export interface WatchCall {
   /** The caller's token, without `Bearer`. */
   readonly token: string | null
   /** The verified user, instead of a token. */
-  readonly verified: Verified | null
+  readonly verified: VerifiedUser | null
   /** Whether the deployment rejects unauthenticated clients. */
   readonly authRequired: boolean
 }

@@ -8,7 +8,7 @@ export function reasonOf({ reason }: CallResponse): Reason | null {
 }
 
 /** Returns the error that a member's response carries. */
-export function errorOfRejection(response: CallResponse): EtcdError {
+export function errorFromResponse(response: CallResponse): EtcdError {
   return new EtcdError(
     (response.code ?? Code.Unknown) as Code,
     response.message ?? '',

@@ -12,13 +12,13 @@ export class SharedTimers {
   readonly #due = new Map<() => void, number>()
   #timer: ReturnType<typeof setTimeout> | null = null
   /** When the platform timer fires. */
-  #at = 0
+  #firesAt = 0
 
   /** Calls `fn` once, after at least `ms` milliseconds. */
   set(fn: () => void, ms: number): void {
     const at = Date.now() + ms
     this.#due.set(fn, at)
-    if (this.#timer === null || at + TICK_MS < this.#at) this.#wait(at)
+    if (this.#timer === null || at + TICK_MS < this.#firesAt) this.#schedule(at)
   }
 
   clear(fn: () => void): void {
@@ -32,10 +32,10 @@ export class SharedTimers {
     this.#timer = null
   }
 
-  #wait(earliest: number): void {
+  #schedule(earliest: number): void {
     if (this.#timer !== null) clearTimeout(this.#timer)
-    this.#at = earliest + TICK_MS
-    this.#timer = setTimeout(() => this.#tick(), this.#at - Date.now())
+    this.#firesAt = earliest + TICK_MS
+    this.#timer = setTimeout(() => this.#tick(), this.#firesAt - Date.now())
   }
 
   #tick(): void {
@@ -50,6 +50,6 @@ export class SharedTimers {
       }
     }
     if (this.#due.size === 0 || earliest === Number.POSITIVE_INFINITY) return
-    if (this.#timer === null || earliest + TICK_MS < this.#at) this.#wait(earliest)
+    if (this.#timer === null || earliest + TICK_MS < this.#firesAt) this.#schedule(earliest)
   }
 }

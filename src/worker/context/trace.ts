@@ -18,32 +18,32 @@ const HALF = 16
  * random numbers during startup.
  */
 let prefix = ''
-let minted = 0
+let counter = 0
 
-function mint(): string {
+function generateTraceId(): string {
   prefix ||= hexOf(crypto.getRandomValues(new Uint8Array(HALF / 2)))
-  return prefix + (++minted).toString(16).padStart(HALF, '0')
+  return prefix + (++counter).toString(16).padStart(HALF, '0')
 }
 
 /** The trace ID and timings of one request. */
 export class Trace {
-  readonly #given: string | null
+  readonly #callerId: string | null
   #id: string | null
   #member = ''
   #edgeMs = 0
   #memberMs = 0
-  #answer: CallResponse = {}
-  #forStrangers = false
+  #response: CallResponse = {}
+  #redactsErrors = false
 
   /** `traceparent` is the caller's W3C Trace Context header. An invalid header is ignored. */
   constructor(traceparent: string | null) {
-    this.#given = traceparent === null ? null : (TRACEPARENT.exec(traceparent)?.[1] ?? null)
-    this.#id = this.#given
+    this.#callerId = traceparent === null ? null : (TRACEPARENT.exec(traceparent)?.[1] ?? null)
+    this.#id = this.#callerId
   }
 
   /** 32 hexadecimal digits. */
   get id(): string {
-    this.#id ??= mint()
+    this.#id ??= generateTraceId()
     return this.#id
   }
 
@@ -52,30 +52,30 @@ export class Trace {
    * `requestId` is the ID that the edge generated. It is undefined if there is none or the client
    * chose it.
    */
-  nameOf(requestId: Uint8Array | undefined): string {
-    if (requestId === undefined || requestId.length === 0 || this.#given !== null) return this.id
-    const own = hexOf(requestId)
-    this.#id ??= own
-    return this.#id === own ? '' : this.#id
+  idForCall(requestId: Uint8Array | undefined): string {
+    if (requestId === undefined || requestId.length === 0 || this.#callerId !== null) return this.id
+    const hex = hexOf(requestId)
+    this.#id ??= hex
+    return this.#id === hex ? '' : this.#id
   }
 
   /**
    * Records one call to a member: the milliseconds that it was queued at the edge, and the
    * milliseconds until the response arrived.
    */
-  took(member: string, edgeMs: number, memberMs: number, response: CallResponse): void {
+  recordCall(member: string, edgeMs: number, memberMs: number, response: CallResponse): void {
     this.#member = member
     this.#edgeMs += edgeMs
     this.#memberMs += memberMs
-    this.#answer = response
+    this.#response = response
   }
 
   /**
    * Omits the member name and timings from errors. Call this if authentication is required, because
    * the caller of a failed request may be unauthenticated.
    */
-  serveStrangers(): void {
-    this.#forStrangers = true
+  redactErrors(): void {
+    this.#redactsErrors = true
   }
 
   /**
@@ -84,7 +84,7 @@ export class Trace {
    */
   get timing(): string {
     if (this.#member === '') return `trace;desc=${this.id}`
-    const { commitMs, readIndexMs, applyMs, minRevisionMs } = this.#answer
+    const { commitMs, readIndexMs, applyMs, minRevisionMs } = this.#response
     let text = `trace;desc=${this.id}, edge;dur=${this.#edgeMs}, member;dur=${this.#memberMs};desc=${this.#member}`
     if (commitMs) text += `, commit;dur=${commitMs}`
     if (readIndexMs) text += `, readindex;dur=${readIndexMs}`
@@ -94,8 +94,8 @@ export class Trace {
   }
 
   /** Returns the `Server-Timing` value for the caller. See {@link redactErrors}. */
-  timingFor(isRefused: boolean): string {
-    return isRefused && this.#forStrangers ? `trace;desc=${this.id}` : this.timing
+  timingFor(isError: boolean): string {
+    return isError && this.#redactsErrors ? `trace;desc=${this.id}` : this.timing
   }
 
   /**

@@ -45,7 +45,7 @@ export async function readCallOptions(
   isSocket = false,
 ): Promise<CallOptions> {
   const { authRequired, headers, trace } = http
-  if (authRequired) trace.serveStrangers()
+  if (authRequired) trace.redactErrors()
   let options = callOptions(headers)
   checkBinary(headers)
   if (authRequired) options = { ...options, authRequired: true }

@@ -14,7 +14,7 @@ import {
 import type { Memory } from '../../ports.ts'
 import { logIndex } from '../../types.ts'
 import type { CallOptions } from '../context/context.ts'
-import { AS_OWNER } from '../context/context.ts'
+import { AS_ADMIN } from '../context/context.ts'
 import type { MemberClient, Target } from '../context/contract.ts'
 import { errorResponse, jsonResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
@@ -173,7 +173,7 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
   try {
     const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
     const byOwner = password !== '' && (await isOwner(context, password))
-    const options = byOwner ? AS_OWNER : await readCallOptions(context)
+    const options = byOwner ? AS_ADMIN : await readCallOptions(context)
     const { cluster } = context.target
     const clientOf = (member: string | null) => context.ports.client({ cluster, member }, context)
     // Every access to the bucket is billed, so the caller is checked first.
@@ -231,7 +231,7 @@ export async function scheduledBackups(
   )) {
     try {
       const made = await backUp(bucket, (member) => clientOf({ cluster, member }), cluster, {
-        options: AS_OWNER,
+        options: AS_ADMIN,
         byAdmin: false,
         keep: keptOf(env),
         memory: isolateMemory(env),

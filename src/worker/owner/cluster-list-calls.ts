@@ -6,7 +6,7 @@ import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { UnknownOutcome } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { type CallResponse, type ClientCall, Method } from '../context/contract.ts'
-import { mintRequestId } from '../context/ids.ts'
+import { generateRequestId } from '../context/ids.ts'
 import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { callMember, errorOf } from '../service/members.ts'
@@ -48,7 +48,7 @@ export async function changeList<E>(
     await askDefault(context, {
       method: Method.CLUSTER_CHANGE,
       body: encodeListChange(what),
-      requestId: named ?? mintRequestId(),
+      requestId: named ?? generateRequestId(),
       // To the member the edge makes this call: the member can't tell by itself who named it.
       ...(named === null
         ? {}

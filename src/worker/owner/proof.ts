@@ -9,7 +9,7 @@ import { textOf } from '../../base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import type { CallOptions } from '../context/context.ts'
-import type { Asker } from '../context/contract.ts'
+import type { OriginalCaller } from '../context/contract.ts'
 import { errorResponse, ownersOnly } from '../http/answer.ts'
 import { isForeign } from '../http/gate.ts'
 import type { RequestContext } from '../http/request-context.ts'
@@ -60,7 +60,7 @@ export interface Owner {
   /**
    * The same caller, as a cluster's members name it: a request's name is unique among one asker's.
    */
-  readonly asker: Asker
+  readonly asker: OriginalCaller
 }
 
 /** The owner, known by the root password. It is a user of no cluster. */
@@ -109,7 +109,7 @@ type Verdict =
   'auth is off' | RootUser | EtcdError
 
 /** The caller may do everything there. */
-type RootUser = Asker
+type RootUser = OriginalCaller
 
 async function verdictIn<E>(
   root: Root,

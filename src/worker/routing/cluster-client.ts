@@ -10,7 +10,7 @@ import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
-import type { ClientCall, MemberClient, Target, Verified } from '../context/contract.ts'
+import type { ClientCall, MemberClient, Target, VerifiedUser } from '../context/contract.ts'
 import { rememberUser, userOfToken } from '../context/owner.ts'
 import { reasonOf } from '../context/reason.ts'
 import { askKnown, askStranger, mayTry, rememberIssued, wasGood } from '../identity/token-tries.ts'
@@ -60,7 +60,7 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
     async call({ verified, firstSentAt = Date.now(), timeoutMs, forAll, ...fields }: ClientCall) {
       const call: Call = fields
       const { method, requestId, clientAssignedId: named, token, authRequired: closed } = fields
-      const trace = caller.trace?.nameOf(named ? undefined : requestId)
+      const trace = caller.trace?.idForCall(named ? undefined : requestId)
       if (trace) call.trace = trace
       const carry = (): Promise<CallResponse> =>
         new ClusterCall(call, target, caller, {
@@ -97,7 +97,7 @@ async function learnUser(
 
 /** What a caller wants of one call, beside what its member is told. */
 interface Wanted {
-  readonly verified: Verified | undefined
+  readonly verified: VerifiedUser | undefined
   /** See ClientCall. */
   readonly firstSentAt: number
   readonly timeoutMs: number

@@ -8,7 +8,7 @@ import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { quorate } from '../../proto/generated/member.js'
-import type { Verified } from '../context/contract.ts'
+import type { VerifiedUser } from '../context/contract.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { laneOf } from '../transport/lanes.ts'
 import { tryEach } from './call-failover.ts'
@@ -115,7 +115,7 @@ export async function rejectionOf(
   where: ClusterLocation,
   deadline: number,
   caller: Caller,
-  verified: Verified | undefined,
+  verified: VerifiedUser | undefined,
 ): Promise<CallResponse | null> {
   const call: Call = {
     method: Method.AUTH_ADMIT,
@@ -164,7 +164,7 @@ function given(
 /** The verified user, as the members of this very cluster are told. */
 export function verifiedAt(
   { key }: ClusterLocation,
-  { user, revision, expires, cluster }: Verified,
+  { user, revision, expires, cluster }: VerifiedUser,
 ): quorate.member.IVerified {
   return {
     user,

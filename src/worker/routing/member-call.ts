@@ -92,7 +92,7 @@ export async function sendToMember(
       ? await fetchDeferred(call, first, deadline, own)
       : first
   if (outcome.kind === 'answered') {
-    caller.trace?.took(
+    caller.trace?.recordCall(
       address.name,
       outcome.sentAt - began,
       Date.now() - outcome.sentAt,

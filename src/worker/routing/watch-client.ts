@@ -13,7 +13,7 @@ import {
   type Target,
   type WatchCall,
 } from '../context/contract.ts'
-import { errorOfRejection } from '../context/reason.ts'
+import { errorFromResponse } from '../context/reason.ts'
 import type { Caller } from './caller.ts'
 import {
   askableMembers,
@@ -100,7 +100,7 @@ async function checkAdmission(
     ...(token === null ? {} : { token }),
     ...(verified === null ? {} : { verified }),
   })
-  if (response.code) throw errorOfRejection(response)
+  if (response.code) throw errorFromResponse(response)
 }
 
 /**
@@ -177,7 +177,7 @@ async function open(
 async function read(response: Response): Promise<Opened> {
   if (response.webSocket !== null) return { kind: 'socket', socket: response.webSocket }
   try {
-    return { kind: 'refused', error: errorOfRejection((await response.json()) as CallResponse) }
+    return { kind: 'refused', error: errorFromResponse((await response.json()) as CallResponse) }
   } catch {
     return { kind: 'lost' }
   }

@@ -21,9 +21,9 @@ import { toNumber } from '../../proto/int64.ts'
 import { writeJSON } from '../../proto/json/protojson.ts'
 import { authRevision } from '../../types.ts'
 import type { CallOptions, RequestScope } from '../context/context.ts'
-import { AS_OWNER } from '../context/context.ts'
+import { AS_ADMIN } from '../context/context.ts'
 import { type CallResponse, type MemberClient, Method } from '../context/contract.ts'
-import { mintRequestId } from '../context/ids.ts'
+import { generateRequestId } from '../context/ids.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import { hasOwner } from '../identity/access-mode.ts'
 import { whenNotBusy } from '../identity/auth-queue.ts'
@@ -274,7 +274,7 @@ export async function bootstrap<E extends PasswordEnv>(
   const call = {
     method: Method.AUTH_BOOTSTRAP,
     body: isDefault ? await hashPassword(password, context.env) : OWNER_REFERENCE,
-    requestId: mintRequestId(),
+    requestId: generateRequestId(),
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
   }
@@ -295,12 +295,12 @@ export async function removeOwnersHash<E extends PasswordEnv>(
   password: string,
 ): Promise<void> {
   const client = context.ports.client(context.target, context)
-  const root = { name: OWNER, client, options: AS_OWNER, network: null, waitUntil: 0 }
+  const root = { name: OWNER, client, options: AS_ADMIN, network: null, waitUntil: 0 }
   const record = await recordOf(root)
   await report(Method.AUTH_RIGHT, root)
   if (!(await checkPassword(password, record.password, context.env))) return
   const body = messages.encodeChangePassword(OWNER, base64(OWNER_REFERENCE))
-  const call = callOf(Method.USER_CHANGE_PASSWORD, body, true, AS_OWNER)
+  const call = callOf(Method.USER_CHANGE_PASSWORD, body, true, AS_ADMIN)
   const error = errorOf(await callMember(client, call, false))
   if (error !== null) throw error
 }

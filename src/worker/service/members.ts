@@ -4,8 +4,8 @@ import { Code, Errors, EtcdError, unknownOutcome } from '../../errors.ts'
 import type { CallContext, CallOptions } from '../context/context.ts'
 import type { CallResponse, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
-import { mintRequestId } from '../context/ids.ts'
-import { errorOfRejection } from '../context/reason.ts'
+import { generateRequestId } from '../context/ids.ts'
+import { errorFromResponse } from '../context/reason.ts'
 
 const NOTHING = new Uint8Array(0)
 const ROOT = new TextEncoder().encode('root')
@@ -15,7 +15,7 @@ export function errorOf(response: CallResponse): EtcdError | null {
   const code = response.code ?? 0
   if (code === 0 && !response.unknown) return null
   if (response.message)
-    return errorOfRejection(code === 0 ? { ...response, code: Code.Unavailable } : response)
+    return errorFromResponse(code === 0 ? { ...response, code: Code.Unavailable } : response)
   return response.unknown ? Errors.timeout() : new EtcdError(code as Code, '')
 }
 
@@ -65,7 +65,7 @@ export function callOf(
     body,
     timeoutMs: options.timeoutMs,
     minRevision: options.minRevision,
-    ...(write ? { requestId: options.requestId ?? mintRequestId() } : {}),
+    ...(write ? { requestId: options.requestId ?? generateRequestId() } : {}),
     // A generated ID is new, however long the caller has been retrying.
     ...(write ? { firstSentAt: Date.now() - (isNamed ? options.ageMs : 0) } : {}),
     ...(write && isNamed ? { clientAssignedId: true, retry: options.ageMs > 0 } : {}),

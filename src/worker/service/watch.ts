@@ -7,7 +7,7 @@ import { WATCH_ACK_BYTES, WATCH_REQUEST_BYTES } from '../../limits.ts'
 import { frame, unframe } from '../../proto/frames.ts'
 import type { CallContext } from '../context/context.ts'
 import type { MemberSocket } from '../context/contract.ts'
-import { errorOfRejection } from '../context/reason.ts'
+import { errorFromResponse } from '../context/reason.ts'
 import { pause } from '../transport/pause.ts'
 import { checkCredentials } from './members.ts'
 import { MessageQueue } from './message-queue.ts'
@@ -153,7 +153,7 @@ export class MemberWatchStream implements MessageStream {
 
 function errorIn(text: string): EtcdError {
   try {
-    return errorOfRejection(JSON.parse(text).error)
+    return errorFromResponse(JSON.parse(text).error)
   } catch {
     return Errors.stopped()
   }

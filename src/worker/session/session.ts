@@ -188,7 +188,7 @@ export class Session implements ClientMessageReader, CallOwner {
     }
     const rpc = rpcById(method)
     const call = new OpenCall(fields, rpc, this)
-    if (this.#scope.authRequired) call.trace.serveStrangers()
+    if (this.#scope.authRequired) call.trace.redactErrors()
     try {
       this.#admit()
       if (rpc === undefined) throw new EtcdError(Code.Unimplemented, `quorate: no method ${method}`)

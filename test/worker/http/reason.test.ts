@@ -2,12 +2,12 @@
 import { expect, test } from 'vitest'
 import { Code, Errors } from '../../../src/errors.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
-import { errorOfRejection } from '../../../src/worker/context/reason.ts'
+import { errorFromResponse } from '../../../src/worker/context/reason.ts'
 
 const { CallResponse } = quorate.member
 
 function received(response: quorate.member.ICallResponse): unknown {
-  return errorOfRejection(CallResponse.decode(CallResponse.encode(response).finish())).fields
+  return errorFromResponse(CallResponse.decode(CallResponse.encode(response).finish())).fields
 }
 
 test('a reason survives the trip from the member, whatever the text', () => {

@@ -9,8 +9,8 @@ const REQUEST = new Uint8Array(16).fill(0xab)
 it('a caller’s traceparent names the request, and a member hears it beside the request id', () => {
   const trace = new Trace(PARENT)
   expect(trace.id).toBe(GIVEN)
-  expect(trace.nameOf(REQUEST)).toBe(GIVEN)
-  expect(trace.nameOf(undefined)).toBe(GIVEN)
+  expect(trace.idForCall(REQUEST)).toBe(GIVEN)
+  expect(trace.idForCall(undefined)).toBe(GIVEN)
 })
 
 it.each([
@@ -28,10 +28,10 @@ it.each([
 
 it('a write is called by its request id, which a member is told anyway; what follows it in the same request by that as well', () => {
   const trace = new Trace(null)
-  expect(trace.nameOf(REQUEST)).toBe('')
+  expect(trace.idForCall(REQUEST)).toBe('')
   expect(trace.id).toBe('ab'.repeat(16))
-  expect(trace.nameOf(new Uint8Array(16).fill(1))).toBe(trace.id)
-  expect(trace.nameOf(undefined)).toBe(trace.id)
+  expect(trace.idForCall(new Uint8Array(16).fill(1))).toBe(trace.id)
+  expect(trace.idForCall(undefined)).toBe(trace.id)
 })
 
 it('no two requests of an isolate have the same name', () => {
@@ -44,9 +44,9 @@ it('says where the time went: in the edge, at the member, and in it, as far as a
   const trace = new Trace(null)
   const name = `trace;desc=${trace.id}`
   expect(trace.timing).toBe(name)
-  trace.took('m1', 2, 9, { commitMs: 7, applyMs: 1 })
+  trace.recordCall('m1', 2, 9, { commitMs: 7, applyMs: 1 })
   expect(trace.timing).toBe(`${name}, edge;dur=2, member;dur=9;desc=m1, commit;dur=7, apply;dur=1`)
-  trace.took('m2', 1, 1, { readIndexMs: 3, minRevisionMs: 4 })
+  trace.recordCall('m2', 1, 1, { readIndexMs: 3, minRevisionMs: 4 })
   expect(trace.timing).toBe(
     `${name}, edge;dur=3, member;dur=10;desc=m2, readindex;dur=3, minrevision;dur=4`,
   )

@@ -15,7 +15,7 @@ import type { Ports } from '../../../../src/ports.ts'
 import { Role } from '../../../../src/raft/index.ts'
 import { NO_MEMBER } from '../../../../src/types.ts'
 import { Method } from '../../../../src/worker/context/contract.ts'
-import { mintRequestId } from '../../../../src/worker/context/ids.ts'
+import { generateRequestId } from '../../../../src/worker/context/ids.ts'
 import { isLoopback } from '../../../../src/worker/http/loopback.ts'
 import { closedToStrangers } from '../../../../src/worker/identity/access-mode.ts'
 import { hashPassword } from '../../../../src/worker/identity/password.ts'
@@ -284,7 +284,7 @@ async function enableAuth(env: OwnEnv, caller: Caller) {
     {
       method: Method.AUTH_BOOTSTRAP,
       body: await hashPassword(env.QUORATE_ROOT_PASSWORD ?? '', env),
-      requestId: mintRequestId(),
+      requestId: generateRequestId(),
       timeoutMs: PROPOSAL_TIMEOUT_MS,
       minRevision: 0,
     },
