@@ -3,7 +3,7 @@
 import { Errors } from '../../errors.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import type { CallContext, CallOptions, RequestScope } from '../context/context.ts'
-import { memoryOwner } from '../context/owner.ts'
+import { memoryOwner } from '../context/memory-owner.ts'
 import { certificateUser } from '../identity/certificate.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import { byCertificate, identityAtStart, identityOf } from '../identity/identity.ts'

@@ -1,7 +1,7 @@
 /** `GET …/snapshot`: the snapshot as a file, as `etcdctl snapshot save` writes it. */
 
 import { EtcdError } from '../../errors.ts'
-import { memoryOwner } from '../context/owner.ts'
+import { memoryOwner } from '../context/memory-owner.ts'
 import { errorResponse, fileResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'

@@ -33,7 +33,7 @@ import {
 } from '../../proto/session.ts'
 import type { CallOptions, Identity, RequestScope } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'
-import { memoryOwner } from '../context/owner.ts'
+import { memoryOwner } from '../context/memory-owner.ts'
 import { SharedTimers } from '../context/shared-timers.ts'
 import type { SubrequestEnv } from '../context/subrequests.ts'
 import { Subrequests } from '../context/subrequests.ts'

@@ -1,7 +1,7 @@
 /** Opens the WebSocket of a session. */
 
 import type { Identity, RequestScope } from '../context/context.ts'
-import { memoryOwner } from '../context/owner.ts'
+import { memoryOwner } from '../context/memory-owner.ts'
 import { socketResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'

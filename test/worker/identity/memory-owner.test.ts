@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { memoryOwner } from '../../../src/worker/context/owner.ts'
+import { memoryOwner } from '../../../src/worker/context/memory-owner.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { secured, withToken } from '../deployment.ts'
 
