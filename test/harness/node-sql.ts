@@ -1,17 +1,17 @@
-/** The Sql port on node:sqlite, for tests, the simulator and tools. */
+/** An implementation of `Sql` on node:sqlite, for tests, the simulator and tools. */
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite'
 import type { RowCount, Sql, SqlValue } from '../../src/ports.ts'
 
-/** One database. Counts what it is asked, so that tests can hold costs to a figure. */
+/** A database that counts statements and rows, so that tests can assert on cost. */
 export class NodeSql implements Sql {
   readonly database: DatabaseSync
   private readonly statements = new Map<string, StatementSync>()
   private inTransaction = false
-  /** Statements run, and rows handed out, since the start. */
+  /** The total number of statements run and rows returned. */
   statementsRun = 0
   rowsRead = 0
 
-  /** `path`: a file, or ':memory:'. */
+  /** `path` is a file name or ':memory:'. */
   constructor(path = ':memory:') {
     this.database = new DatabaseSync(path)
     if (path !== ':memory:')
@@ -42,7 +42,7 @@ export class NodeSql implements Sql {
   }
 
   transaction<T>(fn: () => T): T {
-    if (this.inTransaction) throw new Error('a transaction is open already')
+    if (this.inTransaction) throw new Error('a transaction is already open')
     this.database.exec('BEGIN')
     this.inTransaction = true
     try {
@@ -68,8 +68,8 @@ export class NodeSql implements Sql {
   }
 
   /**
-   * Rows inserted, overwritten or deleted since the start: what a Durable Object bills, as no table
-   * here has a second index.
+   * The total number of rows inserted, updated or deleted. This matches Durable Object billing
+   * because no table has a secondary index.
    */
   get rowsWritten(): number {
     const [row] = this.query('SELECT total_changes()')

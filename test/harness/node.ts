@@ -1,7 +1,4 @@
-/**
- * One object of the platform: its storage, its clock, its alarm, and a member in memory for as long
- * as a life lasts.
- */
+/** A simulated Durable Object: its storage, clock and alarm, and the member that runs in it. */
 
 import { MemoryBudget } from '../../src/base/memory-budget.ts'
 import { LEASE_CLOCK_STEP_MS, MEMORY_BUDGET_BYTES } from '../../src/limits.ts'
@@ -14,37 +11,37 @@ import type { Prng } from './prng.ts'
 import type { ICall, ICallResponse, SimMember } from './sim-member.ts'
 import type { Trace } from './trace.ts'
 
-/** Milliseconds: who waits for silence waits longer than this for one more alarm. */
+/** The longest alarm delay, in milliseconds. A test that waits for quiescence must wait longer. */
 const LATEST_ALARM = 10_000
 
-/** Why a life ended. */
+/** The reason that an incarnation ended. */
 export type Death = 'crash' | 'throw' | 'abort' | 'eviction' | 'wipe'
 
-/** One life in memory. All that belongs to it dies with it. */
+/** One run of a member between restarts. Its timers and unsent messages end with it. */
 interface Incarnation {
   readonly number: number
   member: SimMember | null
   readonly timers: Set<ScheduledEvent>
-  /** What was sent and waits for turns to be durable, in order. */
+  /** Outgoing messages held by the output gate, in order. */
   readonly outbox: { readonly gate: number; readonly leave: () => void }[]
-  /** Told when this life ends. */
+  /** Called when this incarnation ends. */
   readonly mourners: Set<() => void>
   unanswered: number
 }
 
-/** A client's socket that ends in an object. */
+/** A client socket connected to an object. */
 export interface NodeSocket {
   readonly isOpen: boolean
   /**
-   * Every watch of its member was level when memory was lost: none can be overtaken by a compaction
-   * in its sleep.
+   * Whether all of the member's watches were caught up when it was evicted. If so, no compaction
+   * can overtake them while it sleeps.
    */
   levelWhenEvicted: boolean
-  /** The member's end of it, for one life. */
+  /** Returns the server side of the socket for one incarnation. */
   end(incarnation: Incarnation): ClientSocket
-  /** It is gone at once, for both ends. */
+  /** Closes both ends immediately. */
   cut(): void
-  /** The network cuts it: the client hears of it at once, the member in a while. */
+  /** Simulates a network failure, which the client notices at once and the member later. */
   tear(): void
 }
 
@@ -53,17 +50,17 @@ export interface NodeEnvironment {
   readonly prng: Prng
   readonly faults: FaultCounts
   readonly trace: Trace
-  /** A life begins: what it finds on its disk, it goes on with. */
+  /** Creates the member for a new incarnation, which recovers from the node's storage. */
   make(ports: Ports, object: string): SimMember
-  /** Checks, after each event of this node. */
+  /** Called after each event on the node, to check invariants. */
   afterEvent(node: SimNode): void
-  /** A life is over; the disk is as it will be found. */
+  /** Called after an incarnation ends and the disk has dropped the lost turns. */
   afterDeath(node: SimNode, death: Death, lost: number): void
   afterDurable(node: SimNode): void
-  /** A new life found its storage; no event has reached it yet. */
+  /** Called after a new incarnation has loaded its storage, before its first event. */
   afterBoot(node: SimNode): void
   transportOf(node: SimNode): Ports['transport']
-  /** One way between a client and this object, in milliseconds. */
+  /** Returns the one-way latency between a client and this object, in milliseconds. */
   latency(): number
 }
 
@@ -72,49 +69,51 @@ export class SimNode {
   readonly disk = new Disk()
   /** The size of the memory budget that the next incarnation gets. */
   memoryBytes = MEMORY_BUDGET_BYTES
-  /** The bytes that the latest incarnation has reserved for callers, without its own. */
+  /** Returns the bytes that the latest incarnation has reserved for callers, excluding its own. */
   callerBytes = (): number => 0
-  /** Clients' sockets that are open: they outlive an eviction. */
+  /** The open client sockets, which survive an eviction. */
   readonly sockets = new Set<NodeSocket>()
   incarnation: Incarnation | null = null
   lives = 0
   wiped = false
-  /** It was a member and was removed. */
+  /** Whether the member has been removed from its cluster. */
   gone = false
-  /** No event reaches it before this time. */
+  /** The node receives no events before this time. */
   downUntil = 0
-  /** Its alarms go off when they should. */
+  /** If true, alarms are never delayed for long. */
   punctual = false
   /** No jitter: timers and alarms fire once and on time, and writes are durable at once. */
   exact = false
-  /** Alarms that reached it. */
+  /** The number of alarms delivered. */
   alarms = 0
-  /** Milliseconds that one event takes. */
+  /** The time that one event takes, in milliseconds. */
   service = 0.05
-  /** Mean milliseconds until a turn is durable. */
+  /** The mean time until a turn is durable, in milliseconds. */
   diskMs = 2
   clockOffset = 0
-  /** All that its clock was ahead by, and since when, in virtual milliseconds. */
+  /** The history of `clockOffset`: each offset and the virtual time at which it took effect. */
   readonly offsets: { readonly at: number; readonly ms: number }[] = [{ at: 0, ms: 0 }]
   /**
-   * When its clock jumped forwards, in virtual milliseconds, by how much, and by how much of that
-   * leases may end early.
+   * The clock's forward jumps: the virtual time, the size, and how early leases may expire as a
+   * result. All are in milliseconds.
    */
   readonly jumps: { readonly at: number; readonly by: number; ms: number }[] = []
-  /** What a look around tells; null: nothing; empty: it never ends. */
+  /**
+   * The result of a location lookup. With null the lookup fails, and with '' it never completes.
+   */
   colo: string | null = null
-  /** Not null: the clock shows this. */
+  /** If set, the clock is stopped at this time. */
   clockFrozen: number | null = null
 
   private readonly env: NodeEnvironment
   private busyUntil = 0
-  /** In an event. */
+  /** Whether an event handler is running. */
   running = false
   private dying: Death | null = null
   private durableAt = 0
   private abortReason = ''
   private alarmPlan: ScheduledEvent | null = null
-  /** The alarm that is planned. */
+  /** The time of the alarm that is currently scheduled. */
   private alarmFor: number | null = null
   private readonly host: Host
 
@@ -140,7 +139,7 @@ export class SimNode {
     }
   }
 
-  /** A leader gives the lead away by itself: never in the midst of something. */
+  /** Checks that an automatic leadership transfer does not interrupt work in progress. */
   private moving(): void {
     this.env.faults.hit('leader moved to its place')
     const seen = this.incarnation?.member?.inspect()
@@ -149,7 +148,7 @@ export class SimNode {
       seen !== undefined &&
       (work?.includes('sliced') || work?.includes('snapshot') || seen.applied < seen.commit)
     )
-      violated(`${this.object} gives the lead away in the midst of ${work ?? 'applying'}`)
+      violated(`${this.object} transferred leadership during ${work ?? 'apply'}`)
   }
 
   get loop(): Loop {
@@ -168,7 +167,7 @@ export class SimNode {
     this.env.faults.hit(fault)
   }
 
-  /** A member may be found here. */
+  /** Whether the node can still host a member. */
   get usable(): boolean {
     return !this.wiped && !this.gone
   }
@@ -178,8 +177,8 @@ export class SimNode {
   }
 
   /**
-   * The clock jumps by `by`. Who is awake sees it and takes a step of it; to who sleeps or is away
-   * it is time that has passed.
+   * Moves the clock by `by` milliseconds. A member that is awake detects the jump and advances its
+   * lease clock by one step at most. A sleeping or stopped member treats the jump as elapsed time.
    */
   jump(by: number): void {
     if (by > 0)
@@ -194,7 +193,7 @@ export class SimNode {
   }
 
   /**
-   * By how much its clock came to be ahead of what it showed at some time since `at`; and behind.
+   * Returns the largest forward and backward shifts of the clock offset since virtual time `at`.
    */
   movedSince(at: number): { readonly forwards: number; readonly backwards: number } {
     const since = this.offsets
@@ -204,7 +203,7 @@ export class SimNode {
     return { forwards: Math.max(0, ...moves), backwards: Math.max(0, ...moves.map((ms) => -ms)) }
   }
 
-  /** Timers that this life has set. */
+  /** The number of pending timers in the current incarnation. */
   get timers(): number {
     let n = 0
     for (const planned of this.incarnation?.timers ?? []) if (planned.fn !== null) n++
@@ -220,8 +219,7 @@ export class SimNode {
   }
 
   /**
-   * Plans an event of this node: at the earliest now, behind those that came before. `gone` if
-   * there is nobody to take it.
+   * Queues an event behind the node's earlier events. Calls `onDropped` if it cannot be delivered.
    */
   event(what: string, fn: (member: SimMember) => void, gone?: () => void): void {
     const { loop } = this.env
@@ -236,7 +234,8 @@ export class SimNode {
   }
 
   /**
-   * The same, but only for the life that asked for it: a timer, an answer, a message of a stream.
+   * Like `event`, but only delivers to the given incarnation. Used for timers, responses and stream
+   * messages.
    */
   eventOf(
     incarnation: Incarnation,
@@ -260,7 +259,7 @@ export class SimNode {
       gone?.()
       return
     }
-    if (this.running) violated(`${this.object}: an event inside an event`)
+    if (this.running) violated(`${this.object}: an event started inside another event`)
     const incarnation = this.boot()
     if (incarnation === null || incarnation.member === null) {
       gone?.()
@@ -287,12 +286,12 @@ export class SimNode {
     const death = this.dying
     if (death === null) return
     if (this.disk.threw) this.env.faults.hit('throw in mid-turn')
-    else if (death === 'abort') violated(`${this.object} ended its own life: ${this.abortReason}`)
+    else if (death === 'abort') violated(`${this.object} aborted itself: ${this.abortReason}`)
     this.dying = null
     this.die(death)
   }
 
-  /** A throw that nobody injected is a bug: the member's own assertions speak this way. */
+  /** Reports an error that was not injected, such as a failed assertion in the member, as a bug. */
   private unexpected(error: unknown): void {
     const stack = error instanceof Error ? (error.stack ?? error.message) : String(error)
     violated(`${this.object} threw: ${stack}`)
@@ -362,7 +361,7 @@ export class SimNode {
     }
   }
 
-  /** Each incarnation has an isolate, and so a budget, to itself. */
+  /** Each incarnation has its own isolate, and therefore its own budget. */
   private openMemory(clock: Ports['clock']): Ports['memory'] {
     const memory = new MemoryBudget(this.memoryBytes, clock).forMember(this.object)
     const { open } = memory
@@ -376,7 +375,7 @@ export class SimNode {
     return memory
   }
 
-  /** An answer, late perhaps, or none: nothing may wait for it. */
+  /** Simulates a location lookup. It may be slow or never complete, so nothing may depend on it. */
   private lookAround(incarnation: Incarnation, done: (colo: string | null) => void): void {
     const { loop, prng } = this.env
     if (this.colo === null) done(null)
@@ -388,7 +387,7 @@ export class SimNode {
 
   // ---- The output gate ----
 
-  /** Runs `leave` once all turns written so far are durable; never, if this life ends before. */
+  /** Calls `send` once all turns written so far are durable, unless the incarnation ends first. */
   whenDurable(incarnation: Incarnation, leave: () => void): void {
     const gate = this.disk.gate()
     if (this.incarnation !== incarnation) return
@@ -404,7 +403,7 @@ export class SimNode {
       this.becomeDurable(seq)
       return
     }
-    // Group commit: many turns reach the disk with one flush now and then.
+    // Group commit: an occasional slow flush makes many turns durable at once.
     const delay =
       this.diskMs * (prng.chance(0.02) ? 5 + prng.exponential(10) : 0.3 + prng.exponential(0.7))
     this.durableAt = Math.max(this.durableAt + 0.01, loop.now + delay)
@@ -428,9 +427,11 @@ export class SimNode {
     outbox.splice(0, left)
   }
 
-  // ---- Death ----
+  // ---- Termination ----
 
-  /** Memory is gone, and of the turns that are not durable those that chance takes. */
+  /**
+   * Ends the incarnation. Except in an eviction, a random suffix of the non-durable turns is lost.
+   */
   die(death: Death): void {
     const { loop, prng, trace, faults } = this.env
     const incarnation = this.incarnation
@@ -438,19 +439,18 @@ export class SimNode {
       this.dying = death
       return
     }
-    // Who takes over from its rows can't tell a jump from time.
+    // The next incarnation only has the stored rows, so it cannot tell a jump from elapsed time.
     for (const jump of this.jumps) jump.ms = jump.by
     const { issued, durable } = this.disk
     let keep = durable
-    // The platform does not take the memory of an object that has timers; who dies all the same
-    // loses its sockets, too.
+    // The platform never evicts an object with pending timers. Treat this as a crash, which also
+    // closes the sockets.
     if (death === 'eviction' && incarnation?.member?.inspect().holdsMessages) {
       this.die('crash')
       return
     }
     if (death === 'eviction') {
-      // The platform ends idle lives only: whatever was written is safe and whatever was sent has
-      // left.
+      // The platform only evicts idle objects, so all writes are durable and all messages are sent.
       if (issued > durable) this.becomeDurable(issued)
       keep = issued
       const level = incarnation?.member?.inspect().watchesSynced ?? false
@@ -478,7 +478,7 @@ export class SimNode {
     this.planAlarm()
   }
 
-  // ---- The alarm: at least once, perhaps late ----
+  // ---- Alarms: delivered at least once, possibly late ----
 
   planAlarm(): void {
     const { loop, prng, faults } = this.env
@@ -515,22 +515,19 @@ export class SimNode {
     )
   }
 
-  // ---- A Worker's door ----
+  // ---- Calls from the edge ----
 
   /**
-   * One list of calls; `answer` hears each call once: the answer, or null when the connection was
-   * cut.
+   * Sends a batch of calls. `respond` runs once per call, with the response or with null if the
+   * connection was cut.
    */
-  call(
-    list: readonly ICall[],
-    response: (i: number, response: ICallResponse | null) => void,
-  ): void {
+  call(list: readonly ICall[], respond: (i: number, response: ICallResponse | null) => void): void {
     const heard = new Array<boolean>(list.length).fill(false)
     const cutAll = () => {
       for (let i = 0; i < list.length; i++) {
         if (heard[i]) continue
         heard[i] = true
-        response(i, null)
+        respond(i, null)
       }
     }
     this.event(
@@ -541,14 +538,14 @@ export class SimNode {
         incarnation.mourners.add(cutAll)
         incarnation.unanswered += list.length
         member.calls(list, (i, a) => {
-          if (replied[i]) violated(`${this.object}: call ${i} was answered twice`)
+          if (replied[i]) violated(`${this.object}: responded twice to call ${i}`)
           replied[i] = true
           incarnation.unanswered--
           this.whenDurable(incarnation, () => {
             if (heard[i]) return
             heard[i] = true
             if (heard.every((h) => h)) incarnation.mourners.delete(cutAll)
-            response(i, a)
+            respond(i, a)
           })
         })
       },
@@ -557,5 +554,5 @@ export class SimNode {
   }
 }
 
-/** Where virtual time begins. */
+/** The Unix time at which virtual time starts, in milliseconds. */
 export const EPOCH = 1_700_000_000_000

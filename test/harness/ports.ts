@@ -35,7 +35,7 @@ export async function freePorts(
     if (!(await Promise.all(ports.map(isFree))).includes(false)) return ports
     lock.close()
   }
-  throw new Error(`all ${blocks} blocks of ports from ${first} on are in use`)
+  throw new Error(`all ${blocks} port blocks starting at ${first} are in use`)
 }
 
 async function isFree(port: number): Promise<boolean> {

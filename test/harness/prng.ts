@@ -1,7 +1,7 @@
 /**
- * Randomness of a run: xoshiro128** seeded by splitmix32 from a 64-bit seed and a label, so that
- * each part of a run draws from a stream of its own and adding a draw in one does not shift the
- * others.
+ * A seeded random number generator: xoshiro128**, initialized by splitmix32 from a 64-bit seed and
+ * a label. Each part of a run uses its own label, so an extra draw in one stream does not affect
+ * the others.
  */
 export class Prng {
   private a: number
@@ -27,7 +27,7 @@ export class Prng {
     this.d = next() | 1
   }
 
-  /** 32 random bits. */
+  /** Returns 32 random bits. */
   u32(): number {
     const x = Math.imul(this.b, 5)
     const result = Math.imul((x << 7) | (x >>> 25), 9) >>> 0
@@ -41,17 +41,17 @@ export class Prng {
     return result
   }
 
-  /** In [0, 1). */
+  /** Returns a number in [0, 1). */
   float(): number {
     return this.u32() / 0x1_0000_0000
   }
 
-  /** An integer in [0, n). */
+  /** Returns an integer in [0, n). */
   int(n: number): number {
     return Math.floor(this.float() * n)
   }
 
-  /** An integer in [lo, hi]. */
+  /** Returns an integer in [lo, hi]. */
   between(lo: number, hi: number): number {
     return lo + this.int(hi - lo + 1)
   }
@@ -60,14 +60,14 @@ export class Prng {
     return this.float() < p
   }
 
-  /** Exponential with this mean. */
+  /** Returns an exponentially distributed number with the given mean. */
   exponential(mean: number): number {
     return -Math.log(1 - this.float()) * mean
   }
 
   pick<T>(list: readonly T[]): T {
     const item = list[this.int(list.length)]
-    if (item === undefined) throw new Error('pick of an empty list')
+    if (item === undefined) throw new Error('cannot pick from an empty list')
     return item
   }
 

@@ -1,4 +1,4 @@
-/** Starts the real thing, as a person would, on ports and a directory of its own. */
+/** Starts the real server as a user would, with its own ports and data directory. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -22,12 +22,12 @@ export const COMPILE_CACHE = { NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-
 
 export interface Started {
   readonly child: ChildProcess
-  /** Everything it has printed so far. */
+  /** Returns everything that the process has printed so far. */
   readonly output: () => string
   readonly exited: Promise<number | null>
 }
 
-/** A directory that is gone, with everything that runs on it, when the test is over. */
+/** Creates a directory. When the test ends, kills every process that uses it and removes it. */
 export function temporaryDir(onFinished: (cleanUp: () => Promise<void>) => void): string {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
   onFinished(async () => {
@@ -39,8 +39,9 @@ export function temporaryDir(onFinished: (cleanUp: () => Promise<void>) => void)
 }
 
 /**
- * The Unix socket of workerd behind the port of `npm start --data-dir dir`. There a test can choose
- * its address with `cf-connecting-ip`, as Cloudflare would. The port reports the real address.
+ * Returns the path of workerd's Unix socket for `npm start --data-dir dir`. On this socket a test
+ * can set its own address with `cf-connecting-ip`, as Cloudflare would. The proxy always reports
+ * the real address.
  */
 export function workerdSocket(dir: string): string {
   return join(dir, 'run', portSocket('cluster'))
@@ -74,7 +75,7 @@ export function launch(
   return { child, output: () => output, exited }
 }
 
-/** The environment of somebody who is not inside an npm script already. */
+/** Returns the environment without the variables of the enclosing npm script. */
 function withoutNpm(): Record<string, string | undefined> {
   return Object.fromEntries(
     Object.entries(process.env).filter(
@@ -83,14 +84,14 @@ function withoutNpm(): Record<string, string | undefined> {
   )
 }
 
-/** Waits for the greeting and returns the address in it. */
+/** Waits for the startup banner and returns the URL in it. */
 export async function address(started: Started): Promise<string> {
   await waitFor(
     () => /serves etcd's v3 API on/.test(started.output()) || started.child.exitCode !== null,
     60_000,
   )
   const url = /serves etcd's v3 API on (https?:\S+)/.exec(started.output())?.[1]
-  if (url === undefined) throw new Error(`it did not start:\n${started.output()}`)
+  if (url === undefined) throw new Error(`the server did not start:\n${started.output()}`)
   return url
 }
 
@@ -99,20 +100,23 @@ export interface Process {
   readonly args: string[]
 }
 
-/** What runs on a data directory: npm, its shell, the starter, the guard, workerd. */
+/**
+ * Returns the processes that use a data directory: npm, its shell, the launcher, the guard script
+ * and workerd.
+ */
 export function processesOf(dir: string): Process[] {
   const all = existsSync('/proc/self') ? processesInProc() : processesFromPs()
   return all.filter(({ pid, args }) => pid !== process.pid && args.some((arg) => arg.includes(dir)))
 }
 
-/** A zombie has no arguments here. */
+/** Zombie processes are listed without arguments. */
 function processesInProc(): Process[] {
   return readdirSync('/proc').flatMap((name) => {
     if (!/^\d+$/.test(name)) return []
     try {
       return { pid: Number(name), args: readFileSync(`/proc/${name}/cmdline`, 'utf8').split('\0') }
     } catch {
-      // It has exited in the meantime.
+      // The process has exited in the meantime.
       return []
     }
   })
@@ -136,12 +140,12 @@ const KINDS = {
 
 export function find(dir: string, kind: keyof typeof KINDS): number {
   const process = processesOf(dir).find(({ args }) => KINDS[kind](args))
-  if (!process) throw new Error(`no ${kind} runs on ${dir}`)
+  if (!process) throw new Error(`no ${kind} process is running in ${dir}`)
   return process.pid
 }
 
 export function kill(pid: number | undefined, signal: NodeJS.Signals): void {
-  if (pid === undefined) throw new Error('nothing to kill')
+  if (pid === undefined) throw new Error('no process to kill')
   try {
     process.kill(pid, signal)
   } catch (error) {
@@ -161,7 +165,7 @@ export async function waitFor(
   }
 }
 
-/** POSTs JSON; undefined where nobody answers. */
+/** Posts JSON. Returns undefined if the request fails or times out. */
 export async function post(
   url: string,
   body: unknown,

@@ -1,7 +1,4 @@
-/**
- * Prometheus' text format 0.0.4, read as strictly as its description allows. Throws where a line is
- * wrong, and says which.
- */
+/** A strict parser for Prometheus text format 0.0.4. Its errors name the invalid line. */
 
 export interface Series {
   readonly name: string
@@ -26,16 +23,16 @@ function number(text: string): number {
   return Number(text.replace('Inf', 'Infinity'))
 }
 
-/** `{a="b",…}` and what follows it. */
+/** Parses `{a="b",…}` and returns the labels and the rest of the line. */
 function labels(text: string): { readonly labels: Map<string, string>; readonly rest: string } {
   const found = new Map<string, string>()
   let rest = text.slice(1)
   for (;;) {
     const name = LABEL.exec(rest)?.[0] ?? ''
-    if (name === '' || name.startsWith('__')) throw new Error('a label has no name that may be')
-    if (found.has(name)) throw new Error(`label ${name} stands twice`)
+    if (name === '' || name.startsWith('__')) throw new Error('invalid label name')
+    if (found.has(name)) throw new Error(`duplicate label ${name}`)
     const value = /^="((?:[^"\\\n]|\\[\\"n])*)"/.exec(rest.slice(name.length))
-    if (value === null) throw new Error(`label ${name} has no value that may be`)
+    if (value === null) throw new Error(`invalid value for label ${name}`)
     found.set(
       name,
       (value[1] ?? '').replace(/\\(.)/g, (_, c: string) => (c === 'n' ? '\n' : c)),
@@ -43,24 +40,24 @@ function labels(text: string): { readonly labels: Map<string, string>; readonly 
     rest = rest.slice(name.length + value[0].length)
     if (rest.startsWith(',')) rest = rest.slice(1)
     else if (rest.startsWith('}')) return { labels: found, rest: rest.slice(1) }
-    else throw new Error('labels do not end')
+    else throw new Error('unterminated label set')
   }
 }
 
 function series(line: string): Series {
   const name = NAME.exec(line)?.[0]
-  if (name === undefined) throw new Error('no name')
+  if (name === undefined) throw new Error('missing metric name')
   let rest = line.slice(name.length)
   let found: ReadonlyMap<string, string> = new Map()
   if (rest.startsWith('{')) ({ labels: found, rest } = labels(rest))
-  if (!rest.startsWith(' ')) throw new Error('no space before the value')
+  if (!rest.startsWith(' ')) throw new Error('missing space before the value')
   return { name, labels: found, value: number(rest.slice(1)) }
 }
 
 const keyOf = (of: ReadonlyMap<string, string>, but = ''): string =>
   JSON.stringify([...of].filter(([name]) => name !== but).sort(([a], [b]) => (a < b ? -1 : 1)))
 
-/** Buckets rise and end with all, and there are sum and count beside them. */
+/** Checks that the buckets are cumulative and end with +Inf, and that sum and count are present. */
 function checkHistogram({ name, series }: Family): void {
   const sets = new Map<
     string,
@@ -84,9 +81,10 @@ function checkHistogram({ name, series }: Family): void {
           i === 0 || (strictly ? n > (list[i - 1] as number) : n >= (list[i - 1] as number)),
       )
     if (!rises(bounds, true) || bounds.at(-1) !== Number.POSITIVE_INFINITY)
-      throw new Error(`${name}${key}: bounds`)
-    if (!rises(counts, false) || counts.at(-1) !== count) throw new Error(`${name}${key}: counts`)
-    if (sum === null) throw new Error(`${name}${key}: no sum`)
+      throw new Error(`${name}${key}: bounds must increase and end with +Inf`)
+    if (!rises(counts, false) || counts.at(-1) !== count)
+      throw new Error(`${name}${key}: counts must be cumulative`)
+    if (sum === null) throw new Error(`${name}${key}: missing sum`)
   }
 }
 
@@ -94,18 +92,18 @@ function checkFamily(family: Family): void {
   const seen = new Set<string>()
   for (const s of family.series) {
     const key = s.name + keyOf(s.labels)
-    if (seen.has(key)) throw new Error(`${key} stands twice`)
+    if (seen.has(key)) throw new Error(`duplicate series ${key}`)
     seen.add(key)
-    if (family.type !== 'gauge' && !(s.value >= 0)) throw new Error(`${key} is below zero`)
+    if (family.type !== 'gauge' && !(s.value >= 0)) throw new Error(`${key} is negative`)
     if (family.type !== 'histogram' && s.labels.has('le'))
-      throw new Error(`${key} has a bucket's label`)
+      throw new Error(`${key} has an le label but is not a histogram`)
   }
   if (family.type === 'histogram') checkHistogram(family)
 }
 
-/** All families, by name. */
+/** Returns the metric families by name. */
 export function parsePrometheus(text: string): Map<string, Family> {
-  if (!text.endsWith('\n')) throw new Error('the last line does not end')
+  if (!text.endsWith('\n')) throw new Error('missing final newline')
   const families = new Map<string, Family>()
   let help: { readonly name: string; readonly text: string } | null = null
   let family: Family | null = null
@@ -117,37 +115,37 @@ export function parsePrometheus(text: string): Map<string, Family> {
         const [, name, said = ''] = /^# HELP ([^ ]+) ((?:[^\\]|\\[\\n])*)$/.exec(line) ?? []
         const [, typed, type = ''] = /^# TYPE ([^ ]+) ([a-z]+)$/.exec(line) ?? []
         if (name !== undefined) {
-          if (help !== null) throw new Error('no type follows the help before')
+          if (help !== null) throw new Error('the previous HELP line has no TYPE line')
           if (NAME.exec(name)?.[0] !== name || families.has(name))
-            throw new Error('a name that may not be, or again')
+            throw new Error('invalid or duplicate metric name')
           help = { name, text: said }
         } else if (typed !== undefined) {
           if (help?.name !== typed || !TYPES.includes(type))
-            throw new Error('a type without its help, or none')
+            throw new Error('unknown type, or TYPE without HELP')
           family = { name: typed, help: help.text, type, series: [] }
           families.set(typed, family)
           help = null
         } else {
-          if (family === null || help !== null) throw new Error('a sample before its type')
+          if (family === null || help !== null) throw new Error('sample before its TYPE line')
           const found = series(line)
           const names =
             family.type === 'histogram'
               ? [`${family.name}_bucket`, `${family.name}_sum`, `${family.name}_count`]
               : [family.name]
           if (!names.includes(found.name))
-            throw new Error(`a sample of another family than ${family.name}`)
+            throw new Error(`sample does not belong to ${family.name}`)
           family.series.push(found)
         }
       } catch (e) {
         throw new Error(`line ${i + 1}: ${line}: ${e instanceof Error ? e.message : String(e)}`)
       }
     })
-  if (help !== null) throw new Error('the last family has no type')
+  if (help !== null) throw new Error('the last HELP line has no TYPE line')
   for (const f of families.values()) checkFamily(f)
   return families
 }
 
-/** The value of one series; undefined: there is none. */
+/** Returns the value of one series, or undefined if it does not exist. */
 export function sampleOf(
   families: ReadonlyMap<string, Family>,
   name: string,

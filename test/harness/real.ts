@@ -1,7 +1,4 @@
-/**
- * The member of src/member/ behind a node's door, and what can be seen of it. In the simulator,
- * import it after mutateSource.
- */
+/** Adapts the real `Member` to `SimMember`. The simulator must import this after `mutateSource`. */
 import { readAuthRows } from '../../src/auth/index.ts'
 import type { Membership } from '../../src/cluster/membership.ts'
 import { Errors } from '../../src/errors.ts'
@@ -53,10 +50,13 @@ const UNINITIALIZED: Inspection = {
 const REMOVED: Inspection = { ...UNINITIALIZED, removedMember: true }
 
 const REMEMBERED = 64
-/** The newest entries of each log, though it may have overwritten them. */
+/** The most recently appended entries of each log, including overwritten ones. */
 const newest = new WeakMap<SqlLog, Map<number, Entry>>()
 
-/** Records entries for `Inspection.appended`, which sees what happens to a log within one event. */
+/**
+ * Records entries for `Inspection.appended`, so that checks can see changes to a log within one
+ * event.
+ */
 export function rememberAppended(): void {
   const { append, reset } = SqlLog.prototype
   SqlLog.prototype.append = function (
@@ -77,7 +77,6 @@ export function rememberAppended(): void {
   }
 }
 
-/** The door of `member`, which lives on `ports`. */
 export function doorOf(member: Member, ports: Ports): SimMember {
   return {
     calls: (list, reply) => member.calls(list, reply),
@@ -95,7 +94,7 @@ export function doorOf(member: Member, ports: Ports): SimMember {
   }
 }
 
-/** Asked for after each event, and changed by few. */
+/** A cache: the membership is inspected after every event but rarely changes. */
 const memberships = new WeakMap<Membership, Inspection['membership']>()
 
 function shown(membership: Membership): Inspection['membership'] {
@@ -111,7 +110,7 @@ function shown(membership: Membership): Inspection['membership'] {
   return known
 }
 
-/** All that the members should hold alike beside their keys. */
+/** Hashes the auth state, which must be the same on all members. */
 function authHash(revision: number, sql: Sql): number {
   let hash = revision
   for (const { kind, key, data } of readAuthRows(sql)) {
@@ -120,7 +119,7 @@ function authHash(revision: number, sql: Sql): number {
   return hash
 }
 
-/** Runs `fn` as a transaction in which nothing fails on purpose: it is the judge's. */
+/** Runs `fn` in a transaction with fault injection suspended, because it belongs to a check. */
 function unharmed<T>(sql: Sql, fn: () => T): T {
   if (!(sql instanceof Disk)) return sql.transaction(fn)
   const { throwIn } = sql
@@ -130,10 +129,7 @@ function unharmed<T>(sql: Sql, fn: () => T): T {
   return result
 }
 
-/**
- * A living member as it is at the moment: it is looked at after every event, so nothing is read that
- * nobody asks for.
- */
+/** A live view of a running member. It is inspected after every event, so all fields are lazy. */
 class Seen implements Inspection {
   readonly uninitialized = false
   readonly removedMember = false
@@ -218,7 +214,7 @@ class Seen implements Inspection {
     const { store } = this.replica
     if (store.restoring) return null
     const job = store.hashKV(0)
-    // It has the store write what it has in memory: all of that or nothing.
+    // Hashing flushes the store, and that flush must be atomic.
     return unharmed(this.sql, () => {
       for (;;) {
         const response = job.step(1_000_000, Number.MAX_SAFE_INTEGER)
@@ -261,7 +257,7 @@ const seen = new WeakMap<Replica, Inspection>()
 
 function inspect(member: Member, ports: Ports): Inspection {
   const { replica } = member
-  // An error takes time to make, and the blank are looked at after each of their events.
+  // Check the version first: creating an error is slow, and this runs after every event.
   if (replica === null)
     return member.membersVersion > 0 && member.rejection?.message === STOPPED
       ? REMOVED

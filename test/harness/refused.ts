@@ -1,14 +1,11 @@
-/**
- * What becomes of a call that is not done: an error of its own kind, and ways for a test to look at
- * it.
- */
+/** Errors for failed calls, and helpers for asserting on them. */
 import type { ICallResponse } from './sim-member.ts'
 
-/** etcd's refusal: its message, byte for byte, and its code. */
+/** An error response, with its exact message and gRPC code. */
 export class Refused extends Error {
-  override name = 'Refused'
+  override name = 'CallRejectedError'
   readonly code: number
-  /** It may have been done all the same. */
+  /** Whether the outcome is unknown, meaning that the request may have been applied. */
   readonly unknown: boolean
 
   constructor({ code, message, unknown }: ICallResponse) {
@@ -18,19 +15,19 @@ export class Refused extends Error {
   }
 }
 
-/** The connection was cut, or nothing came for a minute. */
+/** The connection was cut, or no response arrived within a minute. */
 export class CutOff extends Error {
-  override name = 'CutOff'
+  override name = 'CallCutError'
 }
 
-/** The answer, if it is no refusal. */
+/** Returns the response if the call succeeded, and throws otherwise. */
 export function accepted(response: ICallResponse | null): ICallResponse {
-  if (response === null) throw new CutOff('the call was cut')
+  if (response === null) throw new CutOff('the connection was cut')
   if (response.code) throw new Refused(response)
   return response
 }
 
-/** etcd's message to who may not do this. Throws where it is done, or cut. */
+/** Returns the error message of a rejected call. Throws if the call succeeds or is cut. */
 export function rejection(ask: () => unknown): string {
   try {
     ask()
@@ -38,10 +35,10 @@ export function rejection(ask: () => unknown): string {
     if (error instanceof Refused) return error.message
     throw error
   }
-  throw new Error('it was not refused')
+  throw new Error('expected the call to be rejected')
 }
 
-/** 'ok', or code and message of a refusal, or 'cut'. */
+/** Returns 'ok', 'cut', or the code and message of the error. */
 export function outcome(ask: () => unknown): string {
   try {
     ask()

@@ -1,7 +1,4 @@
-/**
- * Calls to a member in etcd's messages. None has an id: whoever sends one gives it a new one,
- * unless it has its own.
- */
+/** Builders for calls to a member. They set no request ID by default; the sender assigns one. */
 
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
@@ -13,7 +10,7 @@ export const { Keepalives, Method } = quorate.member
 export type Method = quorate.member.Method
 export type Text = string | Uint8Array
 
-/** What a call says beside its request: who asks, under which id, how long it waits. */
+/** The fields of a call other than its request, such as credentials, request ID and timeout. */
 export type About = Omit<ICall, 'method' | 'body'>
 
 interface Encodes {
@@ -28,14 +25,14 @@ function range(key: Text, rangeEnd?: Text) {
   return { key: bytes(key), ...(rangeEnd === undefined ? {} : { rangeEnd: bytes(rangeEnd) }) }
 }
 
-/** The id of a request, for tests that give one: sixteen times `fill`. */
+/** Returns a request ID whose 16 bytes all equal `fill`. */
 export function fixedId(fill: number): Uint8Array {
   return new Uint8Array(16).fill(fill)
 }
 
 /**
- * The n-th of many, each with an id of its own. The id of a lease may be made of its first half,
- * which is not zero.
+ * Returns a distinct request ID for each `n`. Its first half is nonzero because a lease ID may be
+ * derived from it.
  */
 export function numberedId(n: number): Uint8Array {
   const id = fixedId(7)
@@ -45,7 +42,7 @@ export function numberedId(n: number): Uint8Array {
   return id
 }
 
-/** For the operations of a transaction. */
+/** Builders for the operations of a transaction. */
 export const writes = (key: string, value = 'v'): etcd.IRequestOp => ({
   requestPut: { key: bytes(key), value: bytes(value) },
 })
@@ -56,7 +53,7 @@ export const deletes = (key: Text, rangeEnd?: Text): etcd.IRequestOp => ({
   requestDeleteRange: range(key, rangeEnd),
 })
 
-/** So many puts, of `name(0)` and so on, as one transaction. */
+/** Builds a transaction that puts `count` keys, named `name(0)`, `name(1)` and so on. */
 export function manyPuts(count: number, name: (i: number) => string): ICall {
   return txn(Array.from({ length: count }, (_, i) => writes(name(i))))
 }
@@ -70,7 +67,7 @@ export function put(
   return call(Method.PUT, etcd.PutRequest, { key: bytes(key), value: bytes(value), lease }, rest)
 }
 
-/** `serializable`: what the member has; else what is the newest. */
+/** Builds a range call, which is linearizable unless `serializable` is set. */
 export function get(
   key: Text,
   about: About & { readonly serializable?: boolean; readonly rangeEnd?: Text } = {},
@@ -92,7 +89,7 @@ export function txn(
   return call(Method.TXN, etcd.TxnRequest, { success, failure }, rest)
 }
 
-/** `physical`: answered once it is gone from the disk. */
+/** With `physical`, the member responds only after the revisions are deleted from disk. */
 export function compact(
   revision: number,
   about: About & { readonly physical?: boolean } = {},
@@ -101,7 +98,7 @@ export function compact(
   return call(Method.COMPACT, etcd.CompactionRequest, { revision, physical }, rest)
 }
 
-/** Id 0: the member's choice. */
+/** With an ID of 0, the member chooses the ID. */
 export function grant(id: number, ttl: number, about: About = {}): ICall {
   return call(Method.LEASE_GRANT, etcd.LeaseGrantRequest, { ID: id, TTL: ttl }, about)
 }
@@ -114,7 +111,7 @@ export function keepAlive(id: number, about: About = {}): ICall {
   return call(Method.LEASE_KEEP_ALIVE, etcd.LeaseKeepAliveRequest, { ID: id }, about)
 }
 
-/** Many at once. */
+/** Renews several leases in one call. */
 export function keepAlives(ids: readonly number[], about: About = {}): ICall {
   const messages = ids.map((ID) => etcd.LeaseKeepAliveRequest.encode({ ID }).finish())
   return call(Method.LEASE_KEEP_ALIVES, Keepalives, { messages }, about)
@@ -124,7 +121,7 @@ export function timeToLive(id: number, about: About = {}): ICall {
   return call(Method.LEASE_TIME_TO_LIVE, etcd.LeaseTimeToLiveRequest, { ID: id, keys: true }, about)
 }
 
-/** `action`: see AlarmAction, `alarm`: see AlarmType (src/etcd/maintenance.ts). `member` 0: all. */
+/** See AlarmAction and AlarmType in src/etcd/maintenance.ts. A `member` of 0 means all members. */
 export function alarm(
   action: number,
   alarm: number,
@@ -134,13 +131,13 @@ export function alarm(
   return call(Method.ALARM, etcd.AlarmRequest, { action, memberID: fromU64(member), alarm }, about)
 }
 
-/** What needs no more than its name. */
+/** Calls without a body. */
 export const status: ICall = { method: Method.STATUS }
 export const metrics: ICall = { method: Method.METRICS }
 export const defragment: ICall = { method: Method.DEFRAGMENT }
-/** What of a member's health is asked for: an alarm, or the like. */
+/** Builds a call that runs the named health check. */
 export const check = (what: string): ICall => ({ method: Method.CHECK, body: bytes(what) })
-/** Answered by who has a leader and is level with it. */
+/** Succeeds if the member has a leader and has caught up with it. */
 export const linearizable: ICall = check('linearizable_read')
 
 export function memberAdd(peerURL: string, learner = false, about: About = {}): ICall {

@@ -1,4 +1,4 @@
-/** A cluster with auth on, for the tests of who may do what. */
+/** A cluster with auth enabled, for authorization tests. */
 import { expect } from 'vitest'
 import { readAuthRows } from '../../src/auth/rows.ts'
 import { quorate } from '../../src/proto/generated/member.js'
@@ -10,7 +10,7 @@ import { type About, call, Method } from './requests.ts'
 import type { ICall, ICallResponse } from './sim-member.ts'
 
 const { AuthenticateRequest, AuthRecord } = quorate.member
-/** What an edge makes of a password: these tests never look into it. */
+/** Stands in for the password hash that the edge computes. These tests never verify it. */
 export const HASH = 'dGhlIGhhc2g='
 
 export const addUser = (name: string, about: About = {}): ICall =>
@@ -28,7 +28,7 @@ export const addRole = (name: string, about: About = {}): ICall =>
   call(Method.ROLE_ADD, etcd.AuthRoleAddRequest, { name }, about)
 export const grantRole = (user: string, role: string, about: About = {}): ICall =>
   call(Method.USER_GRANT_ROLE, etcd.AuthUserGrantRoleRequest, { user, role }, about)
-/** Role r may read and write these keys, too. */
+/** Grants role `r` read and write access to the range. */
 export const permit = (key: string, rangeEnd = '', about: About = {}): ICall => {
   const perm = { permType: 2, key: bytes(key), rangeEnd: bytes(rangeEnd) }
   return call(
@@ -38,7 +38,7 @@ export const permit = (key: string, rangeEnd = '', about: About = {}): ICall => 
     about,
   )
 }
-/** Role r may read and write these keys no more. */
+/** Revokes role `r`'s access to the range. */
 export const forbid = (key: string, rangeEnd = '', about: About = {}): ICall => {
   const revoked = { role: 'r', key: bytes(key), rangeEnd: bytes(rangeEnd) }
   return call(Method.ROLE_REVOKE_PERMISSION, etcd.AuthRoleRevokePermissionRequest, revoked, about)
@@ -47,13 +47,13 @@ export const enable = (about: About = {}): ICall =>
   call(Method.AUTH_ENABLE, etcd.AuthEnableRequest, {}, about)
 export const disable = (about: About = {}): ICall =>
   call(Method.AUTH_DISABLE, etcd.AuthDisableRequest, {}, about)
-/** What an edge checks a password against. */
+/** Fetches the user record that the edge checks a password against. */
 export const authRecord = (name: string): ICall => ({
   method: Method.AUTH_RECORD,
   body: bytes(name),
 })
 
-/** How often auth has changed. */
+/** Returns the member's auth revision. */
 export function authRevision(member: ClusterMember): number {
   const { body } = member.call(call(Method.AUTH_STATUS, etcd.AuthStatusRequest, {}))
   return Number(etcd.AuthStatusResponse.decode(body ?? bytes('')).authRevision)
@@ -63,16 +63,13 @@ export function tokenOf(response: ICallResponse | null | undefined): string {
   return etcd.AuthenticateResponse.decode(response?.body ?? bytes('')).token
 }
 
-/**
- * An edge's call to authenticate somebody whose password it found right just now, by what m1 told
- * it.
- */
+/** Builds the call that the edge sends after checking a password against the record from m1. */
 export function authenticate(cluster: Cluster, name: string, about: About = {}): ICall {
   const record = AuthRecord.decode(cluster.m1.call(authRecord(name)).body ?? bytes(''))
   return call(Method.AUTHENTICATE, AuthenticateRequest, { name, revision: record.revision }, about)
 }
 
-/** What a client says of itself that has logged in. */
+/** Logs in and returns the token as call metadata. */
 export function login(cluster: Cluster, name: string, at = cluster.m1): { readonly token: string } {
   return { token: tokenOf(at.call(authenticate(cluster, name))) }
 }
@@ -80,11 +77,11 @@ export function login(cluster: Cluster, name: string, at = cluster.m1): { readon
 export interface Secured {
   readonly cluster: Cluster
   readonly root: { readonly token: string }
-  /** Has role r: keys from a to c. */
+  /** Has role `r`, which may read and write [a, c). */
   readonly ann: { readonly token: string }
 }
 
-/** Three members; root, and ann who has role r: keys from a to c. */
+/** Enables auth on the cluster, creates the users `root` and `ann`, and logs both in. */
 export function secured(cluster = new Cluster({ seed: 5 })): Secured {
   const { m1 } = cluster
   for (const name of ['root', 'ann']) m1.call(addUser(name))
@@ -94,12 +91,12 @@ export function secured(cluster = new Cluster({ seed: 5 })): Secured {
   m1.call(grantRole('ann', 'r'))
   m1.call(enable())
   const logins = { root: login(cluster, 'root'), ann: login(cluster, 'ann') }
-  // Until every member knows of both.
+  // Wait until every member has applied both logins.
   cluster.run(1000)
   return { cluster, ...logins }
 }
 
-/** All of auth, by member. */
+/** Returns each member's auth rows. */
 export function tables(cluster: Cluster): unknown[][] {
   return cluster.members.map(({ disk }) =>
     readAuthRows(disk).map((r) => [
@@ -110,7 +107,7 @@ export function tables(cluster: Cluster): unknown[][] {
   )
 }
 
-/** All members hold the same of auth, and something. */
+/** Asserts that all members have the same, non-empty auth state. */
 export function equalTables(cluster: Cluster): void {
   cluster.run(2000)
   const [first = [], ...others] = tables(cluster)
