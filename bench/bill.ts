@@ -5,7 +5,7 @@
  */
 import { Cluster } from '../test/harness/cluster.ts'
 import type { ClusterMember, PendingResponse } from '../test/harness/member.ts'
-import { accepted } from '../test/harness/refused.ts'
+import { requireOk } from '../test/harness/refused.ts'
 import type { ICall } from '../test/harness/sim-member.ts'
 import type { FakeSocket } from '../test/harness/sockets.ts'
 
@@ -114,7 +114,7 @@ export class Bill {
 
   /** No call was refused, or cut. */
   #check(): void {
-    for (const { response } of this.#pending) if (response !== undefined) accepted(response)
+    for (const { response } of this.#pending) if (response !== undefined) requireOk(response)
     this.#pending = this.#pending.filter(({ response }) => response === undefined)
   }
 
@@ -158,7 +158,7 @@ export class Bill {
     for (const member of members) {
       const { incarnation, timers } = member.node
       if (incarnation === null) continue
-      if (timers > 0 || incarnation.unanswered > 0) this.#idleSince.delete(member)
+      if (timers > 0 || incarnation.pendingCalls > 0) this.#idleSince.delete(member)
       else if (!this.#idleSince.has(member)) this.#idleSince.set(member, loop.now)
       else if (loop.now - (this.#idleSince.get(member) ?? 0) >= IDLE_MS) {
         this.#idleSince.delete(member)

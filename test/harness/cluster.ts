@@ -12,8 +12,8 @@ import { ClusterMember, type MemberObject } from './member.ts'
 import { Network } from './network.ts'
 import { SimNode } from './node.ts'
 import { Prng } from './prng.ts'
-import { doorOf } from './real.ts'
-import { accepted } from './refused.ts'
+import { toSimMember } from './real.ts'
+import { requireOk } from './refused.ts'
 import * as requests from './requests.ts'
 import type { ICall, ICallResponse, SimMember } from './sim-member.ts'
 import { FakeSockets } from './sockets.ts'
@@ -83,7 +83,7 @@ export class Cluster {
     for (let i = 1; i <= size; i++) spawn(`default/m${i}`)
     this.net.spawn = spawn
     if (!created) return
-    accepted(this.create())
+    requireOk(this.create())
     this.until(() => this.leaderOrNull !== null, 5000)
   }
 
@@ -108,10 +108,10 @@ export class Cluster {
       prng: new Prng(BigInt(options.seed ?? 1), `node ${this.members.length + 1}`),
       faults,
       trace,
-      make: (ports) => this.#createMember(memberObject, member.name, ports, options),
+      createMember: (ports) => this.#createMember(memberObject, member.name, ports, options),
       afterEvent: () => this.afterEvent(member),
       afterBoot: () => {},
-      afterDeath: () => {},
+      afterTermination: () => {},
       afterDurable: () => {},
       transportOf: (n) => this.net.transportOf(n),
       latency: () => this.net.latency(),
@@ -127,7 +127,7 @@ export class Cluster {
     if (options.latencyMs !== 'random') node.diskMs = 0.1
     if (options.exact) {
       node.exact = true
-      node.service = 0
+      node.serviceTimeMs = 0
       node.disk.losesTurns = false
     }
     this.members.push(member)
@@ -147,8 +147,12 @@ export class Cluster {
       ...(alwaysAwake ? { sleepAfterTicks: Number.POSITIVE_INFINITY } : {}),
       ...(typeof config === 'function' ? config(name) : config),
     })
-    memberObject.incarnation = { number: memberObject.node.lives, member, ports: instrumented }
-    return doorOf(member, instrumented)
+    memberObject.incarnation = {
+      number: memberObject.node.incarnationCount,
+      member,
+      ports: instrumented,
+    }
+    return toSimMember(member, instrumented)
   }
 
   /** Wraps the node's ports to use fake sockets, capture logs and count billable operations. */
@@ -345,7 +349,7 @@ export class Cluster {
 
   /** Makes alarms fire without long delays from now on. */
   disableLateAlarms(): void {
-    for (const { node } of this.members) node.punctual = true
+    for (const { node } of this.members) node.punctualAlarms = true
   }
 
   // ---- Counters ----
@@ -401,17 +405,17 @@ export class Cluster {
     name: string,
     { learner = false, at }: { readonly learner?: boolean; readonly at?: ClusterMember[] } = {},
   ): bigint {
-    const { body } = accepted(
+    const { body } = requireOk(
       this.callWithFailover(requests.memberAdd(`http://${name}.weur:2380`, learner), at),
     )
     return toU64(etcd.MemberAddResponse.decode(body ?? new Uint8Array(0)).member?.ID)
   }
 
   promote(id: bigint, at?: readonly ClusterMember[]): void {
-    accepted(this.callWithFailover(requests.memberPromote(id), at))
+    requireOk(this.callWithFailover(requests.memberPromote(id), at))
   }
 
   remove(id: bigint, at?: readonly ClusterMember[]): void {
-    accepted(this.callWithFailover(requests.memberRemove(id), at))
+    requireOk(this.callWithFailover(requests.memberRemove(id), at))
   }
 }

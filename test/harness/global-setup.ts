@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestProject } from 'vitest/node'
-import { address, start } from './processes.ts'
+import { start, waitForUrl } from './processes.ts'
 
 declare module 'vitest' {
   interface ProvidedContext {
@@ -23,7 +23,7 @@ export default async function setup(project: TestProject): Promise<() => Promise
     rmSync(dir, { recursive: true, force: true })
   }
   try {
-    project.provide('deployment', await address(server))
+    project.provide('deployment', await waitForUrl(server))
   } catch (error) {
     await teardown()
     throw error

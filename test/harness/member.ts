@@ -12,7 +12,7 @@ import type { Loop } from './loop.ts'
 import type { Network } from './network.ts'
 import type { SimNode } from './node.ts'
 import { type Family, parsePrometheus } from './prometheus.ts'
-import { accepted } from './refused.ts'
+import { requireOk } from './refused.ts'
 import * as requests from './requests.ts'
 import type { ICall, ICallResponse, Inspection } from './sim-member.ts'
 import { FakeSocket, type FakeSockets } from './sockets.ts'
@@ -71,9 +71,13 @@ export class ClusterMember {
   readonly node: SimNode
   readonly #memberObject: MemberObject
   readonly #cluster: ClusterContext
-  readonly #metadata: requests.About
+  readonly #metadata: requests.CallMetadata
 
-  constructor(memberObject: MemberObject, cluster: ClusterContext, metadata: requests.About = {}) {
+  constructor(
+    memberObject: MemberObject,
+    cluster: ClusterContext,
+    metadata: requests.CallMetadata = {},
+  ) {
     this.node = memberObject.node
     this.#memberObject = memberObject
     this.#cluster = cluster
@@ -81,7 +85,7 @@ export class ClusterMember {
   }
 
   /** Returns a handle on the same member that adds `metadata`, such as a token, to every call. */
-  as(metadata: requests.About): ClusterMember {
+  as(metadata: requests.CallMetadata): ClusterMember {
     return new ClusterMember(this.#memberObject, this.#cluster, metadata)
   }
 
@@ -118,7 +122,7 @@ export class ClusterMember {
   /** The current incarnation, or null if the member is not in memory. */
   get incarnation(): { readonly member: Member; readonly ports: Ports } | null {
     const { incarnation } = this.#memberObject
-    return this.alive && incarnation?.number === this.node.lives ? incarnation : null
+    return this.alive && incarnation?.number === this.node.incarnationCount ? incarnation : null
   }
 
   /**
@@ -225,7 +229,7 @@ export class ClusterMember {
 
   /** Sends a call and returns the response. Throws `CallRejectedError` or `CallCutError`. */
   call(call: ICall): ICallResponse {
-    return accepted(this.tryCall(call))
+    return requireOk(this.tryCall(call))
   }
 
   /** Sends the calls in one batch, so that one turn handles them all. Throws like `call`. */
@@ -241,7 +245,7 @@ export class ClusterMember {
         ;(pending[i] as PendingResponse).response = response
       },
     )
-    return pending.map((entry) => accepted(this.#wait(entry)))
+    return pending.map((entry) => requireOk(this.#wait(entry)))
   }
 
   #body(call: ICall): Uint8Array {
@@ -332,7 +336,7 @@ export class ClusterMember {
   }
 
   /** Lists the members with a linearizable read. */
-  listMembers(metadata: requests.About = {}): ListedMember[] {
+  listMembers(metadata: requests.CallMetadata = {}): ListedMember[] {
     const { members } = etcd.MemberListResponse.decode(this.#body(requests.memberList(metadata)))
     return members.map((m) => ({
       id: toU64(m.ID),
@@ -395,7 +399,7 @@ export class ClusterMember {
    */
   kill(ms = FOREVER): void {
     this.takeOffline(ms)
-    this.node.die('crash')
+    this.node.terminate('crash')
   }
 
   /** Makes the member unreachable for `ms` or until `start`. */
@@ -405,7 +409,7 @@ export class ClusterMember {
 
   /** Crashes the member. The next event restarts it. */
   crash(): void {
-    this.node.die('crash')
+    this.node.terminate('crash')
   }
 
   /** Makes the member reachable again. */
@@ -415,7 +419,7 @@ export class ClusterMember {
 
   /** Evicts the member, as the platform does with an idle object. */
   evict(): void {
-    this.node.die('eviction')
+    this.node.terminate('eviction')
   }
 
   /** Evicts the member and starts it again without waiting for the next request. */
@@ -426,7 +430,7 @@ export class ClusterMember {
 
   /** Crashes the member and erases its storage. */
   wipe(): void {
-    this.node.die('wipe')
+    this.node.terminate('wipe')
   }
 
   /** Blocks all traffic between the member and `others`, in both directions. */

@@ -188,7 +188,7 @@ export class Network {
       state = 'done'
       this.loop.cancel(timeout)
       if (from.incarnation === incarnation)
-        from.eventOf(incarnation, result.ok ? 'answered' : 'failed', () => done(result))
+        from.eventFor(incarnation, result.ok ? 'answered' : 'failed', () => done(result))
     }
     const timeout = this.loop.after(timeoutMs, () => finish({ ok: false, reason: TIMED_OUT }))
     const depart = () => {
@@ -276,9 +276,9 @@ export class Network {
     const incarnation = target.incarnation
     if (incarnation === null) return
     const cut = () => loop.after(this.latency(), () => finish({ ok: false, reason: 'cut' }))
-    incarnation.mourners.add(cut)
+    incarnation.terminationListeners.add(cut)
     target.whenDurable(incarnation, () => {
-      incarnation.mourners.delete(cut)
+      incarnation.terminationListeners.delete(cut)
       this.messages++
       this.tap?.onSend(target, from.object, response, 'answer')
       if (this.isBlocked(target.object, from.object)) return

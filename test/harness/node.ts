@@ -12,10 +12,10 @@ import type { ICall, ICallResponse, SimMember } from './sim-member.ts'
 import type { Trace } from './trace.ts'
 
 /** The longest alarm delay, in milliseconds. A test that waits for quiescence must wait longer. */
-const LATEST_ALARM = 10_000
+const MAX_ALARM_DELAY_MS = 10_000
 
 /** The reason that an incarnation ended. */
-export type Death = 'crash' | 'throw' | 'abort' | 'eviction' | 'wipe'
+export type TerminationCause = 'crash' | 'throw' | 'abort' | 'eviction' | 'wipe'
 
 /** One run of a member between restarts. Its timers and unsent messages end with it. */
 interface Incarnation {
@@ -23,10 +23,10 @@ interface Incarnation {
   member: SimMember | null
   readonly timers: Set<ScheduledEvent>
   /** Outgoing messages held by the output gate, in order. */
-  readonly outbox: { readonly gate: number; readonly leave: () => void }[]
+  readonly outbox: { readonly gate: number; readonly send: () => void }[]
   /** Called when this incarnation ends. */
-  readonly mourners: Set<() => void>
-  unanswered: number
+  readonly terminationListeners: Set<() => void>
+  pendingCalls: number
 }
 
 /** A client socket connected to an object. */
@@ -36,13 +36,13 @@ export interface NodeSocket {
    * Whether all of the member's watches were caught up when it was evicted. If so, no compaction
    * can overtake them while it sleeps.
    */
-  levelWhenEvicted: boolean
+  syncedWhenEvicted: boolean
   /** Returns the server side of the socket for one incarnation. */
   end(incarnation: Incarnation): ClientSocket
   /** Closes both ends immediately. */
   cut(): void
   /** Simulates a network failure, which the client notices at once and the member later. */
-  tear(): void
+  breakConnection(): void
 }
 
 export interface NodeEnvironment {
@@ -51,11 +51,11 @@ export interface NodeEnvironment {
   readonly faults: FaultCounts
   readonly trace: Trace
   /** Creates the member for a new incarnation, which recovers from the node's storage. */
-  make(ports: Ports, object: string): SimMember
+  createMember(ports: Ports, object: string): SimMember
   /** Called after each event on the node, to check invariants. */
   afterEvent(node: SimNode): void
   /** Called after an incarnation ends and the disk has dropped the lost turns. */
-  afterDeath(node: SimNode, death: Death, lost: number): void
+  afterTermination(node: SimNode, cause: TerminationCause, lost: number): void
   afterDurable(node: SimNode): void
   /** Called after a new incarnation has loaded its storage, before its first event. */
   afterBoot(node: SimNode): void
@@ -74,20 +74,20 @@ export class SimNode {
   /** The open client sockets, which survive an eviction. */
   readonly sockets = new Set<NodeSocket>()
   incarnation: Incarnation | null = null
-  lives = 0
+  incarnationCount = 0
   wiped = false
   /** Whether the member has been removed from its cluster. */
-  gone = false
+  removed = false
   /** The node receives no events before this time. */
   downUntil = 0
   /** If true, alarms are never delayed for long. */
-  punctual = false
+  punctualAlarms = false
   /** No jitter: timers and alarms fire once and on time, and writes are durable at once. */
   exact = false
   /** The number of alarms delivered. */
   alarms = 0
   /** The time that one event takes, in milliseconds. */
-  service = 0.05
+  serviceTimeMs = 0.05
   /** The mean time until a turn is durable, in milliseconds. */
   diskMs = 2
   clockOffset = 0
@@ -109,12 +109,12 @@ export class SimNode {
   private busyUntil = 0
   /** Whether an event handler is running. */
   running = false
-  private dying: Death | null = null
+  private pendingTermination: TerminationCause | null = null
   private durableAt = 0
   private abortReason = ''
-  private alarmPlan: ScheduledEvent | null = null
+  private alarmEvent: ScheduledEvent | null = null
   /** The time of the alarm that is currently scheduled. */
-  private alarmFor: number | null = null
+  private scheduledAlarmTime: number | null = null
   private readonly host: Host
 
   constructor(object: string, env: NodeEnvironment) {
@@ -125,11 +125,11 @@ export class SimNode {
       abort: (reason) => {
         env.trace.event(env.loop.now, 'abort', object, reason)
         this.abortReason = reason
-        this.dying ??= 'abort'
+        this.pendingTermination ??= 'abort'
       },
-      log: (level, event, fields) => {
-        if (event === 'leader moves') this.moving()
-        env.trace.note(env.loop.now, `log ${level}`, object, () => {
+      log: (synced, event, fields) => {
+        if (event === 'leader moves') this.checkLeaderTransfer()
+        env.trace.note(env.loop.now, `log ${synced}`, object, () => {
           const text = JSON.stringify(fields, (_, v: unknown) =>
             typeof v === 'bigint' ? v.toString(16) : v,
           )
@@ -140,13 +140,13 @@ export class SimNode {
   }
 
   /** Checks that an automatic leadership transfer does not interrupt work in progress. */
-  private moving(): void {
+  private checkLeaderTransfer(): void {
     this.env.faults.hit('leader moved to its place')
-    const seen = this.incarnation?.member?.inspect()
-    const work = seen?.longWork ?? null
+    const state = this.incarnation?.member?.inspect()
+    const work = state?.longWork ?? null
     if (
-      seen !== undefined &&
-      (work?.includes('sliced') || work?.includes('snapshot') || seen.applied < seen.commit)
+      state !== undefined &&
+      (work?.includes('sliced') || work?.includes('snapshot') || state.applied < state.commit)
     )
       violated(`${this.object} transferred leadership during ${work ?? 'apply'}`)
   }
@@ -169,7 +169,7 @@ export class SimNode {
 
   /** Whether the node can still host a member. */
   get usable(): boolean {
-    return !this.wiped && !this.gone
+    return !this.wiped && !this.removed
   }
 
   get up(): boolean {
@@ -189,13 +189,13 @@ export class SimNode {
       })
     this.clockOffset += by
     this.offsets.push({ at: this.env.loop.now, ms: this.clockOffset })
-    this.planAlarm()
+    this.scheduleAlarm()
   }
 
   /**
    * Returns the largest forward and backward shifts of the clock offset since virtual time `at`.
    */
-  movedSince(at: number): { readonly forwards: number; readonly backwards: number } {
+  clockShiftSince(at: number): { readonly forwards: number; readonly backwards: number } {
     const since = this.offsets
       .filter((_, i) => (this.offsets[i + 1]?.at ?? Number.POSITIVE_INFINITY) > at)
       .map(({ ms }) => ms)
@@ -206,7 +206,7 @@ export class SimNode {
   /** The number of pending timers in the current incarnation. */
   get timers(): number {
     let n = 0
-    for (const planned of this.incarnation?.timers ?? []) if (planned.fn !== null) n++
+    for (const timerEvent of this.incarnation?.timers ?? []) if (timerEvent.fn !== null) n++
     return n
   }
 
@@ -221,78 +221,78 @@ export class SimNode {
   /**
    * Queues an event behind the node's earlier events. Calls `onDropped` if it cannot be delivered.
    */
-  event(what: string, fn: (member: SimMember) => void, gone?: () => void): void {
+  event(label: string, fn: (member: SimMember) => void, onDropped?: () => void): void {
     const { loop } = this.env
     if (!this.up) {
-      gone?.()
+      onDropped?.()
       return
     }
     const start = Math.max(loop.now, this.busyUntil)
-    this.busyUntil = start + this.service * (this.exact ? 1 : 0.5 + this.env.prng.float())
-    if (start <= loop.now && !this.running) this.enter(what, fn, gone)
-    else loop.at(start, () => this.enter(what, fn, gone))
+    this.busyUntil = start + this.serviceTimeMs * (this.exact ? 1 : 0.5 + this.env.prng.float())
+    if (start <= loop.now && !this.running) this.dispatch(label, fn, onDropped)
+    else loop.at(start, () => this.dispatch(label, fn, onDropped))
   }
 
   /**
    * Like `event`, but only delivers to the given incarnation. Used for timers, responses and stream
    * messages.
    */
-  eventOf(
+  eventFor(
     incarnation: Incarnation,
-    what: string,
+    label: string,
     fn: (member: SimMember) => void,
-    gone?: () => void,
+    onDropped?: () => void,
   ): void {
     this.event(
-      what,
+      label,
       (member) => {
         if (this.incarnation === incarnation) fn(member)
-        else gone?.()
+        else onDropped?.()
       },
-      gone,
+      onDropped,
     )
   }
 
-  private enter(what: string, fn: (member: SimMember) => void, gone?: () => void): void {
+  private dispatch(label: string, fn: (member: SimMember) => void, onDropped?: () => void): void {
     const { loop, trace } = this.env
     if (!this.up) {
-      gone?.()
+      onDropped?.()
       return
     }
     if (this.running) violated(`${this.object}: an event started inside another event`)
     const incarnation = this.boot()
     if (incarnation === null || incarnation.member === null) {
-      gone?.()
+      onDropped?.()
       return
     }
-    trace.event(loop.now, what, this.object, incarnation.number)
-    this.guarded(() => fn(incarnation.member as SimMember))
+    trace.event(loop.now, label, this.object, incarnation.number)
+    this.runHandler(() => fn(incarnation.member as SimMember))
     if (this.incarnation !== incarnation) return
     this.env.afterEvent(this)
-    if (this.disk.alarm !== this.alarmFor) this.planAlarm()
+    if (this.disk.alarm !== this.scheduledAlarmTime) this.scheduleAlarm()
   }
 
-  private guarded(fn: () => void): void {
+  private runHandler(fn: () => void): void {
     this.running = true
     try {
       fn()
     } catch (error) {
       if (error instanceof Violation) throw error
-      if (!this.disk.threw) this.unexpected(error)
-      this.dying ??= 'throw'
+      if (!this.disk.threw) this.reportUnexpected(error)
+      this.pendingTermination ??= 'throw'
     } finally {
       this.running = false
     }
-    const death = this.dying
-    if (death === null) return
+    const cause = this.pendingTermination
+    if (cause === null) return
     if (this.disk.threw) this.env.faults.hit('throw in mid-turn')
-    else if (death === 'abort') violated(`${this.object} aborted itself: ${this.abortReason}`)
-    this.dying = null
-    this.die(death)
+    else if (cause === 'abort') violated(`${this.object} aborted itself: ${this.abortReason}`)
+    this.pendingTermination = null
+    this.terminate(cause)
   }
 
   /** Reports an error that was not injected, such as a failed assertion in the member, as a bug. */
-  private unexpected(error: unknown): void {
+  private reportUnexpected(error: unknown): void {
     const stack = error instanceof Error ? (error.stack ?? error.message) : String(error)
     violated(`${this.object} threw: ${stack}`)
   }
@@ -300,19 +300,19 @@ export class SimNode {
   private boot(): Incarnation | null {
     if (this.incarnation !== null) return this.incarnation
     const incarnation: Incarnation = {
-      number: ++this.lives,
+      number: ++this.incarnationCount,
       member: null,
       timers: new Set(),
       outbox: [],
-      mourners: new Set(),
-      unanswered: 0,
+      terminationListeners: new Set(),
+      pendingCalls: 0,
     }
     this.incarnation = incarnation
     this.env.trace.event(this.env.loop.now, 'boot', this.object, incarnation.number)
-    this.guarded(() => {
-      incarnation.member = this.env.make(this.ports(incarnation), this.object)
+    this.runHandler(() => {
+      incarnation.member = this.env.createMember(this.ports(incarnation), this.object)
     })
-    for (const socket of this.sockets) socket.levelWhenEvicted = false
+    for (const socket of this.sockets) socket.syncedWhenEvicted = false
     if (this.incarnation === incarnation) this.env.afterBoot(this)
     return this.incarnation
   }
@@ -323,20 +323,20 @@ export class SimNode {
       now: () => this.now(),
       setTimer: (ms, fn): Timer => {
         const late = prng.chance(0.05) ? prng.exponential(20) : prng.float()
-        const planned = loop.after(Math.max(ms, 0) + (this.exact ? 0 : late), () => {
-          incarnation.timers.delete(planned)
+        const timerEvent = loop.after(Math.max(ms, 0) + (this.exact ? 0 : late), () => {
+          incarnation.timers.delete(timerEvent)
           if (this.incarnation !== incarnation) return
-          this.eventOf(incarnation, 'timer', () => {
-            if (planned.fn !== null) fn()
+          this.eventFor(incarnation, 'timer', () => {
+            if (timerEvent.fn !== null) fn()
           })
         })
-        incarnation.timers.add(planned)
-        return planned
+        incarnation.timers.add(timerEvent)
+        return timerEvent
       },
       clearTimer: (timer) => {
-        const planned = timer as ScheduledEvent
-        incarnation.timers.delete(planned)
-        loop.cancel(planned)
+        const timerEvent = timer as ScheduledEvent
+        incarnation.timers.delete(timerEvent)
+        loop.cancel(timerEvent)
       },
     }
     return {
@@ -349,14 +349,14 @@ export class SimNode {
         get: () => this.disk.alarm,
         set: (at) => {
           this.disk.setAlarm(at)
-          if (!this.running) this.planAlarm()
+          if (!this.running) this.scheduleAlarm()
         },
         clear: () => this.disk.setAlarm(null),
       },
       sockets: {
         open: () => [...this.sockets].filter((s) => s.isOpen).map((s) => s.end(incarnation)),
       },
-      place: { colo: (done) => this.lookAround(incarnation, done) },
+      place: { colo: (done) => this.lookUpColo(incarnation, done) },
       host: this.host,
     }
   }
@@ -376,7 +376,7 @@ export class SimNode {
   }
 
   /** Simulates a location lookup. It may be slow or never complete, so nothing may depend on it. */
-  private lookAround(incarnation: Incarnation, done: (colo: string | null) => void): void {
+  private lookUpColo(incarnation: Incarnation, done: (colo: string | null) => void): void {
     const { loop, prng } = this.env
     if (this.colo === null) done(null)
     else if (this.colo !== '')
@@ -388,11 +388,11 @@ export class SimNode {
   // ---- The output gate ----
 
   /** Calls `send` once all turns written so far are durable, unless the incarnation ends first. */
-  whenDurable(incarnation: Incarnation, leave: () => void): void {
+  whenDurable(incarnation: Incarnation, send: () => void): void {
     const gate = this.disk.gate()
     if (this.incarnation !== incarnation) return
-    if (gate <= this.disk.durable && incarnation.outbox.length === 0) leave()
-    else incarnation.outbox.push({ gate, leave })
+    if (gate <= this.disk.durable && incarnation.outbox.length === 0) send()
+    else incarnation.outbox.push({ gate, send })
   }
 
   private turnWritten(): void {
@@ -419,12 +419,12 @@ export class SimNode {
     this.env.afterDurable(this)
     const outbox = this.incarnation?.outbox
     if (outbox === undefined) return
-    let left = 0
-    while (left < outbox.length && (outbox[left] as { gate: number }).gate <= seq) {
-      ;(outbox[left] as { leave: () => void }).leave()
-      left++
+    let sent = 0
+    while (sent < outbox.length && (outbox[sent] as { gate: number }).gate <= seq) {
+      ;(outbox[sent] as { send: () => void }).send()
+      sent++
     }
-    outbox.splice(0, left)
+    outbox.splice(0, sent)
   }
 
   // ---- Termination ----
@@ -432,11 +432,11 @@ export class SimNode {
   /**
    * Ends the incarnation. Except in an eviction, a random suffix of the non-durable turns is lost.
    */
-  die(death: Death): void {
+  terminate(cause: TerminationCause): void {
     const { loop, prng, trace, faults } = this.env
     const incarnation = this.incarnation
     if (this.running) {
-      this.dying = death
+      this.pendingTermination = cause
       return
     }
     // The next incarnation only has the stored rows, so it cannot tell a jump from elapsed time.
@@ -445,16 +445,16 @@ export class SimNode {
     let keep = durable
     // The platform never evicts an object with pending timers. Treat this as a crash, which also
     // closes the sockets.
-    if (death === 'eviction' && incarnation?.member?.inspect().holdsMessages) {
-      this.die('crash')
+    if (cause === 'eviction' && incarnation?.member?.inspect().holdsMessages) {
+      this.terminate('crash')
       return
     }
-    if (death === 'eviction') {
+    if (cause === 'eviction') {
       // The platform only evicts idle objects, so all writes are durable and all messages are sent.
       if (issued > durable) this.becomeDurable(issued)
       keep = issued
-      const level = incarnation?.member?.inspect().watchesSynced ?? false
-      for (const socket of this.sockets) socket.levelWhenEvicted = level
+      const synced = incarnation?.member?.inspect().watchesSynced ?? false
+      for (const socket of this.sockets) socket.syncedWhenEvicted = synced
       if (this.sockets.size > 0) faults.hit('eviction with open watches')
     } else if (issued > durable) {
       keep = prng.between(durable, issued)
@@ -464,42 +464,42 @@ export class SimNode {
     this.disk.crashTo(keep)
     this.durableAt = loop.now
     if (lost > 0) faults.hit('crash losing turns')
-    trace.event(loop.now, death, this.object, lost)
+    trace.event(loop.now, cause, this.object, lost)
     if (incarnation !== null) {
-      for (const planned of incarnation.timers) loop.cancel(planned)
-      for (const mourn of [...incarnation.mourners]) mourn()
+      for (const timerEvent of incarnation.timers) loop.cancel(timerEvent)
+      for (const listener of [...incarnation.terminationListeners]) listener()
     }
-    if (death !== 'eviction') for (const socket of [...this.sockets]) socket.cut()
-    if (death === 'wipe') {
+    if (cause !== 'eviction') for (const socket of [...this.sockets]) socket.cut()
+    if (cause === 'wipe') {
       this.disk.wipe()
       this.wiped = true
     }
-    this.env.afterDeath(this, death, lost)
-    this.planAlarm()
+    this.env.afterTermination(this, cause, lost)
+    this.scheduleAlarm()
   }
 
   // ---- Alarms: delivered at least once, possibly late ----
 
-  planAlarm(): void {
+  scheduleAlarm(): void {
     const { loop, prng, faults } = this.env
-    if (this.alarmPlan !== null) loop.cancel(this.alarmPlan)
-    this.alarmPlan = null
+    if (this.alarmEvent !== null) loop.cancel(this.alarmEvent)
+    this.alarmEvent = null
     const at = this.disk.alarm
-    this.alarmFor = at
+    this.scheduledAlarmTime = at
     if (at === null) return
     let late = prng.exponential(5)
-    if (prng.chance(0.05) && !this.punctual) {
-      late += Math.min(prng.exponential(2000), LATEST_ALARM)
+    if (prng.chance(0.05) && !this.punctualAlarms) {
+      late += Math.min(prng.exponential(2000), MAX_ALARM_DELAY_MS)
       faults.hit('late alarm')
     }
     const wait = Math.max(at - (EPOCH + loop.now + this.clockOffset), 0) + (this.exact ? 0 : late)
-    this.alarmPlan = loop.after(Math.max(wait, this.downUntil - loop.now), () => this.fireAlarm())
+    this.alarmEvent = loop.after(Math.max(wait, this.downUntil - loop.now), () => this.fireAlarm())
   }
 
   private fireAlarm(): void {
     const { prng, faults } = this.env
-    this.alarmPlan = null
-    this.alarmFor = null
+    this.alarmEvent = null
+    this.scheduledAlarmTime = null
     if (this.disk.alarm === null) return
     const twice = prng.chance(0.05) && !this.exact
     this.event(
@@ -511,7 +511,7 @@ export class SimNode {
         else this.disk.fireAlarm()
         member.alarm()
       },
-      () => this.planAlarm(),
+      () => this.scheduleAlarm(),
     )
   }
 
@@ -521,12 +521,15 @@ export class SimNode {
    * Sends a batch of calls. `respond` runs once per call, with the response or with null if the
    * connection was cut.
    */
-  call(list: readonly ICall[], respond: (i: number, response: ICallResponse | null) => void): void {
-    const heard = new Array<boolean>(list.length).fill(false)
+  call(
+    batch: readonly ICall[],
+    respond: (i: number, response: ICallResponse | null) => void,
+  ): void {
+    const settled = new Array<boolean>(batch.length).fill(false)
     const cutAll = () => {
-      for (let i = 0; i < list.length; i++) {
-        if (heard[i]) continue
-        heard[i] = true
+      for (let i = 0; i < batch.length; i++) {
+        if (settled[i]) continue
+        settled[i] = true
         respond(i, null)
       }
     }
@@ -534,17 +537,17 @@ export class SimNode {
       'calls',
       (member) => {
         const incarnation = this.incarnation as Incarnation
-        const replied = new Array<boolean>(list.length).fill(false)
-        incarnation.mourners.add(cutAll)
-        incarnation.unanswered += list.length
-        member.calls(list, (i, a) => {
+        const replied = new Array<boolean>(batch.length).fill(false)
+        incarnation.terminationListeners.add(cutAll)
+        incarnation.pendingCalls += batch.length
+        member.calls(batch, (i, a) => {
           if (replied[i]) violated(`${this.object}: responded twice to call ${i}`)
           replied[i] = true
-          incarnation.unanswered--
+          incarnation.pendingCalls--
           this.whenDurable(incarnation, () => {
-            if (heard[i]) return
-            heard[i] = true
-            if (heard.every((h) => h)) incarnation.mourners.delete(cutAll)
+            if (settled[i]) return
+            settled[i] = true
+            if (settled.every((h) => h)) incarnation.terminationListeners.delete(cutAll)
             respond(i, a)
           })
         })

@@ -20,7 +20,7 @@ const RESERVE_PORTS = ['--import', new URL('reserve-ports.ts', import.meta.url).
 /** Lets a Node process skip type stripping and compilation, which are most of its startup time. */
 export const COMPILE_CACHE = { NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache') }
 
-export interface Started {
+export interface StartedProcess {
   readonly child: ChildProcess
   /** Returns everything that the process has printed so far. */
   readonly output: () => string
@@ -31,8 +31,8 @@ export interface Started {
 export function temporaryDir(onFinished: (cleanUp: () => Promise<void>) => void): string {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
   onFinished(async () => {
-    for (const { pid } of processesOf(dir)) kill(pid, 'SIGKILL')
-    await waitFor(() => processesOf(dir).length === 0, 30_000)
+    for (const { pid } of processesIn(dir)) kill(pid, 'SIGKILL')
+    await waitFor(() => processesIn(dir).length === 0, 30_000)
     rmSync(dir, { recursive: true, force: true })
   })
   return dir
@@ -51,7 +51,7 @@ export function workerdSocket(dir: string): string {
 export function start(
   args: readonly string[],
   { direct = false, env = {} }: { direct?: boolean; env?: Record<string, string> } = {},
-): Started {
+): StartedProcess {
   return direct
     ? launch('node', [...RESERVE_PORTS, ...SERVER, 'cluster', ...args], env)
     : launch('npm', ['start', '--', ...args], env)
@@ -62,10 +62,10 @@ export function launch(
   command: string,
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
-): Started {
+): StartedProcess {
   const child = spawn(command, args, {
     cwd: root,
-    env: { ...withoutNpm(), ...COMPILE_CACHE, ...env },
+    env: { ...envWithoutNpm(), ...COMPILE_CACHE, ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   let output = ''
@@ -76,7 +76,7 @@ export function launch(
 }
 
 /** Returns the environment without the variables of the enclosing npm script. */
-function withoutNpm(): Record<string, string | undefined> {
+function envWithoutNpm(): Record<string, string | undefined> {
   return Object.fromEntries(
     Object.entries(process.env).filter(
       ([name]) => !/^npm_|^(PORT|DATA_DIR|MEMBERS|REGIONS)$/i.test(name),
@@ -85,7 +85,7 @@ function withoutNpm(): Record<string, string | undefined> {
 }
 
 /** Waits for the startup banner and returns the URL in it. */
-export async function address(started: Started): Promise<string> {
+export async function waitForUrl(started: StartedProcess): Promise<string> {
   await waitFor(
     () => /serves etcd's v3 API on/.test(started.output()) || started.child.exitCode !== null,
     60_000,
@@ -104,7 +104,7 @@ export interface Process {
  * Returns the processes that use a data directory: npm, its shell, the launcher, the guard script
  * and workerd.
  */
-export function processesOf(dir: string): Process[] {
+export function processesIn(dir: string): Process[] {
   const all = existsSync('/proc/self') ? processesInProc() : processesFromPs()
   return all.filter(({ pid, args }) => pid !== process.pid && args.some((arg) => arg.includes(dir)))
 }
@@ -138,8 +138,8 @@ const KINDS = {
   workerd: (args: string[]) => /workerd$/.test(args[0] ?? '') && args.includes('serve'),
 } as const
 
-export function find(dir: string, kind: keyof typeof KINDS): number {
-  const process = processesOf(dir).find(({ args }) => KINDS[kind](args))
+export function findPid(dir: string, kind: keyof typeof KINDS): number {
+  const process = processesIn(dir).find(({ args }) => KINDS[kind](args))
   if (!process) throw new Error(`no ${kind} process is running in ${dir}`)
   return process.pid
 }

@@ -18,7 +18,7 @@ const LABEL = /^[a-zA-Z_][a-zA-Z0-9_]*/
 const TYPES = ['counter', 'gauge', 'histogram']
 const VALUE = /^(?:[+-]?(?:\d+(?:\.\d+)?(?:e[+-]?\d+)?|Inf)|NaN)$/
 
-function number(text: string): number {
+function parseNumber(text: string): number {
   if (!VALUE.test(text)) throw new Error(`not a number: ${text}`)
   return Number(text.replace('Inf', 'Infinity'))
 }
@@ -51,11 +51,13 @@ function series(line: string): Series {
   let found: ReadonlyMap<string, string> = new Map()
   if (rest.startsWith('{')) ({ labels: found, rest } = labels(rest))
   if (!rest.startsWith(' ')) throw new Error('missing space before the value')
-  return { name, labels: found, value: number(rest.slice(1)) }
+  return { name, labels: found, value: parseNumber(rest.slice(1)) }
 }
 
-const keyOf = (of: ReadonlyMap<string, string>, but = ''): string =>
-  JSON.stringify([...of].filter(([name]) => name !== but).sort(([a], [b]) => (a < b ? -1 : 1)))
+const keyOf = (labelSet: ReadonlyMap<string, string>, exclude = ''): string =>
+  JSON.stringify(
+    [...labelSet].filter(([name]) => name !== exclude).sort(([a], [b]) => (a < b ? -1 : 1)),
+  )
 
 /** Checks that the buckets are cumulative and end with +Inf, and that sum and count are present. */
 function checkHistogram({ name, series }: Family): void {
@@ -70,19 +72,19 @@ function checkHistogram({ name, series }: Family): void {
     if (s.name === `${name}_sum`) set.sum = s.value
     else if (s.name === `${name}_count`) set.count = s.value
     else {
-      set.bounds.push(number(s.labels.get('le') ?? 'none'))
+      set.bounds.push(parseNumber(s.labels.get('le') ?? 'none'))
       set.counts.push(s.value)
     }
   }
   for (const [key, { bounds, counts, sum, count }] of sets) {
-    const rises = (list: readonly number[], strictly: boolean): boolean =>
+    const isIncreasing = (list: readonly number[], strictly: boolean): boolean =>
       list.every(
         (n, i) =>
           i === 0 || (strictly ? n > (list[i - 1] as number) : n >= (list[i - 1] as number)),
       )
-    if (!rises(bounds, true) || bounds.at(-1) !== Number.POSITIVE_INFINITY)
+    if (!isIncreasing(bounds, true) || bounds.at(-1) !== Number.POSITIVE_INFINITY)
       throw new Error(`${name}${key}: bounds must increase and end with +Inf`)
-    if (!rises(counts, false) || counts.at(-1) !== count)
+    if (!isIncreasing(counts, false) || counts.at(-1) !== count)
       throw new Error(`${name}${key}: counts must be cumulative`)
     if (sum === null) throw new Error(`${name}${key}: missing sum`)
   }
@@ -112,18 +114,18 @@ export function parsePrometheus(text: string): Map<string, Family> {
     .split('\n')
     .forEach((line, i) => {
       try {
-        const [, name, said = ''] = /^# HELP ([^ ]+) ((?:[^\\]|\\[\\n])*)$/.exec(line) ?? []
-        const [, typed, type = ''] = /^# TYPE ([^ ]+) ([a-z]+)$/.exec(line) ?? []
+        const [, name, helpText = ''] = /^# HELP ([^ ]+) ((?:[^\\]|\\[\\n])*)$/.exec(line) ?? []
+        const [, typeName, type = ''] = /^# TYPE ([^ ]+) ([a-z]+)$/.exec(line) ?? []
         if (name !== undefined) {
           if (help !== null) throw new Error('the previous HELP line has no TYPE line')
           if (NAME.exec(name)?.[0] !== name || families.has(name))
             throw new Error('invalid or duplicate metric name')
-          help = { name, text: said }
-        } else if (typed !== undefined) {
-          if (help?.name !== typed || !TYPES.includes(type))
+          help = { name, text: helpText }
+        } else if (typeName !== undefined) {
+          if (help?.name !== typeName || !TYPES.includes(type))
             throw new Error('unknown type, or TYPE without HELP')
-          family = { name: typed, help: help.text, type, series: [] }
-          families.set(typed, family)
+          family = { name: typeName, help: help.text, type, series: [] }
+          families.set(typeName, family)
           help = null
         } else {
           if (family === null || help !== null) throw new Error('sample before its TYPE line')
@@ -146,12 +148,12 @@ export function parsePrometheus(text: string): Map<string, Family> {
 }
 
 /** Returns the value of one series, or undefined if it does not exist. */
-export function sampleOf(
+export function sampleValue(
   families: ReadonlyMap<string, Family>,
   name: string,
-  of: Readonly<Record<string, string>> = {},
+  labelSet: Readonly<Record<string, string>> = {},
 ): number | undefined {
   const family = families.get(name) ?? families.get(name.replace(/_(?:bucket|sum|count)$/, ''))
-  const wanted = keyOf(new Map(Object.entries(of)))
-  return family?.series.find((s) => s.name === name && keyOf(s.labels) === wanted)?.value
+  const key = keyOf(new Map(Object.entries(labelSet)))
+  return family?.series.find((s) => s.name === name && keyOf(s.labels) === key)?.value
 }

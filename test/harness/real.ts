@@ -49,37 +49,37 @@ const UNINITIALIZED: Inspection = {
 
 const REMOVED: Inspection = { ...UNINITIALIZED, removedMember: true }
 
-const REMEMBERED = 64
+const RECENT_ENTRY_COUNT = 64
 /** The most recently appended entries of each log, including overwritten ones. */
-const newest = new WeakMap<SqlLog, Map<number, Entry>>()
+const recentEntries = new WeakMap<SqlLog, Map<number, Entry>>()
 
 /**
  * Records entries for `Inspection.appended`, so that checks can see changes to a log within one
  * event.
  */
-export function rememberAppended(): void {
+export function recordAppendedEntries(): void {
   const { append, reset } = SqlLog.prototype
   SqlLog.prototype.append = function (
     this: SqlLog,
     ...[entries, commit]: Parameters<typeof append>
   ) {
-    const known = newest.get(this) ?? new Map<number, Entry>()
-    newest.set(this, known)
+    const cached = recentEntries.get(this) ?? new Map<number, Entry>()
+    recentEntries.set(this, cached)
     for (const entry of entries) {
-      known.set(entry.index, entry)
-      known.delete(entry.index - REMEMBERED)
+      cached.set(entry.index, entry)
+      cached.delete(entry.index - RECENT_ENTRY_COUNT)
     }
     append.call(this, entries, commit)
   }
   SqlLog.prototype.reset = function (this: SqlLog, ...state: Parameters<typeof reset>) {
-    newest.delete(this)
+    recentEntries.delete(this)
     reset.call(this, ...state)
   }
 }
 
-export function doorOf(member: Member, ports: Ports): SimMember {
+export function toSimMember(member: Member, ports: Ports): SimMember {
   return {
-    calls: (list, reply) => member.calls(list, reply),
+    calls: (batch, reply) => member.calls(batch, reply),
     peer: (body) => member.peer(body),
     acceptStream: (stream) => member.acceptStream(stream),
     openWatch: (socket, options) => member.openWatch(socket, options),
@@ -97,17 +97,17 @@ export function doorOf(member: Member, ports: Ports): SimMember {
 /** A cache: the membership is inspected after every event but rarely changes. */
 const memberships = new WeakMap<Membership, Inspection['membership']>()
 
-function shown(membership: Membership): Inspection['membership'] {
-  let known = memberships.get(membership)
-  if (known === undefined) {
-    known = {
+function describeMembership(membership: Membership): Inspection['membership'] {
+  let cached = memberships.get(membership)
+  if (cached === undefined) {
+    cached = {
       version: membership.version,
       ids: membership.members.map((m) => m.id),
       text: JSON.stringify(membership, (_, v) => (typeof v === 'bigint' ? v.toString(16) : v)),
     }
-    memberships.set(membership, known)
+    memberships.set(membership, cached)
   }
-  return known
+  return cached
 }
 
 /** Hashes the auth state, which must be the same on all members. */
@@ -120,7 +120,7 @@ function authHash(revision: number, sql: Sql): number {
 }
 
 /** Runs `fn` in a transaction with fault injection suspended, because it belongs to a check. */
-function unharmed<T>(sql: Sql, fn: () => T): T {
+function withoutFaults<T>(sql: Sql, fn: () => T): T {
   if (!(sql instanceof Disk)) return sql.transaction(fn)
   const { throwIn } = sql
   sql.throwIn = 0
@@ -130,7 +130,7 @@ function unharmed<T>(sql: Sql, fn: () => T): T {
 }
 
 /** A live view of a running member. It is inspected after every event, so all fields are lazy. */
-class Seen implements Inspection {
+class LiveInspection implements Inspection {
   readonly uninitialized = false
   readonly removedMember = false
   private readonly replica: Replica
@@ -193,7 +193,7 @@ class Seen implements Inspection {
     return this.replica.conf
   }
   get membership() {
-    return shown(this.replica.membership)
+    return describeMembership(this.replica.membership)
   }
 
   termOf(i: number): number | null {
@@ -207,7 +207,7 @@ class Seen implements Inspection {
   }
 
   appended(i: number): Entry | null {
-    return newest.get(this.replica.log)?.get(i) ?? null
+    return recentEntries.get(this.replica.log)?.get(i) ?? null
   }
 
   hashKV(): number | null {
@@ -215,7 +215,7 @@ class Seen implements Inspection {
     if (store.restoring) return null
     const job = store.hashKV(0)
     // Hashing flushes the store, and that flush must be atomic.
-    return unharmed(this.sql, () => {
+    return withoutFaults(this.sql, () => {
       for (;;) {
         const response = job.step(1_000_000, Number.MAX_SAFE_INTEGER)
         if (response !== null) return response.hash ^ authHash(store.auth.revision, this.sql)
@@ -253,7 +253,7 @@ class Seen implements Inspection {
   }
 }
 
-const seen = new WeakMap<Replica, Inspection>()
+const inspections = new WeakMap<Replica, Inspection>()
 
 function inspect(member: Member, ports: Ports): Inspection {
   const { replica } = member
@@ -262,10 +262,10 @@ function inspect(member: Member, ports: Ports): Inspection {
     return member.membersVersion > 0 && member.rejection?.message === STOPPED
       ? REMOVED
       : UNINITIALIZED
-  let known = seen.get(replica)
-  if (known === undefined) {
-    known = new Seen(replica, ports.sql)
-    seen.set(replica, known)
+  let cached = inspections.get(replica)
+  if (cached === undefined) {
+    cached = new LiveInspection(replica, ports.sql)
+    inspections.set(replica, cached)
   }
-  return known
+  return cached
 }

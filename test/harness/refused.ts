@@ -2,7 +2,7 @@
 import type { ICallResponse } from './sim-member.ts'
 
 /** An error response, with its exact message and gRPC code. */
-export class Refused extends Error {
+export class CallRejectedError extends Error {
   override name = 'CallRejectedError'
   readonly code: number
   /** Whether the outcome is unknown, meaning that the request may have been applied. */
@@ -16,36 +16,36 @@ export class Refused extends Error {
 }
 
 /** The connection was cut, or no response arrived within a minute. */
-export class CutOff extends Error {
+export class CallCutError extends Error {
   override name = 'CallCutError'
 }
 
 /** Returns the response if the call succeeded, and throws otherwise. */
-export function accepted(response: ICallResponse | null): ICallResponse {
-  if (response === null) throw new CutOff('the connection was cut')
-  if (response.code) throw new Refused(response)
+export function requireOk(response: ICallResponse | null): ICallResponse {
+  if (response === null) throw new CallCutError('the connection was cut')
+  if (response.code) throw new CallRejectedError(response)
   return response
 }
 
 /** Returns the error message of a rejected call. Throws if the call succeeds or is cut. */
-export function rejection(ask: () => unknown): string {
+export function rejectionMessage(fn: () => unknown): string {
   try {
-    ask()
+    fn()
   } catch (error) {
-    if (error instanceof Refused) return error.message
+    if (error instanceof CallRejectedError) return error.message
     throw error
   }
   throw new Error('expected the call to be rejected')
 }
 
 /** Returns 'ok', 'cut', or the code and message of the error. */
-export function outcome(ask: () => unknown): string {
+export function callOutcome(fn: () => unknown): string {
   try {
-    ask()
+    fn()
     return 'ok'
   } catch (error) {
-    if (error instanceof Refused) return `${error.code} ${error.message}`
-    if (error instanceof CutOff) return 'cut'
+    if (error instanceof CallRejectedError) return `${error.code} ${error.message}`
+    if (error instanceof CallCutError) return 'cut'
     throw error
   }
 }

@@ -11,14 +11,19 @@ export type Method = quorate.member.Method
 export type Text = string | Uint8Array
 
 /** The fields of a call other than its request, such as credentials, request ID and timeout. */
-export type About = Omit<ICall, 'method' | 'body'>
+export type CallMetadata = Omit<ICall, 'method' | 'body'>
 
-interface Encodes {
+interface MessageType {
   encode(message: object): { finish(): Uint8Array }
 }
 
-export function call(method: Method, type: Encodes, message: object, about: About = {}): ICall {
-  return { ...about, method, body: type.encode(message).finish() }
+export function call(
+  method: Method,
+  type: MessageType,
+  message: object,
+  metadata: CallMetadata = {},
+): ICall {
+  return { ...metadata, method, body: type.encode(message).finish() }
 }
 
 function range(key: Text, rangeEnd?: Text) {
@@ -43,82 +48,87 @@ export function numberedId(n: number): Uint8Array {
 }
 
 /** Builders for the operations of a transaction. */
-export const writes = (key: string, value = 'v'): etcd.IRequestOp => ({
+export const putOp = (key: string, value = 'v'): etcd.IRequestOp => ({
   requestPut: { key: bytes(key), value: bytes(value) },
 })
-export const reads = (key: Text, rangeEnd?: Text): etcd.IRequestOp => ({
+export const rangeOp = (key: Text, rangeEnd?: Text): etcd.IRequestOp => ({
   requestRange: range(key, rangeEnd),
 })
-export const deletes = (key: Text, rangeEnd?: Text): etcd.IRequestOp => ({
+export const deleteOp = (key: Text, rangeEnd?: Text): etcd.IRequestOp => ({
   requestDeleteRange: range(key, rangeEnd),
 })
 
 /** Builds a transaction that puts `count` keys, named `name(0)`, `name(1)` and so on. */
 export function manyPuts(count: number, name: (i: number) => string): ICall {
-  return txn(Array.from({ length: count }, (_, i) => writes(name(i))))
+  return txn(Array.from({ length: count }, (_, i) => putOp(name(i))))
 }
 
 export function put(
   key: Text,
   value: Text = 'v',
-  about: About & { readonly lease?: number } = {},
+  metadata: CallMetadata & { readonly lease?: number } = {},
 ): ICall {
-  const { lease, ...rest } = about
+  const { lease, ...rest } = metadata
   return call(Method.PUT, etcd.PutRequest, { key: bytes(key), value: bytes(value), lease }, rest)
 }
 
 /** Builds a range call, which is linearizable unless `serializable` is set. */
 export function get(
   key: Text,
-  about: About & { readonly serializable?: boolean; readonly rangeEnd?: Text } = {},
+  metadata: CallMetadata & { readonly serializable?: boolean; readonly rangeEnd?: Text } = {},
 ): ICall {
-  const { serializable, rangeEnd, ...rest } = about
+  const { serializable, rangeEnd, ...rest } = metadata
   return call(Method.RANGE, etcd.RangeRequest, { ...range(key, rangeEnd), serializable }, rest)
 }
 
-export function del(key: Text, about: About & { readonly rangeEnd?: Text } = {}): ICall {
-  const { rangeEnd, ...rest } = about
+export function del(key: Text, metadata: CallMetadata & { readonly rangeEnd?: Text } = {}): ICall {
+  const { rangeEnd, ...rest } = metadata
   return call(Method.DELETE_RANGE, etcd.DeleteRangeRequest, range(key, rangeEnd), rest)
 }
 
 export function txn(
   success: readonly etcd.IRequestOp[],
-  about: About & { readonly failure?: readonly etcd.IRequestOp[] } = {},
+  metadata: CallMetadata & { readonly failure?: readonly etcd.IRequestOp[] } = {},
 ): ICall {
-  const { failure, ...rest } = about
+  const { failure, ...rest } = metadata
   return call(Method.TXN, etcd.TxnRequest, { success, failure }, rest)
 }
 
 /** With `physical`, the member responds only after the revisions are deleted from disk. */
 export function compact(
   revision: number,
-  about: About & { readonly physical?: boolean } = {},
+  metadata: CallMetadata & { readonly physical?: boolean } = {},
 ): ICall {
-  const { physical, ...rest } = about
+  const { physical, ...rest } = metadata
   return call(Method.COMPACT, etcd.CompactionRequest, { revision, physical }, rest)
 }
 
 /** With an ID of 0, the member chooses the ID. */
-export function grant(id: number, ttl: number, about: About = {}): ICall {
-  return call(Method.LEASE_GRANT, etcd.LeaseGrantRequest, { ID: id, TTL: ttl }, about)
+export function grant(id: number, ttl: number, metadata: CallMetadata = {}): ICall {
+  return call(Method.LEASE_GRANT, etcd.LeaseGrantRequest, { ID: id, TTL: ttl }, metadata)
 }
 
-export function revoke(id: number, about: About = {}): ICall {
-  return call(Method.LEASE_REVOKE, etcd.LeaseRevokeRequest, { ID: id }, about)
+export function revoke(id: number, metadata: CallMetadata = {}): ICall {
+  return call(Method.LEASE_REVOKE, etcd.LeaseRevokeRequest, { ID: id }, metadata)
 }
 
-export function keepAlive(id: number, about: About = {}): ICall {
-  return call(Method.LEASE_KEEP_ALIVE, etcd.LeaseKeepAliveRequest, { ID: id }, about)
+export function keepAlive(id: number, metadata: CallMetadata = {}): ICall {
+  return call(Method.LEASE_KEEP_ALIVE, etcd.LeaseKeepAliveRequest, { ID: id }, metadata)
 }
 
 /** Renews several leases in one call. */
-export function keepAlives(ids: readonly number[], about: About = {}): ICall {
+export function keepAlives(ids: readonly number[], metadata: CallMetadata = {}): ICall {
   const messages = ids.map((ID) => etcd.LeaseKeepAliveRequest.encode({ ID }).finish())
-  return call(Method.LEASE_KEEP_ALIVES, Keepalives, { messages }, about)
+  return call(Method.LEASE_KEEP_ALIVES, Keepalives, { messages }, metadata)
 }
 
-export function timeToLive(id: number, about: About = {}): ICall {
-  return call(Method.LEASE_TIME_TO_LIVE, etcd.LeaseTimeToLiveRequest, { ID: id, keys: true }, about)
+export function timeToLive(id: number, metadata: CallMetadata = {}): ICall {
+  return call(
+    Method.LEASE_TIME_TO_LIVE,
+    etcd.LeaseTimeToLiveRequest,
+    { ID: id, keys: true },
+    metadata,
+  )
 }
 
 /** See AlarmAction and AlarmType in src/etcd/maintenance.ts. A `member` of 0 means all members. */
@@ -126,9 +136,14 @@ export function alarm(
   action: number,
   alarm: number,
   member: bigint = 0n,
-  about: About = {},
+  metadata: CallMetadata = {},
 ): ICall {
-  return call(Method.ALARM, etcd.AlarmRequest, { action, memberID: fromU64(member), alarm }, about)
+  return call(
+    Method.ALARM,
+    etcd.AlarmRequest,
+    { action, memberID: fromU64(member), alarm },
+    metadata,
+  )
 }
 
 /** Calls without a body. */
@@ -136,16 +151,16 @@ export const status: ICall = { method: Method.STATUS }
 export const metrics: ICall = { method: Method.METRICS }
 export const defragment: ICall = { method: Method.DEFRAGMENT }
 /** Builds a call that runs the named health check. */
-export const check = (what: string): ICall => ({ method: Method.CHECK, body: bytes(what) })
+export const check = (name: string): ICall => ({ method: Method.CHECK, body: bytes(name) })
 /** Succeeds if the member has a leader and has caught up with it. */
 export const linearizable: ICall = check('linearizable_read')
 
-export function memberAdd(peerURL: string, learner = false, about: About = {}): ICall {
+export function memberAdd(peerURL: string, learner = false, metadata: CallMetadata = {}): ICall {
   return call(
     Method.MEMBER_ADD,
     etcd.MemberAddRequest,
     { peerURLs: [peerURL], isLearner: learner },
-    about,
+    metadata,
   )
 }
 
@@ -164,10 +179,10 @@ export function memberUpdate(id: bigint, peerURL: string): ICall {
   })
 }
 
-export function memberList(about: About = {}): ICall {
-  return call(Method.MEMBER_LIST, etcd.MemberListRequest, { linearizable: true }, about)
+export function memberList(metadata: CallMetadata = {}): ICall {
+  return call(Method.MEMBER_LIST, etcd.MemberListRequest, { linearizable: true }, metadata)
 }
 
-export function moveLeader(to: bigint, about: About = {}): ICall {
-  return call(Method.MOVE_LEADER, etcd.MoveLeaderRequest, { targetID: fromU64(to) }, about)
+export function moveLeader(to: bigint, metadata: CallMetadata = {}): ICall {
+  return call(Method.MOVE_LEADER, etcd.MoveLeaderRequest, { targetID: fromU64(to) }, metadata)
 }

@@ -6,47 +6,60 @@ import { etcd } from '../proto/generated/etcd.js'
 import { Cluster } from './cluster.ts'
 import { bytes } from './encoding.ts'
 import type { ClusterMember } from './member.ts'
-import { type About, call, Method } from './requests.ts'
+import { type CallMetadata, call, Method } from './requests.ts'
 import type { ICall, ICallResponse } from './sim-member.ts'
 
 const { AuthenticateRequest, AuthRecord } = quorate.member
 /** Stands in for the password hash that the edge computes. These tests never verify it. */
 export const HASH = 'dGhlIGhhc2g='
 
-export const addUser = (name: string, about: About = {}): ICall =>
-  call(Method.USER_ADD, etcd.AuthUserAddRequest, { name, hashedPassword: HASH }, about)
-export const deleteUser = (name: string, about: About = {}): ICall =>
-  call(Method.USER_DELETE, etcd.AuthUserDeleteRequest, { name }, about)
-export const changePassword = (name: string, hashedPassword = HASH, about: About = {}): ICall =>
+export const addUser = (name: string, metadata: CallMetadata = {}): ICall =>
+  call(Method.USER_ADD, etcd.AuthUserAddRequest, { name, hashedPassword: HASH }, metadata)
+export const deleteUser = (name: string, metadata: CallMetadata = {}): ICall =>
+  call(Method.USER_DELETE, etcd.AuthUserDeleteRequest, { name }, metadata)
+export const changePassword = (
+  name: string,
+  hashedPassword = HASH,
+  metadata: CallMetadata = {},
+): ICall =>
   call(
     Method.USER_CHANGE_PASSWORD,
     etcd.AuthUserChangePasswordRequest,
     { name, hashedPassword },
-    about,
+    metadata,
   )
-export const addRole = (name: string, about: About = {}): ICall =>
-  call(Method.ROLE_ADD, etcd.AuthRoleAddRequest, { name }, about)
-export const grantRole = (user: string, role: string, about: About = {}): ICall =>
-  call(Method.USER_GRANT_ROLE, etcd.AuthUserGrantRoleRequest, { user, role }, about)
+export const addRole = (name: string, metadata: CallMetadata = {}): ICall =>
+  call(Method.ROLE_ADD, etcd.AuthRoleAddRequest, { name }, metadata)
+export const grantRole = (user: string, role: string, metadata: CallMetadata = {}): ICall =>
+  call(Method.USER_GRANT_ROLE, etcd.AuthUserGrantRoleRequest, { user, role }, metadata)
 /** Grants role `r` read and write access to the range. */
-export const permit = (key: string, rangeEnd = '', about: About = {}): ICall => {
+export const grantPermission = (key: string, rangeEnd = '', metadata: CallMetadata = {}): ICall => {
   const perm = { permType: 2, key: bytes(key), rangeEnd: bytes(rangeEnd) }
   return call(
     Method.ROLE_GRANT_PERMISSION,
     etcd.AuthRoleGrantPermissionRequest,
     { name: 'r', perm },
-    about,
+    metadata,
   )
 }
 /** Revokes role `r`'s access to the range. */
-export const forbid = (key: string, rangeEnd = '', about: About = {}): ICall => {
+export const revokePermission = (
+  key: string,
+  rangeEnd = '',
+  metadata: CallMetadata = {},
+): ICall => {
   const revoked = { role: 'r', key: bytes(key), rangeEnd: bytes(rangeEnd) }
-  return call(Method.ROLE_REVOKE_PERMISSION, etcd.AuthRoleRevokePermissionRequest, revoked, about)
+  return call(
+    Method.ROLE_REVOKE_PERMISSION,
+    etcd.AuthRoleRevokePermissionRequest,
+    revoked,
+    metadata,
+  )
 }
-export const enable = (about: About = {}): ICall =>
-  call(Method.AUTH_ENABLE, etcd.AuthEnableRequest, {}, about)
-export const disable = (about: About = {}): ICall =>
-  call(Method.AUTH_DISABLE, etcd.AuthDisableRequest, {}, about)
+export const enable = (metadata: CallMetadata = {}): ICall =>
+  call(Method.AUTH_ENABLE, etcd.AuthEnableRequest, {}, metadata)
+export const disable = (metadata: CallMetadata = {}): ICall =>
+  call(Method.AUTH_DISABLE, etcd.AuthDisableRequest, {}, metadata)
 /** Fetches the user record that the edge checks a password against. */
 export const authRecord = (name: string): ICall => ({
   method: Method.AUTH_RECORD,
@@ -64,17 +77,26 @@ export function tokenOf(response: ICallResponse | null | undefined): string {
 }
 
 /** Builds the call that the edge sends after checking a password against the record from m1. */
-export function authenticate(cluster: Cluster, name: string, about: About = {}): ICall {
+export function authenticate(cluster: Cluster, name: string, metadata: CallMetadata = {}): ICall {
   const record = AuthRecord.decode(cluster.m1.call(authRecord(name)).body ?? bytes(''))
-  return call(Method.AUTHENTICATE, AuthenticateRequest, { name, revision: record.revision }, about)
+  return call(
+    Method.AUTHENTICATE,
+    AuthenticateRequest,
+    { name, revision: record.revision },
+    metadata,
+  )
 }
 
 /** Logs in and returns the token as call metadata. */
-export function login(cluster: Cluster, name: string, at = cluster.m1): { readonly token: string } {
-  return { token: tokenOf(at.call(authenticate(cluster, name))) }
+export function login(
+  cluster: Cluster,
+  name: string,
+  member = cluster.m1,
+): { readonly token: string } {
+  return { token: tokenOf(member.call(authenticate(cluster, name))) }
 }
 
-export interface Secured {
+export interface AuthCluster {
   readonly cluster: Cluster
   readonly root: { readonly token: string }
   /** Has role `r`, which may read and write [a, c). */
@@ -82,11 +104,11 @@ export interface Secured {
 }
 
 /** Enables auth on the cluster, creates the users `root` and `ann`, and logs both in. */
-export function secured(cluster = new Cluster({ seed: 5 })): Secured {
+export function createAuthCluster(cluster = new Cluster({ seed: 5 })): AuthCluster {
   const { m1 } = cluster
   for (const name of ['root', 'ann']) m1.call(addUser(name))
   for (const role of ['root', 'r']) m1.call(addRole(role))
-  m1.call(permit('a', 'c'))
+  m1.call(grantPermission('a', 'c'))
   m1.call(grantRole('root', 'root'))
   m1.call(grantRole('ann', 'r'))
   m1.call(enable())
@@ -97,7 +119,7 @@ export function secured(cluster = new Cluster({ seed: 5 })): Secured {
 }
 
 /** Returns each member's auth rows. */
-export function tables(cluster: Cluster): unknown[][] {
+export function authRows(cluster: Cluster): unknown[][] {
   return cluster.members.map(({ disk }) =>
     readAuthRows(disk).map((r) => [
       r.kind,
@@ -108,9 +130,9 @@ export function tables(cluster: Cluster): unknown[][] {
 }
 
 /** Asserts that all members have the same, non-empty auth state. */
-export function equalTables(cluster: Cluster): void {
+export function expectSameAuthRows(cluster: Cluster): void {
   cluster.run(2000)
-  const [first = [], ...others] = tables(cluster)
+  const [first = [], ...others] = authRows(cluster)
   expect(first.length).toBeGreaterThan(4)
   for (const other of others) expect(other).toEqual(first)
 }

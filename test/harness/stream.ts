@@ -58,7 +58,7 @@ export class SimStream {
     this.far = this.end(false)
     this.nearMourner = () => this.lost('far')
     this.farMourner = () => this.lost('near')
-    this.nearIncarnation.mourners.add(this.nearMourner)
+    this.nearIncarnation.terminationListeners.add(this.nearMourner)
     const timeout = net.loop.after(STREAM_OPEN_MS, () => this.closeNear(TIMED_OUT))
     const slots = net.slotsOf(this.nearIncarnation)
     node.whenDurable(this.nearIncarnation, () =>
@@ -111,13 +111,13 @@ export class SimStream {
           if (this.nearOver) return
           const incarnation = target.incarnation as NodeIncarnation
           this.farIncarnation = incarnation
-          incarnation.mourners.add(this.farMourner)
+          incarnation.terminationListeners.add(this.farMourner)
           this.farEvents = member.acceptStream(this.far)
           this.farEvents.open(this.far)
           target.whenDurable(incarnation, () => {
             net.loop.after(net.latency(), () => {
               if (this.nearOver) return
-              this.node.eventOf(this.nearIncarnation, 'open', () => {
+              this.node.eventFor(this.nearIncarnation, 'open', () => {
                 if (this.nearOver) return
                 this.answered()
                 this.opened = true
@@ -199,7 +199,7 @@ export class SimStream {
   }
 
   private toNear(what: string, fn: (events: StreamEvents) => void): void {
-    this.node.eventOf(this.nearIncarnation, what, () => {
+    this.node.eventFor(this.nearIncarnation, what, () => {
       if (!this.nearOver) fn(this.nearEvents)
     })
   }
@@ -208,7 +208,7 @@ export class SimStream {
     const node = this.net.nodes.get(this.toObject)
     const incarnation = this.farIncarnation
     if (node === undefined || incarnation === null) return
-    node.eventOf(incarnation, what, () => {
+    node.eventFor(incarnation, what, () => {
       if (!this.farOver && this.farEvents !== null) fn(this.farEvents)
     })
   }
@@ -266,7 +266,7 @@ export class SimStream {
     if (this.nearOver) return
     this.toNear('closed', (events) => {
       this.endNear()
-      this.nearIncarnation.mourners.delete(this.nearMourner)
+      this.nearIncarnation.terminationListeners.delete(this.nearMourner)
       this.done()
       events.close(this.near, reason)
     })
@@ -280,7 +280,7 @@ export class SimStream {
     }
     this.toFar('closed', (events) => {
       this.farOver = true
-      this.farIncarnation?.mourners.delete(this.farMourner)
+      this.farIncarnation?.terminationListeners.delete(this.farMourner)
       this.done()
       events.close(this.far, reason)
     })

@@ -140,7 +140,7 @@ export class Backups {
         heard: taking.heard,
         hash: null,
       }
-      taking.incarnation = node.lives
+      taking.incarnation = node.incarnationCount
       taking.index = taken.index
       this.hash(taken, node)
       if (rough && this.prng.chance(0.5)) this.meddle(taking)
@@ -184,9 +184,9 @@ export class Backups {
     const request = { cursor, sizes, format: BACKUP_FORMAT }
     const body = quorate.member.BackupRequest.encode(request).finish()
     world.loop.after(prng.exponential(taking.paceMs), () => {
-      const { lives } = taking.node
+      const { incarnationCount: lives } = taking.node
       this.ask(taking, body, (response) => {
-        if (taking.node.lives > taking.incarnation) taking.outlived = true
+        if (taking.node.incarnationCount > taking.incarnation) taking.outlived = true
         const next = response.next ?? NOTHING
         // The last piece of all ends it at its member.
         const last = next.length === 0 && !sizes
@@ -220,7 +220,7 @@ export class Backups {
       const isSame =
         same(contentOf(first), contentOf(second)) &&
         same(first.next ?? NOTHING, second.next ?? NOTHING)
-      if (!isSame && (lives === null || node.lives === lives))
+      if (!isSame && (lives === null || node.incarnationCount === lives))
         violated(`${node.object} answered one piece of a snapshot in two ways`)
       heard.length = length
       if (!isSame) heard[length - 1] = { body, response: second }
@@ -254,7 +254,8 @@ export class Backups {
     } as const
     switch (prng.int(6)) {
       case 0:
-        if (node.alive && !node.running && !this.stopped && prng.chance(0.5)) node.die('eviction')
+        if (node.alive && !node.running && !this.stopped && prng.chance(0.5))
+          node.terminate('eviction')
         return
       case 1:
         write({ kind: 'delete', key: 'k', end: 'l', prevKv: false })
@@ -312,7 +313,7 @@ export class Backups {
     // was set long before it went back; and only a state that was received takes the place of this
     // one.
     const received = (node.incarnation?.member?.inspect().firstIndex ?? 0) > index + 1
-    const { forwards, backwards } = node.movedSince(at)
+    const { forwards, backwards } = node.clockShiftSince(at)
     if (why === COMPACTED && !received && forwards < PIN_MS / 2 && backwards < MAX_HOLD_MS - PIN_MS)
       violated(`${node.object} let what a snapshot is of be compacted while it was read`)
     world.trace.event(world.loop.now, 'snapshot cut', node.object, why)

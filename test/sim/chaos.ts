@@ -6,7 +6,7 @@
 import type { FaultCounts } from '../harness/faults.ts'
 import type { Loop } from '../harness/loop.ts'
 import { type FaultRates, type Network, NO_FAULTS } from '../harness/network.ts'
-import type { Death, SimNode } from '../harness/node.ts'
+import type { SimNode, TerminationCause } from '../harness/node.ts'
 import type { Prng } from '../harness/prng.ts'
 import type { StepChecker } from './check/steps.ts'
 import type { ClientWorld } from './client.ts'
@@ -111,11 +111,11 @@ export class Chaos {
     clients.loss = 0
     for (const node of nodes) {
       node.downUntil = 0
-      node.service = 0.05
+      node.serviceTimeMs = 0.05
       node.diskMs = 2
       node.clockFrozen = null
       node.disk.throwIn = 0
-      node.planAlarm()
+      node.scheduleAlarm()
     }
   }
 
@@ -132,7 +132,7 @@ export class Chaos {
     return this.prng.pick(this.world.nodes.filter((n) => n.usable))
   }
 
-  private kill(node: SimNode, death: Death): void {
+  private kill(node: SimNode, death: TerminationCause): void {
     const { faults, loop } = this.world
     if (!node.alive) return
     const work = node.incarnation?.member?.inspect().longWork ?? null
@@ -141,10 +141,10 @@ export class Chaos {
     if (node.incarnation?.member?.inspect().role === 2) faults.hit('leader crashed')
     faults.hit(death === 'eviction' ? 'eviction' : death === 'wipe' ? 'storage wiped' : 'crash')
     if (node.alive && node.timers === 0) faults.hit('killed asleep')
-    node.die(death)
+    node.terminate(death)
     if (death !== 'eviction')
       node.downUntil = loop.now + (this.prng.chance(0.4) ? 0 : this.prng.exponential(1500))
-    node.planAlarm()
+    node.scheduleAlarm()
   }
 
   private crash(): void {
@@ -184,7 +184,7 @@ export class Chaos {
     const node = this.node()
     this.kill(node, 'crash')
     node.downUntil = this.world.loop.now + this.prng.between(3000, 12_000)
-    node.planAlarm()
+    node.scheduleAlarm()
   }
 
   private throwInTurn(): void {
@@ -299,10 +299,10 @@ export class Chaos {
 
   private slowMember(): void {
     const node = this.node()
-    node.service = this.prng.pick([2, 10, 60])
+    node.serviceTimeMs = this.prng.pick([2, 10, 60])
     this.world.faults.hit('slow member')
     this.world.loop.after(this.prng.exponential(3000), () => {
-      node.service = 0.05
+      node.serviceTimeMs = 0.05
     })
   }
 
@@ -341,7 +341,7 @@ export class Chaos {
       for (const socket of [...node.sockets]) {
         if (!this.prng.chance(0.5)) continue
         this.world.faults.hit('socket of watches cut')
-        socket.tear()
+        socket.breakConnection()
       }
     }
   }

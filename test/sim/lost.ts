@@ -139,7 +139,7 @@ function keptOf(response: Op['response']): string {
 
 function leave(node: SimNode): void {
   node.downUntil = Number.POSITIVE_INFINITY
-  node.die('crash')
+  node.terminate('crash')
 }
 
 /** The revision that it made; null: nobody knows. `enough`: its answer is not waited for. */

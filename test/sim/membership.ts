@@ -144,7 +144,7 @@ export class MemberChanges {
     // Who can hold two states is without one at the beginning only.
     if (node?.incarnation?.member?.inspect().restoring !== true || !checker.roomForTwo) return
     world.faults.hit('newcomer wiped')
-    node.die('wipe')
+    node.terminate('wipe')
     node.wiped = false
     checker.forget(node)
   }
@@ -178,7 +178,7 @@ export class MemberChanges {
     const id = victim.incarnation?.member?.inspect().id ?? 0n
     world.faults.hit('storage wiped')
     world.faults.hit('wiped member replaced')
-    victim.die('wipe')
+    victim.terminate('wipe')
     this.replaced = true
     const again = (): void => {
       if (this.stopped || this.removed.has(id)) return
@@ -323,8 +323,8 @@ export class MemberChanges {
       if (seen !== undefined && !seen.uninitialized && seen.conf.voters.some((id) => known.has(id)))
         violated(`${node.object} was removed, asks those who know, and has not heard of it`)
       node.downUntil = Number.POSITIVE_INFINITY
-      node.die('crash')
-      node.gone = true
+      node.terminate('crash')
+      node.removed = true
     }
   }
 
@@ -332,7 +332,7 @@ export class MemberChanges {
     const lines = this.world.nodes.map((n) => {
       const seen = n.incarnation?.member?.inspect()
       if (seen === undefined || seen.uninitialized)
-        return `  ${n.object}: ${n.gone ? 'removed' : 'not in memory, or blank'}`
+        return `  ${n.object}: ${n.removed ? 'removed' : 'not in memory, or blank'}`
       const { term, role, commit, applied, lastIndex, longWork, conf } = seen
       const hex = (ids: readonly bigint[]) => ids.map((id) => id.toString(16)).join()
       const text = JSON.stringify({ term, role, commit, applied, lastIndex, longWork })

@@ -185,7 +185,7 @@ export class NamedCalls {
     const nodes = world.nodes.filter((n) => n.usable)
     if (this.stopped || nodes.length === 0) return
     const node = prng.pick(nodes)
-    const { lives } = node
+    const { incarnationCount: lives } = node
     const { written } = checker.safely(node)
     const op: NamedOp = {
       name,
@@ -216,9 +216,9 @@ export class NamedCalls {
       (response) => {
         // One that has been removed shows nothing any more of its last turns, in which it may have
         // heard of more.
-        if (!node.gone) op.committed = Math.max(checker.lastCommit, checker.last(node).commit)
+        if (!node.removed) op.committed = Math.max(checker.lastCommit, checker.last(node).commit)
         // Who was started anew has applied what was written, and hears later what else is committed.
-        if (node.lives !== lives) op.floor = written
+        if (node.incarnationCount !== lives) op.floor = written
         op.why = response.message ?? ''
         const { code } = response
         // A long answer comes in pages: what it is of is judged all the same.

@@ -4,11 +4,11 @@ import { Member } from '../../src/member/member.ts'
 import * as storeLimits from '../../src/mvcc/model/limits.ts'
 import type { Ports } from '../../src/ports.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
-import { doorOf, rememberAppended } from '../harness/real.ts'
+import { recordAppendedEntries, toSimMember } from '../harness/real.ts'
 import type { SimMember } from '../harness/sim-member.ts'
 import type { Limits } from './limits.ts'
 
-rememberAppended()
+recordAppendedEntries()
 
 export type MakeMember = (
   ports: Ports,
@@ -88,5 +88,5 @@ export function makeReal(ports: Ports, object: string, l: Limits, incarnation: n
     oneRound: l.oneRound === 'all' || (l.oneRound === 'm1' && object.endsWith('/m1')),
     log: { tailRows: l.logTailRows, tailBytes: l.logTailBytes, rowBytes: l.logRowBytes },
   })
-  return doorOf(member, ports)
+  return toSimMember(member, ports)
 }

@@ -145,13 +145,13 @@ export class Restoring {
       prng: new Prng(seed, object),
       faults,
       trace,
-      make: (ports, object) => make(ports, object, limits, node.lives),
+      createMember: (ports, object) => make(ports, object, limits, node.lives),
       afterEvent: (n) => {
         checker.afterEvent(n)
         this.afterEvent(n)
       },
       afterBoot: (n) => checker.afterBoot(n),
-      afterDeath: (n) => checker.afterDeath(n),
+      afterTermination: (n) => checker.afterDeath(n),
       afterDurable: (n) => checker.afterDurable(n),
       transportOf: (n) => net.transportOf(n),
       latency: () => net.latency() * 0.4,
@@ -181,8 +181,8 @@ export class Restoring {
         this.world.loop.after(this.prng.float() * 20, () => {
           if (node.incarnation?.member?.inspect().restoring !== true || node.running) return
           this.world.faults.hit('died while the state came')
-          node.die('crash')
-          node.planAlarm()
+          node.terminate('crash')
+          node.scheduleAlarm()
         })
       }
     } else if (seen.revision < this.taken.revision)
@@ -306,7 +306,7 @@ export class Restoring {
         this.say(late, () => {})
       }
       let response: ICallResponse | null | undefined
-      const { lives } = initialMember
+      const { incarnationCount: lives } = initialMember
       this.say(call, (a) => {
         response ??= a
       })
@@ -316,7 +316,7 @@ export class Restoring {
         continue
       }
       if (response) {
-        if (initialMember.lives > lives) faults.hit('restore outlived memory')
+        if (initialMember.incarnationCount > lives) faults.hit('restore outlived memory')
         if (stragglers.length < STRAGGLERS || create) stragglers.push(call)
         return response
       }
@@ -327,10 +327,10 @@ export class Restoring {
 
   private hurt(bad: (p?: number) => boolean): void {
     const { initialMember, prng } = this
-    if (bad(0.5)) initialMember.die('eviction')
-    if (bad(0.3)) initialMember.die('crash')
+    if (bad(0.5)) initialMember.terminate('eviction')
+    if (bad(0.3)) initialMember.terminate('crash')
     if (bad(0.3)) initialMember.disk.throwIn = prng.between(1, 25)
-    if (bad(0.3)) prng.pick(this.nodes).die('crash')
+    if (bad(0.3)) prng.pick(this.nodes).terminate('crash')
   }
 
   private say(call: ICall, done: (response: ICallResponse | null) => void): void {

@@ -163,7 +163,7 @@ class World {
         prng: new Prng(seed, `node ${this.nodes.length + 1}`),
         faults,
         trace,
-        make: (ports, object) => options.make(ports, object, limits, node.lives),
+        createMember: (ports, object) => options.make(ports, object, limits, node.lives),
         afterEvent: (n) => {
           checker.afterEvent(n)
           this.watchClock(n)
@@ -171,7 +171,7 @@ class World {
             this.committedAt.set(this.committedAt.size + 1, loop.now)
         },
         afterBoot: (n) => checker.afterBoot(n),
-        afterDeath: (n) => checker.afterDeath(n),
+        afterTermination: (n) => checker.afterDeath(n),
         afterDurable: (n) => checker.afterDurable(n),
         transportOf: (n) => net.transportOf(n),
         latency: () => net.latency() * 0.4,
@@ -313,7 +313,7 @@ class World {
     // What is rotten tells others on and on.
     for (const node of nodes) {
       node.downUntil = Number.POSITIVE_INFINITY
-      node.die('crash')
+      node.terminate('crash')
     }
     loop.clear()
     const files: { readonly taken: Taken; readonly state: State; readonly file: Uint8Array }[] = []
@@ -530,13 +530,13 @@ class World {
     if (revisions.size > 1)
       violated(`in the end the members have different revisions: ${[...revisions].join(', ')}`)
     // What a member still owes an answer has a deadline of its own.
-    const owing = () => healthy.some((n) => (n.incarnation?.unanswered ?? 0) > 0)
+    const owing = () => healthy.some((n) => (n.incarnation?.pendingCalls ?? 0) > 0)
     loop.run(loop.now + 15_000, () => !owing())
     // A physical compaction waits for those who still read: its answer may be the last to come.
-    const left = () => healthy.filter((n) => (n.incarnation?.unanswered ?? 0) > 0)
+    const left = () => healthy.filter((n) => (n.incarnation?.pendingCalls ?? 0) > 0)
     loop.run(loop.now + RESPONSE_WITHIN, () => left().length === 0)
     for (const node of left())
-      violated(`${node.object} left ${node.incarnation?.unanswered} calls unanswered`)
+      violated(`${node.object} left ${node.incarnation?.pendingCalls} calls unanswered`)
   }
 
   /**
@@ -590,7 +590,7 @@ class World {
     const isWhole = healthy.length >= membersOf(healthy[0]?.incarnation?.member?.inspect().conf)
     if (healthy.some((n) => n.timers > 0) || (agreed && isWhole && net.messages > messages))
       violated(`an idle cluster spoke\n${this.state()}`)
-    for (const node of healthy) if (prng.chance(0.5)) node.die('eviction')
+    for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
     const woken = this.write(WOKEN_KEY, '0', 'woken')
     loop.run(loop.now + WATCHED_WITHIN, () => watching.heard(woken, false))
     if (!watching.heard(woken, false))
@@ -612,7 +612,7 @@ class World {
     if (!granted) violated(`no lease within ${WOKEN_WITHIN / 1000} s\n${this.state()}`)
     const leased = this.write(WOKEN_KEY, request.id, 'leased')
     this.silence()
-    for (const node of healthy) if (prng.chance(0.5)) node.die('eviction')
+    for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
     loop.run(loop.now + LEASE_OVER_WITHIN, () => watching.heard(leased, true))
     if (!watching.heard(leased, true))
       violated(`no stream heard a lease end in its sleep\n${this.state()}\n${watching.where()}`)
@@ -660,7 +660,7 @@ class World {
         const seen = n.incarnation?.member?.inspect()
         return seen !== undefined && (seen.checkingCorruption || seen.applied < seen.lastIndex)
       })
-      for (const node of healthy) node.die('eviction')
+      for (const node of healthy) node.terminate('eviction')
       // Nobody looks again by himself.
       if (cut) this.write('rot', '0', 'after a look that was cut off')
     }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { b64, unb64 } from '../harness/encoding.ts'
-import { address, kill, post, start } from '../harness/processes.ts'
+import { kill, post, start, waitForUrl } from '../harness/processes.ts'
 
 const WRITERS = 4
 const WRITES_PER_PHASE = 40
@@ -24,7 +24,7 @@ async function startCluster(dir: string) {
     await server.exited
   }
   onTestFinished(stop)
-  const url = await address(server)
+  const url = await waitForUrl(server)
   const members: Member[] = JSON.parse(readFileSync(join(dir, 'members.json'), 'utf8'))
   return { url, members, stop }
 }

@@ -2,27 +2,27 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { Api } from '../../harness/api.ts'
 import {
-  address,
-  find,
+  findPid,
   kill,
   post,
-  processesOf,
+  processesIn,
   start,
   temporaryDir,
+  waitForUrl,
 } from '../../harness/processes.ts'
 import { RecordedWrites } from './recorded-writes.ts'
 
 test('after workerd is killed, retries get their original responses and change nothing', async () => {
   const dir = temporaryDir(onTestFinished)
-  const url = await address(start(['--port', '0', '--data-dir', dir], { direct: true }))
+  const url = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
   const api = Api.at(url)
   const writes = new RecordedWrites(api)
   await writes.record()
 
   // All members run in this process. The launcher restarts it.
-  const victim = find(dir, 'workerd')
+  const victim = findPid(dir, 'workerd')
   kill(victim, 'SIGKILL')
-  await expect.poll(() => processesOf(dir).map(({ pid }) => pid)).not.toContain(victim)
+  await expect.poll(() => processesIn(dir).map(({ pid }) => pid)).not.toContain(victim)
   // The status of a request without a token.
   await expect
     .poll(async () => (await post(`${url}/v3/kv/range`, { key: 'YQ==' }))?.status)

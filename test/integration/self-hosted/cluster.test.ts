@@ -4,7 +4,7 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
-import { address, start, temporaryDir, waitFor } from '../../harness/processes.ts'
+import { start, temporaryDir, waitFor, waitForUrl } from '../../harness/processes.ts'
 import { call, get, type Listed, machines, membersOf, put, ready } from './machine.ts'
 
 test.concurrent('three machines with a secret are a cluster: one dies and comes back, one is added, one removed', async ({
@@ -117,7 +117,7 @@ test.concurrent('keys move to a cluster of npm start by a snapshot, and back', a
   const there = await fetch(`${alone.url}/clusters/default/snapshot`)
 
   const common = start(['--port', '0', '--data-dir', join(dir, 'common')], { direct: true })
-  const url = await address(common)
+  const url = await waitForUrl(common)
   const body = await there.arrayBuffer()
   const restored = await fetch(`${url}/clusters/default/restore`, { method: 'POST', body })
   expect(restored.status, await restored.text()).toBe(200)

@@ -1,6 +1,6 @@
 /** `quorate etcd --force-new-cluster`. */
 import { expect, test } from 'vitest'
-import { type Started, temporaryDir } from '../../harness/processes.ts'
+import { type StartedProcess, temporaryDir } from '../../harness/processes.ts'
 import { call, machines, membersOf, ready } from './machine.ts'
 
 test.concurrent('one that is left of two begins anew by itself, also where auth is on', async ({
@@ -63,7 +63,7 @@ test.concurrent('--force-new-cluster is used up on a cluster of one and on an em
 }) => {
   const [m1, m2] = await machines(temporaryDir(onTestFinished), 'm1', 'm2')
   const flags = ['--initial-cluster', `m1=${m1.peerURL}`, '--strict-reconfig-check=false']
-  const restart = async (previous: Started): Promise<Started> => {
+  const restart = async (previous: StartedProcess): Promise<StartedProcess> => {
     previous.child.kill('SIGKILL')
     await previous.exited
     const next = m1.run(...flags, '--force-new-cluster')

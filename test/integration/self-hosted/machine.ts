@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { b64, unb64 } from '../../harness/encoding.ts'
 import { freePorts } from '../../harness/ports.ts'
-import { launch, SERVER, type Started, waitFor } from '../../harness/processes.ts'
+import { launch, SERVER, type StartedProcess, waitFor } from '../../harness/processes.ts'
 
 export interface Machine {
   readonly name: string
@@ -12,11 +12,11 @@ export interface Machine {
   readonly peerURL: string
   readonly dir: string
   /** Starts it, or starts it again. */
-  run(...flags: string[]): Started
+  run(...flags: string[]): StartedProcess
   /** Starts it with more environment variables. */
-  runWith(env: Readonly<Record<string, string>>, ...flags: string[]): Started
+  runWith(env: Readonly<Record<string, string>>, ...flags: string[]): StartedProcess
   /** Starts it on an empty disk of so many megabytes, which is gone with it. */
-  runOnDisk(megabytes: number, ...flags: string[]): Started
+  runOnDisk(megabytes: number, ...flags: string[]): StartedProcess
 }
 
 const MAIN = [...SERVER, 'member']
@@ -59,7 +59,7 @@ export const hasDisks = (): boolean =>
   spawnSync('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'none', '/tmp']).status === 0
 
 /** Waits until all serve. */
-export async function ready(...started: readonly Started[]): Promise<void> {
+export async function ready(...started: readonly StartedProcess[]): Promise<void> {
   for (const { child, output } of started) {
     await waitFor(() => output().includes(READY) || child.exitCode !== null, 90_000)
     if (!output().includes(READY)) throw new Error(`it does not serve:\n${output()}`)

@@ -4,7 +4,14 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
-import { find, kill, post, type Started, temporaryDir, waitFor } from '../../harness/processes.ts'
+import {
+  findPid,
+  kill,
+  post,
+  type StartedProcess,
+  temporaryDir,
+  waitFor,
+} from '../../harness/processes.ts'
 import { hasDisks, type Machine, machines, put, ready } from './machine.ts'
 
 function databaseOf({ dir }: Machine): string {
@@ -14,12 +21,12 @@ function databaseOf({ dir }: Machine): string {
 
 const VALUE = 'v'.repeat(100_000)
 
-async function stop(member: Started, signal: NodeJS.Signals): Promise<void> {
+async function stop(member: StartedProcess, signal: NodeJS.Signals): Promise<void> {
   member.child.kill(signal)
   await member.exited
 }
 
-async function expectExit(member: Started, cause: string): Promise<void> {
+async function expectExit(member: StartedProcess, cause: string): Promise<void> {
   await waitFor(() => member.child.exitCode !== null, 50_000)
   expect(member.child.exitCode, member.output()).toBe(1)
   await member.exited
@@ -65,7 +72,7 @@ test.concurrent('a shutdown checkpoints even if the signal ends workerd too, as 
   const member = m1.run()
   await ready(member)
   await put(m1.url, 'a', VALUE)
-  kill(find(m1.dir, 'workerd'), 'SIGKILL')
+  kill(findPid(m1.dir, 'workerd'), 'SIGKILL')
   await stop(member, 'SIGTERM')
   expect(fs.existsSync(`${databaseOf(m1)}-wal`)).toBe(false)
 })
@@ -82,7 +89,7 @@ test.concurrent('a kill does not count as damage; losing files while workerd res
   const second = m1.run()
   await ready(second)
   const database = databaseOf(m1)
-  kill(find(m1.dir, 'workerd'), 'SIGKILL')
+  kill(findPid(m1.dir, 'workerd'), 'SIGKILL')
   const isServed = async () => {
     const response = await post(
       `${m1.url}/v3/kv/range`,
@@ -95,7 +102,7 @@ test.concurrent('a kill does not count as damage; losing files while workerd res
   expect(await waitFor(isServed, 50_000), second.output()).toBe(true)
 
   // All data is still in the write-ahead log.
-  const workerd = find(m1.dir, 'workerd')
+  const workerd = findPid(m1.dir, 'workerd')
   kill(workerd, 'SIGSTOP')
   fs.truncateSync(`${database}-wal`)
   kill(workerd, 'SIGKILL')

@@ -6,7 +6,13 @@ import { chmodSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { address, root, type Started, start, temporaryDir } from '../../harness/processes.ts'
+import {
+  root,
+  type StartedProcess,
+  start,
+  temporaryDir,
+  waitForUrl,
+} from '../../harness/processes.ts'
 
 const PASSWORD = 'of the owner'
 const KEY = '{"key":"YQ=="}'
@@ -19,9 +25,9 @@ afterAll(async () => {
 async function started(
   dir: string,
   env: Record<string, string> = {},
-): Promise<{ readonly url: string; readonly run: Started }> {
+): Promise<{ readonly url: string; readonly run: StartedProcess }> {
   const run = start(['--port', '0', '--data-dir', dir, '--members', '1'], { direct: true, env })
-  return { url: await address(run), run }
+  return { url: await waitForUrl(run), run }
 }
 
 interface Asked {
@@ -68,7 +74,7 @@ const STREAMS = ['/v3/watch', '/v3/lease/keepalive']
 describe('with a password', () => {
   let url = ''
   let token = ''
-  let run: Started
+  let run: StartedProcess
   beforeAll(async () => {
     const one = await started(aDir(), { QUORATE_ROOT_PASSWORD: PASSWORD })
     url = one.url

@@ -1,14 +1,14 @@
 /** The commands and URLs in the start banner work as printed. */
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { address, launch, start, temporaryDir } from '../../harness/processes.ts'
+import { launch, start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
 
 async function startCluster(...flags: readonly string[]) {
   // The space tests the banner's shell quoting.
   const dir = join(temporaryDir(onTestFinished), 'my data')
   const args = ['--port', '0', '--data-dir', dir, '--members', '1', ...flags]
   const started = start(args, { direct: true })
-  const url = await address(started)
+  const url = await waitForUrl(started)
   return { url, banner: started.output() }
 }
 

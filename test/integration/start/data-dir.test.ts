@@ -9,19 +9,19 @@ import { MAX_MEMBERS } from '../../../packages/server/src/cluster/options.ts'
 import { lockDir } from '../../../packages/server/src/runtime/data-dir.ts'
 import { freePorts } from '../../harness/ports.ts'
 import {
-  address,
-  find,
+  findPid,
   kill,
-  processesOf,
+  processesIn,
   start,
   temporaryDir,
   waitFor,
+  waitForUrl,
 } from '../../harness/processes.ts'
 import { ENTRY, post, startStub, test } from './fixtures.ts'
 
 describe.concurrent('one data directory, one cluster', () => {
   test('a second start on the same directory is refused', async ({ dir }) => {
-    await address(startStub(dir))
+    await waitForUrl(startStub(dir))
     const second = startStub(dir)
     expect(await second.exited).not.toBe(0)
     expect(second.output()).toContain(`${dir} is in use`)
@@ -36,35 +36,35 @@ describe.concurrent('one data directory, one cluster', () => {
     // away.
     writeFileSync(join(bin, 'setpriv'), '#!/bin/sh\nexit 1\n', { mode: 0o755 })
     const env = { PATH: `${bin}:${process.env.PATH}` }
-    await address(start(['--port', '0', '--data-dir', dir, ...ENTRY], { direct: true, env }))
+    await waitForUrl(start(['--port', '0', '--data-dir', dir, ...ENTRY], { direct: true, env }))
     const [guard, starter, workerd] = [
-      find(dir, 'guard'),
-      find(dir, 'starter'),
-      find(dir, 'workerd'),
+      findPid(dir, 'guard'),
+      findPid(dir, 'starter'),
+      findPid(dir, 'workerd'),
     ]
     kill(starter, 'SIGSTOP')
     kill(guard, 'SIGKILL')
     kill(starter, 'SIGKILL')
-    expect(await waitFor(() => processesOf(dir).length === 1, 60_000)).toBe(true)
+    expect(await waitFor(() => processesIn(dir).length === 1, 60_000)).toBe(true)
     const second = startStub(dir)
     expect(await second.exited).not.toBe(0)
     expect(second.output()).toContain(
       `${dir} is in use: another npm start, or a workerd that one left behind`,
     )
     kill(workerd, 'SIGKILL')
-    await waitFor(() => processesOf(dir).length === 0, 60_000)
-    await address(startStub(dir))
+    await waitFor(() => processesIn(dir).length === 0, 60_000)
+    await waitForUrl(startStub(dir))
   })
 
   test('where the kernel can be asked, none is left behind', async ({ dir }) => {
     const { status } = spawnSync('setpriv', ['--pdeathsig', 'KILL', 'true'])
     expect(status, 'this test needs setpriv: install util-linux 2.33 or later').toBe(0)
-    await address(startStub(dir))
-    const [guard, starter] = [find(dir, 'guard'), find(dir, 'starter')]
+    await waitForUrl(startStub(dir))
+    const [guard, starter] = [findPid(dir, 'guard'), findPid(dir, 'starter')]
     kill(starter, 'SIGSTOP')
     kill(guard, 'SIGKILL')
     kill(starter, 'SIGKILL')
-    expect(await waitFor(() => processesOf(dir).length === 0, 60_000)).toBe(true)
+    expect(await waitFor(() => processesIn(dir).length === 0, 60_000)).toBe(true)
   })
 
   test('data of another version is refused', async ({ dir }) => {
@@ -86,8 +86,8 @@ describe.concurrent('one data directory, one cluster', () => {
 
   test('one in which there is another is none the worse for it', async ({ dir }) => {
     const inner = startStub(join(dir, 'apart'))
-    await address(inner)
-    await address(startStub(dir))
+    await waitForUrl(inner)
+    await waitForUrl(startStub(dir))
   })
 
   test('a disk of its own may be the data directory, with what its file system has there', async ({
@@ -102,14 +102,14 @@ describe.concurrent('one data directory, one cluster', () => {
 
   test('a cluster stays as it was founded', async ({ dir }) => {
     const first = startStub(dir, '--members', '1', '--regions', 'oc')
-    await address(first)
+    await waitForUrl(first)
     kill(first.child.pid, 'SIGTERM')
     await first.exited
     const other = startStub(dir, '--members', '3')
     expect(await other.exited).not.toBe(0)
     expect(other.output()).toContain('founded with 1 members, not 3')
     const same = startStub(dir)
-    await address(same)
+    await waitForUrl(same)
     expect(same.output()).toMatch(/m1 +oc +http/)
   })
 })
@@ -136,13 +136,13 @@ describe.concurrent('a start that fails founds nothing', () => {
   async function expectNothingFounded(dir: string, flags: readonly string[]): Promise<void> {
     expect(await startStub(dir, ...flags).exited).not.toBe(0)
     const started = startStub(dir, '--members', '5', '--regions', 'oc,oc,oc,oc,oc')
-    await address(started)
+    await waitForUrl(started)
     expect(started.output().match(/^ {2}m\d +oc/gm)).toHaveLength(5)
   }
 
   test('but one that fails later leaves what was founded', async ({ dir }) => {
     const first = startStub(dir, '--members', '1')
-    expect(await post(await address(first), { key: 'k', value: 'v' })).toMatchObject({
+    expect(await post(await waitForUrl(first), { key: 'k', value: 'v' })).toMatchObject({
       status: 200,
     })
     kill(first.child.pid, 'SIGTERM')
@@ -152,7 +152,7 @@ describe.concurrent('a start that fails founds nothing', () => {
       expect(await failed.exited).not.toBe(0)
     }
     const again = startStub(dir)
-    expect(await post(await address(again), { key: 'k' })).toEqual({
+    expect(await post(await waitForUrl(again), { key: 'k' })).toEqual({
       status: 200,
       body: [{ value: 'v', version: 1 }],
     })

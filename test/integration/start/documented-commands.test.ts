@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { etcdProgram } from '../../etcd/build.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { address, root, start, temporaryDir, waitFor } from '../../harness/processes.ts'
+import { root, start, temporaryDir, waitFor, waitForUrl } from '../../harness/processes.ts'
 
 /** They start or install something, or are nobody's to copy. */
 const LEFT_OUT = /^npm |^git clone |quorate d(?:ev|eploy)|wrangler/
@@ -49,7 +49,7 @@ function linesOf(page: string): string[] {
 test.concurrent('commands of the documentation do what it says', async ({ onTestFinished }) => {
   const dir = temporaryDir(onTestFinished)
   const started = start(['--port', '0', '--data-dir', join(dir, 'data')], { direct: true })
-  const url = await address(started)
+  const url = await waitForUrl(started)
   const host = new URL(url).host
   const put = (key: string, value: string) =>
     fetch(`${url}/v3/kv/put`, {
@@ -102,7 +102,9 @@ test.concurrent('so do those for a deployment with a password, and by TLS', asyn
   const dir = temporaryDir(onTestFinished)
   const password = 'of-the-owner'
   const args = ['--port', '0', '--members', '1', '--auto-tls', '--data-dir', join(dir, '.quorate')]
-  const url = await address(start(args, { direct: true, env: { QUORATE_ROOT_PASSWORD: password } }))
+  const url = await waitForUrl(
+    start(args, { direct: true, env: { QUORATE_ROOT_PASSWORD: password } }),
+  )
   const certificate = join(dir, '.quorate/tls/cert.pem')
   const env = {
     ...ENV,

@@ -1,6 +1,11 @@
 /** For concurrent tests of `npm start` that run a stub Worker. */
 import { test as base } from 'vitest'
-import { post as postWithin, type Started, start, temporaryDir } from '../../harness/processes.ts'
+import {
+  post as postWithin,
+  type StartedProcess,
+  start,
+  temporaryDir,
+} from '../../harness/processes.ts'
 
 /** `dir` is an empty directory. Whatever runs on it is killed when the test ends. */
 export const test = base.extend<{ dir: string }>({
@@ -10,7 +15,7 @@ export const test = base.extend<{ dir: string }>({
 export const ENTRY = ['--entry', 'test/integration/workerd/stub.worker.ts']
 
 /** Starts the stub Worker without npm. Later flags override earlier ones. */
-export function startStub(dir: string, ...flags: string[]): Started {
+export function startStub(dir: string, ...flags: string[]): StartedProcess {
   return start(['--port', '0', '--data-dir', dir, ...ENTRY, ...flags], { direct: true })
 }
 

@@ -8,12 +8,12 @@ import { describe, expect } from 'vitest'
 import { MAX_MEMBERS } from '../../../packages/server/src/cluster/options.ts'
 import { freePorts } from '../../harness/ports.ts'
 import {
-  address,
-  find,
+  findPid,
   kill,
-  processesOf,
+  processesIn,
   start,
   waitFor,
+  waitForUrl,
   workerdSocket,
 } from '../../harness/processes.ts'
 import { ENTRY, post, startStub, test } from './fixtures.ts'
@@ -34,11 +34,11 @@ describe.concurrent('nothing is left running after', () => {
     ['SIGKILL of node', 'starter', 'SIGKILL'],
   ] as const)('%s', async ([, who, signal], { dir }) => {
     const started = who === 'npm' ? await startByNpm(dir) : startStub(dir)
-    await address(started)
+    await waitForUrl(started)
     // The starter, the guard and workerd, and possibly npm.
-    expect(processesOf(dir).length).toBeGreaterThanOrEqual(who === 'npm' ? 4 : 3)
-    kill(who === 'npm' ? started.child.pid : find(dir, who), signal)
-    expect(await waitFor(() => processesOf(dir).length === 0, 60_000), list(dir)).toBe(true)
+    expect(processesIn(dir).length).toBeGreaterThanOrEqual(who === 'npm' ? 4 : 3)
+    kill(who === 'npm' ? started.child.pid : findPid(dir, who), signal)
+    expect(await waitFor(() => processesIn(dir).length === 0, 60_000), list(dir)).toBe(true)
   })
 
   /** Whether a start has reached each of its phases, in order. */
@@ -47,8 +47,8 @@ describe.concurrent('nothing is left running after', () => {
     'has opened the lock': (dir) => existsSync(join(dir, 'lock')),
     'has recorded the members': (dir) => existsSync(join(dir, 'quorate.json')),
     'has written the configuration': (dir) => existsSync(join(dir, 'run/workerd.capnp')),
-    'has spawned the guard': (dir) => processesOf(dir).length >= 2,
-    'has spawned workerd': (dir) => processesOf(dir).length >= 3,
+    'has spawned the guard': (dir) => processesIn(dir).length >= 2,
+    'has spawned workerd': (dir) => processesIn(dir).length >= 3,
     "has opened workerd's socket": (dir) => existsSync(workerdSocket(dir)),
   }
   test.for(Object.entries(PHASES))(
@@ -57,9 +57,9 @@ describe.concurrent('nothing is left running after', () => {
       const started = startStub(dir)
       expect(await waitFor(() => isReached(dir), 60_000), started.output()).toBe(true)
       kill(started.child.pid, 'SIGKILL')
-      expect(await waitFor(() => processesOf(dir).length === 0, 60_000), list(dir)).toBe(true)
+      expect(await waitFor(() => processesIn(dir).length === 0, 60_000), list(dir)).toBe(true)
       const again = startStub(dir)
-      await address(again)
+      await waitForUrl(again)
     },
   )
 })
@@ -68,17 +68,17 @@ describe.concurrent('kept alive', () => {
   test.for(['workerd', 'guard'] as const)(
     'SIGKILL of %s: serving again on the same port, with the same data',
     async (victim, { dir }) => {
-      const url = await address(startStub(dir))
+      const url = await waitForUrl(startStub(dir))
       for (let round = 0; round < 5; round++) {
         expect(await post(url, { key: `k${round}`, value: `v${round}` })).toEqual({
           status: 200,
           body: {},
         })
-        const was = find(dir, 'workerd')
-        kill(find(dir, victim), 'SIGKILL')
+        const was = findPid(dir, 'workerd')
+        kill(findPid(dir, victim), 'SIGKILL')
         // In this order: an answer that came before there was another one may be the old one's.
         const isBack = async () =>
-          find(dir, 'workerd') !== was && (await post(url, { key: `k${round}` })) !== undefined
+          findPid(dir, 'workerd') !== was && (await post(url, { key: `k${round}` })) !== undefined
         // There may be none just now.
         expect(await waitFor(() => isBack().catch(() => false), 60_000)).toBe(true)
         for (let i = 0; i <= round; i++)
@@ -94,9 +94,9 @@ describe.concurrent('kept alive', () => {
 describe.concurrent('where files can not be written, as on a full disk,', () => {
   test('members that run go on, and one that died is started again', async ({ dir }) => {
     const started = startStub(dir, '--separate')
-    await address(started)
+    await waitForUrl(started)
     mkdirSync(join(dir, 'members.json.new'))
-    kill(find(dir, 'workerd'), 'SIGKILL')
+    kill(findPid(dir, 'workerd'), 'SIGKILL')
     expect(await waitFor(() => /serves again/.test(started.output()), 60_000)).toBe(true)
     expect(started.output()).toContain(`${dir}/members.json can't be written: EISDIR`)
     expect(existsSync(join(dir, 'members.json'))).toBe(false)
@@ -123,7 +123,7 @@ test.concurrent('--help says what can be said', async () => {
 })
 
 function list(dir: string): string {
-  return processesOf(dir)
+  return processesIn(dir)
     .map(({ pid, args }) => `${pid} ${args.join(' ')}`)
     .join('\n')
 }

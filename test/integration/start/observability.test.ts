@@ -2,8 +2,14 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
-import { address, type Started, start, temporaryDir, waitFor } from '../../harness/processes.ts'
-import { parsePrometheus, sampleOf } from '../../harness/prometheus.ts'
+import {
+  type StartedProcess,
+  start,
+  temporaryDir,
+  waitFor,
+  waitForUrl,
+} from '../../harness/processes.ts'
+import { parsePrometheus, sampleValue } from '../../harness/prometheus.ts'
 
 type Line = Record<string, unknown>
 
@@ -11,7 +17,7 @@ const KEY = b64('k')
 const FAR_MS = 600
 const GIVEN = '4bf92f3577b34da6a3ce929d0e0e4736'
 
-function linesOf(started: Started): Line[] {
+function linesOf(started: StartedProcess): Line[] {
   return started
     .output()
     .split('\n')
@@ -66,12 +72,13 @@ test.concurrent('an answer says which part took the time, under a name that the 
   const dir = temporaryDir(onTestFinished)
   const args = ['--port', '0', '--data-dir', join(dir, 'data'), '--rtt', far(dir)]
   const started = start([...args, '--verbose', '--members', '5'], { direct: true })
-  const url = await address(started)
+  const url = await waitForUrl(started)
   await call(url, '/v3/kv/put', { key: KEY, value: KEY })
 
   const members = ['m1', 'm2', 'm3', 'm4', 'm5']
   const metrics = await Promise.all(members.map((member) => metricsOf(url, member)))
-  const follower = members[metrics.findLastIndex((m) => sampleOf(m, 'etcd_server_is_leader') === 0)]
+  const follower =
+    members[metrics.findLastIndex((m) => sampleValue(m, 'etcd_server_is_leader') === 0)]
   // To the leader and back, and of five members the leader's own round between them: slow enough to
   // be told of.
   const put = await call(url, `/members/${follower}/v3/kv/put`, { key: KEY, value: KEY })
@@ -139,13 +146,13 @@ test.concurrent('metrics of each member are of the format, say what was done, an
   const started = start(['--port', '0', '--data-dir', temporaryDir(onTestFinished)], {
     direct: true,
   })
-  const url = await address(started)
+  const url = await waitForUrl(started)
   for (let i = 0; i < 5; i++) await call(url, '/v3/kv/put', { key: KEY, value: KEY })
   expect((await call(url, '/v3/kv/put', {})).status).toBe(400)
   const sum = async (name: string, labels: Record<string, string>): Promise<number> => {
     let all = 0
     for (const member of ['m1', 'm2', 'm3'])
-      all += sampleOf(await metricsOf(url, member), name, labels) ?? 0
+      all += sampleValue(await metricsOf(url, member), name, labels) ?? 0
     return all
   }
   expect(await sum('quorate_edge_requests_total', { path: '/v3/kv/put', status: '200' })).toBe(5)

@@ -8,7 +8,7 @@ import { record } from '../../../scripts/openapi/record.ts'
 import { RPCS, type Rpc } from '../../../src/etcd/generated/rpcs.ts'
 import { type Field, Kind, type MessageName, message } from '../../../src/proto/json/schema.ts'
 import fc from '../../harness/fast-check.ts'
-import { address, root, start, temporaryDir } from '../../harness/processes.ts'
+import { root, start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
 
 interface Documented {
   readonly components: { readonly schemas: Readonly<Record<string, object>> }
@@ -73,7 +73,7 @@ const LEFT_OUT = [
 
 async function cluster(): Promise<string> {
   const dir = temporaryDir(onTestFinished)
-  return address(start(['--port', '0', '--data-dir', dir, '--no-front'], { direct: true }))
+  return waitForUrl(start(['--port', '0', '--data-dir', dir, '--no-front'], { direct: true }))
 }
 
 describe('docs/openapi.json', () => {

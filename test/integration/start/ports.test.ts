@@ -6,7 +6,7 @@ import { describe, expect } from 'vitest'
 import { MAX_MEMBERS } from '../../../packages/server/src/cluster/options.ts'
 import { WATCH_HEADER } from '../../../packages/server/src/runtime/config.ts'
 import { freePorts } from '../../harness/ports.ts'
-import { address, find } from '../../harness/processes.ts'
+import { findPid, waitForUrl } from '../../harness/processes.ts'
 import { startStub, test } from './fixtures.ts'
 
 /** Returns the IPv4 TCP ports on which a process listens. */
@@ -40,7 +40,7 @@ describe.concurrent('ports', () => {
     '%d members have a port each, and there are spare ones',
     async (members, { dir }) => {
       const started = startStub(dir, '--members', `${members}`)
-      const common = Number(new URL(await address(started)).port)
+      const common = Number(new URL(await waitForUrl(started)).port)
       for (let i = 0; i < 9; i++) {
         const response = await fetch(`http://127.0.0.1:${common + 2 + i}/health`)
         expect(await response.json()).toMatchObject({ path: `/members/m${i + 1}/health` })
@@ -50,8 +50,8 @@ describe.concurrent('ports', () => {
   )
 
   test("workerd's only TCP port rejects requests without its key", async ({ dir }) => {
-    await address(startStub(dir))
-    const ports = listeningPorts(find(dir, 'workerd'))
+    await waitForUrl(startStub(dir))
+    const ports = listeningPorts(findPid(dir, 'workerd'))
     expect(ports).toHaveLength(1)
     for (const value of ['', ' cluster', `${'0'.repeat(64)} cluster`]) {
       const headers = value === '' ? {} : { [WATCH_HEADER]: value }
@@ -60,7 +60,7 @@ describe.concurrent('ports', () => {
   })
 
   test('a caller can not forge request.cf', async ({ dir }) => {
-    const url = await address(startStub(dir))
+    const url = await waitForUrl(startStub(dir))
     const forged = {
       'MF-CF-Blob': '{"country":"XX"}',
       'CF-Blob': '{"country":"XX"}',

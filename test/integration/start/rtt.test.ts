@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
-import { address, start, temporaryDir, waitFor } from '../../harness/processes.ts'
+import { start, temporaryDir, waitFor, waitForUrl } from '../../harness/processes.ts'
 
 test('a cluster that is far away is felt so: the nearest member answers its own, a write goes round', async () => {
   const dir = temporaryDir(onTestFinished)
@@ -11,7 +11,7 @@ test('a cluster that is far away is felt so: the nearest member answers its own,
   writeFileSync(rtt, JSON.stringify({ caller: 'weur', rtt: distances }))
   const args = ['--port', '0', '--data-dir', join(dir, 'data'), '--rtt', rtt]
   const started = start(args, { direct: true })
-  const url = await address(started)
+  const url = await waitForUrl(started)
   expect(started.output()).toContain(`emulated from ${rtt}`)
   const call = async (
     path: string,

@@ -3,7 +3,14 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { freePorts } from '../../harness/ports.ts'
-import { launch, post, root, type Started, temporaryDir, waitFor } from '../../harness/processes.ts'
+import {
+  launch,
+  post,
+  root,
+  type StartedProcess,
+  temporaryDir,
+  waitFor,
+} from '../../harness/processes.ts'
 import { copyOfRepository } from '../../harness/repository.ts'
 
 const [port] = await freePorts(1)
@@ -11,7 +18,7 @@ const url = `http://localhost:${port}`
 const dir = temporaryDir((cleanUp) => afterAll(cleanUp))
 // wrangler runs the build and writes .wrangler/.
 const copy = copyOfRepository()
-let wrangler: Started
+let wrangler: StartedProcess
 
 beforeAll(async () => {
   const flags = ['--port', `${port}`, '--inspector-port', '0', '--persist-to', dir]

@@ -1,13 +1,13 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
 import {
-  address,
-  find,
+  findPid,
   kill,
-  processesOf,
+  processesIn,
   start,
   temporaryDir,
   waitFor,
+  waitForUrl,
 } from '../../harness/processes.ts'
 import { untilAsleep } from './metrics.ts'
 import { create, eventsOf, postWatch, type RawWatch, socketWatch } from './raw.ts'
@@ -62,7 +62,7 @@ const heard = (watch: RawWatch): string[] => Object.values(eventsOf(watch.receiv
 
 test('three clusters in parallel: each with its own keys, watches, leases and locks; deleted and made again under load; there after a crash; all asleep in the end', async () => {
   const dir = temporaryDir(onTestFinished)
-  const url = await address(start(['--port', '0', '--data-dir', dir], { direct: true }))
+  const url = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
   const at = (name: string): string => `${url}/clusters/${name}`
   const made = await Promise.all(
     NAMES.map((name) => ask(at(name), 'POST', { regions: ['weur', 'eeur', 'apac'] })),
@@ -127,9 +127,9 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
   for (const name of ['a', 'c']) expect(await count(at(name))).toBe(PUTS)
 
   // Everything at once, memory and all, is gone.
-  const victim = find(dir, 'workerd')
+  const victim = findPid(dir, 'workerd')
   kill(victim, 'SIGKILL')
-  const pids = () => processesOf(dir).map(({ pid }) => pid)
+  const pids = () => processesIn(dir).map(({ pid }) => pid)
   expect(await waitFor(() => !pids().includes(victim), WAIT_MS)).toBe(true)
   await waitFor(
     async () => (await fetch(`${url}/health`).catch(() => null))?.status === 200,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { find, kill, waitFor } from '../../harness/processes.ts'
+import { findPid, kill, waitFor } from '../../harness/processes.ts'
 import { rounds, SEED } from '../../harness/seed.ts'
 import { startServer, WAIT_MS } from './server.ts'
 import { hashOf, Workload } from './workload.ts'
@@ -21,7 +21,7 @@ describe.concurrent('no acknowledged write is lost or applied twice', {
     workload.start(WRITERS)
     for (let i = 0; i < KILLS; i++) {
       await workload.progress(Math.ceil(Math.random() * 20 * WRITERS), `after ${i} kills`)
-      const victim = find(dir, 'workerd')
+      const victim = findPid(dir, 'workerd')
       kill(victim, 'SIGKILL')
       expect(
         await waitFor(() => ![victim, undefined].includes(workerdOf(dir)), WAIT_MS),
@@ -71,7 +71,7 @@ async function checkAll(url: string, workload: Workload): Promise<void> {
 
 function workerdOf(dir: string): number | undefined {
   try {
-    return find(dir, 'workerd')
+    return findPid(dir, 'workerd')
   } catch {
     return undefined
   }

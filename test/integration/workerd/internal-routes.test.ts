@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { Api } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { address, type Started, start, temporaryDir } from '../../harness/processes.ts'
+import { type StartedProcess, start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
 import {
   type Case,
   exchange,
@@ -20,7 +20,7 @@ import {
 } from './raw-http.ts'
 
 const dir = temporaryDir(afterAll)
-let server: Started
+let server: StartedProcess
 let api: Api
 let port = 0
 let before: object
@@ -32,7 +32,7 @@ beforeAll(async () => {
     direct: true,
     env,
   })
-  const url = await address(server)
+  const url = await waitForUrl(server)
   api = Api.at(url)
   port = Number(new URL(url).port)
   await api.ok('/v3/kv/put', { key: b64('a'), value: b64('1') })
@@ -292,7 +292,7 @@ describe('with auth enabled', () => {
 
 test('QUORATE_OPEN admits other origins and hosts, but not to internal routes', async () => {
   const args = ['--port', '0', '--data-dir', temporaryDir(onTestFinished), '--members', '1']
-  const url = await address(start(args, { direct: true, env: { QUORATE_OPEN: 'true' } }))
+  const url = await waitForUrl(start(args, { direct: true, env: { QUORATE_OPEN: 'true' } }))
   const statuses = async (bytes: string) =>
     (await exchange(Number(new URL(url).port), bytes)).statuses
   await Api.at(url).ok('/v3/kv/put', { key: b64('a') })

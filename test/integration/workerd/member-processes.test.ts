@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import {
-  address,
   kill,
   post,
-  processesOf,
+  processesIn,
   start,
   temporaryDir,
   waitFor,
+  waitForUrl,
 } from '../../harness/processes.ts'
 import { rounds } from '../../harness/seed.ts'
 import { WAIT_MS } from './server.ts'
@@ -77,7 +77,7 @@ test.concurrent(`members in processes of their own, killed in turns ${KILLS} tim
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
-  const url = await address(run(dir))
+  const url = await waitForUrl(run(dir))
   const workload = new Workload(url)
   workload.start(WRITERS)
   for (let i = 0; i < KILLS; i++) {
@@ -100,7 +100,7 @@ test.concurrent('a leader that stands still is replaced, and follows when it goe
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
-  const url = await address(run(dir))
+  const url = await waitForUrl(run(dir))
   const workload = new Workload(url)
   workload.start(WRITERS)
   await workload.progress(5 * WRITERS, 'at the start')
@@ -124,7 +124,7 @@ test.concurrent('without a majority nothing is answered 200, with --no-restart t
 }) => {
   const dir = temporaryDir(onTestFinished)
   const first = run(dir, '--no-restart')
-  const url = await address(first)
+  const url = await waitForUrl(first)
   const put = (value: string) =>
     fetch(`${url}/v3/kv/put`, { method: 'POST', body: JSON.stringify({ key: 'YQ==', value }) })
   expect((await put('YQ==')).status).toBe(200)
@@ -143,9 +143,9 @@ test.concurrent('without a majority nothing is answered 200, with --no-restart t
   expect(await waitFor(async () => (await watch()) === 503, WAIT_MS)).toBe(true)
   first.child.kill('SIGTERM')
   await first.exited
-  expect(processesOf(dir)).toEqual([])
+  expect(processesIn(dir)).toEqual([])
   // The directory remembers how it was made.
-  const again = await address(start(['--port', '0', '--data-dir', dir], { direct: true }))
+  const again = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
   const body = JSON.stringify({ key: 'YQ==' })
   const response = await fetch(`${again}/v3/kv/range`, { method: 'POST', body })
   expect(((await response.json()) as { kvs?: unknown[] }).kvs).toHaveLength(1)
@@ -157,7 +157,7 @@ test.concurrent('a cluster whose members share a process is not split', async ({
 }) => {
   const dir = temporaryDir(onTestFinished)
   const first = start(['--port', '0', '--data-dir', dir], { direct: true })
-  await address(first)
+  await waitForUrl(first)
   first.child.kill('SIGTERM')
   await first.exited
   const second = run(dir)

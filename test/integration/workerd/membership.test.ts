@@ -6,7 +6,15 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect, onTestFinished, test } from 'vitest'
-import { address, find, kill, post, start, temporaryDir, waitFor } from '../../harness/processes.ts'
+import {
+  findPid,
+  kill,
+  post,
+  start,
+  temporaryDir,
+  waitFor,
+  waitForUrl,
+} from '../../harness/processes.ts'
 import { WAIT_MS } from './server.ts'
 import { hashOf, Workload } from './workload.ts'
 
@@ -32,7 +40,7 @@ test('a member is added and answers on its own port, the leader is removed, all 
   const dir = temporaryDir(onTestFinished)
   const begin = () => start(['--port', '0', '--data-dir', dir], { direct: true })
   let started = begin()
-  let url = await address(started)
+  let url = await waitForUrl(started)
   const port = (i: number) => `http://127.0.0.1:${Number(new URL(url).port) + 1 + i}`
   const first = new Workload(url)
   first.start(WRITERS)
@@ -62,11 +70,11 @@ test('a member is added and answers on its own port, the leader is removed, all 
   await first.stop()
   expect(await first.check(url)).toEqual([])
 
-  kill(find(dir, 'starter'), 'SIGTERM')
+  kill(findPid(dir, 'starter'), 'SIGTERM')
   await started.exited
   expect(tablesOf(dir).filter((tables) => tables === 'member: departed')).toHaveLength(1)
   started = begin()
-  url = await address(started)
+  url = await waitForUrl(started)
   // Nothing in this process knows yet who is there: the founders lead to them.
   expect((await list(url)).map((m) => m.name)).toContain('m4')
   const left = (await list(url)).map((m) => port(Number(m.name?.slice(1))))

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { STALLED_MS } from '../../../src/base/memory-budget.ts'
 import { Api } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { address, find, start, temporaryDir } from '../../harness/processes.ts'
+import { findPid, start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
 import { CLOUDFLARE_BUDGET } from './server.ts'
 
 /** Together just below the largest response that the budget allows. */
@@ -26,7 +26,7 @@ let api: Api
 
 beforeAll(async () => {
   const args = ['--port', '0', '--data-dir', dir, '--members', '1', ...CLOUDFLARE_BUDGET]
-  api = Api.at(await address(start(args, { direct: true })))
+  api = Api.at(await waitForUrl(start(args, { direct: true })))
   await fill()
 })
 
@@ -36,7 +36,7 @@ async function fill(): Promise<void> {
 
 /** Runs `work` and checks how far the peak of workerd's resident memory rose meanwhile. */
 async function withBoundedMemory<T>(work: () => Promise<T>): Promise<T> {
-  const proc = `/proc/${find(dir, 'workerd')}`
+  const proc = `/proc/${findPid(dir, 'workerd')}`
   const megabytes = (field: string): number =>
     Number(new RegExp(`${field}:\\s+(\\d+)`).exec(readFileSync(`${proc}/status`, 'utf8'))?.[1]) /
     1024

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll } from 'vitest'
 import { MEMORY_BUDGET_BYTES } from '../../../src/limits.ts'
-import { address, find, start, temporaryDir } from '../../harness/processes.ts'
+import { findPid, start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
 
 /** Timeout for an event that must happen, in milliseconds. Only a failing test waits this long. */
 export const WAIT_MS = 60_000
@@ -23,7 +23,7 @@ export interface Server {
 export async function startServer(onFinished: OnFinished, ...args: string[]): Promise<Server> {
   const dir = temporaryDir(onFinished)
   const started = start(['--port', '0', '--data-dir', dir, ...args], { direct: true })
-  return { url: await address(started), dir, output: started.output }
+  return { url: await waitForUrl(started), dir, output: started.output }
 }
 
 /** One server for all tests of the calling file. Its fields are set before the first test runs. */
@@ -42,7 +42,7 @@ export function useServer(...args: string[]): Server {
 
 /** The peak growth of workerd's resident memory while `work` runs, in bytes. */
 export async function memoryGrowth(server: Server, work: () => Promise<void>): Promise<number> {
-  const status = `/proc/${find(server.dir, 'workerd')}/status`
+  const status = `/proc/${findPid(server.dir, 'workerd')}/status`
   const resident = (): number =>
     Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(status, 'latin1'))?.[1]) * 1024
   const before = resident()

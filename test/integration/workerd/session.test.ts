@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { bytes, text } from '../../harness/encoding.ts'
-import { address, post, start, temporaryDir, waitFor } from '../../harness/processes.ts'
+import { post, start, temporaryDir, waitFor, waitForUrl } from '../../harness/processes.ts'
 import { type Said, SessionClient, type SessionOptions } from '../../harness/session-client.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import { useServer, WAIT_MS } from './server.ts'
@@ -280,7 +280,9 @@ describe('who asks', () => {
   test('where strangers are not let in, there is a session for a token alone, and only its rights', async () => {
     const dir = temporaryDir(onTestFinished)
     const env = { QUORATE_ROOT_PASSWORD: 'long enough' }
-    const closed = await address(start(['--port', '0', '--data-dir', dir], { direct: true, env }))
+    const closed = await waitForUrl(
+      start(['--port', '0', '--data-dir', dir], { direct: true, env }),
+    )
     const at = Number(new URL(closed).port)
     const basic = `Basic ${btoa('root:long enough')}`
     await fetch(`${closed}/clusters/default`, {

@@ -4,7 +4,7 @@ import { request } from 'node:http'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Api } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { address, start, temporaryDir, workerdSocket } from '../../harness/processes.ts'
+import { start, temporaryDir, waitForUrl, workerdSocket } from '../../harness/processes.ts'
 
 const PASSWORD = 'the right one'
 // A subdirectory, so that the server creates it.
@@ -15,7 +15,9 @@ let calls = 0
 
 beforeAll(async () => {
   const env = { QUORATE_ROOT_PASSWORD: PASSWORD }
-  api = Api.at(await address(start(['--port', '0', '--data-dir', dataDir], { direct: true, env })))
+  api = Api.at(
+    await waitForUrl(start(['--port', '0', '--data-dir', dataDir], { direct: true, env })),
+  )
   await api.ok('/clusters/default', {}, `Basic ${b64(`root:${PASSWORD}`)}`)
   token = (await api.ok('/v3/auth/authenticate', { name: 'root', password: PASSWORD }))
     .token as string

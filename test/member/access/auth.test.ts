@@ -24,7 +24,7 @@ import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { PendingResponse } from '../../harness/member.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
-import { accepted, outcome, rejection } from '../../harness/refused.ts'
+import { callOutcome, rejectionMessage, requireOk } from '../../harness/refused.ts'
 import * as requests from '../../harness/requests.ts'
 import {
   addRole,
@@ -32,17 +32,17 @@ import {
   authenticate,
   authRecord,
   authRevision,
+  authRows,
   changePassword,
+  createAuthCluster,
   deleteUser,
   disable,
   enable,
-  equalTables,
-  forbid,
+  expectSameAuthRows,
+  grantPermission,
   grantRole,
   login,
-  permit,
-  secured,
-  tables,
+  revokePermission,
   tokenOf,
 } from '../../harness/secured.ts'
 import { etcd } from '../../proto/generated/etcd.js'
@@ -61,26 +61,26 @@ const lastIndex = (cluster: Cluster): number =>
 
 describe('a token', () => {
   it('is valid at every member, also at one that has not applied it yet', () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     for (const member of cluster.members) {
       // Nothing waits in between: the followers hear of the commit with the next message.
       const ann = login(cluster, 'ann')
       member.as(ann).get('a', own)
       member.as(ann).put('b')
-      expect(rejection(() => member.as(ann).put('c'))).toBe(DENIED)
+      expect(rejectionMessage(() => member.as(ann).put('c'))).toBe(DENIED)
     }
-    equalTables(cluster)
+    expectSameAuthRows(cluster)
   })
 
   it('outlives sleep and the loss of every memory', () => {
-    const { cluster, ann } = secured()
+    const { cluster, ann } = createAuthCluster()
     cluster.sleep(20_000)
     cluster.evict()
     for (const m of cluster.members) m.as(ann).put('a')
   })
 
   it('ends when it is not used, and lives on when it is, by one entry in half of its time', () => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     const before = lastIndex(cluster)
     const { m1, m2, m3 } = cluster
     const begin = cluster.now
@@ -92,7 +92,8 @@ describe('a token', () => {
       }
     }
     cluster.run(3000)
-    for (const { response } of reads) expect(outcome(() => accepted(response ?? null))).toBe('ok')
+    for (const { response } of reads)
+      expect(callOutcome(() => requireOk(response ?? null))).toBe('ok')
     const uses: number[] = []
     for (let at = before + 1; at <= lastIndex(cluster); at++) {
       const entry = m1.inspection?.entryAt(at)
@@ -104,10 +105,10 @@ describe('a token', () => {
     expect(uses.length).toBeGreaterThan(15)
     const pauses = uses.slice(1).map((now, i) => now - (uses[i] ?? 0))
     expect(Math.min(...pauses)).toBeGreaterThanOrEqual(TOKEN_TTL_MS / 2)
-    expect(tables(cluster)[1]).toEqual(tables(cluster)[0])
-    expect(rejection(() => m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
+    expect(authRows(cluster)[1]).toEqual(authRows(cluster)[0])
+    expect(rejectionMessage(() => m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
     cluster.run(TOKEN_TTL_MS + 1)
-    expect(rejection(() => m1.as(ann).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejectionMessage(() => m1.as(ann).get('a', own))).toBe(INVALID_TOKEN)
   })
 
   it('has the configured TTL, and is renewed in time at every member', () => {
@@ -116,18 +117,18 @@ describe('a token', () => {
       ...{ maxTxnOps: 128, steadyMs: 0, sleeps: false, tokenTtlMs: 8000 },
     }
     const config = (name: string) => ({ machine: { ...machine, name } })
-    const { cluster, root, ann } = secured(new Cluster({ seed: 5, config }))
+    const { cluster, root, ann } = createAuthCluster(new Cluster({ seed: 5, config }))
     for (let second = 0; second < 30; second++) {
       cluster.m3.as(ann).get('a', own)
       cluster.run(1000)
     }
-    expect(rejection(() => cluster.m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejectionMessage(() => cluster.m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
     cluster.run(8001)
-    expect(rejection(() => cluster.m3.as(ann).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejectionMessage(() => cluster.m3.as(ann).get('a', own))).toBe(INVALID_TOKEN)
   })
 
   it('is good for a read where so many bytes wait to be written that no more are taken', () => {
-    const { cluster, ann, root } = secured()
+    const { cluster, ann, root } = createAuthCluster()
     const { m1, m2, m3 } = cluster
     m1.as(root).put('k')
     // In the second half of its time a token's use is noted by a write of the member's own.
@@ -140,14 +141,14 @@ describe('a token', () => {
   })
 
   it('is removed, once it has ended, by a later one', () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     for (let i = 0; i < 20; i++) login(cluster, 'ann')
     const rows = readAuthRows(cluster.m1.disk).length
     expect(rows).toBeLessThan(MAX_TOKENS)
     cluster.run(TOKEN_TTL_MS * 2)
     login(cluster, 'ann')
     expect(readAuthRows(cluster.m1.disk).length).toBe(rows - 2 * 21)
-    equalTables(cluster)
+    expectSameAuthRows(cluster)
   })
 
   it.each([
@@ -155,10 +156,11 @@ describe('a token', () => {
     ['the user made anew', [deleteUser('ann'), addUser('ann')]],
     ['auth off and on again', [disable(), enable()]],
   ] as const)('is void after %s', (_, changes) => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     for (const change of changes) cluster.m2.as(root).call(change)
     cluster.run(1000) // all members know
-    for (const m of cluster.members) expect(rejection(() => m.as(ann).put('a'))).toBe(INVALID_TOKEN)
+    for (const m of cluster.members)
+      expect(rejectionMessage(() => m.as(ann).put('a'))).toBe(INVALID_TOKEN)
   })
 
   it.each([
@@ -170,7 +172,7 @@ describe('a token', () => {
     `${'x'.repeat(16)}.12`,
     'x.9007199254740993',
   ])('%s is none', (token) => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     expect(cluster.m2.as({ token }).tryCall(put('a'))).toMatchObject({
       code: Code.Unauthenticated,
       message: INVALID_TOKEN,
@@ -180,7 +182,7 @@ describe('a token', () => {
 
 describe('a second try', () => {
   it('of authenticating gets the same token, at whichever member and however late', () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     const { m3, members } = cluster
     const asked = authenticate(cluster, 'ann', { requestId: fixedId(3) })
     const calls = members.map((m) => m.send(asked))
@@ -191,7 +193,7 @@ describe('a second try', () => {
     expect(tokens).toHaveLength(4)
     expect(new Set(tokens).size).toBe(1)
     for (const m of members) m.as({ token: tokens[0] ?? '' }).put('a')
-    equalTables(cluster)
+    expectSameAuthRows(cluster)
   })
 
   it('of granting a lease without an id gets the same lease', () => {
@@ -211,52 +213,52 @@ describe('a second try', () => {
   })
 
   it('of a write denied at apply is denied again, whatever is permitted by then', () => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     // A retry by the edge always goes through the log.
     const asked = put('c', 'v', { ...ann, requestId: fixedId(3), retry: true })
-    expect(rejection(() => cluster.m2.call(asked))).toBe(DENIED)
-    cluster.m1.as(root).call(permit('c'))
+    expect(rejectionMessage(() => cluster.m2.call(asked))).toBe(DENIED)
+    cluster.m1.as(root).call(grantPermission('c'))
     cluster.run(1000)
-    expect(rejection(() => cluster.m3.call({ ...asked, retry: true }))).toBe(DENIED)
+    expect(rejectionMessage(() => cluster.m3.call({ ...asked, retry: true }))).toBe(DENIED)
     cluster.m3.as(ann).put('c')
   })
 })
 
 describe('what the edge has verified', () => {
   it('counts at the revision of auth it was said at, and no earlier one', () => {
-    const { cluster, root } = secured()
+    const { cluster, root } = createAuthCluster()
     const revision = authRevision(cluster.m1)
     const ann = { verified: { user: 'ann', revision } }
     cluster.m2.as(ann).put('a')
     cluster.m2.as(ann).get('a', own)
-    cluster.m1.as(root).call(permit('c'))
+    cluster.m1.as(root).call(grantPermission('c'))
     cluster.run(1000)
     for (const asked of [put('a'), get('a', own)]) {
-      expect(rejection(() => cluster.m3.as(ann).call(asked))).toBe(OLD_REVISION)
+      expect(rejectionMessage(() => cluster.m3.as(ann).call(asked))).toBe(OLD_REVISION)
     }
     cluster.m3.as({ verified: { user: 'ann', revision: 0 } }).put('c')
   })
 
   it('is nobody where there is no such user', () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     const revision = authRevision(cluster.m1)
     const verified = { user: 'nobody', revision }
-    expect(rejection(() => cluster.m1.as({ verified }).put('a'))).toBe(DENIED)
+    expect(rejectionMessage(() => cluster.m1.as({ verified }).put('a'))).toBe(DENIED)
     const list = call(Method.USER_LIST, etcd.AuthUserListRequest, {}, { verified })
-    expect(rejection(() => cluster.m1.call(list))).toBe('etcdserver: user name not found')
+    expect(rejectionMessage(() => cluster.m1.call(list))).toBe('etcdserver: user name not found')
   })
 })
 
 describe('what the edge has verified for a time', () => {
   it('ends with it, on a stream that goes on too', () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     const { m1 } = cluster
     const revision = authRevision(cluster.m1)
     const verified = { user: 'ann', revision, expires: Math.ceil(m1.node.now()) + 60_000 }
     m1.as({ verified }).put('a')
     cluster.run(60_001)
     for (const asked of [put('a'), get('a', own)]) {
-      expect(rejection(() => m1.as({ verified }).call(asked))).toBe(INVALID_TOKEN)
+      expect(rejectionMessage(() => m1.as({ verified }).call(asked))).toBe(INVALID_TOKEN)
     }
     m1.as({ verified: { ...verified, expires: 0 } }).put('a')
   })
@@ -264,7 +266,7 @@ describe('what the edge has verified for a time', () => {
 
 describe('a token that a member has not heard of yet', () => {
   const lagging = () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     const { m3 } = cluster
     cluster.run(1000)
     m3.partition()
@@ -279,7 +281,7 @@ describe('a token that a member has not heard of yet', () => {
       expect(call.response).toBeUndefined()
       m3.heal()
       cluster.run(5000)
-      expect(outcome(() => accepted(call.response ?? null))).toBe('ok')
+      expect(callOutcome(() => requireOk(call.response ?? null))).toBe('ok')
     }
   })
 
@@ -295,10 +297,10 @@ describe('a token that a member has not heard of yet', () => {
 
 describe('names of nobody', () => {
   it('that no user can have are not looked up', () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     const record = (n: number) => authRecord('n'.repeat(n))
     cluster.m1.call(record(MAX_USER_NAME_BYTES))
-    expect(rejection(() => cluster.m1.call(record(MAX_USER_NAME_BYTES + 1)))).toContain(
+    expect(rejectionMessage(() => cluster.m1.call(record(MAX_USER_NAME_BYTES + 1)))).toContain(
       'authentication failed',
     )
   })
@@ -306,9 +308,9 @@ describe('names of nobody', () => {
 
 describe('a password that was checked against what has changed since', () => {
   it('is checked again', () => {
-    const { cluster, root } = secured()
+    const { cluster, root } = createAuthCluster()
     const asked = authenticate(cluster, 'ann')
-    cluster.m1.as(root).call(permit('c'))
+    cluster.m1.as(root).call(grantPermission('c'))
     expect(cluster.m2.tryCall(asked)?.code).toBe(Code.Aborted)
     login(cluster, 'ann', cluster.m2)
   })
@@ -316,7 +318,7 @@ describe('a password that was checked against what has changed since', () => {
 
 describe('records of users', () => {
   it('are given out so often and no more, for each user, unless the password was right', () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     const record = authRecord('ann')
     for (let i = 0; i < TRIES_PER_USER * 2; i++) login(cluster, 'root')
     let given = 0
@@ -338,7 +340,7 @@ describe('records of users', () => {
   })
 
   it('that nobody could get do not count', () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     const { m1 } = cluster
     m1.partition()
     for (let i = 0; i < 3; i++) {
@@ -349,7 +351,7 @@ describe('records of users', () => {
   })
 
   it('of nobody look like any', () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     const { body } = cluster.m1.call(authRecord('nobody'))
     expect(AuthRecord.decode(body ?? bytes(''))).toMatchObject({
       noPassword: false,
@@ -364,23 +366,25 @@ describe('a user by name of a certificate', () => {
   const verified = (user: string) => ({ verified: { user, revision: 0 } })
 
   it('may do what the user may, also right after auth has changed', () => {
-    const { cluster, root } = secured()
+    const { cluster, root } = createAuthCluster()
     const { m2 } = cluster
     const ann = m2.as(verified('ann'))
     ann.put('a')
-    expect(rejection(() => ann.put('x'))).toBe(DENIED)
+    expect(rejectionMessage(() => ann.put('x'))).toBe(DENIED)
     m2.as(root).call(addUser('bob'))
     ann.put('b')
     m2.as(verified('root')).call(addUser('carl'))
-    expect(rejection(() => ann.call(addUser('dora')))).toBe(DENIED)
+    expect(rejectionMessage(() => ann.call(addUser('dora')))).toBe(DENIED)
   })
 
   it('of whom nobody has heard may do what etcd lets such a one do: nothing with keys', () => {
-    const { cluster } = secured()
+    const { cluster } = createAuthCluster()
     const mallory = cluster.m1.as(verified('mallory'))
-    expect(rejection(() => mallory.put('a'))).toBe(DENIED)
-    expect(rejection(() => mallory.get('a', own))).toBe(DENIED)
-    expect(rejection(() => mallory.call(addUser('eve')))).toBe('etcdserver: user name not found')
+    expect(rejectionMessage(() => mallory.put('a'))).toBe(DENIED)
+    expect(rejectionMessage(() => mallory.get('a', own))).toBe(DENIED)
+    expect(rejectionMessage(() => mallory.call(addUser('eve')))).toBe(
+      'etcdserver: user name not found',
+    )
     mallory.call(call(Method.MEMBER_LIST, etcd.MemberListRequest, {}))
   })
 })
@@ -389,30 +393,31 @@ describe('a deployment that is closed to strangers', () => {
   const closed = true
 
   it('answers nobody who is nobody', () => {
-    const { cluster, ann } = secured()
+    const { cluster, ann } = createAuthCluster()
     const { m2 } = cluster
     const list = call(Method.MEMBER_LIST, etcd.MemberListRequest, {})
     const status = call(Method.AUTH_STATUS, etcd.AuthStatusRequest, {})
     const all = [get('a', own), put('a'), list, status]
     for (const asked of all) {
-      expect(rejection(() => m2.as({ authRequired: closed }).call(asked))).toBe(
+      expect(rejectionMessage(() => m2.as({ authRequired: closed }).call(asked))).toBe(
         'etcdserver: user name is empty',
       )
-      expect(rejection(() => m2.as({ authRequired: closed, token: 'x.1' }).call(asked))).toBe(
-        INVALID_TOKEN,
-      )
+      expect(
+        rejectionMessage(() => m2.as({ authRequired: closed, token: 'x.1' }).call(asked)),
+      ).toBe(INVALID_TOKEN)
     }
     for (const asked of all) m2.as({ authRequired: closed, ...ann }).call(asked)
     // By name of a certificate: at whatever revision auth has.
     const verified = (user: string) =>
       m2.as({ authRequired: closed, verified: { user, revision: 0 } })
     for (const asked of all) verified('ann').call(asked)
-    for (const asked of all) expect(rejection(() => verified('mallory').call(asked))).toBe(DENIED)
+    for (const asked of all)
+      expect(rejectionMessage(() => verified('mallory').call(asked))).toBe(DENIED)
   })
 
   it('answers nobody at all while the auth of its cluster is off; its owner switches it on, once', () => {
     const cluster = new Cluster({ seed: 5 })
-    expect(rejection(() => cluster.m1.as({ authRequired: closed }).get('a', own))).toMatch(
+    expect(rejectionMessage(() => cluster.m1.as({ authRequired: closed }).get('a', own))).toMatch(
       'closed, and the cluster',
     )
     const bootstrap = (hash: string) =>
@@ -427,23 +432,23 @@ describe('a deployment that is closed to strangers', () => {
     const { body } = cluster.m1.call(authRecord('root'))
     expect(new TextDecoder().decode(AuthRecord.decode(body ?? bytes('')).password)).toBe('hash')
     root.put('b')
-    equalTables(cluster)
+    expectSameAuthRows(cluster)
   })
 })
 
 describe('a member that was away', () => {
   it('has all of auth when it is back', () => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     const away = cluster.m3
     away.evict()
     away.takeOffline()
     for (let i = 0; i < 60; i++) cluster.m1.as(ann).put(`b${i}`)
-    cluster.m1.as(root).call(permit('c'))
+    cluster.m1.as(root).call(grantPermission('c'))
     cluster.m1.as(root).call(addUser('bob'))
     away.start()
     cluster.run(5000)
     away.as(ann).put('c')
-    equalTables(cluster)
+    expectSameAuthRows(cluster)
   })
 })
 
@@ -501,7 +506,7 @@ describe('a watch', () => {
   const CANCELLED = `rpc error: code = PermissionDenied desc = ${DENIED}`
 
   it('is made by who may read its keys, and by nobody else', () => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     const { m2 } = cluster
     const streams = [
       m2.watchAs(ann, create('b'), create('x'), create('a', { range_end: 'Yw==' })),
@@ -529,13 +534,13 @@ describe('a watch', () => {
 
   it('that loses its permission is cut, and no other; also where the member had lost its memory', () => {
     for (const evicted of [false, true]) {
-      const { cluster, root, ann } = secured()
+      const { cluster, root, ann } = createAuthCluster()
       const { m2 } = cluster
       const anns = m2.watchAs(ann, create('b'), create('bb'))
       const roots = m2.watchAs(root, create('b'))
       cluster.run(15_000)
       if (evicted) cluster.evict()
-      cluster.m1.as(root).call(forbid('a', 'c'))
+      cluster.m1.as(root).call(revokePermission('a', 'c'))
       cluster.m1.as(root).put('b')
       cluster.run(2000)
       expect(told(anns).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
@@ -545,13 +550,13 @@ describe('a watch', () => {
   })
 
   it('that loses its permission hears nothing written since, though its member hears of both at once', () => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     const { follower } = cluster
     const anns = follower.watchAs(ann, create('b'))
     cluster.run(500)
     follower.partition()
     const [other] = cluster.membersExcept(follower)
-    other?.as(root).call(forbid('a', 'c'))
+    other?.as(root).call(revokePermission('a', 'c'))
     other?.as(root).put('b')
     follower.heal()
     cluster.run(5000)
@@ -574,7 +579,7 @@ describe('a watch', () => {
   })
 
   it('survives the expiry of its token, also across a restart, as in etcd', () => {
-    const { cluster, ann } = secured()
+    const { cluster, ann } = createAuthCluster()
     const { m1 } = cluster
     const socket = m1.watchAs(ann, create('b'))
     cluster.run(TOKEN_TTL_MS + 1000)
@@ -590,7 +595,7 @@ describe('a watch', () => {
   })
 
   it('in a closed deployment is for those who say who they are', () => {
-    const { cluster, ann } = secured()
+    const { cluster, ann } = createAuthCluster()
     const stranger = cluster.m1.watchAs({ authRequired: true }, create('b'))
     const known = cluster.m1.watchAs({ authRequired: true, ...ann }, create('b'))
     cluster.run(1000)
@@ -601,7 +606,7 @@ describe('a watch', () => {
 })
 
 it('leases end while auth is on', () => {
-  const { cluster, root } = secured()
+  const { cluster, root } = createAuthCluster()
   const m1 = cluster.m1.as(root)
   m1.grant(7, 3)
   m1.put('b', 'v', { lease: 7 })
@@ -610,12 +615,12 @@ it('leases end while auth is on', () => {
 })
 
 it('rejects a permission that would make its role too large for a row', () => {
-  const { cluster, root } = secured()
+  const { cluster, root } = createAuthCluster()
   const m1 = cluster.m1.as(root)
-  m1.call(permit('a'.repeat(AUTH_ROW_BYTES * 0.6)))
-  expect(rejection(() => m1.call(permit('b'.repeat(AUTH_ROW_BYTES * 0.6))))).toBe(
+  m1.call(grantPermission('a'.repeat(AUTH_ROW_BYTES * 0.6)))
+  expect(rejectionMessage(() => m1.call(grantPermission('b'.repeat(AUTH_ROW_BYTES * 0.6))))).toBe(
     'etcdserver: request is too large',
   )
-  m1.call(permit('c'))
-  equalTables(cluster)
+  m1.call(grantPermission('c'))
+  expectSameAuthRows(cluster)
 })

@@ -1,20 +1,20 @@
 /** A write that its user may not make is rejected without a log entry. */
 import { expect, test } from 'vitest'
 import type { Cluster } from '../../harness/cluster.ts'
-import { accepted, outcome } from '../../harness/refused.ts'
-import { type About, del, fixedId, put, revoke, txn, writes } from '../../harness/requests.ts'
-import { addRole, disable, permit, secured } from '../../harness/secured.ts'
+import { callOutcome, requireOk } from '../../harness/refused.ts'
+import { type CallMetadata, del, fixedId, put, putOp, revoke, txn } from '../../harness/requests.ts'
+import { addRole, createAuthCluster, disable, grantPermission } from '../../harness/secured.ts'
 
 const DENIED = '7 etcdserver: permission denied'
 const lastIndexes = (cluster: Cluster) => cluster.members.map((m) => m.inspection?.lastIndex)
 
 test('no kind of denied write reaches the log, at any member', () => {
-  const { cluster, root, ann } = secured()
+  const { cluster, root, ann } = createAuthCluster()
   cluster.m1.as(root).grant(7, 600)
   cluster.m1.as(root).put('x', 'v', { lease: 7 })
   cluster.run(500)
   const before = lastIndexes(cluster)
-  const named: About = {
+  const named: CallMetadata = {
     ...ann,
     requestId: fixedId(1),
     clientAssignedId: true,
@@ -27,28 +27,28 @@ test('no kind of denied write reaches the log, at any member', () => {
         put('x', 'v', about),
         put('a', 'v', { ...about, lease: 7 }),
         del('x', about),
-        txn([writes('a'), writes('x')], about),
+        txn([putOp('a'), putOp('x')], about),
         revoke(7, about),
         addRole('mine', about),
         disable(about),
       ]
-      for (const call of calls) expect(outcome(() => member.call(call))).toBe(DENIED)
+      for (const call of calls) expect(callOutcome(() => member.call(call))).toBe(DENIED)
     }
-    expect(outcome(() => member.put('a'))).toBe('3 etcdserver: user name is empty')
+    expect(callOutcome(() => member.put('a'))).toBe('3 etcdserver: user name is empty')
   }
   expect(lastIndexes(cluster)).toEqual(before)
 })
 
 test('a follower that has missed the grant of a permission accepts the write', () => {
-  const { cluster, root, ann } = secured()
+  const { cluster, root, ann } = createAuthCluster()
   const { leader, follower } = cluster
   follower.partition()
-  leader.call(permit('x', '', root))
+  leader.call(grantPermission('x', '', root))
   const pending = follower.send(put('x', 'v', ann))
   cluster.run(300)
   expect(pending.response).toBeUndefined()
   follower.heal()
   cluster.until(() => pending.response !== undefined)
-  accepted(pending.response ?? null)
+  requireOk(pending.response ?? null)
   expect(leader.as(ann).get('x')).toBe('v')
 })

@@ -16,15 +16,15 @@ import {
   put,
   revoke,
 } from '../../harness/requests.ts'
-import { addUser, type Secured, secured } from '../../harness/secured.ts'
+import { type AuthCluster, addUser, createAuthCluster } from '../../harness/secured.ts'
 
 /** With a fourth member, which has been introduced and has no state. */
 function joined(): {
   readonly cluster: Cluster
-  readonly root: Secured['root']
+  readonly root: AuthCluster['root']
   readonly late: ClusterMember
 } {
-  const { cluster, root } = secured()
+  const { cluster, root } = createAuthCluster()
   // Nothing that comes after the introduction reaches it.
   cluster.afterEvent = (member) => {
     if (member.name === 'm4' && member.inspection?.restoring) cluster.net.latency = () => 100_000

@@ -3,7 +3,7 @@ import { WIPE_TRIES } from '../../../src/limits.ts'
 import { clusterId } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { outcome } from '../../harness/refused.ts'
+import { callOutcome } from '../../harness/refused.ts'
 import { fixedId, Method, put } from '../../harness/requests.ts'
 import {
   addCluster,
@@ -56,7 +56,7 @@ describe('a cluster beside the default one', () => {
   test('is not the place of the list', () => {
     const cluster = new Cluster()
     const [a1] = membersOf(cluster, addCluster(cluster, 'a')) as Three
-    const said = outcome(() => a1.call({ method: Method.CLUSTER_LIST }))
+    const said = callOutcome(() => a1.call({ method: Method.CLUSTER_LIST }))
     expect(said).toBe('9 quorate: the default cluster keeps the list of clusters')
   })
 
@@ -133,16 +133,16 @@ describe('a cluster that is deleted', () => {
     cluster.run(2000)
     for (const m of membersOf(cluster, old)) {
       expect(storedNames(m)).toEqual(GONE)
-      expect(outcome(() => m.put('x'))).toBe(DELETED)
-      expect(outcome(() => m.keys('k', 'l'))).toBe(DELETED)
+      expect(callOutcome(() => m.put('x'))).toBe(DELETED)
+      expect(callOutcome(() => m.keys('k', 'l'))).toBe(DELETED)
       m.evict()
       expect(
-        outcome(() => m.keys('k', 'l')),
+        callOutcome(() => m.keys('k', 'l')),
         'after a sleep',
       ).toBe(DELETED)
     }
     expect(
-      outcome(() => bootstrap(cluster, old)),
+      callOutcome(() => bootstrap(cluster, old)),
       'a create call that was held up',
     ).toBe(DELETED)
     for (const m of membersOf(cluster, fresh)) expect(m.keys('k', 'l')).toEqual([])
@@ -158,7 +158,7 @@ describe('a cluster that is deleted', () => {
       if (!members.includes(m) || killed.has(m) || !storedNames(m).includes('member.departed'))
         return
       killed.add(m)
-      m.node.die('eviction')
+      m.node.terminate('eviction')
     }
     deleteCluster(cluster, 'prod')
     expect(killed.size).toBe(3)
@@ -209,9 +209,9 @@ describe('a cluster that is deleted', () => {
     const [gone, ...others] = membersOf(cluster, old) as Three
     cluster.remove(others[0].idOf('m1'), others)
     cluster.run(10_000)
-    expect(outcome(() => gone.keys('k', 'l'))).toBe('14 etcdserver: server stopped')
+    expect(callOutcome(() => gone.keys('k', 'l'))).toBe('14 etcdserver: server stopped')
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ deleted: [] })
-    expect(outcome(() => gone.keys('k', 'l'))).toBe(DELETED)
+    expect(callOutcome(() => gone.keys('k', 'l'))).toBe(DELETED)
   })
 })
 
@@ -227,7 +227,7 @@ test('a cluster that began anew from one member is deleted with those it left be
   m1.call({ method: Method.RECOVER, timeoutMs: 30_000 })
   expect(m1.incarnation?.member).toBeDefined()
   expect(
-    outcome(() => bootstrap(cluster, record)),
+    callOutcome(() => bootstrap(cluster, record)),
     'a create call that was held up: it is the same cluster still',
   ).toBe('ok')
   for (const m of [m2, m3]) m.heal()
@@ -254,8 +254,10 @@ describe('interrupted', () => {
     bootstrap(cluster, first)
     markReady(cluster, first)
     markReady(cluster, first)
-    expect(outcome(() => register(cluster, 'prod'))).toBe('6 quorate: cluster prod exists')
-    expect(outcome(() => register(cluster, 'prod', ['m1']))).toBe('6 quorate: cluster prod exists')
+    expect(callOutcome(() => register(cluster, 'prod'))).toBe('6 quorate: cluster prod exists')
+    expect(callOutcome(() => register(cluster, 'prod', ['m1']))).toBe(
+      '6 quorate: cluster prod exists',
+    )
   })
 
   test.each(MOMENTS)(
@@ -267,10 +269,10 @@ describe('interrupted', () => {
       m1.send(creation(record))
       cluster.run(ms)
       m1.crash()
-      let said = outcome(() => bootstrap(cluster, record))
+      let said = callOutcome(() => bootstrap(cluster, record))
       for (let i = 0; i < 5 && said !== 'ok'; i++) {
         cluster.run(1000)
-        said = outcome(() => bootstrap(cluster, record))
+        said = callOutcome(() => bootstrap(cluster, record))
       }
       expect(said).toBe('ok')
       markReady(cluster, record)
@@ -303,8 +305,8 @@ describe('interrupted', () => {
     const record = register(cluster, 'prod')
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ clusters: [], deleted: [] })
     for (const m of membersOf(cluster, record)) expect(storedNames(m)).toEqual(GONE)
-    expect(outcome(() => bootstrap(cluster, record))).toBe(DELETED)
-    expect(outcome(() => markReady(cluster, record))).toBe(
+    expect(callOutcome(() => bootstrap(cluster, record))).toBe(DELETED)
+    expect(callOutcome(() => markReady(cluster, record))).toBe(
       '10 quorate: the cluster was deleted while it was being made',
     )
   })
@@ -314,7 +316,7 @@ describe('interrupted', () => {
     const record = register(cluster, 'prod')
     const [m1, m2] = membersOf(cluster, record) as Three
     m2.partition()
-    expect(outcome(() => bootstrap(cluster, record))).toContain(
+    expect(callOutcome(() => bootstrap(cluster, record))).toContain(
       "14 quorate: founder m2 can't be reached",
     )
     expect(storedNames(m1)).toEqual([])
@@ -327,7 +329,7 @@ describe('interrupted', () => {
     const record = register(cluster, 'prod')
     const [m1] = membersOf(cluster, record) as Three
     bootstrap(cluster, { ...record, id: clusterId(record.id + 1n) })
-    expect(outcome(() => bootstrap(cluster, record))).toBe(
+    expect(callOutcome(() => bootstrap(cluster, record))).toBe(
       '9 quorate: the first founder belongs to another cluster',
     )
     // Nor is it wiped in the name of this one.
@@ -352,7 +354,7 @@ describe('rounds of a deletion', () => {
       cluster.run(60_000)
       const { clusters } = readList(cluster, 'prod', other)
       if (deletion.response === undefined || clusters.length > 0)
-        outcome(() => deleteCluster(cluster, 'prod'))
+        callOutcome(() => deleteCluster(cluster, 'prod'))
       cluster.run(2000)
       expect(readList(cluster, 'prod')).toMatchObject({ clusters: [], deleted: [] })
       for (const m of membersOf(cluster, record)) expect(storedNames(m)).toEqual(GONE)

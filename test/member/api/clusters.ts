@@ -11,7 +11,7 @@ import { clusterId } from '../../../src/types.ts'
 import type { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { accepted } from '../../harness/refused.ts'
+import { requireOk } from '../../harness/refused.ts'
 import { call, Method } from '../../harness/requests.ts'
 import type { ICall } from '../../harness/sim-member.ts'
 
@@ -75,7 +75,7 @@ export function readList(cluster: Cluster, name = '', at?: ClusterMember): Clust
 }
 
 function askForList(cluster: Cluster, request: ICall, at = defaultMembers(cluster)): ClusterList {
-  return decodeList(accepted(cluster.callWithFailover(request, at)).body ?? bytes(''))
+  return decodeList(requireOk(cluster.callWithFailover(request, at)).body ?? bytes(''))
 }
 
 /** What an object stores: the names of its tables, and of the rows in `member`. */

@@ -5,7 +5,7 @@ import { PastCommits } from '../../../src/member/proposal/past-commits.ts'
 import { logIndex, memberId } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
-import { sampleOf } from '../../harness/prometheus.ts'
+import { sampleValue } from '../../harness/prometheus.ts'
 import { memberUpdate, put } from '../../harness/requests.ts'
 
 // A tenth of the real sizes, so that fewer writes fill the window and the log.
@@ -86,7 +86,7 @@ test('a first try that was held up at a member that was cut off does not undo a 
   expect(leader.get('a')).toBe('new')
   // Its member got a snapshot, and can't tell.
   expect([first.response?.code, first.response?.unknown]).toEqual([14, true])
-  expect(sampleOf(follower.metrics(), 'etcd_server_proposals_failed_total')).toBe(1)
+  expect(sampleValue(follower.metrics(), 'etcd_server_proposals_failed_total')).toBe(1)
 })
 
 test('more writes at once than the request window holds are all done, each once', () => {
@@ -117,7 +117,7 @@ test.each(['stays up', 'restarts', 'receives a snapshot'])(
     follower.heal()
     cluster.run(10_000)
     const to = { To: follower.id.toString(16) }
-    const snapshots = sampleOf(leader.metrics(), 'etcd_network_snapshot_send_success', to) ?? 0
+    const snapshots = sampleValue(leader.metrics(), 'etcd_network_snapshot_send_success', to) ?? 0
     expect(snapshots > 0).toBe(history === 'receives a snapshot')
     if (history === 'restarts') cluster.evict()
     expect(follower.tryCall(call)?.reason).toBe('writeTooOld')

@@ -10,19 +10,19 @@ import { MAX_ALARMS } from '../../../src/limits.ts'
 import { memberId } from '../../../src/types.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { outcome, rejection } from '../../harness/refused.ts'
+import { callOutcome, rejectionMessage } from '../../harness/refused.ts'
 import {
   check,
   compact,
   defragment,
   del,
-  deletes,
+  deleteOp,
   fixedId,
   grant,
   Method,
   put,
+  putOp,
   revoke,
-  writes,
 } from '../../harness/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
@@ -65,17 +65,17 @@ describe('alarms', () => {
     const { id } = m2
     let i = 0
     for (; i < 1000; i++)
-      if (outcome(() => m2.put(`k${i}`, new Uint8Array(2000))) === `8 ${NO_SPACE}`) break
+      if (callOutcome(() => m2.put(`k${i}`, new Uint8Array(2000))) === `8 ${NO_SPACE}`) break
     expect(i).toBeGreaterThan(20)
     expect(i).toBeLessThan(150)
     cluster.run(500)
     expect(members.map(alarmsAt)).toEqual([[`${id}:1`], [`${id}:1`], [`${id}:1`]])
     for (const m of members) {
-      expect(rejection(() => m.put('x'))).toBe(NO_SPACE)
-      expect(rejection(() => m.grant(5, 5))).toBe(NO_SPACE)
-      expect(rejection(() => m.txn([], { failure: [writes('x')] }))).toBe(NO_SPACE)
+      expect(rejectionMessage(() => m.put('x'))).toBe(NO_SPACE)
+      expect(rejectionMessage(() => m.grant(5, 5))).toBe(NO_SPACE)
+      expect(rejectionMessage(() => m.txn([], { failure: [putOp('x')] }))).toBe(NO_SPACE)
     }
-    m2.txn([deletes('k0')])
+    m2.txn([deleteOp('k0')])
     m2.del('k1')
     expect(m2.alarm(Deactivate, AlarmType.NoSpace)).toEqual([])
     // Each that was asked and is above has raised its own by now.
@@ -86,7 +86,7 @@ describe('alarms', () => {
     for (const member of ids)
       expect(m2.alarm(Deactivate, AlarmType.NoSpace, member)).toEqual([`${member}:1`])
     expect(alarmsAt(m2)).toEqual([])
-    expect(rejection(() => m2.put('x'))).toBe(NO_SPACE)
+    expect(rejectionMessage(() => m2.put('x'))).toBe(NO_SPACE)
     expect(alarmsAt(m2)).toEqual([`${id}:1`])
   })
 
@@ -95,9 +95,9 @@ describe('alarms', () => {
     const { m1, members } = cluster
     m1.alarm(Activate, AlarmType.NoSpace, 7n)
     const write = () => m1.put('x', 'v', { requestId: fixedId(9), timeoutMs: 5000 })
-    expect(rejection(write)).toBe(NO_SPACE)
+    expect(rejectionMessage(write)).toBe(NO_SPACE)
     m1.alarm(Deactivate, AlarmType.NoSpace, 7n)
-    expect(rejection(write), 'refused once is refused for good').toBe(NO_SPACE)
+    expect(rejectionMessage(write), 'refused once is refused for good').toBe(NO_SPACE)
     m1.put('x')
     cluster.run(500)
     expect(new Set(members.map((m) => m.inspection?.revision))).toEqual(new Set([2]))
@@ -106,7 +106,7 @@ describe('alarms', () => {
   test('no more alarms are taken than one row has room for', () => {
     const { m1 } = make()
     for (let i = 1; i <= MAX_ALARMS; i++) m1.alarm(Activate, AlarmType.Corrupt, BigInt(i))
-    expect(outcome(() => m1.alarm(Activate, AlarmType.Corrupt, 7777n))).toBe(
+    expect(callOutcome(() => m1.alarm(Activate, AlarmType.Corrupt, 7777n))).toBe(
       '2 etcdserver: too many requests',
     )
     m1.alarm(Deactivate, AlarmType.Corrupt, 1n)
@@ -144,13 +144,15 @@ describe('alarms', () => {
     m3.alarm(Activate, AlarmType.Corrupt, 3n)
     for (const write of [put('b'), del('a'), compact(2), grant(6, 5), revoke(5)]) {
       expect(
-        rejection(() => m3.call(write)),
+        rejectionMessage(() => m3.call(write)),
         `method ${write.method}`,
       ).toBe(CORRUPT)
     }
     expect(m3.get('a')).toBe('v')
-    expect(rejection(() => m3.call(check('data_corruption')))).toBe('alarm activated: CORRUPT')
-    expect(rejection(() => m3.call(check('alarms')))).toBe('CORRUPT')
+    expect(rejectionMessage(() => m3.call(check('data_corruption')))).toBe(
+      'alarm activated: CORRUPT',
+    )
+    expect(rejectionMessage(() => m3.call(check('alarms')))).toBe('CORRUPT')
     cluster.run(20_000)
     expect(cluster.hasLease(5)).toBe(true)
     expect(m3.timeToLive(5)).toMatchObject({ keys: ['a'] })
@@ -171,8 +173,8 @@ describe('the lead', () => {
   test('moves to the member that is named, and is answered when it has', () => {
     const cluster = make()
     const { leader, follower: target } = cluster
-    expect(rejection(() => target.moveLeader(target.id))).toBe('etcdserver: not leader')
-    expect(rejection(() => leader.moveLeader(99n))).toBe('etcdserver: bad leader transferee')
+    expect(rejectionMessage(() => target.moveLeader(target.id))).toBe('etcdserver: not leader')
+    expect(rejectionMessage(() => leader.moveLeader(99n))).toBe('etcdserver: bad leader transferee')
     leader.moveLeader(leader.id)
     leader.moveLeader(target.id)
     expect(cluster.leader).toBe(target)
@@ -183,7 +185,7 @@ describe('the lead', () => {
     const { leader, follower: target } = cluster
     target.partition()
     const late = 'etcdserver: request timed out, leader transfer took too long'
-    expect(rejection(() => leader.moveLeader(target.id, { timeoutMs: 3000 }))).toBe(late)
+    expect(rejectionMessage(() => leader.moveLeader(target.id, { timeoutMs: 3000 }))).toBe(late)
     cluster.run(3000)
     leader.put('a')
   })
@@ -209,12 +211,18 @@ test('a downgrade is validated against the version below, and shows in the statu
       body: encodeDowngrade({ kind: 'downgrade', action, version }),
     })
   ask(0, '3.6')
-  expect(rejection(() => ask(0, '3.5.0'))).toBe('etcdserver: invalid downgrade target version')
-  expect(rejection(() => ask(0, '3'))).toBe('etcdserver: wrong downgrade target version format')
-  expect(rejection(() => ask(5, '3.6'))).toBe('etcdserver: unknown method')
+  expect(rejectionMessage(() => ask(0, '3.5.0'))).toBe(
+    'etcdserver: invalid downgrade target version',
+  )
+  expect(rejectionMessage(() => ask(0, '3'))).toBe(
+    'etcdserver: wrong downgrade target version format',
+  )
+  expect(rejectionMessage(() => ask(5, '3.6'))).toBe('etcdserver: unknown method')
   ask(1, '3.6.4')
   expect(m1.status().downgradeInfo).toMatchObject({ enabled: true, targetVersion: '3.6.0' })
-  expect(rejection(() => ask(0, '3.6'))).toBe('etcdserver: cluster has a downgrade job in progress')
+  expect(rejectionMessage(() => ask(0, '3.6'))).toBe(
+    'etcdserver: cluster has a downgrade job in progress',
+  )
   ask(2, '')
   expect(m1.status().downgradeInfo).not.toMatchObject({ enabled: true })
 })

@@ -10,7 +10,7 @@ import { Cluster, type Config } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
-import { outcome, rejection } from '../../harness/refused.ts'
+import { callOutcome, rejectionMessage } from '../../harness/refused.ts'
 import * as requests from '../../harness/requests.ts'
 import type { ICallResponse } from '../../harness/sim-member.ts'
 import { versionsOn } from '../../harness/versions.ts'
@@ -97,7 +97,7 @@ test('an answer ends whole though all it reads is deleted and compacted meanwhil
   rest([m2], reading)
   cluster.run(PIN_MS + 5000)
   expect(cluster.members.map(rows)).toEqual([0, 0, 0])
-  expect(outcome(() => page(m2, reading))).toBe(
+  expect(callOutcome(() => page(m2, reading))).toBe(
     '14 quorate: the rest of the answer is gone from this member',
   )
 })
@@ -186,7 +186,7 @@ test('who may read was asked when it began: auth that comes on does not end it, 
   const reading = begin(cluster.m2)
   cluster.m2.call({ method: Method.AUTH_BOOTSTRAP, body: bytes('$pbkdf2-sha256$1$AAAA$AAAA') })
   cluster.run(1000)
-  expect(rejection(() => begin(cluster.m2))).toMatch(/user name is empty/)
+  expect(rejectionMessage(() => begin(cluster.m2))).toMatch(/user name is empty/)
   rest(cluster.members, reading)
 })
 
@@ -205,7 +205,7 @@ test('of another cluster nobody goes on with it', () => {
   const wire = quorate.member.Continuation.decode(reading.next ?? bytes(''))
   const body = quorate.member.Continuation.encode({ ...wire, cluster: 77 }).finish()
   for (const method of [Method.NEXT, Method.HOLD]) {
-    expect(outcome(() => cluster.m2.call({ method, body }))).toMatch(/^14 /)
+    expect(callOutcome(() => cluster.m2.call({ method, body }))).toMatch(/^14 /)
   }
 })
 

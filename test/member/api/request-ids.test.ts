@@ -5,7 +5,7 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { rejection } from '../../harness/refused.ts'
+import { rejectionMessage } from '../../harness/refused.ts'
 import * as requests from '../../harness/requests.ts'
 import {
   addRole,
@@ -13,21 +13,32 @@ import {
   authenticate,
   authRevision,
   changePassword,
-  equalTables,
-  forbid,
+  createAuthCluster,
+  expectSameAuthRows,
+  grantPermission,
   HASH,
-  permit,
-  secured,
+  revokePermission,
   tokenOf,
 } from '../../harness/secured.ts'
 import type { ICall, ICallResponse } from '../../harness/sim-member.ts'
 import { versionsOn } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
-const { call, compact, del, grant, fixedId, Method, put, reads, txn, writes } = requests
+const {
+  call,
+  compact,
+  del,
+  grant,
+  fixedId,
+  Method,
+  put,
+  rangeOp: reads,
+  txn,
+  putOp: writes,
+} = requests
 /** One name, used again and again on purpose. */
 const NAME = fixedId(0xab)
-const named = (asked: ICall, who: requests.About = {}): ICall => ({
+const named = (asked: ICall, who: requests.CallMetadata = {}): ICall => ({
   ...asked,
   ...who,
   requestId: NAME,
@@ -111,7 +122,7 @@ describe('members that have different requests waiting under one id', () => {
 
 describe('two who log in under one id at one member', () => {
   it('are never told each other’s token', () => {
-    const { cluster, root } = secured()
+    const { cluster, root } = createAuthCluster()
     const requestId = fixedId(3)
     const [one, two] = atOnce(cluster, [
       [cluster.m1, authenticate(cluster, 'ann', { requestId })],
@@ -120,14 +131,14 @@ describe('two who log in under one id at one member', () => {
     const ann = cluster.m1.as({ token: tokenOf(one) })
     expect(two?.message).toBe('quorate: another request waits under this request id')
     ann.put('a')
-    expect(rejection(() => ann.call(addUser('evil')))).toBe('etcdserver: permission denied')
+    expect(rejectionMessage(() => ann.call(addUser('evil')))).toBe('etcdserver: permission denied')
     cluster.m1.as(root).put('a')
   })
 })
 
 describe('a name that a caller gives to a request', () => {
   it('is the same request again where user, call and content are: done once, wherever it is sent', () => {
-    const { cluster, ann } = secured()
+    const { cluster, ann } = createAuthCluster()
     const asked = named(put('a', 'once'), ann)
     const responses = atOnce(
       cluster,
@@ -147,7 +158,7 @@ describe('a name that a caller gives to a request', () => {
     ['a transaction of the same', () => txn([writes('b', 'two')]), () => put('b', 'one')],
   ])('is another request for %s: done, at one member or at two at once', (_, second, first) => {
     for (const together of [false, true]) {
-      const { cluster, ann } = secured()
+      const { cluster, ann } = createAuthCluster()
       const calls = [
         [cluster.m2, named(first(), ann)],
         [cluster.m3, named(second(), ann)],
@@ -160,7 +171,7 @@ describe('a name that a caller gives to a request', () => {
   })
 
   it('opens nothing: who asks for more under a name of his own is asked for his permission', () => {
-    const { cluster, root } = secured()
+    const { cluster, root } = createAuthCluster()
     cluster.m1.as(root).call(addUser('low'))
     const low = { verified: { user: 'low', revision: 0 } }
     cluster.m2.call(named(grant(0, 60), low))
@@ -172,17 +183,17 @@ describe('a name that a caller gives to a request', () => {
         expect(response?.message).toMatch(/permission denied|user name is empty/)
         expect(response?.body ?? bytes('')).toHaveLength(0)
       }
-      expect(rejection(() => m.call(named(addUser('evil'), low)))).toBe(
+      expect(rejectionMessage(() => m.call(named(addUser('evil'), low)))).toBe(
         'etcdserver: permission denied',
       )
     }
   })
 
   it.each([
-    ['of a user who may less', (ann: requests.About) => ann],
+    ['of a user who may less', (ann: requests.CallMetadata) => ann],
     ['of nobody', () => ({})],
   ])('%s changes nothing for root, who uses it too', (_, others) => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     const { m1, m2 } = cluster
     const theirs = others(ann)
     // Refused to them, and done for root.
@@ -212,7 +223,7 @@ describe('a name that a caller gives to a request', () => {
   ] as const)(
     'was spent by others: %s is done all the same, and once',
     (_, make, look, missing) => {
-      const { cluster, root, ann } = secured()
+      const { cluster, root, ann } = createAuthCluster()
       const { m1, members } = cluster
       for (let i = 0; i < 3; i++) m1.as(root).put('a', String(i))
       for (const theirs of [ann, {}]) {
@@ -221,17 +232,17 @@ describe('a name that a caller gives to a request', () => {
           m.tryCall(named(make, theirs))
         }
       }
-      if (missing) expect(rejection(() => m1.as(root).call(look))).toMatch(/not found/)
+      if (missing) expect(rejectionMessage(() => m1.as(root).call(look))).toMatch(/not found/)
       for (const m of members) m.call(named(make, root))
       // It was done: what is asked now tells.
       const said = m1.tryCall({ ...look, ...root, requestId: fixedId(1) })?.message ?? ''
       expect(said).toBe(missing ? '' : 'etcdserver: mvcc: required revision has been compacted')
-      equalTables(cluster)
+      expectSameAuthRows(cluster)
     },
   )
 
   it('is another request where another password comes with it: it is set', () => {
-    const { cluster, root } = secured()
+    const { cluster, root } = createAuthCluster()
     const { m1, m2, m3 } = cluster
     const change = (hash: string) => named(changePassword('ann', hash), root)
     const revision = () => authRevision(m1.as(root))
@@ -244,7 +255,7 @@ describe('a name that a caller gives to a request', () => {
   })
 
   it('still means the same lease where the id is left to the server', () => {
-    const { cluster, ann, root } = secured()
+    const { cluster, ann, root } = createAuthCluster()
     const leaseOf = (response: ICallResponse | null) =>
       String(etcd.LeaseGrantResponse.decode(response?.body ?? bytes('')).ID)
     const responses = atOnce(
@@ -263,13 +274,13 @@ describe('a name that a caller gives to a request', () => {
 })
 
 describe('a second try', () => {
-  const seeing = (who: requests.About) => named(txn([writes('a', 't'), reads('a')]), who)
+  const seeing = (who: requests.CallMetadata) => named(txn([writes('a', 't'), reads('a')]), who)
 
   it('of what may be seen no more tells nothing', () => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     const asked = seeing(ann)
     cluster.m2.call(asked)
-    cluster.m1.as(root).call(forbid('a', 'c'))
+    cluster.m1.as(root).call(revokePermission('a', 'c'))
     cluster.run(1000)
     for (const m of cluster.members) {
       const response = m.tryCall(asked)
@@ -280,10 +291,10 @@ describe('a second try', () => {
   })
 
   it('at a member that has not heard yet that auth has changed says that the outcome is unknown', () => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     const asked = seeing(ann)
     cluster.m2.call(asked)
-    cluster.follower.as(root).call(permit('x'))
+    cluster.follower.as(root).call(grantPermission('x'))
     // Nothing waits in between: the leader hears of the commit after the follower that was asked.
     const old = { message: 'etcdserver: revision of auth store is old', unknown: true }
     expect(cluster.leader.tryCall(asked)).toMatchObject(old)
@@ -292,9 +303,9 @@ describe('a second try', () => {
   })
 
   it('of what was refused only since auth had changed just then is done, once', () => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     const asked = seeing(ann)
-    cluster.follower.as(root).call(permit('x'))
+    cluster.follower.as(root).call(grantPermission('x'))
     const old = { message: 'etcdserver: revision of auth store is old', unknown: true }
     expect(cluster.leader.tryCall(asked)).toMatchObject(old)
     cluster.run(1000)

@@ -11,7 +11,7 @@ import { authRevision, type LeaseId } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { latin1Bytes as bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { call, deletes, manyPuts, writes } from '../../harness/requests.ts'
+import { call, deleteOp, manyPuts, putOp } from '../../harness/requests.ts'
 import { Replica } from '../../mvcc/replica.ts'
 import { grant, put, txn } from '../../mvcc/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
@@ -40,7 +40,7 @@ test('deletes of keys that are gone already are done a few at a time', () => {
   m1.del('k', { rangeEnd: 'l' })
   cluster.run(100)
   const deletion = call(Method.TXN, etcd.TxnRequest, {
-    success: many(128, () => deletes('k', 'l')),
+    success: many(128, () => deleteOp('k', 'l')),
   })
   const turns = turnsOf(m1, () => {
     const pending = many(5, () => m1.send(deletion))
@@ -81,11 +81,11 @@ test('a transaction that compares for long is answered when it is done, not time
   onTestFinished(() => cluster.dispose())
   const { m1 } = cluster
   for (let k = 0; k < 400; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
-  m1.node.service = 200
+  m1.node.serviceTimeMs = 200
   const allExist = { key: bytes('k'), rangeEnd: bytes('l'), result: 1, version: 0 }
   const from = cluster.now
   const asked = m1.send(
-    call(Method.TXN, etcd.TxnRequest, { compare: [allExist], success: [writes('x')] }),
+    call(Method.TXN, etcd.TxnRequest, { compare: [allExist], success: [putOp('x')] }),
   )
   cluster.until(() => asked.response !== undefined)
   expect(cluster.now - from).toBeGreaterThan(PROPOSAL_TIMEOUT_MS)

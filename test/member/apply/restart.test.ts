@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
-import { outcome } from '../../harness/refused.ts'
+import { callOutcome } from '../../harness/refused.ts'
 
 test('the log is kept until what its entries did is written, however little it should hold', () => {
   const c = Cluster.alwaysAwake(3, { log: { tailRows: 16 } })
@@ -30,10 +30,10 @@ test('who has shown a write shows it after a restart too, or says that it can no
     follower.partition()
     follower.crash()
     let shown = true
-    const told = outcome(() => (shown = follower.has(key)))
+    const told = callOutcome(() => (shown = follower.has(key)))
     expect(shown, `${key}: ${told}`).toBe(true)
     follower.heal()
-    c.until(() => outcome(() => follower.has(key)) === 'ok')
+    c.until(() => callOutcome(() => follower.has(key)) === 'ok')
     expect(follower.has(key)).toBe(true)
   }
 })
@@ -50,9 +50,9 @@ test('a read that asks for a revision, too, shows no less than an earlier life h
     follower.crash()
     let shown: string | null = ''
     const read = () => follower.get(key, { serializable: true, minRevision: old, timeoutMs: 500 })
-    const told = outcome(() => (shown = read()))
+    const told = callOutcome(() => (shown = read()))
     expect(shown, `${key}: ${told}`).not.toBe(null)
     follower.heal()
-    c.until(() => outcome(() => expect(read()).not.toBe(null)) === 'ok')
+    c.until(() => callOutcome(() => expect(read()).not.toBe(null)) === 'ok')
   }
 })

@@ -197,10 +197,10 @@ describe('the format of a cluster', () => {
     cluster.until(() => old.incarnation !== null && old.incarnation.member.rejection !== null)
     expect(socket.closed?.code, 'its watches go elsewhere').toBe(1013)
     expect(old.incarnation?.member.rejection?.message).toContain('deploy newer code')
-    const { lives } = old.node
+    const { incarnationCount: lives } = old.node
     other.put('c')
     cluster.run(10_000)
-    expect(old.node.lives).toBe(lives)
+    expect(old.node.incarnationCount).toBe(lives)
     deploy(old, knows, 2)
     old.put('d')
     expect(formats(cluster)).toEqual([2, 2, 2])
@@ -230,7 +230,7 @@ test('a snapshot of another version is refused, and its receiver lives on', () =
   const cluster = make(all(1))
   const { follower } = cluster
   cluster.m1.put('a')
-  const { lives } = follower.node
+  const { incarnationCount: lives } = follower.node
   const { SnapshotChunk, SnapshotHeader } = storage.storage
   const format = SNAPSHOT_FORMAT + 1
   const refused =
@@ -250,5 +250,5 @@ test('a snapshot of another version is refused, and its receiver lives on', () =
   }
   follower.put('b')
   expect(follower.has('a')).toBe(true)
-  expect(follower.node.lives).toBe(lives)
+  expect(follower.node.incarnationCount).toBe(lives)
 })

@@ -5,7 +5,7 @@ import { parseDuration } from '../../../src/member/background/retention.ts'
 import { type MemberId, memberId } from '../../../src/types.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { rejection } from '../../harness/refused.ts'
+import { rejectionMessage } from '../../harness/refused.ts'
 import { manyPuts } from '../../harness/requests.ts'
 import { rot } from '../../harness/versions.ts'
 
@@ -102,7 +102,7 @@ describe('silent corruption', () => {
       cluster.run(90_000)
       expect(alarms(cluster)).toEqual(everywhere(`${id}:${AlarmType.Corrupt}`))
       expect(cluster.asleep).toBe(true)
-      expect(rejection(() => cluster.m3.put('x'))).toBe('etcdserver: corrupt cluster')
+      expect(rejectionMessage(() => cluster.m3.put('x'))).toBe('etcdserver: corrupt cluster')
     },
   )
 

@@ -7,7 +7,7 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { toU64 } from '../../../src/proto/int64.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { outcome } from '../../harness/refused.ts'
+import { callOutcome } from '../../harness/refused.ts'
 import {
   call,
   compact,
@@ -49,7 +49,7 @@ describe('a majority of three is lost', () => {
     c.run(1000)
     const before = m2.status().header
     lose(c, m1, m3)
-    expect(outcome(() => m2.put('x'))).toMatch(/timed out/)
+    expect(callOutcome(() => m2.put('x'))).toMatch(/timed out/)
     const made = recover(m2)
     expect(made.lost.toSorted()).toEqual(['m1', 'm3'])
     expect(made.cluster).not.toBe(toU64(before?.clusterId))
@@ -96,9 +96,9 @@ describe('a majority of three is lost', () => {
   it('says so a second time, and refuses where a majority lives unless it is forced', () => {
     const c = new Cluster()
     c.m1.put('a')
-    expect(outcome(() => recover(c.m2))).toMatch(/^9 quorate: 3 of 3 voters live, a majority/)
+    expect(callOutcome(() => recover(c.m2))).toMatch(/^9 quorate: 3 of 3 voters live, a majority/)
     lose(c, c.m1)
-    expect(outcome(() => recover(c.m2))).toMatch(/^9 quorate: 2 of 3 voters live, a majority/)
+    expect(callOutcome(() => recover(c.m2))).toMatch(/^9 quorate: 2 of 3 voters live, a majority/)
     const first = recover(c.m2, true)
     const second = recover(c.m2)
     expect(second.cluster).toBe(first.cluster)
@@ -121,7 +121,7 @@ describe('a majority of three is lost', () => {
       c.run(5000)
       for (const old of [old1, old3])
         expect(
-          outcome(() => old.put('theirs')),
+          callOutcome(() => old.put('theirs')),
           caller,
         ).toBe('14 etcdserver: server stopped')
       const addresses = old1.call({ method: Method.MEMBER_ADDRESSES })
@@ -141,12 +141,12 @@ describe('a majority of three is lost', () => {
     c.m1.call({ method: Method.AUTH_BOOTSTRAP, body: Buffer.from('$hash') })
     c.run(1000)
     lose(c, c.m1, c.m3)
-    const as = (who: object) => outcome(() => recover(c.m2.as(who)))
+    const as = (who: object) => callOutcome(() => recover(c.m2.as(who)))
     expect(as({})).toBe('3 etcdserver: user name is empty')
     expect(as({ verified: { user: 'ann' } })).toBe('9 etcdserver: user name not found')
     expect(as({ verified: { user: 'root' } })).toBe('ok')
     // Auth goes on.
-    expect(outcome(() => c.m2.put('x'))).toBe('3 etcdserver: user name is empty')
+    expect(callOutcome(() => c.m2.put('x'))).toBe('3 etcdserver: user name is empty')
   })
 
   it('refuses a member without a state, a blank one, and one that was removed', () => {
@@ -155,9 +155,9 @@ describe('a majority of three is lost', () => {
     const gone = c.follower
     c.remove(gone.id)
     c.run(2000)
-    expect(outcome(() => recover(gone))).toBe('14 etcdserver: server stopped')
+    expect(callOutcome(() => recover(gone))).toBe('14 etcdserver: server stopped')
     gone.wipe()
-    expect(outcome(() => recover(gone))).toMatch(/blank member/)
+    expect(callOutcome(() => recover(gone))).toMatch(/blank member/)
   })
 })
 
@@ -184,7 +184,7 @@ describe('a change of members is in the log that is left', () => {
       const newcomers = c.membersExcept(lone, ...others)
       lose(c, ...others, ...newcomers)
       // it had been removed
-      if (outcome(() => lone.put('x')) === '14 etcdserver: server stopped') return
+      if (callOutcome(() => lone.put('x')) === '14 etcdserver: server stopped') return
       recover(lone)
       lone.crash()
       lone.put('b')
@@ -211,7 +211,7 @@ describe('a change of members is in the log that is left', () => {
       c.afterEvent = () => {
         if (--left === 0) c.loop.after(0, () => c.m2.crash())
       }
-      outcome(() => recover(c.m2))
+      callOutcome(() => recover(c.m2))
       c.afterEvent = () => {}
       recover(c.m2)
       c.m2.put('b')

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { RESTORE_BLOCKS_REMOVED } from '../../../src/limits.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { Cluster } from '../../harness/cluster.ts'
-import { outcome } from '../../harness/refused.ts'
+import { callOutcome } from '../../harness/refused.ts'
 
 const { Method, RestoreProgress, RestoreStep } = quorate.member
 const GIVEN_UP = /^10 quorate: another restore has begun here, or this one was given up/
@@ -20,13 +20,13 @@ test('a restore that was given up for another does not begin again, however late
     step(1, { write, data: new Uint8Array(8) })
   // It removes the blocks of the first in two slices, and that one's late call comes in between.
   expect(begin(2)).toBe(true)
-  expect(outcome(() => begin(1))).toMatch(GIVEN_UP)
+  expect(callOutcome(() => begin(1))).toMatch(GIVEN_UP)
   expect(begin(2)).toBe(false)
   m1.evict()
-  expect(outcome(() => begin(1))).toMatch(GIVEN_UP)
-  expect(outcome(() => step(1, { read: 0 }))).toMatch(GIVEN_UP)
+  expect(callOutcome(() => begin(1))).toMatch(GIVEN_UP)
+  expect(callOutcome(() => step(1, { read: 0 }))).toMatch(GIVEN_UP)
   step(2, { write: 0, data: new Uint8Array(8) })
   expect(begin(2)).toBe(false)
   expect(begin(3)).toBe(false)
-  for (const former of [1, 2]) expect(outcome(() => begin(former))).toMatch(GIVEN_UP)
+  for (const former of [1, 2]) expect(callOutcome(() => begin(former))).toMatch(GIVEN_UP)
 })

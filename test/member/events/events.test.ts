@@ -4,9 +4,9 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { toNumber } from '../../../src/proto/int64.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { rejection } from '../../harness/refused.ts'
-import { type About, compact, Method } from '../../harness/requests.ts'
-import { addUser, secured } from '../../harness/secured.ts'
+import { rejectionMessage } from '../../harness/refused.ts'
+import { type CallMetadata, compact, Method } from '../../harness/requests.ts'
+import { addUser, createAuthCluster } from '../../harness/secured.ts'
 
 const { Events, LeaderEvent } = quorate.member
 const open: Cluster[] = []
@@ -20,7 +20,7 @@ function make(config: Config = {}): Cluster {
   return cluster
 }
 
-const events = (member: ClusterMember, who: About = {}) =>
+const events = (member: ClusterMember, who: CallMetadata = {}) =>
   Events.decode(member.call({ method: Method.EVENTS, ...who }).body ?? new Uint8Array(0))
 
 /** Why it has led or stopped to, the newest last. */
@@ -74,12 +74,12 @@ describe('what people have changed', () => {
   const change = (name: string) => ({ audited: true, change: `{"change":"${name}"}` })
 
   test('is remembered by the member that was asked, with user and time; refusals are not', () => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     open.push(cluster)
     const { m1, now: before } = cluster
     m1.call({ ...addUser('bob', root), ...change('user_add') })
     const refused = () => m1.call({ ...addUser('eve', ann), ...change('stranger') })
-    expect(rejection(refused)).toBe('etcdserver: permission denied')
+    expect(rejectionMessage(refused)).toBe('etcdserver: permission denied')
     const all = events(m1, root).changes
     expect(all).toMatchObject([{ user: 'root', change: '{"change":"user_add"}' }])
     expect(toNumber(all[0]?.time)).toBeGreaterThanOrEqual(before)
@@ -93,11 +93,11 @@ describe('what people have changed', () => {
   })
 
   test('is told to root alone', () => {
-    const { cluster, ann } = secured()
+    const { cluster, ann } = createAuthCluster()
     open.push(cluster)
     const denied = 'etcdserver: permission denied'
-    expect(rejection(() => events(cluster.m1, ann))).toBe(denied)
-    expect(rejection(() => events(cluster.m1))).toMatch(/user name is empty/)
+    expect(rejectionMessage(() => events(cluster.m1, ann))).toBe(denied)
+    expect(rejectionMessage(() => events(cluster.m1))).toMatch(/user name is empty/)
   })
 
   test(`is the last ${MAX_CHANGE_EVENTS}, of compactions the last one`, () => {

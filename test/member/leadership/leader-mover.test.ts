@@ -130,7 +130,7 @@ test('it does not move while a delete of very many keys is under way', () => {
   const leader = cluster.leader.liveReplica
   cluster.until(() => leader.ticks >= 299)
   expect(moves(cluster)).toBe(0)
-  m1.node.service = 90
+  m1.node.serviceTimeMs = 90
   const call = m1.send(del('k', { rangeEnd: 'l', timeoutMs: 30_000 }))
   cluster.until(() => leader.store.pendingJob !== null)
   let inTheMidst = 0
@@ -140,7 +140,7 @@ test('it does not move while a delete of very many keys is under way', () => {
   })
   expect(leader.ticks, 'the half minute ended in its midst').toBeGreaterThan(303)
   expect(inTheMidst).toBe(0)
-  m1.node.service = 0.05
+  m1.node.serviceTimeMs = 0.05
   cluster.run(5000)
   expect(cluster.leader.name).toBe('m2')
 })

@@ -61,7 +61,7 @@ test('the last member that is left to look ends a lease too, without any memory 
   first.kill()
   // The second would come before the last, were its alarm not lost.
   second.disk.setAlarm(null)
-  second.node.planAlarm()
+  second.node.scheduleAlarm()
   const ended = (): boolean => last.inspection?.shortLeases === 0
   cluster.loop.run(end + 120_000, ended)
   expect(ended()).toBe(true)

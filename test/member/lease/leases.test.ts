@@ -3,7 +3,7 @@ import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import { decodeKeepAliveTtl, decodeTimeToLive, type PendingResponse } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
-import { rejection } from '../../harness/refused.ts'
+import { rejectionMessage } from '../../harness/refused.ts'
 import {
   grant,
   Keepalives,
@@ -99,7 +99,7 @@ describe('a lease', () => {
     cluster = Cluster.alwaysAwake(4)
     cluster.m1.grant(7, 5)
     cluster.leader.exhaustAnonymousShare()
-    expect(rejection(() => cluster.leader.get('a'))).toContain('too many requests')
+    expect(rejectionMessage(() => cluster.leader.get('a'))).toContain('too many requests')
     expect(cluster.follower.keepAlive(7)).toBe(5)
     expect(cluster.leader.keepAlive(7)).toBe(5)
   })
@@ -219,7 +219,7 @@ describe('after a change of leader a lease', () => {
     cluster.until(() => !cluster.hasLease(7, others), 30_000)
     expect(old.hasLease(7)).toBe(true)
     expect(asked.map((c) => c.response)).toEqual([undefined, undefined, undefined, undefined])
-    expect(rejection(() => old.keepAlive(7, { timeoutMs: 1000 }))).toBe(
+    expect(rejectionMessage(() => old.keepAlive(7, { timeoutMs: 1000 }))).toBe(
       'etcdserver: request timed out',
     )
     expect(old.hasLease(7)).toBe(true)
@@ -416,7 +416,7 @@ describe('killed at any moment', () => {
       expect(leader.disk.alarm).not.toBe(null)
       cluster.until(() => leader.alive, 700_000)
       cluster.run(50)
-      leader.node.die(n % 2 === 0 ? 'eviction' : 'crash')
+      leader.node.terminate(n % 2 === 0 ? 'eviction' : 'crash')
     }
     // Awake for long, it looks less and less often.
     cluster.until(() => leader.alive, 700_000)
@@ -439,7 +439,8 @@ describe('killed at any moment', () => {
       for (let n = 0; n < 6; n++) {
         cluster.run(prng.between(40, 1940))
         const deaths = ['crash', 'eviction', 'abort'] as const
-        for (const { node } of cluster.members) if (prng.chance(2 / 3)) node.die(prng.pick(deaths))
+        for (const { node } of cluster.members)
+          if (prng.chance(2 / 3)) node.terminate(prng.pick(deaths))
       }
       cluster.until(
         () =>

@@ -19,7 +19,7 @@ describe('a lease', () => {
     const { m1 } = cluster
     for (let k = 0; k < 25; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
     m1.grant(7, 2)
-    m1.node.service = 200
+    m1.node.serviceTimeMs = 200
     const deletion = m1.send(del('k', { rangeEnd: 'l' }))
     const from = cluster.now
     while (deletion.response === undefined) {
@@ -27,7 +27,7 @@ describe('a lease', () => {
       cluster.run(500)
     }
     expect(cluster.now - from).toBeGreaterThan(3000)
-    m1.node.service = 0.05
+    m1.node.serviceTimeMs = 0.05
     expect(m1.keepAlive(7)).toBe(2)
   })
 
@@ -37,7 +37,7 @@ describe('a lease', () => {
     for (let k = 0; k < 50; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
     m1.grant(7, 2)
     m1.grant(8, 60)
-    m1.node.service = 200
+    m1.node.serviceTimeMs = 200
     m1.send(del('k', { rangeEnd: 'l' }))
     cluster.until(() => m1.liveReplica.counters.leasesExpired === 1)
     cluster.run(1000)
@@ -47,7 +47,7 @@ describe('a lease', () => {
     cluster.until(() => alive.response !== undefined)
     expect(decodeKeepAliveTtl(alive.response)).toBe(60)
     expect(m1.hasLease(7)).toBe(true)
-    m1.node.service = 0.05
+    m1.node.serviceTimeMs = 0.05
     cluster.until(() => over.response !== undefined)
     expect(decodeKeepAliveTtl(over.response)).toBe(0)
   })
@@ -57,7 +57,7 @@ describe('a lease', () => {
     const { m1 } = cluster
     for (let k = 0; k < 75; k++) m1.call(manyPuts(100, (i) => `${k < 25 ? 'j' : 'k'}${k}-${i}`))
     m1.grant(7, 2)
-    m1.node.service = 200
+    m1.node.serviceTimeMs = 200
     m1.send(del('j', { rangeEnd: 'k' }))
     m1.send(revoke(7))
     const granted = m1.send(grant(7, 3))

@@ -8,7 +8,7 @@ import { Role } from '../../../src/raft/index.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember, PendingResponse } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
-import { accepted, outcome } from '../../harness/refused.ts'
+import { callOutcome, requireOk } from '../../harness/refused.ts'
 import {
   linearizable,
   memberAdd,
@@ -74,16 +74,16 @@ export function course(size: number, seed: bigint): void {
   c.net.blocked.clear()
   for (const m of c.members) m.start()
   c.run(15_000)
-  const list = accepted(c.callWithFailover(memberList()))
+  const list = requireOk(c.callWithFailover(memberList()))
   const { members } = etcd.MemberListResponse.decode(list.body ?? new Uint8Array(0))
   const present = c.members.filter((m) => members.some(({ ID }) => toU64(ID) === m.inspection?.id))
   expect(present.length).toBeGreaterThan(0)
-  accepted(c.callWithFailover(put('end')))
+  requireOk(c.callWithFailover(put('end')))
   // Who slept through it hears of it when asked.
   for (const m of present) m.tryCall({ ...linearizable, timeoutMs: 5000 })
   c.run(5000)
   const acknowledged = puts.filter(
-    ({ pending: { response } }) => outcome(() => accepted(response ?? null)) === 'ok',
+    ({ pending: { response } }) => callOutcome(() => requireOk(response ?? null)) === 'ok',
   )
   const missing = present.flatMap((m) =>
     acknowledged.filter(({ key }) => !m.has(key)).map(({ key }) => `${key} at ${m.object}`),

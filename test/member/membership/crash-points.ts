@@ -1,7 +1,7 @@
 /** Tests that crash a member at successive points of a membership change. */
 import { describe, expect, it } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
-import { outcome } from '../../harness/refused.ts'
+import { callOutcome } from '../../harness/refused.ts'
 import { SEED } from '../../harness/seed.ts'
 
 /**
@@ -36,7 +36,7 @@ function describeLeaderCrash(stride: number, offset: number): void {
       crashSoon()
       // A second try of a promotion that was made says so, as the first would have.
       // A leader that has only just begun does not know yet how far the learner is.
-      const promoted = outcome(() => c.promote(id))
+      const promoted = callOutcome(() => c.promote(id))
       if (promoted.includes('in sync')) {
         c.run(3000)
         c.promote(id)
@@ -72,7 +72,7 @@ function describeGrowAndShrink(stride: number, offset: number): void {
           c.m1.put('a')
           more = dieAfter(c, step, dies, () =>
             expect(
-              outcome(() => c.add('m2')),
+              callOutcome(() => c.add('m2')),
               `added, step ${step}`,
             ).toBe('ok'),
           )
@@ -81,7 +81,7 @@ function describeGrowAndShrink(stride: number, offset: number): void {
           c.m1.listMembers()
           c.run(4000)
           expect(
-            outcome(() => c.m2.put('b')),
+            callOutcome(() => c.m2.put('b')),
             `written, step ${step}`,
           ).toBe('ok')
           const id = c.m1.idOf(removed)
@@ -89,13 +89,13 @@ function describeGrowAndShrink(stride: number, offset: number): void {
           more =
             dieAfter(c, step, dies, () =>
               expect(
-                outcome(() => c.remove(id)),
+                callOutcome(() => c.remove(id)),
                 `removed, step ${step}`,
               ).toBe('ok'),
             ) || more
           c.run(8000)
           expect(
-            outcome(() => left.put('c')),
+            callOutcome(() => left.put('c')),
             `written alone, step ${step}`,
           ).toBe('ok')
           for (const key of ['a', 'b']) expect(left.has(key), `${key}, step ${step}`).toBe(true)

@@ -4,7 +4,7 @@ import { MAX_MEMBER_CHANGES, MAX_MEMBERS, MEMBER_CHANGE_BYTES } from '../../../s
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
-import { accepted, outcome } from '../../harness/refused.ts'
+import { callOutcome, requireOk } from '../../harness/refused.ts'
 import { memberAdd, memberUpdate } from '../../harness/requests.ts'
 import { LONG, SEED, seeds } from '../../harness/seed.ts'
 import { course } from './course.ts'
@@ -43,21 +43,21 @@ describe('adding', () => {
     const c = new Cluster()
     c.m1.put('a')
     c.m1.exhaustAnonymousShare()
-    const { lives } = c.m1.node
+    const { incarnationCount: lives } = c.m1.node
     const id = c.add('m4', { at: [c.m1] })
     c.run(3000)
-    expect(c.m1.node.lives).toBe(lives)
+    expect(c.m1.node.incarnationCount).toBe(lives)
     expect(c.m2.listMembers().find((m) => m.id === id)?.name).toBe('m4')
   })
 
   it('takes what a machine says of itself though a hundred changes wait there', () => {
     const c = new Cluster({ config: (name) => (name === 'm1' ? { machine } : {}) })
-    const { lives } = c.m1.node
+    const { incarnationCount: lives } = c.m1.node
     c.m2.partition()
     c.m3.partition()
     for (let n = 0; n < MAX_MEMBER_CHANGES; n++) c.m1.send(memberAdd(`http://x${n}.weur:2380`))
     c.run(5000)
-    expect(c.m1.node.lives).toBe(lives)
+    expect(c.m1.node.incarnationCount).toBe(lives)
   })
 
   it.each([
@@ -69,18 +69,18 @@ describe('adding', () => {
     c.run(ms)
     const { leader, follower } = c
     leader.moveLeader(leader.idOf(follower.name))
-    expect(outcome(() => follower.call(memberAdd('http://m4.weur:2380')))).toBe(expected)
+    expect(callOutcome(() => follower.call(memberAdd('http://m4.weur:2380')))).toBe(expected)
   })
 
   it('refuses a second learner, a name that is taken, and what is no URL', () => {
     const c = new Cluster()
     c.add('m4', { learner: true })
-    expect(outcome(() => c.add('m5', { learner: true }))).toBe(
+    expect(callOutcome(() => c.add('m5', { learner: true }))).toBe(
       '9 etcdserver: too many learner members in cluster',
     )
-    expect(outcome(() => c.add('m4'))).toBe('9 etcdserver: Peer URLs already exists')
-    expect(outcome(() => c.add('m1'))).toBe('9 etcdserver: Peer URLs already exists')
-    expect(outcome(() => accepted(c.callWithFailover(memberAdd('m6'))))).toBe(
+    expect(callOutcome(() => c.add('m4'))).toBe('9 etcdserver: Peer URLs already exists')
+    expect(callOutcome(() => c.add('m1'))).toBe('9 etcdserver: Peer URLs already exists')
+    expect(callOutcome(() => requireOk(c.callWithFailover(memberAdd('m6'))))).toBe(
       '3 etcdserver: given member URLs are invalid',
     )
   })
@@ -90,7 +90,7 @@ describe('adding', () => {
     c.m1.put('a')
     const urlOf = (letters: number) => `http://${'a'.repeat(letters)}:2380`
     const update = (letters: number) =>
-      outcome(() => accepted(c.callWithFailover(memberUpdate(c.m1.id, urlOf(letters)))))
+      callOutcome(() => requireOk(c.callWithFailover(memberUpdate(c.m1.id, urlOf(letters)))))
     expect(update(MEMBER_CHANGE_BYTES)).toBe('3 etcdserver: request is too large')
     expect(update(1000)).toBe('ok')
   })
@@ -99,11 +99,11 @@ describe('adding', () => {
     const c = new Cluster({ size: MAX_MEMBERS })
     c.m1.put('a')
     for (const learner of [false, true])
-      expect(outcome(() => c.add('more', { learner }))).toBe(
+      expect(callOutcome(() => c.add('more', { learner }))).toBe(
         '9 quorate: a cluster has at most 9 members: remove one first',
       )
     c.remove(c.follower.id)
-    expect(outcome(() => c.add('more'))).toBe('ok')
+    expect(callOutcome(() => c.add('more'))).toBe('ok')
   })
 
   it('refuses a voter while another has not started, or members are missing', () => {
@@ -111,7 +111,7 @@ describe('adding', () => {
     c.net.spawn = null
     c.add('m4')
     c.add('m5')
-    expect(outcome(() => c.add('m6'))).toBe(
+    expect(callOutcome(() => c.add('m6'))).toBe(
       '2 etcdserver: re-configuration failed due to not enough started members',
     )
   })
@@ -122,8 +122,8 @@ describe('adding', () => {
     c.follower.kill()
     c.run(5000)
     const at = c.members.filter((m) => m.up).slice(0, 1)
-    expect(outcome(() => c.add('m4', { at }))).toBe('14 etcdserver: unhealthy cluster')
-    expect(outcome(() => c.remove(c.m1.id, at))).toMatch(/unhealthy/)
+    expect(callOutcome(() => c.add('m4', { at }))).toBe('14 etcdserver: unhealthy cluster')
+    expect(callOutcome(() => c.remove(c.m1.id, at))).toMatch(/unhealthy/)
   })
 
   it('promotes a learner once it has caught up, asked anywhere', () => {
@@ -131,15 +131,15 @@ describe('adding', () => {
     c.m1.put('a')
     const { followers } = c
     const id = c.add('m4', { learner: true, at: followers })
-    expect(outcome(() => c.promote(id, followers))).toBe(
+    expect(callOutcome(() => c.promote(id, followers))).toBe(
       '9 etcdserver: can only promote a learner member which is in sync with leader',
     )
     c.run(3000)
     c.promote(id, followers)
-    expect(outcome(() => c.promote(id, followers))).toBe(
+    expect(callOutcome(() => c.promote(id, followers))).toBe(
       '9 etcdserver: can only promote a learner member',
     )
-    expect(outcome(() => c.promote(77n))).toBe('5 etcdserver: member not found')
+    expect(callOutcome(() => c.promote(77n))).toBe('5 etcdserver: member not found')
     expect(c.m4.listMembers()).toHaveLength(4)
   })
 })
@@ -151,7 +151,7 @@ describe('removing', () => {
     const gone = c.leader
     c.remove(gone.id, [gone])
     c.run(2000)
-    expect(outcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
+    expect(callOutcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
     const [one, other] = c.membersExcept(gone) as [ClusterMember, ClusterMember]
     one.put('b')
     expect(other.listMembers()).toHaveLength(2)
@@ -161,7 +161,7 @@ describe('removing', () => {
     expect(tables).toEqual(['member'])
     expect([...gone.disk.query('SELECT name FROM member')].map(String)).toEqual(['departed'])
     gone.evict()
-    expect(outcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
+    expect(callOutcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
   })
 
   it('goes from two to one, though only the leader that leaves knows that it is so', () => {
@@ -184,8 +184,8 @@ describe('removing', () => {
     c.run(4000)
     c.remove(id)
     c.run(30_000)
-    expect(outcome(() => gone.put('x'))).toMatch(/server stopped|timed out/)
-    expect(outcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
+    expect(callOutcome(() => gone.put('x'))).toMatch(/server stopped|timed out/)
+    expect(callOutcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
   })
 
   it('goes on at once with the living, though many that are gone never hear of it', () => {
@@ -203,7 +203,7 @@ describe('removing', () => {
     expect(
       c.timed(() => {
         c.add('m10')
-        c.until(() => outcome(() => c.member('m10').has('a')) === 'ok')
+        c.until(() => callOutcome(() => c.member('m10').has('a')) === 'ok')
       }),
     ).toBeLessThan(2000)
   })
@@ -211,10 +211,10 @@ describe('removing', () => {
   it('refuses the last one, and one whose going breaks the quorum', () => {
     const c = new Cluster({ size: 1 })
     const id = c.leader.id
-    expect(outcome(() => c.remove(id))).toBe(
+    expect(callOutcome(() => c.remove(id))).toBe(
       '2 etcdserver: re-configuration failed due to not enough started members',
     )
-    expect(outcome(() => c.remove(12345n))).toBe('5 etcdserver: member not found')
+    expect(callOutcome(() => c.remove(12345n))).toBe('5 etcdserver: member not found')
   })
 })
 
@@ -282,7 +282,7 @@ describe('a newcomer loses its data', () => {
     c.m4.wipe()
     c.m1.put('b')
     c.run(20_000)
-    expect(outcome(() => c.m4.put('c'))).toMatch(/blank member/)
+    expect(callOutcome(() => c.m4.put('c'))).toMatch(/blank member/)
   })
 })
 
@@ -296,7 +296,7 @@ describe('a founder that was away when the cluster was made', () => {
     c.create()
     c.afterEvent = () => {}
     m1.put('a')
-    accepted(c.callWithFailover(memberUpdate(m1.idOf('m2'), 'http://m2.apac:2380'), [m1]))
+    requireOk(c.callWithFailover(memberUpdate(m1.idOf('m2'), 'http://m2.apac:2380'), [m1]))
     expect(m1.inspection?.membership.version).toBeGreaterThan(0)
     c.afterEvent = ({ object, inspection: seen }) => {
       if (seen === null || seen.uninitialized !== false || seen.restoring) return

@@ -4,7 +4,7 @@ import { withUnnotified } from '../../../src/member/membership/removal-notices.t
 import type { Former } from '../../../src/member/storage/member-table.ts'
 import { clusterId, memberId } from '../../../src/types.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import { accepted, outcome } from '../../harness/refused.ts'
+import { callOutcome, requireOk } from '../../harness/refused.ts'
 import { memberUpdate } from '../../harness/requests.ts'
 
 test('a removed member that is back is told though another is gone for good and all sleep soon', () => {
@@ -25,7 +25,7 @@ test('a removed member that is back is told though another is gone for good and 
     m1.put('b')
     cluster.run(5000)
   }
-  expect(outcome(() => m5.has('a'))).toBe('14 etcdserver: server stopped')
+  expect(callOutcome(() => m5.has('a'))).toBe('14 etcdserver: server stopped')
 })
 
 test('a removed member takes little room at those that remember it, however long its URLs were', () => {
@@ -34,7 +34,7 @@ test('a removed member takes little room at those that remember it, however long
   m1.put('a')
   for (let n = 0; n < 5; n++) {
     const id = cluster.add(`x${n}`, { learner: true, at: [m1] })
-    accepted(cluster.callWithFailover(memberUpdate(id, `http://${'a'.repeat(15_000)}:2380`), [m1]))
+    requireOk(cluster.callWithFailover(memberUpdate(id, `http://${'a'.repeat(15_000)}:2380`), [m1]))
     cluster.remove(id, [m1])
   }
   for (const { disk } of cluster.members.slice(0, 3)) {

@@ -3,9 +3,9 @@ import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { SLOW_APPLY_MS } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { sampleOf } from '../../harness/prometheus.ts'
-import { rejection } from '../../harness/refused.ts'
-import { del, deletes, manyPuts, reads, writes } from '../../harness/requests.ts'
+import { sampleValue } from '../../harness/prometheus.ts'
+import { rejectionMessage } from '../../harness/refused.ts'
+import { del, deleteOp, manyPuts, putOp, rangeOp } from '../../harness/requests.ts'
 
 const rpc = (service: string, method: string) => ({
   grpc_service: `etcdserverpb.${service}`,
@@ -29,20 +29,20 @@ test('sleep, wake and calls are counted, and looking wakes nobody', () => {
   const cluster = new Cluster({ seed: 5 })
   cluster.run(10_000)
   const before = cluster.m2.metrics()
-  expect(sampleOf(before, 'quorate_awake')).toBe(0)
-  expect(sampleOf(before, 'quorate_wakes_total', { why: 'a peer' })).toBe(1)
-  expect(sampleOf(before, 'quorate_sleeps_total')).toBe(1)
-  expect(sampleOf(before, 'etcd_server_has_leader')).toBe(1)
+  expect(sampleValue(before, 'quorate_awake')).toBe(0)
+  expect(sampleValue(before, 'quorate_wakes_total', { why: 'a peer' })).toBe(1)
+  expect(sampleValue(before, 'quorate_sleeps_total')).toBe(1)
+  expect(sampleValue(before, 'etcd_server_has_leader')).toBe(1)
   cluster.run(1000)
   const { messages, alarmsSet } = cluster
-  const written = sampleOf(before, 'quorate_rows_written_total')
+  const written = sampleValue(before, 'quorate_rows_written_total')
   const after = cluster.m2.metrics()
-  expect(sampleOf(after, 'quorate_calls_total', { method: 'metrics' })).toBe(2)
-  expect(sampleOf(after, 'quorate_peer_requests_total')).toBe(
-    sampleOf(before, 'quorate_peer_requests_total'),
+  expect(sampleValue(after, 'quorate_calls_total', { method: 'metrics' })).toBe(2)
+  expect(sampleValue(after, 'quorate_peer_requests_total')).toBe(
+    sampleValue(before, 'quorate_peer_requests_total'),
   )
-  expect(sampleOf(after, 'quorate_wakes_total', { why: 'a peer' })).toBe(1)
-  expect(sampleOf(after, 'quorate_rows_written_total')).toBe(written)
+  expect(sampleValue(after, 'quorate_wakes_total', { why: 'a peer' })).toBe(1)
+  expect(sampleValue(after, 'quorate_rows_written_total')).toBe(written)
   expect([cluster.messages, cluster.alarmsSet]).toEqual([messages, alarmsSet])
 })
 
@@ -52,27 +52,28 @@ test('the end of the log counts what is not committed', () => {
   cluster.run(1000)
   const { leader } = cluster
   for (const follower of cluster.bothFollowers) follower.kill()
-  const index = () => sampleOf(leader.metrics(), 'quorate_log_last_index') ?? 0
-  const committed = () => sampleOf(leader.metrics(), 'etcd_server_proposals_committed_total') ?? 0
+  const index = () => sampleValue(leader.metrics(), 'quorate_log_last_index') ?? 0
+  const committed = () =>
+    sampleValue(leader.metrics(), 'etcd_server_proposals_committed_total') ?? 0
   const before = committed()
   expect(index()).toBe(before)
-  expect(rejection(() => leader.put('b'))).toMatch(/timed out/)
+  expect(rejectionMessage(() => leader.put('b'))).toMatch(/timed out/)
   expect(committed()).toBe(before)
   expect(index()).toBeGreaterThan(before)
-  expect(sampleOf(leader.metrics(), 'quorate_log_last_term')).toBeGreaterThan(0)
+  expect(sampleValue(leader.metrics(), 'quorate_log_last_term')).toBeGreaterThan(0)
 })
 
 test('awake seconds are those in memory and not asleep, and begin at zero with a life', () => {
   const cluster = new Cluster({ seed: 5 })
   cluster.run(10_000)
-  const first = sampleOf(cluster.m2.metrics(), 'quorate_awake_seconds_total') ?? 0
+  const first = sampleValue(cluster.m2.metrics(), 'quorate_awake_seconds_total') ?? 0
   expect(first).toBeGreaterThan(0.5)
   cluster.run(60_000)
-  expect(sampleOf(cluster.m2.metrics(), 'quorate_awake_seconds_total')).toBe(first)
+  expect(sampleValue(cluster.m2.metrics(), 'quorate_awake_seconds_total')).toBe(first)
   cluster.m2.evict()
   const next = cluster.m2.metrics()
-  expect(sampleOf(next, 'quorate_awake_seconds_total')).toBe(0)
-  expect(sampleOf(next, 'etcd_mvcc_put_total')).toBe(0)
+  expect(sampleValue(next, 'quorate_awake_seconds_total')).toBe(0)
+  expect(sampleValue(next, 'etcd_mvcc_put_total')).toBe(0)
 })
 
 describe('by etcd’s names', () => {
@@ -81,19 +82,19 @@ describe('by etcd’s names', () => {
     const { m1, members } = cluster
     m1.put('a', '12345')
     m1.put('b', 'v')
-    m1.txn([writes('c', ''), reads('a'), deletes('zz')], { failure: [writes('d', '')] })
+    m1.txn([putOp('c', ''), rangeOp('a'), deleteOp('zz')], { failure: [putOp('d', '')] })
     m1.del('a', { rangeEnd: 'z' })
     m1.get('a')
     cluster.run(2000)
     for (const member of members) {
       const m = member.metrics()
-      expect(sampleOf(m, 'etcd_mvcc_put_total')).toBe(3)
-      expect(sampleOf(m, 'etcd_mvcc_delete_total')).toBe(2)
-      expect(sampleOf(m, 'etcd_mvcc_txn_total')).toBe(1)
-      expect(sampleOf(m, 'etcd_mvcc_range_total')).toBe(member === m1 ? 2 : 1)
-      expect(sampleOf(m, 'etcd_debugging_mvcc_total_put_size_in_bytes')).toBe(9)
+      expect(sampleValue(m, 'etcd_mvcc_put_total')).toBe(3)
+      expect(sampleValue(m, 'etcd_mvcc_delete_total')).toBe(2)
+      expect(sampleValue(m, 'etcd_mvcc_txn_total')).toBe(1)
+      expect(sampleValue(m, 'etcd_mvcc_range_total')).toBe(member === m1 ? 2 : 1)
+      expect(sampleValue(m, 'etcd_debugging_mvcc_total_put_size_in_bytes')).toBe(9)
       expect(
-        sampleOf(m, 'etcd_server_apply_duration_seconds_count', {
+        sampleValue(m, 'etcd_server_apply_duration_seconds_count', {
           op: 'Put',
           success: 'true',
           version: 'v3',
@@ -105,27 +106,29 @@ describe('by etcd’s names', () => {
   it('calls are counted at the member that was asked, by method and code', () => {
     const cluster = new Cluster({ seed: 5 })
     cluster.m2.put('a')
-    expect(rejection(() => cluster.m2.revoke(7))).toBe('etcdserver: requested lease not found')
-    const m = cluster.m2.metrics()
-    expect(sampleOf(m, 'grpc_server_started_total', rpc('KV', 'Put'))).toBe(1)
-    expect(sampleOf(m, 'grpc_server_handled_total', { ...rpc('KV', 'Put'), grpc_code: 'OK' })).toBe(
-      1,
+    expect(rejectionMessage(() => cluster.m2.revoke(7))).toBe(
+      'etcdserver: requested lease not found',
     )
+    const m = cluster.m2.metrics()
+    expect(sampleValue(m, 'grpc_server_started_total', rpc('KV', 'Put'))).toBe(1)
     expect(
-      sampleOf(m, 'grpc_server_handled_total', {
+      sampleValue(m, 'grpc_server_handled_total', { ...rpc('KV', 'Put'), grpc_code: 'OK' }),
+    ).toBe(1)
+    expect(
+      sampleValue(m, 'grpc_server_handled_total', {
         ...rpc('Lease', 'LeaseRevoke'),
         grpc_code: 'NotFound',
       }),
     ).toBe(1)
     expect(
-      sampleOf(m, 'etcd_server_request_duration_seconds_count', {
+      sampleValue(m, 'etcd_server_request_duration_seconds_count', {
         type: 'LeaseRevoke',
         success: 'false',
       }),
     ).toBe(1)
-    expect(sampleOf(m, 'quorate_wait_seconds_count', { on: 'commit' })).toBe(2)
-    expect(sampleOf(m, 'quorate_wait_seconds_sum', { on: 'commit' })).toBeGreaterThan(0.01)
-    expect(sampleOf(cluster.m3.metrics(), 'grpc_server_started_total', rpc('KV', 'Put'))).toBe(0)
+    expect(sampleValue(m, 'quorate_wait_seconds_count', { on: 'commit' })).toBe(2)
+    expect(sampleValue(m, 'quorate_wait_seconds_sum', { on: 'commit' })).toBeGreaterThan(0.01)
+    expect(sampleValue(cluster.m3.metrics(), 'grpc_server_started_total', rpc('KV', 'Put'))).toBe(0)
   })
 
   it('leases are counted, with how long they were to live', () => {
@@ -134,12 +137,12 @@ describe('by etcd’s names', () => {
     cluster.m1.keepAlive(9)
     cluster.run(8000)
     const m = cluster.m1.metrics()
-    expect(sampleOf(m, 'etcd_debugging_lease_granted_total')).toBe(1)
-    expect(sampleOf(m, 'etcd_debugging_lease_renewed_total')).toBe(1)
-    expect(sampleOf(m, 'etcd_debugging_lease_revoked_total')).toBe(1)
-    expect(sampleOf(m, 'etcd_debugging_server_lease_expired_total')).toBe(1)
-    expect(sampleOf(m, 'etcd_debugging_lease_ttl_total_bucket', { le: '4' })).toBe(0)
-    expect(sampleOf(m, 'etcd_debugging_lease_ttl_total_bucket', { le: '8' })).toBe(1)
+    expect(sampleValue(m, 'etcd_debugging_lease_granted_total')).toBe(1)
+    expect(sampleValue(m, 'etcd_debugging_lease_renewed_total')).toBe(1)
+    expect(sampleValue(m, 'etcd_debugging_lease_revoked_total')).toBe(1)
+    expect(sampleValue(m, 'etcd_debugging_server_lease_expired_total')).toBe(1)
+    expect(sampleValue(m, 'etcd_debugging_lease_ttl_total_bucket', { le: '4' })).toBe(0)
+    expect(sampleValue(m, 'etcd_debugging_lease_ttl_total_bucket', { le: '8' })).toBe(1)
   })
 
   it('watches are counted: streams, watchers, and events, each as often as it was told', () => {
@@ -149,14 +152,14 @@ describe('by etcd’s names', () => {
     cluster.m1.watch(watching)
     cluster.m1.put('a')
     const m = cluster.m1.metrics()
-    expect(sampleOf(m, 'etcd_debugging_mvcc_watch_stream_total')).toBe(2)
-    expect(sampleOf(m, 'etcd_debugging_mvcc_watcher_total')).toBe(3)
-    expect(sampleOf(m, 'etcd_debugging_mvcc_events_total')).toBe(3)
+    expect(sampleValue(m, 'etcd_debugging_mvcc_watch_stream_total')).toBe(2)
+    expect(sampleValue(m, 'etcd_debugging_mvcc_watcher_total')).toBe(3)
+    expect(sampleValue(m, 'etcd_debugging_mvcc_events_total')).toBe(3)
   })
 
   it('the number of keys follows puts and deletes, and outlasts the memory', () => {
     const cluster = new Cluster({ seed: 5 })
-    const keys = () => sampleOf(cluster.m1.metrics(), 'etcd_debugging_mvcc_keys_total')
+    const keys = () => sampleValue(cluster.m1.metrics(), 'etcd_debugging_mvcc_keys_total')
     for (const key of ['a', 'b', 'b', 'c']) cluster.m1.put(key)
     cluster.m1.call(del('a'))
     expect(keys()).toBe(2)
@@ -172,11 +175,11 @@ describe('by etcd’s names', () => {
     cluster.m1.compact(6)
     cluster.run(3000)
     const m = cluster.m1.metrics()
-    expect(sampleOf(m, 'etcd_debugging_mvcc_db_compaction_keys_total')).toBe(4)
-    expect(sampleOf(m, 'etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count')).toBe(
-      1,
-    )
-    expect(sampleOf(m, 'etcd_debugging_mvcc_db_compaction_last')).toBeGreaterThan(0)
+    expect(sampleValue(m, 'etcd_debugging_mvcc_db_compaction_keys_total')).toBe(4)
+    expect(
+      sampleValue(m, 'etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count'),
+    ).toBe(1)
+    expect(sampleValue(m, 'etcd_debugging_mvcc_db_compaction_last')).toBeGreaterThan(0)
   })
 
   it('a peer that is gone is told by calls that fail, and by what is heard of it again', () => {
@@ -188,8 +191,8 @@ describe('by etcd’s names', () => {
       cluster.run(2000)
     }
     const during = m1.metrics()
-    expect(sampleOf(during, 'quorate_peer_up', { peer: 'm3' })).toBe(0)
-    expect(sampleOf(during, 'quorate_peer_up', { peer: 'm2' })).toBe(1)
+    expect(sampleValue(during, 'quorate_peer_up', { peer: 'm3' })).toBe(0)
+    expect(sampleValue(during, 'quorate_peer_up', { peer: 'm2' })).toBe(1)
     const failures = during
       .get('etcd_network_peer_sent_failures_total')
       ?.series.reduce((sum, s) => sum + s.value, 0)
@@ -197,7 +200,7 @@ describe('by etcd’s names', () => {
     m3.heal([m1])
     m1.put('a')
     cluster.run(3000)
-    expect(sampleOf(m1.metrics(), 'quorate_peer_up', { peer: 'm3' })).toBe(1)
+    expect(sampleValue(m1.metrics(), 'quorate_peer_up', { peer: 'm3' })).toBe(1)
   })
 
   it('a snapshot is counted by who sent it and by who took it, and both say so', () => {
@@ -223,7 +226,7 @@ describe('by etcd’s names', () => {
 
   it('NOSPACE is shown while it is raised', () => {
     const cluster = new Cluster({ seed: 5 })
-    const raised = () => sampleOf(cluster.m2.metrics(), 'quorate_alarms', { alarm: 'NOSPACE' })
+    const raised = () => sampleValue(cluster.m2.metrics(), 'quorate_alarms', { alarm: 'NOSPACE' })
     expect(raised()).toBe(0)
     cluster.m1.alarm(AlarmAction.Activate, AlarmType.NoSpace, 1n)
     cluster.run(1000)
@@ -240,7 +243,7 @@ describe('by etcd’s names', () => {
     for (let k = 0; k < 30; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
     m1.del('k', { rangeEnd: 'l', timeoutMs: 60_000 })
     const m = m1.metrics()
-    expect(sampleOf(m, 'etcd_server_slow_apply_total')).toBeGreaterThan(0)
+    expect(sampleValue(m, 'etcd_server_slow_apply_total')).toBeGreaterThan(0)
     const lines = cluster.log.filter(
       (line) => line.includes('slow apply') && line.includes('default/m1'),
     )
@@ -260,9 +263,11 @@ test('what the edge tells of is summed up, and is no more than so many lines', (
   counted('other', 404, 1)
   for (let i = 0; i < 5000; i++) counted(`/${i}`, 200, 1)
   const m = m1.metrics()
-  expect(sampleOf(m, 'quorate_edge_requests_total', { path: '/v3/kv/put', status: '200' })).toBe(7)
-  expect(sampleOf(m, 'quorate_edge_requests_total', { path: 'other', status: '404' })).toBe(1)
-  expect(sampleOf(m, 'quorate_limited_total', { at: 'edge', limit: 'requests' })).toBe(2)
+  expect(sampleValue(m, 'quorate_edge_requests_total', { path: '/v3/kv/put', status: '200' })).toBe(
+    7,
+  )
+  expect(sampleValue(m, 'quorate_edge_requests_total', { path: 'other', status: '404' })).toBe(1)
+  expect(sampleValue(m, 'quorate_limited_total', { at: 'edge', limit: 'requests' })).toBe(2)
   expect(m.get('quorate_edge_requests_total')?.series).toHaveLength(1000)
 })
 
@@ -272,7 +277,7 @@ test('a member that comes back blank is told of, until it is replaced', () => {
   m1.put('a')
   const { id } = cluster.m3
   const lost = () =>
-    [m1, m2].map((m) => sampleOf(m.metrics(), 'quorate_member_lost_data', { member: 'm3' }))
+    [m1, m2].map((m) => sampleValue(m.metrics(), 'quorate_member_lost_data', { member: 'm3' }))
   expect(lost()).toEqual([0, 0])
   cluster.m3.wipe()
   m1.put('b')

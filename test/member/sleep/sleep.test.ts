@@ -4,7 +4,7 @@ import { Sleep, type SleepOwner } from '../../../src/member/sleep/sleep-protocol
 import type { Clock } from '../../../src/ports.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { outcome, rejection } from '../../harness/refused.ts'
+import { callOutcome, rejectionMessage } from '../../harness/refused.ts'
 import { get, put } from '../../harness/requests.ts'
 import type { ICall } from '../../harness/sim-member.ts'
 
@@ -337,9 +337,11 @@ test('who requires a leader is not refused because all have slept or died; but w
   for (const m of members) m.get('a', { requireLeader: true })
   for (const m of [m2, m3]) m.kill()
   cluster.run(5000)
-  expect(outcome(() => alone.get('a', { timeoutMs: 3000 }))).toMatch(/timed out/)
+  expect(callOutcome(() => alone.get('a', { timeoutMs: 3000 }))).toMatch(/timed out/)
   const ms = cluster.timed(() => {
-    expect(rejection(() => alone.get('a', { requireLeader: true }))).toBe('etcdserver: no leader')
+    expect(rejectionMessage(() => alone.get('a', { requireLeader: true }))).toBe(
+      'etcdserver: no leader',
+    )
   })
   expect(ms).toBeLessThan(100)
 })

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { writes } from '../../harness/requests.ts'
+import { putOp } from '../../harness/requests.ts'
 
 const REVISIONS = 300
 const SOCKETS = 20
@@ -49,7 +49,7 @@ test('they wait the longer for each other, the more events a scan reads, however
   const cluster = Cluster.single()
   const { m1 } = cluster
   const revisions = 10
-  const puts = Array.from({ length: 128 }, (_, i) => writes(`k${i}`, 'x'.repeat(1000)))
+  const puts = Array.from({ length: 128 }, (_, i) => putOp(`k${i}`, 'x'.repeat(1000)))
   for (let n = 0; n < revisions; n++) m1.txn(puts)
   cluster.run(1000)
   const start_revision = m1.revision - revisions + 1

@@ -3,13 +3,13 @@ import { expect, it } from 'vitest'
 import { MEMORY_BUDGET_BYTES } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { addUser, login, secured } from '../../harness/secured.ts'
+import { addUser, createAuthCluster, login } from '../../harness/secured.ts'
 
 const create = (key: string) => ({ create_request: { key: b64(key) } })
 const LARGE = Buffer.alloc(1_000_000)
 
 it("empty streams of users without a role leave room for root's watch and writes", () => {
-  const { cluster, root } = secured(Cluster.single())
+  const { cluster, root } = createAuthCluster(Cluster.single())
   const { m1 } = cluster
   const opened = ['eve', 'mallory'].map((user) => {
     m1.as(root).call(addUser(user))

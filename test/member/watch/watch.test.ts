@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { SELF_HOSTED_MEMORY_BUDGET_BYTES, WATCH_SCAN_PAUSE_MS } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { del, deletes, put, writes } from '../../harness/requests.ts'
+import { del, deleteOp, put, putOp } from '../../harness/requests.ts'
 import { FakeSocket } from '../../harness/sockets.ts'
 import { Watched } from './watched.ts'
 
@@ -44,7 +44,7 @@ describe('a stream of watches', () => {
       { at: '1', watch_id: '1', created: true },
     ])
     m1.batch([put('a', '1'), put('b', '2'), put('c', '3')])
-    m1.txn([writes('a', '4'), deletes('b'), writes('bb', '5')])
+    m1.txn([putOp('a', '4'), deleteOp('b'), putOp('bb', '5')])
     expect(heard(socket)).toEqual([
       { at: '2', events: [{ kv: kv('a', '1', 2, 2, 1) }] },
       { at: '2', watch_id: '1', events: [{ kv: kv('a', '1', 2, 2, 1) }] },
@@ -430,7 +430,7 @@ describe('a stream whose member loses its memory', () => {
     const { m1 } = cluster
     const socket = m1.watch(create('a'))
     m1.put('b', '1')
-    m1.node.die('eviction')
+    m1.node.terminate('eviction')
     m1.sendOnWatch(socket, { progress_request: {} })
     cluster.run(1000)
     expect(heard(socket)).toEqual([

@@ -40,7 +40,7 @@ export class MemberChecker {
   /** A blank object: it may never have been one, or have been removed. */
   uninitialized(node: SimNode, seen: Inspection): void {
     if (seen.removedMember) {
-      node.gone = true
+      node.removed = true
       if (node.disk.durable === node.disk.issued) this.#removedMember.add(node)
     } else if (this.#removedMember.has(node))
       violated(`${node.object} was removed and has forgotten it`)
@@ -48,7 +48,7 @@ export class MemberChecker {
 
   check(node: SimNode, seen: Inspection): void {
     if (this.#removedMember.has(node)) violated(`${node.object} was removed and takes part again`)
-    node.gone = false
+    node.removed = false
     const { version, ids } = seen.membership
     if (seen.restoring) return
     // A cluster that is being made may be lost with its creator's memory, and be made anew with

@@ -80,7 +80,7 @@ test.each([
     checker.afterDurable(node)
   }
   const [leader] = nodes
-  const left = { ...newNode(4n).node, gone: true } as SimNode
+  const left = { ...newNode(4n).node, removed: true } as SimNode
   if (leader === undefined) return
   leader.show(1, LEADER)
   checker.afterEvent(leader.node)

@@ -221,10 +221,10 @@ export class StepChecker {
     if (seen.applied > seen.commit)
       violated(`${node.object}: applied ${seen.applied} beyond commit ${seen.commit}`)
     if (sure && seen.applied !== w.now.applied && isHashed(seen.applied)) this.hash(node, seen)
-    if (this.roomForTwo && w.incarnation === node.lives && w.hasState && seen.restoring)
+    if (this.roomForTwo && w.incarnation === node.incarnationCount && w.hasState && seen.restoring)
       violated(`${node.object} gave up the state it had before it has another`)
     w.hasState = !seen.restoring
-    w.incarnation = node.lives
+    w.incarnation = node.incarnationCount
     w.now = stored(seen, w.now)
     if (sure) w.members = { version: seen.membership.version, conf: seen.conf }
     w.maxCommit = Math.max(w.maxCommit, seen.commit)
@@ -234,7 +234,7 @@ export class StepChecker {
     const w = this.of(node)
     const { durable, issued } = node.disk
     settle(w, durable)
-    const alone = w.aloneUntil > 0 || node.gone
+    const alone = w.aloneUntil > 0 || node.removed
     if ((!alone && w.unconfirmed.length === 0) || node.running) return
     const seen = node.incarnation?.member?.inspect()
     if (seen === undefined || node.wiped || this.over) return
@@ -283,7 +283,7 @@ export class StepChecker {
     if (removedMember) this.told.add(`${to} ${num(removedMember.index)} ${num(removedMember.term)}`)
     const w = this.of(from)
     if (this.over) return
-    if (from.gone) {
+    if (from.removed) {
       // It shows nothing any more. What it took in the event that removed it counts all the same.
       for (const m of batch.messages)
         if (m.type === Type.AppResp && !m.reject)
@@ -368,7 +368,7 @@ export class StepChecker {
         `${node.object}: the vote of term ${seen.term} changed from ${now.vote} to ${seen.vote}`,
       )
     }
-    if (seen.commit < now.commit && w.incarnation === node.lives)
+    if (seen.commit < now.commit && w.incarnation === node.incarnationCount)
       violated(`${node.object}: the commit went back from ${now.commit} to ${seen.commit}`)
     if (seen.applied < now.applied && !seen.restoring)
       violated(`${node.object}: the applied index went back from ${now.applied} to ${seen.applied}`)

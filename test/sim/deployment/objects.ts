@@ -91,13 +91,13 @@ export class Objects {
       prng: new Prng(seed, `node ${object}`),
       faults,
       trace,
-      make: (ports, name) => make(ports, name, limits, node.lives),
+      createMember: (ports, name) => make(ports, name, limits, node.incarnationCount),
       afterEvent: (n) => {
         checker.afterEvent(n)
         this.learn(cluster, n)
       },
       afterBoot: (n) => checker.afterBoot(n),
-      afterDeath: (n) => checker.afterDeath(n),
+      afterTermination: (n) => checker.afterDeath(n),
       afterDurable: (n) => checker.afterDurable(n),
       transportOf: (n) => net.transportOf(n),
       latency: () => net.latency() * 0.4,

@@ -19,7 +19,7 @@ import { beginBackup, layOut } from '../../../src/worker/service/backup.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { outcome } from '../../harness/refused.ts'
+import { callOutcome } from '../../harness/refused.ts'
 import { call, Method, put } from '../../harness/requests.ts'
 import type { ICall } from '../../harness/sim-member.ts'
 import { versionsOn } from '../../harness/versions.ts'
@@ -371,7 +371,7 @@ describe('a restore', () => {
     await restored(cluster, await fileOf(clientOf(source.m1)))
     // At once, before anybody else has the state.
     initialMember.kill(30_000)
-    expect(outcome(() => cluster.m2.put('x', '', { timeoutMs: 5000 }))).toMatch(/^14 /)
+    expect(callOutcome(() => cluster.m2.put('x', '', { timeoutMs: 5000 }))).toMatch(/^14 /)
     for (const m of [cluster.m2, cluster.m3]) expect(m.isLeader).toBe(false)
     cluster.run(31_000)
     cluster.m1.put('y', 'z')

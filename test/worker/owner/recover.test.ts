@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64 } from '../../../src/proto/int64.ts'
 import { type CallResponse, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
-import { secured } from '../../harness/secured.ts'
+import { createAuthCluster } from '../../harness/secured.ts'
 import { edge } from '../fake.ts'
 
 const made: CallResponse = {
@@ -105,7 +105,7 @@ describe('recover', () => {
   })
 
   it('tells how many voters live only to who may recover', async () => {
-    const { cluster, root, ann } = secured()
+    const { cluster, root, ann } = createAuthCluster()
     // No quorum confirms anything to this member.
     cluster.m2.partition()
     const { post, asked } = edge(

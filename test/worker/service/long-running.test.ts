@@ -93,7 +93,7 @@ function fill(lease: LeaseId = NO_LEASE): void {
     const txn: TxnRequest = { kind: 'txn', compare: [], success, failure: [] }
     m1.call({ method: Method.TXN, body: convert.encodeTxnRequest(txn) })
   }
-  m1.node.service = 1000
+  m1.node.serviceTimeMs = 1000
 }
 
 /** From here on no call is answered before a turn of the member has taken its time. */
@@ -152,7 +152,7 @@ async function awaited(
 async function drive(from: number): Promise<void> {
   for (let last = cluster.now; waiting > 0; last = cluster.now) {
     if (cluster.now - from > 3_600_000) throw new Error('not within an hour')
-    cluster.run(Math.max(m1.node.service, 50))
+    cluster.run(Math.max(m1.node.serviceTimeMs, 50))
     await vi.advanceTimersByTimeAsync(cluster.now - last)
   }
   driver = null
@@ -237,7 +237,7 @@ describe('work that grows with the data is answered, however long it takes', () 
 
   test('a delete of all keys; writes behind it wait, and are answered; reads go on', async () => {
     fill()
-    m1.node.service = 1500
+    m1.node.serviceTimeMs = 1500
     const deletion = awaited(deleting())
     const behind = awaited(putting('behind'))
     const body = convert.encodeRangeRequest(ranged({ key: Buffer.from('key/000000') }))
@@ -281,7 +281,7 @@ describe('work that grows with the data is answered, however long it takes', () 
 
   test('a physical compaction, and a defragment behind it: answered when all is gone from the disk', async () => {
     fill()
-    m1.node.service = 0
+    m1.node.serviceTimeMs = 0
     fill()
     const compaction = awaited(compacting(m1.revision))
     const defragment = awaited(call(Method.DEFRAGMENT, NOTHING))

@@ -7,7 +7,7 @@ import { buffer, text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, op } from '@quorate/client'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { address, root, start, temporaryDir } from '../../../../test/harness/processes.ts'
+import { root, start, temporaryDir, waitForUrl } from '../../../../test/harness/processes.ts'
 import { quorate as run } from '../run.ts'
 
 // The default of 5 s is too short for a busy machine.
@@ -19,7 +19,7 @@ let url = ''
 beforeAll(async () => {
   // One member, so that a snapshot always has the latest revision.
   const args = ['--port', '0', '--members', '1', '--data-dir', join(dir, 'data')]
-  url = await address(start(args, { direct: true }))
+  url = await waitForUrl(start(args, { direct: true }))
 })
 
 function begin(...args: readonly string[]): ChildProcess {

@@ -3,7 +3,13 @@ import { execFileSync, spawn } from 'node:child_process'
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { address, post, root, temporaryDir, waitFor } from '../../../../test/harness/processes.ts'
+import {
+  post,
+  root,
+  temporaryDir,
+  waitFor,
+  waitForUrl,
+} from '../../../../test/harness/processes.ts'
 
 test('an app goes on when a member is killed from the terminal, and when two are given up', async () => {
   const project = temporaryDir(onTestFinished)
@@ -13,7 +19,7 @@ test('an app goes on when a member is killed from the terminal, and when two are
   let output = ''
   child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text))
   const exited = new Promise<number | null>((resolve) => child.once('close', resolve))
-  const url = await address({ child, output: () => output, exited })
+  const url = await waitForUrl({ child, output: () => output, exited })
   const put = async () => (await post(`${url}/v3/kv/put`, { key: 'Zm9v' }))?.status === 200
   /** What it has said before is forgotten: it would pass for the answer. */
   const type = (lines: string): void => {

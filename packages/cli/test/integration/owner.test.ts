@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { address, root, start, temporaryDir } from '../../../../test/harness/processes.ts'
+import { root, start, temporaryDir, waitForUrl } from '../../../../test/harness/processes.ts'
 
 // The default of 5 s is too short for a busy machine.
 vi.stubEnv('QUORATE_COMMAND_TIMEOUT', '60s')
@@ -16,7 +16,7 @@ let url = ''
 beforeAll(async () => {
   dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
   const env = { QUORATE_ROOT_PASSWORD: PASSWORD }
-  url = await address(
+  url = await waitForUrl(
     start(['--port', '0', '--data-dir', join(dir, 'data')], { direct: true, env }),
   )
 })

@@ -1,7 +1,7 @@
 /** The servers that the client is tested against: Quorate in workerd, and a real etcd. */
 import { etcdProgram } from '../../../../test/etcd/build.ts'
 import { Servers } from '../../../../test/etcd/servers.ts'
-import { address, start, temporaryDir } from '../../../../test/harness/processes.ts'
+import { start, temporaryDir, waitForUrl } from '../../../../test/harness/processes.ts'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import type { ConnectOptions } from '../../src/index.ts'
 
@@ -18,7 +18,7 @@ export interface Kind {
 export async function startQuorate(env: Readonly<Record<string, string>> = {}): Promise<Server> {
   const cleanUps: (() => Promise<void>)[] = []
   const dir = temporaryDir((cleanUp) => cleanUps.push(cleanUp))
-  const url = await address(start(['--port', '0', '--data-dir', dir], { direct: true, env }))
+  const url = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true, env }))
   return {
     url,
     stop: async () => {

@@ -1,7 +1,7 @@
 /** Valid but unusually encoded protobuf, sent to every gRPC method, harms no other client. */
 import { expect, onTestFinished, test } from 'vitest'
 import type { MessageName } from '../../../../src/proto/json/schema.ts'
-import { address, start, temporaryDir } from '../../../../test/harness/processes.ts'
+import { start, temporaryDir, waitForUrl } from '../../../../test/harness/processes.ts'
 import { SEED } from '../../../../test/harness/seed.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
 import { messageNames } from '../../../../test/proto/message-names.ts'
@@ -57,7 +57,7 @@ async function users(url: string) {
 test('the process, and the calls and watch of a bystander, survive', async () => {
   const args = ['--port', '0', '--data-dir', temporaryDir(onTestFinished), '--members', '1']
   const started = start(args, { direct: true, env: { QUORATE_ROOT_PASSWORD: PASSWORD } })
-  const url = await address(started)
+  const url = await waitForUrl(started)
   const { root, ann } = await users(url)
   const [bystander, attacker] = [new Client(url), new Client(url)]
   onTestFinished(() => {

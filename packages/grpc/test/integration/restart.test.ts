@@ -1,7 +1,13 @@
 /** What a gRPC client notices when workerd dies behind the port. */
 import { expect, test } from 'vitest'
 import { bytes } from '../../../../test/harness/encoding.ts'
-import { address, find, kill, start, temporaryDir } from '../../../../test/harness/processes.ts'
+import {
+  findPid,
+  kill,
+  start,
+  temporaryDir,
+  waitForUrl,
+} from '../../../../test/harness/processes.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
 import { Client, frame } from '../client.ts'
 
@@ -9,7 +15,7 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
-  const url = await address(start(['--port', '0', '--data-dir', dir], { direct: true }))
+  const url = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
   const client = new Client(url)
   onTestFinished(() => client.close())
 
@@ -29,7 +35,7 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
         startRevision = Number(kv?.modRevision) + 1
       }
     }
-    kill(find(dir, 'workerd'), 'SIGKILL')
+    kill(findPid(dir, 'workerd'), 'SIGKILL')
     interruptions.push((await watch.ended).code)
   }
   const grant = etcd.LeaseGrantRequest.encode({ ID: 5, TTL: 60 }).finish()
@@ -88,7 +94,7 @@ test.concurrent('--no-front: workerd has the ports itself, with JSON and no gRPC
 }) => {
   const dir = temporaryDir(onTestFinished)
   const args = ['--port', '0', '--data-dir', dir, '--members', '1', '--no-front']
-  const url = await address(start(args, { direct: true }))
+  const url = await waitForUrl(start(args, { direct: true }))
   expect(await (await fetch(`${url}/version`)).json()).toMatchObject({ etcdserver: '3.7.3' })
   const client = new Client(url)
   onTestFinished(() => client.close())

@@ -2,7 +2,7 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { address, kill, start, temporaryDir } from '../../../../test/harness/processes.ts'
+import { kill, start, temporaryDir, waitForUrl } from '../../../../test/harness/processes.ts'
 import { etcd } from '../../../../test/proto/generated/etcd.js'
 import { basicConstraints, issue } from '../../src/tls/certificates.ts'
 import { Assertions } from '../../src/upstream/assertions.ts'
@@ -16,7 +16,7 @@ test('a certificate is the user, its own is kept, and no other token says the sa
   writeFileSync(ca, authority.cert)
   const args = ['--port', '0', '--data-dir', dir, '--members', '1', '--auto-tls']
   const started = start([...args, '--trusted-ca-file', ca, '--client-cert-auth'], { direct: true })
-  const url = await address(started)
+  const url = await waitForUrl(started)
   const files = ['cert.pem', 'key.pem'].map((name) => join(dir, 'tls', name))
   expect(files.map((file) => statSync(file).mode & 0o777)).toEqual([0o600, 0o600])
 
@@ -44,6 +44,6 @@ test('a certificate is the user, its own is kept, and no other token says the sa
 
   kill(started.child.pid, 'SIGTERM')
   await started.exited
-  await address(start(args, { direct: true }))
+  await waitForUrl(start(args, { direct: true }))
   expect(readFileSync(files[0] ?? '', 'utf8')).toBe(trusted)
 })
