@@ -3,9 +3,10 @@
  * awake. The members' own code runs, three of them 80 ms apart; memory is taken after ten idle
  * seconds, as the platform does.
  */
+
+import { requireOk } from '../test/harness/call-errors.ts'
 import { Cluster } from '../test/harness/cluster.ts'
 import type { ClusterMember, PendingResponse } from '../test/harness/member.ts'
-import { requireOk } from '../test/harness/refused.ts'
 import type { ICall } from '../test/harness/sim-member.ts'
 import type { FakeSocket } from '../test/harness/sockets.ts'
 

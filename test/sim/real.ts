@@ -4,7 +4,7 @@ import { Member } from '../../src/member/member.ts'
 import * as storeLimits from '../../src/mvcc/model/limits.ts'
 import type { Ports } from '../../src/ports.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
-import { recordAppendedEntries, toSimMember } from '../harness/real.ts'
+import { recordAppendedEntries, toSimMember } from '../harness/real-member.ts'
 import type { SimMember } from '../harness/sim-member.ts'
 import type { Limits } from './limits.ts'
 

@@ -20,12 +20,6 @@ import {
   logIndex,
   requestId as requestIdOf,
 } from '../../../src/types.ts'
-import { Cluster } from '../../harness/cluster.ts'
-import { bytes } from '../../harness/encoding.ts'
-import type { PendingResponse } from '../../harness/member.ts'
-import { NodeSql } from '../../harness/node-sql.ts'
-import { callOutcome, rejectionMessage, requireOk } from '../../harness/refused.ts'
-import * as requests from '../../harness/requests.ts'
 import {
   addRole,
   addUser,
@@ -44,7 +38,13 @@ import {
   login,
   revokePermission,
   tokenOf,
-} from '../../harness/secured.ts'
+} from '../../harness/auth-cluster.ts'
+import { callOutcome, rejectionMessage, requireOk } from '../../harness/call-errors.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import { bytes } from '../../harness/encoding.ts'
+import type { PendingResponse } from '../../harness/member.ts'
+import { NodeSql } from '../../harness/node-sql.ts'
+import * as requests from '../../harness/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 const { call, get, grant, fixedId, Method, put } = requests

@@ -1,9 +1,9 @@
 /** A write that its user may not make is rejected without a log entry. */
 import { expect, test } from 'vitest'
+import { addRole, createAuthCluster, disable, grantPermission } from '../../harness/auth-cluster.ts'
+import { callOutcome, requireOk } from '../../harness/call-errors.ts'
 import type { Cluster } from '../../harness/cluster.ts'
-import { callOutcome, requireOk } from '../../harness/refused.ts'
 import { type CallMetadata, del, fixedId, put, putOp, revoke, txn } from '../../harness/requests.ts'
-import { addRole, createAuthCluster, disable, grantPermission } from '../../harness/secured.ts'
 
 const DENIED = '7 etcdserver: permission denied'
 const lastIndexes = (cluster: Cluster) => cluster.members.map((m) => m.inspection?.lastIndex)

@@ -4,6 +4,7 @@
  */
 import { describe, expect, it } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
+import { type AuthCluster, addUser, createAuthCluster } from '../../harness/auth-cluster.ts'
 import type { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import {
@@ -16,7 +17,6 @@ import {
   put,
   revoke,
 } from '../../harness/requests.ts'
-import { type AuthCluster, addUser, createAuthCluster } from '../../harness/secured.ts'
 
 /** With a fourth member, which has been introduced and has no state. */
 function joined(): {

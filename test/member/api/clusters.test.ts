@@ -1,9 +1,9 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { WIPE_TRIES } from '../../../src/limits.ts'
 import { clusterId } from '../../../src/types.ts'
+import { callOutcome } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { callOutcome } from '../../harness/refused.ts'
 import { fixedId, Method, put } from '../../harness/requests.ts'
 import {
   addCluster,

@@ -8,9 +8,9 @@ import {
 } from '../../../src/etcd/maintenance.ts'
 import { MAX_ALARMS } from '../../../src/limits.ts'
 import { memberId } from '../../../src/types.ts'
+import { callOutcome, rejectionMessage } from '../../harness/call-errors.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { callOutcome, rejectionMessage } from '../../harness/refused.ts'
 import {
   check,
   compact,

@@ -2,11 +2,6 @@ import { describe, expect, it, test } from 'vitest'
 import { encodeListChange } from '../../../src/cluster/list-wire.ts'
 import { idOfNamed } from '../../../src/member/api/request-id.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
-import { Cluster } from '../../harness/cluster.ts'
-import { bytes } from '../../harness/encoding.ts'
-import type { ClusterMember } from '../../harness/member.ts'
-import { rejectionMessage } from '../../harness/refused.ts'
-import * as requests from '../../harness/requests.ts'
 import {
   addRole,
   addUser,
@@ -19,7 +14,12 @@ import {
   HASH,
   revokePermission,
   tokenOf,
-} from '../../harness/secured.ts'
+} from '../../harness/auth-cluster.ts'
+import { rejectionMessage } from '../../harness/call-errors.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import { bytes } from '../../harness/encoding.ts'
+import type { ClusterMember } from '../../harness/member.ts'
+import * as requests from '../../harness/requests.ts'
 import type { ICall, ICallResponse } from '../../harness/sim-member.ts'
 import { versionsOn } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'

@@ -3,8 +3,8 @@
  * begins anew has it from its log.
  */
 import { expect, test } from 'vitest'
+import { callOutcome } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import { callOutcome } from '../../harness/refused.ts'
 
 test('the log is kept until what its entries did is written, however little it should hold', () => {
   const c = Cluster.alwaysAwake(3, { log: { tailRows: 16 } })

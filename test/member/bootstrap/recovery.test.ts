@@ -5,9 +5,9 @@
 import { describe, expect, it } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { toU64 } from '../../../src/proto/int64.ts'
+import { callOutcome } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { callOutcome } from '../../harness/refused.ts'
 import {
   call,
   compact,

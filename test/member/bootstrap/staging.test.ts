@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { RESTORE_BLOCKS_REMOVED } from '../../../src/limits.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
+import { callOutcome } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import { callOutcome } from '../../harness/refused.ts'
 
 const { Method, RestoreProgress, RestoreStep } = quorate.member
 const GIVEN_UP = /^10 quorate: another restore has begun here, or this one was given up/

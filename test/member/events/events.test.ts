@@ -2,11 +2,11 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { MAX_CHANGE_EVENTS } from '../../../src/limits.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { toNumber } from '../../../src/proto/int64.ts'
+import { addUser, createAuthCluster } from '../../harness/auth-cluster.ts'
+import { rejectionMessage } from '../../harness/call-errors.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
-import { rejectionMessage } from '../../harness/refused.ts'
 import { type CallMetadata, compact, Method } from '../../harness/requests.ts'
-import { addUser, createAuthCluster } from '../../harness/secured.ts'
 
 const { Events, LeaderEvent } = quorate.member
 const open: Cluster[] = []

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest'
+import { rejectionMessage } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
 import { decodeKeepAliveTtl, decodeTimeToLive, type PendingResponse } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
-import { rejectionMessage } from '../../harness/refused.ts'
 import {
   grant,
   Keepalives,

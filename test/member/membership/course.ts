@@ -5,10 +5,10 @@
 import { expect } from 'vitest'
 import { toU64 } from '../../../src/proto/int64.ts'
 import { Role } from '../../../src/raft/index.ts'
+import { callOutcome, requireOk } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember, PendingResponse } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
-import { callOutcome, requireOk } from '../../harness/refused.ts'
 import {
   linearizable,
   memberAdd,

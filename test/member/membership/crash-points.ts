@@ -1,7 +1,7 @@
 /** Tests that crash a member at successive points of a membership change. */
 import { describe, expect, it } from 'vitest'
+import { callOutcome } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import { callOutcome } from '../../harness/refused.ts'
 import { SEED } from '../../harness/seed.ts'
 
 /**

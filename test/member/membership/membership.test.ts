@@ -1,10 +1,10 @@
 /** Members come and go: added, promoted, updated and removed, while others write and die. */
 import { describe, expect, it } from 'vitest'
 import { MAX_MEMBER_CHANGES, MAX_MEMBERS, MEMBER_CHANGE_BYTES } from '../../../src/limits.ts'
+import { callOutcome, requireOk } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
-import { callOutcome, requireOk } from '../../harness/refused.ts'
 import { memberAdd, memberUpdate } from '../../harness/requests.ts'
 import { LONG, SEED, seeds } from '../../harness/seed.ts'
 import { course } from './course.ts'

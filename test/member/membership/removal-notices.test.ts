@@ -3,8 +3,8 @@ import type { MemberInfo } from '../../../src/cluster/membership.ts'
 import { withUnnotified } from '../../../src/member/membership/removal-notices.ts'
 import type { Former } from '../../../src/member/storage/member-table.ts'
 import { clusterId, memberId } from '../../../src/types.ts'
+import { callOutcome, requireOk } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
-import { callOutcome, requireOk } from '../../harness/refused.ts'
 import { memberUpdate } from '../../harness/requests.ts'
 
 test('a removed member that is back is told though another is gone for good and all sleep soon', () => {

@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished, test } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { SLOW_APPLY_MS } from '../../../src/limits.ts'
+import { rejectionMessage } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { sampleValue } from '../../harness/prometheus.ts'
-import { rejectionMessage } from '../../harness/refused.ts'
 import { del, deleteOp, manyPuts, putOp, rangeOp } from '../../harness/requests.ts'
 
 const rpc = (service: string, method: string) => ({

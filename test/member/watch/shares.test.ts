@@ -1,9 +1,9 @@
 /** One user's watches get a share of the memory budget, however many tokens the user holds. */
 import { expect, it } from 'vitest'
 import { MEMORY_BUDGET_BYTES } from '../../../src/limits.ts'
+import { addUser, createAuthCluster, login } from '../../harness/auth-cluster.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { addUser, createAuthCluster, login } from '../../harness/secured.ts'
 
 const create = (key: string) => ({ create_request: { key: b64(key) } })
 const LARGE = Buffer.alloc(1_000_000)

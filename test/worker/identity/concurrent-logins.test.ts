@@ -11,9 +11,9 @@ import {
 import { Method } from '../../../src/worker/context/contract.ts'
 import { whenNotBusy } from '../../../src/worker/identity/auth-queue.ts'
 import { askStranger } from '../../../src/worker/identity/token-tries.ts'
+import { authRecord } from '../../harness/auth-cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
-import { authRecord } from '../../harness/secured.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { AWAY, Deployment, fresh, secured, withToken } from '../deployment.ts'
 

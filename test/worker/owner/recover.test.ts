@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64 } from '../../../src/proto/int64.ts'
 import { type CallResponse, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
-import { createAuthCluster } from '../../harness/secured.ts'
+import { createAuthCluster } from '../../harness/auth-cluster.ts'
 import { edge } from '../fake.ts'
 
 const made: CallResponse = {
