@@ -1,7 +1,7 @@
-/** What a run has to show: faults by kind, and how long each kept everybody from writing. */
+/** Formats a run's results: faults by kind, and the longest write outage that each kind caused. */
 import type { Result } from './run.ts'
 
-const SEVERAL = 'one upon the other'
+const SEVERAL = 'overlapping faults'
 
 interface Row {
   times: number
@@ -22,7 +22,7 @@ function rowsOf({ nemesis: faults, progress }: Result): ReadonlyMap<string, Row>
     const meanwhile = faults.filter(({ begin, end }) => begin < at && end > last)
     const [first, second] = meanwhile.toSorted((a, b) => a.begin - b.begin)
     if (first === undefined) continue
-    // What comes on top of it is not its doing.
+    // Count only the time before the second fault started against the first fault.
     const alone = rowOf(first.kind)
     alone.silence = Math.max(alone.silence, Math.min(at, second?.begin ?? at) - last)
     if (second === undefined) continue
@@ -59,10 +59,10 @@ export function tableOf(results: readonly (readonly [name: string, result: Resul
         }),
       ),
     ),
-    total('first write when healed', ({ recovery }) => seconds(recovery)),
+    total('recovery after healing', ({ recovery }) => seconds(recovery)),
     total('faults', ({ nemesis: faults }) => faults.length),
     total('calls', ({ calls }) => calls),
-    total('of unknown fate', ({ unknown }) => unknown),
+    total('unknown outcomes', ({ unknown }) => unknown),
     total('leases', ({ leases }) => leases),
     total('locks held', ({ locks }) => locks),
     total('violations', ({ violations }) => violations.length),

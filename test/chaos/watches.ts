@@ -1,4 +1,4 @@
-/** Watches that hear of everything, each at its own door first, and go on where they were. */
+/** Watches on the whole key space. Each starts on a different member and resumes after errors. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { watch } from './api.ts'
 import type { Change } from './history.ts'
@@ -11,7 +11,7 @@ export class Watches {
   readonly #stopped = new AbortController()
   readonly #running: Promise<void>[] = []
 
-  /** `from`: the first revision that they hear of. */
+  /** Starts `count` watches at revision `from`. */
   start(doors: readonly string[], count: number, from: number): void {
     for (let i = 0; i < count; i++) {
       const changes: Change[] = []
@@ -33,7 +33,7 @@ export class Watches {
         for await (const change of watch(doors[at % doors.length] ?? '', next, signal))
           changes.push(change)
       } catch {
-        // Another door.
+        // Fail over to the next member.
       }
       await sleep(AGAIN_MS)
     }
@@ -45,7 +45,7 @@ export class Watches {
   }
 }
 
-/** Everything from one revision to another, as this member tells it now. */
+/** Reads the changes in a revision range from one member. */
 export async function changesAt(door: string, from: number, to: number): Promise<Change[]> {
   const enough = new AbortController()
   const signal = AbortSignal.any([enough.signal, AbortSignal.timeout(RESPONSE_MS)])

@@ -1,7 +1,7 @@
 /**
- * The wire between members: each member's peer URL is a port of ours, which carries what it is told
- * on to the member itself, and on its way may hold it up. What is held comes late, as it does where
- * TCP sends again what was lost.
+ * A fault-injecting TCP proxy between members. Each member's peer URL points to the proxy, which
+ * forwards traffic to the member and may delay it. Data is never dropped, only delivered late, as
+ * it is when TCP retransmits lost packets.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
@@ -9,18 +9,18 @@ import { pipeline } from 'node:stream/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 export interface Weather {
-  /** Nothing gets through. */
+  /** The link is partitioned. */
   readonly isCut?: boolean
-  /** Everything takes so much longer, in milliseconds. */
+  /** Added latency in milliseconds. */
   readonly delay?: number
-  /** Decides whether a packet is lost and has to be sent again. */
+  /** Decides whether a packet is lost and must be retransmitted. */
   readonly isLost?: () => boolean
 }
 
-/** What TCP waits at least before it sends again. */
+/** TCP's minimum retransmission timeout. */
 const AGAIN_MS = 200
 
-/** Guards what is wrong with each direction between two members. */
+/** Tracks the fault on each directed link between two members, and applies it to the traffic. */
 export class Wire {
   readonly #weather = new Map<string, Weather>()
   readonly #sockets = new Map<Socket, string>()
@@ -28,7 +28,7 @@ export class Wire {
   readonly #servers: Server[] = []
   #changed = Promise.withResolvers<void>()
 
-  /** A member that is reached at `port`, and really listens at `own`. */
+  /** Proxies `port` to `target`, the port on which the member listens. */
   async join(
     name: string,
     port: number,
@@ -43,7 +43,7 @@ export class Wire {
     })
   }
 
-  /** `pairs`: from whom to whom. `breaks`: connections that are open do not survive it. */
+  /** Sets or clears the fault on the given links. If `breaks` is set, resets their connections. */
   set(
     pairs: readonly (readonly [from: string, to: string])[],
     weather: Weather | null,
@@ -88,7 +88,7 @@ export class Wire {
         yield chunk
       }
     }
-    // A connection that breaks is for those at its ends.
+    // The members handle broken connections themselves.
     await pipeline(from, held, to).catch(() => {})
   }
 
@@ -99,7 +99,7 @@ export class Wire {
     for (let wait = AGAIN_MS; isLost?.(); wait *= 2) await sleep(wait)
   }
 
-  /** Whose process has the other end of a connection: Linux knows. */
+  /** Looks up in /proc which member's process owns the other end of a connection. */
   #callerOf({ remotePort }: Socket): string {
     const port = `0100007F:${(remotePort ?? 0).toString(16).toUpperCase().padStart(4, '0')}`
     const lines = readFileSync('/proc/net/tcp', 'latin1').split('\n')

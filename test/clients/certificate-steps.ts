@@ -1,4 +1,4 @@
-/** Who may what by which certificate: of etcd with `--client-cert-auth`. */
+/** Steps that test client certificate authentication, against etcd with `--client-cert-auth`. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
@@ -9,7 +9,7 @@ import {
 } from '../../packages/grpc/src/tls/certificates.ts'
 import type { Step } from './steps.ts'
 
-/** Puts certificates into a directory; etcd's flags for a server that asks for them. */
+/** Writes test certificates to `dir`, and returns the etcd flags that require them. */
 export function makeCertificates(dir: string): readonly string[] {
   const save = (name: string, { cert, key }: Certificate): void => {
     writeFileSync(join(dir, `${name}.pem`), cert)
@@ -22,7 +22,7 @@ export function makeCertificates(dir: string): readonly string[] {
   for (const name of ['root', 'ann'])
     save(name, issue([['commonName', name]], 1, [], authority.issuer))
   save('nameless', issue([['organization', 'root']], 1, [], authority.issuer))
-  save('stranger', issue([['commonName', 'root']], 1, []))
+  save('untrusted', issue([['commonName', 'root']], 1, []))
   const at = (name: string) => join(dir, name)
   return [
     `--cert-file=${at('server.pem')}`,
@@ -32,11 +32,11 @@ export function makeCertificates(dir: string): readonly string[] {
   ]
 }
 
-/** Commands, each by who gives it. */
+/** Each command, with the name of the certificate that it uses. */
 const STEPS: readonly (readonly [by: string | null, command: string])[] = [
   ['root', 'put a b'],
   [null, 'get a --command-timeout 1s'],
-  ['stranger', 'get a --command-timeout 1s'],
+  ['untrusted', 'get a --command-timeout 1s'],
   ['root', 'endpoint health'],
   ['root', 'user add root:pw'],
   ['root', 'user grant-role root root'],

@@ -1,7 +1,9 @@
 /**
- * node test/clients/cli.ts ETCDCTL ETCD_URL ANOTHER_ETCD_URL QUORATE_URL: `quorate` must write what
- * etcdctl does, to the byte, and end with its exit code: etcdctl against the first, `quorate`
- * against the two others, all of them new and of one member. The last line is "N passed, N failed".
+ * Usage: node test/clients/cli.ts ETCDCTL ETCD_URL ANOTHER_ETCD_URL QUORATE_URL
+ *
+ * Checks that `quorate` matches etcdctl's output byte for byte, and its exit code. etcdctl runs
+ * against the first cluster and `quorate` against the other two. All three must be new
+ * single-member clusters. The last line of output is "N passed, N failed".
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,7 +18,7 @@ const quorate = [
   fileURLToPath(new URL('../../packages/cli/bin/quorate.js', import.meta.url)),
 ]
 
-/** Every format of every family, where etcdctl has it. */
+/** Covers every output format that etcdctl supports for each group of commands. */
 const FORMATS: readonly (Step | string)[] = [
   'put f one -w json',
   'put f two --prev-kv -w fields',
@@ -68,10 +70,10 @@ const FORMATS: readonly (Step | string)[] = [
   'downgrade validate 3.6 -w json',
 ]
 
-/** What is not compared: a command and what it reads, and why. */
+/** Commands that are not compared: a pattern for the command and its input, and the reason. */
 const SKIPS: readonly (readonly [command: RegExp, why: string])[] = [
-  [/^version/, 'each has its own'],
-  [/^watch -i.*progress/s, 'by HTTP a watch can not be asked how far it is'],
+  [/^version/, 'the programs have different versions'],
+  [/^watch -i.*progress/s, 'a watch over HTTP cannot send progress requests'],
 ]
 
 const sides = [
@@ -97,7 +99,11 @@ for (const given of [...STEPS, ...FORMATS]) {
       const outcome = await run(step, side)
       const said = complaints(outcome, side)
       const text = `${plain(outcome, step, side)}exit ${outcome.code}`
-      return { name: side.name, said, text: said.length > 0 ? `${text}, and says why` : text }
+      return {
+        name: side.name,
+        said,
+        text: said.length > 0 ? `${text}, with an error message` : text,
+      }
     }),
   )
   const wrong = found.filter(({ text }) => text !== expected?.text)

@@ -1,8 +1,9 @@
 /**
- * node test/clients/etcdctl.ts ETCDCTL ETCD_URL QUORATE_URL [CERTIFICATES]: the real etcdctl, every
- * family of its commands, against a new etcd and a new Quorate of one member each. Output, errors
- * and exit codes must be the same. With a directory of certificates (certificate-steps.ts) it is
- * asked who may what by them. The last line is "N passed, N failed".
+ * Usage: node test/clients/etcdctl.ts ETCDCTL ETCD_URL QUORATE_URL [CERTIFICATES]
+ *
+ * Runs every group of etcdctl commands against etcd and Quorate, both new single-member clusters.
+ * Output, errors and exit codes must match. With a directory of certificates, runs the steps in
+ * certificate-steps.ts instead. The last line of output is "N passed, N failed".
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,14 +1,17 @@
 /**
- * node test/clients/programs.ts ETCD_URL QUORATE_URL PROGRAM ARGUMENTS…: a program that uses a
- * client of etcd (go, node, python) against both. Each of its parts must print the same.
- * The last line is "N passed, N failed".
+ * Usage: node test/clients/programs.ts ETCD_URL QUORATE_URL PROGRAM ARGUMENTS...
+ *
+ * Runs a program that uses an etcd client library (Go, Node or Python) against both servers. Each
+ * section of its output must match. The last line of output is "N passed, N failed".
  */
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 
 const [etcdURL = '', quorateURL = '', program = '', ...args] = process.argv.slice(2)
 
-/** What it prints, by part. A part that fails ends it, and says why at its end. */
+/**
+ * Runs the program and returns its output by section. If it fails, stderr ends the last section.
+ */
 async function partsOf(url: string): Promise<Map<string, string>> {
   const run = promisify(execFile)(program, [...args, url], { timeout: 60_000 })
   const output = await run.then(
@@ -19,7 +22,7 @@ async function partsOf(url: string): Promise<Map<string, string>> {
   return new Map(parts.map((part) => [part.split('\n')[0] ?? '', part]))
 }
 
-// One after the other: some of what it prints needs a server that keeps up.
+// Run sequentially, because some of the output depends on a responsive server.
 const [etcd = new Map<string, string>(), quorate = new Map<string, string>()] = [
   await partsOf(etcdURL),
   await partsOf(quorateURL),

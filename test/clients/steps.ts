@@ -1,18 +1,20 @@
 /**
- * Commands of every family that etcdctl has, and what they answer: run by a program against a new
- * cluster of one member.
+ * Commands that cover all of etcdctl, and helpers that run them and normalize their output. The
+ * commands expect a new single-member cluster.
  */
 import { spawn } from 'node:child_process'
 
 export interface Step {
-  /** As in a shell, without quotes; `{name}` stands for what an earlier step has `saved`. */
+  /** The arguments, without shell quoting. `{name}` expands to a value saved by an earlier step. */
   readonly run: string | readonly string[]
   readonly input?: string
-  /** A command that has no end of its own: it is interrupted when so many lines and no more come. */
+  /**
+   * For a command that never exits: interrupt it once it has printed this many lines and is idle.
+   */
   readonly lines?: number
-  /** What is the server's own choice in the output: a name for it, and how it is found. */
+  /** Saves a server-generated value from the output under `name`. */
   readonly save?: readonly [name: string, pattern: RegExp]
-  /** The order of lines is chance. */
+  /** Sort the output, because the order of its lines is nondeterministic. */
   readonly sorted?: true
 }
 
@@ -159,10 +161,10 @@ export const STEPS: readonly (Step | string)[] = [
   'auth status',
 ]
 
-/** Nothing more comes after so long. */
+/** How long a command must be silent before its output counts as complete. */
 const QUIET_MS = 300
 
-/** What is a server's own, and what stands for it. */
+/** Patterns for server-specific output, and their placeholders. */
 const OWN: readonly (readonly [RegExp, string])[] = [
   [/^ETCD_INITIAL_CLUSTER=.*$/gm, 'ETCD_INITIAL_CLUSTER'],
   [/https?:\/\/(127\.0\.0\.1:\d+|m1\.wnam:2380)/g, 'URL'],
@@ -170,21 +172,21 @@ const OWN: readonly (readonly [RegExp, string])[] = [
   [/"(cluster_id|member_id|raft_term|ID|leader|raftIndex|raftTerm|raftAppliedIndex)":\d+/g, '$1'],
   [/"(ID|id|Leader|RaftIndex|RaftAppliedIndex|DBSize\w*)" ?: ?[\da-f]+/g, '$1'],
   [/\b\d+(\.\d)? [kMG]B\b|\b\d+%/g, 'SIZE'],
-  // Of a status: the term, the log's last index, and the last one that was applied.
+  // In a status line: the term, the last log index and the applied index.
   [/(true|false)((?:,| │) +)\d+(?:,| │) +(\d+)(?:,| │) +\3\b/g, '$1$2INDEX'],
   [/"(ttl|TTL)"( ?: ?)\d+/g, '"$1"$2TIME'],
   [/"(dbSize|dbSizeInUse|dbSizeQuota)":\d+/g, '$1'],
-  // With --hex, too.
+  // Also matches the output of --hex.
   [/"(ClusterID|MemberID|RaftTerm)" : [\da-f]+/g, '$1'],
-  // After those: an id in decimal digits may be as short.
+  // Must come after the patterns above, because this one can also match a decimal ID.
   [/\b[0-9a-f]{12,16}\b/g, 'ID'],
   [/[\d.]+[mµ]?s\b/g, 'TIME'],
-  // A table is as wide as what stands in it.
+  // Table widths depend on the contents.
   [/─+/g, '─'],
   [/ +/g, ' '],
 ]
 
-/** A program and the cluster that it asks. */
+/** A program and the cluster that it runs against. */
 export interface Side {
   readonly program: readonly string[]
   readonly url: string
@@ -219,9 +221,9 @@ export function run(step: Step, side: Side): Promise<Outcome> {
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     errors += text
   })
-  // It may have refused its arguments and be gone.
+  // The program may already have exited because of invalid arguments.
   child.stdin.on('error', () => {})
-  // One that reads on from its input ends with it.
+  // An interactive command exits when stdin closes, so keep it open.
   if (step.lines === undefined) child.stdin.end(step.input ?? '')
   else child.stdin.write(step.input ?? '')
   return new Promise((resolve) => {
@@ -229,7 +231,7 @@ export function run(step: Step, side: Side): Promise<Outcome> {
   })
 }
 
-/** What was written without what any two servers, or two calls, differ in. */
+/** Returns stdout with placeholders for the values that vary between servers or calls. */
 export function plain({ output }: Outcome, step: Step, side: Side): string {
   const found = step.save?.[1].exec(output)?.[1]
   if (step.save && found !== undefined) side.saved.set(step.save[0], found)
@@ -239,7 +241,7 @@ export function plain({ output }: Outcome, step: Step, side: Side): string {
   return text.replaceAll(side.saved.get('dir') ?? '', 'DIR')
 }
 
-/** What was said on stderr, without etcdctl's own log. */
+/** Returns the lines on stderr, without etcdctl's log lines. */
 export function complaints({ errors }: Outcome, side: Side): string[] {
   const lines = errors.split('\n').filter((line) => line !== '' && !line.startsWith('{"level"'))
   return lines.map((line) => line.replaceAll(side.saved.get('dir') ?? '', 'DIR'))

@@ -1,8 +1,10 @@
 /**
- * node test/etcd/alarms.ts ETCD_URL QUORATE_URL: what is refused under NOSPACE, under CORRUPT and
- * under both, and in which words, with auth off and on, to root, to a user with few rights, to one
- * without a token and to one with a wrong one: each case on a new etcd and a new Quorate. All
- * methods that write are asked, and some that read. The last line is "N passed, N failed".
+ * Usage: node test/etcd/alarms.ts ETCD_URL QUORATE_URL
+ *
+ * Compares which calls a new etcd and a new Quorate reject, and with which errors, under the
+ * NOSPACE and CORRUPT alarms and both together. Covers every write method and some reads, with auth
+ * off and on, as root, as a restricted user, without a token and with an invalid token. The last
+ * line of output is "N passed, N failed".
  */
 
 import { b64 } from '../harness/encoding.ts'
@@ -13,10 +15,7 @@ const key = b64('a')
 const put = { key, value: b64('v') }
 const range = { key }
 
-/**
- * What is asked; under an alarm that does not refuse it, each leaves the next as it is on both
- * sides.
- */
+/** The calls to compare. A call that is not rejected has the same effect on both servers. */
 const CASES: readonly (readonly [path: string, body: Json])[] = [
   ['/v3/kv/put', put],
   ['/v3/kv/put', { key: '', value: '' }],
@@ -81,12 +80,12 @@ const CASES: readonly (readonly [path: string, body: Json])[] = [
 
 let passed = 0
 let failed = 0
-/** How often etcd refused for an alarm: a comparison in which it never did would prove nothing. */
+/** How often etcd rejected a call because of an alarm. Without these the test proves nothing. */
 let rejections = 0
 
-type Who = 'root' | 'ann' | 'nobody' | 'forged'
+type Who = 'root' | 'ann' | 'anonymous' | 'forged'
 const tokens = new Map<Who, [string | null, string | null]>([
-  ['nobody', [null, null]],
+  ['anonymous', [null, null]],
   ['forged', ['abc.1', 'abc.1']],
 ])
 
@@ -95,7 +94,7 @@ async function both(path: string, body: Json, who: Who, when = ''): Promise<void
   const responses = await Promise.all([ask(etcd, path, body, mine), ask(quorate, path, body, ours)])
   for (const response of responses)
     for (const field of ['members', 'token']) if (field in response) response[field] = 'some'
-  // In no order: etcd's come from a map.
+  // etcd returns these lists in map iteration order.
   for (const response of responses)
     for (const list of [response.leases, response.alarms])
       if (Array.isArray(list)) list.sort((a, b) => (canon(a) < canon(b) ? -1 : 1))
@@ -105,7 +104,7 @@ async function both(path: string, body: Json, who: Who, when = ''): Promise<void
   else {
     failed++
     console.log(
-      `--- ${when} ${who} ${path} ${JSON.stringify(body)}\n  etcd     ${canon(want)}\n  answered ${canon(got)}`,
+      `--- ${when} ${who} ${path} ${JSON.stringify(body)}\n  etcd     ${canon(want)}\n  quorate  ${canon(got)}`,
     )
   }
 }
@@ -120,37 +119,37 @@ async function login(who: 'root' | 'ann', when: string): Promise<void> {
     tokens.set(who, [mine, ours])
   } else {
     failed++
-    console.log(`--- ${when} ${who} can't log in: ${canon(made)}`)
+    console.log(`--- ${when} ${who} failed to log in: ${canon(made)}`)
   }
 }
 
 const alarm = (action: string, alarm: string, who: Who): Promise<void> =>
   both('/v3/maintenance/alarm', { action, memberID: '5', alarm }, who, action)
 
-await both('/v3/lease/grant', { ID: '7', TTL: '3600' }, 'nobody')
-for (let n = 0; n < 3; n++) await both('/v3/kv/put', put, 'nobody')
+await both('/v3/lease/grant', { ID: '7', TTL: '3600' }, 'anonymous')
+for (let n = 0; n < 3; n++) await both('/v3/kv/put', put, 'anonymous')
 for (const name of ['root', 'ann']) {
-  await both('/v3/auth/user/add', { name, password: 'p' }, 'nobody')
-  await both('/v3/auth/role/add', { name }, 'nobody')
-  await both('/v3/auth/user/grant', { user: name, role: name }, 'nobody')
+  await both('/v3/auth/user/add', { name, password: 'p' }, 'anonymous')
+  await both('/v3/auth/role/add', { name }, 'anonymous')
+  await both('/v3/auth/user/grant', { user: name, role: name }, 'anonymous')
 }
-await both('/v3/auth/role/grant', { name: 'ann', perm: { permType: 'READ', key } }, 'nobody')
+await both('/v3/auth/role/grant', { name: 'ann', perm: { permType: 'READ', key } }, 'anonymous')
 
 for (const auth of [false, true]) {
   if (auth) {
-    await both('/v3/auth/enable', {}, 'nobody')
+    await both('/v3/auth/enable', {}, 'anonymous')
     for (const who of ['root', 'ann'] as const) await login(who, 'before')
   }
   for (const alarms of [[], ['NOSPACE'], ['CORRUPT'], ['NOSPACE', 'CORRUPT']]) {
-    const boss = auth ? 'root' : 'nobody'
+    const boss = auth ? 'root' : 'anonymous'
     for (const one of alarms) await alarm('ACTIVATE', one, boss)
     const when = `${alarms.join('+') || 'no alarm'}, auth ${auth ? 'on' : 'off'},`
     for (const who of auth
-      ? (['root', 'ann', 'nobody', 'forged'] as const)
-      : (['nobody'] as const)) {
+      ? (['root', 'ann', 'anonymous', 'forged'] as const)
+      : (['anonymous'] as const)) {
       for (const [path, body] of CASES) {
         await both(path, body, who, when)
-        // Auth went off and on: whoever was logged in is out.
+        // Disabling and enabling auth invalidates all tokens.
         if (auth && who === 'root' && path === '/v3/auth/enable')
           for (const name of ['root', 'ann'] as const) await login(name, when)
       }
@@ -158,6 +157,6 @@ for (const auth of [false, true]) {
     for (const one of ['NOSPACE', 'CORRUPT']) await alarm('DEACTIVATE', one, boss)
   }
 }
-console.log(`etcd refused ${rejections} times for an alarm`)
+console.log(`etcd rejected ${rejections} calls because of an alarm`)
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed === 0 && rejections > 100 ? 0 : 1

@@ -1,8 +1,9 @@
 /**
- * node test/etcd/auth.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]: random users, roles and
- * permissions in a new etcd and a new Quorate, and random calls as those users (nested transactions
- * too), one after the other; every answer must be the same, but for the tokens. The last line is "N
- * passed, N failed".
+ * Usage: node test/etcd/auth.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]
+ *
+ * Creates random users, roles and permissions in a new etcd and a new Quorate, then makes random
+ * sequential calls as those users, including nested transactions. Every response must match, except
+ * for tokens. The last line of output is "N passed, N failed".
  */
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -18,13 +19,13 @@ const USERS = ['root', 'ann', 'bob', 'cyd', 'dee', 'ähm'] as const
 const ROLES = ['root', 'r1', 'r2', 'r3', 'r4'] as const
 const { int, chance, pick, maybe, bytes } = randomOf(Number(values.seed))
 
-/** How often etcd said what: refusals alone would prove little. */
+/** Counts etcd's responses by message. A run with only errors would prove little. */
 const kinds = new Map<string, number>()
 let passed = 0
 let failed = 0
-/** The token of each user at either; null: the last try to get one failed. */
+/** Each user's tokens for etcd and Quorate. A token is null if the last login failed. */
 const tokens = new Map<string, [string | null, string | null]>()
-/** Passwords as last set, so that most tries are right. */
+/** The current passwords, so that most login attempts succeed. */
 const passwords = new Map<string, string>()
 
 const key = (): string => bytes(97 + int(5), ...(chance(50) ? [97 + int(4)] : []))
@@ -137,7 +138,7 @@ function judge(what: string, want: Json, got: Json): void {
   if (canon(want) === canon(got)) passed++
   else if (failed++ < SHOWN) {
     console.log(
-      `--- step ${passed + failed} ${what}\n  etcd     ${canon(want).slice(0, 900)}\n  answered ${canon(got).slice(0, 900)}`,
+      `--- step ${passed + failed} ${what}\n  etcd     ${canon(want).slice(0, 900)}\n  quorate  ${canon(got).slice(0, 900)}`,
     )
   }
 }
@@ -148,10 +149,10 @@ async function both(path: string, body: Json, who: string | null): Promise<Json>
     ask(etcd, path, body, mine),
     ask(quorate, path, body, ours),
   ])
-  for (const response of [want, got]) delete response.members // each has its own
+  for (const response of [want, got]) delete response.members // Member lists always differ.
   const kind = String(want.message ?? 'granted')
   kinds.set(kind, (kinds.get(kind) ?? 0) + 1)
-  judge(`${who ?? 'nobody'} ${path} ${JSON.stringify(body)}`, want, got)
+  judge(`${who ?? 'anonymous'} ${path} ${JSON.stringify(body)}`, want, got)
   const changes = /\/user\/(add|changepw)$/.test(path) && !('status' in want)
   if (changes) passwords.set(String(body.name), String(body.password ?? ''))
   return want
@@ -161,7 +162,7 @@ async function authenticate(name: string, password: string): Promise<void> {
   const body = { name, password }
   const want = await ask(etcd, '/v3/auth/authenticate', body)
   let got = await ask(quorate, '/v3/auth/authenticate', body)
-  // Here Quorate leaves etcd: whoever says wrong passwords too often has to wait.
+  // Unlike etcd, Quorate rate limits failed logins.
   for (; got.status === 429; got = await ask(quorate, '/v3/auth/authenticate', body))
     await setTimeout(500)
   const tokenOf = (json: Json): string | null =>
@@ -188,8 +189,8 @@ async function setUp(): Promise<void> {
 }
 
 /**
- * Go sorts a list of more than twelve in an order of its own where keys are equal, and etcd looks
- * at the first of those only: so no role gets that many.
+ * Keeps a role below twelve permissions. Go's sort is unstable for longer lists, and etcd considers
+ * only the first of several permissions with the same key.
  */
 async function keepShort(role: string): Promise<void> {
   const { perm } = await both('/v3/auth/role/get', { role }, 'root')
@@ -208,7 +209,7 @@ for (let i = 1; i <= Number(values.steps); i++) {
     const name = pick(...USERS, 'nobody')
     await authenticate(name, chance(90) ? (passwords.get(name) ?? 'pw0') : 'wrong')
   }
-  // Whatever became of root: without it the rest would be refusals.
+  // Log in as root again. Otherwise every later admin call could be rejected.
   if (i % 10 === 0) {
     const status = await both('/v3/auth/status', {}, null)
     await authenticate('root', passwords.get('root') ?? 'pw0')

@@ -1,4 +1,4 @@
-/** etcd's own programs. Go builds them from the published modules, once, into the user's cache. */
+/** Builds etcd's programs from the published Go modules, and caches them in the user's cache. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
   existsSync,
@@ -30,8 +30,8 @@ func main() { etcdmain.Main(os.Args) }
 `
 
 /**
- * The path of one of etcd's programs. `ETCD` may name the etcd binary or its directory; a program
- * that is not there is built. Throws if that needs Go and Go is missing.
+ * Returns the path of one of etcd's programs. `ETCD` may name the etcd binary or its directory. A
+ * missing program is built, which throws if Go is not installed.
  */
 export function etcdProgram(name: 'etcd' | 'etcdctl' | 'etcdutl'): string {
   const given = process.env.ETCD
@@ -45,7 +45,10 @@ export function etcdProgram(name: 'etcd' | 'etcdctl' | 'etcdutl'): string {
     : build(name, `go.etcd.io/etcd/${name}/v3`)
 }
 
-/** Builds a Go program unless it is cached, and returns its path. `main`: the source of a library's caller. */
+/**
+ * Builds a Go program unless it is cached, and returns its path. If the package is a library,
+ * `main` is the source of a main package that calls it.
+ */
 export function build(name: string, goPackage: string, main: string | null = null): string {
   const dir = cacheDir()
   const file = join(dir, name)

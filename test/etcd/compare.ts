@@ -1,22 +1,19 @@
-/**
- * What the random tests against a real etcd share: chance that a seed repeats, asking, and answers
- * that can be compared.
- */
+/** Helpers for the randomized comparisons with etcd: a seeded PRNG, calls and normalization. */
 
 export type Json = Record<string, unknown>
 
 export interface RandomSource {
-  /** An integer in [0, n). */
+  /** Returns an integer in [0, n). */
   int(n: number): number
   chance(percent: number): boolean
   pick<T>(...items: readonly [T, ...T[]]): T
-  /** The fields, in so many percent of cases. */
+  /** Returns the fields with the given probability, and an empty object otherwise. */
   maybe<T extends object>(percent: number, fields: () => T): T | Record<string, never>
-  /** As JSON has bytes. */
+  /** Encodes bytes as base64, as the JSON API does. */
   bytes(...of: number[]): string
 }
 
-/** mulberry32, so that a seed is a run. */
+/** Creates a mulberry32 generator, so that a seed reproduces a run. */
 export function randomOf(seed: number): RandomSource {
   let state = seed >>> 0
   const int = (n: number): number => {
@@ -35,7 +32,7 @@ export function randomOf(seed: number): RandomSource {
   }
 }
 
-/** One call; what differs between any two clusters is left out of the answer. */
+/** Makes a call and returns its response without the cluster-specific header fields. */
 export async function ask(
   base: string,
   path: string,
@@ -51,14 +48,14 @@ export async function ask(
   return json
 }
 
-/** Headers are everywhere, also in the answers within a transaction. */
+/** Removes a field recursively, since responses inside a transaction also have headers. */
 export function strip(json: unknown, field: string): void {
   if (typeof json !== 'object' || json === null) return
   if (field in json) delete (json as Json)[field]
   for (const inner of Object.values(json)) strip(inner, field)
 }
 
-/** Fields in the order of their names: who writes them first is nobody's promise. */
+/** Serializes JSON with sorted keys, because the API does not guarantee field order. */
 export function canon(json: unknown): string {
   return JSON.stringify(json, (_, inner) =>
     typeof inner === 'object' && inner !== null && !Array.isArray(inner)

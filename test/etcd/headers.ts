@@ -1,9 +1,12 @@
 /**
- * node test/etcd/headers.ts ETCD_URL [QUORATE_URL] [--record]: what a new etcd, and a new Quorate,
- * make of the headers in test/worker/http/recorded-headers.ts, with auth on. The last line is "N passed,
- * N failed". `--record` prints the rows as etcd answers them. workerd drops an empty Authorization
- * (docs/reference/etcd-differences.md), so what Quorate makes of one is not asked here but by
- * test/worker/http/headers.test.ts.
+ * Usage: node test/etcd/headers.ts ETCD_URL [QUORATE_URL] [--record]
+ *
+ * Checks how a new etcd and a new Quorate, with auth on, handle the headers in
+ * test/worker/http/recorded-headers.ts. `--record` prints the rows with etcd's responses. The last
+ * line of output is "N passed, N failed".
+ *
+ * workerd drops an empty Authorization header (docs/reference/etcd-differences.md), so
+ * test/worker/http/headers.test.ts covers that case for Quorate.
  */
 import { request } from 'node:http'
 import { parseArgs } from 'node:util'
@@ -14,7 +17,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 })
 
-/** Without fetch, which would tidy what is sent. */
+/** Sends a request with node:http, because fetch would normalize the headers. */
 function ask(
   base: string,
   path: string,
@@ -67,7 +70,7 @@ for (const [server, base] of positionals.entries()) {
     else {
       failed++
       console.log(
-        `${base}\n  recorded ${JSON.stringify(HEADERS[i])}\n  answered ${JSON.stringify(row)}`,
+        `${base}\n  recorded ${JSON.stringify(HEADERS[i])}\n  actual   ${JSON.stringify(row)}`,
       )
     }
   }

@@ -1,8 +1,9 @@
 /**
- * node test/etcd/locks.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]: the same callers want the
- * same locks and offices at a new etcd and at a new Quorate, at random: some wait, some give up,
- * some lose their lease. After each step the same calls must have been answered the same, and the
- * same wait. The last line is "N passed, N failed".
+ * Usage: node test/etcd/locks.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]
+ *
+ * Runs the same random lock and election calls against a new etcd and a new Quorate. Some callers
+ * block, some give up and some lose their leases. After each step, the same calls must be pending
+ * and the others must have the same responses. The last line of output is "N passed, N failed".
  */
 import { request } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -16,13 +17,13 @@ const { values, positionals } = parseArgs({
 const [etcd = '', quorate = ''] = positionals
 const SHOWN = 5
 const CALLERS = 5
-/** Two servers that have been still for so long are compared; or after so long, as they are. */
+/** How often to check whether the servers have settled, and when to compare them regardless. */
 const QUIET_MS = 60
 const PATIENCE_MS = 6000
 const IMPATIENT_MS = 300
 
 let state = Number(values.seed) >>> 0
-/** An integer in [0, n): mulberry32, so that a seed is a run. */
+/** Returns an integer in [0, n). Uses mulberry32, so that a seed reproduces a run. */
 function int(n: number): number {
   state = (state + 0x6d2b79f5) >>> 0
   let t = Math.imul(state ^ (state >>> 15), state | 1)
@@ -34,9 +35,9 @@ const chance = (percent: number): boolean => int(100) < percent
 type Json = Record<string, unknown>
 
 /**
- * The answer's text. Who leaves resets its connection: etcd hears of a polite goodbye as well,
- * workerd by itself does not before it writes (docs/reference/etcd-differences.md; test/integration/workerd/lock.test.ts has
- * those that leave politely).
+ * Returns the response body. Aborting resets the connection: etcd also notices a graceful close,
+ * but workerd does not until its next write (docs/reference/etcd-differences.md).
+ * test/integration/workerd/lock.test.ts covers graceful closes.
  */
 function post(
   url: string,
@@ -56,20 +57,20 @@ function post(
     call.on('error', reject)
     leave.addEventListener('abort', () => {
       call.socket?.resetAndDestroy()
-      reject(new Error('left'))
+      reject(new Error('canceled'))
     })
     call.end(body)
   })
 }
 
-/** One server: every call that was made of it, with what was answered. */
+/** Records the calls made to one server, and their responses. */
 class Server {
   readonly told: string[] = []
   readonly observed: string[][] = []
   readonly ends = new Map<number, () => void>()
-  /** Calls that end whatever others do, and have not yet. */
+  /** Pending calls that will complete without any action by other callers. */
   readonly due = new Set<number>()
-  /** Keys that were won and are not given back, by caller and name. */
+  /** The latest leader key that each caller won in each election. */
   readonly leaders = new Map<string, Json>()
   readonly #base: string
 
@@ -77,9 +78,9 @@ class Server {
     this.#base = base
   }
 
-  /** Answered at once or later. */
+  /** Starts a call without waiting for the response, and returns the call's index. */
   call(path: string, body: Json, headers: Record<string, string> = {}): number {
-    const n = this.told.push('waits') - 1
+    const n = this.told.push('pending') - 1
     const ending = new AbortController()
     this.ends.set(n, () => ending.abort())
     if (!/\/(lock|campaign)$/.test(path) || 'grpc-timeout' in headers) this.due.add(n)
@@ -90,7 +91,7 @@ class Server {
         this.due.delete(n)
       },
       () => {
-        this.told[n] = 'left'
+        this.told[n] = 'canceled'
         this.ends.delete(n)
         this.due.delete(n)
       },
@@ -108,13 +109,13 @@ class Server {
     const { code, message, leader, ...rest } = JSON.parse(text) as Json
     if (code !== undefined)
       return 'grpc-timeout' in headers && isTimeUp(code, message)
-        ? 'its time was up'
+        ? 'timed out'
         : canon({ code, message })
     if (leader !== undefined) this.#won(`${path} ${body.name} ${body.lease}`, leader as Json)
     return canon({ ...rest, leader })
   }
 
-  /** Of several calls that are answered at once, in any order, the newest. */
+  /** Keeps the newest leader key, since concurrent responses may arrive in any order. */
   #won(place: string, leader: Json): void {
     if (Number(leader.rev) > Number(this.leaders.get(place)?.rev ?? 0))
       this.leaders.set(place, leader)
@@ -140,7 +141,7 @@ class Server {
 
   async keys(): Promise<string> {
     const body = JSON.stringify({ key: b64('e'), range_end: b64('z') })
-    const headers = { connection: 'close' } // not one that a server gives up just now
+    const headers = { connection: 'close' } // Avoids reusing a connection that is closing.
     return canon(
       await (await fetch(`${this.#base}/v3/kv/range`, { method: 'POST', body, headers })).json(),
     )
@@ -148,9 +149,8 @@ class Server {
 }
 
 /**
- * The time that a caller set himself has ended the call: etcd's gateway and the server behind it
- * both count it, and whichever is first has the word: the deadline's, or that of the stream it
- * breaks off.
+ * Reports whether the caller's deadline ended the call. etcd's gateway and its server both enforce
+ * the deadline, so the error is either the timeout or the resulting stream reset.
  */
 function isTimeUp(code: unknown, message: unknown): boolean {
   return (
@@ -159,7 +159,7 @@ function isTimeUp(code: unknown, message: unknown): boolean {
   )
 }
 
-/** Without what no two servers have in common, fields in the order of their names. */
+/** Serializes JSON with sorted keys and without the cluster-specific header fields. */
 function canon(json: unknown): string {
   return JSON.stringify(json, (name, inner) => {
     if (['cluster_id', 'member_id', 'raft_term'].includes(name)) return undefined
@@ -182,10 +182,7 @@ async function both<T>(of: (server: Server) => T | Promise<T>): Promise<[T, T]> 
   return [await of(servers[0]), await of(servers[1])]
 }
 
-/**
- * Until both say the same, or nothing new comes of waiting. Two that have not yet answered what is
- * due say the same as well, and are waited for.
- */
+/** Waits until both servers agree and no due call is pending, or until the timeout. */
 async function settle(): Promise<void> {
   const until = Date.now() + PATIENCE_MS
   for (;;) {
@@ -197,12 +194,12 @@ async function settle(): Promise<void> {
 }
 
 const lease = (caller: number): string => String(7000 + caller)
-/** Locks that are waited for, by call: name and caller. */
+/** The lock name and caller of each waiting lock call, by call index. */
 const wanted = new Map<number, string>()
 /**
- * Whose place in a queue is gone leaves no more: etcd deletes its key all the same, though by now
- * it may be the place of somebody else with the same lease; we only delete what the call itself has
- * made.
+ * Prevents calls from being canceled once their key is gone. etcd would still delete the key, which
+ * may now belong to another call with the same lease. Quorate deletes only the key that the call
+ * itself created.
  */
 function losePlace(of: (place: string) => boolean): void {
   for (const [n, place] of wanted) if (of(place)) wanted.delete(n)
@@ -210,11 +207,11 @@ function losePlace(of: (place: string) => boolean): void {
 const mayLeave = (n: number): boolean =>
   (wanted.has(n) || !locks.has(n)) && !isShared(stood.get(n) ?? '', n)
 const locks = new Set<number>()
-/** Where calls stand, by call: name and caller. */
+/** The lock or election name and the caller of each call, by call index. */
 const stood = new Map<number, string>()
 /**
- * Somebody else with the same lease waits there too: etcd deletes the key under them when one
- * leaves, we keep it for those who stay (docs/reference/etcd-differences.md).
+ * Reports whether another call with the same lease waits for the same name. If either cancels, etcd
+ * deletes the shared key, but Quorate keeps it (docs/reference/etcd-differences.md).
  */
 function isShared(place: string, besides = -1): boolean {
   return [...servers[0].ends.keys()].some((n) => n !== besides && stood.get(n) === place)
@@ -267,7 +264,7 @@ for (let step = 0; step < Number(values.steps); step++) {
     what = `leader ${office}`
     await everyone('/v3/election/leader', { name: b64(office) })
   } else if (kind < 96) {
-    what = `lease ${caller} ends`
+    what = `revoke lease ${caller}`
     losePlace((place) => place.endsWith(` ${caller}`))
     await everyone('/v3/lease/revoke', { ID: lease(caller) })
     await settle()
@@ -275,7 +272,7 @@ for (let step = 0; step < Number(values.steps); step++) {
   } else {
     const waiting = [...servers[0].ends.keys()].filter(mayLeave)
     const one = waiting[int(Math.max(waiting.length, 1))]
-    what = `${one} leaves`
+    what = `cancel call ${one}`
     if (one !== undefined) for (const server of servers) server.ends.get(one)?.()
   }
   if (impatient) await sleep(2 * IMPATIENT_MS)
@@ -287,8 +284,8 @@ for (let step = 0; step < Number(values.steps); step++) {
   compare(`step ${step}: ${what}: keys`, await both((s) => s.keys()))
 }
 for (let n = 0; n < servers[0].told.length; n++)
-  compare(`call ${n} at last`, [servers[0].told[n], servers[1].told[n]])
-compare('all that was observed', await both((s) => s.observed))
+  compare(`final result of call ${n}`, [servers[0].told[n], servers[1].told[n]])
+compare('observe streams', await both((s) => s.observed))
 console.log(`${servers[0].told.length} calls, ${servers[0].observed.flat().length} lines observed`)
 console.log(`${passed} passed, ${failed} failed`)
 process.exit(failed === 0 ? 0 : 1)
