@@ -11,7 +11,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { makeCertificates } from '../test/clients/certificate-steps.ts'
+import { createCertificates } from '../test/clients/certificate-steps.ts'
 import { build, cacheDir, etcdProgram, VERSION } from '../test/etcd/build.ts'
 import { Servers } from '../test/etcd/servers.ts'
 
@@ -154,7 +154,7 @@ async function compare(
 async function compareCertificates(): Promise<void> {
   console.log('== certificates')
   const dir = mkdtempSync(join(work, 'certificates-'))
-  const flags = makeCertificates(dir)
+  const flags = createCertificates(dir)
   const etcd = await servers.etcd(join(work, 'etcd-certificates'), undefined, flags)
   const quorate = await servers.quorate(join(work, 'quorate-certificates'), 1, {}, flags)
   await run('test/clients/etcdctl.ts', [etcdProgram('etcdctl'), etcd, quorate, dir], {})

@@ -15,7 +15,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePorts } from '../harness/ports.ts'
 import { fetchState } from './api.ts'
-import { Wire } from './wire.ts'
+import { PeerProxy } from './wire.ts'
 
 const POLL_MS = 50
 const START_MS = 60_000
@@ -167,7 +167,7 @@ export class Member {
 
 export class Cluster {
   readonly members: readonly Member[]
-  readonly wire: Wire
+  readonly proxy: PeerProxy
   readonly program: Program
   /** The directory for the members' data and logs. */
   readonly dir: string
@@ -175,11 +175,11 @@ export class Cluster {
     for (const member of this.members) member.signal('SIGKILL')
   }
 
-  private constructor(program: Program, dir: string, members: readonly Member[], wire: Wire) {
+  private constructor(program: Program, dir: string, members: readonly Member[], proxy: PeerProxy) {
     this.program = program
     this.dir = dir
     this.members = members
-    this.wire = wire
+    this.proxy = proxy
     process.once('exit', this.#onExit)
   }
 
@@ -200,10 +200,10 @@ export class Cluster {
     members: readonly Member[],
     allPorts: readonly MemberPorts[],
   ): Promise<Cluster> {
-    const wire = new Wire()
+    const proxy = new PeerProxy()
     for (const [i, { name, peer, listen }] of allPorts.entries())
-      await wire.join(name, peer, listen, () => members[i]?.pid)
-    const cluster = new Cluster(program, dir, members, wire)
+      await proxy.join(name, peer, listen, () => members[i]?.pid)
+    const cluster = new Cluster(program, dir, members, proxy)
     for (const member of members) member.start()
     if ((await cluster.waitForHealth(START_MS)).length > 0) {
       await cluster.end()
@@ -240,7 +240,7 @@ export class Cluster {
 
   async end(): Promise<void> {
     await Promise.all(this.members.map((member) => member.kill()))
-    this.wire.end()
+    this.proxy.end()
     process.off('exit', this.#onExit)
   }
 }

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Prng } from '../harness/prng.ts'
 import { listMembers, post } from './api.ts'
 import type { Cluster, Member } from './cluster.ts'
-import type { Weather } from './wire.ts'
+import type { LinkFault } from './wire.ts'
 
 /** How long to wait for a killed member to restart before it may be targeted again. */
 const START_MS = 15_000
@@ -167,14 +167,14 @@ type Pair = readonly [from: string, to: string]
 
 async function degradeLinks(
   context: FaultContext,
-  weather: Weather,
+  fault: LinkFault,
   pairs = bothDirections(context),
 ): Promise<void> {
   const { cluster, prng } = context
   const ms = drawDuration(prng)
-  cluster.wire.set(pairs, weather, prng.chance(0.3))
+  cluster.proxy.set(pairs, fault, prng.chance(0.3))
   await sleep(ms)
-  cluster.wire.set(pairs, null, prng.chance(0.3))
+  cluster.proxy.set(pairs, null, prng.chance(0.3))
 }
 
 function outbound({ targets, others }: FaultContext): Pair[] {

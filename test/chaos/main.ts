@@ -14,7 +14,7 @@ import { FAULT_KINDS, type FaultKind } from './faults.ts'
 import { PLANTED } from './planted.ts'
 import { buildQuorate, findEtcd } from './programs.ts'
 import { type Result, run } from './run.ts'
-import { tableOf } from './table.ts'
+import { formatTable } from './table.ts'
 
 const HELP = `npm run chaos -- [options]
   --faults N     number of faults to inject (default 200, or unlimited with --minutes)
@@ -43,7 +43,7 @@ const dir = mkdtempSync(join(tmpdir(), 'quorate-chaos-'))
 const results = new Map<string, Result>()
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => {
-    if (results.size > 0) process.stdout.write(tableOf([...results]))
+    if (results.size > 0) process.stdout.write(formatTable([...results]))
     process.exit(1)
   })
 
@@ -72,8 +72,8 @@ for await (const result of run(buildQuorate(dir), options)) results.set('Quorate
 if (values.etcd !== undefined) {
   for await (const result of run(findEtcd(values.etcd), options)) results.set('etcd', result)
 }
-process.stdout.write(tableOf([...results]))
-for (const [, { nemesis: faults, violations }] of results) {
+process.stdout.write(formatTable([...results]))
+for (const [, { faults, violations }] of results) {
   passed += faults.length
   failed += violations.length
 }

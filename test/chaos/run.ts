@@ -10,7 +10,7 @@ import type { Change } from './history.ts'
 import { Holders } from './holders.ts'
 import { Load } from './load.ts'
 import { checkSnapshot, takeSnapshot } from './snapshots.ts'
-import { changesAt, Watches } from './watches.ts'
+import { fetchChanges, Watches } from './watches.ts'
 
 const MEMBERS = 3
 const CLIENTS = 9
@@ -32,7 +32,7 @@ export interface Options {
 }
 
 export interface Result {
-  readonly nemesis: readonly Fault[]
+  readonly faults: readonly Fault[]
   readonly calls: number
   /** The number of calls with an unknown outcome. */
   readonly unknown: number
@@ -59,7 +59,7 @@ export async function* run(program: Program, options: Options): AsyncGenerator<R
       remaining -= count
       const { calls, violations } = round
       console.log(
-        `${program.name}: round ${rounds.length}, ${round.nemesis.length} faults, ${calls} calls, ${violations.length} violations`,
+        `${program.name}: round ${rounds.length}, ${round.faults.length} faults, ${calls} calls, ${violations.length} violations`,
       )
       for (const violation of violations) console.log(`VIOLATION ${violation}`)
       yield sumRounds(rounds)
@@ -73,7 +73,7 @@ function sumRounds(rounds: readonly Result[]): Result {
   const sum = (select: (round: Result) => number) =>
     rounds.reduce((total, round) => total + select(round), 0)
   return {
-    nemesis: rounds.flatMap(({ nemesis: faults }) => faults),
+    faults: rounds.flatMap(({ faults }) => faults),
     calls: sum(({ calls }) => calls),
     unknown: sum(({ unknown }) => unknown),
     progress: rounds.flatMap(({ progress }) => progress),
@@ -121,7 +121,7 @@ async function runRound(
   const unknown = calls.filter(({ response }) => response === null).length
   const { leases, holds } = holders
   const result = {
-    nemesis: nemesis.done,
+    faults: nemesis.done,
     calls: calls.length,
     unknown,
     progress: [progress],
@@ -143,7 +143,16 @@ async function runRound(
   await watches.stop()
   const jumps = nemesis.done.flatMap(({ kind, begin }) => (kind === CLOCK_AHEAD ? [begin] : []))
   const { states } = load
-  const observed = { start, calls, changes, watches: watches.heard, states, leases, holds, jumps }
+  const observed = {
+    start,
+    calls,
+    changes,
+    watches: watches.received,
+    states,
+    leases,
+    holds,
+    jumps,
+  }
   violations.push(...(await checkHistory(checker, observed)))
   const { program } = cluster
   violations.push(...(await checkSnapshot(program, dir, await snapshot, start, changes)))
@@ -162,7 +171,7 @@ async function fetchAllChanges(
   const [first, ...others] = await Promise.all(
     members.map(async ({ name, url }) => ({
       name,
-      changes: await changesAt(url, from, to),
+      changes: await fetchChanges(url, from, to),
       hash: await fetchHash(url, to, RESPONSE_MS),
     })),
   )

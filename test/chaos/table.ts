@@ -1,47 +1,49 @@
 /** Formats a run's results: faults by kind, and the longest write outage that each kind caused. */
 import type { Result } from './run.ts'
 
-const SEVERAL = 'overlapping faults'
+const OVERLAPPING = 'overlapping faults'
 
 interface Row {
-  times: number
+  count: number
   /** The longest time without an acknowledged write, in milliseconds. */
-  silence: number
+  outage: number
 }
 
-function rowsOf({ nemesis: faults, progress }: Result): ReadonlyMap<string, Row> {
+function buildRows({ faults, progress }: Result): ReadonlyMap<string, Row> {
   const rows = new Map<string, Row>()
   const rowOf = (kind: string): Row => {
-    const row = rows.get(kind) ?? { times: 0, silence: 0 }
+    const row = rows.get(kind) ?? { count: 0, outage: 0 }
     rows.set(kind, row)
     return row
   }
-  for (const { kind } of faults) rowOf(kind).times++
-  const gaps = progress.flatMap((all) => all.slice(1).map((at, i) => ({ last: all[i] ?? at, at })))
+  for (const { kind } of faults) rowOf(kind).count++
+  const gaps = progress.flatMap((acks) =>
+    acks.slice(1).map((at, i) => ({ last: acks[i] ?? at, at })),
+  )
   for (const { last, at } of gaps) {
-    const meanwhile = faults.filter(({ begin, end }) => begin < at && end > last)
-    const [first, second] = meanwhile.toSorted((a, b) => a.begin - b.begin)
+    const active = faults.filter(({ begin, end }) => begin < at && end > last)
+    const [first, second] = active.toSorted((a, b) => a.begin - b.begin)
     if (first === undefined) continue
     // Count only the time before the second fault started against the first fault.
     const alone = rowOf(first.kind)
-    alone.silence = Math.max(alone.silence, Math.min(at, second?.begin ?? at) - last)
+    alone.outage = Math.max(alone.outage, Math.min(at, second?.begin ?? at) - last)
     if (second === undefined) continue
-    const together = rowOf(SEVERAL)
-    together.silence = Math.max(together.silence, at - last)
+    const together = rowOf(OVERLAPPING)
+    together.outage = Math.max(together.outage, at - last)
   }
   return rows
 }
 
-export function tableOf(results: readonly (readonly [name: string, result: Result])[]): string {
-  const columns = results.map(([name, result]) => ({ name, result, rows: rowsOf(result) }))
+export function formatTable(results: readonly (readonly [name: string, result: Result])[]): string {
+  const columns = results.map(([name, result]) => ({ name, result, rows: buildRows(result) }))
   const kinds = [...new Set(columns.flatMap(({ rows }) => [...rows.keys()]))].sort()
   const line = (first: string, cells: readonly string[]): string =>
     `${first.padEnd(24)}${cells.map((cell) => cell.padStart(22)).join('')}\n`
   const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
-  const total = (name: string, of: (result: Result) => string | number): string =>
+  const total = (name: string, select: (result: Result) => string | number): string =>
     line(
       name,
-      columns.map(({ result }) => String(of(result))),
+      columns.map(({ result }) => String(select(result))),
     )
   return [
     `\n${line(
@@ -54,13 +56,13 @@ export function tableOf(results: readonly (readonly [name: string, result: Resul
         columns.map(({ rows }) => {
           const row = rows.get(kind)
           if (row === undefined) return '-'
-          const { times, silence } = row
+          const { count: times, outage: silence } = row
           return `${times === 0 ? '' : `${times} x `}${seconds(silence).padStart(7)}`
         }),
       ),
     ),
     total('recovery after healing', ({ recovery }) => seconds(recovery)),
-    total('faults', ({ nemesis: faults }) => faults.length),
+    total('faults', ({ faults }) => faults.length),
     total('calls', ({ calls }) => calls),
     total('unknown outcomes', ({ unknown }) => unknown),
     total('leases', ({ leases }) => leases),

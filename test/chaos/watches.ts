@@ -3,25 +3,25 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { watch } from './api.ts'
 import type { Change } from './history.ts'
 
-const AGAIN_MS = 100
+const RETRY_MS = 100
 const RESPONSE_MS = 30_000
 
 export class Watches {
-  readonly heard: { readonly name: string; readonly changes: Change[] }[] = []
+  readonly received: { readonly name: string; readonly changes: Change[] }[] = []
   readonly #stopped = new AbortController()
   readonly #running: Promise<void>[] = []
 
   /** Starts `count` watches at revision `from`. */
-  start(doors: readonly string[], count: number, from: number): void {
+  start(endpoints: readonly string[], count: number, from: number): void {
     for (let i = 0; i < count; i++) {
       const changes: Change[] = []
-      this.heard.push({ name: `watch ${i + 1}`, changes })
-      this.#running.push(this.#follow(doors, i, from, changes))
+      this.received.push({ name: `watch ${i + 1}`, changes })
+      this.#running.push(this.#follow(endpoints, i, from, changes))
     }
   }
 
   async #follow(
-    doors: readonly string[],
+    endpoints: readonly string[],
     first: number,
     from: number,
     changes: Change[],
@@ -30,12 +30,12 @@ export class Watches {
     for (let at = first; !signal.aborted; at++) {
       const next = (changes.at(-1)?.revision ?? from - 1) + 1
       try {
-        for await (const change of watch(doors[at % doors.length] ?? '', next, signal))
+        for await (const change of watch(endpoints[at % endpoints.length] ?? '', next, signal))
           changes.push(change)
       } catch {
         // Fail over to the next member.
       }
-      await sleep(AGAIN_MS)
+      await sleep(RETRY_MS)
     }
   }
 
@@ -46,15 +46,15 @@ export class Watches {
 }
 
 /** Reads the changes in a revision range from one member. */
-export async function changesAt(door: string, from: number, to: number): Promise<Change[]> {
-  const enough = new AbortController()
-  const signal = AbortSignal.any([enough.signal, AbortSignal.timeout(RESPONSE_MS)])
+export async function fetchChanges(endpoint: string, from: number, to: number): Promise<Change[]> {
+  const finished = new AbortController()
+  const signal = AbortSignal.any([finished.signal, AbortSignal.timeout(RESPONSE_MS)])
   const changes: Change[] = []
   if (from > to) return changes
-  for await (const change of watch(door, from, signal)) {
+  for await (const change of watch(endpoint, from, signal)) {
     changes.push(change)
     if (change.revision >= to) break
   }
-  enough.abort()
+  finished.abort()
   return changes
 }

@@ -8,7 +8,7 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-export interface Weather {
+export interface LinkFault {
   /** The link is partitioned. */
   readonly isCut?: boolean
   /** Added latency in milliseconds. */
@@ -18,11 +18,11 @@ export interface Weather {
 }
 
 /** TCP's minimum retransmission timeout. */
-const AGAIN_MS = 200
+const RETRANSMIT_MS = 200
 
 /** Tracks the fault on each directed link between two members, and applies it to the traffic. */
-export class Wire {
-  readonly #weather = new Map<string, Weather>()
+export class PeerProxy {
+  readonly #faults = new Map<string, LinkFault>()
   readonly #sockets = new Map<Socket, string>()
   readonly #pids = new Map<string, () => number | undefined>()
   readonly #servers: Server[] = []
@@ -32,11 +32,11 @@ export class Wire {
   async join(
     name: string,
     port: number,
-    own: number,
+    target: number,
     pid: () => number | undefined,
   ): Promise<void> {
     this.#pids.set(name, pid)
-    const server = createServer((from) => this.#serve(from, name, own))
+    const server = createServer((from) => this.#serve(from, name, target))
     this.#servers.push(server)
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject).listen(port, '127.0.0.1', resolve)
@@ -46,12 +46,12 @@ export class Wire {
   /** Sets or clears the fault on the given links. If `breaks` is set, resets their connections. */
   set(
     pairs: readonly (readonly [from: string, to: string])[],
-    weather: Weather | null,
+    fault: LinkFault | null,
     breaks = false,
   ): void {
     for (const [from, to] of pairs) {
-      if (weather === null) this.#weather.delete(`${from}>${to}`)
-      else this.#weather.set(`${from}>${to}`, weather)
+      if (fault === null) this.#faults.delete(`${from}>${to}`)
+      else this.#faults.set(`${from}>${to}`, fault)
     }
     if (breaks) {
       const cut = new Set(pairs.flatMap(([a, b]) => [`${a}>${b}`, `${b}>${a}`]))
@@ -66,44 +66,46 @@ export class Wire {
     for (const socket of this.#sockets.keys()) socket.destroy()
   }
 
-  #serve(from: Socket, name: string, own: number): void {
+  #serve(from: Socket, name: string, target: number): void {
     from.on('error', () => {})
     const caller = this.#callerOf(from)
-    const to = connect(own, '127.0.0.1')
+    const to = connect(target, '127.0.0.1')
     for (const socket of [from, to]) {
       socket.setNoDelay()
       this.#sockets.set(socket, `${caller}>${name}`)
       socket.once('close', () => this.#sockets.delete(socket))
     }
     to.on('error', () => {})
-    void this.#carry(from, to, `${caller}>${name}`)
-    void this.#carry(to, from, `${name}>${caller}`)
+    void this.#forward(from, to, `${caller}>${name}`)
+    void this.#forward(to, from, `${name}>${caller}`)
   }
 
-  async #carry(from: Socket, to: Socket, pair: string): Promise<void> {
-    const pass = () => this.#pass(pair)
-    const held = async function* (chunks: AsyncIterable<Buffer>) {
+  async #forward(from: Socket, to: Socket, pair: string): Promise<void> {
+    const pass = () => this.#applyFault(pair)
+    const delayed = async function* (chunks: AsyncIterable<Buffer>) {
       for await (const chunk of chunks) {
         await pass()
         yield chunk
       }
     }
     // The members handle broken connections themselves.
-    await pipeline(from, held, to).catch(() => {})
+    await pipeline(from, delayed, to).catch(() => {})
   }
 
-  async #pass(pair: string): Promise<void> {
-    while (this.#weather.get(pair)?.isCut) await this.#changed.promise
-    const { delay = 0, isLost } = this.#weather.get(pair) ?? {}
+  async #applyFault(pair: string): Promise<void> {
+    while (this.#faults.get(pair)?.isCut) await this.#changed.promise
+    const { delay = 0, isLost } = this.#faults.get(pair) ?? {}
     if (delay > 0) await sleep(delay)
-    for (let wait = AGAIN_MS; isLost?.(); wait *= 2) await sleep(wait)
+    for (let wait = RETRANSMIT_MS; isLost?.(); wait *= 2) await sleep(wait)
   }
 
   /** Looks up in /proc which member's process owns the other end of a connection. */
   #callerOf({ remotePort }: Socket): string {
     const port = `0100007F:${(remotePort ?? 0).toString(16).toUpperCase().padStart(4, '0')}`
     const lines = readFileSync('/proc/net/tcp', 'latin1').split('\n')
-    const inode = lines.map((line) => line.trim().split(/\s+/)).find(([, own]) => own === port)?.[9]
+    const inode = lines
+      .map((line) => line.trim().split(/\s+/))
+      .find(([, localAddress]) => localAddress === port)?.[9]
     for (const [name, pid] of this.#pids) if (hasSocket(pid(), inode)) return name
     return '?'
   }
@@ -112,7 +114,7 @@ export class Wire {
 function hasSocket(pid: number | undefined, inode: string | undefined): boolean {
   if (pid === undefined || inode === undefined) return false
   const dir = `/proc/${pid}/fd`
-  const isIt = (fd: string): boolean => {
+  const isMatch = (fd: string): boolean => {
     try {
       return readlinkSync(`${dir}/${fd}`) === `socket:[${inode}]`
     } catch {
@@ -120,7 +122,7 @@ function hasSocket(pid: number | undefined, inode: string | undefined): boolean 
     }
   }
   try {
-    return readdirSync(dir).some(isIt)
+    return readdirSync(dir).some(isMatch)
   } catch {
     return false
   }

@@ -10,7 +10,7 @@ import {
 import type { Step } from './steps.ts'
 
 /** Writes test certificates to `dir`, and returns the etcd flags that require them. */
-export function makeCertificates(dir: string): readonly string[] {
+export function createCertificates(dir: string): readonly string[] {
   const save = (name: string, { cert, key }: Certificate): void => {
     writeFileSync(join(dir, `${name}.pem`), cert)
     writeFileSync(join(dir, `${name}.key`), key)
@@ -69,8 +69,8 @@ const STEPS: readonly (readonly [by: string | null, command: string])[] = [
 
 export function withCertificates(dir: string): readonly Step[] {
   return STEPS.map(([by, command]) => {
-    const own =
+    const certFlags =
       by === null ? [] : ['--cert', join(dir, `${by}.pem`), '--key', join(dir, `${by}.key`)]
-    return { run: [...command.split(' '), '--cacert', join(dir, 'server.pem'), ...own] }
+    return { run: [...command.split(' '), '--cacert', join(dir, 'server.pem'), ...certFlags] }
   })
 }

@@ -9,10 +9,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { complaints, plain, run, type Side, STEPS, type Step } from './steps.ts'
+import { errorLines, normalizeOutput, run, type Side, STEPS, type Step } from './steps.ts'
 
-const [etcdctl = '', etcd = '', another = '', cluster = ''] = process.argv.slice(2)
-const work = mkdtempSync(join(tmpdir(), 'quorate-cli-'))
+const [etcdctl = '', etcd = '', secondEtcd = '', cluster = ''] = process.argv.slice(2)
+const tempDir = mkdtempSync(join(tmpdir(), 'quorate-cli-'))
 const quorate = [
   process.execPath,
   fileURLToPath(new URL('../../packages/cli/bin/quorate.js', import.meta.url)),
@@ -78,41 +78,41 @@ const SKIPS: readonly (readonly [command: RegExp, why: string])[] = [
 
 const sides = [
   { name: 'etcdctl and etcd', program: [etcdctl], url: etcd },
-  { name: 'quorate and etcd', program: quorate, url: another },
+  { name: 'quorate and etcd', program: quorate, url: secondEtcd },
   { name: 'quorate and Quorate', program: quorate, url: cluster },
 ].map((side): Side & { readonly name: string } => {
-  return { ...side, saved: new Map([['dir', mkdtempSync(join(work, 'side-'))]]) }
+  return { ...side, saved: new Map([['dir', mkdtempSync(join(tempDir, 'side-'))]]) }
 })
 
 let passed = 0
 let failed = 0
-for (const given of [...STEPS, ...FORMATS]) {
-  const step = typeof given === 'string' ? { run: given } : given
+for (const entry of [...STEPS, ...FORMATS]) {
+  const step = typeof entry === 'string' ? { run: entry } : entry
   const command = [step.run].flat().join(' ')
-  const why = SKIPS.find(([pattern]) => pattern.test(`${command} ${step.input}`))?.[1]
-  if (why !== undefined) {
-    console.log(`skipped: ${command} (${why})`)
+  const reason = SKIPS.find(([pattern]) => pattern.test(`${command} ${step.input}`))?.[1]
+  if (reason !== undefined) {
+    console.log(`skipped: ${command} (${reason})`)
     continue
   }
   const [expected, ...found] = await Promise.all(
     sides.map(async (side) => {
       const outcome = await run(step, side)
-      const said = complaints(outcome, side)
-      const text = `${plain(outcome, step, side)}exit ${outcome.code}`
+      const errors = errorLines(outcome, side)
+      const text = `${normalizeOutput(outcome, step, side)}exit ${outcome.code}`
       return {
         name: side.name,
-        said,
-        text: said.length > 0 ? `${text}, with an error message` : text,
+        errors,
+        text: errors.length > 0 ? `${text}, with an error message` : text,
       }
     }),
   )
-  const wrong = found.filter(({ text }) => text !== expected?.text)
-  console.log(`${wrong.length === 0 ? 'same' : 'DIFFERENT'}: ${command}`)
-  if (wrong.length === 0) passed++
+  const mismatches = found.filter(({ text }) => text !== expected?.text)
+  console.log(`${mismatches.length === 0 ? 'same' : 'DIFFERENT'}: ${command}`)
+  if (mismatches.length === 0) passed++
   else failed++
-  for (const one of wrong.length > 0 ? [expected, ...wrong] : [])
-    console.log(`-- ${one?.name}:\n${one?.text}\n${one?.said.join('\n')}`)
+  for (const result of mismatches.length > 0 ? [expected, ...mismatches] : [])
+    console.log(`-- ${result?.name}:\n${result?.text}\n${result?.errors.join('\n')}`)
 }
-rmSync(work, { recursive: true, force: true })
+rmSync(tempDir, { recursive: true, force: true })
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed === 0 && passed > 0 ? 0 : 1

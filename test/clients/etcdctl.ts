@@ -9,31 +9,33 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { withCertificates } from './certificate-steps.ts'
-import { complaints, plain, run, type Side, STEPS } from './steps.ts'
+import { errorLines, normalizeOutput, run, type Side, STEPS } from './steps.ts'
 
 const [etcdctl = '', etcd = '', quorate = '', certificates] = process.argv.slice(2)
-const work = mkdtempSync(join(tmpdir(), 'quorate-etcdctl-'))
+const tempDir = mkdtempSync(join(tmpdir(), 'quorate-etcdctl-'))
 
 let passed = 0
 let failed = 0
 const sides = [etcd, quorate].map((url): Side => {
-  return { program: [etcdctl], url, saved: new Map([['dir', mkdtempSync(join(work, 'side-'))]]) }
+  return { program: [etcdctl], url, saved: new Map([['dir', mkdtempSync(join(tempDir, 'side-'))]]) }
 })
-for (const given of certificates === undefined ? STEPS : withCertificates(certificates)) {
-  const step = typeof given === 'string' ? { run: given } : given
-  const said = await Promise.all(
+for (const entry of certificates === undefined ? STEPS : withCertificates(certificates)) {
+  const step = typeof entry === 'string' ? { run: entry } : entry
+  const outputs = await Promise.all(
     sides.map(async (side) => {
       const outcome = await run(step, side)
-      const lines = [plain(outcome, step, side), ...complaints(outcome, side)]
+      const lines = [normalizeOutput(outcome, step, side), ...errorLines(outcome, side)]
       return [...lines, `exit ${outcome.code}`].join('\n')
     }),
   )
-  if (said[0] === said[1]) passed++
+  if (outputs[0] === outputs[1]) passed++
   else {
     failed++
-    console.log(`-- ${[step.run].flat().join(' ')}\n   etcd:\n${said[0]}\n   Quorate:\n${said[1]}`)
+    console.log(
+      `-- ${[step.run].flat().join(' ')}\n   etcd:\n${outputs[0]}\n   Quorate:\n${outputs[1]}`,
+    )
   }
 }
-rmSync(work, { recursive: true, force: true })
+rmSync(tempDir, { recursive: true, force: true })
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed === 0 && passed > 0 ? 0 : 1

@@ -12,20 +12,20 @@ const [etcdURL = '', quorateURL = '', program = '', ...args] = process.argv.slic
 /**
  * Runs the program and returns its output by section. If it fails, stderr ends the last section.
  */
-async function partsOf(url: string): Promise<Map<string, string>> {
+async function runSections(url: string): Promise<Map<string, string>> {
   const run = promisify(execFile)(program, [...args, url], { timeout: 60_000 })
   const output = await run.then(
     ({ stdout }) => stdout,
     ({ stdout, stderr }: { stdout: string; stderr: string }) => `${stdout}\n${stderr}`,
   )
-  const parts = output.split(/^== /m).slice(1)
-  return new Map(parts.map((part) => [part.split('\n')[0] ?? '', part]))
+  const sections = output.split(/^== /m).slice(1)
+  return new Map(sections.map((section) => [section.split('\n')[0] ?? '', section]))
 }
 
 // Run sequentially, because some of the output depends on a responsive server.
 const [etcd = new Map<string, string>(), quorate = new Map<string, string>()] = [
-  await partsOf(etcdURL),
-  await partsOf(quorateURL),
+  await runSections(etcdURL),
+  await runSections(quorateURL),
 ]
 let passed = 0
 for (const [name, expected] of etcd) {

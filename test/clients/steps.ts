@@ -165,7 +165,7 @@ export const STEPS: readonly (Step | string)[] = [
 const QUIET_MS = 300
 
 /** Patterns for server-specific output, and their placeholders. */
-const OWN: readonly (readonly [RegExp, string])[] = [
+const PLACEHOLDERS: readonly (readonly [RegExp, string])[] = [
   [/^ETCD_INITIAL_CLUSTER=.*$/gm, 'ETCD_INITIAL_CLUSTER'],
   [/https?:\/\/(127\.0\.0\.1:\d+|m1\.wnam:2380)/g, 'URL'],
   [/\b(default|m1)\b/g, 'NAME'],
@@ -193,19 +193,19 @@ export interface Side {
   readonly saved: Map<string, string>
 }
 
-export interface Outcome {
+export interface StepResult {
   readonly code: number | null
   readonly output: string
   readonly errors: string
 }
 
-export function run(step: Step, side: Side): Promise<Outcome> {
+export function run(step: Step, side: Side): Promise<StepResult> {
   const words = typeof step.run === 'string' ? step.run.split(' ') : step.run
   const args = words.map((word) =>
     word.replace(/\{(\w+)\}/g, (_, name) => side.saved.get(name) ?? ''),
   )
-  const [program = '', ...own] = side.program
-  const child = spawn(program, [...own, '--endpoints', side.url, ...args], {
+  const [program = '', ...programArgs] = side.program
+  const child = spawn(program, [...programArgs, '--endpoints', side.url, ...args], {
     env: { PATH: process.env.PATH },
     timeout: 15_000,
   })
@@ -232,17 +232,17 @@ export function run(step: Step, side: Side): Promise<Outcome> {
 }
 
 /** Returns stdout with placeholders for the values that vary between servers or calls. */
-export function plain({ output }: Outcome, step: Step, side: Side): string {
+export function normalizeOutput({ output }: StepResult, step: Step, side: Side): string {
   const found = step.save?.[1].exec(output)?.[1]
   if (step.save && found !== undefined) side.saved.set(step.save[0], found)
   let text = output
-  for (const [pattern, name] of OWN) text = text.replace(pattern, name)
+  for (const [pattern, name] of PLACEHOLDERS) text = text.replace(pattern, name)
   if (step.sorted) text = text.split('\n').sort().join('\n')
   return text.replaceAll(side.saved.get('dir') ?? '', 'DIR')
 }
 
 /** Returns the lines on stderr, without etcdctl's log lines. */
-export function complaints({ errors }: Outcome, side: Side): string[] {
+export function errorLines({ errors }: StepResult, side: Side): string[] {
   const lines = errors.split('\n').filter((line) => line !== '' && !line.startsWith('{"level"'))
   return lines.map((line) => line.replaceAll(side.saved.get('dir') ?? '', 'DIR'))
 }

@@ -8,7 +8,7 @@
  */
 
 import { b64 } from '../harness/encoding.ts'
-import { ask, canon, type Json } from './compare.ts'
+import { callApi, canon, type Json } from './compare.ts'
 
 const [etcd = '', quorate = ''] = process.argv.slice(2)
 const key = b64('a')
@@ -83,15 +83,18 @@ let failed = 0
 /** How often etcd rejected a call because of an alarm. Without these the test proves nothing. */
 let rejections = 0
 
-type Who = 'root' | 'ann' | 'anonymous' | 'forged'
-const tokens = new Map<Who, [string | null, string | null]>([
+type Caller = 'root' | 'ann' | 'anonymous' | 'forged'
+const tokens = new Map<Caller, [string | null, string | null]>([
   ['anonymous', [null, null]],
   ['forged', ['abc.1', 'abc.1']],
 ])
 
-async function both(path: string, body: Json, who: Who, when = ''): Promise<void> {
-  const [mine, ours] = tokens.get(who) ?? [null, null]
-  const responses = await Promise.all([ask(etcd, path, body, mine), ask(quorate, path, body, ours)])
+async function compareCall(path: string, body: Json, caller: Caller, phase = ''): Promise<void> {
+  const [etcdToken, quorateToken] = tokens.get(caller) ?? [null, null]
+  const responses = await Promise.all([
+    callApi(etcd, path, body, etcdToken),
+    callApi(quorate, path, body, quorateToken),
+  ])
   for (const response of responses)
     for (const field of ['members', 'token']) if (field in response) response[field] = 'some'
   // etcd returns these lists in map iteration order.
@@ -104,57 +107,65 @@ async function both(path: string, body: Json, who: Who, when = ''): Promise<void
   else {
     failed++
     console.log(
-      `--- ${when} ${who} ${path} ${JSON.stringify(body)}\n  etcd     ${canon(want)}\n  quorate  ${canon(got)}`,
+      `--- ${phase} ${caller} ${path} ${JSON.stringify(body)}\n  etcd     ${canon(want)}\n  quorate  ${canon(got)}`,
     )
   }
 }
 
-async function login(who: 'root' | 'ann', when: string): Promise<void> {
-  const made = await Promise.all(
-    [etcd, quorate].map((url) => ask(url, '/v3/auth/authenticate', { name: who, password: 'p' })),
+async function login(caller: 'root' | 'ann', phase: string): Promise<void> {
+  const responses = await Promise.all(
+    [etcd, quorate].map((url) =>
+      callApi(url, '/v3/auth/authenticate', { name: caller, password: 'p' }),
+    ),
   )
-  const [mine, ours] = made.map(({ token }) => (typeof token === 'string' ? token : null))
-  if (mine && ours) {
+  const [etcdToken, quorateToken] = responses.map(({ token }) =>
+    typeof token === 'string' ? token : null,
+  )
+  if (etcdToken && quorateToken) {
     passed++
-    tokens.set(who, [mine, ours])
+    tokens.set(caller, [etcdToken, quorateToken])
   } else {
     failed++
-    console.log(`--- ${when} ${who} failed to log in: ${canon(made)}`)
+    console.log(`--- ${phase} ${caller} failed to log in: ${canon(responses)}`)
   }
 }
 
-const alarm = (action: string, alarm: string, who: Who): Promise<void> =>
-  both('/v3/maintenance/alarm', { action, memberID: '5', alarm }, who, action)
+const alarm = (action: string, alarm: string, caller: Caller): Promise<void> =>
+  compareCall('/v3/maintenance/alarm', { action, memberID: '5', alarm }, caller, action)
 
-await both('/v3/lease/grant', { ID: '7', TTL: '3600' }, 'anonymous')
-for (let n = 0; n < 3; n++) await both('/v3/kv/put', put, 'anonymous')
+await compareCall('/v3/lease/grant', { ID: '7', TTL: '3600' }, 'anonymous')
+for (let n = 0; n < 3; n++) await compareCall('/v3/kv/put', put, 'anonymous')
 for (const name of ['root', 'ann']) {
-  await both('/v3/auth/user/add', { name, password: 'p' }, 'anonymous')
-  await both('/v3/auth/role/add', { name }, 'anonymous')
-  await both('/v3/auth/user/grant', { user: name, role: name }, 'anonymous')
+  await compareCall('/v3/auth/user/add', { name, password: 'p' }, 'anonymous')
+  await compareCall('/v3/auth/role/add', { name }, 'anonymous')
+  await compareCall('/v3/auth/user/grant', { user: name, role: name }, 'anonymous')
 }
-await both('/v3/auth/role/grant', { name: 'ann', perm: { permType: 'READ', key } }, 'anonymous')
+await compareCall(
+  '/v3/auth/role/grant',
+  { name: 'ann', perm: { permType: 'READ', key } },
+  'anonymous',
+)
 
 for (const auth of [false, true]) {
   if (auth) {
-    await both('/v3/auth/enable', {}, 'anonymous')
-    for (const who of ['root', 'ann'] as const) await login(who, 'before')
+    await compareCall('/v3/auth/enable', {}, 'anonymous')
+    for (const caller of ['root', 'ann'] as const) await login(caller, 'before')
   }
   for (const alarms of [[], ['NOSPACE'], ['CORRUPT'], ['NOSPACE', 'CORRUPT']]) {
-    const boss = auth ? 'root' : 'anonymous'
-    for (const one of alarms) await alarm('ACTIVATE', one, boss)
-    const when = `${alarms.join('+') || 'no alarm'}, auth ${auth ? 'on' : 'off'},`
-    for (const who of auth
+    const admin = auth ? 'root' : 'anonymous'
+    for (const type of alarms) await alarm('ACTIVATE', type, admin)
+    const phase = `${alarms.join('+') || 'no alarm'}, auth ${auth ? 'on' : 'off'},`
+    for (const caller of auth
       ? (['root', 'ann', 'anonymous', 'forged'] as const)
       : (['anonymous'] as const)) {
       for (const [path, body] of CASES) {
-        await both(path, body, who, when)
+        await compareCall(path, body, caller, phase)
         // Disabling and enabling auth invalidates all tokens.
-        if (auth && who === 'root' && path === '/v3/auth/enable')
-          for (const name of ['root', 'ann'] as const) await login(name, when)
+        if (auth && caller === 'root' && path === '/v3/auth/enable')
+          for (const name of ['root', 'ann'] as const) await login(name, phase)
       }
     }
-    for (const one of ['NOSPACE', 'CORRUPT']) await alarm('DEACTIVATE', one, boss)
+    for (const type of ['NOSPACE', 'CORRUPT']) await alarm('DEACTIVATE', type, admin)
   }
 }
 console.log(`etcd rejected ${rejections} calls because of an alarm`)

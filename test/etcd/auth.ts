@@ -7,17 +7,17 @@
  */
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { ask, canon, type Json, randomOf } from './compare.ts'
+import { callApi, canon, createRandom, type Json } from './compare.ts'
 
 const { values, positionals } = parseArgs({
   options: { steps: { type: 'string', default: '2000' }, seed: { type: 'string', default: '1' } },
   allowPositionals: true,
 })
 const [etcd = '', quorate = ''] = positionals
-const SHOWN = 5
+const MAX_REPORTED = 5
 const USERS = ['root', 'ann', 'bob', 'cyd', 'dee', 'ähm'] as const
 const ROLES = ['root', 'r1', 'r2', 'r3', 'r4'] as const
-const { int, chance, pick, maybe, bytes } = randomOf(Number(values.seed))
+const { int, chance, pick, maybe, bytes } = createRandom(Number(values.seed))
 
 /** Counts etcd's responses by message. A run with only errors would prove little. */
 const kinds = new Map<string, number>()
@@ -64,8 +64,8 @@ const compare = (): Json => ({
   version: String(int(3)),
   ...maybe(20, () => ({ range_end: end() })),
 })
-const several = (most: number, make: () => Json): Json[] =>
-  Array.from({ length: int(most + 1) }, make)
+const several = (max: number, create: () => Json): Json[] =>
+  Array.from({ length: int(max + 1) }, create)
 const op = (depth: number): Json =>
   pick<() => Json>(
     () => ({ request_put: put() }),
@@ -80,7 +80,7 @@ const txn = (depth: number): Json => ({
   failure: several(1, () => op(depth)),
 })
 
-function use(): [path: string, body: Json] {
+function randomCall(): [path: string, body: Json] {
   const kind = int(100)
   if (kind < 25) return ['/v3/kv/put', put()]
   if (kind < 50) return ['/v3/kv/range', range()]
@@ -102,7 +102,7 @@ const permission = (): Json => ({
   ...maybe(60, () => ({ range_end: end() })),
 })
 
-function manage(): [path: string, body: Json] {
+function randomAdminCall(): [path: string, body: Json] {
   const [user, role] = [pick(...USERS, 'nobody'), pick(...ROLES, 'none')]
   const kind = int(100)
   if (kind < 30)
@@ -134,57 +134,58 @@ function manage(): [path: string, body: Json] {
   return [pick('/v3/auth/enable', '/v3/auth/disable'), {}]
 }
 
-function judge(what: string, want: Json, got: Json): void {
+function checkEqual(label: string, want: Json, got: Json): void {
   if (canon(want) === canon(got)) passed++
-  else if (failed++ < SHOWN) {
+  else if (failed++ < MAX_REPORTED) {
     console.log(
-      `--- step ${passed + failed} ${what}\n  etcd     ${canon(want).slice(0, 900)}\n  quorate  ${canon(got).slice(0, 900)}`,
+      `--- step ${passed + failed} ${label}\n  etcd     ${canon(want).slice(0, 900)}\n  quorate  ${canon(got).slice(0, 900)}`,
     )
   }
 }
 
-async function both(path: string, body: Json, who: string | null): Promise<Json> {
-  const [mine, ours] = who === null ? [null, null] : (tokens.get(who) ?? [null, null])
+async function compareCall(path: string, body: Json, caller: string | null): Promise<Json> {
+  const [etcdToken, quorateToken] =
+    caller === null ? [null, null] : (tokens.get(caller) ?? [null, null])
   const [want, got] = await Promise.all([
-    ask(etcd, path, body, mine),
-    ask(quorate, path, body, ours),
+    callApi(etcd, path, body, etcdToken),
+    callApi(quorate, path, body, quorateToken),
   ])
   for (const response of [want, got]) delete response.members // Member lists always differ.
   const kind = String(want.message ?? 'granted')
   kinds.set(kind, (kinds.get(kind) ?? 0) + 1)
-  judge(`${who ?? 'anonymous'} ${path} ${JSON.stringify(body)}`, want, got)
-  const changes = /\/user\/(add|changepw)$/.test(path) && !('status' in want)
-  if (changes) passwords.set(String(body.name), String(body.password ?? ''))
+  checkEqual(`${caller ?? 'anonymous'} ${path} ${JSON.stringify(body)}`, want, got)
+  const setsPassword = /\/user\/(add|changepw)$/.test(path) && !('status' in want)
+  if (setsPassword) passwords.set(String(body.name), String(body.password ?? ''))
   return want
 }
 
 async function authenticate(name: string, password: string): Promise<void> {
   const body = { name, password }
-  const want = await ask(etcd, '/v3/auth/authenticate', body)
-  let got = await ask(quorate, '/v3/auth/authenticate', body)
+  const want = await callApi(etcd, '/v3/auth/authenticate', body)
+  let got = await callApi(quorate, '/v3/auth/authenticate', body)
   // Unlike etcd, Quorate rate limits failed logins.
-  for (; got.status === 429; got = await ask(quorate, '/v3/auth/authenticate', body))
+  for (; got.status === 429; got = await callApi(quorate, '/v3/auth/authenticate', body))
     await setTimeout(500)
   const tokenOf = (json: Json): string | null =>
     typeof json.token === 'string' ? json.token : null
-  const [mine, ours] = [tokenOf(want), tokenOf(got)]
-  judge(
+  const [etcdToken, quorateToken] = [tokenOf(want), tokenOf(got)]
+  checkEqual(
     `authenticate ${name} ${password}`,
-    { ...want, token: mine !== null },
-    { ...got, token: ours !== null },
+    { ...want, token: etcdToken !== null },
+    { ...got, token: quorateToken !== null },
   )
-  tokens.set(name, [mine, ours])
+  tokens.set(name, [etcdToken, quorateToken])
 }
 
 async function setUp(): Promise<void> {
-  for (const name of USERS) await both('/v3/auth/user/add', { name, password: 'pw0' }, null)
-  for (const name of ROLES) await both('/v3/auth/role/add', { name }, null)
-  await both('/v3/auth/user/grant', { user: 'root', role: 'root' }, null)
+  for (const name of USERS) await compareCall('/v3/auth/user/add', { name, password: 'pw0' }, null)
+  for (const name of ROLES) await compareCall('/v3/auth/role/add', { name }, null)
+  await compareCall('/v3/auth/user/grant', { user: 'root', role: 'root' }, null)
   for (let i = 0; i < 12; i++)
-    await both('/v3/auth/role/grant', { name: pick(...ROLES), perm: permission() }, null)
+    await compareCall('/v3/auth/role/grant', { name: pick(...ROLES), perm: permission() }, null)
   for (const user of USERS)
-    await both('/v3/auth/user/grant', { user, role: pick('r1', 'r2', 'r3', 'r4') }, null)
-  await both('/v3/auth/enable', {}, null)
+    await compareCall('/v3/auth/user/grant', { user, role: pick('r1', 'r2', 'r3', 'r4') }, null)
+  await compareCall('/v3/auth/enable', {}, null)
   for (const name of USERS) await authenticate(name, 'pw0')
 }
 
@@ -192,29 +193,29 @@ async function setUp(): Promise<void> {
  * Keeps a role below twelve permissions. Go's sort is unstable for longer lists, and etcd considers
  * only the first of several permissions with the same key.
  */
-async function keepShort(role: string): Promise<void> {
-  const { perm } = await both('/v3/auth/role/get', { role }, 'root')
+async function limitPermissions(role: string): Promise<void> {
+  const { perm } = await compareCall('/v3/auth/role/get', { role }, 'root')
   if (!Array.isArray(perm) || perm.length < 10) return
-  await both('/v3/auth/role/delete', { role }, 'root')
-  await both('/v3/auth/role/add', { name: role }, 'root')
-  await both('/v3/auth/user/grant', { user: pick(...USERS), role }, 'root')
+  await compareCall('/v3/auth/role/delete', { role }, 'root')
+  await compareCall('/v3/auth/role/add', { name: role }, 'root')
+  await compareCall('/v3/auth/user/grant', { user: pick(...USERS), role }, 'root')
 }
 
 await setUp()
 for (let i = 1; i <= Number(values.steps); i++) {
   const kind = int(100)
-  if (kind < 70) await both(...use(), chance(3) ? null : pick(...USERS))
-  else if (kind < 85) await both(...manage(), chance(85) ? 'root' : pick(...USERS))
+  if (kind < 70) await compareCall(...randomCall(), chance(3) ? null : pick(...USERS))
+  else if (kind < 85) await compareCall(...randomAdminCall(), chance(85) ? 'root' : pick(...USERS))
   else {
     const name = pick(...USERS, 'nobody')
     await authenticate(name, chance(90) ? (passwords.get(name) ?? 'pw0') : 'wrong')
   }
   // Log in as root again. Otherwise every later admin call could be rejected.
   if (i % 10 === 0) {
-    const status = await both('/v3/auth/status', {}, null)
+    const status = await compareCall('/v3/auth/status', {}, null)
     await authenticate('root', passwords.get('root') ?? 'pw0')
-    if (status.enabled !== true) await both('/v3/auth/enable', {}, null)
-    for (const role of ROLES) if (role !== 'root') await keepShort(role)
+    if (status.enabled !== true) await compareCall('/v3/auth/enable', {}, null)
+    for (const role of ROLES) if (role !== 'root') await limitPermissions(role)
   }
 }
 console.log(`seed ${values.seed}: ${[...kinds].map(([kind, n]) => `${n} ${kind}`).join(', ')}`)

@@ -34,9 +34,9 @@ func main() { etcdmain.Main(os.Args) }
  * missing program is built, which throws if Go is not installed.
  */
 export function etcdProgram(name: 'etcd' | 'etcdctl' | 'etcdutl'): string {
-  const given = process.env.ETCD
-  if (given) {
-    const etcd = statSync(given).isDirectory() ? join(given, 'etcd') : given
+  const configured = process.env.ETCD
+  if (configured) {
+    const etcd = statSync(configured).isDirectory() ? join(configured, 'etcd') : configured
     const file = name === 'etcd' ? etcd : join(dirname(etcd), name)
     if (name === 'etcd' || existsSync(file)) return file
   }

@@ -10,11 +10,11 @@ export interface RandomSource {
   /** Returns the fields with the given probability, and an empty object otherwise. */
   maybe<T extends object>(percent: number, fields: () => T): T | Record<string, never>
   /** Encodes bytes as base64, as the JSON API does. */
-  bytes(...of: number[]): string
+  bytes(...values: number[]): string
 }
 
 /** Creates a mulberry32 generator, so that a seed reproduces a run. */
-export function randomOf(seed: number): RandomSource {
+export function createRandom(seed: number): RandomSource {
   let state = seed >>> 0
   const int = (n: number): number => {
     state = (state + 0x6d2b79f5) >>> 0
@@ -28,12 +28,12 @@ export function randomOf(seed: number): RandomSource {
     chance,
     pick: (...items) => items[int(items.length)] ?? items[0],
     maybe: (percent, fields) => (chance(percent) ? fields() : {}),
-    bytes: (...of) => Buffer.from(of).toString('base64'),
+    bytes: (...values) => Buffer.from(values).toString('base64'),
   }
 }
 
 /** Makes a call and returns its response without the cluster-specific header fields. */
-export async function ask(
+export async function callApi(
   base: string,
   path: string,
   body: Json,

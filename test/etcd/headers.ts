@@ -18,7 +18,7 @@ const { values, positionals } = parseArgs({
 })
 
 /** Sends a request with node:http, because fetch would normalize the headers. */
-function ask(
+function post(
   base: string,
   path: string,
   headers: readonly (readonly [string, string])[],
@@ -26,21 +26,30 @@ function ask(
 ): Promise<[number, string]> {
   const { hostname, port, host } = new URL(base)
   const text = JSON.stringify(body)
-  const all = [...headers.flat(), 'Host', host, 'Content-Length', String(Buffer.byteLength(text))]
+  const rawHeaders = [
+    ...headers.flat(),
+    'Host',
+    host,
+    'Content-Length',
+    String(Buffer.byteLength(text)),
+  ]
   return new Promise((resolve, reject) => {
-    const call = request({ hostname, port, path, method: 'POST', headers: all }, (response) => {
-      let said = ''
-      response.setEncoding('utf8').on('data', (chunk: string) => (said += chunk))
-      response.on('end', () => resolve([response.statusCode ?? 0, said]))
-    })
+    const call = request(
+      { hostname, port, path, method: 'POST', headers: rawHeaders },
+      (response) => {
+        let received = ''
+        response.setEncoding('utf8').on('data', (chunk: string) => (received += chunk))
+        response.on('end', () => resolve([response.statusCode ?? 0, received]))
+      },
+    )
     call.on('error', reject)
     call.end(text)
   })
 }
 
-async function responses(base: string): Promise<Recorded[]> {
+async function collectResponses(base: string): Promise<Recorded[]> {
   const call = async (path: string, body: object): Promise<string> =>
-    (await ask(base, `/v3/auth/${path}`, [], body))[1]
+    (await post(base, `/v3/auth/${path}`, [], body))[1]
   await call('user/add', { name: 'root', password: 'p' })
   await call('role/add', { name: 'root' })
   await call('user/grant', { user: 'root', role: 'root' })
@@ -48,20 +57,20 @@ async function responses(base: string): Promise<Recorded[]> {
   const { token } = JSON.parse(await call('authenticate', { name: 'root', password: 'p' })) as {
     token: string
   }
-  const all: Recorded[] = []
+  const rows: Recorded[] = []
   for (const [headers] of HEADERS) {
     const sent = headers.map(([name, value]) => [name, value.replace('$T', token)] as const)
-    const [status, text] = await ask(base, '/v3/kv/range', sent, { key: 'YQ==' })
+    const [status, text] = await post(base, '/v3/kv/range', sent, { key: 'YQ==' })
     const { code = 0, message = '' } =
       status === 200 ? {} : (JSON.parse(text) as { code?: number; message?: string })
-    all.push([headers, status, code, message])
+    rows.push([headers, status, code, message])
   }
-  return all
+  return rows
 }
 
 let [passed, failed] = [0, 0]
 for (const [server, base] of positionals.entries()) {
-  const got = await responses(base)
+  const got = await collectResponses(base)
   for (const [i, row] of got.entries()) {
     if (server > 0 && row[0].some(([name, value]) => name === 'Authorization' && value === ''))
       continue

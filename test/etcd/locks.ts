@@ -15,12 +15,12 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 })
 const [etcd = '', quorate = ''] = positionals
-const SHOWN = 5
+const MAX_REPORTED = 5
 const CALLERS = 5
 /** How often to check whether the servers have settled, and when to compare them regardless. */
 const QUIET_MS = 60
-const PATIENCE_MS = 6000
-const IMPATIENT_MS = 300
+const SETTLE_TIMEOUT_MS = 6000
+const SHORT_DEADLINE_MS = 300
 
 let state = Number(values.seed) >>> 0
 /** Returns an integer in [0, n). Uses mulberry32, so that a seed reproduces a run. */
@@ -43,7 +43,7 @@ function post(
   url: string,
   body: string,
   headers: Record<string, string>,
-  leave: AbortSignal,
+  signal: AbortSignal,
 ): Promise<string> {
   return new Promise((resolve, reject) => {
     const call = request(url, { method: 'POST', headers, agent: false }, (response) => {
@@ -55,7 +55,7 @@ function post(
       response.on('error', reject)
     })
     call.on('error', reject)
-    leave.addEventListener('abort', () => {
+    signal.addEventListener('abort', () => {
       call.socket?.resetAndDestroy()
       reject(new Error('canceled'))
     })
@@ -65,9 +65,9 @@ function post(
 
 /** Records the calls made to one server, and their responses. */
 class Server {
-  readonly told: string[] = []
+  readonly results: string[] = []
   readonly observed: string[][] = []
-  readonly ends = new Map<number, () => void>()
+  readonly cancels = new Map<number, () => void>()
   /** Pending calls that will complete without any action by other callers. */
   readonly due = new Set<number>()
   /** The latest leader key that each caller won in each election. */
@@ -80,26 +80,26 @@ class Server {
 
   /** Starts a call without waiting for the response, and returns the call's index. */
   call(path: string, body: Json, headers: Record<string, string> = {}): number {
-    const n = this.told.push('pending') - 1
-    const ending = new AbortController()
-    this.ends.set(n, () => ending.abort())
+    const n = this.results.push('pending') - 1
+    const controller = new AbortController()
+    this.cancels.set(n, () => controller.abort())
     if (!/\/(lock|campaign)$/.test(path) || 'grpc-timeout' in headers) this.due.add(n)
-    this.#ask(path, body, headers, ending.signal).then(
+    this.#request(path, body, headers, controller.signal).then(
       (response) => {
-        this.told[n] = response
-        this.ends.delete(n)
+        this.results[n] = response
+        this.cancels.delete(n)
         this.due.delete(n)
       },
       () => {
-        this.told[n] = 'canceled'
-        this.ends.delete(n)
+        this.results[n] = 'canceled'
+        this.cancels.delete(n)
         this.due.delete(n)
       },
     )
     return n
   }
 
-  async #ask(
+  async #request(
     path: string,
     body: Json,
     headers: Record<string, string>,
@@ -108,17 +108,18 @@ class Server {
     const text = await post(this.#base + path, JSON.stringify(body), headers, signal)
     const { code, message, leader, ...rest } = JSON.parse(text) as Json
     if (code !== undefined)
-      return 'grpc-timeout' in headers && isTimeUp(code, message)
+      return 'grpc-timeout' in headers && isDeadlineError(code, message)
         ? 'timed out'
         : canon({ code, message })
-    if (leader !== undefined) this.#won(`${path} ${body.name} ${body.lease}`, leader as Json)
+    if (leader !== undefined)
+      this.#recordLeader(`${path} ${body.name} ${body.lease}`, leader as Json)
     return canon({ ...rest, leader })
   }
 
   /** Keeps the newest leader key, since concurrent responses may arrive in any order. */
-  #won(place: string, leader: Json): void {
-    if (Number(leader.rev) > Number(this.leaders.get(place)?.rev ?? 0))
-      this.leaders.set(place, leader)
+  #recordLeader(slot: string, leader: Json): void {
+    if (Number(leader.rev) > Number(this.leaders.get(slot)?.rev ?? 0))
+      this.leaders.set(slot, leader)
   }
 
   observe(name: string): void {
@@ -152,7 +153,7 @@ class Server {
  * Reports whether the caller's deadline ended the call. etcd's gateway and its server both enforce
  * the deadline, so the error is either the timeout or the resulting stream reset.
  */
-function isTimeUp(code: unknown, message: unknown): boolean {
+function isDeadlineError(code: unknown, message: unknown): boolean {
   return (
     [1, 4].includes(Number(code)) &&
     /^context deadline exceeded$|^stream terminated by RST_STREAM/.test(String(message))
@@ -172,120 +173,125 @@ function canon(json: unknown): string {
 const servers = [new Server(etcd), new Server(quorate)] as const
 let passed = 0
 let failed = 0
-function compare(what: string, [want, got]: readonly [unknown, unknown]): void {
+function compare(label: string, [want, got]: readonly [unknown, unknown]): void {
   if (JSON.stringify(want) === JSON.stringify(got)) passed++
-  else if (failed++ < SHOWN)
-    console.log(`${what}\n  etcd    ${JSON.stringify(want)}\n  quorate ${JSON.stringify(got)}`)
+  else if (failed++ < MAX_REPORTED)
+    console.log(`${label}\n  etcd    ${JSON.stringify(want)}\n  quorate ${JSON.stringify(got)}`)
 }
 
-async function both<T>(of: (server: Server) => T | Promise<T>): Promise<[T, T]> {
-  return [await of(servers[0]), await of(servers[1])]
+async function onBoth<T>(read: (server: Server) => T | Promise<T>): Promise<[T, T]> {
+  return [await read(servers[0]), await read(servers[1])]
 }
 
 /** Waits until both servers agree and no due call is pending, or until the timeout. */
 async function settle(): Promise<void> {
-  const until = Date.now() + PATIENCE_MS
+  const until = Date.now() + SETTLE_TIMEOUT_MS
   for (;;) {
     await sleep(QUIET_MS)
-    const isAnswered = servers.every(({ due }) => due.size === 0)
-    const [a, b] = await both(async (s) => JSON.stringify([s.told, s.observed, await s.keys()]))
-    if ((isAnswered && a === b) || Date.now() > until) return
+    const isIdle = servers.every(({ due }) => due.size === 0)
+    const [a, b] = await onBoth(async (s) =>
+      JSON.stringify([s.results, s.observed, await s.keys()]),
+    )
+    if ((isIdle && a === b) || Date.now() > until) return
   }
 }
 
 const lease = (caller: number): string => String(7000 + caller)
 /** The lock name and caller of each waiting lock call, by call index. */
-const wanted = new Map<number, string>()
+const waitingLocks = new Map<number, string>()
 /**
  * Prevents calls from being canceled once their key is gone. etcd would still delete the key, which
  * may now belong to another call with the same lease. Quorate deletes only the key that the call
  * itself created.
  */
-function losePlace(of: (place: string) => boolean): void {
-  for (const [n, place] of wanted) if (of(place)) wanted.delete(n)
+function forgetSlots(matches: (slot: string) => boolean): void {
+  for (const [n, slot] of waitingLocks) if (matches(slot)) waitingLocks.delete(n)
 }
-const mayLeave = (n: number): boolean =>
-  (wanted.has(n) || !locks.has(n)) && !isShared(stood.get(n) ?? '', n)
+const mayCancel = (n: number): boolean =>
+  (waitingLocks.has(n) || !locks.has(n)) && !isShared(slots.get(n) ?? '', n)
 const locks = new Set<number>()
 /** The lock or election name and the caller of each call, by call index. */
-const stood = new Map<number, string>()
+const slots = new Map<number, string>()
 /**
  * Reports whether another call with the same lease waits for the same name. If either cancels, etcd
  * deletes the shared key, but Quorate keeps it (docs/reference/etcd-differences.md).
  */
-function isShared(place: string, besides = -1): boolean {
-  return [...servers[0].ends.keys()].some((n) => n !== besides && stood.get(n) === place)
+function isShared(slot: string, except = -1): boolean {
+  return [...servers[0].cancels.keys()].some((n) => n !== except && slots.get(n) === slot)
 }
-async function everyone(path: string, body: Json, headers?: Record<string, string>): Promise<void> {
+async function callBoth(path: string, body: Json, headers?: Record<string, string>): Promise<void> {
   for (const server of servers) server.call(path, body, headers)
 }
 
 console.log(`seed ${values.seed}`)
 for (let caller = 0; caller < CALLERS; caller++)
-  await everyone('/v3/lease/grant', { ID: lease(caller), TTL: '6000' })
+  await callBoth('/v3/lease/grant', { ID: lease(caller), TTL: '6000' })
 for (const name of ['e1', 'e2']) for (const server of servers) server.observe(name)
 await settle()
 for (let step = 0; step < Number(values.steps); step++) {
   const caller = int(CALLERS)
-  const locked = `l${int(2)}`
-  const office = `e${1 + int(2)}`
-  const hurried = chance(15)
+  const lockName = `l${int(2)}`
+  const election = `e${1 + int(2)}`
+  const hasDeadline = chance(15)
   const kind = int(100)
-  const place =
-    kind < 30 ? `${locked} ${caller}` : kind >= 48 && kind < 68 ? `${office} ${caller}` : ''
-  const impatient = hurried && !isShared(place) ? { 'grpc-timeout': `${IMPATIENT_MS}m` } : undefined
-  if (place !== '') stood.set(servers[0].told.length, place)
-  let what = ''
+  const slot =
+    kind < 30 ? `${lockName} ${caller}` : kind >= 48 && kind < 68 ? `${election} ${caller}` : ''
+  const deadline =
+    hasDeadline && !isShared(slot) ? { 'grpc-timeout': `${SHORT_DEADLINE_MS}m` } : undefined
+  if (slot !== '') slots.set(servers[0].results.length, slot)
+  let label = ''
   if (kind < 30) {
-    what = `lock ${locked} ${caller}`
-    wanted.set(servers[0].told.length, `${locked} ${caller}`)
-    locks.add(servers[0].told.length)
-    await everyone('/v3/lock/lock', { name: b64(locked), lease: lease(caller) }, impatient)
+    label = `lock ${lockName} ${caller}`
+    waitingLocks.set(servers[0].results.length, `${lockName} ${caller}`)
+    locks.add(servers[0].results.length)
+    await callBoth('/v3/lock/lock', { name: b64(lockName), lease: lease(caller) }, deadline)
   } else if (kind < 48) {
-    what = `unlock ${locked} ${caller}`
-    losePlace((place) => place === `${locked} ${caller}`)
-    const key = `${locked}/${(7000 + caller).toString(16)}`
-    await everyone('/v3/lock/unlock', { key: b64(key) })
+    label = `unlock ${lockName} ${caller}`
+    forgetSlots((slot) => slot === `${lockName} ${caller}`)
+    const key = `${lockName}/${(7000 + caller).toString(16)}`
+    await callBoth('/v3/lock/unlock', { key: b64(key) })
   } else if (kind < 68) {
-    what = `campaign ${office} ${caller}`
-    const body = { name: b64(office), lease: lease(caller), value: b64(String(int(3))) }
-    await everyone('/v3/election/campaign', body, impatient)
+    label = `campaign ${election} ${caller}`
+    const body = { name: b64(election), lease: lease(caller), value: b64(String(int(3))) }
+    await callBoth('/v3/election/campaign', body, deadline)
   } else if (kind < 88) {
     const path = chance(50) ? 'proclaim' : 'resign'
-    what = `${path} ${office} ${caller}`
+    label = `${path} ${election} ${caller}`
     for (const server of servers) {
-      const leader = server.leaders.get(`/v3/election/campaign ${b64(office)} ${lease(caller)}`)
+      const leader = server.leaders.get(`/v3/election/campaign ${b64(election)} ${lease(caller)}`)
       server.call(
         `/v3/election/${path}`,
         path === 'resign' ? { leader } : { leader, value: b64(`said ${step}`) },
       )
     }
   } else if (kind < 92) {
-    what = `leader ${office}`
-    await everyone('/v3/election/leader', { name: b64(office) })
+    label = `leader ${election}`
+    await callBoth('/v3/election/leader', { name: b64(election) })
   } else if (kind < 96) {
-    what = `revoke lease ${caller}`
-    losePlace((place) => place.endsWith(` ${caller}`))
-    await everyone('/v3/lease/revoke', { ID: lease(caller) })
+    label = `revoke lease ${caller}`
+    forgetSlots((slot) => slot.endsWith(` ${caller}`))
+    await callBoth('/v3/lease/revoke', { ID: lease(caller) })
     await settle()
-    await everyone('/v3/lease/grant', { ID: lease(caller), TTL: '6000' })
+    await callBoth('/v3/lease/grant', { ID: lease(caller), TTL: '6000' })
   } else {
-    const waiting = [...servers[0].ends.keys()].filter(mayLeave)
-    const one = waiting[int(Math.max(waiting.length, 1))]
-    what = `cancel call ${one}`
-    if (one !== undefined) for (const server of servers) server.ends.get(one)?.()
+    const waiting = [...servers[0].cancels.keys()].filter(mayCancel)
+    const victim = waiting[int(Math.max(waiting.length, 1))]
+    label = `cancel call ${victim}`
+    if (victim !== undefined) for (const server of servers) server.cancels.get(victim)?.()
   }
-  if (impatient) await sleep(2 * IMPATIENT_MS)
+  if (deadline) await sleep(2 * SHORT_DEADLINE_MS)
   await settle()
   compare(
-    `step ${step}: ${what}: calls`,
-    await both((s) => s.told.map((t, n) => `${n} ${t}`).slice(-12)),
+    `step ${step}: ${label}: calls`,
+    await onBoth((s) => s.results.map((t, n) => `${n} ${t}`).slice(-12)),
   )
-  compare(`step ${step}: ${what}: keys`, await both((s) => s.keys()))
+  compare(`step ${step}: ${label}: keys`, await onBoth((s) => s.keys()))
 }
-for (let n = 0; n < servers[0].told.length; n++)
-  compare(`final result of call ${n}`, [servers[0].told[n], servers[1].told[n]])
-compare('observe streams', await both((s) => s.observed))
-console.log(`${servers[0].told.length} calls, ${servers[0].observed.flat().length} lines observed`)
+for (let n = 0; n < servers[0].results.length; n++)
+  compare(`final result of call ${n}`, [servers[0].results[n], servers[1].results[n]])
+compare('observe streams', await onBoth((s) => s.observed))
+console.log(
+  `${servers[0].results.length} calls, ${servers[0].observed.flat().length} lines observed`,
+)
 console.log(`${passed} passed, ${failed} failed`)
 process.exit(failed === 0 ? 0 : 1)

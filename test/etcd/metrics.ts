@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { type Family, parsePrometheus } from '../harness/prometheus.ts'
-import { ask } from './compare.ts'
+import { callApi } from './compare.ts'
 
 const [etcd = '', quorate = ''] = process.argv.slice(2)
 const key = Buffer.from('k').toString('base64')
@@ -19,15 +19,15 @@ function check(name: string, ok: boolean, how: string): void {
 
 /** A little of everything, so that what is counted by label is there. */
 async function use(base: string): Promise<void> {
-  await ask(base, '/v3/kv/put', { key, value: key })
-  await ask(base, '/v3/kv/range', { key })
-  await ask(base, '/v3/kv/deleterange', { key })
-  await ask(base, '/v3/kv/txn', {
+  await callApi(base, '/v3/kv/put', { key, value: key })
+  await callApi(base, '/v3/kv/range', { key })
+  await callApi(base, '/v3/kv/deleterange', { key })
+  await callApi(base, '/v3/kv/txn', {
     success: [{ request_put: { key, value: key } }, { request_range: { key } }],
   })
-  await ask(base, '/v3/lease/grant', { TTL: 60 })
-  await ask(base, '/v3/kv/put', { key, value: key, lease: '12345' })
-  await ask(base, '/v3/kv/compaction', { revision: 3 })
+  await callApi(base, '/v3/lease/grant', { TTL: 60 })
+  await callApi(base, '/v3/kv/put', { key, value: key, lease: '12345' })
+  await callApi(base, '/v3/kv/compaction', { revision: 3 })
 }
 
 async function look(base: string): Promise<Map<string, Family>> {

@@ -4,7 +4,7 @@
  * hashes included. The last line is "N passed, N failed".
  */
 import { parseArgs } from 'node:util'
-import { ask, canon, type Json, randomOf } from './compare.ts'
+import { callApi, canon, createRandom, type Json } from './compare.ts'
 
 const { values, positionals } = parseArgs({
   options: { steps: { type: 'string', default: '3000' }, seed: { type: 'string', default: '1' } },
@@ -14,7 +14,7 @@ const [etcd = '', quorate = ''] = positionals
 const HASH_EVERY = 250
 const SHOWN = 5
 
-const { int, chance, pick, maybe, bytes } = randomOf(Number(values.seed))
+const { int, chance, pick, maybe, bytes } = createRandom(Number(values.seed))
 
 /** The revision both are at, so that ranges, compactions and compares hit something. */
 let revision = 1
@@ -137,11 +137,11 @@ let failed = 0
  * has written (server/etcdserver/txn).
  */
 async function both(path: string, body: Json): Promise<Json | null> {
-  const judge = ask(etcd, path, body).catch((e: unknown) => {
+  const judge = callApi(etcd, path, body).catch((e: unknown) => {
     console.log(`etcd ends at ${path} ${JSON.stringify(body)}: ${e instanceof Error ? e.cause : e}`)
     return null
   })
-  const [wanted, said] = await Promise.all([judge, ask(quorate, path, body)])
+  const [wanted, said] = await Promise.all([judge, callApi(quorate, path, body)])
   if (wanted === null) {
     console.log(`answered ${canon(said).slice(0, 900)}`)
     return null

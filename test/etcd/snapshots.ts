@@ -12,7 +12,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { readSnapshotStatus } from '../../src/backup/status.ts'
 import { freePorts } from '../harness/ports.ts'
-import { ask, canon, type Json, randomOf } from './compare.ts'
+import { callApi, canon, createRandom, type Json } from './compare.ts'
 import { Servers } from './servers.ts'
 
 const { values, positionals } = parseArgs({
@@ -26,7 +26,7 @@ const SUM_BYTES = 32
 const SAMPLES = 12
 const work = mkdtempSync(join(tmpdir(), 'quorate-snapshots-'))
 const servers = new Servers(etcdBinary)
-const { int, chance, pick, maybe, bytes } = randomOf(Number(values.seed))
+const { int, chance, pick, maybe, bytes } = createRandom(Number(values.seed))
 let passed = 0
 let failed = 0
 
@@ -50,7 +50,7 @@ async function fill(url: string, steps: number): Promise<void> {
       `${2n ** 62n + BigInt(int(1000))}`,
       `-${1 + int(1000)}`,
     )
-    const { ID } = await ask(url, '/v3/lease/grant', { ID: id, TTL: String(3600 + int(1000)) })
+    const { ID } = await callApi(url, '/v3/lease/grant', { ID: id, TTL: String(3600 + int(1000)) })
     if (typeof ID === 'string') leases.push(ID)
   }
   const lease = (): Json => maybe(20, () => ({ lease: pick('0', ...leases) }))
@@ -84,14 +84,14 @@ async function fill(url: string, steps: number): Promise<void> {
                   ...maybe(50, () => ({ physical: true })),
                 },
               ]
-    const { header } = await ask(url, path, body)
+    const { header } = await callApi(url, path, body)
     revision = Number((header as Json | undefined)?.revision ?? revision)
   }
-  await ask(url, '/v3/lease/revoke', { ID: leases.pop() ?? '0' })
+  await callApi(url, '/v3/lease/revoke', { ID: leases.pop() ?? '0' })
   for (const name of ['root', 'ann', 'bob'])
-    await ask(url, '/v3/auth/user/add', { name, password: `pw-${name}` })
-  await ask(url, '/v3/auth/user/add', { name: 'cyd', options: { no_password: true } })
-  for (const name of ['root', 'r1', 'r2']) await ask(url, '/v3/auth/role/add', { name })
+    await callApi(url, '/v3/auth/user/add', { name, password: `pw-${name}` })
+  await callApi(url, '/v3/auth/user/add', { name: 'cyd', options: { no_password: true } })
+  for (const name of ['root', 'r1', 'r2']) await callApi(url, '/v3/auth/role/add', { name })
   for (const role of ['r1', 'r2']) {
     for (let i = 0; i < 3; i++) {
       const perm = {
@@ -99,13 +99,13 @@ async function fill(url: string, steps: number): Promise<void> {
         key: key(),
         ...maybe(50, () => ({ range_end: bytes(0) })),
       }
-      await ask(url, '/v3/auth/role/grant', { name: role, perm })
+      await callApi(url, '/v3/auth/role/grant', { name: role, perm })
     }
-    await ask(url, '/v3/auth/user/grant', { user: 'ann', role })
+    await callApi(url, '/v3/auth/user/grant', { user: 'ann', role })
   }
-  await ask(url, '/v3/auth/user/grant', { user: 'root', role: 'root' })
+  await callApi(url, '/v3/auth/user/grant', { user: 'root', role: 'root' })
   if (chance(50))
-    await ask(url, '/v3/maintenance/alarm', {
+    await callApi(url, '/v3/maintenance/alarm', {
       action: 'ACTIVATE',
       memberID: '4711',
       alarm: 'NOSPACE',
@@ -113,12 +113,12 @@ async function fill(url: string, steps: number): Promise<void> {
 }
 
 async function revisionOf(url: string, token: string | null): Promise<number> {
-  const { header } = await ask(url, '/v3/kv/range', { key: bytes(0) }, token)
+  const { header } = await callApi(url, '/v3/kv/range', { key: bytes(0) }, token)
   return Number((header as Json).revision)
 }
 
 async function compactedOf(url: string, token: string | null): Promise<number> {
-  return Number((await ask(url, '/v3/maintenance/hashkv', {}, token)).compact_revision ?? 0)
+  return Number((await callApi(url, '/v3/maintenance/hashkv', {}, token)).compact_revision ?? 0)
 }
 
 /** All events from a revision on, up to `last`; what the server calls its own is left out. */
@@ -154,7 +154,7 @@ async function historyOf(
 
 /** The key of the newest version, where there is one: nothing is told of compacted revisions. */
 async function newestOf(url: string, token: string | null): Promise<number> {
-  const { kvs } = await ask(
+  const { kvs } = await callApi(
     url,
     '/v3/kv/range',
     { ...ALL, sort_target: 'MOD', sort_order: 'DESCEND', limit: '1' },
@@ -175,7 +175,10 @@ async function same(
     body: Json,
     shown: (json: Json) => unknown = (json) => json,
   ): Promise<Json> => {
-    const [left, right] = [await ask(a, path, body, tokens[0]), await ask(b, path, body, tokens[1])]
+    const [left, right] = [
+      await callApi(a, path, body, tokens[0]),
+      await callApi(b, path, body, tokens[1]),
+    ]
     const [one, other] = [canon(shown(left)), canon(shown(right))]
     check(
       `${what}: ${path} ${canon(body)}`,
@@ -227,7 +230,7 @@ async function same(
 }
 
 async function login(url: string, name: string): Promise<string | null> {
-  const { token } = await ask(url, '/v3/auth/authenticate', { name, password: `pw-${name}` })
+  const { token } = await callApi(url, '/v3/auth/authenticate', { name, password: `pw-${name}` })
   return typeof token === 'string' ? token : null
 }
 
@@ -236,7 +239,7 @@ async function passwords(what: string, url: string, names: readonly string[]): P
   for (const name of names) check(`${what}: ${name} logs in`, (await login(url, name)) !== null)
   check(
     `${what}: a wrong password`,
-    (await ask(url, '/v3/auth/authenticate', { name: 'ann', password: 'x' })).status === 400,
+    (await callApi(url, '/v3/auth/authenticate', { name: 'ann', password: 'x' })).status === 400,
   )
 }
 
@@ -317,7 +320,7 @@ async function members(what: string, url: string, token: string | null): Promise
   const hashes = async (): Promise<string[]> =>
     Promise.all(
       ['m1', 'm2', 'm3'].map(async (name) =>
-        canon(await ask(`${url}/members/${name}`, '/v3/maintenance/hashkv', {}, token)),
+        canon(await callApi(`${url}/members/${name}`, '/v3/maintenance/hashkv', {}, token)),
       ),
     )
   let seen: string[] = []
@@ -347,7 +350,7 @@ try {
   await same('ours to etcd', ours, theirs, [null, null])
   await passwordsOnceOn('ours to etcd', theirs)
 
-  await ask(ours, '/v3/auth/enable', {})
+  await callApi(ours, '/v3/auth/enable', {})
   const root = await login(ours, 'root')
   const closed = fileOf('closed', await snapshotOf(ours, root))
   const theirsClosed = await etcdOf('theirs-closed', closed)
@@ -361,7 +364,12 @@ try {
   await same('ours to ours, with auth on', ours, again, [root, await login(again, 'root')])
   await members('ours to ours', again, await login(again, 'root'))
   await passwords('ours to ours', again, ['root', 'ann', 'bob'])
-  const put = await ask(again, '/v3/kv/deleterange', { key: bytes(0) }, await login(again, 'root'))
+  const put = await callApi(
+    again,
+    '/v3/kv/deleterange',
+    { key: bytes(0) },
+    await login(again, 'root'),
+  )
   check('ours to ours: it is written to', put.header !== undefined, canon(put))
   servers.end()
 
@@ -390,8 +398,8 @@ try {
     ['/v3/kv/range', { ...ALL, revision: String(await revisionOf(bumpedThere, null)) }],
   ] as const) {
     const [one, other] = [
-      canon(await ask(bumped, path, body)),
-      canon(await ask(bumpedThere, path, body)),
+      canon(await callApi(bumped, path, body)),
+      canon(await callApi(bumpedThere, path, body)),
     ]
     check(`bumped: ${canon(body)}`, one === other, `${one.slice(0, 300)}\n${other.slice(0, 300)}`)
   }
@@ -435,13 +443,13 @@ async function compactBoth(what: string, a: string, b: string): Promise<void> {
   for (const at of [revision - 20, revision - 1, revision]) {
     if (at <= (await compactedOf(a, null))) continue
     for (const url of [a, b])
-      await ask(url, '/v3/kv/compaction', { revision: String(at), physical: true })
+      await callApi(url, '/v3/kv/compaction', { revision: String(at), physical: true })
     await same(`${what}, compacted at ${at}`, a, b, [null, null])
   }
 }
 
 /** Passwords can be tried only where auth is on. */
 async function passwordsOnceOn(what: string, url: string): Promise<void> {
-  await ask(url, '/v3/auth/enable', {})
+  await callApi(url, '/v3/auth/enable', {})
   await passwords(what, url, ['root', 'ann', 'bob'])
 }

@@ -4,7 +4,7 @@
  * torn and garbled. A seed is a run.
  */
 import { readFileSync } from 'node:fs'
-import { type RandomSource, randomOf } from '../etcd/compare.ts'
+import { createRandom, type RandomSource } from '../etcd/compare.ts'
 
 /**
  * A JSON value that remembers how it is written: numbers as their text, objects with fields that
@@ -271,7 +271,7 @@ export class Mutator {
   readonly random: RandomSource
 
   constructor(seed: number) {
-    this.random = randomOf(seed)
+    this.random = createRandom(seed)
   }
 
   #raw(): Tree {
