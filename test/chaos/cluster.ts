@@ -15,7 +15,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePorts } from '../harness/ports.ts'
 import { fetchState } from './api.ts'
-import { PeerProxy } from './wire.ts'
+import { PeerProxy } from './proxy.ts'
 
 const POLL_MS = 50
 const START_MS = 60_000

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Prng } from '../harness/prng.ts'
 import { listMembers, post } from './api.ts'
 import type { Cluster, Member } from './cluster.ts'
-import type { LinkFault } from './wire.ts'
+import type { LinkFault } from './proxy.ts'
 
 /** How long to wait for a killed member to restart before it may be targeted again. */
 const START_MS = 15_000
