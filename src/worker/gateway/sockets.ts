@@ -28,8 +28,8 @@ const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
 /**
- * Hands the client a socket that ends in a member. `?encoding=protobuf` selects gRPC's framing
- * instead of JSON, which the gRPC port uses.
+ * Returns a socket that connects the client directly to a member. The gRPC proxy sets
+ * `?encoding=protobuf`, which selects gRPC's framing instead of JSON.
  */
 export async function watchSocket(http: RequestContext<GatewayEnv>): Promise<Response> {
   const encoding = queryOf(http.request.url).get('encoding') ?? 'json'

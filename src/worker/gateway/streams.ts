@@ -23,7 +23,10 @@ import { RequestBody } from './request-body.ts'
 const encoder = new TextEncoder()
 const SHORT_BODY_BYTES = 1024
 
-/** Serves a stream. Rejects with an EtcdError if the headers or an only request are invalid. */
+/**
+ * Serves a stream. Rejects with an EtcdError if the headers or the RPC's single request are
+ * invalid.
+ */
 export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Promise<Response> {
   const caller = await callContext(http)
   const context = { ...caller, owner: callOwner(caller.owner, rpc.member) }
@@ -59,7 +62,7 @@ function onlyDocument(rpc: Rpc, json: Uint8Array): Uint8Array | null {
 
 /**
  * Opens the stream and waits until it is established, so that an early error can set the HTTP
- * status. `onEnd` is called when the stream ends, however it does.
+ * status. `onEnd` is called when the stream ends for any reason.
  */
 async function respondWithLines(
   rpc: Rpc,

@@ -1,37 +1,31 @@
-/**
- * Answers as HTTP: etcd's headers, status codes and error bodies. Every answer of the edge is made
- * here.
- */
+/** Builds all of the edge's HTTP responses, with etcd's headers, status codes and error bodies. */
 
 import { httpStatus, streamError } from '../../base/status.ts'
 import { Code, Errors, type EtcdError, UnknownOutcome } from '../../errors.ts'
 import { socketToken } from './headers.ts'
 import type { HeaderLookup } from './request-headers.ts'
 
-/**
- * Headers that a page of another origin may send: etcd's, those that etcd's gateway hands on, and
- * Quorate's.
- */
+/** Request headers allowed by CORS: etcd's, those that its gateway forwards, and Quorate's. */
 const MAY_SEND = [
   'accept, content-type, authorization',
   'grpc-metadata-token, grpc-metadata-authorization, grpc-metadata-hasleader, grpc-timeout',
   'quorate-cluster, quorate-request-id, quorate-request-age, quorate-min-revision',
   'traceparent, tracestate',
 ].join(', ')
-/** Headers that a page of another origin may read, beside those that any page may. */
+/** Response headers exposed by CORS, in addition to the safelisted ones. */
 const MAY_READ = [
   'server-timing, quorate-trace-id, quorate-outcome, quorate-reason, quorate-version',
   'grpc-metadata-content-type, www-authenticate, content-disposition',
 ].join(', ')
 
-/** These are on every answer, as with etcd's default `--cors '*'`. */
+/** Every response has these headers, as with etcd's default `--cors '*'`. */
 const CORS = {
   'access-control-allow-headers': 'accept, content-type, authorization',
   'access-control-allow-methods': 'POST, GET, OPTIONS, PUT, DELETE',
   'access-control-allow-origin': '*',
 }
 const JSON_TYPE = { ...CORS, 'content-type': 'application/json' }
-/** Made once: built anew, the headers are a third of the cost of a small answer. */
+/** Built once, because building the headers is a third of the cost of a small response. */
 const RPC = new Headers({ ...JSON_TYPE, 'grpc-metadata-content-type': 'application/grpc' })
 const STREAM = new Headers([...RPC, ['content-encoding', 'identity']])
 const TEXT = {
@@ -40,7 +34,6 @@ const TEXT = {
   'x-content-type-options': 'nosniff',
 }
 
-/** The answer to a call. */
 export function rpcResponse(body: BodyInit): Response {
   return new Response(body, { headers: RPC })
 }
@@ -57,7 +50,7 @@ export function jsonResponse(value: unknown, headers?: Readonly<Record<string, s
   return new Response(JSON.stringify(value), { headers: { ...JSON_TYPE, ...headers } })
 }
 
-/** A file that the client saves under this name. */
+/** Returns a file download with the given file name. */
 export function fileResponse(body: ReadableStream<Uint8Array>, name: string): Response {
   const headers = {
     ...CORS,
@@ -67,7 +60,9 @@ export function fileResponse(body: ReadableStream<Uint8Array>, name: string): Re
   return new Response(body, { headers })
 }
 
-/** A header's value may only be ASCII; etcd's texts are. */
+/**
+ * Replaces characters that are not allowed in a header value. etcd's own messages are all ASCII.
+ */
 function headerSafe(text: string): string {
   return text.replace(/[^\x20-\x7e]/g, '?')
 }
@@ -81,9 +76,11 @@ function errorHeaders(error: EtcdError, unknown: boolean): Record<string, string
 }
 
 /**
- * A refusal: `error` for clients of 3.4 and 3.5, `code` and `message` for all. `unknown` marks a
- * write whose outcome nobody knows. A status code can't say that, nor that a write was done whose
- * answer can't be told.
+ * Returns an error response. The body has `code` and `message`, plus `error` for etcd 3.4 and 3.5
+ * clients. `unknown` marks a write with an unknown outcome.
+ *
+ * The outcome goes in a header, because a status code cannot express it, nor that a write was
+ * applied but its response is too large.
  */
 export function errorResponse(
   error: EtcdError,
@@ -96,14 +93,14 @@ export function errorResponse(
   })
 }
 
-/** The answer to a caller that is not the deployment's owner: it asks for the password. */
+/** Returns the response that challenges an admin API caller for the root password. */
 export function ownersOnly(): Response {
   const response = errorResponse(Errors.ownerRequired())
   response.headers.set('www-authenticate', 'Basic realm="quorate", charset="UTF-8"')
   return response
 }
 
-/** A stream that is refused before it begins. */
+/** Returns the response for a stream that fails before it starts. */
 export function streamErrorResponse(error: EtcdError): Response {
   return new Response(streamError(error), {
     status: httpStatus(error.code),
@@ -111,7 +108,7 @@ export function streamErrorResponse(error: EtcdError): Response {
   })
 }
 
-/** The answer of etcd's gateway to a path or method for which it has no call. */
+/** Returns the response of etcd's gateway to an unknown path or method. */
 export function gatewayError(code: typeof Code.NotFound | typeof Code.Unimplemented): Response {
   const message = code === Code.NotFound ? 'Not Found' : 'Method Not Allowed'
   const body = JSON.stringify({ error: message, code, message })
@@ -122,24 +119,24 @@ export function textResponse(text: string, status = 200): Response {
   return new Response(text, { status, headers: TEXT })
 }
 
-/** Go's answer to a path that no handler has. */
+/** Returns Go's default 404 response. */
 export function pageNotFound(): Response {
   return textResponse('404 page not found\n', 404)
 }
 
-/** Go's answer to a method other than GET. */
+/** Returns etcd's response to a method other than GET. */
 export function getOnly(): Response {
   return new Response('Method Not Allowed\n', { status: 405, headers: { ...TEXT, allow: 'GET' } })
 }
 
-/** The answer of `/health`: JSON with the content type of plain text, as in etcd. */
+/** Returns the response of `/health`. As in etcd, it is JSON with a plain text content type. */
 export function healthResponse(reason: string): Response {
   const body = JSON.stringify({ health: reason === '' ? 'true' : 'false', reason })
   if (reason !== '') return textResponse(`${body}\n`, 503)
   return new Response(body, { headers: { ...CORS, 'content-type': TEXT['content-type'] } })
 }
 
-/** Lets a page read headers that its browser would keep from it. Other callers read them anyway. */
+/** Exposes Quorate's response headers to browser scripts. Other clients can always read them. */
 export function forPage(response: Response, headers: HeaderLookup): Response {
   if (headers.has('origin')) response.headers.set('access-control-expose-headers', MAY_READ)
   return response

@@ -1,9 +1,11 @@
 /**
- * Closed by default: a Worker on the open internet answers nobody until its owner has said who gets
- * in. A root password closes it to strangers only; QUORATE_OPEN opens it to all. On a developer's
- * loopback it is open, unless a password is set. The URL's host decides which it is: Cloudflare
- * routes by the host, so no caller can pick another for a deployed Worker. Nobody routes by a
- * loopback name, so there the other headers have to fit as well.
+ * Access control by host. A deployment is secure by default: on the public internet it rejects
+ * every request until it is configured. With a root password, it admits authenticated clients. With
+ * QUORATE_OPEN, it admits everyone. On loopback it is open unless a password is set.
+ *
+ * The URL's host decides which case applies. Cloudflare routes by host, so a client cannot send a
+ * deployed Worker a different one. Loopback names are not routed, so for them the other headers
+ * must also show that the request is local.
  */
 
 import { Code, EtcdError } from '../../errors.ts'
@@ -14,9 +16,9 @@ import { type Entering, senderOf } from './rebound.ts'
 import type { HeaderLookup } from './request-headers.ts'
 
 /**
- * Whether a page of another origin sends the request. Only a browser's headers tell: `Origin`, or
- * `Sec-Fetch-Site` where the browser sends no `Origin` (a picture, a link, a form that gets).
- * Origins are compared whole, with scheme and port.
+ * Reports whether a request comes from a page of another origin. This relies on the browser's
+ * `Origin` header, or on `Sec-Fetch-Site` if there is no `Origin` (images, links and GET forms).
+ * The comparison includes the scheme and port.
  */
 export function isForeign({
   request: { url },
@@ -31,7 +33,7 @@ export function isForeign({
   return site !== null && site !== 'same-origin' && site !== 'none'
 }
 
-/** Headers by which a proxy tells whose call it passes on. Each is a list of addresses or hosts. */
+/** Headers in which a proxy identifies its client. Each is a list of addresses or hosts. */
 const PASSED_ON = [
   'x-forwarded-for',
   'x-real-ip',
@@ -40,7 +42,7 @@ const PASSED_ON = [
   'x-forwarded-host',
 ] as const
 
-/** Whether the text is `127.0.0.1` or `::1`, with or without a port, or `localhost`. */
+/** Reports whether `text` is `127.0.0.1`, `::1` or `localhost`, with or without a port. */
 function isOfThisMachine(text: string): boolean {
   const address = text.trim().replace(/^"(.*)"$/, '$1')
   const v6 = address.includes('::') && !address.startsWith('[')
@@ -52,8 +54,8 @@ function isOfThisMachine(text: string): boolean {
 }
 
 /**
- * Whether a proxy passes the request on for somebody who is not on this machine. `wrangler dev`
- * itself names the caller (127.0.0.1).
+ * Reports whether a proxy forwarded the request for a client on another machine. The headers alone
+ * do not prove that, because `wrangler dev` sets them too (to 127.0.0.1).
  */
 function isPassedOn(headers: HeaderLookup): boolean {
   for (const name of PASSED_ON) {
@@ -69,66 +71,69 @@ function isPassedOn(headers: HeaderLookup): boolean {
   )
 }
 
-/** Whether a page that does not come from this machine sends the request. */
+/** Reports whether the request comes from a web page that this machine did not serve. */
 function isOfForeignPage(request: Entering): boolean {
   const { headers } = request
   const origin = headers.get('origin')
   if (origin === null)
-    return isForeignSite(headers.get('sec-fetch-site')) || senderOf(request) === 'a page'
+    return isForeignSite(headers.get('sec-fetch-site')) || senderOf(request) === 'page'
   return !/^https?:\/\//.test(origin) || !isLoopback(origin.replace(/^https?:\/\//, ''))
 }
 
-/** Other ports of the same loopback name are the same site. */
+/** Different ports of one loopback name count as the same site. */
 function isForeignSite(site: string | null): boolean {
   return site !== null && site !== 'same-origin' && site !== 'same-site' && site !== 'none'
 }
 
 /**
- * Why a request whose URL is for this machine is refused; null: it is not. Without this check
- * anybody's page could call, since a browser lets the page send, and every answer lets it read
- * (`access-control-allow-origin: *`, as in etcd). Pages of this machine may call. A caller from
- * elsewhere, through a proxy or by another host name, may call where a password tells who is who.
+ * Returns the error for a request to a loopback host, or null if it is allowed.
+ *
+ * Without this check, any website could call a local cluster: browsers let the page send the
+ * request, and `access-control-allow-origin: *` (as in etcd) lets it read the response. Local pages
+ * are allowed. Remote clients, which arrive through a proxy or another host name, are allowed only
+ * if a root password is set.
  */
 function rejectionHere(request: Entering, env: GateEnv): EtcdError | null {
   if (isOfForeignPage(request)) {
-    const way = 'pages of this machine may (localhost, 127.0.0.1); QUORATE_OPEN="true" lets all'
-    return accessDenied(`a page from elsewhere may not call a cluster on this machine: ${way}`)
+    const way =
+      'Serve the page from localhost or 127.0.0.1, or set QUORATE_OPEN="true" to allow all origins'
+    return accessDenied(`a remote web page cannot access a local cluster. ${way}`)
   }
   if (hasOwner(env)) return null
   const host = request.headers.get('host')
   if ((host === null || isLoopback(host)) && !isPassedOn(request.headers)) return null
-  const way = 'QUORATE_ROOT_PASSWORD lets those with a password in, QUORATE_OPEN="true" everyone'
+  const way =
+    'Set QUORATE_ROOT_PASSWORD to allow authenticated clients, or QUORATE_OPEN="true" to allow everyone'
   return accessDenied(
-    `a call from elsewhere may not be passed on to a cluster on this machine: ${way}`,
+    `a local cluster does not accept requests forwarded from other machines. ${way}`,
   )
 }
 
 /**
- * Whether a foreign page may have sent the request although everything fits. Then the answer
- * depends on where the request comes from (worker/http/rebound.ts). Where there is an owner,
- * the caller's identity counts, and a page has none.
+ * Reports whether a request that passed the other checks could still come from a remote page, and
+ * so needs the redirect challenge in dns-rebinding.ts. With a root password, no challenge is
+ * needed, because such a page has no credentials.
  */
 export function isDoubtful(request: Entering, authority: string, env: GateEnv): boolean {
-  if (hasOwner(env) || env.QUORATE_OPEN === 'true' || senderOf(request) !== 'perhaps a page')
+  if (hasOwner(env) || env.QUORATE_OPEN === 'true' || senderOf(request) !== 'maybePage')
     return false
   return isLoopback(authority)
 }
 
 /**
- * Why a request for this host (`authority`) is refused before anything else of it is read; null: it
- * is not refused.
+ * Returns the error for a request that may not access this host (`authority`), or null if it may.
+ * This check runs before anything else in the request is read.
  */
 export function rejectionOf(request: Entering, authority: string, env: GateEnv): EtcdError | null {
   const host = hostOf(authority)
-  if (host === null)
-    return new EtcdError(Code.InvalidArgument, 'quorate: the Host header names no host')
+  if (host === null) return new EtcdError(Code.InvalidArgument, 'quorate: invalid Host header')
   if (env.QUORATE_OPEN === 'true') return null
   if (host === 'loopback') return rejectionHere(request, env)
   if (hasOwner(env)) return null
   const way =
-    'its owner opens it to those with a password by the secret QUORATE_ROOT_PASSWORD (wrangler secret put), ' +
-    'to everyone by the variable QUORATE_OPEN="true" (wrangler.toml, [vars]), or calls it on localhost'
-  return accessDenied(`this deployment is closed: ${way}`)
+    'Set the secret QUORATE_ROOT_PASSWORD (wrangler secret put) to allow authenticated clients, ' +
+    'set the variable QUORATE_OPEN="true" to allow everyone, or connect on localhost'
+  return accessDenied(`access to this deployment is not configured. ${way}`)
 }
 
 function accessDenied(why: string): EtcdError {

@@ -1,6 +1,4 @@
-/**
- * The headers of a call: how long it may take, as whom, at which revision, and the write's name.
- */
+/** Parses a call's headers: its timeout, token, minimum revision and idempotency key. */
 
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { MAX_STREAM_TIMEOUT_MS, MAX_TOKEN_CHARS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
@@ -9,7 +7,7 @@ import { DEFAULT_OPTIONS } from '../context/context.ts'
 import { metadata } from './metadata.ts'
 import { firstOf, type HeaderLookup } from './request-headers.ts'
 
-/** Nanoseconds of grpc-timeout's units. */
+/** The units of `Grpc-Timeout`, in nanoseconds. */
 const UNITS: Readonly<Record<string, bigint>> = {
   H: 3_600_000_000_000n,
   M: 60_000_000_000n,
@@ -19,13 +17,14 @@ const UNITS: Readonly<Record<string, bigint>> = {
   n: 1n,
 }
 /**
- * A refusal repeats so many characters of a timeout. A longer one is a number only by its zeros.
+ * The longest timeout that is parsed or echoed in an error. Only leading zeros could make a longer
+ * one valid.
  */
 const MAX_TIMEOUT_CHARS = 64
 
 /**
- * Milliseconds of the first `Grpc-Timeout`; null: there is none. Counted as Go does, in 64 bits of
- * nanoseconds, which may overflow.
+ * Returns the first `Grpc-Timeout` in milliseconds, or null if there is none. As in Go, it is
+ * computed in 64-bit nanoseconds, which may overflow.
  */
 function timeout(headers: HeaderLookup): number | null {
   const said = headers.get('grpc-timeout')
@@ -49,7 +48,7 @@ function minRevision(text: string): number {
   if (Number.isSafeInteger(n)) return n
   throw new EtcdError(
     Code.InvalidArgument,
-    'quorate: Quorate-Min-Revision must be a revision, in decimal digits',
+    'quorate: Quorate-Min-Revision must be a non-negative decimal integer',
   )
 }
 
@@ -57,7 +56,7 @@ function requestAge(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text)
   throw new EtcdError(
     Code.InvalidArgument,
-    'quorate: Quorate-Request-Age must be milliseconds, in decimal digits',
+    'quorate: Quorate-Request-Age must be a whole number of milliseconds',
   )
 }
 
@@ -65,7 +64,7 @@ function requestId(text: string): Uint8Array {
   if (!/^[0-9a-fA-F]{32}$/.test(text)) {
     throw new EtcdError(
       Code.InvalidArgument,
-      'quorate: Quorate-Request-Id must be 16 random bytes in 32 hexadecimal digits',
+      'quorate: Quorate-Request-Id must be 32 hexadecimal digits (16 random bytes)',
     )
   }
   const bytes = new Uint8Array(16)
@@ -74,9 +73,9 @@ function requestId(text: string): Uint8Array {
 }
 
 /**
- * Stands for an empty token. An empty token is a token too, and nobody's: a client whose variable
- * is empty logs in again when it is refused. workerd on a laptop shows an empty `Authorization` as
- * absent, so there it is no token.
+ * A placeholder for an empty token, which must be rejected as invalid so that the client logs in
+ * again. Local workerd reports an empty `Authorization` header as absent, so there the request has
+ * no token.
  */
 const EMPTY_TOKEN = '-'
 
@@ -92,9 +91,10 @@ function token(headers: HeaderLookup): string | null {
 }
 
 /**
- * The token of a WebSocket, to which a browser can't add a header. It comes as the protocol
- * `Bearer, <token>`, or as the cookie `token`. A browser sends the cookie for any page, so the
- * cookie of a page of another origin (`foreign`) does not count. The answer must name `protocol`.
+ * Returns the token of a WebSocket request. Browsers cannot add headers to one, so the token comes
+ * in the subprotocol `Bearer, <token>` or in the `token` cookie. The cookie is ignored for
+ * cross-origin requests, because browsers send it on behalf of any page. The response must echo
+ * `protocol`.
  */
 export function socketToken(
   headers: HeaderLookup,
@@ -103,7 +103,7 @@ export function socketToken(
   const [scheme, asked] = (headers.get('sec-websocket-protocol') ?? '')
     .split(',')
     .map((part) => part.trim())
-  // A browser closes a socket whose protocol the answer doesn't name, also where no token follows.
+  // A browser closes the socket unless the response echoes the protocol, even without a token.
   const protocol = scheme === 'Bearer' ? scheme : null
   if (protocol !== null && asked) return { token: bareToken(asked), protocol }
   if (foreign) return { token: null, protocol }
@@ -111,7 +111,7 @@ export function socketToken(
   return { token: cookie ? bareToken(cookie) : null, protocol }
 }
 
-/** Throws an EtcdError that names the header that can't be read. */
+/** Parses the call options. Throws an EtcdError that names the header if one is invalid. */
 export function callOptions(headers: HeaderLookup): CallOptions {
   const own = timeout(headers)
   const revision = headers.get('quorate-min-revision')

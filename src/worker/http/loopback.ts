@@ -1,13 +1,13 @@
-/** Which hosts are this machine. */
+/** Recognizes loopback hosts. */
 
-/** Kind of a URL's host; null: it has no host, or can't be read. */
-type Host = 'loopback' | 'elsewhere' | null
+/** The kind of a URL's host, or null if the host is missing or invalid. */
+type Host = 'loopback' | 'remote' | null
 
 const hosts = new Map<string, Host>()
 const MAX_HOSTS = 256
 /**
- * A DNS name has at most 253 characters, a port five. A longer text is no host, and is not
- * remembered.
+ * A DNS name has at most 253 characters and a port has five. Longer input is invalid and not
+ * cached.
  */
 const MAX_AUTHORITY = 260
 
@@ -23,7 +23,7 @@ export function hostOf(authority: string): Host {
   let host = hosts.get(authority)
   if (host === undefined) {
     const url = URL.canParse(`http://${authority}/`) ? new URL(`http://${authority}/`) : null
-    // A slash, a question mark, a hash or a user would change the URL's meaning.
+    // A slash, question mark, hash or user name would change the meaning of the URL.
     const bare =
       url !== null &&
       url.pathname === '/' &&
@@ -31,14 +31,14 @@ export function hostOf(authority: string): Host {
       url.search === '' &&
       url.hash === ''
     host =
-      !bare || url.hostname === '' ? null : isLoopbackName(url.hostname) ? 'loopback' : 'elsewhere'
+      !bare || url.hostname === '' ? null : isLoopbackName(url.hostname) ? 'loopback' : 'remote'
     if (hosts.size >= MAX_HOSTS) hosts.clear()
     hosts.set(authority, host)
   }
   return host
 }
 
-/** Whether a URL's `authority` (host and port) is this machine. */
+/** Reports whether `authority` (a host and port) refers to this machine. */
 export function isLoopback(authority: string): boolean {
   return hostOf(authority) === 'loopback'
 }

@@ -1,15 +1,15 @@
 /**
- * etcd's gateway hands headers on to the server by rules (grpc-gateway, runtime/context.go and
- * mux.go). `Grpc-Metadata-X` becomes X; `Authorization` stays; HTTP's own headers get a prefix that
- * nobody reads. This file has the rules for the headers that Quorate reads.
+ * Maps HTTP headers to gRPC metadata as etcd's gateway does (grpc-gateway, runtime/context.go and
+ * mux.go), for the headers that Quorate reads. `Grpc-Metadata-X` becomes X, `Authorization` is
+ * kept, and standard HTTP headers get a prefix that the server ignores.
  */
 import { Code, EtcdError } from '../../errors.ts'
 import { firstOf, type HeaderLookup, type RequestHeaders } from './request-headers.ts'
 
 /**
- * The value that the server would find under this name; null: none. A value that is not printable
- * ASCII is left out. If a header is sent both with and without the prefix, etcd takes either, by
- * chance; Quorate takes the one without.
+ * Returns the metadata value that etcd's server would see under `name`, or null. Values that are
+ * not printable ASCII are dropped. If a header is sent both with and without the prefix, etcd picks
+ * one at random, and Quorate picks the one without.
  */
 export function metadata(
   headers: HeaderLookup,
@@ -23,16 +23,16 @@ export function metadata(
   return /^[\x20-\x7e]*$/.test(text) ? text : null
 }
 
-/** Not the gateway but the gRPC client in it checks this header, so it refuses. */
+/**
+ * In etcd, the gateway's gRPC client checks this header, and fails the call instead of dropping it.
+ */
 function printable(text: string): string {
   if (/^[\x20-\x7e]*$/.test(text)) return text
   const why = 'header key "authorization" contains value with non-printable ASCII characters'
   throw new EtcdError(Code.Internal, why)
 }
 
-/**
- * Throws the gateway's refusal of binary headers that are not base64. Quorate reads none of them.
- */
+/** Throws the gateway's error if a binary header is not valid base64. Quorate does not use them. */
 export function checkBinary({ binary }: Pick<RequestHeaders, 'binary'>): void {
   for (const [name, values] of binary) {
     for (const value of values.split(', ')) {
@@ -48,8 +48,8 @@ export function checkBinary({ binary }: Pick<RequestHeaders, 'binary'>): void {
 }
 
 /**
- * The byte at which Go's base64 decoder fails; null: it does not. Go expects padding if the length
- * is a multiple of four, else none.
+ * Returns the offset at which Go's base64 decoder fails, or null if the text is valid. Go expects
+ * padding only if the length is a multiple of four.
  */
 function corruptAt(text: string): number | null {
   const letters = /^[A-Za-z0-9+/]*/.exec(text)?.[0].length ?? 0

@@ -1,6 +1,6 @@
 /**
- * Serves static files beside the API. Only main.ts passes any, so an app that embeds Quorate does
- * not bundle the dashboard.
+ * Serves static files alongside the API. Only main.ts passes any, so an app that embeds Quorate
+ * does not bundle the dashboard.
  */
 import { getOnly, redirect } from './answer.ts'
 
@@ -13,8 +13,8 @@ export interface Page {
 export type Pages = Readonly<Record<string, Page>>
 
 /**
- * What a page may do: run our files, call the cluster that has served it, and nothing else. Nobody
- * may frame it, and nothing that is text becomes HTML.
+ * The Content Security Policy. A page may only load our own files and call the cluster that served
+ * it. It cannot be framed, and Trusted Types keep strings from being parsed as HTML.
  */
 const POLICY = [
   "default-src 'none'",
@@ -37,10 +37,13 @@ const HEADERS = {
   'x-content-type-options': 'nosniff',
   'x-frame-options': 'DENY',
 }
-/** A name with a hash of the content in it. */
+/** Matches file names that contain a content hash, which can be cached forever. */
 const LASTING = /-[A-Z0-9]{8}\.\w+$/
 
-/** The answer to a path of a page; null: there is none. `outer` is the path as it was asked for. */
+/**
+ * Returns the response for a static file, or null if there is none at `path`. `fullPath` is the
+ * path as requested, including any cluster or member prefix.
+ */
 export function pageResponse(
   pages: Pages,
   method: string,

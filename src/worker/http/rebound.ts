@@ -1,70 +1,79 @@
 /**
- * Recognizes a page whose own host name leads to this machine (DNS rebinding), behind `wrangler
- * dev`. `wrangler dev` takes the URL and `Host` from a header of the caller's (`MF-Original-URL`),
- * and a page may send its own host any header but the browser's own. So the name proves nothing
- * there. These headers are left, which a page can neither change nor leave out: a browser sends
- * `Sec-Fetch-Site` to what it takes for its own machine, `Origin` with every method but GET and
- * HEAD, and `Accept-Encoding` always. Some callers that are not browsers send the same as one. To
- * tell them apart, each is redirected to the name that it claims to have called. For such a caller
- * that is the place it came from. For the page it is another origin: its browser asks that origin
- * first, and tells no page the address.
+ * Detects DNS rebinding under `wrangler dev`: a page whose own host name resolves to this machine.
+ *
+ * `wrangler dev` takes the URL and `Host` from a request header (`MF-Original-URL`), which a page
+ * can set on same-origin requests. The host name therefore proves nothing. That leaves the headers
+ * that a page can neither change nor omit. A browser sends `Sec-Fetch-Site` to hosts that it
+ * considers local, `Origin` with every method except GET and HEAD, and `Accept-Encoding` always.
+ *
+ * Some other clients send the same headers as a browser. To tell them apart, the edge redirects the
+ * client to the host that it claims to have called. A real local client ends up where it started.
+ * For a page, the redirect is cross-origin: the browser sends a preflight request first, and does
+ * not reveal the URL to the page.
  */
 import { hexOf } from '../../base/hex.ts'
 import type { HeaderLookup } from './request-headers.ts'
 
-/** The part of a request that tells where it comes from. */
+/** The parts of a request that indicate where it comes from. */
 export interface Entering {
   readonly method: string
   readonly headers: HeaderLookup
   /**
-   * `request.cf`, unchecked. In `wrangler dev` it has the `Accept-Encoding` that was sent, unless
-   * the caller sent the whole of `cf` itself (`MF-CF-Blob`).
+   * `request.cf`, not validated. Under `wrangler dev` it holds the original `Accept-Encoding`,
+   * unless the client supplied all of `cf` in `MF-CF-Blob`.
    */
   readonly request: { readonly cf?: unknown }
 }
 
-/** Who may have sent a request to a host name that leads to this machine. */
-export type Sender = 'a page' | 'perhaps a page' | 'no page'
+/** Whether a request to a loopback host comes from a web page that uses DNS rebinding. */
+export type Sender = 'page' | 'maybePage' | 'notPage'
 
-/** What `wrangler dev` adds to every request. */
+/** A header that `wrangler dev` adds to every request. */
 const BY_WRANGLER = 'cf-connecting-ip'
 /**
- * Headers that no page can set. By the first two the gate decides. The last is on a page's
- * WebSocket, to which the page can add no other header either.
+ * Headers that a page cannot set. gate.ts checks the first two. `upgrade` marks a WebSocket, to
+ * which a page cannot add any headers.
  */
 const OF_BROWSERS_ALONE = ['origin', 'sec-fetch-site', 'upgrade'] as const
 /**
- * What all browsers send to a name that is not this machine's: `gzip, deflate`. Python's requests
- * and Node's fetch send it as well; curl, Go and wget never do.
+ * Every browser sends `gzip, deflate` to a host that is not local. So do Python's requests and
+ * Node's fetch, but not curl, Go or wget.
  */
 const ENCODINGS = /^gzip\b.*\bdeflate\b/i
-/** The parameter by which a redirected sender is recognized when it comes back. */
+/** The query parameter that identifies a client that has followed the redirect. */
 const HERE = 'quorate-here'
 
-/** Of this isolate. Only a caller that follows the redirection learns it. */
+/**
+ * This isolate's random value for the parameter. A client learns it only by following the redirect.
+ */
 let word = ''
 
 export function senderOf({ method, headers, request }: Entering): Sender {
-  if ((method !== 'GET' && method !== 'HEAD') || !headers.has(BY_WRANGLER)) return 'no page'
-  if (OF_BROWSERS_ALONE.some((name) => headers.has(name))) return 'no page'
-  // Only a caller that wants to pass for another sends this header.
-  if (headers.has('mf-cf-blob')) return 'a page'
-  // A page can set `Sec-Fetch-Mode` by `MF-Sec-Fetch-Mode`, so having it proves nothing.
-  if (headers.has('accept-language') && !headers.has('sec-fetch-mode')) return 'a page'
+  if ((method !== 'GET' && method !== 'HEAD') || !headers.has(BY_WRANGLER)) return 'notPage'
+  if (OF_BROWSERS_ALONE.some((name) => headers.has(name))) return 'notPage'
+  // Only a client that is trying to disguise itself sends this header.
+  if (headers.has('mf-cf-blob')) return 'page'
+  // A page can forge `Sec-Fetch-Mode` with `MF-Sec-Fetch-Mode`, so its presence proves nothing.
+  if (headers.has('accept-language') && !headers.has('sec-fetch-mode')) return 'page'
   const encodings = encodingsOf(request.cf)
-  if (encodings === null) return 'no page'
-  if (headers.get('user-agent')?.startsWith('Mozilla/')) return 'a page'
-  // A browser asks for a part of a resource without encodings.
-  return ENCODINGS.test(encodings) || headers.has('range') ? 'perhaps a page' : 'no page'
+  if (encodings === null) return 'notPage'
+  if (headers.get('user-agent')?.startsWith('Mozilla/')) return 'page'
+  // Browsers do not offer compression in range requests.
+  return ENCODINGS.test(encodings) || headers.has('range') ? 'maybePage' : 'notPage'
 }
 
-/** Null: the request did not come by `wrangler dev`. */
+/**
+ * Returns the client's `Accept-Encoding`, or null if the request did not pass through `wrangler
+ * dev`.
+ */
 function encodingsOf(cf: unknown): string | null {
   const { clientAcceptEncoding } = (cf ?? {}) as { readonly clientAcceptEncoding?: unknown }
   return typeof clientAcceptEncoding === 'string' ? clientAcceptEncoding : null
 }
 
-/** Where a sender that may be a page is redirected; null: it comes from there. */
+/**
+ * Returns the URL to redirect a possible page to, or null if it has already followed the redirect.
+ */
 export function detourOf(claimed: string): string | null {
   word ||= hexOf(crypto.getRandomValues(new Uint8Array(16)))
   const url = new URL(claimed)

@@ -54,7 +54,7 @@ export async function readCallOptions(
   if (token !== null)
     return { ...options, ...identityAtStart(await identityOf(token, http, isLogin)) }
   const user = certificateUser(http.request, http.env)
-  // Nobody verifies a certificate on loopback, and a browser presents it for any origin's page.
+  // Certificates are not verified on loopback, and a browser presents one on behalf of any page.
   if (user !== null && !http.isLoopback && !isForeign(http))
     return { ...options, verified: byCertificate(user) }
   if (authRequired && !isLogin) throw Errors.userEmpty()

@@ -1,24 +1,23 @@
 /**
- * A request's headers, read once: one look at the platform's own headers costs as much as many
- * looks at these. As in the platform's, headers of the same name are joined by a comma and a space.
+ * A copy of a request's headers. Lookups are much cheaper here than in the platform's `Headers`. As
+ * there, repeated headers are joined with a comma and a space.
  */
 
-/** A header's value; null: there is no such header. */
+/** Looks up headers by name. `get` returns null if the header is absent. */
 export interface HeaderLookup {
   get(name: string): string | null
   has(name: string): boolean
 }
 
 /**
- * grpc-gateway's names: a header with this prefix is for the server, and with the suffix too it is
- * bytes in base64.
+ * In grpc-gateway, this prefix marks metadata for the server. With the suffix, its value is base64.
  */
 const FOR_SERVER = 'grpc-metadata-'
 const BINARY = '-bin'
 
-/** Guards the headers by name, in lower case. */
+/** A request's headers, by lowercase name. */
 export class RequestHeaders implements HeaderLookup {
-  /** Names and values of the headers that should hold bytes. */
+  /** The names and values of the binary metadata headers. */
   readonly binary: (readonly [name: string, value: string])[] = []
   readonly #values = new Map<string, string>()
 
@@ -39,7 +38,7 @@ export class RequestHeaders implements HeaderLookup {
   }
 }
 
-/** The first of the joined values of one name. */
+/** Returns the first value of a repeated header. */
 export function firstOf(value: string): string {
   const comma = value.indexOf(', ')
   return comma === -1 ? value : value.slice(0, comma)

@@ -1,14 +1,11 @@
-/** Reads a URL: the cluster, the member and the call. Nothing else of the URL is handed on. */
+/** Extracts the cluster, the member and the API path from a URL. The rest is not forwarded. */
 import { DEFAULT_CLUSTER, isName } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import type { Target } from '../context/contract.ts'
 
 const NEAREST: Target = { cluster: DEFAULT_CLUSTER, member: null }
 
-/**
- * Host and port of a URL, and its path without query. A request's URL is always absolute and
- * normal.
- */
+/** Splits a request's URL, which is always absolute and normalized, into its authority and path. */
 export function splitURL(url: string): { readonly authority: string; readonly path: string } {
   const host = url.indexOf('://') + 3
   let slash = url.indexOf('/', host)
@@ -18,7 +15,7 @@ export function splitURL(url: string): { readonly authority: string; readonly pa
   return { authority: url.slice(host, slash), path: path === '' ? '/' : path }
 }
 
-/** The query of a URL. Few paths have use for it, so it is not read for the others. */
+/** Parses the query string. Few routes need it, so it is parsed on demand. */
 export function queryOf(url: string): URLSearchParams {
   return new URL(url).searchParams
 }
@@ -32,12 +29,13 @@ const PREFIX = /^(?:\/clusters\/([^/]+))?(?:\/members\/([^/]+))?(?=\/|$)/
 const ALIAS = /^\/v3(?:alpha|beta)\//
 
 /**
- * Takes the target off the path: `/clusters/<name>`, `/members/<name>`, or one after the other.
- * Without them the header `Quorate-Cluster` names the cluster. Old names of the API become `/v3/`.
- * Null: a name is not valid.
+ * Splits a path into its target and the rest. The target comes from the prefixes `/clusters/<name>`
+ * and `/members/<name>`, in that order. Without a cluster prefix, the `Quorate-Cluster` header
+ * selects the cluster. Legacy API prefixes become `/v3/`. Returns null if a name in the path is
+ * invalid.
  */
 export function resolve(path: string, clusterHeader: string | null): Address | null {
-  // Nearly every request is of this kind.
+  // Fast path for nearly all requests.
   if (path.startsWith('/v3/') && clusterHeader === null) return { target: NEAREST, path }
   const [prefix, cluster, member] = PREFIX.exec(path) ?? ['']
   if ((cluster !== undefined && !isName(cluster)) || (member !== undefined && !isName(member)))
@@ -46,12 +44,12 @@ export function resolve(path: string, clusterHeader: string | null): Address | n
     if (!isName(clusterHeader))
       throw new EtcdError(
         Code.InvalidArgument,
-        'quorate: Quorate-Cluster is not the name of a cluster',
+        'quorate: Quorate-Cluster is not a valid cluster name',
       )
     if (cluster !== undefined && cluster !== clusterHeader) {
       throw new EtcdError(
         Code.InvalidArgument,
-        'quorate: the path and Quorate-Cluster name different clusters',
+        'quorate: the path and the Quorate-Cluster header specify different clusters',
       )
     }
   }
@@ -59,10 +57,7 @@ export function resolve(path: string, clusterHeader: string | null): Address | n
   return { target, path: path.slice(prefix.length).replace(ALIAS, '/v3/') }
 }
 
-/**
- * The path that Go's server would redirect to, if this path is not clean: it has no empty, `.` or
- * `..` part.
- */
+/** Removes empty, `.` and `..` segments. Go's HTTP server redirects to the resulting path. */
 export function cleanPath(path: string): string {
   const clean: string[] = []
   for (const part of path.split('/').slice(1)) {

@@ -3,11 +3,11 @@ import { Code, EtcdError } from '../../errors.ts'
 import { MIN_ROOT_PASSWORD_CHARS } from '../../limits.ts'
 
 export interface GateEnv {
-  /** `"true"`: everyone may do everything. */
+  /** If `"true"`, the deployment does not require authentication. */
   readonly QUORATE_OPEN?: string
   /**
-   * A secret. Whoever knows it may make clusters, and is root in the clusters made so. Everyone
-   * else needs a token.
+   * A secret. It grants access to the admin API, and is root's password in the clusters created
+   * with it. All other clients need a token.
    */
   readonly QUORATE_ROOT_PASSWORD?: string
 }
@@ -17,20 +17,22 @@ export function hasOwner(env: GateEnv): boolean {
 }
 
 /**
- * Whether a caller needs an identity. A password asks for that on the owner's own machine too,
- * where nobody can tell what a proxy passes on.
+ * Reports whether clients must authenticate. A root password requires that even on loopback,
+ * because a local proxy could be forwarding remote requests.
  */
 export function closedToStrangers(env: GateEnv): boolean {
   return hasOwner(env) && env.QUORATE_OPEN !== 'true'
 }
 
-/** Why nobody may log in: the owner's password is one that anybody may guess; null: it is not. */
+/**
+ * Returns the error that all requests get if the root password is too short, or null if it is not.
+ */
 export function guessable({
   QUORATE_ROOT_PASSWORD: password = '',
   QUORATE_OPEN,
 }: GateEnv): EtcdError | null {
   if (password === '' || password.length >= MIN_ROOT_PASSWORD_CHARS || QUORATE_OPEN === 'true')
     return null
-  const why = `QUORATE_ROOT_PASSWORD is shorter than ${MIN_ROOT_PASSWORD_CHARS} characters: its owner sets a longer one`
-  return new EtcdError(Code.PermissionDenied, `quorate: this deployment is closed: ${why}`)
+  const why = `QUORATE_ROOT_PASSWORD is shorter than ${MIN_ROOT_PASSWORD_CHARS} characters. Set a longer password`
+  return new EtcdError(Code.PermissionDenied, `quorate: this deployment is disabled: ${why}`)
 }

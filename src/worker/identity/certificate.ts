@@ -1,42 +1,41 @@
 /**
- * Client certificates: the user is the name in a certificate that Cloudflare, or a gRPC server in
- * front of the cluster, has verified, as with etcd's `--client-cert-auth`. etcd does so for gRPC
- * alone: its gateway calls with the server's own certificate, whose name is not the caller's. What
- * Cloudflare has verified is the caller's own connection, so no such mix-up is possible.
+ * Client certificate authentication, as with etcd's `--client-cert-auth`. The user is the common
+ * name of a certificate that Cloudflare or the gRPC proxy has verified.
+ *
+ * etcd supports this only for gRPC, because its gateway connects with the server's certificate
+ * instead of the client's. Cloudflare verifies the client's own connection, so Quorate can support
+ * it for HTTP too.
  */
 import { jwtVerify } from 'jose'
 import { Code, EtcdError } from '../../errors.ts'
 import { MIN_SECRET_CHARS } from '../../limits.ts'
 
 export interface CertificateEnv {
-  /** `"true"`: the common name of a verified client certificate is the user. */
+  /** If `"true"`, the common name of a verified client certificate identifies the user. */
   readonly QUORATE_CLIENT_CERT_AUTH?: string
   /**
-   * A secret of at least 32 characters. A gRPC server that knows it says whose certificate its
-   * callers have shown (packages/grpc/src/upstream/assertions.ts).
+   * A secret of at least 32 characters. The gRPC proxy uses it to sign assertions of its clients'
+   * certificate names (packages/grpc/src/upstream/assertions.ts).
    */
   readonly QUORATE_GRPC_SECRET?: string
 }
 
-/** How a token begins in which a gRPC server names the user of a certificate. */
+/** The prefix of a token in which the gRPC proxy asserts the user of a certificate. */
 const VOUCHED = 'certificate.'
 const AUDIENCE = 'quorate'
 
-/** An RDN's `type=`: a name or an OID. */
+/** The attribute type of an RDN, which is a name or an OID. */
 const TYPE = /^(?:[A-Za-z][A-Za-z0-9-]*|\d+(?:\.\d+)+)/
 const COMMON_NAMES: readonly string[] = ['cn', 'commonname', '2.5.4.3']
-/** Characters that stand for themselves after a backslash. */
+/** The characters that a backslash can escape. */
 const ESCAPABLE = ',+"\\<>;# ='
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const encoder = new TextEncoder()
 
-/** No subject is longer (X.520 allows 64 characters for a name); a longer one is not read. */
+/** Longer subjects are rejected without parsing. X.520 limits a common name to 64 characters. */
 const MAX_SUBJECT = 4096
 
-/**
- * Guards how far a distinguished name has been read. Every method returns null or false where the
- * text is not valid.
- */
+/** A parser for distinguished names. Every method returns null or false on invalid input. */
 class Subject {
   readonly #text: string
   #at = 0
@@ -55,7 +54,7 @@ class Subject {
     return true
   }
 
-  /** The type of an attribute in lower case, read with its `=`. */
+  /** Reads an attribute type and its `=`. Returns the type in lowercase. */
   type(): string | null {
     const [name] = TYPE.exec(this.#text.slice(this.#at)) ?? []
     if (name === undefined) return null
@@ -63,9 +62,9 @@ class Subject {
     return this.skip('=') ? name.toLowerCase() : null
   }
 
-  /** The value up to the next separator that is not escaped. */
+  /** Reads a value up to the next unescaped separator. */
   value(): string | null {
-    // DER in hexadecimal: no type of a name has it.
+    // `#` introduces hex-encoded DER, which name attributes do not use.
     if (this.#text[this.#at] === '#') return null
     const bytes: number[] = []
     while (!this.done) {
@@ -96,9 +95,9 @@ class Subject {
 }
 
 /**
- * The common name in a distinguished name of RFC 2253 (or 4514); null: it has none, or is not
- * valid. Of several names the first counts. It is the last one in the certificate, which Go takes,
- * and so etcd. A name that is not wholly well formed names nobody.
+ * Returns the common name in an RFC 2253 (or RFC 4514) distinguished name. Returns null if there is
+ * none, or if any part of the input is malformed. If there are several, the first wins. That is the
+ * last one in the certificate, which is the one that Go and etcd use.
  */
 export function commonName(dn: string): string | null {
   if (dn === '' || dn.length > MAX_SUBJECT) return null
@@ -116,8 +115,8 @@ export function commonName(dn: string): string | null {
 }
 
 /**
- * The user that `request.cf` vouches for, by a verified certificate that is not revoked; null:
- * nobody.
+ * Returns the user of the client certificate in `request.cf`, or null unless it is verified and not
+ * revoked.
  */
 export function certificateUser(
   request: { readonly cf?: unknown },
@@ -127,15 +126,15 @@ export function certificateUser(
   const { tlsClientAuth } = (request.cf ?? {}) as {
     readonly tlsClientAuth?: Readonly<Record<string, unknown>> | null
   }
-  // Cloudflare counts a revoked certificate as verified.
+  // Cloudflare reports a revoked certificate as verified.
   if (tlsClientAuth?.certVerified !== 'SUCCESS' || tlsClientAuth.certRevoked !== '0') return null
-  // Cloudflare's other forms of the name escape nothing: with them a certificate made out to `O="x,
-  // CN=root"` would pass for root's.
+  // Cloudflare's other subject fields are not escaped. With them, a certificate issued to `O="x,
+  // CN=root"` would be accepted as root.
   const dn = tlsClientAuth.certSubjectDNRFC2253
   return typeof dn === 'string' ? commonName(dn) : null
 }
 
-/** Whether a token is a gRPC server's word for the user of a certificate. */
+/** Reports whether a token is the gRPC proxy's assertion of a certificate's user. */
 export function isVouched(token: string): boolean {
   return token.startsWith(VOUCHED)
 }
@@ -152,7 +151,7 @@ export async function vouchedUser(token: string, env: CertificateEnv): Promise<A
   return verifyAssertion(token.slice(VOUCHED.length), AUDIENCE, secret)
 }
 
-/** What a gRPC server has signed. */
+/** A statement signed by the gRPC proxy. */
 export interface Assertion {
   readonly subject: string
   /** Milliseconds since the epoch. */

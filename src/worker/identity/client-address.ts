@@ -1,6 +1,6 @@
 /**
- * The client addresses that a Node port (packages/grpc) reports. Each is signed with
- * QUORATE_GRPC_SECRET, so a client cannot choose its own, through the port or past it.
+ * The client addresses that the gRPC proxy (packages/grpc) reports. Each is signed with
+ * QUORATE_GRPC_SECRET, so a client cannot choose its own, whether or not it goes through the proxy.
  */
 
 import { networkOf } from '../../base/network.ts'
@@ -13,9 +13,9 @@ import { type CertificateEnv, verifyAssertion } from './certificate.ts'
 /** Carries the assertion of an HTTP request. In a session, `Login.client` does. */
 export const CLIENT_HEADER = 'quorate-client-token'
 const AUDIENCE = 'quorate-client'
-/** The subject with which the port opens the sessions that its clients share. */
+/** The subject with which the proxy opens the sessions that its clients share. */
 const PORT = 'port'
-/** Clients on the port's own machine. `unix` stands for all clients of a Unix socket. */
+/** Clients on the proxy's own machine. `unix` stands for all clients of a Unix socket. */
 const LOCAL: readonly string[] = ['127.0.0.1', '::1', 'unix']
 
 type Env = CertificateEnv & GateEnv
@@ -36,10 +36,10 @@ export function clientAddress(address: string | null): ClientAddress {
 }
 
 /**
- * Returns the address that the port asserts for its client, or null if the assertion is invalid.
+ * Returns the address that the proxy asserts for its client, or null if the assertion is invalid.
  *
- * Without a root password, local clients have no address and so no per-address limits, as when
- * they call workerd directly: a developer's load test is not an attack.
+ * Without a root password, local clients have no address and so no per-address limits, as when they
+ * call workerd directly: a developer's load test is not an attack.
  */
 export async function assertedAddress(assertion: string, env: Env): Promise<ClientAddress | null> {
   const address = await subjectOf(assertion, env)
@@ -47,7 +47,7 @@ export async function assertedAddress(assertion: string, env: Env): Promise<Clie
   return clientAddress(LOCAL.includes(address) && !closedToStrangers(env) ? null : address)
 }
 
-/** Whether the port makes this request for itself, and not for one of its clients. */
+/** Reports whether the proxy makes this request for itself, and not for one of its clients. */
 export async function isFromPort(assertion: string | null, env: Env): Promise<boolean> {
   return (await subjectOf(assertion, env)) === PORT
 }

@@ -1,7 +1,4 @@
-/**
- * New passwords: the edge hashes them before a member sees them, and only for callers that may set
- * them.
- */
+/** Hashes new passwords, so that members never see them. Only authorized callers get this far. */
 
 import { base64, bytesOfBase64 } from '../../base/base64.ts'
 import { hexOf } from '../../base/hex.ts'
@@ -18,42 +15,42 @@ import {
 } from '../../limits.ts'
 import { bcryptCost, checkLength, hashPassword, type PasswordEnv, SALT_BYTES } from './password.ts'
 
-/** In this isolate. */
+/** The rate limit on hashing, per network and isolate. */
 const hashes = new NetworkRateLimiter(HASHES_PER_CALLER, HASHES_PER_CALLER_AND_SECOND)
 
 function mayHash(network: string | null): void {
   if (network !== null && !hashes.take(network, Date.now())) throw Errors.tooManyAttempts()
 }
 
-/** Throws an EtcdError where the new user could never log in, or the password can't be hashed. */
+/** Throws an EtcdError if the new user could never log in, or the password cannot be hashed. */
 export function checkUserAdd(message: Uint8Array): void {
   proposable(message)
   const { name, password, noPassword } = messages.decodeUserAdd(message)
   if (new TextEncoder().encode(name).length > MAX_USER_NAME_BYTES) {
     throw new EtcdError(
       Code.InvalidArgument,
-      `quorate: the name of a user is longer than ${MAX_USER_NAME_BYTES} bytes`,
+      `quorate: the user name exceeds ${MAX_USER_NAME_BYTES} bytes`,
     )
   }
   if (!noPassword) checkLength(password)
 }
 
-/** Throws an EtcdError where nobody could log in with the new password. */
+/** Throws an EtcdError if the new password or hash could never be used to log in. */
 export function checkChangePassword(message: Uint8Array): void {
   proposable(message)
   const { password, hashed } = messages.decodeChangePassword(message)
   checkLength(password)
   if (password === '' && hashed.length > MAX_HASH_CHARS) {
-    const why = `the hash of a password is longer than ${MAX_HASH_CHARS} characters`
+    const why = `the password hash exceeds ${MAX_HASH_CHARS} characters`
     throw new EtcdError(Code.InvalidArgument, `quorate: ${why}`)
   }
   const cost = password === '' ? costOf(hashed) : null
   if (cost === null || cost <= MAX_BCRYPT_COST) return
-  const why = `a bcrypt hash of cost ${cost} takes too long to check: up to ${MAX_BCRYPT_COST} is taken`
+  const why = `bcrypt cost ${cost} is too slow to verify. The maximum is ${MAX_BCRYPT_COST}`
   throw new EtcdError(Code.InvalidArgument, `quorate: ${why}`)
 }
 
-/** bcrypt's cost of a hash in base64; null: it is not a hash of bcrypt's. */
+/** Returns the cost of a base64-encoded bcrypt hash, or null if it is not a bcrypt hash. */
 function costOf(hashed: string): number | null {
   try {
     return bcryptCost(bytesOfBase64(hashed))
@@ -63,9 +60,9 @@ function costOf(hashed: string): number | null {
 }
 
 /**
- * The salt of a password whose request the caller named; null: the edge minted the id, so the salt
- * is random. The salt is the same on every try, since a second try must ask for the same. Another
- * password under the same name is another request.
+ * Derives a salt from the client's idempotency key. Returns null if there is no key, and the salt
+ * is then random. A retry must produce the same hash to count as the same request. A different
+ * password with the same key counts as a different request.
  */
 async function saltOf(
   named: Uint8Array | null,
@@ -76,7 +73,7 @@ async function saltOf(
   return new Uint8Array(await crypto.subtle.digest('SHA-256', about)).slice(0, SALT_BYTES)
 }
 
-/** Hashes a new user's password, which goes no further than here. */
+/** Returns the UserAdd request with its password replaced by a hash. */
 export async function hashUserAdd(
   message: Uint8Array,
   network: string | null,
@@ -94,8 +91,8 @@ export async function hashUserAdd(
 }
 
 /**
- * Hashes the new password. A hash that is given instead of a password is taken as it is, as in
- * etcd: so hashes can be brought over from etcd.
+ * Returns the request with its password replaced by a hash. As in etcd, a request may supply the
+ * hash instead, which allows hashes to be imported from etcd.
  */
 export async function hashChangePassword(
   message: Uint8Array,
