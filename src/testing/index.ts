@@ -13,7 +13,7 @@ import {
 } from '../worker/binding/binding.ts'
 import { type Env, edge, ports } from '../worker/edge.ts'
 import { errorResponse } from '../worker/http/answer.ts'
-import { rejectionOf } from '../worker/http/gate.ts'
+import { checkHostAccess } from '../worker/http/gate.ts'
 import { type CallResponse, type Command, Commands } from './commands.ts'
 
 import { reaching } from './faults.ts'
@@ -73,7 +73,7 @@ export default {
     if (pathname !== '/testing' || request.method === 'OPTIONS')
       return edge.fetch(request, reaching(env), ctx)
     // Commands act as the owner, so only this machine may send them, whatever the variables allow.
-    const rejection = rejectionOf(
+    const rejection = checkHostAccess(
       { method: request.method, headers: request.headers, request },
       host,
       {},

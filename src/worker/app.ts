@@ -11,16 +11,16 @@ import { DEFAULT_OPTIONS } from './context/context.ts'
 import { memoryOwner } from './context/memory-owner.ts'
 import { Subrequests } from './context/subrequests.ts'
 import { Trace } from './context/trace.ts'
-import { errorResponse, forPage, pageNotFound, preflight, redirect } from './http/answer.ts'
-import { addressOf } from './http/caller.ts'
-import { isDoubtful, rejectionOf } from './http/gate.ts'
+import { errorResponse, exposeHeaders, pageNotFound, preflight, redirect } from './http/answer.ts'
+import { remoteAddress } from './http/caller.ts'
+import { checkHostAccess, needsRedirectChallenge } from './http/gate.ts'
 import { isLoopback } from './http/loopback.ts'
 import type { Pages } from './http/pages.ts'
-import { detourOf } from './http/rebound.ts'
+import { challengeRedirect } from './http/rebound.ts'
 import type { RequestContext } from './http/request-context.ts'
 import { RequestHeaders } from './http/request-headers.ts'
-import { resolve, splitURL } from './http/target.ts'
-import { closedToStrangers, guessable } from './identity/access-mode.ts'
+import { resolveTarget, splitURL } from './http/target.ts'
+import { checkRootPasswordLength, isAuthRequired } from './identity/access-mode.ts'
 import type { ClientAddress } from './identity/client-address.ts'
 import { assertedAddress, CLIENT_HEADER, clientAddress } from './identity/client-address.ts'
 import { toEtcdError } from './logging/log.ts'
@@ -59,7 +59,7 @@ export class App<E extends EdgeEnv> {
     }
     const path = context !== null && PATHS.has(context.path) ? context.path : 'other'
     countRequest(context?.target.cluster ?? DEFAULT_CLUSTER, path, response.status)
-    return forPage(trace.stamp(response), headers)
+    return exposeHeaders(trace.stamp(response), headers)
   }
 
   /**
@@ -79,18 +79,20 @@ export class App<E extends EdgeEnv> {
     const { method, url } = request
     const { authority, path } = splitURL(url)
     const incoming = { method, headers, request }
-    const rejection = rejectionOf(incoming, authority, env) ?? guessable(env)
+    const rejection = checkHostAccess(incoming, authority, env) ?? checkRootPasswordLength(env)
     if (rejection !== null) return errorResponse(rejection)
-    const challengeUrl = isDoubtful(incoming, authority, env) ? detourOf(url) : null
+    const challengeUrl = needsRedirectChallenge(incoming, authority, env)
+      ? challengeRedirect(url)
+      : null
     if (challengeUrl !== null) return redirect(challengeUrl)
     if (method === 'OPTIONS') return preflight()
-    const resolved = resolve(path, headers.get('quorate-cluster'))
+    const resolved = resolveTarget(path, headers.get('quorate-cluster'))
     if (resolved === null)
       return /^\/clusters\/[^/]+$/.test(path) ? errorResponse(badName()) : pageNotFound()
     const { target } = resolved
-    const authRequired = closedToStrangers(env)
+    const authRequired = isAuthRequired(env)
     const isLocal = isLoopback(authority)
-    const { address, network } = asserted ?? clientAddress(addressOf(headers, isLocal))
+    const { address, network } = asserted ?? clientAddress(remoteAddress(headers, isLocal))
     return {
       env,
       ports: this.#ports,

@@ -18,8 +18,8 @@ import { postUnary } from './gateway/unary.ts'
 import {
   errorResponse,
   gatewayError,
-  getOnly,
   jsonResponse,
+  methodNotAllowed,
   pageNotFound,
   redirect,
 } from './http/answer.ts'
@@ -97,7 +97,7 @@ export class Router {
       hono.post(path, ({ env }) => serve(env))
     // Hono treats HEAD like GET, but etcd rejects it.
     for (const [path, serve] of Object.entries(GET_ROUTES))
-      hono.all(path, ({ env }) => (env.request.method === 'GET' ? serve(env) : getOnly()))
+      hono.all(path, ({ env }) => (env.request.method === 'GET' ? serve(env) : methodNotAllowed()))
     hono.notFound(({ env }) => noRoute(env, pages))
     hono.onError((e, { env }) => errorResponse(toEtcdError(e, env.trace)))
   }

@@ -16,7 +16,7 @@ import { memoryOwner } from '../context/memory-owner.ts'
 import { Subrequests } from '../context/subrequests.ts'
 import { Trace } from '../context/trace.ts'
 import { errorResponse } from '../http/answer.ts'
-import { closedToStrangers } from '../identity/access-mode.ts'
+import { isAuthRequired } from '../identity/access-mode.ts'
 import { toEtcdError } from '../logging/log.ts'
 import type { MembersEnv } from '../routing/caller.ts'
 import { unary } from '../service/service.ts'
@@ -152,7 +152,7 @@ function requestScope<E extends BindingEnv>(
   near: object | undefined,
   trace: Trace,
 ): RequestScope<E> {
-  const authRequired = closedToStrangers(env)
+  const authRequired = isAuthRequired(env)
   const bound = restrictionsOf(props, authRequired)
   const { target, verified } = bound
   return {

@@ -8,7 +8,7 @@ import type { Reservation } from '../../ports.ts'
 import { Documents } from '../../proto/json/documents.ts'
 import { requestFromJSON } from '../../proto/json/protojson.ts'
 import type { RequestScope } from '../context/context.ts'
-import { inTime, jsonTooLarge } from '../http/body.ts'
+import { jsonTooLarge, withBodyTimeout } from '../http/body.ts'
 import type { Batch, MessageStream } from '../service/responses.ts'
 import { sizeOfBatch } from '../service/responses.ts'
 
@@ -38,7 +38,9 @@ export class RequestBody implements MessageStream {
   /** Throws an EtcdError if the body is invalid, too large, too slow or cut off. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Batch> {
     for (let isFirst = true; ; isFirst = false) {
-      const documents = await (isFirst ? inTime(this.#readDocuments()) : this.#waitForDocuments())
+      const documents = await (isFirst
+        ? withBodyTimeout(this.#readDocuments())
+        : this.#waitForDocuments())
       if (documents === null) return
       const { requests, error } = this.#parse(documents)
       documents.length = 0
@@ -82,7 +84,7 @@ export class RequestBody implements MessageStream {
       const documents = await this.#readOnce()
       if (documents?.length !== 0) return documents
     }
-    return inTime(this.#readDocuments())
+    return withBodyTimeout(this.#readDocuments())
   }
 
   /** Returns at least one document, or null at the end of the body. */

@@ -95,7 +95,7 @@ function linesOf(
   const { memory, owner, trace } = responses.call.context
   const lineInFlight = memory.open(owner)
   let batch = first.values()
-  let isCancelled = false
+  let isCanceled = false
   const end = (): void => {
     batch = [].values()
     onEnd()
@@ -124,13 +124,13 @@ function linesOf(
             return
           }
         } catch (e) {
-          if (!isCancelled) controller.enqueue(encoder.encode(streamError(toEtcdError(e, trace))))
+          if (!isCanceled) controller.enqueue(encoder.encode(streamError(toEtcdError(e, trace))))
         }
         void responses.return()
-        if (!isCancelled) controller.close()
+        if (!isCanceled) controller.close()
       },
       async cancel() {
-        isCancelled = true
+        isCanceled = true
         lineInFlight.release()
         await responses.return()
       },

@@ -6,14 +6,14 @@ import { socketToken } from './headers.ts'
 import type { HeaderLookup } from './request-headers.ts'
 
 /** Request headers allowed by CORS: etcd's, those that its gateway forwards, and Quorate's. */
-const MAY_SEND = [
+const ALLOWED_HEADERS = [
   'accept, content-type, authorization',
   'grpc-metadata-token, grpc-metadata-authorization, grpc-metadata-hasleader, grpc-timeout',
   'quorate-cluster, quorate-request-id, quorate-request-age, quorate-min-revision',
   'traceparent, tracestate',
 ].join(', ')
 /** Response headers exposed by CORS, in addition to the safelisted ones. */
-const MAY_READ = [
+const EXPOSED_HEADERS = [
   'server-timing, quorate-trace-id, quorate-outcome, quorate-reason, quorate-version',
   'grpc-metadata-content-type, www-authenticate, content-disposition',
 ].join(', ')
@@ -94,7 +94,7 @@ export function errorResponse(
 }
 
 /** Returns the response that challenges an admin API caller for the root password. */
-export function ownersOnly(): Response {
+export function adminChallenge(): Response {
   const response = errorResponse(Errors.ownerRequired())
   response.headers.set('www-authenticate', 'Basic realm="quorate", charset="UTF-8"')
   return response
@@ -125,7 +125,7 @@ export function pageNotFound(): Response {
 }
 
 /** Returns etcd's response to a method other than GET. */
-export function getOnly(): Response {
+export function methodNotAllowed(): Response {
   return new Response('Method Not Allowed\n', { status: 405, headers: { ...TEXT, allow: 'GET' } })
 }
 
@@ -137,13 +137,15 @@ export function healthResponse(reason: string): Response {
 }
 
 /** Exposes Quorate's response headers to browser scripts. Other clients can always read them. */
-export function forPage(response: Response, headers: HeaderLookup): Response {
-  if (headers.has('origin')) response.headers.set('access-control-expose-headers', MAY_READ)
+export function exposeHeaders(response: Response, headers: HeaderLookup): Response {
+  if (headers.has('origin')) response.headers.set('access-control-expose-headers', EXPOSED_HEADERS)
   return response
 }
 
 export function preflight(): Response {
-  return new Response(null, { headers: { ...CORS, 'access-control-allow-headers': MAY_SEND } })
+  return new Response(null, {
+    headers: { ...CORS, 'access-control-allow-headers': ALLOWED_HEADERS },
+  })
 }
 
 export function redirect(path: string): Response {

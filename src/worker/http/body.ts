@@ -6,8 +6,8 @@ import type { Owner } from '../../ports.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** A body whose declared length is at most this is read in one go, outside the budget. */
-const SMALL = 4096
-const NOTHING = new Uint8Array(0)
+const SMALL_BODY_BYTES = 4096
+const EMPTY = new Uint8Array(0)
 
 /** etcd's error for an oversized message. It reports the size of the JSON, which was not parsed. */
 export function jsonTooLarge(bytes: number): EtcdError {
@@ -15,11 +15,11 @@ export function jsonTooLarge(bytes: number): EtcdError {
 }
 
 /** Rejects with DeadlineExceeded if `reading` takes longer than BODY_TIMEOUT_MS. */
-export async function inTime<T>(reading: Promise<T>): Promise<T> {
-  const late = Promise.withResolvers<never>()
-  const timer = setTimeout(() => late.reject(Errors.deadlineExceeded()), BODY_TIMEOUT_MS)
+export async function withBodyTimeout<T>(reading: Promise<T>): Promise<T> {
+  const timeout = Promise.withResolvers<never>()
+  const timer = setTimeout(() => timeout.reject(Errors.deadlineExceeded()), BODY_TIMEOUT_MS)
   try {
-    return await Promise.race([reading, late.promise])
+    return await Promise.race([reading, timeout.promise])
   } finally {
     clearTimeout(timer)
   }
@@ -35,8 +35,8 @@ export async function readBody(http: RequestContext, owner = http.owner): Promis
   const length = declared === null ? Number.NaN : Number(declared)
   if (length > MAX_JSON_BYTES) throw jsonTooLarge(length)
   try {
-    if (length <= SMALL) return new Uint8Array(await request.arrayBuffer())
-    if (request.body === null) return NOTHING
+    if (length <= SMALL_BODY_BYTES) return new Uint8Array(await request.arrayBuffer())
+    if (request.body === null) return EMPTY
     return await readLarge(request.body.getReader(), length || MAX_JSON_BYTES, http, owner)
   } catch (e) {
     if (e instanceof EtcdError) throw e
@@ -55,7 +55,7 @@ async function readLarge(
   owner: Owner,
 ): Promise<Uint8Array> {
   /** Null after eviction or a disconnect. */
-  let buffer: Uint8Array | null = NOTHING
+  let buffer: Uint8Array | null = EMPTY
   const drop = (): void => {
     buffer = null
     reservation.release()
@@ -82,7 +82,7 @@ async function readLarge(
     }
   }
   try {
-    return await inTime(readAll())
+    return await withBodyTimeout(readAll())
   } catch (e) {
     reader.cancel().catch(() => {})
     throw e

@@ -13,7 +13,7 @@ const TOO_LONG = 'too long'
  * the zone's name follow, so that one zone cannot use up the share of all. Returns null on
  * loopback, where a client could claim any address.
  */
-export function addressOf(headers: HeaderLookup, isLoopback: boolean): string | null {
+export function remoteAddress(headers: HeaderLookup, isLoopback: boolean): string | null {
   const address = isLoopback ? null : bounded(headers.get('cf-connecting-ip'), MAX_ADDRESS)
   if (address === null) return null
   const zone = WORKERS_NETWORK.test(address) ? bounded(headers.get('cf-worker'), MAX_ZONE) : null

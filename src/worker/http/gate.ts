@@ -10,9 +10,9 @@
 
 import { Code, EtcdError } from '../../errors.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
-import { hasOwner } from '../identity/access-mode.ts'
-import { hostOf, isLoopback } from './loopback.ts'
-import { type Entering, senderOf } from './rebound.ts'
+import { hasRootPassword } from '../identity/access-mode.ts'
+import { classifyHost, isLoopback } from './loopback.ts'
+import { classifySender, type IncomingRequest } from './rebound.ts'
 import type { HeaderLookup } from './request-headers.ts'
 
 /**
@@ -20,7 +20,7 @@ import type { HeaderLookup } from './request-headers.ts'
  * `Origin` header, or on `Sec-Fetch-Site` if there is no `Origin` (images, links and GET forms).
  * The comparison includes the scheme and port.
  */
-export function isForeign({
+export function isCrossOrigin({
   request: { url },
   headers,
 }: {
@@ -34,7 +34,7 @@ export function isForeign({
 }
 
 /** Headers in which a proxy identifies its client. Each is a list of addresses or hosts. */
-const PASSED_ON = [
+const FORWARDING_HEADERS = [
   'x-forwarded-for',
   'x-real-ip',
   'cf-connecting-ip',
@@ -43,7 +43,7 @@ const PASSED_ON = [
 ] as const
 
 /** Reports whether `text` is `127.0.0.1`, `::1` or `localhost`, with or without a port. */
-function isOfThisMachine(text: string): boolean {
+function isLocalAddress(text: string): boolean {
   const address = text.trim().replace(/^"(.*)"$/, '$1')
   const v6 = address.includes('::') && !address.startsWith('[')
   return isLoopback(
@@ -57,31 +57,31 @@ function isOfThisMachine(text: string): boolean {
  * Reports whether a proxy forwarded the request for a client on another machine. The headers alone
  * do not prove that, because `wrangler dev` sets them too (to 127.0.0.1).
  */
-function isPassedOn(headers: HeaderLookup): boolean {
-  for (const name of PASSED_ON) {
+function isForwardedFromRemote(headers: HeaderLookup): boolean {
+  for (const name of FORWARDING_HEADERS) {
     const list = headers.get(name)
-    if (list !== null && !list.split(',').every(isOfThisMachine)) return true
+    if (list !== null && !list.split(',').every(isLocalAddress)) return true
   }
   const forwarded = headers.get('forwarded')
   if (forwarded === null) return false
   const pairs = forwarded.split(/[,;]/).map((pair) => /^\s*(\w+)\s*=(.*)$/.exec(pair))
   return !pairs.every(
     (pair) =>
-      pair !== null && (!/^(for|host)$/i.test(pair[1] ?? '') || isOfThisMachine(pair[2] ?? '')),
+      pair !== null && (!/^(for|host)$/i.test(pair[1] ?? '') || isLocalAddress(pair[2] ?? '')),
   )
 }
 
 /** Reports whether the request comes from a web page that this machine did not serve. */
-function isOfForeignPage(request: Entering): boolean {
+function isFromRemotePage(request: IncomingRequest): boolean {
   const { headers } = request
   const origin = headers.get('origin')
   if (origin === null)
-    return isForeignSite(headers.get('sec-fetch-site')) || senderOf(request) === 'page'
+    return isCrossSite(headers.get('sec-fetch-site')) || classifySender(request) === 'page'
   return !/^https?:\/\//.test(origin) || !isLoopback(origin.replace(/^https?:\/\//, ''))
 }
 
 /** Different ports of one loopback name count as the same site. */
-function isForeignSite(site: string | null): boolean {
+function isCrossSite(site: string | null): boolean {
   return site !== null && site !== 'same-origin' && site !== 'same-site' && site !== 'none'
 }
 
@@ -93,19 +93,19 @@ function isForeignSite(site: string | null): boolean {
  * are allowed. Remote clients, which arrive through a proxy or another host name, are allowed only
  * if a root password is set.
  */
-function rejectionHere(request: Entering, env: GateEnv): EtcdError | null {
-  if (isOfForeignPage(request)) {
-    const way =
+function checkLoopbackAccess(request: IncomingRequest, env: GateEnv): EtcdError | null {
+  if (isFromRemotePage(request)) {
+    const hint =
       'Serve the page from localhost or 127.0.0.1, or set QUORATE_OPEN="true" to allow all origins'
-    return accessDenied(`a remote web page cannot access a local cluster. ${way}`)
+    return accessDenied(`a remote web page cannot access a local cluster. ${hint}`)
   }
-  if (hasOwner(env)) return null
+  if (hasRootPassword(env)) return null
   const host = request.headers.get('host')
-  if ((host === null || isLoopback(host)) && !isPassedOn(request.headers)) return null
-  const way =
+  if ((host === null || isLoopback(host)) && !isForwardedFromRemote(request.headers)) return null
+  const hint =
     'Set QUORATE_ROOT_PASSWORD to allow authenticated clients, or QUORATE_OPEN="true" to allow everyone'
   return accessDenied(
-    `a local cluster does not accept requests forwarded from other machines. ${way}`,
+    `a local cluster does not accept requests forwarded from other machines. ${hint}`,
   )
 }
 
@@ -114,8 +114,16 @@ function rejectionHere(request: Entering, env: GateEnv): EtcdError | null {
  * so needs the redirect challenge in dns-rebinding.ts. With a root password, no challenge is
  * needed, because such a page has no credentials.
  */
-export function isDoubtful(request: Entering, authority: string, env: GateEnv): boolean {
-  if (hasOwner(env) || env.QUORATE_OPEN === 'true' || senderOf(request) !== 'maybePage')
+export function needsRedirectChallenge(
+  request: IncomingRequest,
+  authority: string,
+  env: GateEnv,
+): boolean {
+  if (
+    hasRootPassword(env) ||
+    env.QUORATE_OPEN === 'true' ||
+    classifySender(request) !== 'maybePage'
+  )
     return false
   return isLoopback(authority)
 }
@@ -124,18 +132,22 @@ export function isDoubtful(request: Entering, authority: string, env: GateEnv): 
  * Returns the error for a request that may not access this host (`authority`), or null if it may.
  * This check runs before anything else in the request is read.
  */
-export function rejectionOf(request: Entering, authority: string, env: GateEnv): EtcdError | null {
-  const host = hostOf(authority)
+export function checkHostAccess(
+  request: IncomingRequest,
+  authority: string,
+  env: GateEnv,
+): EtcdError | null {
+  const host = classifyHost(authority)
   if (host === null) return new EtcdError(Code.InvalidArgument, 'quorate: invalid Host header')
   if (env.QUORATE_OPEN === 'true') return null
-  if (host === 'loopback') return rejectionHere(request, env)
-  if (hasOwner(env)) return null
-  const way =
+  if (host === 'loopback') return checkLoopbackAccess(request, env)
+  if (hasRootPassword(env)) return null
+  const hint =
     'Set the secret QUORATE_ROOT_PASSWORD (wrangler secret put) to allow authenticated clients, ' +
     'set the variable QUORATE_OPEN="true" to allow everyone, or connect on localhost'
-  return accessDenied(`access to this deployment is not configured. ${way}`)
+  return accessDenied(`access to this deployment is not configured. ${hint}`)
 }
 
-function accessDenied(why: string): EtcdError {
-  return new EtcdError(Code.PermissionDenied, `quorate: ${why}`)
+function accessDenied(message: string): EtcdError {
+  return new EtcdError(Code.PermissionDenied, `quorate: ${message}`)
 }

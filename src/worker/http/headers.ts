@@ -5,7 +5,7 @@ import { MAX_STREAM_TIMEOUT_MS, MAX_TOKEN_CHARS, PROPOSAL_TIMEOUT_MS } from '../
 import type { CallOptions } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'
 import { metadata } from './metadata.ts'
-import { firstOf, type HeaderLookup } from './request-headers.ts'
+import { firstHeaderValue, type HeaderLookup } from './request-headers.ts'
 
 /** The units of `Grpc-Timeout`, in nanoseconds. */
 const UNITS: Readonly<Record<string, bigint>> = {
@@ -26,9 +26,9 @@ const MAX_TIMEOUT_CHARS = 64
  * Returns the first `Grpc-Timeout` in milliseconds, or null if there is none. As in Go, it is
  * computed in 64-bit nanoseconds, which may overflow.
  */
-function timeout(headers: HeaderLookup): number | null {
-  const said = headers.get('grpc-timeout')
-  const text = said === null ? '' : firstOf(said)
+function parseTimeout(headers: HeaderLookup): number | null {
+  const header = headers.get('grpc-timeout')
+  const text = header === null ? '' : firstHeaderValue(header)
   if (text === '') return null
   const m = /^([+-]?\d+)([HMSmun])$/.exec(text)
   const count =
@@ -43,7 +43,7 @@ function timeout(headers: HeaderLookup): number | null {
   return ns === 0n ? null : Number(ns) / 1e6
 }
 
-function minRevision(text: string): number {
+function parseMinRevision(text: string): number {
   const n = /^\d{1,16}$/.test(text) ? Number(text) : Number.NaN
   if (Number.isSafeInteger(n)) return n
   throw new EtcdError(
@@ -52,7 +52,7 @@ function minRevision(text: string): number {
   )
 }
 
-function requestAge(text: string): number {
+function parseRequestAge(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text)
   throw new EtcdError(
     Code.InvalidArgument,
@@ -60,7 +60,7 @@ function requestAge(text: string): number {
   )
 }
 
-function requestId(text: string): Uint8Array {
+function parseRequestId(text: string): Uint8Array {
   if (!/^[0-9a-fA-F]{32}$/.test(text)) {
     throw new EtcdError(
       Code.InvalidArgument,
@@ -98,35 +98,36 @@ function token(headers: HeaderLookup): string | null {
  */
 export function socketToken(
   headers: HeaderLookup,
-  foreign: boolean,
+  isCrossOrigin: boolean,
 ): { readonly token: string | null; readonly protocol: string | null } {
-  const [scheme, asked] = (headers.get('sec-websocket-protocol') ?? '')
+  const [scheme, offered] = (headers.get('sec-websocket-protocol') ?? '')
     .split(',')
     .map((part) => part.trim())
   // A browser closes the socket unless the response echoes the protocol, even without a token.
   const protocol = scheme === 'Bearer' ? scheme : null
-  if (protocol !== null && asked) return { token: bareToken(asked), protocol }
-  if (foreign) return { token: null, protocol }
+  if (protocol !== null && offered) return { token: bareToken(offered), protocol }
+  if (isCrossOrigin) return { token: null, protocol }
   const cookie = /(?:^|;\s*)token=([^;]*)/.exec(headers.get('cookie') ?? '')?.[1]
   return { token: cookie ? bareToken(cookie) : null, protocol }
 }
 
 /** Parses the call options. Throws an EtcdError that names the header if one is invalid. */
 export function callOptions(headers: HeaderLookup): CallOptions {
-  const own = timeout(headers)
+  const timeoutMs = parseTimeout(headers)
   const revision = headers.get('quorate-min-revision')
   const id = headers.get('quorate-request-id')
   const age = headers.get('quorate-request-age')
   const bearer = token(headers)
   const requireLeader = metadata(headers, 'hasleader') === 'true'
-  if (own === null && revision === null && id === null && bearer === null && !requireLeader)
+  if (timeoutMs === null && revision === null && id === null && bearer === null && !requireLeader)
     return DEFAULT_OPTIONS
   return {
-    timeoutMs: own === null ? PROPOSAL_TIMEOUT_MS : Math.min(own, MAX_STREAM_TIMEOUT_MS),
-    ownTimeout: own !== null,
-    minRevision: revision === null ? 0 : minRevision(revision),
-    requestId: id === null ? null : requestId(id),
-    ageMs: age === null ? 0 : requestAge(age),
+    timeoutMs:
+      timeoutMs === null ? PROPOSAL_TIMEOUT_MS : Math.min(timeoutMs, MAX_STREAM_TIMEOUT_MS),
+    ownTimeout: timeoutMs !== null,
+    minRevision: revision === null ? 0 : parseMinRevision(revision),
+    requestId: id === null ? null : parseRequestId(id),
+    ageMs: age === null ? 0 : parseRequestAge(age),
     token: bearer,
     verified: null,
     authRequired: false,

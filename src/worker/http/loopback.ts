@@ -1,9 +1,9 @@
 /** Recognizes loopback hosts. */
 
 /** The kind of a URL's host, or null if the host is missing or invalid. */
-type Host = 'loopback' | 'remote' | null
+type HostKind = 'loopback' | 'remote' | null
 
-const hosts = new Map<string, Host>()
+const hosts = new Map<string, HostKind>()
 const MAX_HOSTS = 256
 /**
  * A DNS name has at most 253 characters and a port has five. Longer input is invalid and not
@@ -18,7 +18,7 @@ function isLoopbackName(hostname: string): boolean {
   return parts?.slice(1).every((part) => Number(part) <= 255) ?? false
 }
 
-export function hostOf(authority: string): Host {
+export function classifyHost(authority: string): HostKind {
   if (authority.length > MAX_AUTHORITY) return null
   let host = hosts.get(authority)
   if (host === undefined) {
@@ -40,5 +40,5 @@ export function hostOf(authority: string): Host {
 
 /** Reports whether `authority` (a host and port) refers to this machine. */
 export function isLoopback(authority: string): boolean {
-  return hostOf(authority) === 'loopback'
+  return classifyHost(authority) === 'loopback'
 }

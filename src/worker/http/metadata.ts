@@ -4,7 +4,7 @@
  * kept, and standard HTTP headers get a prefix that the server ignores.
  */
 import { Code, EtcdError } from '../../errors.ts'
-import { firstOf, type HeaderLookup, type RequestHeaders } from './request-headers.ts'
+import { firstHeaderValue, type HeaderLookup, type RequestHeaders } from './request-headers.ts'
 
 /**
  * Returns the metadata value that etcd's server would see under `name`, or null. Values that are
@@ -15,21 +15,21 @@ export function metadata(
   headers: HeaderLookup,
   name: 'token' | 'authorization' | 'hasleader',
 ): string | null {
-  const own = name === 'authorization' ? headers.get(name) : null
-  if (own !== null) return printable(firstOf(own))
+  const unprefixed = name === 'authorization' ? headers.get(name) : null
+  if (unprefixed !== null) return requirePrintable(firstHeaderValue(unprefixed))
   const prefixed = headers.get(`grpc-metadata-${name}`)
   if (prefixed === null) return null
-  const text = firstOf(prefixed)
+  const text = firstHeaderValue(prefixed)
   return /^[\x20-\x7e]*$/.test(text) ? text : null
 }
 
 /**
  * In etcd, the gateway's gRPC client checks this header, and fails the call instead of dropping it.
  */
-function printable(text: string): string {
+function requirePrintable(text: string): string {
   if (/^[\x20-\x7e]*$/.test(text)) return text
-  const why = 'header key "authorization" contains value with non-printable ASCII characters'
-  throw new EtcdError(Code.Internal, why)
+  const message = 'header key "authorization" contains value with non-printable ASCII characters'
+  throw new EtcdError(Code.Internal, message)
 }
 
 /** Throws the gateway's error if a binary header is not valid base64. Quorate does not use them. */
@@ -38,10 +38,10 @@ export function checkBinary({ binary }: Pick<RequestHeaders, 'binary'>): void {
     for (const value of values.split(', ')) {
       const at = corruptAt(value)
       if (at === null) continue
-      const shown = name.replace(/(^|-)[a-z]/g, (letter) => letter.toUpperCase())
+      const canonicalName = name.replace(/(^|-)[a-z]/g, (letter) => letter.toUpperCase())
       throw new EtcdError(
         Code.InvalidArgument,
-        `invalid binary header ${shown}: illegal base64 data at input byte ${at}`,
+        `invalid binary header ${canonicalName}: illegal base64 data at input byte ${at}`,
       )
     }
   }

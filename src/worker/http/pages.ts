@@ -2,7 +2,7 @@
  * Serves static files alongside the API. Only main.ts passes any, so an app that embeds Quorate
  * does not bundle the dashboard.
  */
-import { getOnly, redirect } from './answer.ts'
+import { methodNotAllowed, redirect } from './answer.ts'
 
 export interface Page {
   readonly type: string
@@ -38,7 +38,7 @@ const HEADERS = {
   'x-frame-options': 'DENY',
 }
 /** Matches file names that contain a content hash, which can be cached forever. */
-const LASTING = /-[A-Z0-9]{8}\.\w+$/
+const HASHED_NAME = /-[A-Z0-9]{8}\.\w+$/
 
 /**
  * Returns the response for a static file, or null if there is none at `path`. `fullPath` is the
@@ -48,15 +48,15 @@ export function pageResponse(
   pages: Pages,
   method: string,
   path: string,
-  outer: string,
+  fullPath: string,
 ): Response | null {
   const page = Object.hasOwn(pages, path) ? pages[path] : undefined
   if (page === undefined)
     return path.endsWith('/') && Object.hasOwn(pages, path.slice(0, -1))
-      ? redirect(outer.slice(0, -1))
+      ? redirect(fullPath.slice(0, -1))
       : null
-  if (method !== 'GET' && method !== 'HEAD') return getOnly()
-  const cache = LASTING.test(path) ? 'public, max-age=31536000, immutable' : 'no-cache'
+  if (method !== 'GET' && method !== 'HEAD') return methodNotAllowed()
+  const cache = HASHED_NAME.test(path) ? 'public, max-age=31536000, immutable' : 'no-cache'
   const headers = { ...HEADERS, 'content-type': page.type, 'cache-control': cache }
   return new Response(method === 'HEAD' ? null : page.body, { headers })
 }

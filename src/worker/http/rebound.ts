@@ -15,7 +15,7 @@ import { hexOf } from '../../base/hex.ts'
 import type { HeaderLookup } from './request-headers.ts'
 
 /** The parts of a request that indicate where it comes from. */
-export interface Entering {
+export interface IncomingRequest {
   readonly method: string
   readonly headers: HeaderLookup
   /**
@@ -29,28 +29,28 @@ export interface Entering {
 export type Sender = 'page' | 'maybePage' | 'notPage'
 
 /** A header that `wrangler dev` adds to every request. */
-const BY_WRANGLER = 'cf-connecting-ip'
+const WRANGLER_HEADER = 'cf-connecting-ip'
 /**
  * Headers that a page cannot set. gate.ts checks the first two. `upgrade` marks a WebSocket, to
  * which a page cannot add any headers.
  */
-const OF_BROWSERS_ALONE = ['origin', 'sec-fetch-site', 'upgrade'] as const
+const FORBIDDEN_HEADERS = ['origin', 'sec-fetch-site', 'upgrade'] as const
 /**
  * Every browser sends `gzip, deflate` to a host that is not local. So do Python's requests and
  * Node's fetch, but not curl, Go or wget.
  */
 const ENCODINGS = /^gzip\b.*\bdeflate\b/i
 /** The query parameter that identifies a client that has followed the redirect. */
-const HERE = 'quorate-here'
+const CHALLENGE_PARAM = 'quorate-here'
 
 /**
  * This isolate's random value for the parameter. A client learns it only by following the redirect.
  */
-let word = ''
+let nonce = ''
 
-export function senderOf({ method, headers, request }: Entering): Sender {
-  if ((method !== 'GET' && method !== 'HEAD') || !headers.has(BY_WRANGLER)) return 'notPage'
-  if (OF_BROWSERS_ALONE.some((name) => headers.has(name))) return 'notPage'
+export function classifySender({ method, headers, request }: IncomingRequest): Sender {
+  if ((method !== 'GET' && method !== 'HEAD') || !headers.has(WRANGLER_HEADER)) return 'notPage'
+  if (FORBIDDEN_HEADERS.some((name) => headers.has(name))) return 'notPage'
   // Only a client that is trying to disguise itself sends this header.
   if (headers.has('mf-cf-blob')) return 'page'
   // A page can forge `Sec-Fetch-Mode` with `MF-Sec-Fetch-Mode`, so its presence proves nothing.
@@ -74,10 +74,10 @@ function encodingsOf(cf: unknown): string | null {
 /**
  * Returns the URL to redirect a possible page to, or null if it has already followed the redirect.
  */
-export function detourOf(claimed: string): string | null {
-  word ||= hexOf(crypto.getRandomValues(new Uint8Array(16)))
+export function challengeRedirect(claimed: string): string | null {
+  nonce ||= hexOf(crypto.getRandomValues(new Uint8Array(16)))
   const url = new URL(claimed)
-  if (url.searchParams.get(HERE) === word) return null
-  url.searchParams.set(HERE, word)
+  if (url.searchParams.get(CHALLENGE_PARAM) === nonce) return null
+  url.searchParams.set(CHALLENGE_PARAM, nonce)
   return url.href
 }

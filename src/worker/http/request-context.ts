@@ -8,7 +8,7 @@ import { certificateUser } from '../identity/certificate.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import { byCertificate, identityAtStart, identityOf } from '../identity/identity.ts'
 import type { ServiceEnv } from '../service/service.ts'
-import { isForeign } from './gate.ts'
+import { isCrossOrigin } from './gate.ts'
 import { callOptions, socketToken } from './headers.ts'
 import { checkBinary } from './metadata.ts'
 import type { RequestHeaders } from './request-headers.ts'
@@ -50,12 +50,12 @@ export async function readCallOptions(
   checkBinary(headers)
   if (authRequired) options = { ...options, authRequired: true }
   const isLogin = http.path === RPCS.Authenticate.paths[0]
-  const token = options.token ?? (isSocket ? socketToken(headers, isForeign(http)).token : null)
+  const token = options.token ?? (isSocket ? socketToken(headers, isCrossOrigin(http)).token : null)
   if (token !== null)
     return { ...options, ...identityAtStart(await identityOf(token, http, isLogin)) }
   const user = certificateUser(http.request, http.env)
   // Certificates are not verified on loopback, and a browser presents one on behalf of any page.
-  if (user !== null && !http.isLoopback && !isForeign(http))
+  if (user !== null && !http.isLoopback && !isCrossOrigin(http))
     return { ...options, verified: byCertificate(user) }
   if (authRequired && !isLogin) throw Errors.userEmpty()
   return options

@@ -12,8 +12,8 @@ export interface HeaderLookup {
 /**
  * In grpc-gateway, this prefix marks metadata for the server. With the suffix, its value is base64.
  */
-const FOR_SERVER = 'grpc-metadata-'
-const BINARY = '-bin'
+const METADATA_PREFIX = 'grpc-metadata-'
+const BINARY_SUFFIX = '-bin'
 
 /** A request's headers, by lowercase name. */
 export class RequestHeaders implements HeaderLookup {
@@ -24,7 +24,7 @@ export class RequestHeaders implements HeaderLookup {
   constructor(headers: Headers) {
     headers.forEach((value, name) => {
       this.#values.set(name, value)
-      if (name.endsWith(BINARY) && name.startsWith(FOR_SERVER.slice(0, -1)))
+      if (name.endsWith(BINARY_SUFFIX) && name.startsWith(METADATA_PREFIX.slice(0, -1)))
         this.binary.push([name, value])
     })
   }
@@ -39,7 +39,7 @@ export class RequestHeaders implements HeaderLookup {
 }
 
 /** Returns the first value of a repeated header. */
-export function firstOf(value: string): string {
+export function firstHeaderValue(value: string): string {
   const comma = value.indexOf(', ')
   return comma === -1 ? value : value.slice(0, comma)
 }

@@ -20,7 +20,7 @@ export function queryOf(url: string): URLSearchParams {
   return new URL(url).searchParams
 }
 
-export interface Address {
+export interface ResolvedPath {
   readonly target: Target
   readonly path: string
 }
@@ -34,7 +34,7 @@ const ALIAS = /^\/v3(?:alpha|beta)\//
  * selects the cluster. Legacy API prefixes become `/v3/`. Returns null if a name in the path is
  * invalid.
  */
-export function resolve(path: string, clusterHeader: string | null): Address | null {
+export function resolveTarget(path: string, clusterHeader: string | null): ResolvedPath | null {
   // Fast path for nearly all requests.
   if (path.startsWith('/v3/') && clusterHeader === null) return { target: NEAREST, path }
   const [prefix, cluster, member] = PREFIX.exec(path) ?? ['']

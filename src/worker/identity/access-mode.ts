@@ -12,7 +12,7 @@ export interface GateEnv {
   readonly QUORATE_ROOT_PASSWORD?: string
 }
 
-export function hasOwner(env: GateEnv): boolean {
+export function hasRootPassword(env: GateEnv): boolean {
   return (env.QUORATE_ROOT_PASSWORD ?? '') !== ''
 }
 
@@ -20,19 +20,19 @@ export function hasOwner(env: GateEnv): boolean {
  * Reports whether clients must authenticate. A root password requires that even on loopback,
  * because a local proxy could be forwarding remote requests.
  */
-export function closedToStrangers(env: GateEnv): boolean {
-  return hasOwner(env) && env.QUORATE_OPEN !== 'true'
+export function isAuthRequired(env: GateEnv): boolean {
+  return hasRootPassword(env) && env.QUORATE_OPEN !== 'true'
 }
 
 /**
  * Returns the error that all requests get if the root password is too short, or null if it is not.
  */
-export function guessable({
+export function checkRootPasswordLength({
   QUORATE_ROOT_PASSWORD: password = '',
   QUORATE_OPEN,
 }: GateEnv): EtcdError | null {
   if (password === '' || password.length >= MIN_ROOT_PASSWORD_CHARS || QUORATE_OPEN === 'true')
     return null
-  const why = `QUORATE_ROOT_PASSWORD is shorter than ${MIN_ROOT_PASSWORD_CHARS} characters. Set a longer password`
-  return new EtcdError(Code.PermissionDenied, `quorate: this deployment is disabled: ${why}`)
+  const detail = `QUORATE_ROOT_PASSWORD is shorter than ${MIN_ROOT_PASSWORD_CHARS} characters. Set a longer password`
+  return new EtcdError(Code.PermissionDenied, `quorate: this deployment is disabled: ${detail}`)
 }

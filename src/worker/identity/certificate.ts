@@ -21,7 +21,7 @@ export interface CertificateEnv {
 }
 
 /** The prefix of a token in which the gRPC proxy asserts the user of a certificate. */
-const VOUCHED = 'certificate.'
+const ASSERTION_PREFIX = 'certificate.'
 const AUDIENCE = 'quorate'
 
 /** The attribute type of an RDN, which is a name or an OID. */
@@ -36,55 +36,55 @@ const encoder = new TextEncoder()
 const MAX_SUBJECT = 4096
 
 /** A parser for distinguished names. Every method returns null or false on invalid input. */
-class Subject {
+class SubjectParser {
   readonly #text: string
-  #at = 0
+  #offset = 0
 
   constructor(text: string) {
     this.#text = text
   }
 
   get done(): boolean {
-    return this.#at === this.#text.length
+    return this.#offset === this.#text.length
   }
 
   skip(chars: string): boolean {
-    if (this.done || !chars.includes(this.#text[this.#at] ?? '')) return false
-    this.#at++
+    if (this.done || !chars.includes(this.#text[this.#offset] ?? '')) return false
+    this.#offset++
     return true
   }
 
   /** Reads an attribute type and its `=`. Returns the type in lowercase. */
   type(): string | null {
-    const [name] = TYPE.exec(this.#text.slice(this.#at)) ?? []
+    const [name] = TYPE.exec(this.#text.slice(this.#offset)) ?? []
     if (name === undefined) return null
-    this.#at += name.length
+    this.#offset += name.length
     return this.skip('=') ? name.toLowerCase() : null
   }
 
   /** Reads a value up to the next unescaped separator. */
   value(): string | null {
     // `#` introduces hex-encoded DER, which name attributes do not use.
-    if (this.#text[this.#at] === '#') return null
+    if (this.#text[this.#offset] === '#') return null
     const bytes: number[] = []
     while (!this.done) {
-      const c = this.#text[this.#at] ?? ''
+      const c = this.#text[this.#offset] ?? ''
       if (c === ',' || c === '+') break
       if ('"<>;'.includes(c)) return null
-      this.#at++
+      this.#offset++
       if (c !== '\\') {
         // A surrogate pair is one character.
-        const whole = String.fromCodePoint(this.#text.codePointAt(this.#at - 1) ?? 0)
-        this.#at += whole.length - 1
-        bytes.push(...encoder.encode(whole))
+        const character = String.fromCodePoint(this.#text.codePointAt(this.#offset - 1) ?? 0)
+        this.#offset += character.length - 1
+        bytes.push(...encoder.encode(character))
         continue
       }
-      const pair = /^[0-9A-Fa-f]{2}/.exec(this.#text.slice(this.#at, this.#at + 2))?.[0]
-      const single = this.#text[this.#at] ?? ''
+      const pair = /^[0-9A-Fa-f]{2}/.exec(this.#text.slice(this.#offset, this.#offset + 2))?.[0]
+      const single = this.#text[this.#offset] ?? ''
       if (pair !== undefined) bytes.push(Number.parseInt(pair, 16))
       else if (single !== '' && ESCAPABLE.includes(single)) bytes.push(single.charCodeAt(0))
       else return null
-      this.#at += pair === undefined ? 1 : 2
+      this.#offset += pair === undefined ? 1 : 2
     }
     try {
       return utf8.decode(Uint8Array.from(bytes))
@@ -101,7 +101,7 @@ class Subject {
  */
 export function commonName(dn: string): string | null {
   if (dn === '' || dn.length > MAX_SUBJECT) return null
-  const subject = new Subject(dn)
+  const subject = new SubjectParser(dn)
   let found: string | null = null
   for (;;) {
     const type = subject.type()
@@ -135,12 +135,12 @@ export function certificateUser(
 }
 
 /** Reports whether a token is the gRPC proxy's assertion of a certificate's user. */
-export function isVouched(token: string): boolean {
-  return token.startsWith(VOUCHED)
+export function isCertificateAssertion(token: string): boolean {
+  return token.startsWith(ASSERTION_PREFIX)
 }
 
 /** Returns the user that a token asserts, and its expiry. Null if it is forged or expired. */
-export async function vouchedUser(token: string, env: CertificateEnv): Promise<Assertion | null> {
+export async function assertedUser(token: string, env: CertificateEnv): Promise<Assertion | null> {
   const secret = env.QUORATE_GRPC_SECRET ?? ''
   if (secret === '') return null
   if (secret.length < MIN_SECRET_CHARS)
@@ -148,7 +148,7 @@ export async function vouchedUser(token: string, env: CertificateEnv): Promise<A
       Code.Internal,
       `quorate: QUORATE_GRPC_SECRET is shorter than ${MIN_SECRET_CHARS} characters`,
     )
-  return verifyAssertion(token.slice(VOUCHED.length), AUDIENCE, secret)
+  return verifyAssertion(token.slice(ASSERTION_PREFIX.length), AUDIENCE, secret)
 }
 
 /** A statement signed by the gRPC proxy. */

@@ -7,14 +7,14 @@ import { networkOf } from '../../base/network.ts'
 import { MAX_TOKEN_CHARS, MIN_SECRET_CHARS } from '../../limits.ts'
 import type { RequestScope } from '../context/context.ts'
 import type { GateEnv } from './access-mode.ts'
-import { closedToStrangers } from './access-mode.ts'
+import { isAuthRequired } from './access-mode.ts'
 import { type CertificateEnv, verifyAssertion } from './certificate.ts'
 
 /** Carries the assertion of an HTTP request. In a session, `Login.client` does. */
 export const CLIENT_HEADER = 'quorate-client-token'
 const AUDIENCE = 'quorate-client'
 /** The subject with which the proxy opens the sessions that its clients share. */
-const PORT = 'port'
+const PROXY_SUBJECT = 'port'
 /** Clients on the proxy's own machine. `unix` stands for all clients of a Unix socket. */
 const LOCAL: readonly string[] = ['127.0.0.1', '::1', 'unix']
 
@@ -44,10 +44,10 @@ export function clientAddress(address: string | null): ClientAddress {
 export async function assertedAddress(assertion: string, env: Env): Promise<ClientAddress | null> {
   const address = await subjectOf(assertion, env)
   if (address === null) return null
-  return clientAddress(LOCAL.includes(address) && !closedToStrangers(env) ? null : address)
+  return clientAddress(LOCAL.includes(address) && !isAuthRequired(env) ? null : address)
 }
 
 /** Reports whether the proxy makes this request for itself, and not for one of its clients. */
-export async function isFromPort(assertion: string | null, env: Env): Promise<boolean> {
-  return (await subjectOf(assertion, env)) === PORT
+export async function isFromProxy(assertion: string | null, env: Env): Promise<boolean> {
+  return (await subjectOf(assertion, env)) === PROXY_SUBJECT
 }

@@ -16,10 +16,10 @@ import {
 import { bcryptCost, checkLength, hashPassword, type PasswordEnv, SALT_BYTES } from './password.ts'
 
 /** The rate limit on hashing, per network and isolate. */
-const hashes = new NetworkRateLimiter(HASHES_PER_CALLER, HASHES_PER_CALLER_AND_SECOND)
+const hashLimiter = new NetworkRateLimiter(HASHES_PER_CALLER, HASHES_PER_CALLER_AND_SECOND)
 
-function mayHash(network: string | null): void {
-  if (network !== null && !hashes.take(network, Date.now())) throw Errors.tooManyAttempts()
+function checkHashRate(network: string | null): void {
+  if (network !== null && !hashLimiter.take(network, Date.now())) throw Errors.tooManyAttempts()
 }
 
 /** Throws an EtcdError if the new user could never log in, or the password cannot be hashed. */
@@ -41,13 +41,13 @@ export function checkChangePassword(message: Uint8Array): void {
   const { password, hashed } = messages.decodeChangePassword(message)
   checkLength(password)
   if (password === '' && hashed.length > MAX_HASH_CHARS) {
-    const why = `the password hash exceeds ${MAX_HASH_CHARS} characters`
-    throw new EtcdError(Code.InvalidArgument, `quorate: ${why}`)
+    const detail = `the password hash exceeds ${MAX_HASH_CHARS} characters`
+    throw new EtcdError(Code.InvalidArgument, `quorate: ${detail}`)
   }
   const cost = password === '' ? costOf(hashed) : null
   if (cost === null || cost <= MAX_BCRYPT_COST) return
-  const why = `bcrypt cost ${cost} is too slow to verify. The maximum is ${MAX_BCRYPT_COST}`
-  throw new EtcdError(Code.InvalidArgument, `quorate: ${why}`)
+  const detail = `bcrypt cost ${cost} is too slow to verify. The maximum is ${MAX_BCRYPT_COST}`
+  throw new EtcdError(Code.InvalidArgument, `quorate: ${detail}`)
 }
 
 /** Returns the cost of a base64-encoded bcrypt hash, or null if it is not a bcrypt hash. */
@@ -64,13 +64,13 @@ function costOf(hashed: string): number | null {
  * is then random. A retry must produce the same hash to count as the same request. A different
  * password with the same key counts as a different request.
  */
-async function saltOf(
-  named: Uint8Array | null,
+async function deriveSalt(
+  requestId: Uint8Array | null,
   user: string,
 ): Promise<Uint8Array<ArrayBuffer> | null> {
-  if (named === null) return null
-  const about = new TextEncoder().encode(`salt ${hexOf(named)} ${user}`)
-  return new Uint8Array(await crypto.subtle.digest('SHA-256', about)).slice(0, SALT_BYTES)
+  if (requestId === null) return null
+  const input = new TextEncoder().encode(`salt ${hexOf(requestId)} ${user}`)
+  return new Uint8Array(await crypto.subtle.digest('SHA-256', input)).slice(0, SALT_BYTES)
 }
 
 /** Returns the UserAdd request with its password replaced by a hash. */
@@ -78,15 +78,15 @@ export async function hashUserAdd(
   message: Uint8Array,
   network: string | null,
   env: PasswordEnv,
-  named: Uint8Array | null,
+  requestId: Uint8Array | null,
 ): Promise<Uint8Array> {
   const { name, password, noPassword } = messages.decodeUserAdd(message)
   if (noPassword) return messages.encodeUserAdd(name, true, '')
-  mayHash(network)
+  checkHashRate(network)
   return messages.encodeUserAdd(
     name,
     false,
-    base64(await hashPassword(password, env, await saltOf(named, name))),
+    base64(await hashPassword(password, env, await deriveSalt(requestId, name))),
   )
 }
 
@@ -98,13 +98,13 @@ export async function hashChangePassword(
   message: Uint8Array,
   network: string | null,
   env: PasswordEnv,
-  named: Uint8Array | null,
+  requestId: Uint8Array | null,
 ): Promise<Uint8Array> {
   const { name, password, hashed } = messages.decodeChangePassword(message)
   if (password === '') return messages.encodeChangePassword(name, hashed)
-  mayHash(network)
+  checkHashRate(network)
   return messages.encodeChangePassword(
     name,
-    base64(await hashPassword(password, env, await saltOf(named, name))),
+    base64(await hashPassword(password, env, await deriveSalt(requestId, name))),
   )
 }

@@ -4,7 +4,7 @@ import { Errors } from '../../errors.ts'
 import { MAX_TOKEN_CHARS, MAX_USER_NAME_BYTES } from '../../limits.ts'
 import { authRevision } from '../../types.ts'
 import type { CallOptions, Identity, RequestScope } from '../context/context.ts'
-import { type CertificateEnv, isVouched, vouchedUser } from './certificate.ts'
+import { assertedUser, type CertificateEnv, isCertificateAssertion } from './certificate.ts'
 import { type JwtEnv, usesJwt, verifyJwt } from './jwt.ts'
 
 /** The configuration of all that identifies callers. */
@@ -38,8 +38,8 @@ export async function identityOf(
   stranger = false,
 ): Promise<Identity> {
   if (token.length > MAX_TOKEN_CHARS) throw Errors.invalidAuthToken()
-  if (isVouched(token)) {
-    const assertion = await vouchedUser(token, env)
+  if (isCertificateAssertion(token)) {
+    const assertion = await assertedUser(token, env)
     if (assertion === null) throw Errors.invalidAuthToken()
     const { subject: user, expires } = assertion
     if (user.length > MAX_USER_NAME_BYTES) throw Errors.invalidAuthToken()

@@ -10,8 +10,8 @@ import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import type { CallOptions } from '../context/context.ts'
 import type { OriginalCaller } from '../context/contract.ts'
-import { errorResponse, ownersOnly } from '../http/answer.ts'
-import { isForeign } from '../http/gate.ts'
+import { adminChallenge, errorResponse } from '../http/answer.ts'
+import { isCrossOrigin } from '../http/gate.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
@@ -75,7 +75,7 @@ export async function ownerOf<E extends GateEnv & IdentityEnv>(
   const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
   if (password !== '' && (await isOwner(context, password))) return BY_PASSWORD
   if (context.authRequired)
-    return ROOTS_TOO.includes(call) && (await isRootThere(context)) ? ANYBODY : ownersOnly()
+    return ROOTS_TOO.includes(call) && (await isRootThere(context)) ? ANYBODY : adminChallenge()
   const root: Root = OWNERS[call]
   if (root === 'anybody') return ANYBODY
   try {
@@ -163,6 +163,6 @@ function hasNoUsers(error: EtcdError): boolean {
 export async function isOwner(context: RequestContext, password: string): Promise<boolean> {
   const header = context.headers.get('authorization') ?? ''
   const sent = /^Basic ([A-Za-z0-9+/=]{1,4096})$/i.exec(header)?.[1]
-  if (sent === undefined || isForeign(context)) return false
+  if (sent === undefined || isCrossOrigin(context)) return false
   return isOwnersCredential(sent, password, context.network)
 }

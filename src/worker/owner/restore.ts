@@ -28,7 +28,7 @@ import { fromU64, toNumber } from '../../proto/int64.ts'
 import { ETCD_STORAGE_VERSION } from '../../version.ts'
 import { Method } from '../context/contract.ts'
 import { jsonResponse } from '../http/answer.ts'
-import { inTime } from '../http/body.ts'
+import { withBodyTimeout } from '../http/body.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { queryOf } from '../http/target.ts'
 import { holdMemory } from '../service/hold-memory.ts'
@@ -274,7 +274,7 @@ async function upload(
 ): Promise<AsyncIterable<Uint8Array>> {
   if (body === null)
     throw new EtcdError(Code.InvalidArgument, 'quorate: the body is to be the snapshot')
-  const { head, all, cancel } = await inTime(begun(body, SIGNATURE_BYTES))
+  const { head, all, cancel } = await withBodyTimeout(begun(body, SIGNATURE_BYTES))
   const declared = headers.get('content-length')
   try {
     refuseForeign(head, declared === null ? null : Number(declared), skipHashCheck)

@@ -25,7 +25,7 @@ import { AS_ADMIN } from '../context/context.ts'
 import { type CallResponse, type MemberClient, Method } from '../context/contract.ts'
 import { generateRequestId } from '../context/ids.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
-import { hasOwner } from '../identity/access-mode.ts'
+import { hasRootPassword } from '../identity/access-mode.ts'
 import { whenNotBusy } from '../identity/auth-queue.ts'
 import { type JwtEnv, signJwt, usesJwt } from '../identity/jwt.ts'
 import { checkPassword, hashPassword, type PasswordEnv, sameBytes } from '../identity/password.ts'
@@ -65,7 +65,7 @@ function countedName(
   name: string,
 ): string | null {
   if (new TextEncoder().encode(name).length > MAX_USER_NAME_BYTES) return null
-  return hasOwner(env) && name === OWNER ? OWNER : `${target.cluster}/${name}`
+  return hasRootPassword(env) && name === OWNER ? OWNER : `${target.cluster}/${name}`
 }
 
 interface Attempt {

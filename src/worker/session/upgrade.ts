@@ -5,7 +5,7 @@ import { memoryOwner } from '../context/memory-owner.ts'
 import { socketResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
-import { CLIENT_HEADER, isFromPort } from '../identity/client-address.ts'
+import { CLIENT_HEADER, isFromProxy } from '../identity/client-address.ts'
 import { checkCredentials } from '../service/members.ts'
 import type { SessionEnv } from './session.ts'
 import { Session } from './session.ts'
@@ -13,7 +13,7 @@ import { Session } from './session.ts'
 /** Serves `/v3/session`. Rejects with an EtcdError if the caller may not open one. */
 export async function sessionSocket(http: RequestContext<SessionEnv>): Promise<Response> {
   // The gRPC port needs no token: each of its calls names a login, which is authenticated.
-  if (await isFromPort(http.headers.get(CLIENT_HEADER), http.env))
+  if (await isFromProxy(http.headers.get(CLIENT_HEADER), http.env))
     return socketResponse(openSession(http, 'port'), http.headers)
   const context = await callContext(http, true)
   await checkCredentials(context)

@@ -2,9 +2,9 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
 import { MIN_SECRET_CHARS } from '../../../src/limits.ts'
 import {
+  assertedUser,
   certificateUser,
   commonName,
-  vouchedUser,
 } from '../../../src/worker/identity/certificate.ts'
 import fc from '../../harness/fast-check.ts'
 import { rounds } from '../../harness/seed.ts'
@@ -286,9 +286,9 @@ describe("a gRPC server's word for a certificate", () => {
   const said = (secret = SECRET): string => new Assertions(secret).token('ann')
 
   it('names the user, also one that can be spelt in no header', async () => {
-    expect(await vouchedUser(said(), env)).toMatchObject({ subject: 'ann' })
+    expect(await assertedUser(said(), env)).toMatchObject({ subject: 'ann' })
     const odd = 'ü\n"\0'
-    expect(await vouchedUser(new Assertions(SECRET).token(odd), env)).toMatchObject({
+    expect(await assertedUser(new Assertions(SECRET).token(odd), env)).toMatchObject({
       subject: odd,
     })
   })
@@ -303,14 +303,14 @@ describe("a gRPC server's word for a certificate", () => {
       `certificate.${none}.${body}.`,
       'certificate.',
     ]
-    for (const token of forged) expect(await vouchedUser(token, env)).toBeNull()
-    expect(await vouchedUser(said(''), {})).toBeNull()
-    expect(await vouchedUser(said(''), { QUORATE_GRPC_SECRET: '' })).toBeNull()
-    await expect(vouchedUser(said('short'), { QUORATE_GRPC_SECRET: 'short' })).rejects.toThrow(
+    for (const token of forged) expect(await assertedUser(token, env)).toBeNull()
+    expect(await assertedUser(said(''), {})).toBeNull()
+    expect(await assertedUser(said(''), { QUORATE_GRPC_SECRET: '' })).toBeNull()
+    await expect(assertedUser(said('short'), { QUORATE_GRPC_SECRET: 'short' })).rejects.toThrow(
       'shorter than 32',
     )
     const tooShort = 'x'.repeat(MIN_SECRET_CHARS - 1)
-    await expect(vouchedUser(said(tooShort), { QUORATE_GRPC_SECRET: tooShort })).rejects.toThrow(
+    await expect(assertedUser(said(tooShort), { QUORATE_GRPC_SECRET: tooShort })).rejects.toThrow(
       'shorter than 32',
     )
   })
@@ -324,9 +324,9 @@ describe("a gRPC server's word for a certificate", () => {
     expect(assertions.token('ann')).toBe(first)
     vi.setSystemTime(301_000)
     expect(assertions.token('ann')).not.toBe(first)
-    expect(await vouchedUser(first, env)).toEqual({ subject: 'ann', expires: 600_000 })
+    expect(await assertedUser(first, env)).toEqual({ subject: 'ann', expires: 600_000 })
     vi.setSystemTime(601_000)
-    expect(await vouchedUser(first, env)).toBeNull()
+    expect(await assertedUser(first, env)).toBeNull()
   })
 
   it('is taken like a certificate that Cloudflare has verified, on this machine too', async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { isForwarded } from '../../../packages/grpc/src/upstream/forwarded.ts'
-import { rejectionOf } from '../../../src/worker/http/gate.ts'
+import { checkHostAccess } from '../../../src/worker/http/gate.ts'
 import { isLoopback } from '../../../src/worker/http/loopback.ts'
 import { edge } from '../fake.ts'
 
@@ -60,7 +60,7 @@ it.each(NONE)('a request for %j, which is no host, is refused as such, wherever'
   for (const env of [{}, { QUORATE_OPEN: 'true' }, { QUORATE_ROOT_PASSWORD: 'of the owner' }]) {
     const request = new Request('http://localhost/')
     expect(
-      rejectionOf({ method: 'GET', headers: request.headers, request }, authority, env),
+      checkHostAccess({ method: 'GET', headers: request.headers, request }, authority, env),
     ).toMatchObject({
       code: 3,
       message: 'quorate: the Host header names no host',

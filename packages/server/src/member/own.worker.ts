@@ -17,7 +17,7 @@ import { NO_MEMBER } from '../../../../src/types.ts'
 import { Method } from '../../../../src/worker/context/contract.ts'
 import { generateRequestId } from '../../../../src/worker/context/ids.ts'
 import { isLoopback } from '../../../../src/worker/http/loopback.ts'
-import { closedToStrangers } from '../../../../src/worker/identity/access-mode.ts'
+import { isAuthRequired } from '../../../../src/worker/identity/access-mode.ts'
 import { hashPassword } from '../../../../src/worker/identity/password.ts'
 import { log } from '../../../../src/worker/logging/log.ts'
 import worker, { type Env, QuorateMember as Member } from '../../../../src/worker/main.ts'
@@ -197,7 +197,7 @@ export class QuorateMember extends Member {
       cluster: identity.cluster.toString(16),
       name: replica.self?.name ?? '',
       members: membership.members.length,
-      needsAuth: closedToStrangers(this.env as OwnEnv) && !store.auth.enabled,
+      needsAuth: isAuthRequired(this.env as OwnEnv) && !store.auth.enabled,
     }
   }
 
