@@ -12,8 +12,8 @@ import {
   sessionByBinding,
 } from '../worker/binding/binding.ts'
 import { type Env, edge, ports } from '../worker/edge.ts'
-import { errorResponse } from '../worker/http/answer.ts'
 import { checkHostAccess } from '../worker/http/gate.ts'
+import { errorResponse } from '../worker/http/response.ts'
 import { type CallResponse, type Command, Commands } from './commands.ts'
 
 import { reaching } from './faults.ts'

@@ -15,6 +15,9 @@ import {
 import { keepAliveSocket, watchSocket } from './gateway/sockets.ts'
 import { postStream } from './gateway/streams.ts'
 import { postUnary } from './gateway/unary.ts'
+import type { Pages } from './http/pages.ts'
+import { pageResponse } from './http/pages.ts'
+import type { RequestContext } from './http/request-context.ts'
 import {
   errorResponse,
   gatewayError,
@@ -22,10 +25,7 @@ import {
   methodNotAllowed,
   pageNotFound,
   redirect,
-} from './http/answer.ts'
-import type { Pages } from './http/pages.ts'
-import { pageResponse } from './http/pages.ts'
-import type { RequestContext } from './http/request-context.ts'
+} from './http/response.ts'
 import { cleanPath, splitURL } from './http/target.ts'
 import { toEtcdError } from './logging/log.ts'
 import type { BackupsEnv } from './owner/backups.ts'

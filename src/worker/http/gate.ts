@@ -11,8 +11,8 @@
 import { Code, EtcdError } from '../../errors.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import { hasRootPassword } from '../identity/access-mode.ts'
+import { classifySender, type IncomingRequest } from './dns-rebinding.ts'
 import { classifyHost, isLoopback } from './loopback.ts'
-import { classifySender, type IncomingRequest } from './rebound.ts'
 import type { HeaderLookup } from './request-headers.ts'
 
 /**

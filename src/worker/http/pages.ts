@@ -2,7 +2,7 @@
  * Serves static files alongside the API. Only main.ts passes any, so an app that embeds Quorate
  * does not bundle the dashboard.
  */
-import { methodNotAllowed, redirect } from './answer.ts'
+import { methodNotAllowed, redirect } from './response.ts'
 
 export interface Page {
   readonly type: string

@@ -13,8 +13,8 @@ import {
   type MemberClient,
   Method,
 } from '../context/contract.ts'
-import { healthResponse, textResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
+import { healthResponse, textResponse } from '../http/response.ts'
 import { queryOf } from '../http/target.ts'
 import { callMember, errorOf } from '../service/members.ts'
 

@@ -2,8 +2,8 @@
 
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { Method } from '../context/contract.ts'
-import { errorResponse, textResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
+import { errorResponse, textResponse } from '../http/response.ts'
 import { callMember, errorOf } from '../service/members.ts'
 
 export async function metrics<E>(context: RequestContext<E>): Promise<Response> {

@@ -1,7 +1,7 @@
 /** An answer that tells how far its work is, for who waits long and wants to see it. */
 import { streamError } from '../../base/status.ts'
 import { EtcdError } from '../../errors.ts'
-import { streamResponse } from '../http/answer.ts'
+import { streamResponse } from '../http/response.ts'
 import { brokenOff } from '../service/broken.ts'
 
 /** What is told: a line of JSON. */

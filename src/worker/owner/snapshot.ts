@@ -2,9 +2,9 @@
 
 import { EtcdError } from '../../errors.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
-import { errorResponse, fileResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
+import { errorResponse, fileResponse } from '../http/response.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { FILE_CHUNK_BYTES, openBackup, SHA_BYTES } from '../service/backup.ts'
 import { brokenOff, withLength } from '../service/broken.ts'

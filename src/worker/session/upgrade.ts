@@ -2,9 +2,9 @@
 
 import type { Identity, RequestScope } from '../context/context.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
-import { socketResponse } from '../http/answer.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
+import { socketResponse } from '../http/response.ts'
 import { CLIENT_HEADER, isFromProxy } from '../identity/client-address.ts'
 import { checkCredentials } from '../service/members.ts'
 import type { SessionEnv } from './session.ts'
