@@ -6,7 +6,9 @@ export const LONG = Boolean(process.env.QUORATE_TEST_LONG)
 /** The seed of every randomized test. Set `QUORATE_TEST_SEED` to replay a long run. */
 export const SEED = Number(process.env.QUORATE_TEST_SEED ?? 1)
 if (!Number.isSafeInteger(SEED) || SEED < 0)
-  throw new Error(`QUORATE_TEST_SEED is not a whole number: ${process.env.QUORATE_TEST_SEED}`)
+  throw new Error(
+    `QUORATE_TEST_SEED is not a non-negative integer: ${process.env.QUORATE_TEST_SEED}`,
+  )
 
 /** `npm run test:extended` runs the randomized unit tests again, with more rounds. */
 const FACTOR = Number(process.env.QUORATE_TEST_FACTOR ?? 1)
@@ -15,12 +17,18 @@ if (!Number.isSafeInteger(FACTOR) || FACTOR < 1)
     `QUORATE_TEST_FACTOR is not a positive integer: ${process.env.QUORATE_TEST_FACTOR}`,
   )
 
-/** How often a randomized test repeats: `short` times in `npm test`, `long` times in a long run. */
+/**
+ * Returns how often a randomized test repeats: `short` times in `npm test`, `long` times in a long
+ * run.
+ */
 export function rounds(short: number, long: number): number {
   return LONG ? long : Math.min(short * FACTOR, long)
 }
 
-/** The seeds of a test that runs once per seed: `rounds(short, long)` of them, from `SEED` on. */
+/**
+ * Returns `rounds(short, long)` consecutive seeds starting at `SEED`, for a test that runs once per
+ * seed.
+ */
 export function seeds(short: number, long: number): number[] {
   return Array.from({ length: rounds(short, long) }, (_, i) => SEED + i)
 }

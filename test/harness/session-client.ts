@@ -1,6 +1,6 @@
 /**
- * A client of sessions (docs/reference/session-protocol.md) as small as one can be: calls of one event leave in one
- * message, and answers find their calls. It says nothing again by itself.
+ * A minimal client for the session protocol (docs/reference/session-protocol.md). It batches the
+ * calls of one event loop turn into one message and never retries.
  */
 import { connect, type Socket } from 'node:net'
 import { quorate } from '../../packages/grpc/src/generated/session.js'
@@ -12,7 +12,7 @@ export type CallResponse = quorate.session.CallResponse & quorate.session.CallRe
 const HEAD_END = Buffer.from('\r\n\r\n')
 const NOTHING = new Uint8Array(0)
 
-/** What came of a call: the pieces of each message joined. */
+/** The result of a call, with the chunks of each message reassembled. */
 export interface Said {
   readonly code: number
   readonly text: string
@@ -33,16 +33,16 @@ export interface SessionOptions {
   readonly window?: number
 }
 
-/** Guards one session: its socket, and the calls that have no last answer yet. */
+/** One session: its socket and the calls that are still in flight. */
 export class SessionClient {
-  /** Resolves with the status of the upgrade's answer, and its body where there is no session. */
+  /** Resolves with the status of the upgrade response, and with its body if the upgrade failed. */
   readonly opened: Promise<{ readonly status: number; readonly body: string }>
-  /** Resolves with the code and reason of the close frame; 1006: there was none. */
+  /** Resolves with the code and reason of the close frame, or with 1006 if none arrived. */
   readonly closed: Promise<{ readonly code: number; readonly reason: string }>
   readonly welcomes: quorate.session.Welcome.$Properties[] = []
   readonly drains: quorate.session.Drain.$Properties[] = []
   readonly texts: string[] = []
-  /** Binary messages that came. */
+  /** The number of binary messages received. */
   messages = 0
   readonly #socket: Socket
   readonly #calls = new Map<number, Open>()
@@ -73,7 +73,7 @@ export class SessionClient {
     if (window !== undefined) this.send({ hello: { version: 1, window } })
   }
 
-  /** One call; resolves when it is answered to the end, or the session is over (code -1). */
+  /** Makes a call. Resolves after its final response, or with code -1 if the session ends first. */
   call(
     method: number,
     request: Uint8Array = NOTHING,
@@ -89,7 +89,7 @@ export class SessionClient {
     return Object.assign(said, { id })
   }
 
-  /** Calls that have not left leave before anything that may be about them. */
+  /** Sends the queued calls, which must precede any message that refers to them. */
   #flush(): void {
     const calls = this.#queue
     if (calls.length === 0) return
@@ -97,7 +97,7 @@ export class SessionClient {
     this.send({ calls })
   }
 
-  /** A message as it is. */
+  /** Sends a raw message. */
   send(message: quorate.session.ClientMessage.$Properties): void {
     this.#flush()
     this.sendBytes(ClientMessage.encode(message).finish())
@@ -114,7 +114,7 @@ export class SessionClient {
     this.#socket.write(Buffer.concat([head, Buffer.alloc(4), payload]))
   }
 
-  /** Reads nothing until `resume`. */
+  /** Stops reading until `resume` is called. */
   pause(): void {
     this.#socket.pause()
   }
@@ -123,7 +123,7 @@ export class SessionClient {
     this.#socket.resume()
   }
 
-  /** As a process that is killed. */
+  /** Resets the connection, as if the client process had been killed. */
   cut(): void {
     this.#socket.resetAndDestroy()
   }
@@ -182,7 +182,7 @@ export class SessionClient {
   #onResponse(response: quorate.session.CallResponse.$Properties): void {
     const { call = 0, message, partial, more, code, text, unknown } = response
     const open = this.#calls.get(call ?? 0)
-    if (open === undefined) throw new Error(`an answer to ${call}, which nobody has asked`)
+    if (open === undefined) throw new Error(`received a response for unknown call ${call}`)
     if (message && message.length > 0) open.chunks.push(message)
     if (partial) return
     if (open.chunks.length > 0) {
@@ -204,7 +204,7 @@ export class SessionClient {
     this.#onOpened({ status: 0, body: '' })
     this.#onClosed({ code: 1006, reason: '' })
     for (const { done, messages } of this.#calls.values())
-      done({ code: -1, text: 'the session is over', unknown: true, messages })
+      done({ code: -1, text: 'the session has ended', unknown: true, messages })
     this.#calls.clear()
   }
 }

@@ -1,22 +1,19 @@
-/**
- * Clients' WebSockets whose other end a test holds: they outlive a member's memory, and may take
- * what they are sent slowly.
- */
+/** Fake client WebSockets. They survive a member's eviction and can simulate a slow reader. */
 import { MAX_ATTACHMENT_BYTES } from '../../src/limits.ts'
 import type { ClientSocket, Sockets } from '../../src/ports.ts'
 
 export class FakeSocket implements ClientSocket {
-  /** Texts the client has taken, in order. */
+  /** The text messages that the client has read, in order. */
   readonly taken: string[] = []
   /** Binary messages that the client has read, in order. They all precede the first text. */
   readonly binary: Uint8Array[] = []
-  /** Takes everything at once; else only what `take` takes. */
+  /** If true, the client reads every message immediately. Otherwise it reads only on `read`. */
   fast = true
-  /** What the port says of bytes not taken; false: it can't tell. */
+  /** If false, `buffered` is always 0, as on a runtime that does not report it. */
   tells = true
   closed: { readonly code: number; readonly reason: string } | null = null
   attached: Uint8Array | null = null
-  /** How often it was attached, and the most bytes that ever waited. */
+  /** The number of `attach` calls, and the peak number of buffered bytes. */
   attaches = 0
   most = 0
   #waiting: (string | Uint8Array)[] = []
@@ -42,7 +39,7 @@ export class FakeSocket implements ClientSocket {
   }
 
   close(code: number, reason: string): void {
-    if (Buffer.byteLength(reason) > 123) throw new Error('a close reason holds 123 bytes')
+    if (Buffer.byteLength(reason) > 123) throw new Error('close reason exceeds 123 bytes')
     this.closed ??= { code, reason }
   }
 
@@ -52,7 +49,7 @@ export class FakeSocket implements ClientSocket {
 
   attach(bytes: Uint8Array): void {
     if (bytes.length > MAX_ATTACHMENT_BYTES)
-      throw new Error(`an attachment of ${bytes.length} bytes`)
+      throw new Error(`attachment too large: ${bytes.length} bytes`)
     this.attaches++
     this.attached = bytes.slice()
   }
@@ -62,7 +59,7 @@ export class FakeSocket implements ClientSocket {
     else this.binary.push(message)
   }
 
-  /** The client takes up to `n` messages. */
+  /** Reads up to `n` buffered messages. */
   take(n: number = this.#waiting.length): void {
     for (const text of this.#waiting.splice(0, n)) {
       this.#bytes -= Buffer.byteLength(text)
@@ -71,7 +68,7 @@ export class FakeSocket implements ClientSocket {
   }
 }
 
-/** Guards the sockets of one object. */
+/** The client sockets of one object. */
 export class FakeSockets implements Sockets {
   readonly all = new Set<FakeSocket>()
 

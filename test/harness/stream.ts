@@ -1,4 +1,6 @@
-/** A stream between two objects, over the simulated network: in order, once, until it is cut. */
+/**
+ * A simulated stream between two objects. It delivers messages once and in order until it is cut.
+ */
 import { STREAM_OPEN_MS } from '../../src/limits.ts'
 import { type PeerStream, type StreamEvents, TIMED_OUT } from '../../src/ports.ts'
 import { violated } from './faults.ts'
@@ -7,10 +9,7 @@ import type { SimNode } from './node.ts'
 
 type NodeIncarnation = NonNullable<SimNode['incarnation']>
 
-/**
- * One way of a stream: in order, once. A blocked link holds it up; held up too long, the stream is
- * cut.
- */
+/** One direction of a stream. A blocked link stalls it, and a long stall cuts the stream. */
 interface Way {
   readonly queue: { readonly sent: number; readonly at: number; readonly body: Uint8Array }[]
   last: number
@@ -19,7 +18,7 @@ interface Way {
 }
 
 const STREAM_PATIENCE = 4000
-/** So long a machine's network goes on trying before it says that the other end is gone. */
+/** How long TCP retransmits before it reports that the peer is gone. */
 const UNTOLD_MS = 900_000
 
 export class SimStream {
@@ -34,11 +33,11 @@ export class SimStream {
   private readonly nearEvents: StreamEvents
   private farEvents: StreamEvents | null = null
   private opened = false
-  /** Nothing passes any more, and nobody has been told. */
+  /** Whether the stream has broken without either end being notified. */
   private dead = false
-  /** The call that opens the stream is over. */
+  /** Marks the call that opens the stream as complete. */
   private answered: () => void = () => {}
-  /** Closed to this end: no event reaches it any more. */
+  /** Whether this end is closed and receives no more events. */
   private nearOver = false
   private farOver = false
   private readonly out: Way = { queue: [], last: 0, pumping: false, stalledSince: null }
@@ -52,7 +51,8 @@ export class SimStream {
     this.fromObject = node.object
     this.toObject = to
     this.nearEvents = events
-    if (node.incarnation === null) throw new Error('a stream from nobody')
+    if (node.incarnation === null)
+      throw new Error('cannot open a stream from a node that is not running')
     this.nearIncarnation = node.incarnation
     this.near = this.end(true)
     this.far = this.end(false)
@@ -104,7 +104,7 @@ export class SimStream {
         net.isBlocked(this.fromObject, this.toObject) ||
         net.isBlocked(this.toObject, this.fromObject)
       )
-        return // nothing is heard of it: the caller's deadline ends it
+        return // dropped silently, so the caller times out
       target.event(
         'accept',
         (member) => {
@@ -213,7 +213,7 @@ export class SimStream {
     })
   }
 
-  /** Both ends hear of it, each after a while; what was under way is lost. */
+  /** Breaks the stream. Messages in flight are lost, and each end is notified after a delay. */
   cut(): void {
     const { net } = this
     this.dead = this.isUntold()
@@ -222,7 +222,7 @@ export class SimStream {
     net.loop.after(ms + net.latency(), () => this.closeFar('cut'))
   }
 
-  /** By chance no end is told: a machine lost its power, or something between two forgot them. */
+  /** Randomly decides whether a break goes unnoticed, as after a power loss or a NAT timeout. */
   private isUntold(): boolean {
     const { faultRates: weather, prng, faults } = this.net
     if (weather.silentBreak === 0 || !prng.chance(weather.silentBreak)) return false
@@ -286,7 +286,7 @@ export class SimStream {
     })
   }
 
-  /** An end is open in a life that goes on: that object can't leave memory. */
+  /** Whether an end is open in a running incarnation, which keeps that object in memory. */
   get held(): boolean {
     const far = this.net.nodes.get(this.toObject)
     const nearHeld = !this.nearOver && this.node.incarnation === this.nearIncarnation

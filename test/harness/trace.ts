@@ -1,4 +1,4 @@
-/** What happened, as a hash that two runs of a seed share, and as text for a reader. */
+/** A trace of a run: a hash that is equal for runs with the same seed, and optional text output. */
 type Part = string | number | Uint8Array
 
 export class Trace {
@@ -28,7 +28,7 @@ export class Trace {
     }
   }
 
-  /** For the reader only: not hashed. */
+  /** Prints a line without adding it to the hash. */
   note(time: number, what: string, who: string, text: () => string): void {
     if (this.print !== null)
       this.print(`${(time / 1000).toFixed(6).padStart(12)} ${who.padEnd(14)} ${what} ${text()}`)

@@ -8,7 +8,7 @@ export type User = keyof typeof PASSWORDS
 /** A well-formed token that was never issued. */
 export const BAD_TOKEN = 'abcdefghijklmnop.3'
 
-/** Returns a token. */
+/** Logs in and returns the token. */
 export async function logIn(api: Api, name: User): Promise<string> {
   return (await api.ok('/v3/auth/authenticate', { name, password: PASSWORDS[name] }))
     .token as string

@@ -1,10 +1,10 @@
-/** What a member's disk holds of its keys, for tests that look past the API. */
+/** Direct access to the key versions on a member's disk, for tests that bypass the API. */
 import { equalBytes } from '../../src/base/bytes.ts'
 import type { Version } from '../../src/mvcc/model/version.ts'
 import { RecordWriter, recordsOf, versionOfRecord } from '../../src/mvcc/tables/record.ts'
 import { blob, type Sql } from '../../src/ports.ts'
 
-/** All versions in the history, in the order of their revisions. */
+/** Returns all versions in the history, in revision order. */
 export function versionsOn(sql: Sql): Version[] {
   const versions: Version[] = []
   const rows = sql.query('SELECT versions FROM history WHERE versions IS NOT NULL ORDER BY id')
@@ -12,7 +12,10 @@ export function versionsOn(sql: Sql): Version[] {
   return versions
 }
 
-/** Changes the newest value of a key on one disk, as no entry did. Returns how many it changed. */
+/**
+ * Overwrites the latest value of a key on one disk, bypassing the log. Returns the number of keys
+ * changed (0 or 1).
+ */
 export function rot(sql: Sql, key: Uint8Array, value: Uint8Array): number {
   const newest = versionsOn(sql).findLast((version) => equalBytes(version.key, key))
   if (newest === undefined) return 0

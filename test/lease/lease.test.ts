@@ -5,18 +5,18 @@ import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import { finish, Replica } from '../mvcc/replica.ts'
 import { del, grant, put, range, revoke, txn } from '../mvcc/requests.ts'
 
-const A = 4611686018427387905n as LeaseId // not a double
+const A = 4611686018427387905n as LeaseId // not representable as a double
 const B = -3n as LeaseId
 const keys = (replica: Replica, id: LeaseId) =>
   Array.from(replica.store.leaseKeys(id), (k) => Buffer.from(k).toString('latin1'))
 
 describe('leases', () => {
-  it('have ids of 64 bits, signed', () => {
+  it('have signed 64-bit IDs', () => {
     for (const id of [1n, -1n, A, B, 2n ** 63n - 1n, -(2n ** 63n)] as LeaseId[])
       expect(leaseIdFromBytes(leaseBytes(id))).toBe(id)
   })
 
-  it('are granted once, listed, and gone when they are revoked', () => {
+  it('can be granted once, listed and revoked', () => {
     const replica = new Replica()
     expect(replica.apply(grant(A, 100))).toMatchObject({ error: null, wrote: false, revision: 1 })
     expect(replica.apply(grant(B, 9_000_000_000)).error).toBe(null)
@@ -33,7 +33,7 @@ describe('leases', () => {
     expect(replica.apply(grant(A, 5)).error).toBe(null)
   })
 
-  it('hold the keys that were put with them last', () => {
+  it('own the keys whose latest put named them', () => {
     const replica = new Replica()
     replica.apply(grant(A))
     replica.apply(grant(B))
@@ -55,7 +55,7 @@ describe('leases', () => {
     }
   })
 
-  it('that are not there take no key', () => {
+  it('must exist before a key can be attached', () => {
     const replica = new Replica()
     expect(replica.apply(put('k', 'v', { lease: A })).error?.message).toBe(
       'etcdserver: requested lease not found',
@@ -64,11 +64,11 @@ describe('leases', () => {
       replica.apply(txn([], [put('j', 'v'), put('k', 'v', { lease: A })])).error?.message,
     ).toBe('etcdserver: requested lease not found')
     expect(replica.store.revision).toBe(1)
-    // Not asked in the branch that is not taken.
+    // The branch that is not executed is not checked.
     expect(replica.apply(txn([], [put('j', 'v')], [put('k', 'v', { lease: A })])).error).toBe(null)
   })
 
-  it('take their keys with them, in the order of bytes, in one revision', () => {
+  it('delete their keys in byte order and in one revision when revoked', () => {
     const replica = new Replica()
     replica.apply(grant(A))
     const names = ['b', 'a', '\xff', 'a\0', '\0', 'aa']

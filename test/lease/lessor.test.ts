@@ -14,7 +14,7 @@ function term(
   return new Lessor(replica.store, { start: START, resumedFromSleep: false, max: 1000, ...more })
 }
 
-/** Grants by a clock that shows `time`, milliseconds. */
+/** Grants a lease at the given clock time, in milliseconds. */
 function granted(replica: Replica, id: bigint, ttl: number, time: number): void {
   expect(
     replica.apply({ ...(grant(id, ttl) as { kind: 'leaseGrant' } & object), time } as never).error,
@@ -27,8 +27,8 @@ function lease(replica: Replica, id: LeaseId) {
   return found
 }
 
-describe('the lease clock', () => {
-  it('follows the wall clock, a second at most at once, and never goes back', () => {
+describe('LeaseClock', () => {
+  it('follows the wall clock in steps of at most one second and never goes backward', () => {
     let wall = 5000
     const clock = new LeaseClock({ now: () => wall })
     const at = (to: number): number => {
@@ -47,8 +47,8 @@ describe('the lease clock', () => {
   })
 })
 
-describe('a lessor', () => {
-  it('gives each lease it finds a whole TTL from the begin of its term', () => {
+describe('Lessor', () => {
+  it('gives each existing lease a full TTL from the start of the term', () => {
     const replica = new Replica()
     granted(replica, A, 10, START - 9000)
     const lessor = term(replica)
@@ -65,7 +65,7 @@ describe('a lessor', () => {
     expect([lessor.expiring, lessor.size, lessor.nextDeadline()]).toEqual([0, 0, null])
   })
 
-  it('reads each row that has come due once', () => {
+  it('reads each due row only once', () => {
     const replica = new Replica()
     for (let id = 1n; id <= 50n; id++) granted(replica, id, 100, START - 100_000 + Number(id) * 10)
     const lessor = term(replica)
@@ -78,7 +78,7 @@ describe('a lessor', () => {
     expect(replica.sql.rowsRead - before).toBeLessThanOrEqual(50 + 5)
   })
 
-  it('finds in time what a clock that was ahead has put too far', () => {
+  it('expires a lease on time even if a fast clock set its deadline too far ahead', () => {
     const replica = new Replica()
     for (let id = 1n; id <= 30n; id++) granted(replica, id, 10, START - 5000)
     granted(replica, 40n, 10, START + 3_600_000)
@@ -92,7 +92,7 @@ describe('a lessor', () => {
     expect(lessor.expire(START + 10_020, 100)).toHaveLength(31)
   })
 
-  it('keeps no more in memory than it may, and forgets nothing', () => {
+  it('stays within its memory limit and still expires every lease', () => {
     const replica = new Replica()
     const lessor = term(replica, { max: 10 })
     const ends = new Map<LeaseId, number>()
@@ -132,12 +132,13 @@ describe('a lessor', () => {
     expect(replica.store.firstDue(null)).toBe(null)
   })
 
-  it('leaves rows that the same leader may go by, and writes only those that are off', () => {
+  it('persists deadlines for the same leader to resume from, writing only outdated rows', () => {
     const replica = new Replica()
     const lessor = term(replica)
     granted(replica, A, 10, START - 400)
     granted(replica, 8n, 10, START - 400)
-    granted(replica, 9n, 100, START - 90_000) // before this term: has until its begin and its TTL
+    // granted before this term, so its TTL counts from the term's start
+    granted(replica, 9n, 100, START - 90_000)
     for (const id of [A, 8n as LeaseId]) lessor.onGranted(lease(replica, id), START)
     lessor.renew(lease(replica, A), START + 3000)
     const before = replica.sql.rowsWritten
@@ -154,8 +155,8 @@ describe('a lessor', () => {
   })
 })
 
-describe('the table of leases', () => {
-  it('ends only the lease that the entry means, not another that has its id since', () => {
+describe('the lease table', () => {
+  it('does not revoke a newer lease that reuses the ID', () => {
     const replica = new Replica()
     replica.apply(grant(A))
     const first = lease(replica, A).index

@@ -52,7 +52,7 @@ const { AuthRecord } = quorate.member
 const DENIED = 'etcdserver: permission denied'
 const INVALID_TOKEN = 'etcdserver: invalid auth token'
 const OLD_REVISION = 'etcdserver: revision of auth store is old'
-/** Of what the member has itself: nobody else is asked. */
+/** Options for a read from the member's local store. */
 const own = { serializable: true }
 const FIRST = { retry: false, since: logIndex(0) }
 
@@ -60,10 +60,10 @@ const lastIndex = (cluster: Cluster): number =>
   Math.max(...cluster.members.map((n) => n.inspection?.lastIndex ?? 0))
 
 describe('a token', () => {
-  it('is valid at every member, also at one that has not applied it yet', () => {
+  it('is valid on every member, including one that has not applied the login yet', () => {
     const { cluster } = createAuthCluster()
     for (const member of cluster.members) {
-      // Nothing waits in between: the followers hear of the commit with the next message.
+      // Do not wait here: the followers only learn of the commit with the next message.
       const ann = login(cluster, 'ann')
       member.as(ann).get('a', own)
       member.as(ann).put('b')
@@ -72,14 +72,14 @@ describe('a token', () => {
     expectSameAuthRows(cluster)
   })
 
-  it('outlives sleep and the loss of every memory', () => {
+  it('survives sleep and the eviction of all members', () => {
     const { cluster, ann } = createAuthCluster()
     cluster.sleep(20_000)
     cluster.evict()
     for (const m of cluster.members) m.as(ann).put('a')
   })
 
-  it('ends when it is not used, and lives on when it is, by one entry in half of its time', () => {
+  it('expires when unused, and is renewed on use with at most one entry per half TTL', () => {
     const { cluster, root, ann } = createAuthCluster()
     const before = lastIndex(cluster)
     const { m1, m2, m3 } = cluster
@@ -111,7 +111,7 @@ describe('a token', () => {
     expect(rejectionMessage(() => m1.as(ann).get('a', own))).toBe(INVALID_TOKEN)
   })
 
-  it('has the configured TTL, and is renewed in time at every member', () => {
+  it('has the configured TTL and is renewed in time on every member', () => {
     const machine = {
       ...{ clientURLs: [], peerURLs: {}, tickMs: 100, watchProgressMs: 600_000 },
       ...{ maxTxnOps: 128, steadyMs: 0, sleeps: false, tokenTtlMs: 8000 },
@@ -127,11 +127,11 @@ describe('a token', () => {
     expect(rejectionMessage(() => cluster.m3.as(ann).get('a', own))).toBe(INVALID_TOKEN)
   })
 
-  it('is good for a read where so many bytes wait to be written that no more are taken', () => {
+  it('is valid for a read while the write queue is full', () => {
     const { cluster, ann, root } = createAuthCluster()
     const { m1, m2, m3 } = cluster
     m1.as(root).put('k')
-    // In the second half of its time a token's use is noted by a write of the member's own.
+    // In the second half of a token's TTL, the member records its use with an internal write.
     cluster.run(0.6 * TOKEN_TTL_MS)
     m2.partition()
     m3.partition()
@@ -140,7 +140,7 @@ describe('a token', () => {
     expect(m1.as(ann).has('a')).toBe(false)
   })
 
-  it('is removed, once it has ended, by a later one', () => {
+  it('is deleted by a later login once it has expired', () => {
     const { cluster } = createAuthCluster()
     for (let i = 0; i < 20; i++) login(cluster, 'ann')
     const rows = readAuthRows(cluster.m1.disk).length
@@ -152,13 +152,13 @@ describe('a token', () => {
   })
 
   it.each([
-    ['a change of its password', [changePassword('ann')]],
-    ['the user made anew', [deleteUser('ann'), addUser('ann')]],
-    ['auth off and on again', [disable(), enable()]],
-  ] as const)('is void after %s', (_, changes) => {
+    ['a password change', [changePassword('ann')]],
+    ['the user is recreated', [deleteUser('ann'), addUser('ann')]],
+    ['auth is disabled and enabled again', [disable(), enable()]],
+  ] as const)('is invalid after %s', (_, changes) => {
     const { cluster, root, ann } = createAuthCluster()
     for (const change of changes) cluster.m2.as(root).call(change)
-    cluster.run(1000) // all members know
+    cluster.run(1000) // wait until all members have applied the change
     for (const m of cluster.members)
       expect(rejectionMessage(() => m.as(ann).put('a'))).toBe(INVALID_TOKEN)
   })
@@ -171,7 +171,7 @@ describe('a token', () => {
     'LQzeFBgIGbBErDps.99999999999',
     `${'x'.repeat(16)}.12`,
     'x.9007199254740993',
-  ])('%s is none', (token) => {
+  ])('%s is rejected as invalid', (token) => {
     const { cluster } = createAuthCluster()
     expect(cluster.m2.as({ token }).tryCall(put('a'))).toMatchObject({
       code: Code.Unauthenticated,
@@ -180,8 +180,8 @@ describe('a token', () => {
   })
 })
 
-describe('a second try', () => {
-  it('of authenticating gets the same token, at whichever member and however late', () => {
+describe('a retry', () => {
+  it('of a login returns the same token on any member, however late', () => {
     const { cluster } = createAuthCluster()
     const { m3, members } = cluster
     const asked = authenticate(cluster, 'ann', { requestId: fixedId(3) })
@@ -196,7 +196,7 @@ describe('a second try', () => {
     expectSameAuthRows(cluster)
   })
 
-  it('of granting a lease without an id gets the same lease', () => {
+  it('of a lease grant without an ID returns the same lease', () => {
     const cluster = new Cluster({ seed: 5 })
     const calls = cluster.members.map((m) => m.send(grant(0, 60, { requestId: fixedId(3) })))
     cluster.run(3000)
@@ -212,7 +212,7 @@ describe('a second try', () => {
     expect(leases[0]).toHaveLength(1)
   })
 
-  it('of a write denied at apply is denied again, whatever is permitted by then', () => {
+  it('of a write denied at apply is denied again, even if it is now permitted', () => {
     const { cluster, root, ann } = createAuthCluster()
     // A retry by the edge always goes through the log.
     const asked = put('c', 'v', { ...ann, requestId: fixedId(3), retry: true })
@@ -224,8 +224,8 @@ describe('a second try', () => {
   })
 })
 
-describe('what the edge has verified', () => {
-  it('counts at the revision of auth it was said at, and no earlier one', () => {
+describe('an identity verified by the edge', () => {
+  it('is rejected once the auth revision has changed', () => {
     const { cluster, root } = createAuthCluster()
     const revision = authRevision(cluster.m1)
     const ann = { verified: { user: 'ann', revision } }
@@ -239,7 +239,7 @@ describe('what the edge has verified', () => {
     cluster.m3.as({ verified: { user: 'ann', revision: 0 } }).put('c')
   })
 
-  it('is nobody where there is no such user', () => {
+  it('has no permissions if the user does not exist', () => {
     const { cluster } = createAuthCluster()
     const revision = authRevision(cluster.m1)
     const verified = { user: 'nobody', revision }
@@ -249,8 +249,8 @@ describe('what the edge has verified', () => {
   })
 })
 
-describe('what the edge has verified for a time', () => {
-  it('ends with it, on a stream that goes on too', () => {
+describe('a verified identity with an expiry time', () => {
+  it('is rejected after it expires, even on an open stream', () => {
     const { cluster } = createAuthCluster()
     const { m1 } = cluster
     const revision = authRevision(cluster.m1)
@@ -264,7 +264,7 @@ describe('what the edge has verified for a time', () => {
   })
 })
 
-describe('a token that a member has not heard of yet', () => {
+describe('a token that a lagging member has not applied yet', () => {
   const lagging = () => {
     const { cluster } = createAuthCluster()
     const { m3 } = cluster
@@ -273,7 +273,7 @@ describe('a token that a member has not heard of yet', () => {
     return { cluster, m3, ann: login(cluster, 'ann') }
   }
 
-  it('is asked the others for where the deployment is open, or the edge has seen it to be good', () => {
+  it('makes the member catch up if authentication is optional or the edge has seen the token work', () => {
     for (const more of [{}, { authRequired: true, tokenSeen: true }]) {
       const { cluster, m3, ann } = lagging()
       const call = m3.as({ ...ann, ...more }).send(get('a', { ...own, timeoutMs: 7000 }))
@@ -285,7 +285,7 @@ describe('a token that a member has not heard of yet', () => {
     }
   })
 
-  it('is refused at once where anybody could have made it up', () => {
+  it('is rejected immediately if it could be forged', () => {
     const { cluster, m3, ann } = lagging()
     const ms = cluster.timed(() => {
       const response = m3.as({ ...ann, authRequired: true }).tryCall(get('a', own))
@@ -295,8 +295,8 @@ describe('a token that a member has not heard of yet', () => {
   })
 })
 
-describe('names of nobody', () => {
-  it('that no user can have are not looked up', () => {
+describe('an overlong user name', () => {
+  it('is rejected without a lookup', () => {
     const { cluster } = createAuthCluster()
     const record = (n: number) => authRecord('n'.repeat(n))
     cluster.m1.call(record(MAX_USER_NAME_BYTES))
@@ -306,8 +306,8 @@ describe('names of nobody', () => {
   })
 })
 
-describe('a password that was checked against what has changed since', () => {
-  it('is checked again', () => {
+describe('a password checked at an old auth revision', () => {
+  it('must be checked again', () => {
     const { cluster, root } = createAuthCluster()
     const asked = authenticate(cluster, 'ann')
     cluster.m1.as(root).call(grantPermission('c'))
@@ -316,8 +316,8 @@ describe('a password that was checked against what has changed since', () => {
   })
 })
 
-describe('records of users', () => {
-  it('are given out so often and no more, for each user, unless the password was right', () => {
+describe('user record lookups', () => {
+  it('are rate limited per user, unless the password was correct', () => {
     const { cluster } = createAuthCluster()
     const record = authRecord('ann')
     for (let i = 0; i < TRIES_PER_USER * 2; i++) login(cluster, 'root')
@@ -339,7 +339,7 @@ describe('records of users', () => {
     cluster.m1.call(record)
   })
 
-  it('that nobody could get do not count', () => {
+  it('do not count toward the limit if they fail', () => {
     const { cluster } = createAuthCluster()
     const { m1 } = cluster
     m1.partition()
@@ -350,22 +350,22 @@ describe('records of users', () => {
     }
   })
 
-  it('of nobody look like any', () => {
+  it('return an ordinary-looking record for an unknown user', () => {
     const { cluster } = createAuthCluster()
     const { body } = cluster.m1.call(authRecord('nobody'))
     expect(AuthRecord.decode(body ?? bytes(''))).toMatchObject({
       noPassword: false,
       password: new Uint8Array(0),
     })
-    // Root's, to be checked against in vain: no name is told apart by how its passwords are hashed.
+    // The decoy is root's hash. Checking against it keeps timing from revealing which users exist.
     expect(AuthRecord.decode(body ?? bytes('')).decoy?.length).toBeGreaterThan(0)
   })
 })
 
-describe('a user by name of a certificate', () => {
+describe('a user identified by a client certificate', () => {
   const verified = (user: string) => ({ verified: { user, revision: 0 } })
 
-  it('may do what the user may, also right after auth has changed', () => {
+  it("has that user's permissions, even right after an auth change", () => {
     const { cluster, root } = createAuthCluster()
     const { m2 } = cluster
     const ann = m2.as(verified('ann'))
@@ -377,7 +377,7 @@ describe('a user by name of a certificate', () => {
     expect(rejectionMessage(() => ann.call(addUser('dora')))).toBe(DENIED)
   })
 
-  it('of whom nobody has heard may do what etcd lets such a one do: nothing with keys', () => {
+  it('cannot access keys if the user does not exist, as in etcd', () => {
     const { cluster } = createAuthCluster()
     const mallory = cluster.m1.as(verified('mallory'))
     expect(rejectionMessage(() => mallory.put('a'))).toBe(DENIED)
@@ -389,44 +389,42 @@ describe('a user by name of a certificate', () => {
   })
 })
 
-describe('a deployment that is closed to strangers', () => {
-  const closed = true
-
-  it('answers nobody who is nobody', () => {
+describe('a deployment that requires authentication', () => {
+  it('rejects unauthenticated clients', () => {
     const { cluster, ann } = createAuthCluster()
     const { m2 } = cluster
     const list = call(Method.MEMBER_LIST, etcd.MemberListRequest, {})
     const status = call(Method.AUTH_STATUS, etcd.AuthStatusRequest, {})
     const all = [get('a', own), put('a'), list, status]
     for (const asked of all) {
-      expect(rejectionMessage(() => m2.as({ authRequired: closed }).call(asked))).toBe(
+      expect(rejectionMessage(() => m2.as({ authRequired: true }).call(asked))).toBe(
         'etcdserver: user name is empty',
       )
-      expect(
-        rejectionMessage(() => m2.as({ authRequired: closed, token: 'x.1' }).call(asked)),
-      ).toBe(INVALID_TOKEN)
+      expect(rejectionMessage(() => m2.as({ authRequired: true, token: 'x.1' }).call(asked))).toBe(
+        INVALID_TOKEN,
+      )
     }
-    for (const asked of all) m2.as({ authRequired: closed, ...ann }).call(asked)
-    // By name of a certificate: at whatever revision auth has.
+    for (const asked of all) m2.as({ authRequired: true, ...ann }).call(asked)
+    // A certificate identity is valid at any auth revision.
     const verified = (user: string) =>
-      m2.as({ authRequired: closed, verified: { user, revision: 0 } })
+      m2.as({ authRequired: true, verified: { user, revision: 0 } })
     for (const asked of all) verified('ann').call(asked)
     for (const asked of all)
       expect(rejectionMessage(() => verified('mallory').call(asked))).toBe(DENIED)
   })
 
-  it('answers nobody at all while the auth of its cluster is off; its owner switches it on, once', () => {
+  it('rejects all calls until the admin bootstraps auth, which works only once', () => {
     const cluster = new Cluster({ seed: 5 })
-    expect(rejectionMessage(() => cluster.m1.as({ authRequired: closed }).get('a', own))).toMatch(
+    expect(rejectionMessage(() => cluster.m1.as({ authRequired: true }).get('a', own))).toMatch(
       'closed, and the cluster',
     )
     const bootstrap = (hash: string) =>
       cluster.m2
-        .as({ authRequired: closed })
+        .as({ authRequired: true })
         .call({ method: Method.AUTH_BOOTSTRAP, body: bytes(hash) })
     bootstrap('hash')
-    const root = cluster.m1.as({ ...login(cluster, 'root', cluster.m3), authRequired: closed })
-    cluster.run(1000) // a closed member waits for no token that anybody could have made up
+    const root = cluster.m1.as({ ...login(cluster, 'root', cluster.m3), authRequired: true })
+    cluster.run(1000) // with authentication required, a member does not wait for unknown tokens
     root.put('a')
     bootstrap('another hash')
     const { body } = cluster.m1.call(authRecord('root'))
@@ -436,8 +434,8 @@ describe('a deployment that is closed to strangers', () => {
   })
 })
 
-describe('a member that was away', () => {
-  it('has all of auth when it is back', () => {
+describe('a member that was offline', () => {
+  it('catches up on the auth state when it returns', () => {
     const { cluster, root, ann } = createAuthCluster()
     const away = cluster.m3
     away.evict()
@@ -452,8 +450,8 @@ describe('a member that was away', () => {
   })
 })
 
-describe('what a member asks by itself', () => {
-  it('is asked as root, whatever revision auth is at: the end of a lease that others hold too', () => {
+describe("a member's internal request", () => {
+  it('runs as root at any auth revision, so it can revoke a lease that has keys', () => {
     const sql = new NodeSql()
     const store = openStore(sql)
     const password = bytes('hash')
@@ -479,8 +477,8 @@ describe('what a member asks by itself', () => {
   })
 })
 
-describe('an entry', () => {
-  it('says nothing of who asked where auth is off', () => {
+describe('a log entry', () => {
+  it('carries no identity if auth is disabled', () => {
     const put = { id: requestIdOf('0'.repeat(32)), method: Method.PUT, body: bytes('') }
     const before = quorate.member.LogEntry.encode({
       version: 1,
@@ -505,7 +503,7 @@ describe('a watch', () => {
     socket.taken.map((text) => (JSON.parse(text) as { result: Record<string, unknown> }).result)
   const CANCELLED = `rpc error: code = PermissionDenied desc = ${DENIED}`
 
-  it('is made by who may read its keys, and by nobody else', () => {
+  it('can only be created by a user who may read its keys', () => {
     const { cluster, root, ann } = createAuthCluster()
     const { m2 } = cluster
     const streams = [
@@ -532,7 +530,7 @@ describe('a watch', () => {
     ])
   })
 
-  it('that loses its permission is cut, and no other; also where the member had lost its memory', () => {
+  it('is canceled when it loses its permission, even after an eviction, and others stay open', () => {
     for (const evicted of [false, true]) {
       const { cluster, root, ann } = createAuthCluster()
       const { m2 } = cluster
@@ -549,7 +547,7 @@ describe('a watch', () => {
     }
   })
 
-  it('that loses its permission hears nothing written since, though its member hears of both at once', () => {
+  it('receives no later writes after losing its permission, even if both apply in one batch', () => {
     const { cluster, root, ann } = createAuthCluster()
     const { follower } = cluster
     const anns = follower.watchAs(ann, create('b'))
@@ -564,7 +562,7 @@ describe('a watch', () => {
     expect(JSON.stringify(told(anns))).not.toContain('events')
   })
 
-  it('of before auth was switched on is nobody’s, and ends with it', () => {
+  it('is canceled when auth is enabled if it was created anonymously', () => {
     const cluster = new Cluster({ size: 1, seed: 5 })
     const { m1 } = cluster
     const socket = m1.watch(create('b'))
@@ -594,7 +592,7 @@ describe('a watch', () => {
     ])
   })
 
-  it('in a closed deployment is for those who say who they are', () => {
+  it('needs credentials if the deployment requires authentication', () => {
     const { cluster, ann } = createAuthCluster()
     const stranger = cluster.m1.watchAs({ authRequired: true }, create('b'))
     const known = cluster.m1.watchAs({ authRequired: true, ...ann }, create('b'))
@@ -605,7 +603,7 @@ describe('a watch', () => {
   })
 })
 
-it('leases end while auth is on', () => {
+it('leases expire while auth is enabled', () => {
   const { cluster, root } = createAuthCluster()
   const m1 = cluster.m1.as(root)
   m1.grant(7, 3)
