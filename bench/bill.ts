@@ -94,7 +94,7 @@ export class Bill {
 
   /** How many responses each socket has had. */
   get heard(): readonly number[] {
-    return this.#sockets.map((socket) => socket.taken.length)
+    return this.#sockets.map((socket) => socket.received.length)
   }
 
   /** Runs for `ms`, and says what that would be billed. */

@@ -122,7 +122,7 @@ fuzz(
       )
       if (mutator.random.chance(3)) cluster.run(20)
       if (mutator.random.chance(1)) m1.restart()
-      for (const text of socket.taken.splice(0)) {
+      for (const text of socket.received.splice(0)) {
         responses++
         const { result, error } = JSON.parse(text) as { result?: object; error?: { code: number } }
         expect(result ?? error, what).toBeDefined()

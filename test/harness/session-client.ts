@@ -10,21 +10,21 @@ type ICall = quorate.session.Call.$Properties
 export type CallResponse = quorate.session.CallResponse & quorate.session.CallResponse.$Shape
 
 const HEAD_END = Buffer.from('\r\n\r\n')
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** The result of a call, with the chunks of each message reassembled. */
-export interface Said {
+export interface SessionCallResult {
   readonly code: number
   readonly text: string
   readonly unknown: boolean
   readonly messages: readonly Uint8Array[]
 }
 
-interface Open {
+interface InFlightCall {
   readonly chunks: Uint8Array[]
   readonly messages: Uint8Array[]
   readonly onMessage: ((message: Uint8Array) => void) | undefined
-  readonly done: (said: Said) => void
+  readonly done: (result: SessionCallResult) => void
 }
 
 export interface SessionOptions {
@@ -45,10 +45,10 @@ export class SessionClient {
   /** The number of binary messages received. */
   messages = 0
   readonly #socket: Socket
-  readonly #calls = new Map<number, Open>()
+  readonly #calls = new Map<number, InFlightCall>()
   #next = 1
   #queue: ICall[] = []
-  #rest: Buffer = Buffer.alloc(0)
+  #unparsed: Buffer = Buffer.alloc(0)
   #isUpgraded = false
   #onOpened: (response: { status: number; body: string }) => void = () => {}
   #onClosed: (end: { code: number; reason: string }) => void = () => {}
@@ -65,10 +65,10 @@ export class SessionClient {
     this.#socket.on('data', (bytes) => this.#onData(bytes))
     this.#socket.on('error', () => {})
     this.#socket.once('close', () => this.#onEnd())
-    const own = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
+    const headerLines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
     this.#socket.write(
       `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n` +
-        `Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${btoa('0123456789abcdef')}\r\n${own.join('')}\r\n`,
+        `Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${btoa('0123456789abcdef')}\r\n${headerLines.join('')}\r\n`,
     )
     if (window !== undefined) this.send({ hello: { version: 1, window } })
   }
@@ -76,17 +76,17 @@ export class SessionClient {
   /** Makes a call. Resolves after its final response, or with code -1 if the session ends first. */
   call(
     method: number,
-    request: Uint8Array = NOTHING,
+    request: Uint8Array = EMPTY,
     options: Omit<ICall, 'id' | 'method' | 'request'> = {},
     onMessage?: (message: Uint8Array) => void,
-  ): Promise<Said> & { readonly id: number } {
+  ): Promise<SessionCallResult> & { readonly id: number } {
     const id = this.#next++
-    const said = new Promise<Said>((done) => {
+    const result = new Promise<SessionCallResult>((done) => {
       this.#calls.set(id, { chunks: [], messages: [], onMessage, done })
     })
     this.#queue.push({ ...options, id, method, request })
     if (this.#queue.length === 1) setImmediate(() => this.#flush())
-    return Object.assign(said, { id })
+    return Object.assign(result, { id })
   }
 
   /** Sends the queued calls, which must precede any message that refers to them. */
@@ -129,34 +129,34 @@ export class SessionClient {
   }
 
   #onData(bytes: Buffer): void {
-    this.#rest = this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes])
+    this.#unparsed = this.#unparsed.length === 0 ? bytes : Buffer.concat([this.#unparsed, bytes])
     if (!this.#isUpgraded) {
-      const end = this.#rest.indexOf(HEAD_END)
+      const end = this.#unparsed.indexOf(HEAD_END)
       if (end < 0) return
-      const status = Number(this.#rest.toString('latin1', 9, 12))
-      const body = this.#rest.toString('utf8', end + HEAD_END.length)
+      const status = Number(this.#unparsed.toString('latin1', 9, 12))
+      const body = this.#unparsed.toString('utf8', end + HEAD_END.length)
       this.#onOpened({ status, body: status === 101 ? '' : body })
       if (status !== 101) {
         this.#socket.destroy()
         return
       }
       this.#isUpgraded = true
-      this.#rest = this.#rest.subarray(end + HEAD_END.length)
+      this.#unparsed = this.#unparsed.subarray(end + HEAD_END.length)
     }
-    while (this.#frame()) {}
+    while (this.#readFrame()) {}
   }
 
-  #frame(): boolean {
-    const bytes = this.#rest
+  #readFrame(): boolean {
+    const bytes = this.#unparsed
     if (bytes.length < 2) return false
     const short = bytes[1] ?? 0
-    const begin = short < 126 ? 2 : short === 126 ? 4 : 10
-    if (bytes.length < begin) return false
+    const payloadStart = short < 126 ? 2 : short === 126 ? 4 : 10
+    if (bytes.length < payloadStart) return false
     const length =
       short < 126 ? short : short === 126 ? bytes.readUInt16BE(2) : Number(bytes.readBigUInt64BE(2))
-    if (bytes.length < begin + length) return false
-    const payload = bytes.subarray(begin, begin + length)
-    this.#rest = bytes.subarray(begin + length)
+    if (bytes.length < payloadStart + length) return false
+    const payload = bytes.subarray(payloadStart, payloadStart + length)
+    this.#unparsed = bytes.subarray(payloadStart + length)
     const opcode = (bytes[0] ?? 0) & 15
     if (opcode === 2) this.#onMessage(payload)
     else if (opcode === 1) this.texts.push(payload.toString())

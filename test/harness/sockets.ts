@@ -4,34 +4,34 @@ import type { ClientSocket, Sockets } from '../../src/ports.ts'
 
 export class FakeSocket implements ClientSocket {
   /** The text messages that the client has read, in order. */
-  readonly taken: string[] = []
+  readonly received: string[] = []
   /** Binary messages that the client has read, in order. They all precede the first text. */
   readonly binary: Uint8Array[] = []
   /** If true, the client reads every message immediately. Otherwise it reads only on `read`. */
-  fast = true
+  autoRead = true
   /** If false, `buffered` is always 0, as on a runtime that does not report it. */
-  tells = true
+  reportsBuffered = true
   closed: { readonly code: number; readonly reason: string } | null = null
   attached: Uint8Array | null = null
   /** The number of `attach` calls, and the peak number of buffered bytes. */
-  attaches = 0
-  most = 0
+  attachCount = 0
+  peakBuffered = 0
   #waiting: (string | Uint8Array)[] = []
   #bytes = 0
 
   send(text: string | Uint8Array): void {
     if (this.closed !== null) return
-    if (this.fast) {
+    if (this.autoRead) {
       this.#deliver(text)
       return
     }
     this.#waiting.push(text)
     this.#bytes += Buffer.byteLength(text)
-    this.most = Math.max(this.most, this.#bytes)
+    this.peakBuffered = Math.max(this.peakBuffered, this.#bytes)
   }
 
   get buffered(): number {
-    return this.tells ? this.#bytes : 0
+    return this.reportsBuffered ? this.#bytes : 0
   }
 
   get waiting(): number {
@@ -50,17 +50,17 @@ export class FakeSocket implements ClientSocket {
   attach(bytes: Uint8Array): void {
     if (bytes.length > MAX_ATTACHMENT_BYTES)
       throw new Error(`attachment too large: ${bytes.length} bytes`)
-    this.attaches++
+    this.attachCount++
     this.attached = bytes.slice()
   }
 
   #deliver(message: string | Uint8Array): void {
-    if (typeof message === 'string') this.taken.push(message)
+    if (typeof message === 'string') this.received.push(message)
     else this.binary.push(message)
   }
 
   /** Reads up to `n` buffered messages. */
-  take(n: number = this.#waiting.length): void {
+  read(n: number = this.#waiting.length): void {
     for (const text of this.#waiting.splice(0, n)) {
       this.#bytes -= Buffer.byteLength(text)
       this.#deliver(text)

@@ -10,16 +10,16 @@ import type { SimNode } from './node.ts'
 type NodeIncarnation = NonNullable<SimNode['incarnation']>
 
 /** One direction of a stream. A blocked link stalls it, and a long stall cuts the stream. */
-interface Way {
+interface Direction {
   readonly queue: { readonly sent: number; readonly at: number; readonly body: Uint8Array }[]
   last: number
   pumping: boolean
   stalledSince: number | null
 }
 
-const STREAM_PATIENCE = 4000
+const STALL_TIMEOUT_MS = 4000
 /** How long TCP retransmits before it reports that the peer is gone. */
-const UNTOLD_MS = 900_000
+const TCP_TIMEOUT_MS = 900_000
 
 export class SimStream {
   readonly near: PeerStream
@@ -36,14 +36,14 @@ export class SimStream {
   /** Whether the stream has broken without either end being notified. */
   private dead = false
   /** Marks the call that opens the stream as complete. */
-  private answered: () => void = () => {}
+  private finishOpening: () => void = () => {}
   /** Whether this end is closed and receives no more events. */
-  private nearOver = false
-  private farOver = false
-  private readonly out: Way = { queue: [], last: 0, pumping: false, stalledSince: null }
-  private readonly back: Way = { queue: [], last: 0, pumping: false, stalledSince: null }
-  private readonly nearMourner: () => void
-  private readonly farMourner: () => void
+  private nearClosed = false
+  private farClosed = false
+  private readonly out: Direction = { queue: [], last: 0, pumping: false, stalledSince: null }
+  private readonly back: Direction = { queue: [], last: 0, pumping: false, stalledSince: null }
+  private readonly onNearTerminated: () => void
+  private readonly onFarTerminated: () => void
 
   constructor(net: Network, node: SimNode, to: string, events: StreamEvents) {
     this.net = net
@@ -56,15 +56,15 @@ export class SimStream {
     this.nearIncarnation = node.incarnation
     this.near = this.end(true)
     this.far = this.end(false)
-    this.nearMourner = () => this.lost('far')
-    this.farMourner = () => this.lost('near')
-    this.nearIncarnation.terminationListeners.add(this.nearMourner)
+    this.onNearTerminated = () => this.onPeerLost('far')
+    this.onFarTerminated = () => this.onPeerLost('near')
+    this.nearIncarnation.terminationListeners.add(this.onNearTerminated)
     const timeout = net.loop.after(STREAM_OPEN_MS, () => this.closeNear(TIMED_OUT))
     const slots = net.slotsOf(this.nearIncarnation)
     node.whenDurable(this.nearIncarnation, () =>
       slots.acquire(() => {
-        this.answered = () => {
-          this.answered = () => {}
+        this.finishOpening = () => {
+          this.finishOpening = () => {}
           net.loop.cancel(timeout)
           slots.release()
         }
@@ -78,9 +78,9 @@ export class SimStream {
     return {
       send: (body) => stream.send(isNear, body),
       get buffered() {
-        const way = isNear ? stream.out : stream.back
+        const direction = isNear ? stream.out : stream.back
         let bytes = 0
-        if (way.stalledSince !== null) for (const m of way.queue) bytes += m.body.length
+        if (direction.stalledSince !== null) for (const m of direction.queue) bytes += m.body.length
         return bytes
       },
       close: (reason) => stream.closeBy(isNear, reason),
@@ -91,8 +91,8 @@ export class SimStream {
     const { net } = this
     const target = net.nodes.get(this.toObject)
     const fail = (reason: string) => net.loop.after(net.latency(), () => this.closeNear(reason))
-    if (this.nearOver) {
-      this.answered()
+    if (this.nearClosed) {
+      this.finishOpening()
       return
     }
     if (target === undefined) {
@@ -108,18 +108,18 @@ export class SimStream {
       target.event(
         'accept',
         (member) => {
-          if (this.nearOver) return
+          if (this.nearClosed) return
           const incarnation = target.incarnation as NodeIncarnation
           this.farIncarnation = incarnation
-          incarnation.terminationListeners.add(this.farMourner)
+          incarnation.terminationListeners.add(this.onFarTerminated)
           this.farEvents = member.acceptStream(this.far)
           this.farEvents.open(this.far)
           target.whenDurable(incarnation, () => {
             net.loop.after(net.latency(), () => {
-              if (this.nearOver) return
+              if (this.nearClosed) return
               this.node.eventFor(this.nearIncarnation, 'open', () => {
-                if (this.nearOver) return
-                this.answered()
+                if (this.nearClosed) return
+                this.finishOpening()
                 this.opened = true
                 this.nearEvents.open(this.near)
               })
@@ -133,11 +133,11 @@ export class SimStream {
 
   private send(isNear: boolean, body: Uint8Array): void {
     const { net } = this
-    if (isNear ? this.nearOver : this.farOver) return
+    if (isNear ? this.nearClosed : this.farClosed) return
     if (isNear && !this.opened) violated(`${this.fromObject} sent on a stream that is not open`)
     const node = isNear ? this.node : (net.nodes.get(this.toObject) as SimNode)
     const incarnation = isNear ? this.nearIncarnation : this.farIncarnation
-    const way = isNear ? this.out : this.back
+    const direction = isNear ? this.out : this.back
     const [from, to] = isNear ? [this.fromObject, this.toObject] : [this.toObject, this.fromObject]
     if (incarnation === null) return
     node.whenDurable(incarnation, () => {
@@ -149,45 +149,45 @@ export class SimStream {
         this.cut()
         return
       }
-      way.last = Math.max(
-        way.last + 0.01,
+      direction.last = Math.max(
+        direction.last + 0.01,
         net.loop.now + net.transitTime(from, to, net.faultRates.longStreamDelay),
       )
-      way.queue.push({ sent: net.loop.now, at: way.last, body })
+      direction.queue.push({ sent: net.loop.now, at: direction.last, body })
       this.pump(isNear)
     })
   }
 
   private pump(isNear: boolean): void {
     const { net } = this
-    const way = isNear ? this.out : this.back
-    const head = way.queue[0]
-    if (way.pumping || head === undefined) return
-    way.pumping = true
+    const direction = isNear ? this.out : this.back
+    const head = direction.queue[0]
+    if (direction.pumping || head === undefined) return
+    direction.pumping = true
     net.loop.at(head.at, () => this.arrive(isNear))
   }
 
   private arrive(isNear: boolean): void {
     const { net } = this
-    const way = isNear ? this.out : this.back
-    way.pumping = false
-    if (this.dead || (isNear ? this.farOver : this.nearOver)) return
+    const direction = isNear ? this.out : this.back
+    direction.pumping = false
+    if (this.dead || (isNear ? this.farClosed : this.nearClosed)) return
     const [from, to] = isNear ? [this.fromObject, this.toObject] : [this.toObject, this.fromObject]
     if (net.isBlocked(from, to)) {
-      if (way.stalledSince === null) {
-        way.stalledSince = net.loop.now
+      if (direction.stalledSince === null) {
+        direction.stalledSince = net.loop.now
         net.faults.hit('stream stalled')
       }
-      if (net.loop.now - way.stalledSince > STREAM_PATIENCE) {
+      if (net.loop.now - direction.stalledSince > STALL_TIMEOUT_MS) {
         this.cut()
         return
       }
-      way.pumping = true
+      direction.pumping = true
       net.loop.after(50, () => this.arrive(isNear))
       return
     }
-    way.stalledSince = null
-    const head = way.queue.shift()
+    direction.stalledSince = null
+    const head = direction.queue.shift()
     if (head !== undefined) {
       const receiver = isNear ? net.nodes.get(this.toObject) : this.node
       if (receiver !== undefined)
@@ -198,32 +198,32 @@ export class SimStream {
     this.pump(isNear)
   }
 
-  private toNear(what: string, fn: (events: StreamEvents) => void): void {
-    this.node.eventFor(this.nearIncarnation, what, () => {
-      if (!this.nearOver) fn(this.nearEvents)
+  private toNear(label: string, fn: (events: StreamEvents) => void): void {
+    this.node.eventFor(this.nearIncarnation, label, () => {
+      if (!this.nearClosed) fn(this.nearEvents)
     })
   }
 
-  private toFar(what: string, fn: (events: StreamEvents) => void): void {
+  private toFar(label: string, fn: (events: StreamEvents) => void): void {
     const node = this.net.nodes.get(this.toObject)
     const incarnation = this.farIncarnation
     if (node === undefined || incarnation === null) return
-    node.eventFor(incarnation, what, () => {
-      if (!this.farOver && this.farEvents !== null) fn(this.farEvents)
+    node.eventFor(incarnation, label, () => {
+      if (!this.farClosed && this.farEvents !== null) fn(this.farEvents)
     })
   }
 
   /** Breaks the stream. Messages in flight are lost, and each end is notified after a delay. */
   cut(): void {
     const { net } = this
-    this.dead = this.isUntold()
-    const ms = this.dead ? UNTOLD_MS : 0
+    this.dead = this.breaksSilently()
+    const ms = this.dead ? TCP_TIMEOUT_MS : 0
     net.loop.after(ms + net.latency(), () => this.closeNear('cut'))
     net.loop.after(ms + net.latency(), () => this.closeFar('cut'))
   }
 
   /** Randomly decides whether a break goes unnoticed, as after a power loss or a NAT timeout. */
-  private isUntold(): boolean {
+  private breaksSilently(): boolean {
     const { faultRates: weather, prng, faults } = this.net
     if (weather.silentBreak === 0 || !prng.chance(weather.silentBreak)) return false
     faults.hit('stream dead and nobody told')
@@ -231,16 +231,16 @@ export class SimStream {
   }
 
   private endNear(): void {
-    this.nearOver = true
-    this.answered()
+    this.nearClosed = true
+    this.finishOpening()
   }
 
-  private lost(end: 'near' | 'far'): void {
+  private onPeerLost(end: 'near' | 'far'): void {
     const { net } = this
     if (end === 'far') this.endNear()
-    else this.farOver = true
-    this.done()
-    const ms = this.isUntold() ? UNTOLD_MS : 1
+    else this.farClosed = true
+    this.removeIfClosed()
+    const ms = this.breaksSilently() ? TCP_TIMEOUT_MS : 1
     net.loop.after(net.latency() + ms, () =>
       end === 'near' ? this.closeNear('lost') : this.closeFar('lost'),
     )
@@ -248,40 +248,40 @@ export class SimStream {
 
   private closeBy(isNear: boolean, reason: string): void {
     const { net } = this
-    if (isNear ? this.nearOver : this.farOver) return
+    if (isNear ? this.nearClosed : this.farClosed) return
     const node = isNear ? this.node : (net.nodes.get(this.toObject) as SimNode)
     const incarnation = isNear ? this.nearIncarnation : this.farIncarnation
     if (isNear) this.endNear()
-    else this.farOver = true
-    this.done()
+    else this.farClosed = true
+    this.removeIfClosed()
     if (incarnation === null) return
     node.whenDurable(incarnation, () => {
-      const way = isNear ? this.out : this.back
-      const at = Math.max(way.last + 0.01, net.loop.now + net.latency())
+      const direction = isNear ? this.out : this.back
+      const at = Math.max(direction.last + 0.01, net.loop.now + net.latency())
       net.loop.at(at, () => (isNear ? this.closeFar(reason) : this.closeNear(reason)))
     })
   }
 
   private closeNear(reason: string): void {
-    if (this.nearOver) return
+    if (this.nearClosed) return
     this.toNear('closed', (events) => {
       this.endNear()
-      this.nearIncarnation.terminationListeners.delete(this.nearMourner)
-      this.done()
+      this.nearIncarnation.terminationListeners.delete(this.onNearTerminated)
+      this.removeIfClosed()
       events.close(this.near, reason)
     })
   }
 
   private closeFar(reason: string): void {
-    if (this.farOver || this.farEvents === null) {
-      this.farOver = true
-      this.done()
+    if (this.farClosed || this.farEvents === null) {
+      this.farClosed = true
+      this.removeIfClosed()
       return
     }
     this.toFar('closed', (events) => {
-      this.farOver = true
-      this.farIncarnation?.terminationListeners.delete(this.farMourner)
-      this.done()
+      this.farClosed = true
+      this.farIncarnation?.terminationListeners.delete(this.onFarTerminated)
+      this.removeIfClosed()
       events.close(this.far, reason)
     })
   }
@@ -289,14 +289,14 @@ export class SimStream {
   /** Whether an end is open in a running incarnation, which keeps that object in memory. */
   get held(): boolean {
     const far = this.net.nodes.get(this.toObject)
-    const nearHeld = !this.nearOver && this.node.incarnation === this.nearIncarnation
+    const nearHeld = !this.nearClosed && this.node.incarnation === this.nearIncarnation
     return (
       nearHeld ||
-      (!this.farOver && this.farIncarnation !== null && far?.incarnation === this.farIncarnation)
+      (!this.farClosed && this.farIncarnation !== null && far?.incarnation === this.farIncarnation)
     )
   }
 
-  private done(): void {
-    if (this.nearOver && this.farOver) this.net.streams.delete(this)
+  private removeIfClosed(): void {
+    if (this.nearClosed && this.farClosed) this.net.streams.delete(this)
   }
 }

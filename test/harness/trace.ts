@@ -11,27 +11,27 @@ export class Trace {
     this.print = print
   }
 
-  event(time: number, what: string, who: string, ...parts: Part[]): void {
+  event(time: number, label: string, source: string, ...parts: Part[]): void {
     this.mix(Math.round(time * 1000))
-    this.text(what)
-    this.text(who)
+    this.text(label)
+    this.text(source)
     for (const part of parts) {
       if (typeof part === 'number') this.mix(part)
       else if (typeof part === 'string') this.text(part)
       else this.bytes(part)
     }
     if (this.print !== null) {
-      const shown = parts.map((p) => (p instanceof Uint8Array ? `${p.length}B` : String(p)))
+      const formatted = parts.map((p) => (p instanceof Uint8Array ? `${p.length}B` : String(p)))
       this.print(
-        `${(time / 1000).toFixed(6).padStart(12)} ${who.padEnd(14)} ${what} ${shown.join(' ')}`,
+        `${(time / 1000).toFixed(6).padStart(12)} ${source.padEnd(14)} ${label} ${formatted.join(' ')}`,
       )
     }
   }
 
   /** Prints a line without adding it to the hash. */
-  note(time: number, what: string, who: string, text: () => string): void {
+  note(time: number, label: string, source: string, text: () => string): void {
     if (this.print !== null)
-      this.print(`${(time / 1000).toFixed(6).padStart(12)} ${who.padEnd(14)} ${what} ${text()}`)
+      this.print(`${(time / 1000).toFixed(6).padStart(12)} ${source.padEnd(14)} ${label} ${text()}`)
   }
 
   get hash(): string {

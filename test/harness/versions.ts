@@ -5,7 +5,7 @@ import { RecordWriter, recordsOf, versionOfRecord } from '../../src/mvcc/tables/
 import { blob, type Sql } from '../../src/ports.ts'
 
 /** Returns all versions in the history, in revision order. */
-export function versionsOn(sql: Sql): Version[] {
+export function storedVersions(sql: Sql): Version[] {
   const versions: Version[] = []
   const rows = sql.query('SELECT versions FROM history WHERE versions IS NOT NULL ORDER BY id')
   for (const [row] of rows) versions.push(...recordsOf(blob(row)).map(versionOfRecord))
@@ -16,17 +16,17 @@ export function versionsOn(sql: Sql): Version[] {
  * Overwrites the latest value of a key on one disk, bypassing the log. Returns the number of keys
  * changed (0 or 1).
  */
-export function rot(sql: Sql, key: Uint8Array, value: Uint8Array): number {
-  const newest = versionsOn(sql).findLast((version) => equalBytes(version.key, key))
+export function corruptValue(sql: Sql, key: Uint8Array, value: Uint8Array): number {
+  const newest = storedVersions(sql).findLast((version) => equalBytes(version.key, key))
   if (newest === undefined) return 0
   const rows = sql.query('SELECT id, versions FROM history WHERE versions IS NOT NULL')
   for (const [id, row] of [...rows]) {
     const writer = new RecordWriter()
     const records = recordsOf(blob(row))
-    const rotten = records.find((r) => r.rev === newest.rev && r.sub === newest.sub)
-    if (rotten === undefined) continue
+    const target = records.find((r) => r.rev === newest.rev && r.sub === newest.sub)
+    if (target === undefined) continue
     for (const record of records)
-      if (record === rotten) writer.add({ ...newest, value }, rotten)
+      if (record === target) writer.add({ ...newest, value }, target)
       else writer.copy(record.whole)
     sql.run('UPDATE history SET versions = ? WHERE id = ?', writer.take(), id ?? null)
   }

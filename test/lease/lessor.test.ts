@@ -7,15 +7,20 @@ import { grant, revoke } from '../mvcc/requests.ts'
 const START = 1_000_000
 const A = 7n as LeaseId
 
-function term(
+function startTerm(
   replica: Replica,
-  more: Partial<ConstructorParameters<typeof Lessor>[1]> = {},
+  overrides: Partial<ConstructorParameters<typeof Lessor>[1]> = {},
 ): Lessor {
-  return new Lessor(replica.store, { start: START, resumedFromSleep: false, max: 1000, ...more })
+  return new Lessor(replica.store, {
+    start: START,
+    resumedFromSleep: false,
+    max: 1000,
+    ...overrides,
+  })
 }
 
 /** Grants a lease at the given clock time, in milliseconds. */
-function granted(replica: Replica, id: bigint, ttl: number, time: number): void {
+function grantAt(replica: Replica, id: bigint, ttl: number, time: number): void {
   expect(
     replica.apply({ ...(grant(id, ttl) as { kind: 'leaseGrant' } & object), time } as never).error,
   ).toBe(null)
@@ -50,8 +55,8 @@ describe('LeaseClock', () => {
 describe('Lessor', () => {
   it('gives each existing lease a full TTL from the start of the term', () => {
     const replica = new Replica()
-    granted(replica, A, 10, START - 9000)
-    const lessor = term(replica)
+    grantAt(replica, A, 10, START - 9000)
+    const lessor = startTerm(replica)
     expect(lessor.remaining(lease(replica, A), START)).toBe(10_000)
     expect(lessor.nextDeadline()).toBe(START + 1000)
     expect(lessor.loadDue(START + 1000, 10)).toBe(false)
@@ -67,8 +72,8 @@ describe('Lessor', () => {
 
   it('reads each due row only once', () => {
     const replica = new Replica()
-    for (let id = 1n; id <= 50n; id++) granted(replica, id, 100, START - 100_000 + Number(id) * 10)
-    const lessor = term(replica)
+    for (let id = 1n; id <= 50n; id++) grantAt(replica, id, 100, START - 100_000 + Number(id) * 10)
+    const lessor = startTerm(replica)
     const before = replica.sql.rowsRead
     let slices = 1
     while (lessor.loadDue(START + 1000, 10)) slices++
@@ -80,9 +85,9 @@ describe('Lessor', () => {
 
   it('expires a lease on time even if a fast clock set its deadline too far ahead', () => {
     const replica = new Replica()
-    for (let id = 1n; id <= 30n; id++) granted(replica, id, 10, START - 5000)
-    granted(replica, 40n, 10, START + 3_600_000)
-    const lessor = term(replica)
+    for (let id = 1n; id <= 30n; id++) grantAt(replica, id, 10, START - 5000)
+    grantAt(replica, 40n, 10, START + 3_600_000)
+    const lessor = startTerm(replica)
     const before = replica.sql.rowsRead
     for (let n = 0; n < 20; n++) lessor.sweep(START + n, 10)
     expect(replica.sql.rowsRead - before).toBeLessThanOrEqual(31)
@@ -94,37 +99,37 @@ describe('Lessor', () => {
 
   it('stays within its memory limit and still expires every lease', () => {
     const replica = new Replica()
-    const lessor = term(replica, { max: 10 })
-    const ends = new Map<LeaseId, number>()
+    const lessor = startTerm(replica, { max: 10 })
+    const deadlines = new Map<LeaseId, number>()
     for (let n = 1; n <= 60; n++) {
       const id = BigInt(n) as LeaseId
-      granted(replica, id, 10 + ((n * 7) % 30), START)
+      grantAt(replica, id, 10 + ((n * 7) % 30), START)
       lessor.onGranted(lease(replica, id), START)
-      ends.set(id, START + (10 + ((n * 7) % 30)) * 1000)
+      deadlines.set(id, START + (10 + ((n * 7) % 30)) * 1000)
     }
     for (let n = 3; n <= 60; n += 3) {
       const id = BigInt(n) as LeaseId
       expect(lessor.renew(lease(replica, id), START + 5000)).toBe(true)
-      ends.set(id, START + 5000 + lease(replica, id).ttl * 1000)
+      deadlines.set(id, START + 5000 + lease(replica, id).ttl * 1000)
     }
-    for (const [id, at] of ends)
+    for (const [id, at] of deadlines)
       expect(lessor.remaining(lease(replica, id), START)).toBe(at - START)
-    for (let now = START; ends.size > 0; now += 500) {
+    for (let now = START; deadlines.size > 0; now += 500) {
       expect(lessor.size).toBeLessThanOrEqual(10)
-      expect(lessor.nextDeadline()).toBeLessThanOrEqual(Math.min(...ends.values()))
-      for (let more = true; more; ) {
-        const over = lessor.expire(now, 100)
-        for (const { id } of over) {
-          expect(ends.get(id)).toBeGreaterThan(now - 500)
-          expect(ends.get(id)).toBeLessThanOrEqual(now)
-          ends.delete(id)
+      expect(lessor.nextDeadline()).toBeLessThanOrEqual(Math.min(...deadlines.values()))
+      for (let overrides = true; overrides; ) {
+        const expired = lessor.expire(now, 100)
+        for (const { id } of expired) {
+          expect(deadlines.get(id)).toBeGreaterThan(now - 500)
+          expect(deadlines.get(id)).toBeLessThanOrEqual(now)
+          deadlines.delete(id)
           replica.apply(revoke(id))
           lessor.onRevoked(id)
         }
-        more = lessor.loadDue(now, 100) || over.length > 0
+        overrides = lessor.loadDue(now, 100) || expired.length > 0
       }
       for (const { id } of lessor.expire(now, 100)) {
-        ends.delete(id)
+        deadlines.delete(id)
         replica.apply(revoke(id))
         lessor.onRevoked(id)
       }
@@ -134,24 +139,24 @@ describe('Lessor', () => {
 
   it('persists deadlines for the same leader to resume from, writing only outdated rows', () => {
     const replica = new Replica()
-    const lessor = term(replica)
-    granted(replica, A, 10, START - 400)
-    granted(replica, 8n, 10, START - 400)
+    const lessor = startTerm(replica)
+    grantAt(replica, A, 10, START - 400)
+    grantAt(replica, 8n, 10, START - 400)
     // granted before this term, so its TTL counts from the term's start
-    granted(replica, 9n, 100, START - 90_000)
+    grantAt(replica, 9n, 100, START - 90_000)
     for (const id of [A, 8n as LeaseId]) lessor.onGranted(lease(replica, id), START)
     lessor.renew(lease(replica, A), START + 3000)
     const before = replica.sql.rowsWritten
     expect(lessor.flushDeadlines(100)).toBe(true)
     expect(replica.sql.rowsWritten - before).toBe(1)
-    const next = term(replica, { resumedFromSleep: true })
-    const left = [A, 8n as LeaseId, 9n as LeaseId].map((id) =>
+    const next = startTerm(replica, { resumedFromSleep: true })
+    const remaining = [A, 8n as LeaseId, 9n as LeaseId].map((id) =>
       next.remaining(lease(replica, id), START),
     )
-    expect(left[0]).toBe(13_000)
-    expect(left[1]).toBeGreaterThanOrEqual(10_000)
-    expect(left[1]).toBeLessThanOrEqual(11_000)
-    expect(left[2]).toBe(100_000)
+    expect(remaining[0]).toBe(13_000)
+    expect(remaining[1]).toBeGreaterThanOrEqual(10_000)
+    expect(remaining[1]).toBeLessThanOrEqual(11_000)
+    expect(remaining[2]).toBe(100_000)
   })
 })
 

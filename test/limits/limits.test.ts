@@ -271,7 +271,7 @@ describe('at its edge', () => {
     socket = m1.watch(),
   ): { cancel_reason?: string; error?: string } => {
     m1.instance.onSocketMessage(socket, text)
-    const { result, error } = JSON.parse(socket.taken.at(-1) ?? '{}') as {
+    const { result, error } = JSON.parse(socket.received.at(-1) ?? '{}') as {
       result?: object
       error?: { message: string }
     }

@@ -11,7 +11,7 @@ import {
 import { quorate } from '../../src/proto/generated/storage.js'
 import { logIndex, NO_LEASE, revision } from '../../src/types.ts'
 import { liveBufferMiB } from '../harness/memory.ts'
-import { versionsOn } from '../harness/versions.ts'
+import { storedVersions } from '../harness/versions.ts'
 import { finish, NOW, Replica, requestIdOf } from './replica.ts'
 import { compaction, del, put, range, txn } from './requests.ts'
 
@@ -22,7 +22,7 @@ function applyMany(replica: Replica, requests: WriteRequest[]): void {
   )
 }
 
-const versions = (replica: Replica) => versionsOn(replica.sql).length
+const versions = (replica: Replica) => storedVersions(replica.sql).length
 const rows = (replica: Replica) =>
   Number([...replica.sql.query('SELECT count(*) FROM history')][0]?.[0])
 const bytes = (replica: Replica) =>

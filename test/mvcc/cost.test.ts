@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { openStore, type WriteRequest } from '../../src/mvcc/index.ts'
 import { CompareResult, CompareTarget, SortOrder, SortTarget } from '../../src/mvcc/model/types.ts'
 import type { LeaseId, Revision } from '../../src/types.ts'
-import { versionsOn } from '../harness/versions.ts'
+import { storedVersions } from '../harness/versions.ts'
 import { finish, NOW, Replica } from './replica.ts'
 import { compaction, del, grant, put, range, txn } from './requests.ts'
 
@@ -73,7 +73,7 @@ describe('rows written', () => {
         replica.compactAll(2000)
       }
       expect((replica.sql.rowsWritten - before) / n).toBeLessThan(0.6)
-      expect(versionsOn(replica.sql).length).toBe(500)
+      expect(storedVersions(replica.sql).length).toBe(500)
       const [rows] = [...replica.sql.query('SELECT count(*) FROM history')]
       expect(rows?.[0]).toBeLessThan(12)
     }

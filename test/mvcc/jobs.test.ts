@@ -3,7 +3,7 @@ import { openStore, type WriteRequest } from '../../src/mvcc/index.ts'
 import { logIndex, NO_LEASE } from '../../src/types.ts'
 import { bytes } from '../harness/encoding.ts'
 import { NodeSql } from '../harness/node-sql.ts'
-import { versionsOn } from '../harness/versions.ts'
+import { storedVersions } from '../harness/versions.ts'
 
 function put(key: string): WriteRequest {
   return {
@@ -47,5 +47,5 @@ it('a long write that begins in the batch where another ends goes on after a cra
   third.finish()
   expect(step.done && step.outcome.ops[0]?.changed).toBe(50)
   expect(store.revision).toBe(before + 2)
-  expect(versionsOn(sql).filter((v) => v.rev > before && v.version === 0)).toHaveLength(100)
+  expect(storedVersions(sql).filter((v) => v.rev > before && v.version === 0)).toHaveLength(100)
 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { AppliedBatch, Outcome, WriteRequest } from '../../src/mvcc/index.ts'
 import type { LogIndex } from '../../src/types.ts'
 import { latin1Bytes as bytes } from '../harness/encoding.ts'
-import { versionsOn } from '../harness/versions.ts'
+import { storedVersions } from '../harness/versions.ts'
 import { hashOf } from './hash.ts'
 import { Model, plain } from './model.ts'
 import { finish, Replica, requestIdOf } from './replica.ts'
@@ -121,7 +121,7 @@ describe('a long write', () => {
         replica.apply(compaction(model.revision))
         model.apply(compaction(model.revision))
         replica.compactAll(300)
-        expect(versionsOn(replica.sql).length).toBe(model.kept().length)
+        expect(storedVersions(replica.sql).length).toBe(model.kept().length)
         expect(finish(store.hashKV(0)).hash).toBe(hashOf(model.hashed(model.revision)))
       })
     }

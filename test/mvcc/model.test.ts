@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest'
 import type { LeaseId, Revision } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { rounds } from '../harness/seed.ts'
-import { versionsOn } from '../harness/versions.ts'
+import { storedVersions } from '../harness/versions.ts'
 import { hashOf } from './hash.ts'
 import { Model, plain } from './model.ts'
 import { errorShape, finish, NOW, outcomeOf, Replica, requestIdOf } from './replica.ts'
@@ -196,7 +196,7 @@ function compareWhole(model: Model, replica: Replica): void {
   replica.compactAll(3)
   expect(finish(store.hashKV(0)).hash).toBe(hash)
   expect(hash).toBe(hashOf(model.hashed(model.revision)))
-  const rows = versionsOn(sql).map(({ key, rev, sub }) => [key, rev, sub])
+  const rows = storedVersions(sql).map(({ key, rev, sub }) => [key, rev, sub])
   expect(rows).toEqual(model.kept().map((v) => [v.key, v.modRevision, v.sub]))
   expect(store.physicalDone(model.compacted)).toBe(true)
   const from = Math.max(1, model.compacted) as Revision

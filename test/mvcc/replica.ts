@@ -13,7 +13,7 @@ import type { StoreOptions } from '../../src/mvcc/store/store.ts'
 import type { WriteStep } from '../../src/mvcc/write/batch.ts'
 import { logIndex, type RequestId } from '../../src/types.ts'
 import { NodeSql } from '../harness/node-sql.ts'
-import { versionsOn } from '../harness/versions.ts'
+import { storedVersions } from '../harness/versions.ts'
 
 export const NOW = 1_000_000
 
@@ -94,7 +94,7 @@ export class Replica {
   /** All versions in the history. */
   versions(): Version[] {
     this.sql.transaction(() => this.store.flush())
-    return versionsOn(this.sql)
+    return storedVersions(this.sql)
   }
 
   /** Compacts physically until there is nothing left to do. */

@@ -9,7 +9,7 @@ import { Network } from '../harness/network.ts'
 import { SimNode } from '../harness/node.ts'
 import { Prng } from '../harness/prng.ts'
 import { Trace } from '../harness/trace.ts'
-import { rot } from '../harness/versions.ts'
+import { corruptValue } from '../harness/versions.ts'
 import { Alarms } from './alarms.ts'
 import { AuthChanges, SECURING } from './auth.ts'
 import { Backups, type Taken } from './backups.ts'
@@ -641,7 +641,7 @@ class World {
     victim.event('rot', () =>
       disk.transaction(() => {
         victim.incarnation?.member?.inspect().flush() // what was written last may be in the log alone
-        rot(disk, key, key)
+        corruptValue(disk, key, key)
       }),
     )
     this.write('rot', '0', 'after the rot')

@@ -53,7 +53,7 @@ export class WatchSocket extends FakeSocket {
         this.received.push(new TextDecoder().decode(writeJSON('WatchResponse', response)))
       this.receive(message)
     }
-    for (const message of this.#memberEnd.taken.splice(0)) this.receive(message)
+    for (const message of this.#memberEnd.received.splice(0)) this.receive(message)
     if (this.#memberEnd.closed !== null) this.hangUp()
   }
 }

@@ -5,7 +5,7 @@ import { type Code, EtcdError } from '../../../src/errors.ts'
 import type { Rpc } from '../../../src/etcd/generated/rpcs.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { requestFromJSON, writeJSON } from '../../../src/proto/json/protojson.ts'
-import type { Said, SessionClient } from '../../harness/session-client.ts'
+import type { SessionCallResult, SessionClient } from '../../harness/session-client.ts'
 
 /**
  * The answer in JSON, with the status that it would have by HTTP; of a stream the first message,
@@ -20,7 +20,7 @@ export async function callByPath(
   const rpc = Object.values<Rpc>(RPCS).find(({ paths }) => paths.includes(path))
   if (rpc === undefined) throw new Error(`no method for ${path}`)
   const request = requestFromJSON(rpc.request, new TextEncoder().encode(json))
-  const said = await new Promise<Said>((resolve) => {
+  const said = await new Promise<SessionCallResult>((resolve) => {
     const whole = !rpc.responseStream
     const call = session.call(
       rpc.id,

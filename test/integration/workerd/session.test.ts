@@ -6,7 +6,11 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { bytes, text } from '../../harness/encoding.ts'
 import { post, start, temporaryDir, waitFor, waitForUrl } from '../../harness/processes.ts'
-import { type Said, SessionClient, type SessionOptions } from '../../harness/session-client.ts'
+import {
+  type SessionCallResult,
+  SessionClient,
+  type SessionOptions,
+} from '../../harness/session-client.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import { useServer, WAIT_MS } from './server.ts'
 
@@ -42,7 +46,7 @@ const grant = (ttl = 600) => etcd.LeaseGrantRequest.encode({ TTL: ttl }).finish(
 const lock = (name: string, lease: unknown) =>
   etcd.LockRequest.encode({ name: bytes(name), lease: lease as number }).finish()
 
-async function ok(call: Promise<Said>): Promise<Uint8Array> {
+async function ok(call: Promise<SessionCallResult>): Promise<Uint8Array> {
   const { code, text: why, messages } = await call
   expect({ code, why }).toEqual({ code: 0, why: '' })
   return new Uint8Array(Buffer.concat(messages))

@@ -53,7 +53,7 @@ const DENIED = 'etcdserver: permission denied'
 const INVALID_TOKEN = 'etcdserver: invalid auth token'
 const OLD_REVISION = 'etcdserver: revision of auth store is old'
 /** Options for a read from the member's local store. */
-const own = { serializable: true }
+const localRead = { serializable: true }
 const FIRST = { retry: false, since: logIndex(0) }
 
 const lastIndex = (cluster: Cluster): number =>
@@ -65,7 +65,7 @@ describe('a token', () => {
     for (const member of cluster.members) {
       // Do not wait here: the followers only learn of the commit with the next message.
       const ann = login(cluster, 'ann')
-      member.as(ann).get('a', own)
+      member.as(ann).get('a', localRead)
       member.as(ann).put('b')
       expect(rejectionMessage(() => member.as(ann).put('c'))).toBe(DENIED)
     }
@@ -83,12 +83,12 @@ describe('a token', () => {
     const { cluster, root, ann } = createAuthCluster()
     const before = lastIndex(cluster)
     const { m1, m2, m3 } = cluster
-    const begin = cluster.now
+    const start = cluster.now
     const reads: PendingResponse[] = []
-    while (cluster.now < begin + 10 * TOKEN_TTL_MS) {
+    while (cluster.now < start + 10 * TOKEN_TTL_MS) {
       for (const m of [m3, m1, m2]) {
         cluster.run(3000)
-        reads.push(m.as(ann).send(get('a', own)))
+        reads.push(m.as(ann).send(get('a', localRead)))
       }
     }
     cluster.run(3000)
@@ -103,12 +103,12 @@ describe('a token', () => {
       uses.push(Number(quorate.member.AuthTokenUse.decode(auth?.body ?? bytes('')).now))
     }
     expect(uses.length).toBeGreaterThan(15)
-    const pauses = uses.slice(1).map((now, i) => now - (uses[i] ?? 0))
-    expect(Math.min(...pauses)).toBeGreaterThanOrEqual(TOKEN_TTL_MS / 2)
+    const intervals = uses.slice(1).map((now, i) => now - (uses[i] ?? 0))
+    expect(Math.min(...intervals)).toBeGreaterThanOrEqual(TOKEN_TTL_MS / 2)
     expect(authRows(cluster)[1]).toEqual(authRows(cluster)[0])
-    expect(rejectionMessage(() => m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejectionMessage(() => m1.as(root).get('a', localRead))).toBe(INVALID_TOKEN)
     cluster.run(TOKEN_TTL_MS + 1)
-    expect(rejectionMessage(() => m1.as(ann).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejectionMessage(() => m1.as(ann).get('a', localRead))).toBe(INVALID_TOKEN)
   })
 
   it('has the configured TTL and is renewed in time on every member', () => {
@@ -119,12 +119,12 @@ describe('a token', () => {
     const config = (name: string) => ({ machine: { ...machine, name } })
     const { cluster, root, ann } = createAuthCluster(new Cluster({ seed: 5, config }))
     for (let second = 0; second < 30; second++) {
-      cluster.m3.as(ann).get('a', own)
+      cluster.m3.as(ann).get('a', localRead)
       cluster.run(1000)
     }
-    expect(rejectionMessage(() => cluster.m1.as(root).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejectionMessage(() => cluster.m1.as(root).get('a', localRead))).toBe(INVALID_TOKEN)
     cluster.run(8001)
-    expect(rejectionMessage(() => cluster.m3.as(ann).get('a', own))).toBe(INVALID_TOKEN)
+    expect(rejectionMessage(() => cluster.m3.as(ann).get('a', localRead))).toBe(INVALID_TOKEN)
   })
 
   it('is valid for a read while the write queue is full', () => {
@@ -184,11 +184,11 @@ describe('a retry', () => {
   it('of a login returns the same token on any member, however late', () => {
     const { cluster } = createAuthCluster()
     const { m3, members } = cluster
-    const asked = authenticate(cluster, 'ann', { requestId: fixedId(3) })
-    const calls = members.map((m) => m.send(asked))
+    const request = authenticate(cluster, 'ann', { requestId: fixedId(3) })
+    const calls = members.map((m) => m.send(request))
     cluster.run(3000)
     cluster.run(100_000)
-    const last = m3.call({ ...asked, retry: true })
+    const last = m3.call({ ...request, retry: true })
     const tokens = [...calls.map(({ response }) => response), last].map(tokenOf)
     expect(tokens).toHaveLength(4)
     expect(new Set(tokens).size).toBe(1)
@@ -215,11 +215,11 @@ describe('a retry', () => {
   it('of a write denied at apply is denied again, even if it is now permitted', () => {
     const { cluster, root, ann } = createAuthCluster()
     // A retry by the edge always goes through the log.
-    const asked = put('c', 'v', { ...ann, requestId: fixedId(3), retry: true })
-    expect(rejectionMessage(() => cluster.m2.call(asked))).toBe(DENIED)
+    const request = put('c', 'v', { ...ann, requestId: fixedId(3), retry: true })
+    expect(rejectionMessage(() => cluster.m2.call(request))).toBe(DENIED)
     cluster.m1.as(root).call(grantPermission('c'))
     cluster.run(1000)
-    expect(rejectionMessage(() => cluster.m3.call({ ...asked, retry: true }))).toBe(DENIED)
+    expect(rejectionMessage(() => cluster.m3.call({ ...request, retry: true }))).toBe(DENIED)
     cluster.m3.as(ann).put('c')
   })
 })
@@ -230,11 +230,11 @@ describe('an identity verified by the edge', () => {
     const revision = authRevision(cluster.m1)
     const ann = { verified: { user: 'ann', revision } }
     cluster.m2.as(ann).put('a')
-    cluster.m2.as(ann).get('a', own)
+    cluster.m2.as(ann).get('a', localRead)
     cluster.m1.as(root).call(grantPermission('c'))
     cluster.run(1000)
-    for (const asked of [put('a'), get('a', own)]) {
-      expect(rejectionMessage(() => cluster.m3.as(ann).call(asked))).toBe(OLD_REVISION)
+    for (const request of [put('a'), get('a', localRead)]) {
+      expect(rejectionMessage(() => cluster.m3.as(ann).call(request))).toBe(OLD_REVISION)
     }
     cluster.m3.as({ verified: { user: 'ann', revision: 0 } }).put('c')
   })
@@ -257,8 +257,8 @@ describe('a verified identity with an expiry time', () => {
     const verified = { user: 'ann', revision, expires: Math.ceil(m1.node.now()) + 60_000 }
     m1.as({ verified }).put('a')
     cluster.run(60_001)
-    for (const asked of [put('a'), get('a', own)]) {
-      expect(rejectionMessage(() => m1.as({ verified }).call(asked))).toBe(INVALID_TOKEN)
+    for (const request of [put('a'), get('a', localRead)]) {
+      expect(rejectionMessage(() => m1.as({ verified }).call(request))).toBe(INVALID_TOKEN)
     }
     m1.as({ verified: { ...verified, expires: 0 } }).put('a')
   })
@@ -274,9 +274,9 @@ describe('a token that a lagging member has not applied yet', () => {
   }
 
   it('makes the member catch up if authentication is optional or the edge has seen the token work', () => {
-    for (const more of [{}, { authRequired: true, tokenSeen: true }]) {
+    for (const extra of [{}, { authRequired: true, tokenSeen: true }]) {
       const { cluster, m3, ann } = lagging()
-      const call = m3.as({ ...ann, ...more }).send(get('a', { ...own, timeoutMs: 7000 }))
+      const call = m3.as({ ...ann, ...extra }).send(get('a', { ...localRead, timeoutMs: 7000 }))
       cluster.run(500)
       expect(call.response).toBeUndefined()
       m3.heal()
@@ -288,7 +288,7 @@ describe('a token that a lagging member has not applied yet', () => {
   it('is rejected immediately if it could be forged', () => {
     const { cluster, m3, ann } = lagging()
     const ms = cluster.timed(() => {
-      const response = m3.as({ ...ann, authRequired: true }).tryCall(get('a', own))
+      const response = m3.as({ ...ann, authRequired: true }).tryCall(get('a', localRead))
       expect(response).toMatchObject({ code: Code.Unauthenticated })
     })
     expect(ms).toBeLessThan(100)
@@ -309,9 +309,9 @@ describe('an overlong user name', () => {
 describe('a password checked at an old auth revision', () => {
   it('must be checked again', () => {
     const { cluster, root } = createAuthCluster()
-    const asked = authenticate(cluster, 'ann')
+    const request = authenticate(cluster, 'ann')
     cluster.m1.as(root).call(grantPermission('c'))
-    expect(cluster.m2.tryCall(asked)?.code).toBe(Code.Aborted)
+    expect(cluster.m2.tryCall(request)?.code).toBe(Code.Aborted)
     login(cluster, 'ann', cluster.m2)
   })
 })
@@ -321,8 +321,8 @@ describe('user record lookups', () => {
     const { cluster } = createAuthCluster()
     const record = authRecord('ann')
     for (let i = 0; i < TRIES_PER_USER * 2; i++) login(cluster, 'root')
-    let given = 0
-    for (; given < 2 * TRIES_PER_USER; given++) {
+    let lookups = 0
+    for (; lookups < 2 * TRIES_PER_USER; lookups++) {
       const response = cluster.m1.tryCall(record)
       cluster.m1.call({ ...record, method: Method.AUTH_WRONG })
       if ((response?.code ?? 0) === 0) continue
@@ -332,8 +332,8 @@ describe('user record lookups', () => {
       })
       break
     }
-    expect(given).toBeLessThan(2 * TRIES_PER_USER)
-    expect(given).toBeGreaterThan(TRIES_PER_USER / 2)
+    expect(lookups).toBeLessThan(2 * TRIES_PER_USER)
+    expect(lookups).toBeGreaterThan(TRIES_PER_USER / 2)
     cluster.m1.call(authRecord('root'))
     cluster.run(10_000)
     cluster.m1.call(record)
@@ -344,9 +344,9 @@ describe('user record lookups', () => {
     const { m1 } = cluster
     m1.partition()
     for (let i = 0; i < 3; i++) {
-      const asked = Array.from({ length: TRIES_PER_USER }, () => m1.send(authRecord('ann')))
+      const request = Array.from({ length: TRIES_PER_USER }, () => m1.send(authRecord('ann')))
       cluster.run(8000)
-      for (const { response } of asked) expect(response?.code).toBe(Code.Unavailable)
+      for (const { response } of request) expect(response?.code).toBe(Code.Unavailable)
     }
   })
 
@@ -381,7 +381,7 @@ describe('a user identified by a client certificate', () => {
     const { cluster } = createAuthCluster()
     const mallory = cluster.m1.as(verified('mallory'))
     expect(rejectionMessage(() => mallory.put('a'))).toBe(DENIED)
-    expect(rejectionMessage(() => mallory.get('a', own))).toBe(DENIED)
+    expect(rejectionMessage(() => mallory.get('a', localRead))).toBe(DENIED)
     expect(rejectionMessage(() => mallory.call(addUser('eve')))).toBe(
       'etcdserver: user name not found',
     )
@@ -395,29 +395,29 @@ describe('a deployment that requires authentication', () => {
     const { m2 } = cluster
     const list = call(Method.MEMBER_LIST, etcd.MemberListRequest, {})
     const status = call(Method.AUTH_STATUS, etcd.AuthStatusRequest, {})
-    const all = [get('a', own), put('a'), list, status]
-    for (const asked of all) {
-      expect(rejectionMessage(() => m2.as({ authRequired: true }).call(asked))).toBe(
+    const all = [get('a', localRead), put('a'), list, status]
+    for (const request of all) {
+      expect(rejectionMessage(() => m2.as({ authRequired: true }).call(request))).toBe(
         'etcdserver: user name is empty',
       )
-      expect(rejectionMessage(() => m2.as({ authRequired: true, token: 'x.1' }).call(asked))).toBe(
-        INVALID_TOKEN,
-      )
+      expect(
+        rejectionMessage(() => m2.as({ authRequired: true, token: 'x.1' }).call(request)),
+      ).toBe(INVALID_TOKEN)
     }
-    for (const asked of all) m2.as({ authRequired: true, ...ann }).call(asked)
+    for (const request of all) m2.as({ authRequired: true, ...ann }).call(request)
     // A certificate identity is valid at any auth revision.
     const verified = (user: string) =>
       m2.as({ authRequired: true, verified: { user, revision: 0 } })
-    for (const asked of all) verified('ann').call(asked)
-    for (const asked of all)
-      expect(rejectionMessage(() => verified('mallory').call(asked))).toBe(DENIED)
+    for (const request of all) verified('ann').call(request)
+    for (const request of all)
+      expect(rejectionMessage(() => verified('mallory').call(request))).toBe(DENIED)
   })
 
   it('rejects all calls until the admin bootstraps auth, which works only once', () => {
     const cluster = new Cluster({ seed: 5 })
-    expect(rejectionMessage(() => cluster.m1.as({ authRequired: true }).get('a', own))).toMatch(
-      'closed, and the cluster',
-    )
+    expect(
+      rejectionMessage(() => cluster.m1.as({ authRequired: true }).get('a', localRead)),
+    ).toMatch('closed, and the cluster')
     const bootstrap = (hash: string) =>
       cluster.m2
         .as({ authRequired: true })
@@ -437,15 +437,15 @@ describe('a deployment that requires authentication', () => {
 describe('a member that was offline', () => {
   it('catches up on the auth state when it returns', () => {
     const { cluster, root, ann } = createAuthCluster()
-    const away = cluster.m3
-    away.evict()
-    away.takeOffline()
+    const offline = cluster.m3
+    offline.evict()
+    offline.takeOffline()
     for (let i = 0; i < 60; i++) cluster.m1.as(ann).put(`b${i}`)
     cluster.m1.as(root).call(grantPermission('c'))
     cluster.m1.as(root).call(addUser('bob'))
-    away.start()
+    offline.start()
     cluster.run(5000)
-    away.as(ann).put('c')
+    offline.as(ann).put('c')
     expectSameAuthRows(cluster)
   })
 })
@@ -496,11 +496,11 @@ describe('a log entry', () => {
 })
 
 describe('a watch', () => {
-  const create = (key: string, more: object = {}) => ({
-    create_request: { key: Buffer.from(key).toString('base64'), ...more },
+  const create = (key: string, extra: object = {}) => ({
+    create_request: { key: Buffer.from(key).toString('base64'), ...extra },
   })
-  const told = (socket: { taken: readonly string[] }) =>
-    socket.taken.map((text) => (JSON.parse(text) as { result: Record<string, unknown> }).result)
+  const responses = (socket: { received: readonly string[] }) =>
+    socket.received.map((text) => (JSON.parse(text) as { result: Record<string, unknown> }).result)
   const CANCELLED = `rpc error: code = PermissionDenied desc = ${DENIED}`
 
   it('can only be created by a user who may read its keys', () => {
@@ -514,18 +514,18 @@ describe('a watch', () => {
     ]
     cluster.run(1000)
     const reasons = streams.map((s) =>
-      told(s).map((r) => [
+      responses(s).map((r) => [
         r.watch_id ?? '0',
         r.created,
         r.canceled ?? false,
         r.cancel_reason ?? '',
       ]),
     )
-    const refused = (reason: string) => ['-1', true, true, reason]
+    const rejected = (reason: string) => ['-1', true, true, reason]
     expect(reasons).toEqual([
-      [['0', true, false, ''], refused(CANCELLED), ['1', true, false, '']],
-      [refused('rpc error: code = InvalidArgument desc = etcdserver: user name is empty')],
-      [refused('rpc error: code = Unauthenticated desc = etcdserver: invalid auth token')],
+      [['0', true, false, ''], rejected(CANCELLED), ['1', true, false, '']],
+      [rejected('rpc error: code = InvalidArgument desc = etcdserver: user name is empty')],
+      [rejected('rpc error: code = Unauthenticated desc = etcdserver: invalid auth token')],
       [['0', true, false, '']],
     ])
   })
@@ -541,9 +541,9 @@ describe('a watch', () => {
       cluster.m1.as(root).call(revokePermission('a', 'c'))
       cluster.m1.as(root).put('b')
       cluster.run(2000)
-      expect(told(anns).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
-      expect(JSON.stringify(told(anns))).not.toContain('events')
-      expect(told(roots).filter((r) => r.events !== undefined).length).toBe(1)
+      expect(responses(anns).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
+      expect(JSON.stringify(responses(anns))).not.toContain('events')
+      expect(responses(roots).filter((r) => r.events !== undefined).length).toBe(1)
     }
   })
 
@@ -558,8 +558,8 @@ describe('a watch', () => {
     other?.as(root).put('b')
     follower.heal()
     cluster.run(5000)
-    expect(told(anns).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
-    expect(JSON.stringify(told(anns))).not.toContain('events')
+    expect(responses(anns).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
+    expect(JSON.stringify(responses(anns))).not.toContain('events')
   })
 
   it('is canceled when auth is enabled if it was created anonymously', () => {
@@ -570,10 +570,10 @@ describe('a watch', () => {
     m1.call(addRole('root'))
     m1.call(grantRole('root', 'root'))
     cluster.run(100)
-    expect(told(socket).length).toBe(1)
+    expect(responses(socket).length).toBe(1)
     m1.call(enable())
     cluster.run(100)
-    expect(told(socket).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
+    expect(responses(socket).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
   })
 
   it('survives the expiry of its token, also across a restart, as in etcd', () => {
@@ -585,7 +585,7 @@ describe('a watch', () => {
     m1.as(login(cluster, 'root')).put('b')
     m1.sendOnWatch(socket, create('bb'))
     cluster.run(1000)
-    expect(told(socket)).toMatchObject([
+    expect(responses(socket)).toMatchObject([
       { created: true },
       { events: [{ kv: { key: 'Yg==' } }] },
       { canceled: true, cancel_reason: expect.stringContaining('invalid auth token') },
@@ -594,12 +594,12 @@ describe('a watch', () => {
 
   it('needs credentials if the deployment requires authentication', () => {
     const { cluster, ann } = createAuthCluster()
-    const stranger = cluster.m1.watchAs({ authRequired: true }, create('b'))
-    const known = cluster.m1.watchAs({ authRequired: true, ...ann }, create('b'))
+    const anonymous = cluster.m1.watchAs({ authRequired: true }, create('b'))
+    const authenticated = cluster.m1.watchAs({ authRequired: true, ...ann }, create('b'))
     cluster.run(1000)
-    expect(stranger.taken.join()).toContain('user name is empty')
-    expect(stranger.closed).not.toBeNull()
-    expect(told(known)).toMatchObject([{ created: true }])
+    expect(anonymous.received.join()).toContain('user name is empty')
+    expect(anonymous.closed).not.toBeNull()
+    expect(responses(authenticated)).toMatchObject([{ created: true }])
   })
 })
 
@@ -609,7 +609,7 @@ it('leases expire while auth is enabled', () => {
   m1.grant(7, 3)
   m1.put('b', 'v', { lease: 7 })
   cluster.run(30_000)
-  expect(m1.get('b', own)).toBe(null)
+  expect(m1.get('b', localRead)).toBe(null)
 })
 
 it('rejects a permission that would make its role too large for a row', () => {

@@ -71,13 +71,13 @@ describe('a cluster beside the default one', () => {
       m1.watchAs(who(cluster), create),
     )
     cluster.run(20_000)
-    for (const { taken } of foreign) expect(taken.join()).toContain('"canceled":true')
-    expect(socket.taken).toHaveLength(1)
+    for (const { received: taken } of foreign) expect(taken.join()).toContain('"canceled":true')
+    expect(socket.received).toHaveLength(1)
     m1.evict()
     m1.sendOnWatch(socket, create)
     cluster.run(1000)
-    expect(socket.taken).toHaveLength(2)
-    expect(socket.taken.join()).not.toContain('canceled')
+    expect(socket.received).toHaveLength(2)
+    expect(socket.received.join()).not.toContain('canceled')
   })
 
   test('the list outlives everybody’s memory', () => {
@@ -186,7 +186,7 @@ describe('a cluster that is deleted', () => {
       unknown: true,
     }
     expect(waiting.response).toMatchObject(deleted)
-    expect(socket.taken.at(-1)).toContain('prod was deleted')
+    expect(socket.received.at(-1)).toContain('prod was deleted')
     expect(socket.closed).not.toBeNull()
   })
 

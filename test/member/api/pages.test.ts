@@ -13,7 +13,7 @@ import type { ClusterMember } from '../../harness/member.ts'
 import { NodeSql } from '../../harness/node-sql.ts'
 import * as requests from '../../harness/requests.ts'
 import type { ICallResponse } from '../../harness/sim-member.ts'
-import { versionsOn } from '../../harness/versions.ts'
+import { storedVersions } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 const { Method } = requests
@@ -80,7 +80,7 @@ function rest(members: readonly ClusterMember[], reading: Reading): void {
 
 /** Versions of the keys that are still on a member's disk. */
 function rows({ disk }: ClusterMember): number {
-  return versionsOn(disk).filter(({ key }) => textOf(key).startsWith('p/')).length
+  return storedVersions(disk).filter(({ key }) => textOf(key).startsWith('p/')).length
 }
 
 test('an answer ends whole though all it reads is deleted and compacted meanwhile, and holds its history no longer than it is held', () => {

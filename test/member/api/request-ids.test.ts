@@ -21,7 +21,7 @@ import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import * as requests from '../../harness/requests.ts'
 import type { ICall, ICallResponse } from '../../harness/sim-member.ts'
-import { versionsOn } from '../../harness/versions.ts'
+import { storedVersions } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 const {
@@ -49,7 +49,7 @@ const named = (asked: ICall, who: requests.CallMetadata = {}): ICall => ({
 /** All members hold the same keys, at the same revisions. */
 function equalKeys(cluster: Cluster): void {
   cluster.run(2000)
-  const [first, ...others] = cluster.members.map(({ disk }) => versionsOn(disk))
+  const [first, ...others] = cluster.members.map(({ disk }) => storedVersions(disk))
   for (const other of others) expect(other).toEqual(first)
 }
 

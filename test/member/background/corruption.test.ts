@@ -7,7 +7,7 @@ import { rejectionMessage } from '../../harness/call-errors.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { manyPuts } from '../../harness/requests.ts'
-import { rot } from '../../harness/versions.ts'
+import { corruptValue } from '../../harness/versions.ts'
 
 const MINUTE = 60_000
 const HOUR = 60 * MINUTE
@@ -66,7 +66,7 @@ function rotOn(cluster: Cluster, member: ClusterMember, key: string): void {
   node.event('rot', () => {
     rotten = disk.transaction(() => {
       member.replica?.store.flush() // what was written last may be in the log alone
-      return rot(disk, Buffer.from(key), Buffer.from('w'))
+      return corruptValue(disk, Buffer.from(key), Buffer.from('w'))
     })
   })
   cluster.run(100)

@@ -197,7 +197,7 @@ test('who was away when the others fell asleep is told of what it missed, and al
     away.heal()
     cluster.run(30_000)
     expect(away.get('b', { serializable: true })).toBe('news')
-    expect(watch.taken.at(-1)).toContain(btoa('news'))
+    expect(watch.received.at(-1)).toContain(btoa('news'))
     cluster.sleep()
     const { wakes } = cluster
     cluster.run(3_600_000)

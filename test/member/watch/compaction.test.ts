@@ -12,7 +12,7 @@ interface Told {
   }
 }
 
-function toldTo({ taken }: FakeSocket): Told['result'][] {
+function toldTo({ received: taken }: FakeSocket): Told['result'][] {
   return taken.map((text) => (JSON.parse(text) as Told).result)
 }
 
@@ -56,14 +56,14 @@ test('a client that takes nothing holds no history, and loses only watches whose
     { create_request: { key: btoa('untouched'), watch_id: 3 } },
   )
   cluster.run(100)
-  socket.fast = false
+  socket.autoRead = false
   m1.call(del('k', { rangeEnd: 'l' }))
   m1.put('touched')
   const revision = m1.put('other')
   m1.compact(revision)
   cluster.until(() => m1.replica?.store.physicalDone(revision) === true, 20_000)
-  socket.take()
-  socket.fast = true
+  socket.read()
+  socket.autoRead = true
   m1.put('untouched')
   cluster.run(1000)
   const told = toldTo(socket)

@@ -95,7 +95,7 @@ it('a turn does not visit every stream that has unread responses', () => {
   const polls = vi.spyOn(FakeSocket.prototype, 'buffered', 'get')
   for (let i = 0; i < streams; i++) {
     const socket = m1.watchWith({ encoding: 'protobuf' })
-    socket.fast = false
+    socket.autoRead = false
     send(m1, socket, [create(i)])
   }
   const perStream = polls.mock.calls.length / streams

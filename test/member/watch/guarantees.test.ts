@@ -150,15 +150,15 @@ function play(steps: readonly Step[]): Watched {
         const ids = [...client.open.keys()]
         const id = ids[s.watch % ids.length]
         // What still waits for the client would belong to a watch that is no more.
-        client.socket.take()
+        client.socket.read()
         client.read(world.logs)
         if (id !== undefined && client.open.has(id)) world.cancel(client, id)
       } else if (s.do === 'progress') world.say(client, { progress_request: {} })
-      else if (s.do === 'slow') client.socket.fast = false
-      else if (s.do === 'take') client.socket.take(s.messages)
+      else if (s.do === 'slow') client.socket.autoRead = false
+      else if (s.do === 'take') client.socket.read(s.messages)
       else if (s.do === 'fast') {
-        client.socket.take()
-        client.socket.fast = true
+        client.socket.read()
+        client.socket.autoRead = true
       } else if (s.do === 'reconnect') world.reconnect(client)
       client.read(world.logs)
     }

@@ -18,7 +18,7 @@ describe('A client that has not taken what it was sent', () => {
     const world = new Watched()
     const client = world.open()
     world.create(client, all)
-    client.socket.fast = false
+    client.socket.autoRead = false
     world.commit([put('a', 'small')], true, 1, 1000)
     // On its way: that a client has not read it yet is no reason to wake anybody.
     expect([world.watches.busyReason(), world.watches.wakeReason()]).toEqual(['watches', null])
@@ -26,10 +26,10 @@ describe('A client that has not taken what it was sent', () => {
     for (let n = 0; n < 3; n++) world.commit([put('a', big)], true, 1, 1000)
     expect(world.watches.wakeReason()).toBe('watchLag')
     for (let n = 0; n < 10 && world.watches.wakeReason() !== null; n++) {
-      client.socket.take()
+      client.socket.read()
       world.commit([put('b', String(n))], true, 1, 1000)
     }
-    client.socket.take()
+    client.socket.read()
     expect(world.watches.wakeReason()).toBe(null)
   })
 })

@@ -24,13 +24,13 @@ const LARGE = Buffer.alloc(1_000_000, 'x')
 const LARGE_BYTES = Math.ceil((LARGE.length * 4) / 3)
 
 function errorsOf(socket: FakeSocket): string[] {
-  return socket.taken.flatMap((text) =>
+  return socket.received.flatMap((text) =>
     text.startsWith('{"error"') ? [JSON.parse(text).error.message] : [],
   )
 }
 
 function revisionsOf(socket: FakeSocket): string[] {
-  return socket.taken.flatMap((text) => {
+  return socket.received.flatMap((text) => {
     const { events = [] } = JSON.parse(text).result ?? {}
     return events.map((event: { kv: { mod_revision: string } }) => event.kv.mod_revision)
   })
@@ -41,14 +41,14 @@ describe('a client that asks', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
     m1.instance.onSocketMessage(socket, create('a'))
-    socket.fast = false
+    socket.autoRead = false
     const message = PROGRESS.repeat(400)
     let sent = 0
     for (; sent < 2 * WATCH_BACKLOG_BYTES && socket.closed === null; sent += message.length)
       m1.instance.onSocketMessage(socket, message)
     expect(socket.closed).toMatchObject({ code: 1013 })
     expect(sent).toBeGreaterThan(WATCH_BACKLOG_BYTES)
-    expect(socket.most).toBeLessThan(WATCH_BUFFER_BYTES + 1000)
+    expect(socket.peakBuffered).toBeLessThan(WATCH_BUFFER_BYTES + 1000)
     expect(m1.node.callerBytes()).toBe(0)
     expect(m1.replica?.watches.size).toBe(0)
     expect(m1.aborts).toEqual([])
@@ -64,26 +64,26 @@ describe('a client that asks', () => {
       cluster.run(10)
     }
     expect(socket.closed).toBeNull()
-    expect(socket.taken).toHaveLength(30_001)
+    expect(socket.received).toHaveLength(30_001)
   })
 
   it('for as many watches as there may be, before it reads any response, gets them all', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const socket = m1.watch()
-    socket.fast = false
+    socket.autoRead = false
     m1.instance.onSocketMessage(socket, create('a').repeat(MAX_WATCHES_PER_STREAM / 2))
     m1.instance.onSocketMessage(socket, create('a').repeat(MAX_WATCHES_PER_STREAM / 2))
     cluster.run(1000)
-    socket.take()
+    socket.read()
     cluster.run(1000)
     expect(socket.closed).toBeNull()
-    socket.take()
-    expect(socket.taken).toHaveLength(MAX_WATCHES_PER_STREAM)
-    expect(socket.taken.filter((text) => text.includes('"canceled"'))).toEqual([])
+    socket.read()
+    expect(socket.received).toHaveLength(MAX_WATCHES_PER_STREAM)
+    expect(socket.received.filter((text) => text.includes('"canceled"'))).toEqual([])
     m1.instance.onSocketMessage(socket, create('a'))
-    socket.take()
-    expect(JSON.parse(socket.taken.at(-1) ?? '').result).toMatchObject({
+    socket.read()
+    expect(JSON.parse(socket.received.at(-1) ?? '').result).toMatchObject({
       canceled: true,
       cancel_reason: 'etcdserver: too many requests',
     })
@@ -116,7 +116,7 @@ describe('a client that asks', () => {
     expect([errorsOf(late), late.closed]).toEqual([[], null])
     cluster.run(1100)
     expect(errorsOf(late)).toEqual(['context deadline exceeded'])
-    expect([whole.taken.length, whole.closed]).toEqual([1, null])
+    expect([whole.received.length, whole.closed]).toEqual([1, null])
     expect(m1.replica?.watches.size).toBe(1)
   })
 
@@ -163,7 +163,7 @@ describe('a client that asks', () => {
       'quorate: too many requests: retry later',
     ])
     cluster.run(3000)
-    expect(sockets.map((socket) => socket.taken.length)).toEqual(sockets.map(() => 1))
+    expect(sockets.map((socket) => socket.received.length)).toEqual(sockets.map(() => 1))
   })
 })
 
@@ -194,7 +194,10 @@ describe('a large event', () => {
     // All that leaves between two of these moments left in one turn.
     let most = 0
     const heard = (): number =>
-      sockets.reduce((sum, s) => sum + s.taken.reduce((bytes, text) => bytes + text.length, 0), 0)
+      sockets.reduce(
+        (sum, s) => sum + s.received.reduce((bytes, text) => bytes + text.length, 0),
+        0,
+      )
     let before = heard()
     const told = m1.batch([put('a', LARGE), put('a', 'small')])
     for (let i = 0; i < 200; i++) {
@@ -229,7 +232,7 @@ describe('a large event', () => {
     const slow = Array.from({ length: 100 }, () => m1.watch())
     const good = Array.from({ length: 3 }, () => m1.watch())
     for (const socket of [...slow, ...good]) m1.instance.onSocketMessage(socket, create('a'))
-    for (const socket of slow) socket.fast = false
+    for (const socket of slow) socket.autoRead = false
     let most = 0
     const look = (): void => {
       most = Math.max(

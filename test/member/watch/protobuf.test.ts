@@ -31,11 +31,11 @@ describe('a protobuf watch socket', () => {
     send(create('a', { start_revision: 2 }), { cancel_request: { watch_id: '-7' } })
     for (const field of ['fragment', 'compact_revision', 'cancel_reason', 'prev_kv'])
       expect(
-        json.taken.some((text) => text.includes(`"${field}"`)),
+        json.received.some((text) => text.includes(`"${field}"`)),
         field,
       ).toBe(true)
-    expect(binary.binary.flatMap(asJSON)).toEqual(json.taken)
-    expect(binary.taken).toEqual([])
+    expect(binary.binary.flatMap(asJSON)).toEqual(json.received)
+    expect(binary.received).toEqual([])
   })
 
   it('sends the small responses of one turn in one message', () => {
@@ -68,8 +68,8 @@ describe('a protobuf watch socket', () => {
     m1.instance.onSocketMessage(socket, message)
     m1.put('a', '1')
     expect(socket.binary).toHaveLength(1)
-    expect(socket.taken.map((text) => JSON.parse(text).error.code)).toEqual([code])
+    expect(socket.received.map((text) => JSON.parse(text).error.code)).toEqual([code])
     expect(socket.closed).toMatchObject({ code: 1008 })
-    expect(other.taken).toHaveLength(2)
+    expect(other.received).toHaveLength(2)
   })
 })

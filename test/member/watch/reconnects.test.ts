@@ -41,7 +41,7 @@ test('many watches that begin in the past share scans of history, and none misse
   const scans = asked.queries / REVISIONS
   expect(scans).toBeLessThan(10)
   for (const socket of sockets) {
-    expect(eventsIn(socket.taken)).toBe(EACH * (REVISIONS / 50))
+    expect(eventsIn(socket.received)).toBe(EACH * (REVISIONS / 50))
   }
 })
 
@@ -68,7 +68,7 @@ test('they wait the longer for each other, the more events a scan reads, however
   }
   cluster.run(1000)
   expect(asked.queries / scan).toBeLessThan(10)
-  expect(eventsIn(socket.taken)).toBe(101 * revisions)
+  expect(eventsIn(socket.received)).toBe(101 * revisions)
 })
 
 test('a watch that comes alone is told of the past at once', () => {
@@ -76,5 +76,5 @@ test('a watch that comes alone is told of the past at once', () => {
   m1.put('a')
   const socket = m1.watch()
   m1.sendOnWatch(socket, { create_request: { key: btoa('a'), start_revision: 1 } })
-  expect(socket.taken).toHaveLength(2)
+  expect(socket.received).toHaveLength(2)
 })

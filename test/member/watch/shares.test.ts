@@ -16,7 +16,7 @@ it("empty streams of users without a role leave room for root's watch and writes
     const [first, second] = [login(cluster, user), login(cluster, user)]
     let streams = 0
     while (m1.watchAs(first).closed === null) streams++
-    expect(JSON.parse(m1.watchAs(second).taken[0] ?? '').error).toMatchObject({ code: 14 })
+    expect(JSON.parse(m1.watchAs(second).received[0] ?? '').error).toMatchObject({ code: 14 })
     return streams
   })
   expect(opened[0]).toBeGreaterThan(10_000)
@@ -24,7 +24,7 @@ it("empty streams of users without a role leave room for root's watch and writes
   const socket = m1.watchAs(root, create('a'))
   m1.as(root).put('a', LARGE)
   cluster.run(100)
-  expect(socket.taken).toHaveLength(2)
+  expect(socket.received).toHaveLength(2)
 })
 
 it('one user can have 10,000 streams with a watch each, also after a restart', () => {
@@ -34,7 +34,7 @@ it('one user can have 10,000 streams with a watch each, also after a restart', (
   m1.restart()
   m1.put('a')
   cluster.run(1000)
-  expect(sockets.filter((s) => s.taken.length !== 2 || s.closed !== null)).toHaveLength(0)
+  expect(sockets.filter((s) => s.received.length !== 2 || s.closed !== null)).toHaveLength(0)
   for (const socket of sockets) m1.instance.onSocketClose(socket)
   expect(m1.node.callerBytes()).toBe(0)
 })
@@ -45,14 +45,14 @@ it('a user whose watches have used up their share still gets events and can canc
   const socket = m1.watch(create('a'))
   for (const bytes of [1_000_000, 10_000, 1]) {
     const request = create('k'.repeat(bytes))
-    while (m1.watch(request).taken[0]?.endsWith('"created":true}}'));
+    while (m1.watch(request).received[0]?.endsWith('"created":true}}'));
   }
   expect(m1.node.callerBytes()).toBeLessThan(MEMORY_BUDGET_BYTES / 2)
   m1.sendOnWatch(socket, create('k'.repeat(10_000)))
   m1.put('a', LARGE)
   m1.sendOnWatch(socket, { cancel_request: { watch_id: 0 } })
   cluster.run(100)
-  expect(socket.taken.map((text) => JSON.parse(text).result)).toMatchObject([
+  expect(socket.received.map((text) => JSON.parse(text).result)).toMatchObject([
     { created: true },
     { canceled: true, cancel_reason: 'etcdserver: too many requests' },
     { events: [{}] },

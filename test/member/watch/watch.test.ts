@@ -12,7 +12,7 @@ const progress = { progress_request: {} }
 
 /** What came since the last look, the parts of the header that are ids left out. */
 function heard(socket: FakeSocket): unknown[] {
-  return socket.taken.splice(0).map((text) => {
+  return socket.received.splice(0).map((text) => {
     const frame = JSON.parse(text)
     if (frame.error !== undefined) return { error: frame.error.message, code: frame.error.code }
     const { header, ...rest } = frame.result
@@ -113,7 +113,7 @@ describe('a stream of watches', () => {
     cluster.run(5000) // it sleeps
     heard(socket)
     // The interval has up to 10% of jitter. Start at a report, so that exactly one more is due.
-    cluster.until(() => socket.taken.length > 0)
+    cluster.until(() => socket.received.length > 0)
     heard(socket)
     m1.restart()
     cluster.run(1200)
@@ -349,26 +349,26 @@ describe('a stream whose client is slow', () => {
     const { m1 } = cluster
     const slow = m1.watch()
     const quick = m1.watch()
-    slow.fast = false
+    slow.autoRead = false
     for (const socket of [slow, quick]) m1.sendOnWatch(socket, create('a'))
     const value = Buffer.alloc(100_000, 'x')
     for (let i = 0; i < 100; i++) m1.put('a', value)
-    expect(quick.taken).toHaveLength(101)
-    expect(slow.most).toBeLessThan(1_500_000)
+    expect(quick.received).toHaveLength(101)
+    expect(slow.peakBuffered).toBeLessThan(1_500_000)
     expect(m1.replica?.watches.busyReason()).toBe('watches')
     for (let i = 0; i < 1000 && slow.waiting > 0; i++) {
-      slow.take(3)
+      slow.read(3)
       cluster.run(100)
     }
     const revisions = (socket: FakeSocket) =>
-      socket.taken.flatMap((t) =>
+      socket.received.flatMap((t) =>
         (JSON.parse(t).result.events ?? []).map(
           (e: { kv: { mod_revision: string } }) => e.kv.mod_revision,
         ),
       )
     expect(revisions(slow)).toEqual(revisions(quick))
     // It reads 4 MB per second, and its window grows accordingly.
-    expect(slow.most).toBeLessThan(7_000_000)
+    expect(slow.peakBuffered).toBeLessThan(7_000_000)
     expect(m1.replica?.watches.busyReason()).toBe(null)
     m1.put('a', value)
     cluster.run(31_000)
@@ -376,8 +376,8 @@ describe('a stream whose client is slow', () => {
       code: 1013,
       reason: expect.stringContaining('quorate: watch closed'),
     })
-    slow.take()
-    expect(JSON.parse(slow.taken.at(-1) ?? '').error.code).toBe(14)
+    slow.read()
+    expect(JSON.parse(slow.received.at(-1) ?? '').error.code).toBe(14)
     expect(quick.closed).toBeNull()
     expect(m1.replica?.watches.busyReason()).toBe(null)
   })
@@ -387,7 +387,7 @@ describe('a stream whose client is slow', () => {
     const { m1 } = cluster
     const edge = m1.watchWith({ acks: true })
     m1.sendOnWatch(edge, create('a'))
-    const bytes = () => edge.taken.reduce((n, t) => n + Buffer.byteLength(t), 0)
+    const bytes = () => edge.received.reduce((n, t) => n + Buffer.byteLength(t), 0)
     const acknowledge = (total: number) => m1.instance.onSocketMessage(edge, String(total))
     const value = Buffer.alloc(100_000, 'x')
     for (let i = 0; i < 100; i++) m1.put('a', value)
@@ -451,9 +451,9 @@ describe('a stream whose member loses its memory', () => {
     cluster.run(100)
     for (let i = 0; i < 20; i++) m1.put('a', String(i))
     // Nothing was told since: only rest() says how far all are.
-    const before = rested.attaches
+    const before = rested.attachCount
     m1.replica?.watches.beforeSleep()
-    expect(rested.attaches).toBe(before + 1)
+    expect(rested.attachCount).toBe(before + 1)
     m1.restart()
     cluster.run(100)
     m1.put('q', '1')

@@ -73,8 +73,8 @@ export class Client {
 
   /** Reads what the socket has taken; finished logs go to `logs`. */
   read(logs: Log[]): void {
-    for (; this.#read < this.socket.taken.length; this.#read++) {
-      const frame = JSON.parse(this.socket.taken[this.#read] as string)
+    for (; this.#read < this.socket.received.length; this.#read++) {
+      const frame = JSON.parse(this.socket.received[this.#read] as string)
       if (frame.error !== undefined) {
         this.errors.push(frame.error.message)
         continue
@@ -272,7 +272,7 @@ export class Watched {
   #finishRequests(): void {
     this.relieve()
     while (this.watches.holdsMessages) {
-      for (const { socket } of this.clients) socket.take()
+      for (const { socket } of this.clients) socket.read()
       this.turn(() => {})
     }
   }
@@ -360,8 +360,8 @@ export class Watched {
     this.relieve()
     if (!this.level) this.jump(false, -1)
     for (const { socket } of this.clients) {
-      socket.fast = true
-      socket.take()
+      socket.autoRead = true
+      socket.read()
     }
     for (let n = 0; n < 10_000 && (this.#more || this.watches.busyReason() !== null); n++)
       this.tick()

@@ -49,7 +49,7 @@ function watching(acks: boolean) {
 
 it.each([true, false])('a reader 200 ms away keeps up with 20 MB/s (acks: %s)', (acks) => {
   const { cluster, m1, socket, create, received, read } = watching(acks)
-  socket.fast = false
+  socket.autoRead = false
   create()
   let written = 0
   for (let roundTrip = 0; roundTrip < 10; roundTrip++) {
@@ -57,7 +57,7 @@ it.each([true, false])('a reader 200 ms away keeps up with 20 MB/s (acks: %s)', 
       m1.put('a', VALUE)
       cluster.run(25)
     }
-    socket.take()
+    socket.read()
     read()
     if (acks) m1.instance.onSocketMessage(socket, String(received.bytes))
   }
@@ -84,15 +84,15 @@ it('a watcher that is behind catches up while every turn writes more than a usua
 it('a reader that stopped while idle pins only the initial window, whatever it read before', () => {
   const { cluster, m1, socket, create } = watching(false)
   create()
-  socket.fast = false
+  socket.autoRead = false
   for (let i = 0; i < 10; i++) {
     m1.put('a', VALUE)
-    socket.take()
+    socket.read()
   }
   cluster.run(20_000)
   for (let i = 0; i < 10; i++) m1.put('a', VALUE)
   cluster.run(1000)
-  expect(socket.most).toBeLessThan(WATCH_BUFFER_BYTES + VALUE.length + 1000)
+  expect(socket.peakBuffered).toBeLessThan(WATCH_BUFFER_BYTES + VALUE.length + 1000)
   expect(m1.node.callerBytes()).toBeGreaterThan(WATCH_BUFFER_BYTES)
   expect(m1.node.callerBytes()).toBeLessThan(2 * WATCH_BUFFER_BYTES)
 })
@@ -100,7 +100,7 @@ it('a reader that stopped while idle pins only the initial window, whatever it r
 it('a stalled reader is evicted early if another caller needs its memory', () => {
   const { cluster, m1, socket, create } = watching(false)
   create()
-  socket.fast = false
+  socket.autoRead = false
   m1.put('a', VALUE)
   cluster.run(STALLED_MS + 1000)
   expect(socket.closed).toBeNull()
@@ -126,7 +126,7 @@ it('a watcher waits for memory, and gets a retryable error if none is freed', ()
   starve()
   expect([received.events, socket.closed]).toEqual([1, null])
   cluster.run(2000)
-  expect(JSON.parse(socket.taken[0] ?? '').error).toMatchObject({ code: 14 })
+  expect(JSON.parse(socket.received[0] ?? '').error).toMatchObject({ code: 14 })
 })
 
 it('a stream stops waiting for memory when the starved watch is cancelled', () => {

@@ -22,7 +22,7 @@ import { bytes } from '../../harness/encoding.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { call, Method, put } from '../../harness/requests.ts'
 import type { ICall } from '../../harness/sim-member.ts'
-import { versionsOn } from '../../harness/versions.ts'
+import { storedVersions } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import { testBudget, testRequest } from '../scope.ts'
 
@@ -388,7 +388,7 @@ describe('a restore', () => {
     const cluster = uninitialized(3, 6)
     await restored(cluster, marked)
     expectAll(cluster, hash(source.m1))
-    const versions = (of: Cluster): number => versionsOn(of.m1.disk).length
+    const versions = (of: Cluster): number => storedVersions(of.m1.disk).length
     source.run(10_000)
     cluster.run(10_000)
     expect(versions(cluster)).toBe(versions(source))
