@@ -1,7 +1,9 @@
 /**
- * `/metrics` of Quorate against those of a real etcd: families of the same name have its type,
- * help, labels and buckets, and every name that is not ours stands in docs/reference/metrics.md with the
- * reason. Arguments: the URLs of both.
+ * Usage: node test/etcd/metrics.ts ETCD_URL QUORATE_URL
+ *
+ * Compares Quorate's `/metrics` with etcd's. Families with the same name must have the same type,
+ * help, labels and buckets. Every family that Quorate omits must be listed in
+ * docs/reference/metrics.md.
  */
 import { readFileSync } from 'node:fs'
 import { type Family, parsePrometheus } from '../harness/prometheus.ts'
@@ -17,7 +19,7 @@ function check(name: string, ok: boolean, how: string): void {
   else failures.push(`${name}: ${how}`)
 }
 
-/** A little of everything, so that what is counted by label is there. */
+/** Makes one call of each kind, so that labeled series exist. */
 async function use(base: string): Promise<void> {
   await callApi(base, '/v3/kv/put', { key, value: key })
   await callApi(base, '/v3/kv/range', { key })
@@ -32,7 +34,7 @@ async function use(base: string): Promise<void> {
 
 async function look(base: string): Promise<Map<string, Family>> {
   const text = await (await fetch(`${base}/metrics`)).text()
-  // Go's summaries and what is etcd's alone are none of the types that we read.
+  // Skip summaries, which the parser does not support.
   const lines = text.split('\n')
   const kept: string[] = []
   let skip = false
@@ -55,24 +57,32 @@ for (const [name, their] of theirs) {
   const our = ours.get(name)
   if (our === undefined) {
     const group = name.replace(/^(go|process)_.*/, '$1_')
-    check(name, document.includes(group), 'is neither ours nor in docs/reference/metrics.md')
+    check(
+      name,
+      document.includes(group),
+      'is neither exported nor listed in docs/reference/metrics.md',
+    )
     continue
   }
   check(
     name,
     our.type === their.type && our.help === their.help,
-    `${our.type} ${our.help}, not ${their.type} ${their.help}`,
+    `got ${our.type} ${our.help}, expected ${their.type} ${their.help}`,
   )
   if (our.series.length === 0 || their.series.length === 0) continue
-  check(name, labelsOf(our) === labelsOf(their), `labels ${labelsOf(our)}, not ${labelsOf(their)}`)
+  check(
+    name,
+    labelsOf(our) === labelsOf(their),
+    `got labels ${labelsOf(our)}, expected ${labelsOf(their)}`,
+  )
   if (their.type === 'histogram')
     check(
       name,
       bucketsOf(our) === bucketsOf(their),
-      `buckets ${bucketsOf(our)}, not ${bucketsOf(their)}`,
+      `got buckets ${bucketsOf(our)}, expected ${bucketsOf(their)}`,
     )
 }
-// The same calls, the same counts.
+// The same calls must produce the same counts.
 for (const name of [
   'etcd_mvcc_put_total',
   'etcd_mvcc_delete_total',
@@ -80,7 +90,7 @@ for (const name of [
   'etcd_debugging_lease_granted_total',
 ]) {
   const [a, b] = [theirs.get(name)?.series[0]?.value, ours.get(name)?.series[0]?.value]
-  check(name, a === b, `${b}, not ${a}`)
+  check(name, a === b, `got ${b}, expected ${a}`)
 }
 for (const failure of failures) console.log(failure)
 console.log(`${passed} passed, ${failures.length} failed`)

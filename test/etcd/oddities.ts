@@ -1,7 +1,9 @@
 /**
- * node test/etcd/oddities.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]: recorded requests, bent
- * and torn by chance (test/fuzz/mutate.ts), to a new etcd and to a new Quorate: both must take the
- * same ones and refuse the others in the same words. The last line is "N passed, N failed".
+ * Usage: node test/etcd/oddities.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]
+ *
+ * Sends randomly mutated requests (test/fuzz/mutate.ts) to a new etcd and a new Quorate. Both must
+ * accept the same requests, and reject the others with the same errors. The last line of output is
+ * "N passed, N failed".
  */
 import { request } from 'node:http'
 import { parseArgs } from 'node:util'
@@ -15,15 +17,12 @@ const { values, positionals } = parseArgs({
 })
 const [etcd = '', quorate = ''] = positionals
 const SHOWN = 20
-/**
- * Calls that wait, that have an id of this very server in them, or that leave it unable to answer
- * the others.
- */
+/** Calls that block, depend on server-specific IDs, or would break later calls. */
 const NOT_ASKED =
   /^\/v3\/(watch|lock|election\/(campaign|observe)|maintenance\/(alarm|snapshot|downgrade|transfer-leadership)|cluster\/member\/(add|remove|update|promote)|auth\/enable)/
-/** Whose answers are the same on both, ids of servers left out. */
+/** Calls whose response bodies must match, apart from server IDs. */
 const SAME = /^\/v3(beta)?\/(kv\/(range|put|deleterange|txn|compaction)|lease\/keepalive)$/
-/** Beyond what we take at all (docs/reference/limits.md). */
+/** Reports whether the JSON is nested too deeply for Quorate (docs/reference/limits.md). */
 function isTooDeep(body: Uint8Array): boolean {
   let depth = 0
   let deepest = 0
@@ -46,7 +45,7 @@ interface CallResponse {
   readonly text: string
 }
 
-/** Without fetch, which would tidy what is sent. */
+/** Sends a request with node:http, because fetch would normalize it. */
 function ask(base: string, path: string, body: Uint8Array, type: string): Promise<CallResponse> {
   const { hostname, port } = new URL(base)
   const headers = { 'content-length': body.length, 'content-type': type }
@@ -74,26 +73,25 @@ function said({ status, text: body }: CallResponse, path: string): string {
   if (status !== 200) {
     const [json = {}] = lines
     const error = (typeof json.error === 'object' ? json.error : json) as Json
-    // protojson writes a space of one of two kinds, by the binary.
+    // protojson emits either a regular or a non-breaking space, depending on the build.
     return `${status} ${error.code} ${String(error.message).replaceAll('\u00a0', ' ')}`
   }
   if (!SAME.test(path)) return '200'
   for (const line of lines)
     for (const field of ['cluster_id', 'member_id', 'raft_term']) strip(line, field)
-  // A lease that was made for who brought none has a name by chance.
+  // Server-assigned lease IDs are random.
   const text = lines.map(canon).join(' ')
   return `200 ${text.replace(/"lease":"\d{16,}"/g, '"lease":"any"')}`
 }
 
-/** Where we differ on purpose. */
+/** Reports whether Quorate differs from etcd here on purpose. */
 function isOurs(path: string, want: string, got: string): boolean {
-  // etcd is silent about what it can't read on a stream; we say what it is, as on any other call.
+  // etcd ignores a malformed request on a stream. Quorate returns an error, as for any other call.
   if (path === '/v3/lease/keepalive') return want.startsWith('200') && /^400 3 |"code":3/.test(got)
-  // Of a revision that it once compacted at, and then beyond, etcd still knows the hash, until it
-  // is restarted.
+  // Until it restarts, etcd caches the hashes of earlier compaction revisions.
   if (path === '/v3/maintenance/hashkv' && want === '200')
     return got.endsWith('required revision has been compacted')
-  // What is repeated of a request is cut.
+  // Quorate truncates request text that it quotes in an error.
   return got.endsWith('…') && want.startsWith(got.slice(0, -1))
 }
 
@@ -114,9 +112,11 @@ for (let step = 0; step < Number(values.steps); step++) {
   if (want === got || isOurs(one.path, want ?? '', got ?? '')) passed++
   else if (failed++ < SHOWN)
     console.log(
-      `--- step ${step} ${type} ${shown(one)}\n  etcd     ${want?.slice(0, 500)}\n  answered ${got?.slice(0, 500)}`,
+      `--- step ${step} ${type} ${shown(one)}\n  etcd     ${want?.slice(0, 500)}\n  quorate  ${got?.slice(0, 500)}`,
     )
 }
-console.log(`seed ${values.seed}; etcd said ${JSON.stringify(Object.fromEntries(statuses))}`)
+console.log(
+  `seed ${values.seed}; etcd status counts: ${JSON.stringify(Object.fromEntries(statuses))}`,
+)
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed === 0 && passed > 0 ? 0 : 1

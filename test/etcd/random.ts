@@ -1,7 +1,8 @@
 /**
- * node test/etcd/random.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]: the same random calls to a
- * new etcd and to a new Quorate, one after the other; every answer must be the same, revisions and
- * hashes included. The last line is "N passed, N failed".
+ * Usage: node test/etcd/random.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]
+ *
+ * Sends the same random sequential calls to a new etcd and a new Quorate. Every response must
+ * match, including revisions and hashes. The last line of output is "N passed, N failed".
  */
 import { parseArgs } from 'node:util'
 import { callApi, canon, createRandom, type Json } from './compare.ts'
@@ -16,7 +17,7 @@ const SHOWN = 5
 
 const { int, chance, pick, maybe, bytes } = createRandom(Number(values.seed))
 
-/** The revision both are at, so that ranges, compactions and compares hit something. */
+/** The current revision of both servers, used to draw revisions that are likely to exist. */
 let revision = 1
 
 const key = (): string =>
@@ -45,7 +46,7 @@ const put = (): Json => ({
   ...maybe(5, () => ({ ignore_lease: true })),
 })
 
-/** Of few keys: among more, etcd leaves equal ones in any order. */
+/** Sorts only a few keys, because etcd's sort is unstable for longer lists. */
 const sorted = (): Json => {
   const first = 97 + int(4)
   const target = pick('VERSION', 'CREATE', 'MOD', 'VALUE')
@@ -124,7 +125,7 @@ function step(): [path: string, body: Json] {
   return ['/v3/lease/revoke', { ID: String(7 + int(3)) }]
 }
 
-/** The keys of a lease: etcd has them in a map, and answers them in any order. */
+/** Sorts a lease's keys, which etcd returns in map iteration order. */
 function withKeysInOrder(response: Json): Json {
   const { keys } = response as { readonly keys?: readonly string[] }
   return keys === undefined ? response : { ...response, keys: keys.toSorted() }
@@ -133,32 +134,33 @@ function withKeysInOrder(response: Json): Json {
 let passed = 0
 let failed = 0
 /**
- * Null: etcd has ended itself, as it does where an operation of a transaction fails behind one that
- * has written (server/etcdserver/txn).
+ * Compares one call and returns etcd's response. Returns null if etcd crashed, which it does when a
+ * transaction fails after one of its operations has written (server/etcdserver/txn).
  */
 async function both(path: string, body: Json): Promise<Json | null> {
   const judge = callApi(etcd, path, body).catch((e: unknown) => {
-    console.log(`etcd ends at ${path} ${JSON.stringify(body)}: ${e instanceof Error ? e.cause : e}`)
+    console.log(
+      `etcd exited during ${path} ${JSON.stringify(body)}: ${e instanceof Error ? e.cause : e}`,
+    )
     return null
   })
   const [wanted, said] = await Promise.all([judge, callApi(quorate, path, body)])
   if (wanted === null) {
-    console.log(`answered ${canon(said).slice(0, 900)}`)
+    console.log(`Quorate returned ${canon(said).slice(0, 900)}`)
     return null
   }
   const [want, got] = [withKeysInOrder(wanted), withKeysInOrder(said)]
   if (canon(want) === canon(atOnce(want, got))) passed++
   else if (failed++ < SHOWN) {
     console.log(
-      `--- step ${passed + failed} ${path} ${JSON.stringify(body)}\n  etcd     ${canon(want).slice(0, 900)}\n  answered ${canon(got).slice(0, 900)}`,
+      `--- step ${passed + failed} ${path} ${JSON.stringify(body)}\n  etcd     ${canon(want).slice(0, 900)}\n  quorate  ${canon(got).slice(0, 900)}`,
     )
   }
   return want
 }
 
 /**
- * An answer as it would be had it come with etcd's: what is left of a lease's time may have gone
- * down a second or two between them.
+ * Tolerates a TTL difference of up to two seconds, since the calls do not run at the same instant.
  */
 function atOnce(want: unknown, got: unknown): unknown {
   const [asked, left] = [want, got].map((one) => Number((one as { TTL?: string } | null)?.TTL))

@@ -1,28 +1,26 @@
-/**
- * Servers for the judgements against a real etcd: started on ports that are free, ended together.
- */
+/** Starts etcd and Quorate servers on free ports for the comparison tests. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { freePorts } from '../harness/ports.ts'
 import { SERVER } from '../harness/processes.ts'
 
-/** Guards the processes that were started. */
+/** Tracks the server processes, so that they can be stopped together. */
 export class Servers {
   readonly #binary: string
   readonly #children: ChildProcess[] = []
 
-  /** `binary`: etcd's. */
+  /** `binary` is the path of etcd. */
   constructor(binary: string) {
     this.#binary = binary
   }
 
   /**
-   * One etcd; its URL. `dir` may hold data already, then of a member named `default` at `peer`.
-   * `tls`: flags by which it speaks TLS.
+   * Starts etcd and returns its URL. Existing data in `dir` must belong to a member named `default`
+   * with the peer URL `peer`. `tls` holds the flags that enable TLS.
    */
   async etcd(dir: string, peer?: string, tls: readonly string[] = []): Promise<string> {
     const [clientPort, metricsPort, peerPort] = await freePorts(3)
     const client = `${tls.length > 0 ? 'https' : 'http'}://127.0.0.1:${clientPort}`
-    // Tells whether it is ready, in clear.
+    // The readiness check needs a plaintext listener.
     const metrics = tls.length > 0 ? `http://127.0.0.1:${metricsPort}` : client
     const peerURL = peer ?? `http://127.0.0.1:${peerPort}`
     const urls = [
@@ -60,10 +58,10 @@ export class Servers {
       if (health) return client
       await new Promise((resolve) => setTimeout(resolve, 50))
     }
-    throw new Error('etcd does not start')
+    throw new Error('etcd failed to start')
   }
 
-  /** A cluster of ours; its URL. */
+  /** Starts a Quorate cluster and returns its URL. */
   quorate(
     dir: string,
     members: number,
@@ -93,7 +91,7 @@ export class Servers {
         const url = /serves etcd's v3 API on (https?:\S+)/.exec(output)?.[1]
         if (url !== undefined) resolve(url)
       })
-      child.once('close', () => reject(new Error('Quorate does not start')))
+      child.once('close', () => reject(new Error('Quorate failed to start')))
     })
   }
 

@@ -1,9 +1,11 @@
 /**
- * node test/etcd/snapshots.ts ETCD ETCDUTL [--seed S] [--steps N]: snapshots go both ways, and back
- * again. Random writes to a cluster of ours; its snapshot is judged by etcdutl, restored by it, and
- * an etcd started on that must answer all the same: keys at all their revisions, history, leases,
- * alarms, users, roles, passwords, HashKV. Then the same from an etcd to a new cluster of ours, and
- * from ours to ours. The last line is "N passed, N failed".
+ * Usage: node test/etcd/snapshots.ts ETCD ETCDUTL [--seed S] [--steps N]
+ *
+ * Tests snapshot compatibility in both directions. Fills a Quorate cluster with random writes,
+ * verifies and restores its snapshot with etcdutl, and starts etcd on the result. Both must have
+ * the same keys at every revision, history, leases, alarms, users, roles, passwords and HashKV.
+ * Repeats this from etcd to Quorate and from Quorate to Quorate. The last line of output is "N
+ * passed, N failed".
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -21,7 +23,7 @@ const { values, positionals } = parseArgs({
 })
 const [etcdBinary = '', etcdutl = ''] = positionals
 const SHOWN = 5
-/** At the end of a snapshot. */
+/** The size of the checksum at the end of a snapshot. */
 const SUM_BYTES = 32
 const SAMPLES = 12
 const work = mkdtempSync(join(tmpdir(), 'quorate-snapshots-'))
@@ -40,7 +42,7 @@ const key = (): string => bytes(97 + int(20), ...(chance(50) ? [97 + int(9)] : [
 const value = (): string =>
   Buffer.alloc(chance(5) ? int(300_000) : int(300), int(256)).toString('base64')
 
-/** Writes of all kinds, one after the other. */
+/** Makes random sequential writes of every kind. */
 async function fill(url: string, steps: number): Promise<void> {
   const leases: string[] = []
   for (let i = 0; i < 4; i++) {
@@ -121,7 +123,7 @@ async function compactedOf(url: string, token: string | null): Promise<number> {
   return Number((await callApi(url, '/v3/maintenance/hashkv', {}, token)).compact_revision ?? 0)
 }
 
-/** All events from a revision on, up to `last`; what the server calls its own is left out. */
+/** Returns the events from revision `from` through `last`, without server-specific headers. */
 async function historyOf(
   url: string,
   from: number,
@@ -152,7 +154,7 @@ async function historyOf(
   return canon(events)
 }
 
-/** The key of the newest version, where there is one: nothing is told of compacted revisions. */
+/** Returns the highest mod revision of any key, or 0 if there are no keys. */
 async function newestOf(url: string, token: string | null): Promise<number> {
   const { kvs } = await callApi(
     url,
@@ -163,7 +165,7 @@ async function newestOf(url: string, token: string | null): Promise<number> {
   return Number((kvs as Json[] | undefined)?.[0]?.mod_revision ?? 0)
 }
 
-/** Whether two clusters answer the same. */
+/** Checks that two clusters return the same responses. */
 async function same(
   what: string,
   a: string,
@@ -192,8 +194,7 @@ async function same(
   while (sample.size < Math.min(SAMPLES, revision - compacted))
     sample.add(compacted + int(revision - compacted))
   for (const at of sample) {
-    // Of the very revision it compacted last, an etcd that is still running answers the hash from
-    // before.
+    // Until it restarts, etcd returns a cached hash for the revision that it last compacted.
     if (at !== compacted) await both('/v3/maintenance/hashkv', { revision: String(at) })
     await both('/v3/kv/range', { ...ALL, revision: String(at) })
   }
@@ -215,7 +216,7 @@ async function same(
     ['role', 'role'],
   ] as const) {
     const { [`${list}s`]: names = [] } = await both(`/v3/auth/${list}/list`, {})
-    check(`${what}: there are ${list}s`, (names as string[]).length > 2)
+    check(`${what}: ${list}s exist`, (names as string[]).length > 2)
     for (const name of names as string[]) await both(`/v3/auth/${list}/get`, { [get]: name })
   }
   const newest = await newestOf(a, tokens[0])
@@ -225,7 +226,7 @@ async function same(
       await historyOf(a, from, newest, tokens[0]),
       await historyOf(b, from, newest, tokens[1]),
     ]
-    check(`${what}: the history from ${from} on`, one === other && one.length > 2)
+    check(`${what}: history from revision ${from}`, one === other && one.length > 2)
   }
 }
 
@@ -234,16 +235,16 @@ async function login(url: string, name: string): Promise<string | null> {
   return typeof token === 'string' ? token : null
 }
 
-/** Whether these users are let in with their passwords, and nobody with another. */
+/** Checks that the users can log in, and that a wrong password is rejected. */
 async function passwords(what: string, url: string, names: readonly string[]): Promise<void> {
   for (const name of names) check(`${what}: ${name} logs in`, (await login(url, name)) !== null)
   check(
-    `${what}: a wrong password`,
+    `${what}: a wrong password is rejected`,
     (await callApi(url, '/v3/auth/authenticate', { name: 'ann', password: 'x' })).status === 400,
   )
 }
 
-/** The file that a stream of blobs is, checked as a client can. */
+/** Downloads a snapshot and checks the framing of the stream. */
 async function snapshotOf(url: string, token: string | null): Promise<Buffer> {
   const headers: Record<string, string> = token === null ? {} : { authorization: token }
   const response = await fetch(`${url}/v3/maintenance/snapshot`, {
@@ -261,15 +262,15 @@ async function snapshotOf(url: string, token: string | null): Promise<Buffer> {
     left -= i < lines.length - 1 ? (chunks[i]?.length ?? 0) : 0
     return Number(remaining_bytes) === left && version === '3.7.0'
   })
-  check(`a stream says what is left and its version`, told)
+  check(`the stream reports its remaining bytes and version`, told)
   check(
-    `blobs are of 32 KiB`,
+    `blobs are 32 KiB`,
     chunks.slice(0, -2).every(({ length }) => length === 32_768),
   )
   return Buffer.concat(chunks)
 }
 
-/** An etcd on what etcdutl makes of a snapshot. */
+/** Restores a snapshot with etcdutl and starts etcd on the result. */
 async function etcdOf(name: string, file: string, ...more: readonly string[]): Promise<string> {
   const status = JSON.parse(
     execFileSync(etcdutl, ['snapshot', 'status', file, '-w', 'json'], {
@@ -277,13 +278,17 @@ async function etcdOf(name: string, file: string, ...more: readonly string[]): P
       stdio: ['ignore', 'pipe', 'ignore'],
     }),
   ) as Json
-  check(`${name}: etcdutl knows its version`, status.version === '3.7.0', canon(status))
+  check(`${name}: etcdutl reports the version`, status.version === '3.7.0', canon(status))
   const content = readFileSync(file).subarray(0, -SUM_BYTES)
   const read = async (offset: number, length: number) => content.subarray(offset, offset + length)
   const { revision, totalKeys, ...own } = await readSnapshotStatus(read, content.length)
   const found = { ...own, revision: Number(revision), totalKey: totalKeys }
   const expected = { ...status, totalSize: undefined }
-  check(`${name}: we say the same of it`, canon(found) === canon(expected), canon([found, status]))
+  check(
+    `${name}: Quorate reports the same status as etcdutl`,
+    canon(found) === canon(expected),
+    canon([found, status]),
+  )
   const dir = join(work, name)
   const peer = `http://127.0.0.1:${(await freePorts(1))[0]}`
   const cluster = [
@@ -301,8 +306,8 @@ async function etcdOf(name: string, file: string, ...more: readonly string[]): P
 }
 
 /**
- * A new cluster of ours, of three members, from a file. Every member must come to the same HashKV
- * before it counts.
+ * Restores a snapshot into a new three-member Quorate cluster. The restore succeeds only if every
+ * member computes the same HashKV.
  */
 async function oursOf(name: string, snapshot: Buffer, query = ''): Promise<string> {
   const url = await servers.quorate(join(work, name), 3)
@@ -315,7 +320,7 @@ async function oursOf(name: string, snapshot: Buffer, query = ''): Promise<strin
   return url
 }
 
-/** Whether all members have the same keys, once they have caught up. */
+/** Checks that all members converge on the same hash. */
 async function members(what: string, url: string, token: string | null): Promise<void> {
   const hashes = async (): Promise<string[]> =>
     Promise.all(
@@ -330,7 +335,7 @@ async function members(what: string, url: string, token: string | null): Promise
     await new Promise((resolve) => setTimeout(resolve, 100))
   }
   check(
-    `${what}: all members have it`,
+    `${what}: all members have the same hash`,
     new Set(seen).size === 1 && (seen[0]?.includes('hash_revision') ?? false),
     seen.join(' '),
   )
@@ -347,42 +352,42 @@ try {
   await fill(ours, Number(values.steps))
   const fromOurs = fileOf('from-ours', await snapshotOf(ours, null))
   const theirs = await etcdOf('theirs', fromOurs)
-  await same('ours to etcd', ours, theirs, [null, null])
-  await passwordsOnceOn('ours to etcd', theirs)
+  await same('Quorate to etcd', ours, theirs, [null, null])
+  await passwordsOnceOn('Quorate to etcd', theirs)
 
   await callApi(ours, '/v3/auth/enable', {})
   const root = await login(ours, 'root')
   const closed = fileOf('closed', await snapshotOf(ours, root))
   const theirsClosed = await etcdOf('theirs-closed', closed)
-  await same('ours to etcd, with auth on', ours, theirsClosed, [
+  await same('Quorate to etcd, with auth on', ours, theirsClosed, [
     root,
     await login(theirsClosed, 'root'),
   ])
-  await passwords('ours to etcd, with auth on', theirsClosed, ['root', 'ann', 'bob'])
+  await passwords('Quorate to etcd, with auth on', theirsClosed, ['root', 'ann', 'bob'])
 
   const again = await oursOf('again', await snapshotOf(ours, root))
-  await same('ours to ours, with auth on', ours, again, [root, await login(again, 'root')])
-  await members('ours to ours', again, await login(again, 'root'))
-  await passwords('ours to ours', again, ['root', 'ann', 'bob'])
+  await same('Quorate to Quorate, with auth on', ours, again, [root, await login(again, 'root')])
+  await members('Quorate to Quorate', again, await login(again, 'root'))
+  await passwords('Quorate to Quorate', again, ['root', 'ann', 'bob'])
   const put = await callApi(
     again,
     '/v3/kv/deleterange',
     { key: bytes(0) },
     await login(again, 'root'),
   )
-  check('ours to ours: it is written to', put.header !== undefined, canon(put))
+  check('Quorate to Quorate: accepts writes', put.header !== undefined, canon(put))
   servers.end()
 
   const etcd = await servers.etcd(join(work, 'etcd'))
   await fill(etcd, Number(values.steps))
   const fromEtcd = await snapshotOf(etcd, null)
   const taken = await oursOf('taken', fromEtcd)
-  await same('etcd to ours', etcd, taken, [null, null])
-  await members('etcd to ours', taken, null)
+  await same('etcd to Quorate', etcd, taken, [null, null])
+  await members('etcd to Quorate', taken, null)
   const back = await etcdOf('back', fileOf('back', await snapshotOf(taken, null)))
-  await same('etcd to ours to etcd', etcd, back, [null, null])
-  await compactBoth('etcd to ours', etcd, taken)
-  await passwordsOnceOn('etcd to ours', taken)
+  await same('etcd to Quorate to etcd', etcd, back, [null, null])
+  await compactBoth('etcd to Quorate', etcd, taken)
+  await passwordsOnceOn('etcd to Quorate', taken)
 
   const bumped = await oursOf('bumped', fromEtcd, '?bump-revision=1000&mark-compacted=true')
   const bumpedThere = await etcdOf(
@@ -409,16 +414,16 @@ try {
   broken[5000] = (broken[5000] ?? 0) ^ 1
   const nothing = await servers.quorate(join(work, 'nothing'), 3)
   for (const [what, file] of [
-    ['a damaged file', broken],
-    ['one that was cut off', fromEtcd.subarray(0, 40_000)],
-    ['one that is none', Buffer.alloc(1024 + 32)],
+    ['a corrupt file', broken],
+    ['a truncated file', fromEtcd.subarray(0, 40_000)],
+    ['a file that is not a snapshot', Buffer.alloc(1024 + 32)],
   ] as const) {
     const response = await fetch(`${nothing}/clusters/default/restore`, {
       method: 'POST',
       body: new Uint8Array(file),
     })
     check(
-      `${what} is refused`,
+      `${what} is rejected`,
       response.status >= 400 && response.status < 600,
       `${response.status} ${await response.text()}`,
     )
@@ -428,8 +433,12 @@ try {
     method: 'POST',
     body: new Uint8Array(present),
   })
-  check('after those the right one is taken', better.status === 200, await better.text())
-  await same('after broken ones', etcd, nothing, [null, null])
+  check(
+    'a valid snapshot is accepted after invalid ones',
+    better.status === 200,
+    await better.text(),
+  )
+  await same('after invalid snapshots', etcd, nothing, [null, null])
 } finally {
   servers.end()
   rmSync(work, { recursive: true, force: true })
@@ -437,7 +446,7 @@ try {
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed === 0 && passed > 0 ? 0 : 1
 
-/** Compaction goes on from where it was: what goes and what stays is the same at both. */
+/** Checks that further compactions have the same effect on both clusters. */
 async function compactBoth(what: string, a: string, b: string): Promise<void> {
   const revision = await revisionOf(a, null)
   for (const at of [revision - 20, revision - 1, revision]) {
@@ -448,7 +457,7 @@ async function compactBoth(what: string, a: string, b: string): Promise<void> {
   }
 }
 
-/** Passwords can be tried only where auth is on. */
+/** Enables auth, which logins require, and checks the passwords. */
 async function passwordsOnceOn(what: string, url: string): Promise<void> {
   await callApi(url, '/v3/auth/enable', {})
   await passwords(what, url, ['root', 'ann', 'bob'])

@@ -1,9 +1,10 @@
 /**
- * node test/etcd/watches.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]: the same random writes to
- * a new etcd and to a new Quorate, and the same random watches on both, opened and cancelled in
- * between, by POST and by WebSocket, some requests in several messages, some followed by what is
- * none. What each watch was told must be the same, event by event; how events are grouped into
- * messages may differ while a watch catches up. Last come keepalives. The last line is "N passed, N
+ * Usage: node test/etcd/watches.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]
+ *
+ * Sends the same random writes to a new etcd and a new Quorate while opening and canceling the same
+ * random watches, over POST and WebSocket. Some requests are split across messages or followed by
+ * junk. Each watch must receive the same events, although their grouping into messages may differ
+ * during catch-up. Finishes by comparing keepalives. The last line of output is "N passed, N
  * failed".
  */
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -17,13 +18,13 @@ const { values, positionals } = parseArgs({
 })
 const [etcd = '', quorate = ''] = positionals
 const SHOWN = 5
-/** Nothing more is coming. */
+/** How long a stream must be silent to count as drained. */
 const QUIET_MS = 500
-/** What has not come after so long is missing, and the comparison at the end says so. */
+/** How long to wait for a message. The final comparison reports any that are missing. */
 const PATIENCE_MS = 6000
 
 let state = Number(values.seed) >>> 0
-/** An integer in [0, n): mulberry32, so that a seed is a run. */
+/** Returns an integer in [0, n). Uses mulberry32, so that a seed reproduces a run. */
 function int(n: number): number {
   state = (state + 0x6d2b79f5) >>> 0
   let t = Math.imul(state ^ (state >>> 15), state | 1)
@@ -43,12 +44,12 @@ interface CallResponse {
   readonly error?: Json
 }
 
-/** One stream at one server: per watch id, what it was told. */
+/** A watch stream to one server, with the messages received for each watch ID. */
 interface Stream {
   readonly told: Map<string, string[]>
   count: number
   send(request: Json): void
-  /** What is no request. */
+  /** Sends a message that is not a valid request. */
   sendJunk(): void
   end(): void
 }
@@ -67,7 +68,7 @@ function take(stream: Stream, text: string): void {
   }
 }
 
-/** Fields in the order of their names: who writes them first is nobody's promise. */
+/** Serializes JSON with sorted keys, because the API does not guarantee field order. */
 function canon(json: unknown): string {
   return JSON.stringify(json, (_, inner) =>
     typeof inner === 'object' && inner !== null && !Array.isArray(inner)
@@ -76,13 +77,13 @@ function canon(json: unknown): string {
   )
 }
 
-/** Some requests are cut where no string is, the same ones on both. */
+/** Deterministically splits some requests into chunks, outside of any string. */
 function chunksOf(text: string): string[] {
   const at = text.indexOf(':') + 1
   return text.length % 3 === 0 ? [text.slice(0, at), '', text.slice(at)] : [text]
 }
 
-/** Keepalives by WebSocket, some in several messages: what is said of each. */
+/** Sends keepalives over a WebSocket, some split across messages, and returns the responses. */
 async function keepAlives(base: string): Promise<string[]> {
   const body = JSON.stringify({ ID: '7700', TTL: '600' })
   await fetch(`${base}/v3/lease/grant`, { method: 'POST', body })
@@ -177,7 +178,7 @@ function write(): [path: string, body: Json] {
   return ['/v3/kv/compaction', { revision: String(compacted), physical: true }]
 }
 
-/** Whether this watch was created and not ended. */
+/** Reports whether the watch was created and has not been canceled. */
 function isRunning(stream: Stream, id: string): boolean {
   const told = stream.told.get(id) ?? []
   return (
@@ -186,17 +187,17 @@ function isRunning(stream: Stream, id: string): boolean {
   )
 }
 
-/** Whether any watch of this stream was. */
+/** Reports whether the stream has a running watch. */
 function runs(stream: Stream): boolean {
   return [...stream.told.keys()].some((id) => isRunning(stream, id))
 }
 
-/** How many requests to create were answered: a refusal says "created" too. */
+/** Counts the responses to create requests. A rejection also has `created` set. */
 function created(stream: Stream): number {
   return [...stream.told.values()].flat().filter((news) => news.includes('"created":true')).length
 }
 
-/** Whether neither server is behind the other with any watch. */
+/** Reports whether both servers have sent the same number of messages for every watch. */
 function isLevel({ etcd, quorate }: Pair): boolean {
   return [...etcd.told.keys(), ...quorate.told.keys()].every(
     (id) => etcd.told.get(id)?.length === quorate.told.get(id)?.length,
@@ -205,7 +206,7 @@ function isLevel({ etcd, quorate }: Pair): boolean {
 
 const until = (done: () => boolean) => waitFor(done, PATIENCE_MS)
 
-/** Until both have told as much, and nobody has been told anything for a while. */
+/** Waits until both servers have caught up and all streams are silent. */
 async function quiet(): Promise<void> {
   await until(() => pairs.every(isLevel))
   const all = (): number =>
@@ -230,8 +231,8 @@ for (let i = 0; i < Number(values.steps); i++) {
     const [a, b] = await Promise.all([open(etcd, asked), open(quorate, asked)])
     const pair = { etcd: a, quorate: b, way: open.name, asked }
     pairs.push(pair)
-    // Created on both before anything else is written. To count messages would not do: the past of
-    // one watch may come before the next is created.
+    // Wait until both servers have created the watches before writing again. Counting messages is
+    // not enough, because one watch's history may arrive before the next watch is created.
     await until(() => [a, b].every((stream) => created(stream) >= asked.length))
     await until(() => isLevel(pair))
   }
@@ -240,17 +241,17 @@ for (let i = 0; i < Number(values.steps); i++) {
     const id = String(int(4))
     const request = { cancel_request: { watch_id: id } }
     pair.asked.push(request)
-    // All that was written before is told before.
+    // Let earlier writes be delivered before canceling.
     await sleep(50)
     await until(() => isLevel(pair))
     const streams = [pair.etcd, pair.quorate]
-    // Nothing is said of a watch that does not run, and nothing is heard after junk.
+    // There is no response if the watch is not running, or if the stream has received junk.
     const isAnswered = isRunning(pair.etcd, id) && !pair.asked.some((one) => 'junk' in one)
     for (const stream of streams) stream.send(request)
     if (isAnswered) await until(() => streams.every((stream) => !isRunning(stream, id)))
     else await sleep(50)
   }
-  // Behind a watch that runs: else we say why, and etcd nothing.
+  // Send junk only if a watch is running. Otherwise Quorate returns an error and etcd does not.
   const clean =
     pair !== undefined &&
     !pair.asked.some((request) => 'cancel_request' in request || 'junk' in request)
@@ -260,8 +261,7 @@ for (let i = 0; i < Number(values.steps); i++) {
     await sleep(50)
   }
   const [path, body] = write()
-  // Whether a compaction overtakes a watch that still catches up is a matter of time: etcd looks at
-  // those ten times a second.
+  // A compaction races with watches that are catching up, which etcd syncs every 100 ms.
   if (path === '/v3/kv/compaction') await quiet()
   const [a, b] = await Promise.all([ask(etcd, path, body), ask(quorate, path, body)])
   if (a !== b)
@@ -272,11 +272,11 @@ await quiet()
 
 let passed = 0
 let failed = 0
-let told = 0
+let compared = 0
 for (const { etcd: want, quorate: got, way, asked } of pairs) {
   for (const id of new Set([...want.told.keys(), ...got.told.keys()])) {
     const [a, b] = [want.told.get(id) ?? [], got.told.get(id) ?? []]
-    told += a.length
+    compared += a.length
     const at = a.findIndex((event, i) => event !== b[i])
     if (at < 0 && a.length === b.length) passed++
     else if (failed++ < SHOWN) {
@@ -284,7 +284,7 @@ for (const { etcd: want, quorate: got, way, asked } of pairs) {
       console.log(
         `--- ${way}, watch ${id} of ${canon(asked)}, at ${place} of ${a.length} and ${b.length}`,
       )
-      console.log(`  etcd     ${a[place]}\n  answered ${b[place]}`)
+      console.log(`  etcd     ${a[place]}\n  quorate  ${b[place]}`)
     }
   }
   want.end()
@@ -292,7 +292,7 @@ for (const { etcd: want, quorate: got, way, asked } of pairs) {
 }
 const [want, got] = await Promise.all([keepAlives(etcd), keepAlives(quorate)])
 if (want.length > 0 && canon(want) === canon(got)) passed++
-else if (failed++ < SHOWN) console.log(`--- keepalives\n  etcd     ${want}\n  answered ${got}`)
-console.log(`seed ${values.seed}: ${pairs.length} streams, told ${told} things`)
+else if (failed++ < SHOWN) console.log(`--- keepalives\n  etcd     ${want}\n  quorate  ${got}`)
+console.log(`seed ${values.seed}: ${pairs.length} streams, ${compared} events and responses`)
 console.log(`${passed} passed, ${failed} failed`)
 process.exit(failed === 0 && passed > 0 ? 0 : 1)

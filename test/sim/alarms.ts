@@ -1,6 +1,6 @@
 /**
- * Alarms in the midst of everything: the cluster is told that there is no room, or that it is
- * corrupt, and a while later that it is not. Meanwhile it refuses what each alarm refuses.
+ * Raises NOSPACE and CORRUPT alarms at random and disarms them later. While an alarm is active, the
+ * cluster rejects the calls that the alarm blocks.
  */
 import { AlarmAction, AlarmType } from '../../src/etcd/maintenance.ts'
 import { quorate } from '../../src/proto/generated/member.js'
@@ -10,18 +10,18 @@ import type { Prng } from '../harness/prng.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import { type ClientWorld, send } from './client.ts'
 
-/** One seed in so many has them. */
+/** The fraction of seeds that raise alarms. */
 const SHARE = 0.15
 const TIMEOUT_MS = 3000
-/** What is on its way when the troubles end comes to an end. */
+/** How long to wait for in-flight alarm requests after the faults end, in milliseconds. */
 const LAST_RAISED_WITHIN = 12_000
-/** So long the clients go on meanwhile. */
+/** How long the clients keep running after the faults end, in milliseconds. */
 const LOADED = 2000
 const DISARMED_WITHIN = 60_000
 
 type Alarm = etcd.AlarmMember.$Properties
 
-/** Guards when the next one is raised. */
+/** Schedules the alarms of a run. */
 export class Alarms {
   private readonly world: ClientWorld
   private readonly prng: Prng
@@ -67,7 +67,7 @@ export class Alarms {
     })
   }
 
-  /** All is well: none is left. `calm` has the clients pause. */
+  /** Disarms all alarms after the cluster has healed. `pauseClients` is called first. */
   disarm(calm: () => void): void {
     this.stopped = true
     if (!this.raises) return
@@ -78,7 +78,7 @@ export class Alarms {
     const until = loop.now + DISARMED_WITHIN
     let disarmed = false
     while (!disarmed) {
-      if (loop.now > until) violated('an alarm is not disarmed, though all is well')
+      if (loop.now > until) violated('an alarm could not be disarmed after the cluster healed')
       this.ask(AlarmAction.Get, {}, (alarms) => {
         disarmed = alarms.length === 0
         for (const alarm of alarms) this.ask(AlarmAction.Deactivate, alarm)

@@ -1,8 +1,7 @@
 /**
- * Changes of who may do what, among everything else: users, roles and permissions, at random
- * members. Where auth is on, root asks for them and some are about those who name their requests
- * (named.ts); where it is off, all that is judged is that all members hold the same
- * (Inspection.hashKV counts it).
+ * Sends random changes to users, roles and permissions to random members. If auth is on, root sends
+ * them, and some affect the clients that use idempotency keys (idempotent.ts). If auth is off, the
+ * only check is that all members have the same auth state, which `Inspection.hashKV` covers.
  */
 
 import { quorate } from '../../src/proto/generated/member.js'
@@ -58,7 +57,7 @@ function change(prng: Prng): Change {
 }
 
 const HASH = 'aGFzaA=='
-/** Of those who name their requests. */
+/** The user, role and permission type of each client that uses idempotency keys. */
 const HELD = [
   ['low', 'writer', 2],
   ['eye', 'reader', 0],
@@ -86,7 +85,7 @@ const permit = (name: string, permType: number): Change => {
   }
 }
 
-/** Switches auth on, and lets in those who name their requests. */
+/** The changes that enable auth and create the users of the clients that use idempotency keys. */
 export const SECURING: readonly Change[] = [
   { method: Method.AUTH_BOOTSTRAP, body: bytesOf('a hash') },
   addUser('none'),
@@ -98,7 +97,7 @@ export const SECURING: readonly Change[] = [
   ]),
 ]
 
-/** What is given to them, and taken. */
+/** Draws a change that grants or revokes access for one of those users. */
 function theirs(prng: Prng): Change {
   const [user, role, type] = prng.pick(HELD)
   switch (prng.int(8)) {
@@ -137,7 +136,7 @@ function theirs(prng: Prng): Change {
   }
 }
 
-/** Guards when the next change is asked for. */
+/** Schedules the auth changes of a run. */
 export class AuthChanges {
   private readonly world: ClientWorld
   private readonly prng: Prng
@@ -169,7 +168,7 @@ export class AuthChanges {
     })
   }
 
-  /** Twice at once, or once more where no answer came, as an edge does that fails over. */
+  /** Sometimes sends the call twice, as the edge does when it fails over. */
   private ask(call: ICall): void {
     const { world, prng } = this
     const tries = prng.chance(0.3) ? 2 : 1

@@ -1,7 +1,7 @@
 /**
- * Snapshots among everything else, taken as the edge takes them: a member pins its state, and all
- * pieces come from that one, first their sizes and then their bytes. What was asked and answered is
- * kept: the file is made of it, and judged, when the log is known.
+ * Takes snapshots during a run the way the edge does. A member pins its state and serves every
+ * chunk from it, first the sizes and then the bytes. The requests and responses are recorded, so
+ * that the checker can build and verify the file once the log is known.
  */
 import { concat } from '../../src/base/bytes.ts'
 import { MAX_HOLD_MS, PIN_MS } from '../../src/limits.ts'
@@ -21,48 +21,48 @@ const { Method } = quorate.member
 const { storage } = stored
 const NOTHING = new Uint8Array(0)
 const TIMEOUT_MS = 2000
-/** Of one piece, at its member. */
+/** The maximum number of attempts per chunk. */
 const TRIES = 5
 const MOST = 5
-/** Beyond all clients of the workload. */
+/** A client ID above those of the workload. */
 const CLIENT = 90
 
-/** Ids of leases that end while somebody reads, beyond all of the workload. */
+/** The base of the lease IDs used during a snapshot, above those of the workload. */
 const LEASES = 1_000_000
 
-/** A snapshot, whole. */
+/** A completed snapshot. */
 export interface Taken {
   readonly member: string
   readonly index: number
   readonly revision: number
-  /** −1: never. */
+  /** The compacted revision, or -1 if there has been no compaction. */
   readonly compacted: number
-  /** Some alarm was raised. */
+  /** Whether an alarm was active. */
   readonly alarmed: boolean
-  /** What was asked, and what of it was answered, in the edge's order. */
+  /** The requests and their responses, in the order in which the edge sends them. */
   readonly heard: readonly { readonly body: Uint8Array; readonly response: ICallResponse }[]
-  /** HashKV at its revision, where the member still could tell it; null: it could not. */
+  /** The HashKV at the snapshot's revision, or null if the member could no longer compute it. */
   hash: number | null
 }
 
 interface Taking {
   readonly node: SimNode
-  /** Which of its member's lives began it. */
+  /** The member's incarnation when the snapshot started. */
   incarnation: number
-  /** When it was begun, in virtual milliseconds. */
+  /** The start time, in virtual milliseconds. */
   readonly at: number
-  /** Its last entry. */
+  /** The index of the last log entry in the snapshot. */
   index: number
   readonly heard: { readonly body: Uint8Array; readonly response: ICallResponse }[]
-  /** Mean milliseconds between two pieces: whoever reads may be slow. */
+  /** The mean delay between chunks in milliseconds, to simulate a slow reader. */
   readonly paceMs: number
-  /** Everything goes wrong that can. */
+  /** Whether to inject interfering writes, evictions and repeated requests. */
   readonly rough: boolean
   readonly done: (taken: Taken | null) => void
   outlived: boolean
 }
 
-/** Guards the snapshots that were taken. */
+/** Takes snapshots and keeps them for the checker. */
 export class Backups {
   readonly taken: Taken[] = []
   private readonly world: ClientWorld
@@ -98,7 +98,7 @@ export class Backups {
     })
   }
 
-  /** When all is well: one that can't fail. */
+  /** Takes a snapshot from a healed cluster, which must succeed. */
   calm(node: SimNode): Taken {
     const { loop } = this.world
     let taken: Taken | null | undefined
@@ -106,7 +106,7 @@ export class Backups {
       taken = t
     })
     loop.run(loop.now + 60_000, () => taken !== undefined)
-    if (!taken) violated(`no snapshot from ${node.object} when all was well`)
+    if (!taken) violated(`${node.object} failed to provide a snapshot after the cluster healed`)
     return taken
   }
 
@@ -148,8 +148,8 @@ export class Backups {
       this.pass(taking, first, true, () =>
         this.pass(taking, first, false, () => {
           this.world.faults.hit('snapshot taken')
-          if (taking.outlived) this.world.faults.hit('snapshot outlived memory')
-          if (this.compactedSince(taken)) this.world.faults.hit('snapshot past a compaction')
+          if (taking.outlived) this.world.faults.hit('snapshot survived restart')
+          if (this.compactedSince(taken)) this.world.faults.hit('snapshot survived compaction')
           this.taken.push(taken)
           done(taken)
         }),
@@ -163,7 +163,7 @@ export class Backups {
     })
   }
 
-  /** Its figure goes with what was compacted then. */
+  /** Records the HashKV, which is comparable only if the compacted revision has not changed. */
   private hash(taken: Taken, node: SimNode): void {
     const body = etcd.HashKVRequest.encode({ revision: taken.revision }).finish()
     send(this.world, node, { method: Method.HASH_KV, body, timeoutMs: TIMEOUT_MS }, (response) => {
@@ -173,7 +173,7 @@ export class Backups {
     })
   }
 
-  /** All pieces once. */
+  /** Makes one pass over all chunks. */
   private pass(taking: Taking, cursor: Uint8Array, sizes: boolean, done: () => void): void {
     if (cursor.length === 0) {
       done()
@@ -188,7 +188,7 @@ export class Backups {
       this.ask(taking, body, (response) => {
         if (taking.node.incarnationCount > taking.incarnation) taking.outlived = true
         const next = response.next ?? NOTHING
-        // The last piece of all ends it at its member.
+        // The final chunk releases the snapshot on the member.
         const last = next.length === 0 && !sizes
         if (!taking.rough || last || !prng.chance(0.15)) return this.pass(taking, next, sizes, done)
         const looks = decodeBackupCursor(cursor).at.stage === BACKUP_START.stage
@@ -200,10 +200,13 @@ export class Backups {
   }
 
   /**
-   * The same cursor gives the same piece: an answer that was lost is asked for once more. `lives`:
-   * the member looks for what is compacted, and had begun so many lives before the first answer.
-   * How far one look goes depends on what it remembers; so after a loss of memory the second answer
-   * may end elsewhere, and is the one to go on from. Null: it does not look.
+   * Repeats a request, as if its response had been lost. The same cursor must return the same
+   * chunk.
+   *
+   * The exception is the scan for the compacted revision, whose progress depends on in-memory
+   * state. After a restart, the second response may end at a different position, and the snapshot
+   * continues from there. During that scan, `incarnation` is the member's incarnation before the
+   * first response. Otherwise it is null.
    */
   private again(
     taking: Taking,
@@ -215,25 +218,28 @@ export class Backups {
     const { node, heard } = taking
     const { length } = heard
     this.ask(taking, body, (second) => {
-      this.world.faults.hit('snapshot piece asked twice')
+      this.world.faults.hit('snapshot chunk repeated')
       const same = (a: Uint8Array, b: Uint8Array) => Buffer.from(a).equals(b)
       const isSame =
         same(contentOf(first), contentOf(second)) &&
         same(first.next ?? NOTHING, second.next ?? NOTHING)
       if (!isSame && (lives === null || node.incarnationCount === lives))
-        violated(`${node.object} answered one piece of a snapshot in two ways`)
+        violated(`${node.object} returned two different chunks for the same snapshot cursor`)
       heard.length = length
       if (!isSame) heard[length - 1] = { body, response: second }
       done(isSame ? first : second)
     })
   }
 
-  /** What is most likely to hurt: history goes, keys and leases go, the member's memory goes. */
+  /**
+   * Interferes with the snapshot by compacting, deleting keys, ending leases or evicting the
+   * member.
+   */
   private meddle({ node }: Taking): void {
     const { prng, world } = this
     const write = (request: ModelOp, done: (revision: number) => void = () => {}) => {
       const nodes = world.nodes.filter((n) => n.usable)
-      // When all is well nobody writes but who judges.
+      // Only the checker writes once the cluster has healed.
       if (nodes.length === 0 || this.stopped) return
       this.client.ask(
         { request, serializable: false, minRevision: 0 },
@@ -271,7 +277,8 @@ export class Backups {
         return
       }
       default:
-        // At a delete, mostly: it stays as long as its revision is the compacted one.
+        // Usually compact at a delete, whose tombstone is kept while it is at the compacted
+        // revision.
         write(put, (revision) => {
           if (prng.chance(0.3))
             return write({ kind: 'compact', revision, physical: prng.chance(0.2) })
@@ -291,7 +298,7 @@ export class Backups {
       const failed = (): void => {
         if (over) return
         over = true
-        if (tries >= TRIES) this.cut(taking, 'no answer')
+        if (tries >= TRIES) this.cut(taking, 'no response')
         else world.loop.after(prng.exponential(50 * 2 ** tries), () => attempt(tries + 1))
       }
       world.loop.after(TIMEOUT_MS + 500, failed)
@@ -309,32 +316,32 @@ export class Backups {
 
   private cut({ node, at, index, done }: Taking, why: string): void {
     const { world } = this
-    // Somebody reads on and on: only a clock that jumps takes that for silence, or for a hold that
-    // was set long before it went back; and only a state that was received takes the place of this
-    // one.
+    // An active reader must keep its pin. The exceptions are a forward clock jump that makes the
+    // reader look idle, a backward jump that invalidates the hold, and an installed Raft snapshot
+    // that replaces the state.
     const received = (node.incarnation?.member?.inspect().firstIndex ?? 0) > index + 1
     const { forwards, backwards } = node.clockShiftSince(at)
     if (why === COMPACTED && !received && forwards < PIN_MS / 2 && backwards < MAX_HOLD_MS - PIN_MS)
-      violated(`${node.object} let what a snapshot is of be compacted while it was read`)
-    world.trace.event(world.loop.now, 'snapshot cut', node.object, why)
-    world.faults.hit('snapshot cut')
+      violated(`${node.object} compacted the revision of a snapshot that was still being read`)
+    world.trace.event(world.loop.now, 'snapshot aborted', node.object, why)
+    world.faults.hit('snapshot aborted')
     done(null)
   }
 }
 
-/** A piece with all its versions in one: where they are cut depends on the rows that they are in. */
+/** Encodes a chunk with its versions concatenated, since their boundaries depend on row layout. */
 function contentOf({ body }: ICallResponse): Uint8Array {
   const chunk = storage.BackupChunk.decode(body ?? NOTHING)
   return storage.BackupChunk.encode({ ...chunk, versions: [concat(chunk.versions)] }).finish()
 }
 
-/** A member that says again what it said. */
+/** Returns a fake member that replays the recorded responses. */
 export function replayOf({ heard, member }: Taken): (call: ICall) => Promise<ICallResponse> {
   let at = 0
   return async ({ body }) => {
     const next = heard[at++]
     if (next === undefined || !Buffer.from(next.body).equals(body ?? NOTHING))
-      violated(`the edge asks ${member} for other pieces than were to come`)
+      violated(`the edge requested different snapshot chunks from ${member} than were recorded`)
     return next.response
   }
 }
