@@ -14,13 +14,13 @@ const key = Buffer.from('k').toString('base64')
 let passed = 0
 const failures: string[] = []
 
-function check(name: string, ok: boolean, how: string): void {
+function check(name: string, ok: boolean, detail: string): void {
   if (ok) passed++
-  else failures.push(`${name}: ${how}`)
+  else failures.push(`${name}: ${detail}`)
 }
 
 /** Makes one call of each kind, so that labeled series exist. */
-async function use(base: string): Promise<void> {
+async function generateLoad(base: string): Promise<void> {
   await callApi(base, '/v3/kv/put', { key, value: key })
   await callApi(base, '/v3/kv/range', { key })
   await callApi(base, '/v3/kv/deleterange', { key })
@@ -32,7 +32,7 @@ async function use(base: string): Promise<void> {
   await callApi(base, '/v3/kv/compaction', { revision: 3 })
 }
 
-async function look(base: string): Promise<Map<string, Family>> {
+async function scrape(base: string): Promise<Map<string, Family>> {
   const text = await (await fetch(`${base}/metrics`)).text()
   // Skip summaries, which the parser does not support.
   const lines = text.split('\n')
@@ -50,12 +50,12 @@ const labelsOf = (family: Family): string =>
 const bucketsOf = (family: Family): string =>
   [...new Set(family.series.map((s) => Number(s.labels.get('le'))))].sort((a, b) => a - b).join()
 
-for (const base of [etcd, quorate]) await use(base)
-const [theirs, ours] = [await look(etcd), await look(quorate)]
+for (const base of [etcd, quorate]) await generateLoad(base)
+const [etcdFamilies, quorateFamilies] = [await scrape(etcd), await scrape(quorate)]
 const document = readFileSync(new URL('../../docs/reference/metrics.md', import.meta.url), 'utf8')
-for (const [name, their] of theirs) {
-  const our = ours.get(name)
-  if (our === undefined) {
+for (const [name, expected] of etcdFamilies) {
+  const actual = quorateFamilies.get(name)
+  if (actual === undefined) {
     const group = name.replace(/^(go|process)_.*/, '$1_')
     check(
       name,
@@ -66,20 +66,20 @@ for (const [name, their] of theirs) {
   }
   check(
     name,
-    our.type === their.type && our.help === their.help,
-    `got ${our.type} ${our.help}, expected ${their.type} ${their.help}`,
+    actual.type === expected.type && actual.help === expected.help,
+    `got ${actual.type} ${actual.help}, expected ${expected.type} ${expected.help}`,
   )
-  if (our.series.length === 0 || their.series.length === 0) continue
+  if (actual.series.length === 0 || expected.series.length === 0) continue
   check(
     name,
-    labelsOf(our) === labelsOf(their),
-    `got labels ${labelsOf(our)}, expected ${labelsOf(their)}`,
+    labelsOf(actual) === labelsOf(expected),
+    `got labels ${labelsOf(actual)}, expected ${labelsOf(expected)}`,
   )
-  if (their.type === 'histogram')
+  if (expected.type === 'histogram')
     check(
       name,
-      bucketsOf(our) === bucketsOf(their),
-      `got buckets ${bucketsOf(our)}, expected ${bucketsOf(their)}`,
+      bucketsOf(actual) === bucketsOf(expected),
+      `got buckets ${bucketsOf(actual)}, expected ${bucketsOf(expected)}`,
     )
 }
 // The same calls must produce the same counts.
@@ -89,7 +89,10 @@ for (const name of [
   'etcd_mvcc_txn_total',
   'etcd_debugging_lease_granted_total',
 ]) {
-  const [a, b] = [theirs.get(name)?.series[0]?.value, ours.get(name)?.series[0]?.value]
+  const [a, b] = [
+    etcdFamilies.get(name)?.series[0]?.value,
+    quorateFamilies.get(name)?.series[0]?.value,
+  ]
   check(name, a === b, `got ${b}, expected ${a}`)
 }
 for (const failure of failures) console.log(failure)

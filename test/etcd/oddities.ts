@@ -16,12 +16,12 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 })
 const [etcd = '', quorate = ''] = positionals
-const SHOWN = 20
+const MAX_REPORTED = 20
 /** Calls that block, depend on server-specific IDs, or would break later calls. */
-const NOT_ASKED =
+const SKIPPED =
   /^\/v3\/(watch|lock|election\/(campaign|observe)|maintenance\/(alarm|snapshot|downgrade|transfer-leadership)|cluster\/member\/(add|remove|update|promote)|auth\/enable)/
 /** Calls whose response bodies must match, apart from server IDs. */
-const SAME = /^\/v3(beta)?\/(kv\/(range|put|deleterange|txn|compaction)|lease\/keepalive)$/
+const COMPARE_BODY = /^\/v3(beta)?\/(kv\/(range|put|deleterange|txn|compaction)|lease\/keepalive)$/
 /** Reports whether the JSON is nested too deeply for Quorate (docs/reference/limits.md). */
 function isTooDeep(body: Uint8Array): boolean {
   let depth = 0
@@ -46,7 +46,7 @@ interface CallResponse {
 }
 
 /** Sends a request with node:http, because fetch would normalize it. */
-function ask(base: string, path: string, body: Uint8Array, type: string): Promise<CallResponse> {
+function post(base: string, path: string, body: Uint8Array, type: string): Promise<CallResponse> {
   const { hostname, port } = new URL(base)
   const headers = { 'content-length': body.length, 'content-type': type }
   return new Promise((resolve, reject) => {
@@ -62,7 +62,7 @@ function ask(base: string, path: string, body: Uint8Array, type: string): Promis
   })
 }
 
-function said({ status, text: body }: CallResponse, path: string): string {
+function normalize({ status, text: body }: CallResponse, path: string): string {
   let lines: Json[]
   try {
     const written = body.trim().split('\n')
@@ -76,7 +76,7 @@ function said({ status, text: body }: CallResponse, path: string): string {
     // protojson emits either a regular or a non-breaking space, depending on the build.
     return `${status} ${error.code} ${String(error.message).replaceAll('\u00a0', ' ')}`
   }
-  if (!SAME.test(path)) return '200'
+  if (!COMPARE_BODY.test(path)) return '200'
   for (const line of lines)
     for (const field of ['cluster_id', 'member_id', 'raft_term']) strip(line, field)
   // Server-assigned lease IDs are random.
@@ -85,7 +85,7 @@ function said({ status, text: body }: CallResponse, path: string): string {
 }
 
 /** Reports whether Quorate differs from etcd here on purpose. */
-function isOurs(path: string, want: string, got: string): boolean {
+function isKnownDifference(path: string, want: string, got: string): boolean {
   // etcd ignores a malformed request on a stream. Quorate returns an error, as for any other call.
   if (path === '/v3/lease/keepalive') return want.startsWith('200') && /^400 3 |"code":3/.test(got)
   // Until it restarts, etcd caches the hashes of earlier compaction revisions.
@@ -100,19 +100,23 @@ const statuses = new Map<string, number>()
 let passed = 0
 let failed = 0
 for (let step = 0; step < Number(values.steps); step++) {
-  const one = mutator.next()
-  if (NOT_ASKED.test(one.path) || isTooDeep(one.body) || one.body.length > MAX_JSON_BYTES) continue
+  const mutant = mutator.next()
+  if (SKIPPED.test(mutant.path) || isTooDeep(mutant.body) || mutant.body.length > MAX_JSON_BYTES)
+    continue
   const type = mutator.random.chance(10)
     ? mutator.random.pick('application/json', ...TYPES)
     : 'application/json'
   const [want, got] = (
-    await Promise.all([ask(etcd, one.path, one.body, type), ask(quorate, one.path, one.body, type)])
-  ).map((response) => said(response, one.path))
+    await Promise.all([
+      post(etcd, mutant.path, mutant.body, type),
+      post(quorate, mutant.path, mutant.body, type),
+    ])
+  ).map((response) => normalize(response, mutant.path))
   statuses.set(want?.slice(0, 3) ?? '', (statuses.get(want?.slice(0, 3) ?? '') ?? 0) + 1)
-  if (want === got || isOurs(one.path, want ?? '', got ?? '')) passed++
-  else if (failed++ < SHOWN)
+  if (want === got || isKnownDifference(mutant.path, want ?? '', got ?? '')) passed++
+  else if (failed++ < MAX_REPORTED)
     console.log(
-      `--- step ${step} ${type} ${shown(one)}\n  etcd     ${want?.slice(0, 500)}\n  quorate  ${got?.slice(0, 500)}`,
+      `--- step ${step} ${type} ${shown(mutant)}\n  etcd     ${want?.slice(0, 500)}\n  quorate  ${got?.slice(0, 500)}`,
     )
 }
 console.log(

@@ -13,7 +13,7 @@ const { values, positionals } = parseArgs({
 })
 const [etcd = '', quorate = ''] = positionals
 const HASH_EVERY = 250
-const SHOWN = 5
+const MAX_REPORTED = 5
 
 const { int, chance, pick, maybe, bytes } = createRandom(Number(values.seed))
 
@@ -34,7 +34,7 @@ const end = (): string =>
     () => bytes(101),
   )()
 const lease = (): string => String(pick(0, 0, 0, 7, 8, 9))
-const some = (): string =>
+const randomRevision = (): string =>
   String(pick(0, revision, int(revision + 3), int(revision + 3), revision - int(10)))
 
 const put = (): Json => ({
@@ -62,16 +62,16 @@ const range = (): Json => ({
   key: key(),
   ...maybe(70, () => ({ range_end: end() })),
   ...maybe(30, () => ({ limit: String(int(6)) })),
-  ...maybe(30, () => ({ revision: some() })),
+  ...maybe(30, () => ({ revision: randomRevision() })),
   ...maybe(15, () => ({ sort_order: pick('NONE', 'ASCEND', 'DESCEND'), sort_target: 'KEY' })),
   ...maybe(15, sorted),
   ...maybe(10, () => ({ serializable: true })),
   ...maybe(10, () => ({ keys_only: true })),
   ...maybe(10, () => ({ count_only: true })),
-  ...maybe(10, () => ({ min_mod_revision: some() })),
-  ...maybe(10, () => ({ max_mod_revision: some() })),
-  ...maybe(10, () => ({ min_create_revision: some() })),
-  ...maybe(10, () => ({ max_create_revision: some() })),
+  ...maybe(10, () => ({ min_mod_revision: randomRevision() })),
+  ...maybe(10, () => ({ max_mod_revision: randomRevision() })),
+  ...maybe(10, () => ({ min_create_revision: randomRevision() })),
+  ...maybe(10, () => ({ max_create_revision: randomRevision() })),
 })
 
 const del = (): Json => ({
@@ -86,14 +86,14 @@ const compare = (): Json => ({
   ...maybe(15, () => ({ range_end: end() })),
   ...pick<() => Json>(
     () => ({ target: 'VERSION', version: String(int(4)) }),
-    () => ({ target: 'CREATE', create_revision: some() }),
-    () => ({ target: 'MOD', mod_revision: some() }),
+    () => ({ target: 'CREATE', create_revision: randomRevision() }),
+    () => ({ target: 'MOD', mod_revision: randomRevision() }),
     () => ({ target: 'VALUE', value: value() }),
     () => ({ target: 'LEASE', lease: lease() }),
   )(),
 })
 
-const several = (make: () => Json): Json[] => Array.from({ length: int(4) }, make)
+const several = (create: () => Json): Json[] => Array.from({ length: int(4) }, create)
 const op = (depth: number): Json =>
   pick<() => Json>(
     () => ({ request_put: put() }),
@@ -137,21 +137,24 @@ let failed = 0
  * Compares one call and returns etcd's response. Returns null if etcd crashed, which it does when a
  * transaction fails after one of its operations has written (server/etcdserver/txn).
  */
-async function both(path: string, body: Json): Promise<Json | null> {
-  const judge = callApi(etcd, path, body).catch((e: unknown) => {
+async function compareCall(path: string, body: Json): Promise<Json | null> {
+  const etcdCall = callApi(etcd, path, body).catch((e: unknown) => {
     console.log(
       `etcd exited during ${path} ${JSON.stringify(body)}: ${e instanceof Error ? e.cause : e}`,
     )
     return null
   })
-  const [wanted, said] = await Promise.all([judge, callApi(quorate, path, body)])
-  if (wanted === null) {
-    console.log(`Quorate returned ${canon(said).slice(0, 900)}`)
+  const [etcdResponse, quorateResponse] = await Promise.all([
+    etcdCall,
+    callApi(quorate, path, body),
+  ])
+  if (etcdResponse === null) {
+    console.log(`Quorate returned ${canon(quorateResponse).slice(0, 900)}`)
     return null
   }
-  const [want, got] = [withKeysInOrder(wanted), withKeysInOrder(said)]
-  if (canon(want) === canon(atOnce(want, got))) passed++
-  else if (failed++ < SHOWN) {
+  const [want, got] = [withKeysInOrder(etcdResponse), withKeysInOrder(quorateResponse)]
+  if (canon(want) === canon(alignTtl(want, got))) passed++
+  else if (failed++ < MAX_REPORTED) {
     console.log(
       `--- step ${passed + failed} ${path} ${JSON.stringify(body)}\n  etcd     ${canon(want).slice(0, 900)}\n  quorate  ${canon(got).slice(0, 900)}`,
     )
@@ -162,18 +165,21 @@ async function both(path: string, body: Json): Promise<Json | null> {
 /**
  * Tolerates a TTL difference of up to two seconds, since the calls do not run at the same instant.
  */
-function atOnce(want: unknown, got: unknown): unknown {
-  const [asked, left] = [want, got].map((one) => Number((one as { TTL?: string } | null)?.TTL))
-  const isNear = Math.abs((asked as number) - (left as number)) <= 2
+function alignTtl(want: unknown, got: unknown): unknown {
+  const [wantTtl, gotTtl] = [want, got].map((response) =>
+    Number((response as { TTL?: string } | null)?.TTL),
+  )
+  const isNear = Math.abs((wantTtl as number) - (gotTtl as number)) <= 2
   return isNear ? { ...(got as object), TTL: (want as { TTL: string }).TTL } : got
 }
 
 for (let i = 1; i <= Number(values.steps); i++) {
-  const response = await both(...step())
+  const response = await compareCall(...step())
   if (response === null) break
   const { header } = response as { header?: { revision?: string } }
   revision = Number(header?.revision ?? revision)
-  if (i % HASH_EVERY === 0) await both('/v3/maintenance/hashkv', { revision: String(revision) })
+  if (i % HASH_EVERY === 0)
+    await compareCall('/v3/maintenance/hashkv', { revision: String(revision) })
 }
 console.log(`seed ${values.seed}`)
 console.log(`${passed} passed, ${failed} failed`)

@@ -22,19 +22,19 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 })
 const [etcdBinary = '', etcdutl = ''] = positionals
-const SHOWN = 5
+const MAX_REPORTED = 5
 /** The size of the checksum at the end of a snapshot. */
-const SUM_BYTES = 32
+const CHECKSUM_BYTES = 32
 const SAMPLES = 12
-const work = mkdtempSync(join(tmpdir(), 'quorate-snapshots-'))
+const tempDir = mkdtempSync(join(tmpdir(), 'quorate-snapshots-'))
 const servers = new Servers(etcdBinary)
 const { int, chance, pick, maybe, bytes } = createRandom(Number(values.seed))
 let passed = 0
 let failed = 0
 
-function check(what: string, ok: boolean, more = ''): void {
+function check(label: string, ok: boolean, detail = ''): void {
   if (ok) passed++
-  else if (++failed <= SHOWN) console.log(`FAILED ${what} (seed ${values.seed}) ${more}`)
+  else if (++failed <= MAX_REPORTED) console.log(`FAILED ${label} (seed ${values.seed}) ${detail}`)
 }
 
 const ALL = { key: bytes(0), range_end: bytes(0) }
@@ -114,30 +114,30 @@ async function fill(url: string, steps: number): Promise<void> {
     })
 }
 
-async function revisionOf(url: string, token: string | null): Promise<number> {
+async function fetchRevision(url: string, token: string | null): Promise<number> {
   const { header } = await callApi(url, '/v3/kv/range', { key: bytes(0) }, token)
   return Number((header as Json).revision)
 }
 
-async function compactedOf(url: string, token: string | null): Promise<number> {
+async function fetchCompactRevision(url: string, token: string | null): Promise<number> {
   return Number((await callApi(url, '/v3/maintenance/hashkv', {}, token)).compact_revision ?? 0)
 }
 
 /** Returns the events from revision `from` through `last`, without server-specific headers. */
-async function historyOf(
+async function fetchHistory(
   url: string,
   from: number,
   last: number,
   token: string | null,
 ): Promise<string> {
-  const leave = new AbortController()
+  const controller = new AbortController()
   const response = await fetch(`${url}/v3/watch`, {
     method: 'POST',
     body: JSON.stringify({
       create_request: { ...ALL, start_revision: String(from), prev_kv: true },
     }),
     headers: token === null ? {} : { authorization: token },
-    signal: leave.signal,
+    signal: controller.signal,
   })
   const events: unknown[] = []
   let text = ''
@@ -150,12 +150,12 @@ async function historyOf(
     const newest = events.at(-1) as { kv: { mod_revision: string } } | undefined
     if (newest !== undefined && Number(newest.kv.mod_revision) >= last) break
   }
-  leave.abort()
+  controller.abort()
   return canon(events)
 }
 
 /** Returns the highest mod revision of any key, or 0 if there are no keys. */
-async function newestOf(url: string, token: string | null): Promise<number> {
+async function fetchMaxModRevision(url: string, token: string | null): Promise<number> {
   const { kvs } = await callApi(
     url,
     '/v3/kv/range',
@@ -166,67 +166,73 @@ async function newestOf(url: string, token: string | null): Promise<number> {
 }
 
 /** Checks that two clusters return the same responses. */
-async function same(
-  what: string,
+async function checkSameState(
+  label: string,
   a: string,
   b: string,
   tokens: readonly [string | null, string | null],
 ): Promise<void> {
-  const both = async (
+  const compareCall = async (
     path: string,
     body: Json,
-    shown: (json: Json) => unknown = (json) => json,
+    project: (json: Json) => unknown = (json) => json,
   ): Promise<Json> => {
     const [left, right] = [
       await callApi(a, path, body, tokens[0]),
       await callApi(b, path, body, tokens[1]),
     ]
-    const [one, other] = [canon(shown(left)), canon(shown(right))]
+    const [first, second] = [canon(project(left)), canon(project(right))]
     check(
-      `${what}: ${path} ${canon(body)}`,
-      one === other,
-      `\n  ${one.slice(0, 300)}\n  ${other.slice(0, 300)}`,
+      `${label}: ${path} ${canon(body)}`,
+      first === second,
+      `\n  ${first.slice(0, 300)}\n  ${second.slice(0, 300)}`,
     )
     return left
   }
-  const [revision, compacted] = [await revisionOf(a, tokens[0]), await compactedOf(a, tokens[0])]
+  const [revision, compacted] = [
+    await fetchRevision(a, tokens[0]),
+    await fetchCompactRevision(a, tokens[0]),
+  ]
   const sample = new Set([revision, Math.max(1, compacted), 0])
   while (sample.size < Math.min(SAMPLES, revision - compacted))
     sample.add(compacted + int(revision - compacted))
   for (const at of sample) {
     // Until it restarts, etcd returns a cached hash for the revision that it last compacted.
-    if (at !== compacted) await both('/v3/maintenance/hashkv', { revision: String(at) })
-    await both('/v3/kv/range', { ...ALL, revision: String(at) })
+    if (at !== compacted) await compareCall('/v3/maintenance/hashkv', { revision: String(at) })
+    await compareCall('/v3/kv/range', { ...ALL, revision: String(at) })
   }
-  await both('/v3/kv/range', { key: bytes(97), revision: String(Math.max(1, compacted - 1)) })
-  const { leases = [] } = await both('/v3/lease/leases', {}, ({ leases = [] }) =>
+  await compareCall('/v3/kv/range', {
+    key: bytes(97),
+    revision: String(Math.max(1, compacted - 1)),
+  })
+  const { leases = [] } = await compareCall('/v3/lease/leases', {}, ({ leases = [] }) =>
     (leases as { ID: string }[]).map(({ ID }) => ID).sort(),
   )
   for (const { ID } of leases as { ID: string }[]) {
-    const kept = ({ grantedTTL, keys = [] }: Json): unknown => [
+    const stableFields = ({ grantedTTL, keys = [] }: Json): unknown => [
       grantedTTL,
       (keys as string[]).toSorted(),
     ]
-    await both('/v3/lease/timetolive', { ID, keys: true }, kept)
+    await compareCall('/v3/lease/timetolive', { ID, keys: true }, stableFields)
   }
-  await both('/v3/maintenance/alarm', { action: 'GET' })
-  await both('/v3/auth/status', {})
+  await compareCall('/v3/maintenance/alarm', { action: 'GET' })
+  await compareCall('/v3/auth/status', {})
   for (const [list, get] of [
     ['user', 'name'],
     ['role', 'role'],
   ] as const) {
-    const { [`${list}s`]: names = [] } = await both(`/v3/auth/${list}/list`, {})
-    check(`${what}: ${list}s exist`, (names as string[]).length > 2)
-    for (const name of names as string[]) await both(`/v3/auth/${list}/get`, { [get]: name })
+    const { [`${list}s`]: names = [] } = await compareCall(`/v3/auth/${list}/list`, {})
+    check(`${label}: ${list}s exist`, (names as string[]).length > 2)
+    for (const name of names as string[]) await compareCall(`/v3/auth/${list}/get`, { [get]: name })
   }
-  const newest = await newestOf(a, tokens[0])
+  const newest = await fetchMaxModRevision(a, tokens[0])
   if (newest > compacted) {
     const from = Math.max(1, compacted + 1)
-    const [one, other] = [
-      await historyOf(a, from, newest, tokens[0]),
-      await historyOf(b, from, newest, tokens[1]),
+    const [first, second] = [
+      await fetchHistory(a, from, newest, tokens[0]),
+      await fetchHistory(b, from, newest, tokens[1]),
     ]
-    check(`${what}: history from revision ${from}`, one === other && one.length > 2)
+    check(`${label}: history from revision ${from}`, first === second && first.length > 2)
   }
 }
 
@@ -236,16 +242,16 @@ async function login(url: string, name: string): Promise<string | null> {
 }
 
 /** Checks that the users can log in, and that a wrong password is rejected. */
-async function passwords(what: string, url: string, names: readonly string[]): Promise<void> {
-  for (const name of names) check(`${what}: ${name} logs in`, (await login(url, name)) !== null)
+async function checkPasswords(label: string, url: string, names: readonly string[]): Promise<void> {
+  for (const name of names) check(`${label}: ${name} logs in`, (await login(url, name)) !== null)
   check(
-    `${what}: a wrong password is rejected`,
+    `${label}: a wrong password is rejected`,
     (await callApi(url, '/v3/auth/authenticate', { name: 'ann', password: 'x' })).status === 400,
   )
 }
 
 /** Downloads a snapshot and checks the framing of the stream. */
-async function snapshotOf(url: string, token: string | null): Promise<Buffer> {
+async function fetchSnapshot(url: string, token: string | null): Promise<Buffer> {
   const headers: Record<string, string> = token === null ? {} : { authorization: token }
   const response = await fetch(`${url}/v3/maintenance/snapshot`, {
     method: 'POST',
@@ -257,12 +263,12 @@ async function snapshotOf(url: string, token: string | null): Promise<Buffer> {
     .split('\n')
     .map((line) => JSON.parse(line).result as Json)
   const chunks = lines.map(({ blob }) => Buffer.from(String(blob ?? ''), 'base64'))
-  let left = chunks.slice(0, -1).reduce((sum, chunk) => sum + chunk.length, 0)
-  const told = lines.every(({ remaining_bytes = '0', version }, i) => {
-    left -= i < lines.length - 1 ? (chunks[i]?.length ?? 0) : 0
-    return Number(remaining_bytes) === left && version === '3.7.0'
+  let remaining = chunks.slice(0, -1).reduce((sum, chunk) => sum + chunk.length, 0)
+  const isFramed = lines.every(({ remaining_bytes = '0', version }, i) => {
+    remaining -= i < lines.length - 1 ? (chunks[i]?.length ?? 0) : 0
+    return Number(remaining_bytes) === remaining && version === '3.7.0'
   })
-  check(`the stream reports its remaining bytes and version`, told)
+  check(`the stream reports its remaining bytes and version`, isFramed)
   check(
     `blobs are 32 KiB`,
     chunks.slice(0, -2).every(({ length }) => length === 32_768),
@@ -271,7 +277,11 @@ async function snapshotOf(url: string, token: string | null): Promise<Buffer> {
 }
 
 /** Restores a snapshot with etcdutl and starts etcd on the result. */
-async function etcdOf(name: string, file: string, ...more: readonly string[]): Promise<string> {
+async function restoreToEtcd(
+  name: string,
+  file: string,
+  ...flags: readonly string[]
+): Promise<string> {
   const status = JSON.parse(
     execFileSync(etcdutl, ['snapshot', 'status', file, '-w', 'json'], {
       encoding: 'utf8',
@@ -279,17 +289,17 @@ async function etcdOf(name: string, file: string, ...more: readonly string[]): P
     }),
   ) as Json
   check(`${name}: etcdutl reports the version`, status.version === '3.7.0', canon(status))
-  const content = readFileSync(file).subarray(0, -SUM_BYTES)
+  const content = readFileSync(file).subarray(0, -CHECKSUM_BYTES)
   const read = async (offset: number, length: number) => content.subarray(offset, offset + length)
-  const { revision, totalKeys, ...own } = await readSnapshotStatus(read, content.length)
-  const found = { ...own, revision: Number(revision), totalKey: totalKeys }
+  const { revision, totalKeys, ...rest } = await readSnapshotStatus(read, content.length)
+  const found = { ...rest, revision: Number(revision), totalKey: totalKeys }
   const expected = { ...status, totalSize: undefined }
   check(
     `${name}: Quorate reports the same status as etcdutl`,
     canon(found) === canon(expected),
     canon([found, status]),
   )
-  const dir = join(work, name)
+  const dir = join(tempDir, name)
   const peer = `http://127.0.0.1:${(await freePorts(1))[0]}`
   const cluster = [
     '--name',
@@ -299,7 +309,7 @@ async function etcdOf(name: string, file: string, ...more: readonly string[]): P
     '--initial-advertise-peer-urls',
     peer,
   ]
-  execFileSync(etcdutl, ['snapshot', 'restore', file, '--data-dir', dir, ...cluster, ...more], {
+  execFileSync(etcdutl, ['snapshot', 'restore', file, '--data-dir', dir, ...cluster, ...flags], {
     stdio: 'ignore',
   })
   return servers.etcd(dir, peer)
@@ -309,8 +319,8 @@ async function etcdOf(name: string, file: string, ...more: readonly string[]): P
  * Restores a snapshot into a new three-member Quorate cluster. The restore succeeds only if every
  * member computes the same HashKV.
  */
-async function oursOf(name: string, snapshot: Buffer, query = ''): Promise<string> {
-  const url = await servers.quorate(join(work, name), 3)
+async function restoreToQuorate(name: string, snapshot: Buffer, query = ''): Promise<string> {
+  const url = await servers.quorate(join(tempDir, name), 3)
   const response = await fetch(`${url}/clusters/default/restore${query}`, {
     method: 'POST',
     body: new Uint8Array(snapshot),
@@ -321,7 +331,7 @@ async function oursOf(name: string, snapshot: Buffer, query = ''): Promise<strin
 }
 
 /** Checks that all members converge on the same hash. */
-async function members(what: string, url: string, token: string | null): Promise<void> {
+async function checkMembers(label: string, url: string, token: string | null): Promise<void> {
   const hashes = async (): Promise<string[]> =>
     Promise.all(
       ['m1', 'm2', 'm3'].map(async (name) =>
@@ -335,130 +345,146 @@ async function members(what: string, url: string, token: string | null): Promise
     await new Promise((resolve) => setTimeout(resolve, 100))
   }
   check(
-    `${what}: all members have the same hash`,
+    `${label}: all members have the same hash`,
     new Set(seen).size === 1 && (seen[0]?.includes('hash_revision') ?? false),
     seen.join(' '),
   )
 }
 
-function fileOf(name: string, snapshot: Buffer): string {
-  const file = join(work, `${name}.db`)
+function saveSnapshot(name: string, snapshot: Buffer): string {
+  const file = join(tempDir, `${name}.db`)
   writeFileSync(file, snapshot)
   return file
 }
 
 try {
-  const ours = await servers.quorate(join(work, 'ours'), 3, { QUORATE_PASSWORD_SCHEME: 'bcrypt' })
-  await fill(ours, Number(values.steps))
-  const fromOurs = fileOf('from-ours', await snapshotOf(ours, null))
-  const theirs = await etcdOf('theirs', fromOurs)
-  await same('Quorate to etcd', ours, theirs, [null, null])
-  await passwordsOnceOn('Quorate to etcd', theirs)
+  const quorate = await servers.quorate(join(tempDir, 'ours'), 3, {
+    QUORATE_PASSWORD_SCHEME: 'bcrypt',
+  })
+  await fill(quorate, Number(values.steps))
+  const fromQuorate = saveSnapshot('from-ours', await fetchSnapshot(quorate, null))
+  const restoredEtcd = await restoreToEtcd('theirs', fromQuorate)
+  await checkSameState('Quorate to etcd', quorate, restoredEtcd, [null, null])
+  await enableAuthAndCheckPasswords('Quorate to etcd', restoredEtcd)
 
-  await callApi(ours, '/v3/auth/enable', {})
-  const root = await login(ours, 'root')
-  const closed = fileOf('closed', await snapshotOf(ours, root))
-  const theirsClosed = await etcdOf('theirs-closed', closed)
-  await same('Quorate to etcd, with auth on', ours, theirsClosed, [
+  await callApi(quorate, '/v3/auth/enable', {})
+  const root = await login(quorate, 'root')
+  const withAuth = saveSnapshot('closed', await fetchSnapshot(quorate, root))
+  const etcdWithAuth = await restoreToEtcd('theirs-closed', withAuth)
+  await checkSameState('Quorate to etcd, with auth on', quorate, etcdWithAuth, [
     root,
-    await login(theirsClosed, 'root'),
+    await login(etcdWithAuth, 'root'),
   ])
-  await passwords('Quorate to etcd, with auth on', theirsClosed, ['root', 'ann', 'bob'])
+  await checkPasswords('Quorate to etcd, with auth on', etcdWithAuth, ['root', 'ann', 'bob'])
 
-  const again = await oursOf('again', await snapshotOf(ours, root))
-  await same('Quorate to Quorate, with auth on', ours, again, [root, await login(again, 'root')])
-  await members('Quorate to Quorate', again, await login(again, 'root'))
-  await passwords('Quorate to Quorate', again, ['root', 'ann', 'bob'])
+  const restoredQuorate = await restoreToQuorate('again', await fetchSnapshot(quorate, root))
+  await checkSameState('Quorate to Quorate, with auth on', quorate, restoredQuorate, [
+    root,
+    await login(restoredQuorate, 'root'),
+  ])
+  await checkMembers('Quorate to Quorate', restoredQuorate, await login(restoredQuorate, 'root'))
+  await checkPasswords('Quorate to Quorate', restoredQuorate, ['root', 'ann', 'bob'])
   const put = await callApi(
-    again,
+    restoredQuorate,
     '/v3/kv/deleterange',
     { key: bytes(0) },
-    await login(again, 'root'),
+    await login(restoredQuorate, 'root'),
   )
   check('Quorate to Quorate: accepts writes', put.header !== undefined, canon(put))
   servers.end()
 
-  const etcd = await servers.etcd(join(work, 'etcd'))
+  const etcd = await servers.etcd(join(tempDir, 'etcd'))
   await fill(etcd, Number(values.steps))
-  const fromEtcd = await snapshotOf(etcd, null)
-  const taken = await oursOf('taken', fromEtcd)
-  await same('etcd to Quorate', etcd, taken, [null, null])
-  await members('etcd to Quorate', taken, null)
-  const back = await etcdOf('back', fileOf('back', await snapshotOf(taken, null)))
-  await same('etcd to Quorate to etcd', etcd, back, [null, null])
-  await compactBoth('etcd to Quorate', etcd, taken)
-  await passwordsOnceOn('etcd to Quorate', taken)
+  const fromEtcd = await fetchSnapshot(etcd, null)
+  const imported = await restoreToQuorate('taken', fromEtcd)
+  await checkSameState('etcd to Quorate', etcd, imported, [null, null])
+  await checkMembers('etcd to Quorate', imported, null)
+  const back = await restoreToEtcd(
+    'back',
+    saveSnapshot('back', await fetchSnapshot(imported, null)),
+  )
+  await checkSameState('etcd to Quorate to etcd', etcd, back, [null, null])
+  await compactBoth('etcd to Quorate', etcd, imported)
+  await enableAuthAndCheckPasswords('etcd to Quorate', imported)
 
-  const bumped = await oursOf('bumped', fromEtcd, '?bump-revision=1000&mark-compacted=true')
-  const bumpedThere = await etcdOf(
+  const bumped = await restoreToQuorate(
+    'bumped',
+    fromEtcd,
+    '?bump-revision=1000&mark-compacted=true',
+  )
+  const bumpedEtcd = await restoreToEtcd(
     'bumped-there',
-    fileOf('bumped', fromEtcd),
+    saveSnapshot('bumped', fromEtcd),
     '--bump-revision',
     '1000',
     '--mark-compacted',
   )
   for (const [path, body] of [
     ['/v3/kv/range', ALL],
-    ['/v3/kv/range', { ...ALL, revision: String((await revisionOf(bumpedThere, null)) - 1) }],
-    ['/v3/kv/range', { ...ALL, revision: String(await revisionOf(bumpedThere, null)) }],
+    ['/v3/kv/range', { ...ALL, revision: String((await fetchRevision(bumpedEtcd, null)) - 1) }],
+    ['/v3/kv/range', { ...ALL, revision: String(await fetchRevision(bumpedEtcd, null)) }],
   ] as const) {
-    const [one, other] = [
+    const [first, second] = [
       canon(await callApi(bumped, path, body)),
-      canon(await callApi(bumpedThere, path, body)),
+      canon(await callApi(bumpedEtcd, path, body)),
     ]
-    check(`bumped: ${canon(body)}`, one === other, `${one.slice(0, 300)}\n${other.slice(0, 300)}`)
+    check(
+      `bumped: ${canon(body)}`,
+      first === second,
+      `${first.slice(0, 300)}\n${second.slice(0, 300)}`,
+    )
   }
-  await members('bumped', bumped, null)
+  await checkMembers('bumped', bumped, null)
 
   const broken = Buffer.from(fromEtcd)
   broken[5000] = (broken[5000] ?? 0) ^ 1
-  const nothing = await servers.quorate(join(work, 'nothing'), 3)
-  for (const [what, file] of [
+  const empty = await servers.quorate(join(tempDir, 'nothing'), 3)
+  for (const [label, file] of [
     ['a corrupt file', broken],
     ['a truncated file', fromEtcd.subarray(0, 40_000)],
     ['a file that is not a snapshot', Buffer.alloc(1024 + 32)],
   ] as const) {
-    const response = await fetch(`${nothing}/clusters/default/restore`, {
+    const response = await fetch(`${empty}/clusters/default/restore`, {
       method: 'POST',
       body: new Uint8Array(file),
     })
     check(
-      `${what} is rejected`,
+      `${label} is rejected`,
       response.status >= 400 && response.status < 600,
       `${response.status} ${await response.text()}`,
     )
   }
-  const present = await snapshotOf(etcd, null)
-  const better = await fetch(`${nothing}/clusters/default/restore`, {
+  const present = await fetchSnapshot(etcd, null)
+  const accepted = await fetch(`${empty}/clusters/default/restore`, {
     method: 'POST',
     body: new Uint8Array(present),
   })
   check(
     'a valid snapshot is accepted after invalid ones',
-    better.status === 200,
-    await better.text(),
+    accepted.status === 200,
+    await accepted.text(),
   )
-  await same('after invalid snapshots', etcd, nothing, [null, null])
+  await checkSameState('after invalid snapshots', etcd, empty, [null, null])
 } finally {
   servers.end()
-  rmSync(work, { recursive: true, force: true })
+  rmSync(tempDir, { recursive: true, force: true })
 }
 console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = failed === 0 && passed > 0 ? 0 : 1
 
 /** Checks that further compactions have the same effect on both clusters. */
-async function compactBoth(what: string, a: string, b: string): Promise<void> {
-  const revision = await revisionOf(a, null)
+async function compactBoth(label: string, a: string, b: string): Promise<void> {
+  const revision = await fetchRevision(a, null)
   for (const at of [revision - 20, revision - 1, revision]) {
-    if (at <= (await compactedOf(a, null))) continue
+    if (at <= (await fetchCompactRevision(a, null))) continue
     for (const url of [a, b])
       await callApi(url, '/v3/kv/compaction', { revision: String(at), physical: true })
-    await same(`${what}, compacted at ${at}`, a, b, [null, null])
+    await checkSameState(`${label}, compacted at ${at}`, a, b, [null, null])
   }
 }
 
 /** Enables auth, which logins require, and checks the passwords. */
-async function passwordsOnceOn(what: string, url: string): Promise<void> {
+async function enableAuthAndCheckPasswords(label: string, url: string): Promise<void> {
   await callApi(url, '/v3/auth/enable', {})
-  await passwords(what, url, ['root', 'ann', 'bob'])
+  await checkPasswords(label, url, ['root', 'ann', 'bob'])
 }

@@ -17,11 +17,11 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 })
 const [etcd = '', quorate = ''] = positionals
-const SHOWN = 5
+const MAX_REPORTED = 5
 /** How long a stream must be silent to count as drained. */
 const QUIET_MS = 500
 /** How long to wait for a message. The final comparison reports any that are missing. */
-const PATIENCE_MS = 6000
+const TIMEOUT_MS = 6000
 
 let state = Number(values.seed) >>> 0
 /** Returns an integer in [0, n). Uses mulberry32, so that a seed reproduces a run. */
@@ -46,7 +46,7 @@ interface CallResponse {
 
 /** A watch stream to one server, with the messages received for each watch ID. */
 interface Stream {
-  readonly told: Map<string, string[]>
+  readonly received: Map<string, string[]>
   count: number
   send(request: Json): void
   /** Sends a message that is not a valid request. */
@@ -54,17 +54,17 @@ interface Stream {
   end(): void
 }
 
-function take(stream: Stream, text: string): void {
+function record(stream: Stream, text: string): void {
   stream.count++
   const { result, error } = JSON.parse(text) as CallResponse
   const id = result?.watch_id ?? '0'
-  const log = stream.told.get(id) ?? []
-  stream.told.set(id, log)
+  const log = stream.received.get(id) ?? []
+  stream.received.set(id, log)
   if (result === undefined) log.push(canon(error ?? {}))
   else {
-    const { header: _, watch_id: __, events = [], fragment: ___, ...news } = result
+    const { header: _, watch_id: __, events = [], fragment: ___, ...message } = result
     for (const event of events) log.push(canon(event))
-    if (events.length === 0) log.push(canon(news))
+    if (events.length === 0) log.push(canon(message))
   }
 }
 
@@ -78,7 +78,7 @@ function canon(json: unknown): string {
 }
 
 /** Deterministically splits some requests into chunks, outside of any string. */
-function chunksOf(text: string): string[] {
+function splitRequest(text: string): string[] {
   const at = text.indexOf(':') + 1
   return text.length % 3 === 0 ? [text.slice(0, at), '', text.slice(at)] : [text]
 }
@@ -88,34 +88,34 @@ async function keepAlives(base: string): Promise<string[]> {
   const body = JSON.stringify({ ID: '7700', TTL: '600' })
   await fetch(`${base}/v3/lease/grant`, { method: 'POST', body })
   const socket = new WebSocket(`${base.replace('http', 'ws')}/v3/lease/keepalive`)
-  const said: string[] = []
+  const responses: string[] = []
   socket.onmessage = ({ data }) => {
     const { result } = JSON.parse(data as string) as { result?: Json }
-    said.push(canon({ ID: result?.ID, TTL: result?.TTL }))
+    responses.push(canon({ ID: result?.ID, TTL: result?.TTL }))
   }
   await new Promise((resolve) => {
     socket.onopen = resolve
   })
   for (const chunk of ['{"ID":7700}', '{"ID"', ':7701}', '{"ID":7700}{"ID":"7700"', '}', ' '])
     socket.send(chunk)
-  for (let n = 0; n < 300 && said.length < 4; n++) await sleep(10)
+  for (let n = 0; n < 300 && responses.length < 4; n++) await sleep(10)
   await sleep(QUIET_MS)
   socket.close()
-  return said
+  return responses
 }
 
 async function bySocket(base: string, requests: readonly Json[]): Promise<Stream> {
   const socket = new WebSocket(`${base.replace('http', 'ws')}/v3/watch`)
   const stream: Stream = {
-    told: new Map(),
+    received: new Map(),
     count: 0,
     send: (request) => {
-      for (const chunk of chunksOf(JSON.stringify(request))) socket.send(chunk)
+      for (const chunk of splitRequest(JSON.stringify(request))) socket.send(chunk)
     },
     sendJunk: () => socket.send('xx'),
     end: () => socket.close(),
   }
-  socket.onmessage = ({ data }) => take(stream, data as string)
+  socket.onmessage = ({ data }) => record(stream, data as string)
   await new Promise((resolve) => {
     socket.onopen = resolve
   })
@@ -124,29 +124,33 @@ async function bySocket(base: string, requests: readonly Json[]): Promise<Stream
 }
 
 async function byPost(base: string, requests: readonly Json[]): Promise<Stream> {
-  const gone = new AbortController()
+  const controller = new AbortController()
   const body = requests.map((request) => JSON.stringify(request)).join('\n')
-  const response = await fetch(`${base}/v3/watch`, { method: 'POST', body, signal: gone.signal })
+  const response = await fetch(`${base}/v3/watch`, {
+    method: 'POST',
+    body,
+    signal: controller.signal,
+  })
   const stream: Stream = {
-    told: new Map(),
+    received: new Map(),
     count: 0,
     send: () => {},
     sendJunk: () => {},
-    end: () => gone.abort(),
+    end: () => controller.abort(),
   }
   const read = async (): Promise<void> => {
     let rest = ''
     for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
       const lines = (rest + Buffer.from(chunk).toString()).split('\n')
       rest = lines.pop() ?? ''
-      for (const line of lines) take(stream, line)
+      for (const line of lines) record(stream, line)
     }
   }
   read().catch(() => {})
   return stream
 }
 
-async function ask(base: string, path: string, body: Json): Promise<string> {
+async function writeAndGetRevision(base: string, path: string, body: Json): Promise<string> {
   const response = await fetch(base + path, { method: 'POST', body: JSON.stringify(body) })
   const { header } = (await response.json()) as { header?: { revision?: string } }
   return header?.revision ?? ''
@@ -180,39 +184,41 @@ function write(): [path: string, body: Json] {
 
 /** Reports whether the watch was created and has not been canceled. */
 function isRunning(stream: Stream, id: string): boolean {
-  const told = stream.told.get(id) ?? []
+  const received = stream.received.get(id) ?? []
   return (
-    told.some((news) => news.includes('"created":true')) &&
-    !told.some((news) => news.includes('"canceled":true'))
+    received.some((message) => message.includes('"created":true')) &&
+    !received.some((message) => message.includes('"canceled":true'))
   )
 }
 
 /** Reports whether the stream has a running watch. */
-function runs(stream: Stream): boolean {
-  return [...stream.told.keys()].some((id) => isRunning(stream, id))
+function hasRunningWatch(stream: Stream): boolean {
+  return [...stream.received.keys()].some((id) => isRunning(stream, id))
 }
 
 /** Counts the responses to create requests. A rejection also has `created` set. */
-function created(stream: Stream): number {
-  return [...stream.told.values()].flat().filter((news) => news.includes('"created":true')).length
+function countCreated(stream: Stream): number {
+  return [...stream.received.values()]
+    .flat()
+    .filter((message) => message.includes('"created":true')).length
 }
 
 /** Reports whether both servers have sent the same number of messages for every watch. */
-function isLevel({ etcd, quorate }: Pair): boolean {
-  return [...etcd.told.keys(), ...quorate.told.keys()].every(
-    (id) => etcd.told.get(id)?.length === quorate.told.get(id)?.length,
+function isInSync({ etcd, quorate }: Pair): boolean {
+  return [...etcd.received.keys(), ...quorate.received.keys()].every(
+    (id) => etcd.received.get(id)?.length === quorate.received.get(id)?.length,
   )
 }
 
-const until = (done: () => boolean) => waitFor(done, PATIENCE_MS)
+const until = (done: () => boolean) => waitFor(done, TIMEOUT_MS)
 
 /** Waits until both servers have caught up and all streams are silent. */
-async function quiet(): Promise<void> {
-  await until(() => pairs.every(isLevel))
-  const all = (): number =>
+async function drain(): Promise<void> {
+  await until(() => pairs.every(isInSync))
+  const total = (): number =>
     pairs.reduce((sum, pair) => sum + pair.etcd.count + pair.quorate.count, 0)
-  for (let before = -1; before !== all(); ) {
-    before = all()
+  for (let before = -1; before !== total(); ) {
+    before = total()
     await sleep(QUIET_MS)
   }
 }
@@ -220,71 +226,81 @@ async function quiet(): Promise<void> {
 interface Pair {
   readonly etcd: Stream
   readonly quorate: Stream
-  readonly way: string
-  readonly asked: Json[]
+  readonly transport: string
+  readonly requests: Json[]
 }
 const pairs: Pair[] = []
 for (let i = 0; i < Number(values.steps); i++) {
   if (i % 20 === 0) {
-    const asked = Array.from({ length: 1 + int(4) }, create)
+    const requests = Array.from({ length: 1 + int(4) }, create)
     const open = chance(50) ? bySocket : byPost
-    const [a, b] = await Promise.all([open(etcd, asked), open(quorate, asked)])
-    const pair = { etcd: a, quorate: b, way: open.name, asked }
+    const [a, b] = await Promise.all([open(etcd, requests), open(quorate, requests)])
+    const pair = { etcd: a, quorate: b, transport: open.name, requests }
     pairs.push(pair)
     // Wait until both servers have created the watches before writing again. Counting messages is
     // not enough, because one watch's history may arrive before the next watch is created.
-    await until(() => [a, b].every((stream) => created(stream) >= asked.length))
-    await until(() => isLevel(pair))
+    await until(() => [a, b].every((stream) => countCreated(stream) >= requests.length))
+    await until(() => isInSync(pair))
   }
   const pair = pairs[int(pairs.length)]
-  if (pair?.way === 'bySocket' && chance(10)) {
+  if (pair?.transport === 'bySocket' && chance(10)) {
     const id = String(int(4))
     const request = { cancel_request: { watch_id: id } }
-    pair.asked.push(request)
+    pair.requests.push(request)
     // Let earlier writes be delivered before canceling.
     await sleep(50)
-    await until(() => isLevel(pair))
+    await until(() => isInSync(pair))
     const streams = [pair.etcd, pair.quorate]
     // There is no response if the watch is not running, or if the stream has received junk.
-    const isAnswered = isRunning(pair.etcd, id) && !pair.asked.some((one) => 'junk' in one)
+    const expectsResponse =
+      isRunning(pair.etcd, id) && !pair.requests.some((sent) => 'junk' in sent)
     for (const stream of streams) stream.send(request)
-    if (isAnswered) await until(() => streams.every((stream) => !isRunning(stream, id)))
+    if (expectsResponse) await until(() => streams.every((stream) => !isRunning(stream, id)))
     else await sleep(50)
   }
   // Send junk only if a watch is running. Otherwise Quorate returns an error and etcd does not.
   const clean =
     pair !== undefined &&
-    !pair.asked.some((request) => 'cancel_request' in request || 'junk' in request)
-  if (pair?.way === 'bySocket' && clean && runs(pair.etcd) && runs(pair.quorate) && chance(4)) {
-    pair.asked.push({ junk: true })
+    !pair.requests.some((request) => 'cancel_request' in request || 'junk' in request)
+  if (
+    pair?.transport === 'bySocket' &&
+    clean &&
+    hasRunningWatch(pair.etcd) &&
+    hasRunningWatch(pair.quorate) &&
+    chance(4)
+  ) {
+    pair.requests.push({ junk: true })
     for (const stream of [pair.etcd, pair.quorate]) stream.sendJunk()
     await sleep(50)
   }
   const [path, body] = write()
   // A compaction races with watches that are catching up, which etcd syncs every 100 ms.
-  if (path === '/v3/kv/compaction') await quiet()
-  const [a, b] = await Promise.all([ask(etcd, path, body), ask(quorate, path, body)])
+  if (path === '/v3/kv/compaction') await drain()
+  const [a, b] = await Promise.all([
+    writeAndGetRevision(etcd, path, body),
+    writeAndGetRevision(quorate, path, body),
+  ])
   if (a !== b)
     throw new Error(`step ${i}: revisions ${a} and ${b}, after ${path} ${JSON.stringify(body)}`)
   revision = Number(a || revision)
 }
-await quiet()
+await drain()
 
 let passed = 0
 let failed = 0
 let compared = 0
-for (const { etcd: want, quorate: got, way, asked } of pairs) {
-  for (const id of new Set([...want.told.keys(), ...got.told.keys()])) {
-    const [a, b] = [want.told.get(id) ?? [], got.told.get(id) ?? []]
+for (const { etcd: want, quorate: got, transport: way, requests } of pairs) {
+  for (const id of new Set([...want.received.keys(), ...got.received.keys()])) {
+    const [a, b] = [want.received.get(id) ?? [], got.received.get(id) ?? []]
     compared += a.length
     const at = a.findIndex((event, i) => event !== b[i])
     if (at < 0 && a.length === b.length) passed++
-    else if (failed++ < SHOWN) {
-      const place = at < 0 ? a.length : at
+    else if (failed++ < MAX_REPORTED) {
+      const position = at < 0 ? a.length : at
       console.log(
-        `--- ${way}, watch ${id} of ${canon(asked)}, at ${place} of ${a.length} and ${b.length}`,
+        `--- ${way}, watch ${id} of ${canon(requests)}, at ${position} of ${a.length} and ${b.length}`,
       )
-      console.log(`  etcd     ${a[place]}\n  quorate  ${b[place]}`)
+      console.log(`  etcd     ${a[position]}\n  quorate  ${b[position]}`)
     }
   }
   want.end()
@@ -292,7 +308,8 @@ for (const { etcd: want, quorate: got, way, asked } of pairs) {
 }
 const [want, got] = await Promise.all([keepAlives(etcd), keepAlives(quorate)])
 if (want.length > 0 && canon(want) === canon(got)) passed++
-else if (failed++ < SHOWN) console.log(`--- keepalives\n  etcd     ${want}\n  quorate  ${got}`)
+else if (failed++ < MAX_REPORTED)
+  console.log(`--- keepalives\n  etcd     ${want}\n  quorate  ${got}`)
 console.log(`seed ${values.seed}: ${pairs.length} streams, ${compared} events and responses`)
 console.log(`${passed} passed, ${failed} failed`)
 process.exit(failed === 0 && passed > 0 ? 0 : 1)

@@ -14,10 +14,10 @@ import { type ClientWorld, send } from './client.ts'
 const SHARE = 0.15
 const TIMEOUT_MS = 3000
 /** How long to wait for in-flight alarm requests after the faults end, in milliseconds. */
-const LAST_RAISED_WITHIN = 12_000
+const DRAIN_MS = 12_000
 /** How long the clients keep running after the faults end, in milliseconds. */
-const LOADED = 2000
-const DISARMED_WITHIN = 60_000
+const LOAD_MS = 2000
+const DISARM_TIMEOUT_MS = 60_000
 
 type Alarm = etcd.AlarmMember.$Properties
 
@@ -25,20 +25,20 @@ type Alarm = etcd.AlarmMember.$Properties
 export class Alarms {
   private readonly world: ClientWorld
   private readonly prng: Prng
-  private readonly raises: boolean
+  private readonly enabled: boolean
   private stopped = false
 
   constructor(world: ClientWorld, prng: Prng) {
     this.world = world
     this.prng = prng
-    this.raises = prng.chance(SHARE)
+    this.enabled = prng.chance(SHARE)
   }
 
   start(): void {
-    if (this.raises) this.later()
+    if (this.enabled) this.scheduleNext()
   }
 
-  private later(): void {
+  private scheduleNext(): void {
     const { world, prng } = this
     world.loop.after(prng.exponential(3000), () => {
       if (this.stopped) return
@@ -46,16 +46,20 @@ export class Alarms {
         memberID: fromU64(BigInt(prng.between(1, 3))),
         alarm: prng.pick([AlarmType.NoSpace, AlarmType.NoSpace, AlarmType.Corrupt]),
       }
-      this.ask(AlarmAction.Activate, alarm)
+      this.request(AlarmAction.Activate, alarm)
       world.faults.hit('alarm raised')
       world.loop.after(prng.exponential(1500), () => {
-        this.ask(AlarmAction.Deactivate, alarm)
-        this.later()
+        this.request(AlarmAction.Deactivate, alarm)
+        this.scheduleNext()
       })
     })
   }
 
-  private ask(action: number, alarm: Alarm, done: (alarms: readonly Alarm[]) => void = () => {}) {
+  private request(
+    action: number,
+    alarm: Alarm,
+    done: (alarms: readonly Alarm[]) => void = () => {},
+  ) {
     const { world, prng } = this
     const body = etcd.AlarmRequest.encode({ action, ...alarm }).finish()
     const call = { method: quorate.member.Method.ALARM, body, timeoutMs: TIMEOUT_MS }
@@ -68,20 +72,20 @@ export class Alarms {
   }
 
   /** Disarms all alarms after the cluster has healed. `pauseClients` is called first. */
-  disarm(calm: () => void): void {
+  disarm(pauseClients: () => void): void {
     this.stopped = true
-    if (!this.raises) return
+    if (!this.enabled) return
     const { loop } = this.world
-    loop.run(loop.now + LOADED)
-    calm()
-    loop.run(loop.now + LAST_RAISED_WITHIN)
-    const until = loop.now + DISARMED_WITHIN
+    loop.run(loop.now + LOAD_MS)
+    pauseClients()
+    loop.run(loop.now + DRAIN_MS)
+    const until = loop.now + DISARM_TIMEOUT_MS
     let disarmed = false
     while (!disarmed) {
       if (loop.now > until) violated('an alarm could not be disarmed after the cluster healed')
-      this.ask(AlarmAction.Get, {}, (alarms) => {
+      this.request(AlarmAction.Get, {}, (alarms) => {
         disarmed = alarms.length === 0
-        for (const alarm of alarms) this.ask(AlarmAction.Deactivate, alarm)
+        for (const alarm of alarms) this.request(AlarmAction.Deactivate, alarm)
       })
       loop.run(loop.now + 1000)
     }

@@ -17,7 +17,7 @@ const USERS = ['ann', 'bob', 'cyd']
 const ROLES = ['r1', 'r2', 'r3']
 const TIMEOUT_MS = 3000
 
-function change(prng: Prng): Change {
+function randomChange(prng: Prng): Change {
   const [name, role] = [prng.pick(USERS), prng.pick(ROLES)]
   const key = Uint8Array.of(97 + prng.int(20))
   switch (prng.int(7)) {
@@ -58,7 +58,7 @@ function change(prng: Prng): Change {
 
 const HASH = 'aGFzaA=='
 /** The user, role and permission type of each client that uses idempotency keys. */
-const HELD = [
+const GRANTS = [
   ['low', 'writer', 2],
   ['eye', 'reader', 0],
 ] as const
@@ -86,10 +86,10 @@ const permit = (name: string, permType: number): Change => {
 }
 
 /** The changes that enable auth and create the users of the clients that use idempotency keys. */
-export const SECURING: readonly Change[] = [
+export const ENABLE_AUTH: readonly Change[] = [
   { method: Method.AUTH_BOOTSTRAP, body: bytesOf('a hash') },
   addUser('none'),
-  ...HELD.flatMap(([user, role, type]) => [
+  ...GRANTS.flatMap(([user, role, type]) => [
     addUser(user),
     { method: Method.ROLE_ADD, body: etcd.AuthRoleAddRequest.encode({ name: role }).finish() },
     permit(role, type),
@@ -98,8 +98,8 @@ export const SECURING: readonly Change[] = [
 ]
 
 /** Draws a change that grants or revokes access for one of those users. */
-function theirs(prng: Prng): Change {
-  const [user, role, type] = prng.pick(HELD)
+function randomAccessChange(prng: Prng): Change {
+  const [user, role, type] = prng.pick(GRANTS)
   switch (prng.int(8)) {
     case 0:
       return {
@@ -148,31 +148,31 @@ export class AuthChanges {
   }
 
   start(): void {
-    this.later()
+    this.scheduleNext()
   }
 
   stop(): void {
     this.stopped = true
   }
 
-  private later(): void {
+  private scheduleNext(): void {
     const { world, prng } = this
     world.loop.after(prng.between(50, 3000), () => {
       if (this.stopped) return
-      this.ask({
-        ...(world.secured && prng.chance(0.5) ? theirs(prng) : change(prng)),
+      this.submit({
+        ...(world.secured && prng.chance(0.5) ? randomAccessChange(prng) : randomChange(prng)),
         requestId: prng.bytes(16),
         timeoutMs: TIMEOUT_MS,
       })
-      this.later()
+      this.scheduleNext()
     })
   }
 
   /** Sometimes sends the call twice, as the edge does when it fails over. */
-  private ask(call: ICall): void {
+  private submit(call: ICall): void {
     const { world, prng } = this
-    const tries = prng.chance(0.3) ? 2 : 1
-    for (let i = 0; i < tries; i++)
+    const attempts = prng.chance(0.3) ? 2 : 1
+    for (let i = 0; i < attempts; i++)
       send(world, prng.pick(world.nodes), { ...call, retry: i > 0 }, () => {})
   }
 }

@@ -19,19 +19,19 @@ import { COMPACTED, type ModelOp } from './model.ts'
 
 const { Method } = quorate.member
 const { storage } = stored
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const TIMEOUT_MS = 2000
 /** The maximum number of attempts per chunk. */
-const TRIES = 5
-const MOST = 5
+const MAX_ATTEMPTS = 5
+const MAX_SNAPSHOTS = 5
 /** A client ID above those of the workload. */
 const CLIENT = 90
 
 /** The base of the lease IDs used during a snapshot, above those of the workload. */
-const LEASES = 1_000_000
+const LEASE_ID_BASE = 1_000_000
 
 /** A completed snapshot. */
-export interface Taken {
+export interface RecordedSnapshot {
   readonly member: string
   readonly index: number
   readonly revision: number
@@ -40,12 +40,12 @@ export interface Taken {
   /** Whether an alarm was active. */
   readonly alarmed: boolean
   /** The requests and their responses, in the order in which the edge sends them. */
-  readonly heard: readonly { readonly body: Uint8Array; readonly response: ICallResponse }[]
+  readonly exchanges: readonly { readonly body: Uint8Array; readonly response: ICallResponse }[]
   /** The HashKV at the snapshot's revision, or null if the member could no longer compute it. */
   hash: number | null
 }
 
-interface Taking {
+interface SnapshotInProgress {
   readonly node: SimNode
   /** The member's incarnation when the snapshot started. */
   incarnation: number
@@ -53,22 +53,22 @@ interface Taking {
   readonly at: number
   /** The index of the last log entry in the snapshot. */
   index: number
-  readonly heard: { readonly body: Uint8Array; readonly response: ICallResponse }[]
+  readonly exchanges: { readonly body: Uint8Array; readonly response: ICallResponse }[]
   /** The mean delay between chunks in milliseconds, to simulate a slow reader. */
   readonly paceMs: number
   /** Whether to inject interfering writes, evictions and repeated requests. */
-  readonly rough: boolean
-  readonly done: (taken: Taken | null) => void
-  outlived: boolean
+  readonly disruptive: boolean
+  readonly done: (snapshot: RecordedSnapshot | null) => void
+  survivedRestart: boolean
 }
 
 /** Takes snapshots and keeps them for the checker. */
 export class Backups {
-  readonly taken: Taken[] = []
+  readonly snapshots: RecordedSnapshot[] = []
   private readonly world: ClientWorld
   private readonly prng: Prng
   private readonly client: Client
-  private readonly takes: boolean
+  private readonly enabled: boolean
   private readonly meanMs: number
   private stopped = true
 
@@ -76,124 +76,130 @@ export class Backups {
     this.world = world
     this.prng = prng
     this.client = new Client(CLIENT, world)
-    this.takes = prng.chance(0.6)
+    this.enabled = prng.chance(0.6)
     this.meanMs = prng.pick([2000, 6000])
   }
 
   start(): void {
     this.stopped = false
-    if (this.takes) this.later()
+    if (this.enabled) this.scheduleNext()
   }
 
   stop(): void {
     this.stopped = true
   }
 
-  private later(): void {
+  private scheduleNext(): void {
     const { world, prng } = this
     world.loop.after(prng.exponential(this.meanMs), () => {
       const nodes = world.nodes.filter((n) => n.usable)
-      if (this.stopped || nodes.length === 0 || this.taken.length >= MOST) return
-      this.take(prng.pick(nodes), prng.pick([0, 20, 200]), true, () => this.later())
+      if (this.stopped || nodes.length === 0 || this.snapshots.length >= MAX_SNAPSHOTS) return
+      this.take(prng.pick(nodes), prng.pick([0, 20, 200]), true, () => this.scheduleNext())
     })
   }
 
   /** Takes a snapshot from a healed cluster, which must succeed. */
-  calm(node: SimNode): Taken {
+  takeWhenHealed(node: SimNode): RecordedSnapshot {
     const { loop } = this.world
-    let taken: Taken | null | undefined
+    let snapshots: RecordedSnapshot | null | undefined
     this.take(node, 0, false, (t) => {
-      taken = t
+      snapshots = t
     })
-    loop.run(loop.now + 60_000, () => taken !== undefined)
-    if (!taken) violated(`${node.object} failed to provide a snapshot after the cluster healed`)
-    return taken
+    loop.run(loop.now + 60_000, () => snapshots !== undefined)
+    if (!snapshots) violated(`${node.object} failed to provide a snapshot after the cluster healed`)
+    return snapshots
   }
 
   private take(
     node: SimNode,
     paceMs: number,
-    rough: boolean,
-    done: (taken: Taken | null) => void,
+    disruptive: boolean,
+    done: (snapshots: RecordedSnapshot | null) => void,
   ): void {
-    const taking: Taking = {
+    const progress: SnapshotInProgress = {
       node,
       incarnation: 0,
       at: this.world.loop.now,
       index: 0,
-      heard: [],
+      exchanges: [],
       paceMs,
-      rough,
+      disruptive,
       done,
-      outlived: false,
+      survivedRestart: false,
     }
-    const begin = quorate.member.BackupRequest.encode({ format: BACKUP_FORMAT }).finish()
-    this.ask(taking, begin, (response) => {
-      const state = quorate.member.BackupState.decode(response.body ?? NOTHING)
+    const startRequest = quorate.member.BackupRequest.encode({ format: BACKUP_FORMAT }).finish()
+    this.request(progress, startRequest, (response) => {
+      const state = quorate.member.BackupState.decode(response.body ?? EMPTY)
       const { index, revision, compacted } = state
-      const taken: Taken = {
+      const snapshots: RecordedSnapshot = {
         member: node.object,
         index: num(index),
         revision: num(revision),
         compacted: num(compacted),
         alarmed: (state.flags?.alarms?.length ?? 0) > 0,
-        heard: taking.heard,
+        exchanges: progress.exchanges,
         hash: null,
       }
-      taking.incarnation = node.incarnationCount
-      taking.index = taken.index
-      this.hash(taken, node)
-      if (rough && this.prng.chance(0.5)) this.meddle(taking)
-      const first = response.next ?? NOTHING
-      this.pass(taking, first, true, () =>
-        this.pass(taking, first, false, () => {
+      progress.incarnation = node.incarnationCount
+      progress.index = snapshots.index
+      this.hash(snapshots, node)
+      if (disruptive && this.prng.chance(0.5)) this.interfere(progress)
+      const first = response.next ?? EMPTY
+      this.pass(progress, first, true, () =>
+        this.pass(progress, first, false, () => {
           this.world.faults.hit('snapshot taken')
-          if (taking.outlived) this.world.faults.hit('snapshot survived restart')
-          if (this.compactedSince(taken)) this.world.faults.hit('snapshot survived compaction')
-          this.taken.push(taken)
-          done(taken)
+          if (progress.survivedRestart) this.world.faults.hit('snapshot survived restart')
+          if (this.compactedSince(snapshots)) this.world.faults.hit('snapshot survived compaction')
+          this.snapshots.push(snapshots)
+          done(snapshots)
         }),
       )
     })
   }
 
-  private compactedSince({ revision }: Taken): boolean {
+  private compactedSince({ revision }: RecordedSnapshot): boolean {
     return this.world.history.some(({ request, outcome }) => {
       return request.kind === 'compact' && outcome === 'ok' && request.revision > revision
     })
   }
 
   /** Records the HashKV, which is comparable only if the compacted revision has not changed. */
-  private hash(taken: Taken, node: SimNode): void {
-    const body = etcd.HashKVRequest.encode({ revision: taken.revision }).finish()
+  private hash(snapshots: RecordedSnapshot, node: SimNode): void {
+    const body = etcd.HashKVRequest.encode({ revision: snapshots.revision }).finish()
     send(this.world, node, { method: Method.HASH_KV, body, timeoutMs: TIMEOUT_MS }, (response) => {
       if (response === null || response.code) return
-      const { hash, compactRevision } = etcd.HashKVResponse.decode(response.body ?? NOTHING)
-      if (num(compactRevision) === taken.compacted) taken.hash = hash
+      const { hash, compactRevision } = etcd.HashKVResponse.decode(response.body ?? EMPTY)
+      if (num(compactRevision) === snapshots.compacted) snapshots.hash = hash
     })
   }
 
   /** Makes one pass over all chunks. */
-  private pass(taking: Taking, cursor: Uint8Array, sizes: boolean, done: () => void): void {
+  private pass(
+    progress: SnapshotInProgress,
+    cursor: Uint8Array,
+    sizes: boolean,
+    done: () => void,
+  ): void {
     if (cursor.length === 0) {
       done()
       return
     }
     const { prng, world } = this
-    if (taking.rough && prng.chance(0.1)) this.meddle(taking)
+    if (progress.disruptive && prng.chance(0.1)) this.interfere(progress)
     const request = { cursor, sizes, format: BACKUP_FORMAT }
     const body = quorate.member.BackupRequest.encode(request).finish()
-    world.loop.after(prng.exponential(taking.paceMs), () => {
-      const { incarnationCount: lives } = taking.node
-      this.ask(taking, body, (response) => {
-        if (taking.node.incarnationCount > taking.incarnation) taking.outlived = true
-        const next = response.next ?? NOTHING
+    world.loop.after(prng.exponential(progress.paceMs), () => {
+      const { incarnationCount: incarnation } = progress.node
+      this.request(progress, body, (response) => {
+        if (progress.node.incarnationCount > progress.incarnation) progress.survivedRestart = true
+        const next = response.next ?? EMPTY
         // The final chunk releases the snapshot on the member.
         const last = next.length === 0 && !sizes
-        if (!taking.rough || last || !prng.chance(0.15)) return this.pass(taking, next, sizes, done)
-        const looks = decodeBackupCursor(cursor).at.stage === BACKUP_START.stage
-        this.again(taking, body, response, looks ? lives : null, (kept) =>
-          this.pass(taking, kept.next ?? NOTHING, sizes, done),
+        if (!progress.disruptive || last || !prng.chance(0.15))
+          return this.pass(progress, next, sizes, done)
+        const isScanning = decodeBackupCursor(cursor).at.stage === BACKUP_START.stage
+        this.repeatRequest(progress, body, response, isScanning ? incarnation : null, (kept) =>
+          this.pass(progress, kept.next ?? EMPTY, sizes, done),
         )
       })
     })
@@ -208,25 +214,24 @@ export class Backups {
    * continues from there. During that scan, `incarnation` is the member's incarnation before the
    * first response. Otherwise it is null.
    */
-  private again(
-    taking: Taking,
+  private repeatRequest(
+    progress: SnapshotInProgress,
     body: Uint8Array,
     first: ICallResponse,
-    lives: number | null,
+    incarnation: number | null,
     done: (kept: ICallResponse) => void,
   ): void {
-    const { node, heard } = taking
-    const { length } = heard
-    this.ask(taking, body, (second) => {
+    const { node, exchanges } = progress
+    const { length } = exchanges
+    this.request(progress, body, (second) => {
       this.world.faults.hit('snapshot chunk repeated')
       const same = (a: Uint8Array, b: Uint8Array) => Buffer.from(a).equals(b)
       const isSame =
-        same(contentOf(first), contentOf(second)) &&
-        same(first.next ?? NOTHING, second.next ?? NOTHING)
-      if (!isSame && (lives === null || node.incarnationCount === lives))
+        same(contentOf(first), contentOf(second)) && same(first.next ?? EMPTY, second.next ?? EMPTY)
+      if (!isSame && (incarnation === null || node.incarnationCount === incarnation))
         violated(`${node.object} returned two different chunks for the same snapshot cursor`)
-      heard.length = length
-      if (!isSame) heard[length - 1] = { body, response: second }
+      exchanges.length = length
+      if (!isSame) exchanges[length - 1] = { body, response: second }
       done(isSame ? first : second)
     })
   }
@@ -235,7 +240,7 @@ export class Backups {
    * Interferes with the snapshot by compacting, deleting keys, ending leases or evicting the
    * member.
    */
-  private meddle({ node }: Taking): void {
+  private interfere({ node }: SnapshotInProgress): void {
     const { prng, world } = this
     const write = (request: ModelOp, done: (revision: number) => void = () => {}) => {
       const nodes = world.nodes.filter((n) => n.usable)
@@ -270,7 +275,7 @@ export class Backups {
         for (const { id } of world.renewals.slice(-3)) write({ kind: 'revoke', id })
         return
       case 3: {
-        const id = String(LEASES + world.order)
+        const id = String(LEASE_ID_BASE + world.order)
         write({ kind: 'grant', id, ttl: prng.pick([5, 20]) }, () =>
           write({ ...put, key: 'leased', lease: id }),
         )
@@ -289,41 +294,50 @@ export class Backups {
     }
   }
 
-  private ask(taking: Taking, body: Uint8Array, done: (response: ICallResponse) => void): void {
+  private request(
+    progress: SnapshotInProgress,
+    body: Uint8Array,
+    done: (response: ICallResponse) => void,
+  ): void {
     const { world, prng } = this
-    const { node } = taking
+    const { node } = progress
     const call: ICall = { method: Method.SNAPSHOT, body, timeoutMs: TIMEOUT_MS }
-    const attempt = (tries: number): void => {
-      let over = false
+    const attempt = (count: number): void => {
+      let settled = false
       const failed = (): void => {
-        if (over) return
-        over = true
-        if (tries >= TRIES) this.cut(taking, 'no response')
-        else world.loop.after(prng.exponential(50 * 2 ** tries), () => attempt(tries + 1))
+        if (settled) return
+        settled = true
+        if (count >= MAX_ATTEMPTS) this.abort(progress, 'no response')
+        else world.loop.after(prng.exponential(50 * 2 ** count), () => attempt(count + 1))
       }
       world.loop.after(TIMEOUT_MS + 500, failed)
       send(world, node, call, (response) => {
-        if (over) return
+        if (settled) return
         if (response === null) return failed()
-        over = true
-        if (response.code) return this.cut(taking, response.message ?? '')
-        taking.heard.push({ body, response })
+        settled = true
+        if (response.code) return this.abort(progress, response.message ?? '')
+        progress.exchanges.push({ body, response })
         done(response)
       })
     }
     attempt(1)
   }
 
-  private cut({ node, at, index, done }: Taking, why: string): void {
+  private abort({ node, at, index, done }: SnapshotInProgress, reason: string): void {
     const { world } = this
     // An active reader must keep its pin. The exceptions are a forward clock jump that makes the
     // reader look idle, a backward jump that invalidates the hold, and an installed Raft snapshot
     // that replaces the state.
     const received = (node.incarnation?.member?.inspect().firstIndex ?? 0) > index + 1
     const { forwards, backwards } = node.clockShiftSince(at)
-    if (why === COMPACTED && !received && forwards < PIN_MS / 2 && backwards < MAX_HOLD_MS - PIN_MS)
+    if (
+      reason === COMPACTED &&
+      !received &&
+      forwards < PIN_MS / 2 &&
+      backwards < MAX_HOLD_MS - PIN_MS
+    )
       violated(`${node.object} compacted the revision of a snapshot that was still being read`)
-    world.trace.event(world.loop.now, 'snapshot aborted', node.object, why)
+    world.trace.event(world.loop.now, 'snapshot aborted', node.object, reason)
     world.faults.hit('snapshot aborted')
     done(null)
   }
@@ -331,16 +345,19 @@ export class Backups {
 
 /** Encodes a chunk with its versions concatenated, since their boundaries depend on row layout. */
 function contentOf({ body }: ICallResponse): Uint8Array {
-  const chunk = storage.BackupChunk.decode(body ?? NOTHING)
+  const chunk = storage.BackupChunk.decode(body ?? EMPTY)
   return storage.BackupChunk.encode({ ...chunk, versions: [concat(chunk.versions)] }).finish()
 }
 
 /** Returns a fake member that replays the recorded responses. */
-export function replayOf({ heard, member }: Taken): (call: ICall) => Promise<ICallResponse> {
+export function createReplay({
+  exchanges,
+  member,
+}: RecordedSnapshot): (call: ICall) => Promise<ICallResponse> {
   let at = 0
   return async ({ body }) => {
-    const next = heard[at++]
-    if (next === undefined || !Buffer.from(next.body).equals(body ?? NOTHING))
+    const next = exchanges[at++]
+    if (next === undefined || !Buffer.from(next.body).equals(body ?? EMPTY))
       violated(`the edge requested different snapshot chunks from ${member} than were recorded`)
     return next.response
   }

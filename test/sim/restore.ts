@@ -14,7 +14,7 @@ import { Prng } from '../harness/prng.ts'
 import type { ICall, ICallResponse } from '../harness/sim-member.ts'
 import type { Trace } from '../harness/trace.ts'
 import { etcd } from '../proto/generated/etcd.js'
-import { replayOf, type Taken } from './backups.ts'
+import { createReplay, type RecordedSnapshot } from './backups.ts'
 import { Chaos } from './chaos.ts'
 import { checkFile, LONG_TTL, type State } from './check/state.ts'
 import { StepChecker } from './check/steps.ts'
@@ -54,7 +54,7 @@ export interface RestoreWorld {
 }
 
 /** The file of a snapshot, held against the log. */
-export async function fileOf(taken: Taken, state: State): Promise<Uint8Array> {
+export async function fileOf(taken: RecordedSnapshot, state: State): Promise<Uint8Array> {
   const edge = await loadEdge()
   const what = `the snapshot of ${taken.member} at revision ${taken.revision}`
   const { revision, compacted } = state.model
@@ -64,7 +64,7 @@ export async function fileOf(taken: Taken, state: State): Promise<Uint8Array> {
     )
   let file: Uint8Array
   try {
-    file = await edge.snapshot(replayOf(taken))
+    file = await edge.snapshot(createReplay(taken))
   } catch (e) {
     violated(`${what} makes no file: ${e instanceof Error ? (e.stack ?? e.message) : String(e)}`)
   }
@@ -75,7 +75,7 @@ export async function fileOf(taken: Taken, state: State): Promise<Uint8Array> {
 /** Guards the second cluster. */
 export class Restoring {
   private readonly world: RestoreWorld
-  private readonly taken: Taken
+  private readonly taken: RecordedSnapshot
   private readonly state: State
   private readonly prng: Prng
   private readonly nodes: SimNode[] = []
@@ -93,7 +93,7 @@ export class Restoring {
   private goneAt: number
   private steps = 0
 
-  constructor(world: RestoreWorld, taken: Taken, state: State) {
+  constructor(world: RestoreWorld, taken: RecordedSnapshot, state: State) {
     const { loop, faults, trace, seed } = world
     this.world = world
     this.taken = taken

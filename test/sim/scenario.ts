@@ -11,8 +11,8 @@ import { Prng } from '../harness/prng.ts'
 import { Trace } from '../harness/trace.ts'
 import { corruptValue } from '../harness/versions.ts'
 import { Alarms } from './alarms.ts'
-import { AuthChanges, SECURING } from './auth.ts'
-import { Backups, type Taken } from './backups.ts'
+import { AuthChanges, ENABLE_AUTH } from './auth.ts'
+import { Backups, type RecordedSnapshot } from './backups.ts'
 import { Chaos } from './chaos.ts'
 import { checkLeases } from './check/leases.ts'
 import { checkLinear } from './check/linear.ts'
@@ -290,7 +290,7 @@ class World {
       this.faults.hit('members changed')
     this.progress()
     this.converge()
-    if (this.restores) this.backups.calm(prng.pick(this.healthy))
+    if (this.restores) this.backups.takeWhenHealed(prng.pick(this.healthy))
     this.watch()
     this.sleep()
     const model = this.judge()
@@ -316,8 +316,12 @@ class World {
       node.terminate('crash')
     }
     loop.clear()
-    const files: { readonly taken: Taken; readonly state: State; readonly file: Uint8Array }[] = []
-    for (const taken of this.backups.taken) {
+    const files: {
+      readonly taken: RecordedSnapshot
+      readonly state: State
+      readonly file: Uint8Array
+    }[] = []
+    for (const taken of this.backups.snapshots) {
       const state = stateAt(checker.committed, taken.index)
       files.push({ taken, state, file: await fileOf(taken, state) })
     }
@@ -392,7 +396,7 @@ class World {
   private secure(): void {
     const { loop, clientWorld, prng, nodes, checker } = this
     const known = () => nodes.every((n) => checker.last(n).applied === checker.lastCommit)
-    for (const change of SECURING) {
+    for (const change of ENABLE_AUTH) {
       let requestId = prng.bytes(16)
       let began = loop.now
       let done = false

@@ -6,7 +6,7 @@
 import { REQUEST_WINDOW_ENTRIES } from '../../../src/limits.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { violated } from '../../harness/faults.ts'
-import { SECURING } from '../auth.ts'
+import { ENABLE_AUTH } from '../auth.ts'
 import { decodeRequest, num } from '../codec.ts'
 import type { ModelOp } from '../model.ts'
 import { AlarmModel } from './alarm-model.ts'
@@ -21,7 +21,7 @@ const NOTHING = new Uint8Array(0)
  * auth is on takes them for nobody's, another member takes the next try for root's.
  */
 const SECURING_TEXTS = new Set(
-  SECURING.map(({ method, body }) =>
+  ENABLE_AUTH.map(({ method, body }) =>
     JSON.stringify({ kind: 'auth', method, body: Buffer.from(body ?? NOTHING).toString('hex') }),
   ),
 )
