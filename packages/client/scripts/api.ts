@@ -1,49 +1,53 @@
 /**
- * Writes docs/reference/client-api.md from the declarations that the build makes: `npm run api`.
- * test/integration/package.test.ts sees to it that it is fresh, and that each function has an example.
+ * Generates docs/reference/client-api.md from the built type declarations. Run it with `npm run
+ * api`. test/integration/package.test.ts checks that the page is up to date and that every function
+ * has an example.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** An export, or a member of a class. */
+/** An export or a class member. */
 interface Declaration {
   readonly name: string
-  /** Its comment, as markdown. */
+  /** The doc comment, as Markdown. */
   readonly about: string
-  /** As TypeScript has it, without the comment. */
+  /** The TypeScript declaration, without the comment. */
   readonly code: string
 }
 
 export const PAGE = new URL('../../../docs/reference/client-api.md', import.meta.url)
 
-const HEAD = `# API of the client
+const HEAD = `# Client API reference
 
-All that \`@quorate/client\` exports, by \`packages/client/scripts/api.ts\` from its sources. [The
-manual](client.md) shows how the parts go together.
+This page lists every export of \`@quorate/client\`. In the examples, \`q\` is a client returned by
+\`connect\`. For an introduction, see the [client guide](client.md).
+
+<!-- Generated from the doc comments in packages/client/src by \`npm run api\`. Do not edit. -->
 `
 
-const TESTING = `# For tests
+const TESTING = `# Testing API
 
-What \`@quorate/client/testing\` exports: [how to use it](../guides/testing.md).
+The exports of \`@quorate/client/testing\`. For an introduction, see the
+[testing guide](../guides/testing.md).
 `
 
-/** What apps have no use for: how the parts of the client call each other. */
+/** Internal members, which are left out of the page. */
 const INNER =
-  /^(Draft\.commit|(\w+\.)?(constructor|static|request|result|open|load|follow|entriesOf|idOf|#private))$/
+  /^(TransactionContext\.commit|(\w+\.)?(constructor|static|request|result|open|load|follow|entriesOf|idOf|#private))$/
 
-/** The page. `dist`: where the declarations are. */
+/** Returns the page as Markdown. `dist` is the directory with the type declarations. */
 export function generate(dist: string): string {
   const page = (file: string): string[] => {
     const found = exportsOf(dist, file)
-    // The way in comes first.
+    // List the entry points first.
     const first = found.filter(({ name }) => /^(connect|Client)$/.test(name)).reverse()
     return [...new Set([...first, ...found])].map(section)
   }
   return [HEAD, ...page('index'), TESTING, ...page('testing/index')].join('\n')
 }
 
-/** The functions and methods that have no example. */
+/** Returns the names of the functions and methods that have no example. */
 export function withoutExample(dist: string): string[] {
   return ['index', 'testing/index'].flatMap((file) =>
     exportsOf(dist, file).flatMap((one) =>
@@ -54,7 +58,7 @@ export function withoutExample(dist: string): string[] {
   )
 }
 
-/** The examples of all comments. */
+/** Returns the code examples from all doc comments. */
 export function examples(dist: string): string[] {
   return ['index', 'testing/index']
     .flatMap((file) => exportsOf(dist, file))
@@ -64,7 +68,7 @@ export function examples(dist: string): string[] {
     )
 }
 
-/** What a file exports, of its own and of others. */
+/** Returns a module's exports, including re-exports. */
 function exportsOf(dist: string, file: string): Declaration[] {
   const text = readFileSync(join(dist, `${file}.d.ts`), 'utf8')
   const found = declarationsOf(text, /^export (?:declare )?(?:class|function|interface|type) (\w+)/)
@@ -76,7 +80,7 @@ function exportsOf(dist: string, file: string): Declaration[] {
     if (all === undefined) found.push(...theirs.filter(({ name }) => wanted.includes(name)))
     else found.push(...theirs.filter(isCall).map((one) => ({ ...one, name: `${all}.${one.name}` })))
   }
-  // `export { remove as delete }`: the one is a word of the language.
+  // Handles `export { remove as delete }`, which is needed because `delete` is a reserved word.
   for (const [, own, name = ''] of text.matchAll(/^export \{ (\w+) as (\w+) \};/gm))
     for (const one of declarationsOf(text, /^declare function (\w+)/))
       if (one.name === own)
@@ -92,7 +96,10 @@ const isCall = ({ code }: Declaration): boolean => code.startsWith('function ')
 const isClass = ({ code }: Declaration): boolean => code.startsWith('class ')
 const isFunction = (code: string): boolean => /^(function )?\w+(<.*?>)?\(/.test(code)
 
-/** Each with its comment, and overloads as one. `begin` matches a first line, and its name. */
+/**
+ * Parses declarations and their doc comments, merging overloads. `pattern` matches the first line
+ * of a declaration and captures its name.
+ */
 function declarationsOf(text: string, begin: RegExp): Declaration[] {
   const found: Declaration[] = []
   const lines = text.split('\n')
@@ -105,7 +112,7 @@ function declarationsOf(text: string, begin: RegExp): Declaration[] {
       continue
     }
     const name = begin.exec(lines[i] ?? '')?.[1]
-    // To the end of the declaration: where all brackets are closed again.
+    // The declaration ends when all its brackets are closed.
     while (i < lines.length && depth(lines.slice(from, i + 1).join('\n')) > 0) i++
     const code = lines
       .slice(from, i + 1)
@@ -161,7 +168,7 @@ function paragraphs({ about, code }: Declaration): string {
   return `${about === '' ? '' : `\n${about}\n`}\n${fenced(code)}`
 }
 
-/** As the sources are written: no semicolons, two spaces. */
+/** Returns a code block in the project's style: no semicolons, two-space indentation. */
 function fenced(code: string): string {
   const text = code
     .replace(/;$/gm, '')

@@ -1,4 +1,4 @@
-/** The way to one URL: single calls where there are few, a session where there are many. */
+/** A transport to one URL. It uses HTTP requests at low call rates and a session at high ones. */
 import type { HTTPTransport } from './http.ts'
 import { Authenticate } from './rpc.ts'
 import type { Session } from './session.ts'
@@ -7,29 +7,30 @@ import { pause } from './time.ts'
 import type { CallContext, Listener, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
-/** With so many calls within a second a session is opened. */
+/** The number of calls per second at which a session is opened. */
 const MANY_CALLS = 20
-/** Milliseconds without a call after which that session is closed: it keeps a process alive. */
+/** An idle session is closed after this many milliseconds, because it keeps the process alive. */
 const IDLE_MS = 1000
-/** Milliseconds until another session is tried where none opened: twice as long each time. */
+/** The delay before retrying a session that failed to open, in milliseconds. Doubles each time. */
 const FIRST_RETRY_MS = 500
 const LONGEST_RETRY_MS = 60_000
-/** Milliseconds that calls wait for a session that is being opened. Then they go without it. */
+/** How long calls wait for a session to open before they use HTTP, in milliseconds. */
 const OPENING_MS = 1000
 
-/** Guards the session to one URL, if there is one. */
 export class AdaptiveTransport implements Transport {
   readonly #http: HTTPTransport
   readonly #platform: Platform
   readonly #heartbeat: number
-  /** True: from the first call on, for as long as the client is open. Undefined: as needed. */
+  /**
+   * If true, a session is open from the first call until `close`. If undefined, it opens on demand.
+   */
   readonly #isWanted: boolean | undefined
   #session: Session | undefined
   #opening: Promise<void> | undefined
   #isClosed = false
   #failures = 0
   #notBefore = 0
-  /** The calls of the second that began at `#since`. */
+  /** The number of calls in the one-second window that started at `#windowStart`. */
   #calls = 0
   #since = 0
 
@@ -50,7 +51,7 @@ export class AdaptiveTransport implements Transport {
     request: Input<Request>,
     context: CallContext,
   ): Promise<Response> {
-    // Who has no token yet may not open a session.
+    // Opening a session may require a token, so logins use HTTP.
     if ((rpc as unknown) === Authenticate) return this.#http.call(rpc, request, context)
     const opening = this.#open(context.token)
     if (this.#isWanted) await opening
@@ -78,7 +79,7 @@ export class AdaptiveTransport implements Transport {
     this.#session?.close()
   }
 
-  /** Opens a session if one is missing. It never fails: there are single calls. */
+  /** Opens a session if one is needed. Never rejects, because calls can fall back to HTTP. */
   #open(token: string | undefined): Promise<void> | undefined {
     const now = Date.now()
     if (now - this.#since > 1000) {
@@ -114,7 +115,7 @@ export class AdaptiveTransport implements Transport {
       this.#session = session
       this.#notBefore = this.#failures = 0
     } catch {
-      // Calls say what is wrong.
+      // Calls fall back to HTTP and report any error themselves.
     }
   }
 }

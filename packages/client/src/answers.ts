@@ -1,22 +1,22 @@
-/** What etcd's gateway answers, before it is a message: JSON with a result or an error in it. */
+/** Parses the JSON responses of etcd's gateway, which contain either a result or an error. */
 import { codeOf, QuorateError, serverError } from './errors.ts'
 
 interface Rejection {
   readonly code?: number
   readonly grpc_code?: number
   readonly message?: string
-  /** In a stream. Otherwise it is in the header `quorate-reason`. */
+  /** Set only in streams. A unary response uses the `quorate-reason` header. */
   readonly reason?: string
 }
 
 export interface CallResponse {
-  /** Of a stream. */
+  /** Set only in streams. */
   readonly result?: unknown
-  /** A text in the answer to a call, an object in a stream. */
+  /** A string in a unary response, an object in a stream. */
   readonly error?: string | Rejection
 }
 
-/** Undefined: it is not from the cluster, but from something before it. */
+/** Returns undefined if `text` is not JSON, such as an error page from a proxy. */
 export function parse(text: string): CallResponse | undefined {
   try {
     return JSON.parse(text) as CallResponse
@@ -25,7 +25,7 @@ export function parse(text: string): CallResponse | undefined {
   }
 }
 
-/** What a cluster says against a call; undefined: that was another server, or a proxy. */
+/** Returns the gRPC error in a body, or undefined if it has none, such as a proxy's response. */
 export function rejectionIn(response: CallResponse | undefined): Rejection | undefined {
   const rejection =
     typeof response?.error === 'object' ? response.error : (response as Rejection | undefined)
@@ -38,7 +38,7 @@ export function errorOf(answer: CallResponse | undefined, response?: Response): 
   const rejection = rejectionIn(answer)
   if (rejection === undefined) {
     const isBusy = status === 429 || status >= 500
-    const text = `there was no answer of a cluster, but HTTP ${status}`
+    const text = `unexpected HTTP ${status} response`
     return new QuorateError(isBusy ? 'UNAVAILABLE' : 'UNKNOWN', text)
   }
   const reason = rejection.reason ?? response?.headers.get('quorate-reason')

@@ -1,4 +1,4 @@
-/** Calls by a binding. This file is loaded at the first one. */
+/** Makes calls over a service binding. Loaded on the first such call. */
 import { errorOf, parse } from './answers.ts'
 import { describe, QuorateError, toError } from './errors.ts'
 import { decode, encode } from './protobuf.ts'
@@ -6,7 +6,7 @@ import { rejectionOf, Session } from './session.ts'
 import type { Binding, CallContext, Place } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
-/** What the entrypoint QuorateBinding has beside `fetch` (src/worker/binding/ of Quorate). */
+/** The RPC methods of the QuorateBinding entrypoint (see src/worker/binding/). */
 interface Caller {
   call(
     method: number,
@@ -70,7 +70,7 @@ export async function openSession(
   return new Session(webSocket, undefined, heartbeat)
 }
 
-/** All that is of use: `request.cf` has much more. */
+/** Picks the location fields from `request.cf`, which has many others. */
 function placeOf({ latitude, longitude, continent }: Place): Place {
   return { latitude, longitude, continent }
 }

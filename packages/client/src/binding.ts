@@ -1,11 +1,11 @@
-/** The way by a binding to Quorate, from a Worker beside it: no token, no JSON, no URL. */
+/** The transport for a Worker with a binding to Quorate. It needs no URL, token or JSON. */
 
 import { toError } from './errors.ts'
 import type { Binding, CallContext, Listener, Place, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
 export function isBinding(to: unknown): to is Binding {
-  // A service binding has every method that one may ask for.
+  // A service binding is a proxy, so it appears to have every method.
   const { call, fetch } = Object(to)
   return typeof call === 'function' && typeof fetch === 'function'
 }
@@ -15,7 +15,7 @@ export function scopeOfBinding(binding: Binding): Promise<string | null> {
   return (binding as unknown as { scope(): Promise<string | null> }).scope()
 }
 
-/** Guards nothing but the way: what it takes is loaded at the first call. */
+/** Transport over a service binding. Its implementation is loaded on the first call. */
 export class BindingTransport implements Transport {
   readonly #binding: Binding
   readonly #heartbeat: number
@@ -48,7 +48,8 @@ export class BindingTransport implements Transport {
     }
     const opening = import('./later.ts').then(async ({ openSession }) => {
       const session = await openSession(this.#binding, this.#near, this.#heartbeat)
-      // A session of its own: it belongs to the request that watches.
+      // Each stream gets its own session, because a WebSocket belongs to the request that opened
+      // it.
       close = () => session.close()
       if (isClosed) close()
       else session.open(rpc, first, { token: undefined }, listener)

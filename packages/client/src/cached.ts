@@ -5,14 +5,18 @@ import type { Bytes, KeySpace } from './keys.ts'
 import type { CachedOptions, Snapshot } from './snapshot.ts'
 import { cutAfter, stopwatch, unless } from './time.ts'
 
-/** A prefix that is read very often: out of memory, and never older than its reader can bear. */
+/**
+ * An in-memory cache of the keys under a prefix, returned by `q.cached`. Reads never return data
+ * older than `maxStale`. If a refresh fails, reads use the cached data until it expires, and then
+ * reject with a `QuorateError`.
+ */
 export class Cached {
   readonly #caller: Caller
   readonly #space: KeySpace
   readonly #prefix: Bytes
   readonly #options: CachedOptions
   #snapshot: Snapshot | undefined
-  /** Milliseconds since somebody last began to ask. */
+  /** Returns the milliseconds since the last refresh was requested. */
   #sinceAsked = (): number => Number.POSITIVE_INFINITY
   /** The refresh in progress, and the milliseconds since it started. */
   #asking: { readonly snapshot: Promise<Snapshot>; readonly age: () => number } | undefined
@@ -25,7 +29,8 @@ export class Cached {
   }
 
   /**
-   * As the client's `get`.
+   * Returns the entry for `key`, or null if the key does not exist. Pass the full key, including
+   * the cached prefix.
    *
    * ```ts
    * const flags = q.cached('flags/', { maxStale: 5000 })
@@ -40,7 +45,7 @@ export class Cached {
   }
 
   /**
-   * All entries, in the order of their keys.
+   * Returns all entries under the prefix, sorted by key.
    *
    * ```ts
    * const flags = q.cached('flags/', { maxStale: 5000 })
@@ -56,15 +61,15 @@ export class Cached {
     const known = this.#snapshot
     const { maxStale } = this.#options
     const age = known?.age() ?? maxStale
-    // Past the half one reader asks, and the others need not wait for him.
+    // After half of `maxStale`, one reader refreshes while the others keep using the snapshot.
     if (known && age < (this.#sinceAsked() < maxStale / 2 ? maxStale : maxStale / 2)) return known
     this.#sinceAsked = stopwatch()
-    // A Worker's request can't wait for what another one has begun.
-    // A refresh that started more than `maxStale` ago may return values that are too old.
+    // In a Worker, a request cannot await I/O that another request started. Also, a refresh that
+    // started more than `maxStale` ago may return values that are too old.
     if (isWorker || this.#asking === undefined || this.#asking.age() > maxStale)
       this.#asking = { snapshot: this.#ask(known, timeout), age: stopwatch() }
     const asking = this.#asking.snapshot
-    // Others may wait for the same: who gives up leaves it to them.
+    // Other readers may share this refresh, so a timeout or abort must not cancel it.
     const cut = cutAfter(timeout ?? Number.POSITIVE_INFINITY, signal)
     try {
       return await unless(cut.signal, asking)
@@ -81,7 +86,7 @@ export class Cached {
       const { ask } = await import('./later.ts')
       const options = { ...this.#options, timeout: Math.max(timeout, this.#caller.timeout) }
       const next = await ask(this.#caller, this.#space, this.#prefix, options, known)
-      // Another request may have asked later and heard sooner.
+      // A concurrent request may already have stored a newer snapshot.
       if (this.#snapshot === undefined || next.age() < this.#snapshot.age()) this.#snapshot = next
       return next
     } finally {

@@ -1,7 +1,4 @@
-/**
- * Calls that get through: another endpoint where one fails, another try where that is safe, another
- * token where one has ended.
- */
+/** Sends calls to a cluster, with endpoint failover, safe retries and token renewal. */
 import { cancelled, QuorateError, toError } from './errors.ts'
 import type { ResponseHeader } from './generated/messages.ts'
 import { Authenticate } from './rpc.ts'
@@ -9,79 +6,99 @@ import { after, backoff, type Cut, cutAfter, late, pause, stopwatch, unless } fr
 import type { Listener, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
-/** Who asks: a user of the cluster, or whoever a token speaks for. */
+/** Credentials for a cluster. Pass either `username` and `password`, or `token`. */
 export interface Credentials {
   readonly username?: string | undefined
   readonly password?: string | undefined
-  /** A function is asked for another one when the token that it gave has ended. */
+  /**
+   * An auth token, or a function that returns one. The client calls the function again when the
+   * cluster rejects the token, for example because it has expired.
+   */
   readonly token?: string | (() => string | Promise<string>) | undefined
 }
 
-/** What every call takes. */
+/** Options that every call accepts. */
 export interface CallOptions {
-  /** Gives the call up. A write may have been done all the same; the error says so. */
+  /**
+   * Cancels the call, which then rejects with code `CANCELLED`. A write may still be applied, so
+   * check the error's `outcome`.
+   */
   readonly signal?: AbortSignal | undefined
   /**
-   * Milliseconds for the call with all its tries, each of which has a third of it until its answer
-   * begins. 15,000, unless `connect` was told otherwise.
+   * The deadline for the call, including retries, in milliseconds. An attempt is retried if its
+   * response has not started within a third of this time and a retry is safe. Defaults to the
+   * `timeout` passed to `connect`, or 15,000.
    */
   readonly timeout?: number | undefined
 }
 
-/** What reads take. */
+/** Options for reads. */
 export interface ReadOptions extends CallOptions {
   /**
-   * - `'linearizable'`: nothing newer was there when the read began. The members agree on it.
-   * - `'sequential'`: never older than what this client has read or written. One member answers.
-   * - `'serializable'`: what one member has, which may be older.
+   * The consistency level of the read.
+   *
+   * - `'linearizable'` (default): reflects every write that completed before the read started.
+   *   Requires a quorum.
+   * - `'sequential'`: never older than anything this client has read or written. Served by a single
+   *   member.
+   * - `'serializable'`: served from a single member's local state, which may be stale.
    */
   readonly consistency?: 'linearizable' | 'sequential' | 'serializable' | undefined
-  /** Never older than this revision, as another client may have seen it. One member answers. */
+  /**
+   * Reads from a single member that has applied at least this revision. Use it to see a write that
+   * another client made.
+   */
   readonly minRevision?: bigint | undefined
 }
 
 /**
- * Returns a string that two clients have in common only if they call the same cluster with the same
- * credentials; null if that cannot be known.
+ * Returns a string that is equal for two clients only if they call the same cluster with the same
+ * credentials. Returns null if that cannot be determined.
  */
 export type Scope = () => Promise<string | null>
 
 interface Context extends CallOptions {
-  /** A read is answered from this revision or a later one. */
+  /** The oldest revision at which a read may be served. */
   readonly minRevision?: bigint | undefined
 }
 
 export interface OpenStream<Request> extends Stream<Request> {
-  /** Whether another stream may fare better after this error. If so, it is opened elsewhere. */
+  /**
+   * Reports whether to reopen the stream after `error`. Fails over or renews the token if needed.
+   */
   readonly isWorthAnother: (error: QuorateError) => boolean
 }
 
 /** The reasons of errors that a new login resolves. */
 const NEEDS_LOGIN = ['invalidAuthToken', 'authOldRevision', 'userEmpty']
 
-/** A promise of one request must not be waited for by another: who made it may be gone for ever. */
+/** In a Worker, a request must not await another request's promise, which may never settle. */
 const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } }
 export const isWorker = navigator?.userAgent === 'Cloudflare-Workers'
 
-/** Guards what a client knows of its cluster: who answers, as whom it asks, what it has seen. */
+/**
+ * The state that a client's calls share: the preferred endpoint, the token and the last revision.
+ */
 export class Caller {
-  /** The newest revision of which an answer of `cluster` has told. */
+  /** The highest revision seen in a response from `cluster`. */
   revision = 0n
-  /** The id of the cluster that has answered last: another one may have taken its place. */
+  /** The cluster ID in the last response. It changes if the cluster is replaced. */
   cluster = 0n
   readonly #transports: readonly Transport[]
   readonly #credentials: Credentials
   readonly timeout: number
   readonly scope: Scope
-  /** How often the client was closed. */
+  /** The number of times that the client has been closed. */
   closings = 0
-  /** What ends all that is open. No AbortSignal: a Worker's may belong to one request. */
+  /** Callbacks to run on close. Not an AbortSignal, which a Worker may tie to a single request. */
   readonly #ends = new Set<() => void>()
-  /** Which transport is asked first. */
+  /** The index of the transport to try first. */
   #preferred = 0
-  /** Null: there is auth neither here nor there. Undefined: it has to be found out. */
+  /** Null if no token is needed or available. Undefined if the client has to log in first. */
   #token: string | null | undefined
-  /** Logins that are under way: one that waits for an endpoint says nothing about the others. */
+  /**
+   * Logins in progress, per transport, so that an unresponsive endpoint cannot block the others.
+   */
   readonly #logins = new Map<Transport, Promise<string | null>>()
 
   constructor(
@@ -96,7 +113,7 @@ export class Caller {
     this.scope = scope
   }
 
-  /** Throws a QuorateError, and nothing else. */
+  /** Makes a unary call, retrying until the deadline. Rejects only with a QuorateError. */
   async call<Request, Response>(
     rpc: Rpc<Request, Response>,
     request: Input<Request>,
@@ -104,7 +121,7 @@ export class Caller {
   ): Promise<Response> {
     const requestId = rpc.writes && crypto.getRandomValues(new Uint8Array(16))
     const age = stopwatch()
-    /** The first error after which a write may have been done. */
+    /** The first error that left the outcome of a write unknown. */
     let unknown: QuorateError | undefined
     let firstSentAt: number | undefined
     for (let failures = 1; ; failures++) {
@@ -123,7 +140,7 @@ export class Caller {
         isSent = true
         const ageMs = firstSentAt === undefined ? undefined : Math.ceil(age() - firstSentAt)
         firstSentAt ??= age()
-        // A large answer takes its time on the way, and would do so again.
+        // Do not retry once the response has started: a large one would be just as slow again.
         const onBegin = notSlow
         const context = { token, requestId, ageMs, minRevision, signal: cut.signal, onBegin }
         const response = await unless(cut.signal, transport.call(rpc, request, context))
@@ -133,7 +150,8 @@ export class Caller {
         const isCut = cut.signal.aborted
         const error = toError(isCut ? cut.signal.reason : thrown)
         if (error.outcome === 'unknown' || (isCut && isSent && rpc.writes)) unknown ??= error
-        // Other endpoints are tried at once. One try that had no time would say no more than that.
+        // Try the other endpoints without delay. If the backoff would pass the deadline, throw now,
+        // because a final attempt could only report a timeout.
         wait = failures < this.#transports.length ? 0 : backoff(failures)
         const isOver = isLast || signal?.aborted || age() + wait >= timeout
         if (isOver || !this.#isWorthAnother(error, transport, token)) throw settled(error, unknown)
@@ -146,8 +164,8 @@ export class Caller {
   }
 
   /**
-   * A stream that has begun, at the endpoint that answers now. Trying again is its owner's; whether
-   * there is a point in it, `isWorthAnother` tells.
+   * Opens a stream to the preferred endpoint. The stream is not retried: its owner checks
+   * `shouldRetry` and opens a new one.
    */
   async open<Request, Response>(
     rpc: Rpc<Request, Response>,
@@ -167,7 +185,7 @@ export class Caller {
       return { send: undefined, close: () => {}, isWorthAnother }
     }
     const stream = transport.open(rpc, first, { token }, listener)
-    // Who reads it may be busy with something else, or never ask for more.
+    // Close the stream from here, because its consumer may be busy or may never read again.
     const close = (): void => {
       forget()
       signal.removeEventListener('abort', close)
@@ -178,24 +196,26 @@ export class Caller {
     return { ...stream, close, isWorthAnother }
   }
 
-  /** Whether the same may succeed after this error. If so, the next try is another one. */
+  /**
+   * Reports whether a retry may succeed. Drops the token or switches endpoints to prepare for it.
+   */
   #isWorthAnother(error: QuorateError, transport: Transport, token: string | undefined): boolean {
     if (NEEDS_LOGIN.includes(error.reason ?? '')) {
       const { username, token: given } = this.#credentials
-      // Unless somebody has seen to it already.
+      // Another call may have renewed the token already.
       if ((this.#token ?? undefined) === token) this.#token = undefined
       return username !== undefined || typeof given === 'function'
     }
     // The endpoint is healthy, and the next one may not be.
     if (error.reason === 'streamExpired') return true
     const isGone = error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED'
-    // Unless somebody has gone on to the next already.
+    // Another call may have failed over already.
     if (isGone && transport === this.#transport)
       this.#preferred = (this.#preferred + 1) % this.#transports.length
     return error.retryable
   }
 
-  /** Calls `end` when the client is closed, unless what it returns is called before. */
+  /** Registers a callback to run when the client is closed. Returns a function that removes it. */
   onClose(end: () => void): () => void {
     this.#ends.add(end)
     return () => this.#ends.delete(end)
@@ -218,8 +238,8 @@ export class Caller {
   }
 
   /**
-   * An endpoint that says nothing for a third of the time may be out of reach. A write is taken
-   * from it only if it may be sent again.
+   * Aborts an attempt that has had no response for a third of the timeout, because the endpoint may
+   * be unreachable. A write is aborted only if the next endpoint can deduplicate its retry.
    */
   #onSlow(rpc: { readonly writes?: true }, { signal, end }: Cut): void {
     const next = this.#transports[(this.#preferred + 1) % this.#transports.length] as Transport
@@ -267,7 +287,9 @@ export class Caller {
   }
 }
 
-/** The error as the caller reads it, where an earlier try may have been done. */
+/**
+ * Returns the error to throw. Its outcome is unknown if an earlier attempt may have been applied.
+ */
 function settled(error: QuorateError, unknown: QuorateError | undefined): QuorateError {
   if (unknown === undefined || error.outcome === 'unknown') return error
   return new QuorateError(error.code, error.message, {

@@ -30,7 +30,7 @@ function show(value: unknown): string {
   return Object(value) === value ? Object.prototype.toString.call(value) : String(value)
 }
 
-/** Object literals and parsed JSON, from any realm. Not arrays or class instances. */
+/** Reports whether `value` is a plain object from any realm, not an array or a class instance. */
 export function isPlain(value: unknown): value is NonNullable<Unknown> {
   if (typeof value !== 'object' || value === null) return false
   return Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null
@@ -117,7 +117,7 @@ export const LEASE = is('the result of q.lease(seconds), or its bigint ID', (val
   return typeof id === 'bigint' && BigInt.asIntN(64, id) === id
 })
 
-/** The options of the operations in operations.ts, whose own exports are public as `op`. */
+/** Option rules for operations.ts. They live here because its exports are public as `op`. */
 export const GET = { revision: REVISION }
 export const GET_ALL = {
   ...GET,

@@ -53,49 +53,61 @@ import type { Binding, Listener, Place, Stream, Transport } from './transport.ts
 import { Watcher, type WatchOptions } from './watch.ts'
 import type { Fields, Input, Rpc } from './wire.ts'
 
+/** Options for `connect` with a URL. */
 export interface ConnectOptions extends Credentials, Platform {
-  /** Where the cluster answers. */
+  /** The cluster's HTTP or HTTPS URL. Pass either `url` or `urls`. */
   readonly url?: string | undefined
-  /** Several such places of one cluster: where one fails the next is asked, and stays the first. */
+  /**
+   * Several endpoints of the same cluster. If one fails, the client switches to the next and keeps
+   * using it.
+   */
   readonly urls?: readonly string[] | undefined
   /**
-   * Whether calls and watches share one WebSocket (to Quorate alone). True: from the first call on,
-   * until `close()`. False: never. Without it: as long as there are many calls, and never in a
-   * Worker, where a WebSocket belongs to one request; a Durable Object may say true.
+   * Whether to multiplex calls and watches over one WebSocket. Only Quorate supports this.
+   *
+   * - `true`: keeps a session open from the first call until `close()`.
+   * - `false`: never opens a session.
+   * - Default: opens a session while the call rate is high.
+   *
+   * In Workers the default is `false`, because a WebSocket belongs to a single request. A Durable
+   * Object can pass `true`.
    */
   readonly session?: boolean | undefined
-  /** One of the clusters of a deployment of Quorate, by its name. */
+  /** The name of a cluster in a Quorate deployment. Omit it to use the default cluster. */
   readonly cluster?: string | undefined
   /**
    * Added to every key that is sent, and removed from every key that is returned. `undefined` is a
    * TypeError, so that a missing setting cannot expose all keys.
    */
   readonly prefix?: Bytes
-  /** Milliseconds that a call may take with all its tries: 15,000. */
+  /** The default deadline for a call, including retries, in milliseconds. Default: 15,000. */
   readonly timeout?: number | undefined
   /**
-   * Milliseconds of silence after which a watch asks whether the cluster is still there: 30,000. If
-   * nothing comes in a third of that, it goes on elsewhere.
+   * How long a watch or session may be silent before the client pings the server, in milliseconds.
+   * If no reply arrives within a third of this time, the client reconnects. Default: 30,000.
    */
   readonly heartbeat?: number | undefined
 }
 
-/** What writes take. */
+/** Options for writes. */
 export interface WriteOptions extends CallOptions {
   /**
-   * It is done only where this is true, else refused with `FAILED_PRECONDITION`: `lock.guard()`, or
-   * what `op.compare` makes.
+   * A condition from `op.compare()` or `lock.guard()`. If it is false, the write is not applied and
+   * the call rejects with code `FAILED_PRECONDITION`.
    */
   readonly if?: op.Condition | undefined
 }
 
-/** Chooses keys, for those who know it from `etcd3`: `q.getAll().prefix('flags/')`. */
+/**
+ * Selects keys with a chained call, in the style of the `etcd3` package:
+ * `q.getAll().prefix('flags/')`.
+ */
 export interface Choice<Result, Options> {
-  /** All that begin so. */
+  /** Selects the keys that start with `prefix`. */
   prefix(prefix: Bytes, options?: Options): Result
-  /** From one key up to another, which is not one of them. */
+  /** Selects the keys from `from` (inclusive) to `to` (exclusive), or to the end if omitted. */
   range(from: Bytes, to?: Bytes, options?: Options): Result
-  /** All that the client sees. */
+  /** Selects every key that the client can see. */
   all(options?: Options): Result
 }
 
@@ -124,7 +136,11 @@ const LISTENER = is(
 )
 const RPC = is('an RPC from @quorate/client/rpc', (rpc) => rpc?.path && rpc.request)
 
-/** A cluster, as far as its prefix lets one see. `connect` makes it. */
+/**
+ * A client for a Quorate or etcd cluster, returned by `connect`. Keys are relative to the client's
+ * `prefix`, if it has one. A failed call rejects with a `QuorateError`, and an invalid argument
+ * causes a `TypeError`.
+ */
 export class Client {
   readonly #caller: Caller
   readonly #space: KeySpace
@@ -134,13 +150,14 @@ export class Client {
     this.#space = space
   }
 
-  /** The newest revision that this client has heard of. */
+  /** The latest revision that this client has seen in a response. 0n before the first call. */
   get revision(): bigint {
     return this.#caller.revision
   }
 
   /**
-   * Reads a key.
+   * Reads a key. Resolves to its `Entry`, or to null if the key does not exist. Chain `.text()` or
+   * `.json()` to get only the value.
    *
    * ```ts
    * const flag = await q.get('flags/dark') // null, or { value, text(), json(), revision, … }
@@ -155,7 +172,8 @@ export class Client {
   }
 
   /**
-   * Reads several keys in one call.
+   * Reads a range of keys in one call. Resolves to an array of entries, sorted by key by default.
+   * For a large range, use `list`.
    *
    * ```ts
    * for (const flag of await q.getAll({ prefix: 'flags/' })) console.log(flag.key, flag.text())
@@ -173,7 +191,9 @@ export class Client {
   }
 
   /**
-   * Reads keys page by page, however many there are, all as of one revision.
+   * Iterates over a range of any size in key order, fetching one page per call. All pages are read
+   * at the same revision. If that revision is compacted before the last page is read, the iterator
+   * throws a `QuorateError` with code `OUT_OF_RANGE`.
    *
    * ```ts
    * for await (const user of q.list({ prefix: 'users/' })) await visit(user.json())
@@ -187,7 +207,7 @@ export class Client {
   }
 
   /**
-   * Counts keys.
+   * Returns the number of keys in a range.
    *
    * ```ts
    * const rooms = await q.count({ prefix: 'rooms/' })
@@ -199,7 +219,8 @@ export class Client {
   }
 
   /**
-   * Puts a key.
+   * Creates or overwrites a key. Resolves to `{ revision, previous }`. The value must be a string
+   * or a `Uint8Array`, so serialize objects with `JSON.stringify`.
    *
    * ```ts
    * const { revision } = await q.put('flags/dark', 'on')
@@ -224,8 +245,11 @@ export class Client {
   }
 
   /**
-   * Deletes one key, or a range. An object is read as a range, so check that a key from untrusted
-   * input is a string. A range that covers all keys needs the option `all`.
+   * Deletes a key or a range. Resolves to `{ revision, deleted, previous }`, where `deleted` is the
+   * number of keys removed. Deleting a key that does not exist is not an error.
+   *
+   * An object is treated as a range, so check that a key from untrusted input is a string. A range
+   * that covers all keys requires the `all` option.
    *
    * ```ts
    * const { deleted } = await q.delete('flags/dark')
@@ -245,11 +269,12 @@ export class Client {
   }
 
   /**
-   * Begins a transaction with a condition.
+   * Starts building a conditional transaction. Takes a `Condition`, or the same arguments as
+   * `op.compare`. Nothing is sent until you call `commit()`.
    *
    * ```ts
    * const { succeeded } = await q
-   *   .if('rooms/12', 'version', '==', 0) // nobody has it
+   *   .if('rooms/12', 'version', '==', 0) // the key does not exist
    *   .then(op.put('rooms/12', 'ann'))
    *   .commit()
    * ```
@@ -259,7 +284,8 @@ export class Client {
   }
 
   /**
-   * Begins a transaction: several operations at one revision.
+   * Starts building a transaction, which applies several operations atomically at one revision.
+   * Nothing is sent until you call `commit()`.
    *
    * ```ts
    * await q.txn().then(op.put('a', '1'), op.delete('b')).commit()
@@ -271,8 +297,9 @@ export class Client {
   }
 
   /**
-   * Tells of every change, from now on or from a revision of the past, whatever becomes of
-   * connections and members meanwhile.
+   * Watches a key or a range for changes, starting now or at `startRevision`. After a lost
+   * connection or a member failure, the watch resumes without missing or repeating a change. See
+   * `Watcher` for the errors that end a watch.
    *
    * ```ts
    * for await (const { key, entry } of q.watch({ prefix: 'flags/' })) {
@@ -290,8 +317,9 @@ export class Client {
   }
 
   /**
-   * A copy of all keys of a prefix in memory that follows the cluster: reading it takes no time,
-   * and it is some milliseconds old.
+   * Loads all keys under a prefix into memory and keeps them up to date with a watch. Resolves when
+   * the initial load is complete. Reads from the mirror are synchronous, and typically lag the
+   * cluster by milliseconds.
    *
    * ```ts
    * const flags = await q.mirror('flags/')
@@ -310,8 +338,9 @@ export class Client {
   }
 
   /**
-   * A lease that is kept alive until it is revoked. Keys put with it go with it, `ttl` seconds
-   * after its owner is gone at the latest.
+   * Grants a lease with a time to live of `ttl` seconds (default: 30), and renews it in the
+   * background until it is revoked. Keys attached to the lease are deleted when it is revoked, or
+   * when it expires because the client has stopped renewing it.
    *
    * ```ts
    * await using lease = await q.lease(10)
@@ -324,8 +353,9 @@ export class Client {
   }
 
   /**
-   * A prefix that is read very often, such as flags: answered out of memory, and asked for anew
-   * before it is too old.
+   * Creates an in-memory cache for a prefix that is read often, such as feature flags. Reads
+   * refresh the cache as needed, and never return data older than `maxStale` milliseconds. Unlike
+   * `mirror`, it does not keep a watch open.
    *
    * ```ts
    * const flags = q.cached('flags/', { maxStale: 5000 })
@@ -342,7 +372,11 @@ export class Client {
   }
 
   /**
-   * Waits for a lock, and holds it until it is released.
+   * Acquires a distributed lock, waiting until it is available. Waiters acquire the lock in the
+   * order in which they requested it. Rejects with code `DEADLINE_EXCEEDED` if `timeout` passes
+   * first.
+   *
+   * A holder can lose the lock if its lease expires, so make writes conditional on `lock.guard()`.
    *
    * ```ts
    * await using lock = await q.lock('report')
@@ -355,7 +389,7 @@ export class Client {
   }
 
   /**
-   * Takes a lock if nobody has it, and does not wait: null if somebody has.
+   * Acquires a lock without waiting. Resolves to null if the lock is already held.
    *
    * ```ts
    * await using lock = await q.tryLock('nightly')
@@ -368,7 +402,7 @@ export class Client {
   }
 
   /**
-   * Candidates of whom one leads.
+   * Returns the leader election with this name. Use it to campaign or to find the current leader.
    *
    * ```ts
    * await using lead = await q.election('scheduler').campaign('me')
@@ -380,7 +414,11 @@ export class Client {
   }
 
   /**
-   * A transaction as code: it runs again until nothing that it reads has changed meanwhile.
+   * Runs `work` as an optimistic transaction (software transactional memory) and resolves to its
+   * result. Writes are buffered, then committed atomically if none of the keys that `work` read
+   * have changed. On a conflict `work` runs again, so it should have no other side effects.
+   *
+   * Rejects with code `ABORTED` if conflicts continue until `timeout`.
    *
    * ```ts
    * await q.stm(async (tx) => {
@@ -396,7 +434,9 @@ export class Client {
   }
 
   /**
-   * Forgets all older versions of keys, up to this revision.
+   * Discards the history before `revision`, for all keys in the cluster. Current values are kept.
+   * Reads and watches at earlier revisions then fail with code `OUT_OF_RANGE`. With `physical:
+   * true`, the call waits until the old versions are removed from storage.
    *
    * ```ts
    * await q.compact(q.revision)
@@ -415,11 +455,12 @@ export class Client {
   }
 
   /**
-   * The same cluster, seen through a prefix.
+   * Returns a client that adds `prefix` to every key that it sends, and strips it from every key
+   * that it returns. Both clients share their connections, so closing one closes the other.
    *
    * ```ts
    * const flags = q.namespace('flags/')
-   * await flags.put('dark', 'on') // the key is flags/dark
+   * await flags.put('dark', 'on') // writes the key flags/dark
    * ```
    */
   namespace(prefix: Bytes): Client {
@@ -428,10 +469,13 @@ export class Client {
   }
 
   /**
-   * One of etcd's RPCs as it is, with whole keys: for what has no method here.
+   * Calls an etcd RPC directly, for operations that have no method of their own. Messages use
+   * etcd's field names, with `Uint8Array` for bytes and `bigint` for 64-bit integers. The client's
+   * prefix is not applied.
    *
    * ```ts
    * import { MemberList } from '@quorate/client/rpc'
+   *
    * const { members } = await q.call(MemberList, {})
    * ```
    */
@@ -446,8 +490,8 @@ export class Client {
   }
 
   /**
-   * One of etcd's streams as it is, such as a snapshot's. It begins once, and ends with its
-   * connection.
+   * Opens a streaming etcd RPC directly, such as a snapshot. The stream is not retried, and ends
+   * when its connection does.
    */
   async open<Request, Response>(
     rpc: Rpc<Request, Response>,
@@ -466,8 +510,8 @@ export class Client {
   }
 
   /**
-   * Ends what is open: watches, mirrors, the session; and keeps leases alive no longer, so locks
-   * are lost. Only who has any of these needs it.
+   * Closes the client's watches, mirrors and session, and stops renewing its leases, so any locks
+   * that it holds are lost. You do not need to close a client that uses none of these.
    */
   close(): void {
     this.#caller.close()
@@ -493,11 +537,11 @@ export class Client {
     let response = await this.#caller
       .call(RangeCall, request, { ...context, minRevision })
       .catch((error: QuorateError) => {
-        // Another cluster may have taken the place of this one, and never come so far.
+        // The cluster may have been replaced by one that never reaches this revision.
         if (minRevision && error.retryable) return {}
         throw error
       })
-    // Quorate has waited for that revision. A member of an etcd may be behind.
+    // Quorate waits for `minRevision`, but an etcd member may return older data.
     if (minRevision && op.revisionOf(response) < minRevision)
       response = await this.#caller.call(RangeCall, { ...request, serializable: false }, context)
     return operation.result(this.#space, response as never)
@@ -507,16 +551,16 @@ export class Client {
     if (options.if === undefined) return this.#run(operation, options)
     const { succeeded, results } = await this.#run(this.if(options.if).then(operation), options)
     if (succeeded) return results[0]
-    throw new QuorateError('FAILED_PRECONDITION', 'the condition of the write is not true')
+    throw new QuorateError('FAILED_PRECONDITION', "the write's condition is false")
   }
 }
 
-/** Turns an exception into a rejection, for overloaded methods that cannot be `async`. */
+/** Turns an exception into a rejected promise, for overloaded methods that cannot be `async`. */
 async function rejecting<T>(run: () => Promise<T>): Promise<T> {
   return run()
 }
 
-/** The first half of a chained call. Awaiting it is an error, because nothing was sent. */
+/** Returns the first half of a chained call. Awaiting it throws, because nothing has been sent. */
 function builder<Methods extends object>(method: string, methods: Methods): Methods {
   const then = () =>
     invalid(
@@ -525,7 +569,7 @@ function builder<Methods extends object>(method: string, methods: Methods): Meth
   return { ...methods, then }
 }
 
-/** `forAll`: the options that calling `all()` implies. */
+/** Returns a RangeBuilder. `allOptions` are added to the options when `all()` is called. */
 function choice(
   method: string,
   choose: (keys: Range, options?: object) => unknown,
@@ -543,9 +587,12 @@ function choice(
   })
 }
 
-/** What `connect` takes beside a binding, which says by itself where and as whom calls are made. */
+/** Options for `connect` with a binding. The binding determines the cluster and the identity. */
 export interface BindingOptions extends Pick<ConnectOptions, 'prefix' | 'timeout' | 'heartbeat'> {
-  /** `request.cf`: the member nearest to it is asked first. Without it the leader is. */
+  /**
+   * Pass `request.cf` to try the member nearest to the request first. By default, calls go to the
+   * leader first.
+   */
   readonly near?: Place | undefined
 }
 
@@ -554,7 +601,7 @@ const CLIENT = {
   timeout: DURATION,
   heartbeat: is('milliseconds > 0', (value) => typeof value === 'number' && value > 0),
 }
-/** A page may use a path on its own origin. */
+/** A web page may use a path on its own origin. */
 const ENDPOINT = matching('an http(s) URL', /^(https?:\/\/[^/]|\/)/i)
 const CONNECT_OPTIONS = object(
   {
@@ -580,8 +627,9 @@ const TARGET = is(
 )
 
 /**
- * A client of the cluster at `url`, or behind a binding. Nothing is sent before the first call, so
- * it may stand at the top of a module, in a Worker too.
+ * Creates a client for the cluster at `url`, or for the cluster behind a service binding. It does
+ * no I/O until the first call, so you can create it at module scope, even in a Worker. Throws a
+ * `TypeError` if an option is invalid or unknown.
  *
  * ```ts
  * const q = connect({ url: 'http://127.0.0.1:2379' })
@@ -604,7 +652,7 @@ export function connect(to: ConnectOptions | Binding, more: BindingOptions = {})
 }
 
 function scopeOf({ url, urls, cluster, username, password, token, fetch }: ConnectOptions): Scope {
-  // A function may call any cluster as any user.
+  // A custom `fetch` or a token function could call any cluster as any user.
   const isKnown = fetch === undefined && typeof token !== 'function'
   const scope = isKnown ? JSON.stringify([url, urls, cluster, username, password, token]) : null
   return () => Promise.resolve(scope)

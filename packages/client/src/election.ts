@@ -9,7 +9,7 @@ import { Range } from './rpc.ts'
 import { backoff, pause } from './time.ts'
 import { Watcher } from './watch.ts'
 
-/** Candidates for one place, of whom one leads. */
+/** A leader election, returned by `q.election`. At most one candidate is the leader at a time. */
 export class Election {
   readonly #caller: Caller
   readonly #queue: KeySpace
@@ -20,7 +20,8 @@ export class Election {
   }
 
   /**
-   * Resolves when the candidate leads. `value` tells the others who it is, or where.
+   * Joins the election and resolves when this candidate becomes the leader. Other clients can read
+   * `value`, which is typically the candidate's name or address. Release the handle to resign.
    *
    * ```ts
    * await using lead = await q.election('scheduler').campaign('http://10.0.0.7')
@@ -36,7 +37,7 @@ export class Election {
   }
 
   /**
-   * Who leads, as the value of an entry; null: nobody.
+   * Returns an entry that holds the current leader's value, or null if there is no leader.
    *
    * ```ts
    * const address = (await q.election('scheduler').leader())?.text()
@@ -48,7 +49,9 @@ export class Election {
   }
 
   /**
-   * Tells who leads, and whenever that changes, or what the leader proclaims.
+   * Yields the current leader's entry, then yields again whenever the leader changes or proclaims a
+   * new value. Yields null when there is no leader. Ends when `signal` is aborted or the client is
+   * closed.
    *
    * ```ts
    * for await (const leader of q.election('scheduler').observe()) console.log(leader?.text())
@@ -71,7 +74,7 @@ export class Election {
         const keys = leader?.keyBytes ?? EVERYBODY
         const options = { signal, startRevision: revision + 1n }
         for await (const { entry } of new Watcher(this.#caller, this.#queue, keys, options)) {
-          // The leader is gone, or there is a first candidate.
+          // The leader has left, or the first candidate has joined.
           if (leader === null || entry === null) break
           yield entry
         }

@@ -1,18 +1,19 @@
 import type { KeyValue } from './generated/messages.ts'
 import { type KeySpace, toText } from './keys.ts'
 
-/** A key with its value, as it was at some revision. */
+/** A key and its value at a particular revision. */
 export class Entry {
-  /** The key without the client's prefix. */
+  /** The key as bytes, without the client's prefix. */
   readonly keyBytes: Uint8Array
+  /** The value as bytes. Use `text()` or `json()` to decode it. */
   readonly value: Uint8Array
-  /** The revision that wrote this value. */
+  /** The revision at which the key was last modified (etcd's `mod_revision`). */
   readonly revision: bigint
-  /** The revision that wrote the key's first value since it was last deleted. */
+  /** The revision at which the key was created. Deleting and recreating the key resets it. */
   readonly createRevision: bigint
-  /** How often it was put since it was last deleted. */
+  /** The number of puts since the key was created, starting at 1. */
   readonly version: number
-  /** The lease with which the key ends; 0n: it stays. */
+  /** The ID of the lease that the key is attached to, or 0n if it has none. */
   readonly lease: bigint
 
   constructor(space: KeySpace, kv: KeyValue) {
@@ -24,13 +25,13 @@ export class Entry {
     this.lease = kv.lease
   }
 
-  /** The key as text. */
+  /** The key decoded as UTF-8, without the client's prefix. */
   get key(): string {
     return toText(this.keyBytes)
   }
 
   /**
-   * The value as text.
+   * Returns the value decoded as UTF-8.
    *
    * ```ts
    * for (const flag of await q.getAll({ prefix: 'flags/' })) console.log(flag.key, flag.text())
@@ -41,8 +42,8 @@ export class Entry {
   }
 
   /**
-   * The value, read as JSON. It is not checked against T. Throws a SyntaxError that names the key
-   * if the value is not valid JSON.
+   * Parses the value as JSON. The result is not validated against `T`. Throws a `SyntaxError` that
+   * names the key if the value is not valid JSON.
    *
    * ```ts
    * const entry = await q.get('limits')
@@ -59,20 +60,21 @@ export class Entry {
 }
 
 /**
- * What a `get` resolves with, or its value at once:
+ * The promise that `get` returns. Await it for the `Entry`, or call `text()` or `json()` for only
+ * the value. All three resolve to null if the key does not exist.
  *
  * ```ts
- * const limits = await q.get('limits').json<Limits>()   // null: there is no such key
+ * const limits = await q.get('limits').json<Limits>()
  * ```
  */
 export class Getting extends Promise<Entry | null> {
-  /** What is made of it by `then` is a promise like any other. */
+  /** Makes `then` return an ordinary promise. */
   static override get [Symbol.species](): PromiseConstructor {
     return Promise
   }
 
   /**
-   * The value as text; null: there is no such key.
+   * Resolves to the value decoded as UTF-8, or to null if the key does not exist.
    *
    * ```ts
    * const dark = await q.get('flags/dark').text()
@@ -83,7 +85,8 @@ export class Getting extends Promise<Entry | null> {
   }
 
   /**
-   * The value, read as JSON; null: there is no such key.
+   * Resolves to the value parsed as JSON, or to null if the key does not exist. Rejects with a
+   * `SyntaxError` if the value is not valid JSON.
    *
    * ```ts
    * const limits = await q.get('limits').json<Limits>()
