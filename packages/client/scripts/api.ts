@@ -11,14 +11,14 @@ import { fileURLToPath } from 'node:url'
 interface Declaration {
   readonly name: string
   /** The doc comment, as Markdown. */
-  readonly about: string
+  readonly doc: string
   /** The TypeScript declaration, without the comment. */
   readonly code: string
 }
 
 export const PAGE = new URL('../../../docs/reference/client-api.md', import.meta.url)
 
-const HEAD = `# Client API reference
+const HEADER = `# Client API reference
 
 This page lists every export of \`@quorate/client\`. In the examples, \`q\` is a client returned by
 \`connect\`. For an introduction, see the [client guide](client.md).
@@ -26,14 +26,14 @@ This page lists every export of \`@quorate/client\`. In the examples, \`q\` is a
 <!-- Generated from the doc comments in packages/client/src by \`npm run api\`. Do not edit. -->
 `
 
-const TESTING = `# Testing API
+const TESTING_HEADER = `# Testing API
 
 The exports of \`@quorate/client/testing\`. For an introduction, see the
 [testing guide](../guides/testing.md).
 `
 
 /** Internal members, which are left out of the page. */
-const INNER =
+const INTERNAL =
   /^(TransactionContext\.commit|(\w+\.)?(constructor|static|request|result|open|load|follow|entriesOf|idOf|#private))$/
 
 /** Returns the page as Markdown. `dist` is the directory with the type declarations. */
@@ -44,16 +44,16 @@ export function generate(dist: string): string {
     const first = found.filter(({ name }) => /^(connect|Client)$/.test(name)).reverse()
     return [...new Set([...first, ...found])].map(section)
   }
-  return [HEAD, ...page('index'), TESTING, ...page('testing/index')].join('\n')
+  return [HEADER, ...page('index'), TESTING_HEADER, ...page('testing/index')].join('\n')
 }
 
 /** Returns the names of the functions and methods that have no example. */
 export function withoutExample(dist: string): string[] {
   return ['index', 'testing/index'].flatMap((file) =>
-    exportsOf(dist, file).flatMap((one) =>
-      (isClass(one) ? membersOf(one) : [one])
-        .filter(({ code, about }) => isFunction(code) && !about.includes('```ts'))
-        .map(({ name }) => (isClass(one) ? `${one.name}.${name}` : name)),
+    exportsOf(dist, file).flatMap((item) =>
+      (isClass(item) ? membersOf(item) : [item])
+        .filter(({ code, doc }) => isFunction(code) && !doc.includes('```ts'))
+        .map(({ name }) => (isClass(item) ? `${item.name}.${name}` : name)),
     ),
   )
 }
@@ -62,37 +62,41 @@ export function withoutExample(dist: string): string[] {
 export function examples(dist: string): string[] {
   return ['index', 'testing/index']
     .flatMap((file) => exportsOf(dist, file))
-    .flatMap((one) => [one, ...(isClass(one) ? membersOf(one) : [])])
-    .flatMap(({ about }) =>
-      [...about.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code]) => code ?? ''),
-    )
+    .flatMap((item) => [item, ...(isClass(item) ? membersOf(item) : [])])
+    .flatMap(({ doc }) => [...doc.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code]) => code ?? ''))
 }
 
 /** Returns a module's exports, including re-exports. */
 function exportsOf(dist: string, file: string): Declaration[] {
   const text = readFileSync(join(dist, `${file}.d.ts`), 'utf8')
   const found = declarationsOf(text, /^export (?:declare )?(?:class|function|interface|type) (\w+)/)
-  for (const [, all, names = '', from = ''] of text.matchAll(
+  for (const [, namespace, names = '', from = ''] of text.matchAll(
     /^export (?:type )?(?:\* as (\w+)|\{([^}]*)\}) from '\.\/(.*?)\.ts'/gm,
   )) {
-    const theirs = exportsOf(dist, from)
-    const wanted = names.split(',').map((name) => name.replace('type', '').trim())
-    if (all === undefined) found.push(...theirs.filter(({ name }) => wanted.includes(name)))
-    else found.push(...theirs.filter(isCall).map((one) => ({ ...one, name: `${all}.${one.name}` })))
+    const reexported = exportsOf(dist, from)
+    const exportedNames = names.split(',').map((name) => name.replace('type', '').trim())
+    if (namespace === undefined)
+      found.push(...reexported.filter(({ name }) => exportedNames.includes(name)))
+    else
+      found.push(
+        ...reexported
+          .filter(isFunctionExport)
+          .map((item) => ({ ...item, name: `${namespace}.${item.name}` })),
+      )
   }
   // Handles `export { remove as delete }`, which is needed because `delete` is a reserved word.
-  for (const [, own, name = ''] of text.matchAll(/^export \{ (\w+) as (\w+) \};/gm))
-    for (const one of declarationsOf(text, /^declare function (\w+)/))
-      if (one.name === own)
+  for (const [, localName, name = ''] of text.matchAll(/^export \{ (\w+) as (\w+) \};/gm))
+    for (const item of declarationsOf(text, /^declare function (\w+)/))
+      if (item.name === localName)
         found.push({
-          ...one,
+          ...item,
           name,
-          code: one.code.replace(`declare function ${own}`, `function ${name}`),
+          code: item.code.replace(`declare function ${localName}`, `function ${name}`),
         })
-  return found.filter(({ name }) => !INNER.test(name))
+  return found.filter(({ name }) => !INTERNAL.test(name))
 }
 
-const isCall = ({ code }: Declaration): boolean => code.startsWith('function ')
+const isFunctionExport = ({ code }: Declaration): boolean => code.startsWith('function ')
 const isClass = ({ code }: Declaration): boolean => code.startsWith('class ')
 const isFunction = (code: string): boolean => /^(function )?\w+(<.*?>)?\(/.test(code)
 
@@ -100,18 +104,18 @@ const isFunction = (code: string): boolean => /^(function )?\w+(<.*?>)?\(/.test(
  * Parses declarations and their doc comments, merging overloads. `pattern` matches the first line
  * of a declaration and captures its name.
  */
-function declarationsOf(text: string, begin: RegExp): Declaration[] {
+function declarationsOf(text: string, pattern: RegExp): Declaration[] {
   const found: Declaration[] = []
   const lines = text.split('\n')
-  let about = ''
+  let doc = ''
   for (let i = 0; i < lines.length; i++) {
     const from = i
     if (lines[i]?.startsWith('/**')) {
       while (i < lines.length && !lines[i]?.endsWith('*/')) i++
-      about = prose(lines.slice(from, i + 1))
+      doc = commentText(lines.slice(from, i + 1))
       continue
     }
-    const name = begin.exec(lines[i] ?? '')?.[1]
+    const name = pattern.exec(lines[i] ?? '')?.[1]
     // The declaration ends when all its brackets are closed.
     while (i < lines.length && depth(lines.slice(from, i + 1).join('\n')) > 0) i++
     const code = lines
@@ -119,10 +123,10 @@ function declarationsOf(text: string, begin: RegExp): Declaration[] {
       .join('\n')
       .replace(/^export (declare )?/, '')
     const last = found.at(-1)
-    if (name !== undefined && last?.name === name && about === '')
+    if (name !== undefined && last?.name === name && doc === '')
       found[found.length - 1] = { ...last, code: `${last.code}\n${code}` }
-    else if (name !== undefined) found.push({ name, about, code })
-    about = ''
+    else if (name !== undefined) found.push({ name, doc, code })
+    doc = ''
   }
   return found
 }
@@ -130,7 +134,7 @@ function declarationsOf(text: string, begin: RegExp): Declaration[] {
 function membersOf({ name, code }: Declaration): Declaration[] {
   const body = code.split('\n').slice(1, -1).join('\n').replace(/^ {4}/gm, '')
   return declarationsOf(body, /^(?:readonly |get )?([#\w]+)/).filter(
-    (member) => !INNER.test(`${name}.${member.name}`),
+    (member) => !INTERNAL.test(`${name}.${member.name}`),
   )
 }
 
@@ -139,7 +143,7 @@ function depth(text: string): number {
   return code.replace(/[^[({<]/g, '').length - code.replace(/[^\])}>]/g, '').length
 }
 
-function prose(comment: readonly string[]): string {
+function commentText(comment: readonly string[]): string {
   return comment
     .join('\n')
     .replace(/^\/\*\* ?|\s*\*\/$/g, '')
@@ -147,25 +151,25 @@ function prose(comment: readonly string[]): string {
     .trim()
 }
 
-function section(one: Declaration): string {
-  if (!isClass(one)) return `## ${one.name}\n${paragraphs(one)}`
-  const members = membersOf(one)
+function section(item: Declaration): string {
+  if (!isClass(item)) return `## ${item.name}\n${paragraphs(item)}`
+  const members = membersOf(item)
   const [methods, values] = [true, false].map((is) =>
     members.filter(({ code }) => isFunction(code) === is),
   ) as [Declaration[], Declaration[]]
-  const heading = `## ${one.name}\n\n${one.about}\n`
-  const table = values.map(({ code, about }) =>
-    `${about.replace(/^/gm, '// ').replace(/^\/\/ $/gm, '')}\n${code}`.trim(),
+  const heading = `## ${item.name}\n\n${item.doc}\n`
+  const table = values.map(({ code, doc }) =>
+    `${doc.replace(/^/gm, '// ').replace(/^\/\/ $/gm, '')}\n${code}`.trim(),
   )
   return [
     heading,
     ...(table.length > 0 ? [fenced(table.join('\n'))] : []),
-    ...methods.map((method) => `### ${one.name}.${method.name}\n${paragraphs(method)}`),
+    ...methods.map((method) => `### ${item.name}.${method.name}\n${paragraphs(method)}`),
   ].join('\n')
 }
 
-function paragraphs({ about, code }: Declaration): string {
-  return `${about === '' ? '' : `\n${about}\n`}\n${fenced(code)}`
+function paragraphs({ doc, code }: Declaration): string {
+  return `${doc === '' ? '' : `\n${doc}\n`}\n${fenced(code)}`
 }
 
 /** Returns a code block in the project's style: no semicolons, two-space indentation. */

@@ -1,7 +1,7 @@
 /** Parses the JSON responses of etcd's gateway, which contain either a result or an error. */
 import { codeOf, QuorateError, serverError } from './errors.ts'
 
-interface Rejection {
+interface GatewayError {
   readonly code?: number
   readonly grpc_code?: number
   readonly message?: string
@@ -9,38 +9,41 @@ interface Rejection {
   readonly reason?: string
 }
 
-export interface CallResponse {
+export interface GatewayResponse {
   /** Set only in streams. */
   readonly result?: unknown
   /** A string in a unary response, an object in a stream. */
-  readonly error?: string | Rejection
+  readonly error?: string | GatewayError
 }
 
 /** Returns undefined if `text` is not JSON, such as an error page from a proxy. */
-export function parse(text: string): CallResponse | undefined {
+export function parseBody(text: string): GatewayResponse | undefined {
   try {
-    return JSON.parse(text) as CallResponse
+    return JSON.parse(text) as GatewayResponse
   } catch {
     return undefined
   }
 }
 
 /** Returns the gRPC error in a body, or undefined if it has none, such as a proxy's response. */
-export function rejectionIn(response: CallResponse | undefined): Rejection | undefined {
-  const rejection =
-    typeof response?.error === 'object' ? response.error : (response as Rejection | undefined)
-  return (rejection?.grpc_code ?? rejection?.code) === undefined ? undefined : rejection
+export function findGatewayError(response: GatewayResponse | undefined): GatewayError | undefined {
+  const error =
+    typeof response?.error === 'object' ? response.error : (response as GatewayError | undefined)
+  return (error?.grpc_code ?? error?.code) === undefined ? undefined : error
 }
 
 /** Returns the error in a body. If the body has none, the HTTP status determines the error. */
-export function errorOf(answer: CallResponse | undefined, response?: Response): QuorateError {
+export function errorFromBody(
+  body: GatewayResponse | undefined,
+  response?: Response,
+): QuorateError {
   const status = response?.status ?? 500
-  const rejection = rejectionIn(answer)
-  if (rejection === undefined) {
+  const error = findGatewayError(body)
+  if (error === undefined) {
     const isBusy = status === 429 || status >= 500
     const text = `unexpected HTTP ${status} response`
     return new QuorateError(isBusy ? 'UNAVAILABLE' : 'UNKNOWN', text)
   }
-  const reason = rejection.reason ?? response?.headers.get('quorate-reason')
-  return serverError(codeOf(rejection.grpc_code ?? rejection.code), rejection.message ?? '', reason)
+  const reason = error.reason ?? response?.headers.get('quorate-reason')
+  return serverError(codeOf(error.grpc_code ?? error.code), error.message ?? '', reason)
 }

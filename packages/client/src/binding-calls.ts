@@ -1,5 +1,5 @@
 /** Makes calls over a service binding. Loaded on the first such call. */
-import { errorOf, parse } from './answers.ts'
+import { errorFromBody, parseBody } from './answers.ts'
 import { describe, QuorateError, toError } from './errors.ts'
 import { decode, encode } from './protobuf.ts'
 import { rejectionOf, Session } from './session.ts'
@@ -7,17 +7,17 @@ import type { Binding, CallContext, Place } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
 /** The RPC methods of the QuorateBinding entrypoint (see src/worker/binding/). */
-interface Caller {
+interface BindingRpc {
   call(
     method: number,
     request: Uint8Array,
     options: Pick<CallContext, 'requestId' | 'ageMs' | 'minRevision'> & {
       readonly near: Place | undefined
     },
-  ): Promise<Uint8Array | globalThis.Response | Rejection>
+  ): Promise<Uint8Array | globalThis.Response | BindingError>
 }
 
-interface Rejection {
+interface BindingError {
   readonly code: number
   readonly text: string
   readonly reason: string
@@ -37,17 +37,17 @@ export async function callByBinding<Request, Response>(
     const session = await openSession(binding, near, heartbeat)
     return session.call(rpc, request, context).finally(() => session.close())
   }
-  let response: Uint8Array | Rejection
+  let response: Uint8Array | BindingError
   try {
-    const { call } = binding as unknown as Caller
-    const said = await call(rpc.method, encode(rpc.request, request), {
+    const { call } = binding as unknown as BindingRpc
+    const result = await call(rpc.method, encode(rpc.request, request), {
       requestId,
       ageMs,
       minRevision,
-      near: near && placeOf(near),
+      near: near && pickLocation(near),
     })
-    if (said instanceof Response) context.onBegin?.()
-    response = said instanceof Response ? new Uint8Array(await said.arrayBuffer()) : said
+    if (result instanceof Response) context.onBegin?.()
+    response = result instanceof Response ? new Uint8Array(await result.arrayBuffer()) : result
   } catch (cause) {
     if (/does not implement/.test(describe(cause)))
       throw new QuorateError('UNIMPLEMENTED', 'the binding needs the entrypoint QuorateBinding')
@@ -62,15 +62,15 @@ export async function openSession(
   near: Place | undefined,
   heartbeat: number,
 ): Promise<Session> {
-  const init = { headers: { upgrade: 'websocket' }, cf: near && placeOf(near) }
+  const init = { headers: { upgrade: 'websocket' }, cf: near && pickLocation(near) }
   const response = await binding.fetch('http://quorate/session', init)
   const { webSocket } = response as { readonly webSocket?: WebSocket & { accept(): void } }
-  if (!webSocket) throw errorOf(parse(await response.text()), response)
+  if (!webSocket) throw errorFromBody(parseBody(await response.text()), response)
   webSocket.accept()
   return new Session(webSocket, undefined, heartbeat)
 }
 
 /** Picks the location fields from `request.cf`, which has many others. */
-function placeOf({ latitude, longitude, continent }: Place): Place {
+function pickLocation({ latitude, longitude, continent }: Place): Place {
   return { latitude, longitude, continent }
 }

@@ -4,9 +4,9 @@ import { toError } from './errors.ts'
 import type { Binding, CallContext, Listener, Place, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
-export function isBinding(to: unknown): to is Binding {
+export function isBinding(value: unknown): value is Binding {
   // A service binding is a proxy, so it appears to have every method.
-  const { call, fetch } = Object(to)
+  const { call, fetch } = Object(value)
   return typeof call === 'function' && typeof fetch === 'function'
 }
 

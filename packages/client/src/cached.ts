@@ -1,6 +1,6 @@
 import { type Caller, type CallOptions, isWorker } from './caller.ts'
 import { CALL_OPTIONS, check, STRING } from './check.ts'
-import { type Entry, Getting } from './entry.ts'
+import { type Entry, GetQuery } from './entry.ts'
 import type { Bytes, KeySpace } from './keys.ts'
 import type { CachedOptions, Snapshot } from './snapshot.ts'
 import { cutAfter, stopwatch, unless } from './time.ts'
@@ -10,16 +10,16 @@ import { cutAfter, stopwatch, unless } from './time.ts'
  * older than `maxStale`. If a refresh fails, reads use the cached data until it expires, and then
  * reject with a `QuorateError`.
  */
-export class Cached {
+export class PrefixCache {
   readonly #caller: Caller
   readonly #space: KeySpace
   readonly #prefix: Bytes
   readonly #options: CachedOptions
   #snapshot: Snapshot | undefined
   /** Returns the milliseconds since the last refresh was requested. */
-  #sinceAsked = (): number => Number.POSITIVE_INFINITY
+  #sinceRefresh = (): number => Number.POSITIVE_INFINITY
   /** The refresh in progress, and the milliseconds since it started. */
-  #asking: { readonly snapshot: Promise<Snapshot>; readonly age: () => number } | undefined
+  #pending: { readonly snapshot: Promise<Snapshot>; readonly age: () => number } | undefined
 
   constructor(caller: Caller, space: KeySpace, prefix: Bytes, options: CachedOptions) {
     this.#caller = caller
@@ -37,8 +37,8 @@ export class Cached {
    * const dark = (await flags.get('flags/dark').text()) === 'on'
    * ```
    */
-  get(key: string, options?: CallOptions): Getting {
-    return new Getting((resolve) => {
+  get(key: string, options?: CallOptions): GetQuery {
+    return new GetQuery((resolve) => {
       check('get', arguments, { key: STRING, options: CALL_OPTIONS })
       resolve(this.#current(options).then(({ entries }) => entries.get(key) ?? null))
     })
@@ -58,39 +58,40 @@ export class Cached {
   }
 
   async #current({ signal, timeout }: CallOptions = {}): Promise<Snapshot> {
-    const known = this.#snapshot
+    const cached = this.#snapshot
     const { maxStale } = this.#options
-    const age = known?.age() ?? maxStale
+    const age = cached?.age() ?? maxStale
     // After half of `maxStale`, one reader refreshes while the others keep using the snapshot.
-    if (known && age < (this.#sinceAsked() < maxStale / 2 ? maxStale : maxStale / 2)) return known
-    this.#sinceAsked = stopwatch()
+    if (cached && age < (this.#sinceRefresh() < maxStale / 2 ? maxStale : maxStale / 2))
+      return cached
+    this.#sinceRefresh = stopwatch()
     // In a Worker, a request cannot await I/O that another request started. Also, a refresh that
     // started more than `maxStale` ago may return values that are too old.
-    if (isWorker || this.#asking === undefined || this.#asking.age() > maxStale)
-      this.#asking = { snapshot: this.#ask(known, timeout), age: stopwatch() }
-    const asking = this.#asking.snapshot
+    if (isWorker || this.#pending === undefined || this.#pending.age() > maxStale)
+      this.#pending = { snapshot: this.#refresh(cached, timeout), age: stopwatch() }
+    const pending = this.#pending.snapshot
     // Other readers may share this refresh, so a timeout or abort must not cancel it.
-    const cut = cutAfter(timeout ?? Number.POSITIVE_INFINITY, signal)
+    const deadline = cutAfter(timeout ?? Number.POSITIVE_INFINITY, signal)
     try {
-      return await unless(cut.signal, asking)
+      return await unless(deadline.signal, pending)
     } catch (thrown) {
-      if (known && known.age() < maxStale) return known
+      if (cached && cached.age() < maxStale) return cached
       throw thrown
     } finally {
-      cut.release()
+      deadline.release()
     }
   }
 
-  async #ask(known: Snapshot | undefined, timeout = 0): Promise<Snapshot> {
+  async #refresh(cached: Snapshot | undefined, timeout = 0): Promise<Snapshot> {
     try {
       const { ask } = await import('./later.ts')
       const options = { ...this.#options, timeout: Math.max(timeout, this.#caller.timeout) }
-      const next = await ask(this.#caller, this.#space, this.#prefix, options, known)
+      const next = await ask(this.#caller, this.#space, this.#prefix, options, cached)
       // A concurrent request may already have stored a newer snapshot.
       if (this.#snapshot === undefined || next.age() < this.#snapshot.age()) this.#snapshot = next
       return next
     } finally {
-      this.#asking = undefined
+      this.#pending = undefined
     }
   }
 }

@@ -66,7 +66,7 @@ export interface OpenStream<Request> extends Stream<Request> {
   /**
    * Reports whether to reopen the stream after `error`. Fails over or renews the token if needed.
    */
-  readonly isWorthAnother: (error: QuorateError) => boolean
+  readonly shouldRetry: (error: QuorateError) => boolean
 }
 
 /** The reasons of errors that a new login resolves. */
@@ -89,9 +89,9 @@ export class Caller {
   readonly timeout: number
   readonly scope: Scope
   /** The number of times that the client has been closed. */
-  closings = 0
+  closeCount = 0
   /** Callbacks to run on close. Not an AbortSignal, which a Worker may tie to a single request. */
-  readonly #ends = new Set<() => void>()
+  readonly #closeCallbacks = new Set<() => void>()
   /** The index of the transport to try first. */
   #preferred = 0
   /** Null if no token is needed or available. Undefined if the client has to log in first. */
@@ -122,44 +122,46 @@ export class Caller {
     const requestId = rpc.writes && crypto.getRandomValues(new Uint8Array(16))
     const age = stopwatch()
     /** The first error that left the outcome of a write unknown. */
-    let unknown: QuorateError | undefined
+    let unknownOutcome: QuorateError | undefined
     let firstSentAt: number | undefined
     for (let failures = 1; ; failures++) {
       const transport = this.#transport
-      const cut = cutAfter(timeout - age(), signal)
-      const notSlow = after(timeout / 3, () => this.#onSlow(rpc, cut))
+      const deadline = cutAfter(timeout - age(), signal)
+      const cancelSlowTimer = after(timeout / 3, () => this.#onSlow(rpc, deadline))
       let token: string | undefined
       let isSent = false
       let isLast = false
-      let wait: number
+      let delayMs: number
       try {
-        isLast = unknown !== undefined && !(await transport.takesRequestIds(cut.signal))
-        if (isLast) throw unknown
-        token = await this.#tokenFor(transport, cut.signal)
-        cut.signal.throwIfAborted()
+        isLast = unknownOutcome !== undefined && !(await transport.takesRequestIds(deadline.signal))
+        if (isLast) throw unknownOutcome
+        token = await this.#tokenFor(transport, deadline.signal)
+        deadline.signal.throwIfAborted()
         isSent = true
         const ageMs = firstSentAt === undefined ? undefined : Math.ceil(age() - firstSentAt)
         firstSentAt ??= age()
         // Do not retry once the response has started: a large one would be just as slow again.
-        const onBegin = notSlow
-        const context = { token, requestId, ageMs, minRevision, signal: cut.signal, onBegin }
-        const response = await unless(cut.signal, transport.call(rpc, request, context))
-        this.saw(response as object)
+        const onBegin = cancelSlowTimer
+        const context = { token, requestId, ageMs, minRevision, signal: deadline.signal, onBegin }
+        const response = await unless(deadline.signal, transport.call(rpc, request, context))
+        this.recordHeader(response as object)
         return response
       } catch (thrown) {
-        const isCut = cut.signal.aborted
-        const error = toError(isCut ? cut.signal.reason : thrown)
-        if (error.outcome === 'unknown' || (isCut && isSent && rpc.writes)) unknown ??= error
+        const isAborted = deadline.signal.aborted
+        const error = toError(isAborted ? deadline.signal.reason : thrown)
+        if (error.outcome === 'unknown' || (isAborted && isSent && rpc.writes))
+          unknownOutcome ??= error
         // Try the other endpoints without delay. If the backoff would pass the deadline, throw now,
         // because a final attempt could only report a timeout.
-        wait = failures < this.#transports.length ? 0 : backoff(failures)
-        const isOver = isLast || signal?.aborted || age() + wait >= timeout
-        if (isOver || !this.#isWorthAnother(error, transport, token)) throw settled(error, unknown)
+        delayMs = failures < this.#transports.length ? 0 : backoff(failures)
+        const shouldStop = isLast || signal?.aborted || age() + delayMs >= timeout
+        if (shouldStop || !this.#shouldRetry(error, transport, token))
+          throw finalError(error, unknownOutcome)
       } finally {
-        notSlow()
-        cut.release()
+        cancelSlowTimer()
+        deadline.release()
       }
-      if (wait > 0) await pause(wait, signal)
+      if (delayMs > 0) await pause(delayMs, signal)
     }
   }
 
@@ -175,56 +177,55 @@ export class Caller {
   ): Promise<OpenStream<Request>> {
     const transport = this.#transport
     let token: string | undefined
-    const isWorthAnother = (error: QuorateError): boolean =>
-      this.#isWorthAnother(error, transport, token)
+    const shouldRetry = (error: QuorateError): boolean => this.#shouldRetry(error, transport, token)
     try {
       token = await this.#tokenFor(transport, signal)
       signal.throwIfAborted()
     } catch (thrown) {
       listener.onEnd(signal.aborted ? cancelled(signal.reason) : toError(thrown))
-      return { send: undefined, close: () => {}, isWorthAnother }
+      return { send: undefined, close: () => {}, shouldRetry }
     }
     const stream = transport.open(rpc, first, { token }, listener)
     // Close the stream from here, because its consumer may be busy or may never read again.
     const close = (): void => {
-      forget()
+      unregister()
       signal.removeEventListener('abort', close)
       stream.close()
     }
-    const forget = this.onClose(close)
+    const unregister = this.onClose(close)
     signal.addEventListener('abort', close)
-    return { ...stream, close, isWorthAnother }
+    return { ...stream, close, shouldRetry }
   }
 
   /**
    * Reports whether a retry may succeed. Drops the token or switches endpoints to prepare for it.
    */
-  #isWorthAnother(error: QuorateError, transport: Transport, token: string | undefined): boolean {
+  #shouldRetry(error: QuorateError, transport: Transport, token: string | undefined): boolean {
     if (NEEDS_LOGIN.includes(error.reason ?? '')) {
-      const { username, token: given } = this.#credentials
+      const { username, token: configuredToken } = this.#credentials
       // Another call may have renewed the token already.
       if ((this.#token ?? undefined) === token) this.#token = undefined
-      return username !== undefined || typeof given === 'function'
+      return username !== undefined || typeof configuredToken === 'function'
     }
     // The endpoint is healthy, and the next one may not be.
     if (error.reason === 'streamExpired') return true
-    const isGone = error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED'
+    const isUnreachable = error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED'
     // Another call may have failed over already.
-    if (isGone && transport === this.#transport)
+    if (isUnreachable && transport === this.#transport)
       this.#preferred = (this.#preferred + 1) % this.#transports.length
     return error.retryable
   }
 
   /** Registers a callback to run when the client is closed. Returns a function that removes it. */
-  onClose(end: () => void): () => void {
-    this.#ends.add(end)
-    return () => this.#ends.delete(end)
+  onClose(callback: () => void): () => void {
+    this.#closeCallbacks.add(callback)
+    return () => this.#closeCallbacks.delete(callback)
   }
 
   close(): void {
-    this.closings++
-    for (const end of [...this.#ends]) end()
-    this.#ends.clear()
+    this.closeCount++
+    for (const callback of [...this.#closeCallbacks]) callback()
+    this.#closeCallbacks.clear()
     for (const transport of this.#transports) transport.close()
   }
 
@@ -232,7 +233,7 @@ export class Caller {
     return this.#transports[this.#preferred] as Transport
   }
 
-  saw({ header }: { readonly header?: ResponseHeader }): void {
+  recordHeader({ header }: { readonly header?: ResponseHeader }): void {
     if (header && (header.cluster_id !== this.cluster || header.revision > this.revision))
       ({ cluster_id: this.cluster, revision: this.revision } = header)
   }
@@ -246,7 +247,7 @@ export class Caller {
     if (!rpc.writes) end(late())
     else
       next.takesRequestIds(signal).then(
-        (takes) => takes && end(late()),
+        (isSupported) => isSupported && end(late()),
         () => {},
       )
   }
@@ -257,8 +258,8 @@ export class Caller {
       if (login === undefined) {
         login = this.#logIn(transport)
         this.#logins.set(transport, login)
-        const forget = () => this.#logins.delete(transport)
-        login.then(forget, forget)
+        const unregister = () => this.#logins.delete(transport)
+        login.then(unregister, unregister)
       }
       this.#token = await unless(signal, login)
     }
@@ -290,11 +291,11 @@ export class Caller {
 /**
  * Returns the error to throw. Its outcome is unknown if an earlier attempt may have been applied.
  */
-function settled(error: QuorateError, unknown: QuorateError | undefined): QuorateError {
-  if (unknown === undefined || error.outcome === 'unknown') return error
+function finalError(error: QuorateError, unknownOutcome: QuorateError | undefined): QuorateError {
+  if (unknownOutcome === undefined || error.outcome === 'unknown') return error
   return new QuorateError(error.code, error.message, {
     ...error,
     outcome: 'unknown',
-    cause: unknown,
+    cause: unknownOutcome,
   })
 }

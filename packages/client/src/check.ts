@@ -68,7 +68,7 @@ function bigint(min: bigint, end: bigint): Rule {
 export function listOf(rule: Rule): Rule {
   return (value, path) => {
     is('an array', Array.isArray)(value, path)
-    for (const [i, one] of (value as unknown[]).entries()) rule(one, `${path}[${i}]`)
+    for (const [i, item] of (value as unknown[]).entries()) rule(item, `${path}[${i}]`)
   }
 }
 

@@ -1,6 +1,6 @@
 import { AdaptiveTransport } from './adaptive.ts'
 import { BindingTransport, isBinding, scopeOfBinding } from './binding.ts'
-import { Cached } from './cached.ts'
+import { PrefixCache } from './cached.ts'
 import type { ReadOptions } from './caller.ts'
 import { Caller, type CallOptions, type Credentials, isWorker, type Scope } from './caller.ts'
 import {
@@ -35,7 +35,7 @@ import {
   settings,
 } from './check.ts'
 import { Election } from './election.ts'
-import { Getting } from './entry.ts'
+import { GetQuery } from './entry.ts'
 import { QuorateError } from './errors.ts'
 import { HTTPTransport } from './http.ts'
 import { type Bytes, KeySpace, type Range, toBytes } from './keys.ts'
@@ -102,7 +102,7 @@ export interface WriteOptions extends CallOptions {
  * Selects keys with a chained call, in the style of the `etcd3` package:
  * `q.getAll().prefix('flags/')`.
  */
-export interface Choice<Result, Options> {
+export interface RangeBuilder<Result, Options> {
   /** Selects the keys that start with `prefix`. */
   prefix(prefix: Bytes, options?: Options): Result
   /** Selects the keys from `from` (inclusive) to `to` (exclusive), or to the end if omitted. */
@@ -164,8 +164,8 @@ export class Client {
    * const limits = await q.get('limits').json<Limits>()
    * ```
    */
-  get(key: Bytes, options: op.GetOptions & ReadOptions = {}): Getting {
-    return new Getting((resolve) => {
+  get(key: Bytes, options: op.GetOptions & ReadOptions = {}): GetQuery {
+    return new GetQuery((resolve) => {
       check('get', arguments, { key: BYTES, options: GET_OPTIONS })
       resolve(this.#read(op.get(key, { revision: options.revision }), options))
     })
@@ -180,13 +180,13 @@ export class Client {
    * ```
    */
   getAll(keys: Range, options?: op.GetAllOptions & ReadOptions): Promise<op.Entries>
-  getAll(): Choice<Promise<op.Entries>, op.GetAllOptions & ReadOptions>
+  getAll(): RangeBuilder<Promise<op.Entries>, op.GetAllOptions & ReadOptions>
   getAll(keys?: Range, options: op.GetAllOptions & ReadOptions = {}): unknown {
-    if (arguments.length === 0) return choice('getAll', this.getAll.bind(this))
-    return rejecting(() => {
+    if (arguments.length === 0) return rangeBuilder('getAll', this.getAll.bind(this))
+    return asPromise(() => {
       check('getAll', arguments, { keys: RANGE, options: GET_ALL_OPTIONS })
-      const { signal, timeout, consistency, minRevision, ...own } = options
-      return this.#read(op.getAll(keys as Range, own), options)
+      const { signal, timeout, consistency, minRevision, ...rangeOptions } = options
+      return this.#read(op.getAll(keys as Range, rangeOptions), options)
     })
   }
 
@@ -237,7 +237,7 @@ export class Client {
         value: (value: Bytes, options?: object) => this.put(key, value, options),
       })
     }
-    return rejecting(() => {
+    return asPromise(() => {
       check('put', arguments, { key: BYTES, value: BYTES, options: PUT_OPTIONS })
       const { lease, previous } = options
       return this.#write(op.put(key, value as Bytes, { lease, previous }), options)
@@ -258,10 +258,10 @@ export class Client {
    * ```
    */
   delete(keys: Bytes | Range, options?: op.DeleteOptions & WriteOptions): Promise<op.DeleteResult>
-  delete(): Choice<Promise<op.DeleteResult>, op.DeleteOptions & WriteOptions>
+  delete(): RangeBuilder<Promise<op.DeleteResult>, op.DeleteOptions & WriteOptions>
   delete(keys?: Bytes | Range, options: op.DeleteOptions & WriteOptions = {}): unknown {
-    if (arguments.length === 0) return choice('delete', this.delete.bind(this), { all: true })
-    return rejecting(() => {
+    if (arguments.length === 0) return rangeBuilder('delete', this.delete.bind(this), { all: true })
+    return asPromise(() => {
       check('delete', arguments, { keys: KEYS, options: DELETE_OPTIONS })
       const { previous, all } = options
       return this.#write(op.delete(keys as Bytes | Range, { previous, all }), options)
@@ -309,9 +309,9 @@ export class Client {
    * ```
    */
   watch(keys: Bytes | Range, options?: WatchOptions): Watcher
-  watch(): Choice<Watcher, WatchOptions>
+  watch(): RangeBuilder<Watcher, WatchOptions>
   watch(keys?: Bytes | Range, options: WatchOptions = {}): unknown {
-    if (arguments.length === 0) return choice('watch', this.watch.bind(this))
+    if (arguments.length === 0) return rangeBuilder('watch', this.watch.bind(this))
     check('watch', arguments, { keys: KEYS, options: WATCH_OPTIONS })
     return new Watcher(this.#caller, this.#space, keys as Bytes | Range, options)
   }
@@ -362,13 +362,13 @@ export class Client {
    * if ((await flags.get('flags/dark').text()) === 'on') render()
    * ```
    */
-  cached(prefix: Bytes, options: CachedOptions): Cached {
+  cached(prefix: Bytes, options: CachedOptions): PrefixCache {
     check('cached', arguments, {
       prefix: BYTES,
       options: settings({ maxStale: DURATION, shared: matching('a non-empty string', /./s) }),
     })
     DURATION(options?.maxStale, 'cached: options.maxStale')
-    return new Cached(this.#caller, this.#space, prefix, options)
+    return new PrefixCache(this.#caller, this.#space, prefix, options)
   }
 
   /**
@@ -556,7 +556,7 @@ export class Client {
 }
 
 /** Turns an exception into a rejected promise, for overloaded methods that cannot be `async`. */
-async function rejecting<T>(run: () => Promise<T>): Promise<T> {
+async function asPromise<T>(run: () => Promise<T>): Promise<T> {
   return run()
 }
 
@@ -570,19 +570,19 @@ function builder<Methods extends object>(method: string, methods: Methods): Meth
 }
 
 /** Returns a RangeBuilder. `allOptions` are added to the options when `all()` is called. */
-function choice(
+function rangeBuilder(
   method: string,
-  choose: (keys: Range, options?: object) => unknown,
-  forAll?: object,
-): Choice<unknown, object> {
-  return builder<Choice<unknown, object>>(method, {
-    prefix: (prefix, options) => choose({ prefix }, options),
+  select: (keys: Range, options?: object) => unknown,
+  allOptions?: object,
+): RangeBuilder<unknown, object> {
+  return builder<RangeBuilder<unknown, object>>(method, {
+    prefix: (prefix, options) => select({ prefix }, options),
     // `range(from, undefined)` is an error, not an open end.
     range: (from, ...rest) =>
-      choose((rest.length === 0 ? { from } : { from, to: rest[0] }) as Range, rest[1]),
+      select((rest.length === 0 ? { from } : { from, to: rest[0] }) as Range, rest[1]),
     all: (options = {}) => {
       PLAIN(options, `${method}: options`)
-      return choose({ prefix: '' }, { ...options, ...forAll })
+      return select({ prefix: '' }, { ...options, ...allOptions })
     },
   })
 }
@@ -638,16 +638,19 @@ const TARGET = is(
  */
 export function connect(options: ConnectOptions): Client
 export function connect(binding: Binding, options?: BindingOptions): Client
-export function connect(to: ConnectOptions | Binding, more: BindingOptions = {}): Client {
-  TARGET(to, 'connect: the first argument')
-  if (isBinding(to)) check('connect', arguments, { binding: TARGET, options: BINDING_OPTIONS })
+export function connect(
+  target: ConnectOptions | Binding,
+  bindingOptions: BindingOptions = {},
+): Client {
+  TARGET(target, 'connect: the first argument')
+  if (isBinding(target)) check('connect', arguments, { binding: TARGET, options: BINDING_OPTIONS })
   else check('connect', arguments, { options: CONNECT_OPTIONS })
-  const options: ConnectOptions = isBinding(to) ? more : to
+  const options: ConnectOptions = isBinding(target) ? bindingOptions : target
   const { prefix = '', timeout = 15_000, heartbeat = 30_000 } = options
-  const transports = isBinding(to)
-    ? [new BindingTransport(to, heartbeat, more.near)]
-    : transportsTo(to, heartbeat)
-  const scope = isBinding(to) ? () => scopeOfBinding(to) : scopeOf(to)
+  const transports = isBinding(target)
+    ? [new BindingTransport(target, heartbeat, bindingOptions.near)]
+    : createTransports(target, heartbeat)
+  const scope = isBinding(target) ? () => scopeOfBinding(target) : scopeOf(target)
   return new Client(new Caller(transports, options, timeout, scope), new KeySpace(toBytes(prefix)))
 }
 
@@ -658,15 +661,15 @@ function scopeOf({ url, urls, cluster, username, password, token, fetch }: Conne
   return () => Promise.resolve(scope)
 }
 
-function transportsTo(options: ConnectOptions, heartbeat: number): Transport[] {
+function createTransports(options: ConnectOptions, heartbeat: number): Transport[] {
   const { url, urls = url === undefined ? [] : [url], cluster } = options
   if (urls.length === 0 || (url && options.urls)) invalid('connect: pass either url or urls')
   const { username, password, token } = options
   if (username === undefined ? password !== undefined : token !== undefined)
     invalid('connect: pass either username and password, or token')
   const { session = isWorker ? false : undefined } = options
-  return urls.map((one) => {
-    const http = new HTTPTransport(one, cluster, options, heartbeat)
+  return urls.map((endpoint) => {
+    const http = new HTTPTransport(endpoint, cluster, options, heartbeat)
     return session === false ? http : new AdaptiveTransport(http, options, heartbeat, session)
   })
 }

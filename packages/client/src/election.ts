@@ -45,7 +45,7 @@ export class Election {
    */
   async leader(options?: CallOptions): Promise<Entry | null> {
     check('leader', arguments, { options: CALL_OPTIONS })
-    return (await this.#look(options)).leader
+    return (await this.#readLeader(options)).leader
   }
 
   /**
@@ -63,11 +63,11 @@ export class Election {
   }
 
   async *#observe(signal: AbortSignal | undefined): AsyncGenerator<Entry | null> {
-    const { closings } = this.#caller
-    const isOver = () => signal?.aborted || this.#caller.closings > closings
-    for (let failures = 0, isFirst = true; !isOver(); ) {
+    const { closeCount: closings } = this.#caller
+    const isStopped = () => signal?.aborted || this.#caller.closeCount > closings
+    for (let failures = 0, isFirst = true; !isStopped(); ) {
       try {
-        const { leader, revision } = await this.#look({ signal })
+        const { leader, revision } = await this.#readLeader({ signal })
         isFirst = false
         yield leader
         failures = 0
@@ -79,7 +79,7 @@ export class Election {
           yield entry
         }
       } catch (thrown) {
-        if (isOver()) return
+        if (isStopped()) return
         const { code, retryable } = toError(thrown)
         if (isFirst || (code !== 'OUT_OF_RANGE' && !retryable)) throw thrown
         await pause(backoff(failures++), signal)
@@ -87,7 +87,7 @@ export class Election {
     }
   }
 
-  async #look(options?: CallOptions): Promise<{ leader: Entry | null; revision: bigint }> {
+  async #readLeader(options?: CallOptions): Promise<{ leader: Entry | null; revision: bigint }> {
     const request = { ...this.#queue.range(EVERYBODY), ...OLDEST, keys_only: false }
     const response = await this.#caller.call(Range, request, options)
     const [kv] = response.kvs

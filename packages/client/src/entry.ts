@@ -67,7 +67,7 @@ export class Entry {
  * const limits = await q.get('limits').json<Limits>()
  * ```
  */
-export class Getting extends Promise<Entry | null> {
+export class GetQuery extends Promise<Entry | null> {
   /** Makes `then` return an ordinary promise. */
   static override get [Symbol.species](): PromiseConstructor {
     return Promise

@@ -2,7 +2,7 @@
  * The way by URL: etcd's JSON gateway, which Quorate and etcd both have.
  */
 
-import { type CallResponse, errorOf, parse, rejectionIn } from './answers.ts'
+import { errorFromBody, findGatewayError, type GatewayResponse, parseBody } from './answers.ts'
 import { describe, type Outcome, QuorateError, toError } from './errors.ts'
 import { fromJSON, toJSON } from './json.ts'
 import { type Line, openPost, openSocket, type Platform } from './streams.ts'
@@ -54,10 +54,10 @@ export class HTTPTransport implements Transport {
     } catch (cause) {
       throw toError(cause, rpc.writes && !NEVER_SENT.test(describe(cause)) ? 'unknown' : 'not done')
     }
-    const answer = parse(text)
+    const answer = parseBody(text)
     if (response.ok && answer !== undefined && answer.error === undefined)
       return fromJSON(rpc.response, answer.result ?? answer)
-    const error = errorOf(answer, response)
+    const error = errorFromBody(answer, response)
     if (!rpc.writes) throw error
     throw this.#withOutcome(error, answer, response.headers.get('quorate-outcome'))
   }
@@ -81,11 +81,11 @@ export class HTTPTransport implements Transport {
       question: async () =>
         (await this.takesRequestIds(AbortSignal.timeout(this.#heartbeat))) ? 'ping' : PROGRESS,
       onText: (text) => {
-        const response = parse(text)
+        const response = parseBody(text)
         if (response?.result !== undefined)
           return listener.onMessage(fromJSON(rpc.response, response.result))
         channel.close()
-        listener.onEnd(errorOf(response))
+        listener.onEnd(errorFromBody(response))
       },
       onEnd: (why) => listener.onEnd(why),
     }
@@ -107,7 +107,7 @@ export class HTTPTransport implements Transport {
         throw toError(cause)
       })
       await response.body?.cancel()
-      if (!response.ok) throw errorOf(undefined, response)
+      if (!response.ok) throw errorFromBody(undefined, response)
       this.#isQuorate = response.headers.has('quorate-version')
     }
     return this.#isQuorate
@@ -129,12 +129,12 @@ export class HTTPTransport implements Transport {
   /** Quorate says where an outcome is unknown. Of etcd one has to know. */
   #withOutcome(
     error: QuorateError,
-    response: CallResponse | undefined,
+    response: GatewayResponse | undefined,
     said: string | null,
   ): QuorateError {
     const { code, message } = error
     // A proxy may say something else instead of what Quorate has said.
-    const isOfQuorate = this.#isQuorate && rejectionIn(response) !== undefined
+    const isOfQuorate = this.#isQuorate && findGatewayError(response) !== undefined
     const isRejection =
       isOfQuorate ||
       (!MAYBE_DONE.test(code) && (code !== 'UNKNOWN' || message.startsWith('etcdserver: ')))

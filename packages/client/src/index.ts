@@ -2,12 +2,18 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** A client of Quorate and of etcd. docs/reference/client.md is its manual. */
 
-export type { Cached } from './cached.ts'
+export type { PrefixCache } from './cached.ts'
 export type { CallOptions, Credentials, ReadOptions } from './caller.ts'
-export type { BindingOptions, Choice, Client, ConnectOptions, WriteOptions } from './client.ts'
+export type {
+  BindingOptions,
+  Client,
+  ConnectOptions,
+  RangeBuilder,
+  WriteOptions,
+} from './client.ts'
 export { connect } from './client.ts'
 export type { Election } from './election.ts'
-export type { Entry, Getting } from './entry.ts'
+export type { Entry, GetQuery } from './entry.ts'
 export { type Code, type Outcome, QuorateError } from './errors.ts'
 export type { Bytes, Range } from './keys.ts'
 export type { Lease } from './lease.ts'

@@ -2,7 +2,7 @@
  * Streams over HTTP: texts that come one after the other, in a WebSocket or in the long answer to a
  * POST. One whose other end is gone ends, whether or not anybody says so.
  */
-import { errorOf, parse } from './answers.ts'
+import { errorFromBody, parseBody } from './answers.ts'
 import { QuorateError, toError } from './errors.ts'
 import { pulse } from './time.ts'
 
@@ -122,7 +122,7 @@ export function openPost(line: Line): Channel {
     const fetch = platform.fetch ?? globalThis.fetch
     const response = await fetch(url, { method: 'POST', body: first, headers, signal })
     if (!response.ok || response.body === null)
-      return end(errorOf(parse(await response.text()), response))
+      return end(errorFromBody(parseBody(await response.text()), response))
     const reader = response.body.getReader()
     const decoder = new TextDecoder()
     let rest = ''

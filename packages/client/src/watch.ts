@@ -135,7 +135,7 @@ async function* follow(
         if (message.created) {
           const { cluster_id: id } = message.header as ResponseHeader
           if (id !== cluster) {
-            caller.saw(message)
+            caller.recordHeader(message)
             // Its revisions are others: nobody can tell what has changed in between.
             if (next && cluster) throw new QuorateError('OUT_OF_RANGE', 'the cluster was replaced')
             cluster = id
@@ -163,7 +163,7 @@ async function* follow(
       if (signal.aborted) return
       const error = toError(thrown)
       const isHopeless = !isCreated && age() >= caller.timeout
-      if (isHopeless || !stream.isWorthAnother(error)) throw error
+      if (isHopeless || !stream.shouldRetry(error)) throw error
     } finally {
       stream.close()
     }
