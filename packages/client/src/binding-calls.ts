@@ -1,6 +1,7 @@
 /** Makes calls over a service binding. Loaded on the first such call. */
-import { errorFromBody, parseBody } from './answers.ts'
+
 import { describe, QuorateError, toError } from './errors.ts'
+import { errorFromBody, parseBody } from './gateway-response.ts'
 import { decode, encode } from './protobuf.ts'
 import { rejectionOf, Session } from './session.ts'
 import type { Binding, CallContext, Place } from './transport.ts'

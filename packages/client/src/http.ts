@@ -2,8 +2,13 @@
  * The way by URL: etcd's JSON gateway, which Quorate and etcd both have.
  */
 
-import { errorFromBody, findGatewayError, type GatewayResponse, parseBody } from './answers.ts'
 import { describe, type Outcome, QuorateError, toError } from './errors.ts'
+import {
+  errorFromBody,
+  findGatewayError,
+  type GatewayResponse,
+  parseBody,
+} from './gateway-response.ts'
 import { fromJSON, toJSON } from './json.ts'
 import { type Line, openPost, openSocket, type Platform } from './streams.ts'
 import type { CallContext, Listener, Stream, Transport } from './transport.ts'

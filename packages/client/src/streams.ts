@@ -2,8 +2,9 @@
  * Streams over HTTP: texts that come one after the other, in a WebSocket or in the long answer to a
  * POST. One whose other end is gone ends, whether or not anybody says so.
  */
-import { errorFromBody, parseBody } from './answers.ts'
+
 import { QuorateError, toError } from './errors.ts'
+import { errorFromBody, parseBody } from './gateway-response.ts'
 import { pulse } from './time.ts'
 
 /**
