@@ -1,6 +1,6 @@
 import { reasonOfEtcdText } from './etcd-texts.ts'
 
-/** gRPC's status codes, by which etcd tells errors apart, in the order of their numbers. */
+/** The gRPC status codes, indexed by number. */
 const CODES = [
   'OK',
   'CANCELLED',
@@ -21,10 +21,13 @@ const CODES = [
   'UNAUTHENTICATED',
 ] as const
 
-/** Why a call failed: `NOT_FOUND`, `UNAVAILABLE`, … */
+/** The name of a gRPC status code, such as `NOT_FOUND` or `UNAVAILABLE`. */
 export type Code = Exclude<(typeof CODES)[number], 'OK'>
 
-/** Whether what was asked for may have happened all the same. */
+/**
+ * The outcome of a failed call: `'not done'` if it had no effect, or `'unknown'` if a write may
+ * have been applied.
+ */
 export type Outcome = 'not done' | 'unknown'
 
 interface Details {
@@ -36,31 +39,38 @@ interface Details {
 }
 
 /**
- * The error of a failed call; an invalid argument is a TypeError instead. `message` is etcd's own
- * text if the server rejected the call.
+ * The error for a failed call. If the server rejected the call, `message` is the server's text.
+ * Invalid arguments cause a `TypeError` instead.
  *
  * ```ts
  * try {
  *   await q.put('jobs/7', 'done')
  * } catch (error) {
- *   if (error instanceof QuorateError && error.outcome === 'unknown') console.log('done, perhaps')
+ *   if (error instanceof QuorateError && error.outcome === 'unknown') console.log('maybe applied')
  *   else throw error
  * }
  * ```
  */
 export class QuorateError extends Error {
   override readonly name = 'QuorateError'
+  /** The gRPC status code, such as `'UNAVAILABLE'`. */
   readonly code: Code
   /**
-   * The error's stable name, such as `'leaseNotFound'`: match on this, not on `message`. Undefined
-   * if no server rejected the call, and for most errors from etcd, which sends no reasons.
+   * A stable identifier for the error, such as `'leaseNotFound'`. Match on this instead of
+   * `message`. Undefined if the error did not come from a server, and for most errors from etcd,
+   * which does not send reasons.
    */
   readonly reason: string | undefined
-  /** `'not done'`: nothing has changed. `'unknown'`: a write that may have been done. */
+  /** `'not done'` if the call had no effect, or `'unknown'` if a write may have been applied. */
   readonly outcome: Outcome
-  /** The same call may succeed later. The client has tried again by itself, until its deadline. */
+  /**
+   * Whether the same call may succeed later. The client has already retried it where that was safe,
+   * until the deadline.
+   */
   readonly retryable: boolean
-  /** Where history begins, if it was compacted beyond what was asked for; else undefined. */
+  /**
+   * The oldest available revision, if a watch failed because of compaction. Otherwise undefined.
+   */
   readonly compactRevision: bigint | undefined
 
   constructor(code: Code, message: string, details: Details = {}) {
@@ -73,7 +83,7 @@ export class QuorateError extends Error {
   }
 }
 
-/** Returns the error for a server's rejection. `sent` is its reason, if it came with one. */
+/** Creates the error for a call that the server rejected. `serverReason` is optional. */
 export function serverError(
   code: Code,
   message: string,
@@ -81,36 +91,36 @@ export function serverError(
   outcome: Outcome = 'not done',
 ): QuorateError {
   const reason = sent || reasonOfEtcdText(message)
-  // The code cannot tell: a rate limit shares it with errors about size and space.
+  // The code is not enough, because rate limits share it with size and quota errors.
   const isRateLimit = reason === 'tooManyRequests' || reason === 'tooManyAttempts'
   const retryable = code === 'UNAVAILABLE' || isRateLimit
   return new QuorateError(code, message, { reason, retryable, outcome })
 }
 
-/** The name of a status code's number. */
+/** Returns the name of a numeric status code. */
 export function codeOf(status: unknown): Code {
   const name = CODES[Number(status)]
   return name === undefined || name === 'OK' ? 'UNKNOWN' : name
 }
 
-/** The code that Go's words for it name: `PermissionDenied`. */
+/** Converts Go's name for a status code, such as `PermissionDenied`. */
 export function codeNamed(name: string): Code {
   return codeOf(CODES.findIndex((code) => code.replace('_', '') === name.toUpperCase()))
 }
 
-/** The error of what was given up, from the reason of the signal that said so. */
+/** Returns the error for an aborted call. `cause` is the abort reason. */
 export function cancelled(cause: unknown): QuorateError {
   if (cause instanceof QuorateError) return cause
-  return new QuorateError('CANCELLED', 'the call was cancelled', { cause })
+  return new QuorateError('CANCELLED', 'the call was canceled', { cause })
 }
 
-/** An error as it is, or, if it is none of ours, as the cause of one that is. */
+/** Returns `cause` if it is a QuorateError, and otherwise wraps it in one. */
 export function toError(cause: unknown, outcome: Outcome = 'not done'): QuorateError {
   if (cause instanceof QuorateError) return cause
   return new QuorateError('UNAVAILABLE', describe(cause), { cause, outcome })
 }
 
-/** What an error and its causes say: fetch itself says no more than that it has failed. */
+/** Joins the messages of an error and its causes. A fetch error alone says only "fetch failed". */
 export function describe(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   const { message, cause, code } = error as Error & { readonly code?: unknown }

@@ -1,10 +1,10 @@
 /**
- * Recognizes etcd's errors by their text, because etcd sends no reason. Neither does Quorate in the
- * `cancel_reason` of a watch, which is a field of etcd's. These texts are part of etcd's API.
- * Quorate's own texts may change and must not be listed here.
+ * Recognizes etcd's errors by their text, because etcd sends no reason. Quorate sends none in a
+ * watch's `cancel_reason` either, since etcd defines that field. These texts are part of etcd's
+ * API. Quorate's own texts may change and must not be listed here.
  */
 
-/** A part of etcd's text, by reason. Only errors that this client handles are listed. */
+/** A substring of etcd's text for each reason. Lists only the errors that this client handles. */
 export const ETCD_TEXTS = {
   authNotEnabled: 'authentication is not enabled',
   authOldRevision: 'revision of auth store is old',

@@ -1,6 +1,4 @@
-/**
- * The way by URL: etcd's JSON gateway, which Quorate and etcd both have.
- */
+/** The HTTP transport. It uses etcd's JSON gateway, which both Quorate and etcd serve. */
 
 import { describe, type Outcome, QuorateError, toError } from './errors.ts'
 import {
@@ -14,26 +12,25 @@ import { type Line, openPost, openSocket, type Platform } from './streams.ts'
 import type { CallContext, Listener, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
-/** What runtimes say where no connection was made, so that nothing was sent. */
+/** Connection errors of the various runtimes. They prove that the request was never sent. */
 const NEVER_SENT =
   /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|connect timeout|unable to connect|tcp connect error|dns error/i
 
-/** What an etcd answers at once, on a stream of watches. */
+/** A watch request that etcd replies to immediately, used as a ping. */
 const PROGRESS = '{"progress_request":{}}'
 
-/** With these codes etcd may have carried a write out, or may do it yet. */
+/** Status codes after which etcd may have applied a write, or may still apply it. */
 const MAYBE_DONE = /^(CANCELLED|DEADLINE_EXCEEDED|INTERNAL|UNAVAILABLE|DATA_LOSS)$/
 
-/** Guards what is known of one URL. */
 export class HTTPTransport implements Transport {
   readonly #root: string
   readonly #base: string
   readonly #platform: Platform
-  /** Whether it is Quorate; undefined: it has not said yet. */
+  /** Whether the server is Quorate rather than etcd. Undefined until it has been probed. */
   #isQuorate: boolean | undefined
   readonly #heartbeat: number
 
-  /** `cluster`: its name among those of a deployment of Quorate. */
+  /** `cluster` is the name of a cluster in a Quorate deployment. */
   constructor(url: string, cluster: string | undefined, platform: Platform, heartbeat: number) {
     this.#root = url.replace(/\/+$/, '')
     this.#base = cluster === undefined ? this.#root : `${this.#root}/clusters/${cluster}`
@@ -47,7 +44,7 @@ export class HTTPTransport implements Transport {
     context: CallContext,
   ): Promise<Response> {
     const { signal } = context
-    // A page of another origin may send to an etcd only the headers that etcd names.
+    // A cross-origin page may send etcd only the headers that its CORS policy allows.
     const isUnderstood = !this.#isForeign() || (await this.takesRequestIds(signal))
     const headers = headersOf(context, isUnderstood)
     let response: globalThis.Response
@@ -74,7 +71,7 @@ export class HTTPTransport implements Transport {
     listener: Listener<Response>,
   ): Stream<Request> {
     const headers = headersOf({ token }, false)
-    // A member that has lost its leader would be silent about changes for ever.
+    // Otherwise a member that has lost its leader would keep the stream open and send no events.
     if (!this.#isForeign()) headers['grpc-metadata-hasleader'] = 'true'
     const line: Line = {
       url: `${this.#base}/v3/${rpc.path}`,
@@ -94,13 +91,13 @@ export class HTTPTransport implements Transport {
       },
       onEnd: (why) => listener.onEnd(why),
     }
-    // etcd has WebSockets for all streams, but only a watch can be asked for a sign of life.
+    // etcd supports WebSockets for all streams, but only a watch can be pinged.
     const channel = rpc.path === 'watch' ? openSocket(line) : openPost(line)
     const { send, close } = channel
     return { send: send && ((request) => send(toJSON(request))), close }
   }
 
-  /** Where a WebSocket for `path` is opened. */
+  /** Returns the WebSocket URL for `path`. */
   socketURL(path: string): string {
     return `${this.#base.replace(/^http/, 'ws')}/v3/${path}`
   }
@@ -120,7 +117,7 @@ export class HTTPTransport implements Transport {
 
   close(): void {}
 
-  /** Without a content type, for then a page need not ask first whether it may send this. */
+  /** Sends no content type, which saves browsers a CORS preflight request. */
   #fetch(path: string, init: RequestInit): Promise<Response> {
     const fetch = this.#platform.fetch ?? globalThis.fetch
     return fetch(`${this.#base}/v3/${path}`, { ...init, method: 'POST' })
@@ -131,14 +128,16 @@ export class HTTPTransport implements Transport {
     return location !== undefined && new URL(this.#root, location.href).origin !== location.origin
   }
 
-  /** Quorate says where an outcome is unknown. Of etcd one has to know. */
+  /**
+   * Sets the outcome of a failed write. Quorate reports it in a header. For etcd it is inferred.
+   */
   #withOutcome(
     error: QuorateError,
     response: GatewayResponse | undefined,
     said: string | null,
   ): QuorateError {
     const { code, message } = error
-    // A proxy may say something else instead of what Quorate has said.
+    // A proxy may have replaced Quorate's response with its own.
     const isOfQuorate = this.#isQuorate && findGatewayError(response) !== undefined
     const isRejection =
       isOfQuorate ||

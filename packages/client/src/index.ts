@@ -1,6 +1,6 @@
-// Whoever compiles against an older library has no type for `await using` otherwise.
+// Provides the types for `await using` to projects that compile against an older `lib`.
 /// <reference lib="esnext.disposable" preserve="true" />
-/** A client of Quorate and of etcd. docs/reference/client.md is its manual. */
+/** A client for Quorate and etcd. See docs/reference/client.md. */
 
 export type { PrefixCache } from './cached.ts'
 export type { CallOptions, Credentials, ReadOptions } from './caller.ts'

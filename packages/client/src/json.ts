@@ -1,8 +1,8 @@
-/** etcd's messages as JSON, the way its gateway reads and writes them. */
+/** Converts messages to and from the JSON format of etcd's gateway. */
 import { isBytes } from './keys.ts'
 import { type Field, type Fields, type Message, zeroOf } from './wire.ts'
 
-// Newer runtimes have these, and they are much faster.
+// Newer runtimes have native base64 methods, which are much faster.
 interface Base64 {
   readonly fromBase64?: (text: string) => Uint8Array
 }
@@ -13,7 +13,7 @@ interface Based {
 function toBase64(bytes: Uint8Array & Based): string {
   if (bytes.toBase64) return bytes.toBase64()
   let text = ''
-  // As many arguments as every engine takes.
+  // Convert in chunks, because engines limit the number of arguments.
   for (let i = 0; i < bytes.length; i += 8192)
     text += String.fromCharCode(...bytes.subarray(i, i + 8192))
   return btoa(text)
@@ -28,9 +28,9 @@ function fromBase64(text: string): Uint8Array {
   return bytes
 }
 
-/** A request. Bytes become base64, and numbers of 64 bits strings. */
+/** Serializes a request. Bytes are encoded as base64, and 64-bit integers as strings. */
 export function toJSON(request: unknown): string {
-  // `value` is what toJSON has made of the field, and Node's Buffer has one.
+  // Read the original field: `value` is the result of its toJSON method, which a Buffer has.
   return JSON.stringify(request, function (this: Readonly<Record<string, unknown>>, name, value) {
     const field = this[name]
     if (isBytes(field)) return toBase64(field)
@@ -51,7 +51,7 @@ function fieldOf([, type]: Field, value: unknown): unknown {
   }
 }
 
-/** An answer, from what JSON.parse has made of it. What it leaves out is zero, false or empty. */
+/** Converts parsed JSON to a message. Missing fields get their default values. */
 export function fromJSON<T>(message: Message<T>, json: unknown): T {
   const given = json as Readonly<Record<string, unknown>>
   const made: Record<string, unknown> = {}

@@ -1,41 +1,45 @@
-/** Keys, ranges of them, and the part of the key space that a client sees. */
+/** Keys, key ranges and key prefixes. */
 
-/** A key, or a value: text is sent as UTF-8. */
+/** A key or a value. Strings are encoded as UTF-8. */
 export type Bytes = string | Uint8Array
 
 /**
- * Several keys: those that begin with `prefix`, or those from `from` up to `to`, which is not one
- * of them; without `to`, all from there on. `{ prefix: '' }` is every key the client can see.
+ * A range of keys: either the keys that start with `prefix`, or the keys from `from` (inclusive) to
+ * `to` (exclusive). If `to` is omitted, the range has no upper bound. `{ prefix: '' }` selects
+ * every key that the client can see.
  */
 export type Range =
   | { readonly prefix: Bytes; readonly from?: never; readonly to?: never }
   | { readonly from: Bytes; readonly to?: Bytes; readonly prefix?: never }
 
 const encoder = new TextEncoder()
-/** It would leave out a first character that is a byte order mark. */
+/** Without `ignoreBOM`, the decoder would strip a leading byte order mark. */
 const decoder = new TextDecoder('utf-8', { fatal: false, ignoreBOM: true })
 
-/** Those of another realm too: in jsdom not even what TextEncoder makes is a global Uint8Array. */
+/** Works across realms. In jsdom, even the output of TextEncoder fails `instanceof Uint8Array`. */
 export function isBytes(value: unknown): value is Uint8Array {
   return Object.prototype.toString.call(value) === '[object Uint8Array]'
 }
 
 export function toBytes(text: Bytes): Uint8Array {
   if (typeof text === 'string') return encoder.encode(text)
-  // What is not checked by types would be left out of the request.
+  // A value of any other type would be silently dropped from the request.
   if (isBytes(text)) return text
-  throw new TypeError('keys and values are text or a Uint8Array')
+  throw new TypeError('expected a string or Uint8Array')
 }
 
 export function toText(bytes: Uint8Array): string {
   return decoder.decode(bytes)
 }
 
-/** The first key behind all that begin with `prefix`. Empty, to etcd a zero byte: there is none. */
+/**
+ * Returns the exclusive upper bound of the keys that start with `prefix`. If there is no such
+ * bound, returns a zero byte, which etcd treats as the end of the key space.
+ */
 export function endOf(prefix: Uint8Array): Uint8Array {
   const last = prefix.findLastIndex((byte) => byte < 255)
   if (last < 0) return new Uint8Array(1)
-  // Not slice(): a Buffer's shares its memory with the caller's.
+  // Copy explicitly: `slice()` on a Buffer would share memory with the caller.
   const end = new Uint8Array(prefix.subarray(0, last + 1))
   end[last] = (end[last] ?? 0) + 1
   return end
@@ -46,19 +50,19 @@ function isRange(keys: Bytes | Range): keys is Range {
 }
 
 /**
- * Whether a range amounts to all keys: it covers at least everything from `!` to `~`. That includes
- * the usual approximations, such as `{ from: '\0', to: '\xff' }`.
+ * Reports whether a range effectively selects all keys, by covering at least `!` to `~`. This
+ * includes the usual approximations, such as `{ from: '\0', to: '\xff' }`.
  */
 export function coversAll(keys: Bytes | Range): boolean {
   if (!isRange(keys)) return false
   if (keys.from === undefined) return keys.prefix.length === 0
   const [first = 0] = toBytes(keys.from)
-  // In etcd, an upper bound of a zero byte means that there is none.
+  // In etcd, an upper bound of a single zero byte means no bound.
   const [end = 0] = toBytes(keys.to ?? '\0')
   return first <= 0x21 && (end === 0 || end >= 0x7e)
 }
 
-/** Guards the prefix that all keys of a client have, and that it never sees. */
+/** Adds a client's prefix to outgoing keys and strips it from incoming ones. */
 export class KeySpace {
   readonly #prefix: Uint8Array
 
@@ -70,7 +74,7 @@ export class KeySpace {
     return new KeySpace(this.key(prefix))
   }
 
-  /** The key as the cluster knows it. */
+  /** Returns the full key, including the prefix. */
   key(key: Bytes): Uint8Array {
     const [before, own] = [this.#prefix, toBytes(key)]
     if (before.length === 0) return own
@@ -80,18 +84,18 @@ export class KeySpace {
     return whole
   }
 
-  /** One key or several, as a request names them. */
+  /** Returns the `key` and `range_end` fields of a request for a key or a range. */
   range(keys: Bytes | Range): { readonly key: Uint8Array; readonly range_end?: Uint8Array } {
     if (!isRange(keys)) return { key: this.key(keys) }
     const { from, to, prefix } = keys
     const key = this.key(from ?? prefix)
     const range_end =
       to === undefined ? endOf(from === undefined ? key : this.#prefix) : this.key(to)
-    // To etcd an empty key is none; the first one of all is a zero byte.
+    // etcd rejects an empty key. The lowest valid key is a zero byte.
     return { key: key.length === 0 ? new Uint8Array(1) : key, range_end }
   }
 
-  /** The key as the client knows it. */
+  /** Returns the key without the prefix. */
   own(key: Uint8Array): Uint8Array {
     return key.subarray(this.#prefix.length)
   }

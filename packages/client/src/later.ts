@@ -1,6 +1,6 @@
 /**
- * What not every app needs: loaded when it is first used, all at once, since many small files weigh
- * more than one.
+ * Code that not every app needs, loaded on first use. It is a single chunk, because several small
+ * ones would be larger in total.
  */
 export { callByBinding, openSession } from './binding-calls.ts'
 export { Session } from './session.ts'

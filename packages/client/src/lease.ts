@@ -4,7 +4,7 @@ import { QuorateError, serverError, toError } from './errors.ts'
 import { LeaseGrant, LeaseKeepAlive, LeaseRevoke } from './rpc.ts'
 import { pause, stopwatch } from './time.ts'
 
-/** Seconds that keys outlive whoever holds their lease, unless he says otherwise. */
+/** The default time to live of a lease, in seconds. */
 export const DEFAULT_TTL = 30
 
 export async function grant(caller: Caller, ttl: number, options?: CallOptions): Promise<Lease> {
@@ -14,25 +14,27 @@ export async function grant(caller: Caller, ttl: number, options?: CallOptions):
 }
 
 /**
- * A lease that is kept alive until it is revoked. Keys that are put with it go with it, and so they
- * do some seconds (`ttl`) after their owner is gone.
+ * A lease, returned by `q.lease`. The client renews it in the background until it is revoked. The
+ * keys attached to it are deleted when it is revoked, or when it has not been renewed for `ttl`
+ * seconds. `await using` revokes it at the end of the block.
  */
 export class Lease {
+  /** The lease ID. */
   readonly id: bigint
-  /** Seconds that it lasts without being kept alive. */
+  /** The time to live that the cluster granted, in seconds. */
   readonly ttl: number
   /**
-   * Aborted when the lease has ended, or may have, since the cluster was out of reach for so long:
-   * its keys are not to be relied on any more; and when the client is closed, which keeps it alive
-   * no longer. Not aborted by `revoke`.
+   * Aborted when the lease has expired, when it may have expired because the cluster was
+   * unreachable for `ttl` seconds, or when the client is closed. After that, do not rely on its
+   * keys. Calling `revoke` does not abort this signal.
    */
   readonly lost: AbortSignal
   readonly #caller: Caller
   readonly #lost = new AbortController()
-  /** Aborted when there is nothing more to keep alive. */
+  /** Aborted to stop the keepalive loop. */
   readonly #ended = new AbortController()
 
-  /** `age`: milliseconds since the cluster was asked for it. */
+  /** `age` returns the milliseconds since the grant was requested. */
   constructor(caller: Caller, id: bigint, ttl: number, age: () => number) {
     this.#caller = caller
     this.id = id
@@ -47,12 +49,12 @@ export class Lease {
   }
 
   /**
-   * Ends it, and its keys.
+   * Revokes the lease and deletes its keys. Succeeds even if the lease has already expired.
    *
    * ```ts
    * const lease = await q.lease(10)
    * await q.put('servers/a', url, { lease })
-   * await lease.revoke() // servers/a is gone
+   * await lease.revoke() // deletes servers/a
    * ```
    */
   async revoke(options?: CallOptions): Promise<void> {
@@ -61,12 +63,14 @@ export class Lease {
     try {
       await this.#caller.call(LeaseRevoke, { ID: this.id }, options)
     } catch (thrown) {
-      // It has ended already.
+      // NOT_FOUND means that the lease has already expired or been revoked.
       if (toError(thrown).code !== 'NOT_FOUND') throw thrown
     }
   }
 
-  /** As `revoke`; but if the cluster can't be reached, it ends by itself. */
+  /**
+   * Like `revoke`, but ignores errors. If the cluster is unreachable, the lease expires instead.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.revoke({ timeout: this.ttl * 1000 }).catch(() => {})
   }

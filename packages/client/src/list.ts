@@ -4,16 +4,20 @@ import type { KeySpace, Range } from './keys.ts'
 import { type Entries, entriesOf, revisionOf } from './operations.ts'
 import { Range as RangeCall } from './rpc.ts'
 
+/** Options for `q.list`. */
 export interface ListOptions extends ReadOptions {
-  /** Keys of one page, which is one call: 1,000. */
+  /** The maximum number of keys to fetch per call. Default: 1,000. */
   readonly pageSize?: number | undefined
-  /** As it was at this revision. */
+  /** Reads the keys as of this revision. Default: the current revision. */
   readonly revision?: bigint | undefined
-  /** Without values. */
+  /** Returns entries with empty values. */
   readonly keysOnly?: boolean | undefined
 }
 
-/** Many keys in their order, page by page, all as of one revision. */
+/**
+ * An async iterable over the entries in a range, returned by `q.list`. It fetches one page at a
+ * time, in key order, and reads all pages at the same revision.
+ */
 export class Listing implements AsyncIterable<Entry> {
   readonly #pages: () => AsyncGenerator<Entries>
 
@@ -26,7 +30,7 @@ export class Listing implements AsyncIterable<Entry> {
   }
 
   /**
-   * The same by pages, each with the revision of all.
+   * Iterates over pages instead of single entries. Every page has the same `revision`.
    *
    * ```ts
    * for await (const page of q.list({ prefix: 'users/' }).pages()) console.log(page.length)
@@ -48,15 +52,15 @@ async function* pages(
   for (;;) {
     const limit = BigInt(pageSize)
     const request = { key, range_end, revision, limit, keys_only: keysOnly, serializable }
-    // Another member may answer now, which has to come as far.
+    // A different member may serve this page, and it must have reached the revision.
     const context = serializable && revision > 0n ? { ...options, minRevision: revision } : options
     const response = await caller.call(RangeCall, request, context)
-    // The later pages are of the revision of the first.
+    // Read all later pages at the revision of the first.
     revision ||= revisionOf(response)
     yield Object.assign(entriesOf(space, response), { revision })
     const last = response.kvs.at(-1)
     if (!response.more || last === undefined) return
-    // The first key behind the last one.
+    // Continue at the smallest key after the last one, by appending a zero byte.
     key = new Uint8Array(last.key.length + 1)
     key.set(last.key)
   }

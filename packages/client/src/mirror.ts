@@ -7,14 +7,18 @@ import { Listing } from './list.ts'
 import { backoff, pause } from './time.ts'
 import { type Changes, Watcher } from './watch.ts'
 
+/** Options for `q.mirror`. */
 export interface MirrorOptions {
-  /** Ends it. */
+  /** Closes the mirror when aborted. */
   readonly signal?: AbortSignal | undefined
-  /** Called after each change with the keys that are not as before. */
+  /** Called after the initial load and after each update, with the keys that changed. */
   readonly onChange?: ((keys: readonly string[]) => void) | undefined
 }
 
-/** All keys of a prefix, in memory, kept as they are in the cluster. */
+/**
+ * An in-memory copy of the keys under a prefix, returned by `q.mirror`. A watch keeps it up to
+ * date. Iterate over it to get all entries, in no particular order.
+ */
 export class Mirror implements Iterable<Entry> {
   readonly #caller: Caller
   readonly #space: KeySpace
@@ -38,22 +42,27 @@ export class Mirror implements Iterable<Entry> {
     )
   }
 
-  /** The keys are as they were at this revision. */
+  /** The revision that the mirror's contents reflect. */
   get revision(): bigint {
     return this.#revision
   }
 
-  /** Aborted when it follows no more: it was closed, or its keys may not be read any longer. */
+  /**
+   * Aborted when the mirror stops updating, because it was closed or because of a permanent error
+   * such as a revoked permission.
+   */
   get ended(): AbortSignal {
     return this.#ended.signal
   }
 
+  /** The number of keys. */
   get size(): number {
     return this.#entries.size
   }
 
   /**
-   * Reads a key, at once; null: there is no such key.
+   * Returns the entry for `key` synchronously, or null if the key does not exist. Pass the full
+   * key, including the mirrored prefix.
    *
    * ```ts
    * const flags = await q.mirror('flags/')
@@ -65,13 +74,13 @@ export class Mirror implements Iterable<Entry> {
     return this.#entries.get(key) ?? null
   }
 
-  /** All entries, in no order. */
+  /** Iterates over all entries, in no particular order. */
   [Symbol.iterator](): Iterator<Entry> {
     return this.#entries.values()
   }
 
   /**
-   * Follows no more; so does the end of a block with `using`.
+   * Stops updating the mirror. `using` calls this at the end of the block.
    *
    * ```ts
    * using flags = await q.mirror('flags/')
@@ -85,7 +94,7 @@ export class Mirror implements Iterable<Entry> {
     this.close()
   }
 
-  /** Reads all keys anew. */
+  /** Reloads all keys. */
   async load(): Promise<void> {
     const before = this.#entries
     const entries = new Map<string, Entry>()
@@ -99,7 +108,7 @@ export class Mirror implements Iterable<Entry> {
     this.#tell(keys.filter((key) => before.get(key)?.revision !== entries.get(key)?.revision))
   }
 
-  /** Follows the changes behind what was loaded, for as long as it is open. */
+  /** Applies the changes after the loaded revision until the mirror is closed. */
   async follow(): Promise<void> {
     let isBehind = false
     for (let failures = 0; !this.ended.aborted; failures++) {
@@ -114,7 +123,7 @@ export class Mirror implements Iterable<Entry> {
         }
       } catch (thrown) {
         const error = toError(thrown)
-        // History was compacted before it could be told.
+        // Changes that the mirror has not seen were compacted, so it has to reload.
         if (error.code === 'OUT_OF_RANGE') isBehind = true
         else if (!error.retryable) this.#ended.abort(error)
         await pause(backoff(failures), this.ended)
@@ -130,7 +139,7 @@ export class Mirror implements Iterable<Entry> {
     this.#tell(changes.map(({ key }) => key))
   }
 
-  /** What goes wrong in there is not the mirror's. */
+  /** Calls `onChange` in a microtask, so that an exception in it cannot break the mirror. */
   #tell(keys: readonly string[]): void {
     if (keys.length > 0) queueMicrotask(() => this.#onChange(keys))
   }

@@ -1,9 +1,10 @@
 /**
- * What is done to keys, as values: `q.put(…)` carries one out at once, a transaction several
- * together.
+ * Builders for key-value operations, exported as `op`. A method such as `q.put()` runs one
+ * operation immediately, and a transaction runs several atomically.
  *
  * ```ts
  * import { op } from '@quorate/client'
+ *
  * await q.if('rooms/12', 'version', '==', 0).then(op.put('rooms/12', 'ann')).commit()
  * ```
  */
@@ -37,75 +38,95 @@ import type {
 import { type Bytes, coversAll, type KeySpace, type Range, toBytes } from './keys.ts'
 import type { Input } from './wire.ts'
 
-/** One operation on keys, not carried out yet. */
+/**
+ * An operation to run in a transaction, created by a function such as `op.put`. `T` is the type of
+ * its result.
+ */
 export interface Operation<T> {
-  /** Its name in a transaction. */
+  /** The operation's type in an etcd transaction request. */
   readonly kind: 'range' | 'put' | 'delete_range' | 'txn'
   request(space: KeySpace): object
   result(space: KeySpace, response: never): T
 }
 
-/** What must be true of a key for a write to be done: see `compare`. */
+/** A condition for a write or a transaction, created by `op.compare()` or `lock.guard()`. */
 export type Condition = (space: KeySpace) => Input<Compare>
 
+/**
+ * The field of a key that `op.compare` tests. `'create'` and `'mod'` are the revisions at which the
+ * key was created and last modified, and `'lease'` is its lease ID.
+ */
 export type Column = 'value' | 'version' | 'create' | 'mod' | 'lease'
+/** A comparison operator for `op.compare`. */
 export type Operator = '==' | '!=' | '<' | '>'
 
-/** A lease, or its id. */
+/** A lease or a lease ID. */
 export type LeaseLike = bigint | { readonly id: bigint }
 
+/** Options for `put`. */
 export interface PutOptions {
-  /** The key ends with this lease. */
+  /** Attaches the key to a lease. The key is deleted when the lease expires or is revoked. */
   readonly lease?: LeaseLike | undefined
-  /** Answer with what was there before. */
+  /** Returns the overwritten entry in the result's `previous` field. */
   readonly previous?: boolean | undefined
 }
 
+/** Options for `delete`. */
 export interface DeleteOptions {
-  /** Allows a range that covers every key the client can see. Without it, that is a TypeError. */
+  /** Allows deleting every key that the client can see. Otherwise such a range is a TypeError. */
   readonly all?: boolean | undefined
-  /** Answer with what was there before. */
+  /** Returns the deleted entries in the result's `previous` field. */
   readonly previous?: boolean | undefined
 }
 
+/** Options for `get` and `count`. */
 export interface GetOptions {
-  /** As it was at this revision. */
+  /**
+   * Reads as of this revision instead of the current one. Fails with code `OUT_OF_RANGE` if the
+   * revision has been compacted or does not exist yet.
+   */
   readonly revision?: bigint | undefined
 }
 
+/** Options for `getAll`. */
 export interface GetAllOptions extends GetOptions {
-  /** So many keys at most. */
+  /** The maximum number of entries to return. Default: no limit. */
   readonly limit?: number | undefined
-  /** By what they are sorted; by key, if this is left out. */
+  /** The field to sort by. Default: `'key'`. */
   readonly sort?: 'key' | 'version' | 'create' | 'mod' | 'value' | undefined
-  /** The last one first. */
+  /** Sorts in descending order. */
   readonly descending?: boolean | undefined
-  /** Without values. */
+  /** Returns entries with empty values. */
   readonly keysOnly?: boolean | undefined
 }
 
 export interface Written {
-  /** The revision at which it is done. */
+  /** The cluster's revision after the write. */
   readonly revision: bigint
 }
 
+/** The result of `put`. It also has `revision`, the revision of the write. */
 export interface PutResult extends Written {
-  /** What was there before, if that was asked for; null: nothing. */
+  /** The overwritten entry. Null if the key is new or the `previous` option was not set. */
   readonly previous: Entry | null
 }
 
+/** The result of `delete`. It also has `revision`, the cluster's revision after the write. */
 export interface DeleteResult extends Written {
-  /** How many keys were there. */
+  /** The number of keys deleted. */
   readonly deleted: number
-  /** What was there before, if that was asked for. */
+  /** The deleted entries. Empty unless the `previous` option was set. */
   readonly previous: readonly Entry[]
 }
 
-/** Entries, and what is true of them together. */
+/** An array of entries, with metadata about the read. */
 export interface Entries extends ReadonlyArray<Entry> {
-  /** The cluster's revision when they were read: a watch from the next one on misses nothing. */
+  /**
+   * The cluster's revision at the time of the read. Watch from `revision + 1n` to receive every
+   * later change.
+   */
   readonly revision: bigint
-  /** How many keys there are, those beyond the limit too. */
+  /** The total number of keys in the range, ignoring `limit`. */
   readonly count: number
 }
 
@@ -126,7 +147,7 @@ export function entriesOf(space: KeySpace, response: RangeResponse): Entries {
 }
 
 /**
- * Puts a key.
+ * Returns an operation that creates or overwrites a key. Its result is a `PutResult`.
  *
  * ```ts
  * await q.txn().then(op.put('a', '1'), op.put('b', '2')).commit()
@@ -151,7 +172,8 @@ export function put(key: Bytes, value: Bytes, options: PutOptions = {}): Operati
 }
 
 /**
- * Reads a key.
+ * Returns an operation that reads a key. Its result is an `Entry`, or null if the key does not
+ * exist.
  *
  * ```ts
  * const [a, b] = (await q.txn().then(op.get('a'), op.get('b')).commit()).results
@@ -168,7 +190,7 @@ export function get(key: Bytes, options: GetOptions = {}): Operation<Entry | nul
 }
 
 /**
- * Reads several keys.
+ * Returns an operation that reads a range of keys. Its result is an `Entries` array.
  *
  * ```ts
  * await q.txn().then(op.getAll({ prefix: 'flags/' }, { limit: 10 })).commit()
@@ -192,7 +214,7 @@ export function getAll(keys: Bytes | Range, options: GetAllOptions = {}): Operat
 }
 
 /**
- * Counts keys.
+ * Returns an operation that counts the keys in a range. Its result is a number.
  *
  * ```ts
  * await q.txn().then(op.count({ prefix: 'rooms/' })).commit()
@@ -209,7 +231,8 @@ export function count(keys: Bytes | Range, options: GetOptions = {}): Operation<
 }
 
 /**
- * Deletes one key, or several.
+ * Returns an operation that deletes a key or a range. Its result is a `DeleteResult`. Throws a
+ * `TypeError` if the range covers all keys and the `all` option is not set.
  *
  * ```ts
  * await q.txn().then(op.delete('a'), op.delete({ prefix: 'tmp/' })).commit()
@@ -245,8 +268,11 @@ const FIELDS = {
 } as const
 
 /**
- * A condition. All columns but the value of a key that is not there are 0:
- * `compare('a', 'version', '==', 0)` is true where there is no `a`.
+ * Returns a condition that compares a field of `key` with `operand`. Pass a string or `Uint8Array`
+ * for the target `'value'`, and a number or bigint for the other targets.
+ *
+ * If the key does not exist, its numeric fields are 0 and every comparison of its value is false.
+ * For example, `op.compare('a', 'version', '==', 0)` is true if `a` does not exist.
  *
  * ```ts
  * await q.put('limits', next, { if: op.compare('limits', 'mod', '==', old.revision) })
@@ -261,7 +287,7 @@ export function compare(
   const number = typeof to === 'number' ? integer(0) : column === 'lease' ? INT64 : REVISION
   check('compare', arguments, {
     key: BYTES,
-    column: oneOf(...Object.keys(FIELDS)),
+    target: oneOf(...Object.keys(FIELDS)),
     operator: oneOf(...Object.keys(RESULTS)),
     value: column === 'value' ? BYTES : number,
   })

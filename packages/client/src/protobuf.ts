@@ -1,4 +1,4 @@
-/** Messages as protocol buffers, by the tables of their fields. */
+/** A table-driven protobuf encoder and decoder. */
 import { type Field, type Fields, type Input, type Message, zeroOf } from './wire.ts'
 
 const VARINT = 0
@@ -8,15 +8,17 @@ const FIXED32 = 5
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 const FIRST_SIZE = 1024
-/** Below it a varint is read and written as a number, which is much faster than a bigint. */
+/** Varints below this value are handled as numbers, which is much faster than using bigints. */
 const EXACT = 2 ** 49
 
-/** Guards a buffer that is written from its end: so the length of a message is known before it. */
+/**
+ * Writes a buffer back to front, so that a message's length is known when its prefix is written.
+ */
 class Writer {
   #buffer = new Uint8Array(FIRST_SIZE)
   #at = FIRST_SIZE
 
-  /** How much is written. */
+  /** The number of bytes written. */
   get length(): number {
     return this.#buffer.length - this.#at
   }
@@ -53,7 +55,7 @@ class Writer {
     this.bytes(Uint8Array.from([...bytes, Number(value)]))
   }
 
-  /** Makes room for `size` bytes before what is written. */
+  /** Reserves `size` bytes in front of the data written so far, growing the buffer if needed. */
   #take(size: number): void {
     if (size > this.#at) {
       const { length } = this
@@ -66,7 +68,7 @@ class Writer {
   }
 }
 
-/** Guards how far a message has been read. */
+/** A cursor over an encoded message. */
 class Reader {
   readonly #bytes: Uint8Array
   #at = 0
@@ -88,11 +90,11 @@ class Reader {
     }
   }
 
-  /** 64 bits. */
+  /** Reads a 64-bit varint. */
   long(): bigint {
     const start = this.#at
     const value = this.varint()
-    // So many groups of seven bits are exact as a number.
+    // Up to seven bytes (49 bits) fit in a number without loss of precision.
     if (this.#at - start <= 7) return BigInt(value)
     let exact = 0n
     for (let i = this.#at - 1; i >= start; i--)
@@ -100,7 +102,7 @@ class Reader {
     return exact
   }
 
-  /** What follows its length, for as long as the whole message is there. */
+  /** Reads a length-delimited field. Returns a view of the message's buffer, not a copy. */
   part(): Uint8Array {
     const length = this.varint()
     this.#at += length
@@ -114,7 +116,7 @@ class Reader {
   }
 }
 
-/** A field with its name, and all of them by number: made once for each message. */
+/** A message's fields, as a list and by field number. Built once per message type. */
 interface Table {
   readonly list: readonly (readonly [name: string, field: Field])[]
   readonly byNumber: ReadonlyMap<number, readonly [name: string, field: Field]>
@@ -142,7 +144,7 @@ export function encode<T>(message: Message<T>, value: Input<T>): Uint8Array {
   return writer.finish()
 }
 
-/** Backwards, as the writer does. */
+/** Writes the fields in reverse order, because the writer works back to front. */
 function write(writer: Writer, fields: Fields, value: Readonly<Record<string, unknown>>): void {
   const { list } = tableOf(fields)
   for (let i = list.length - 1; i >= 0; i--) {
@@ -206,7 +208,7 @@ function read(reader: Reader, [, type]: Field): unknown {
   if (typeof type === 'object') return type[reader.varint()]
   switch (type) {
     case 'bytes':
-      // A copy: a value that is kept must not keep all that came with it.
+      // Copy the bytes, so that keeping one value does not retain the whole message.
       return reader.part().slice()
     case 'string':
       return decoder.decode(reader.part())

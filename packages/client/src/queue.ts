@@ -1,7 +1,7 @@
 /**
- * Queues for one place: a lock, or the lead of an election. Who stands in a queue has a key there
- * with a lease, and the oldest key has the place. The keys are named as etcd's own clients name
- * them, so that all of them stand in one queue.
+ * The wait queue behind locks and elections. Each waiter creates a key attached to its lease, and
+ * the owner of the oldest key holds the lock. Keys are named as in etcd's own clients, so both
+ * kinds of client can contend for the same lock.
  */
 
 import type { Caller, CallOptions } from './caller.ts'
@@ -14,14 +14,18 @@ import { Txn } from './rpc.ts'
 import { cutAfter, pause, stopwatch } from './time.ts'
 import { Watcher } from './watch.ts'
 
+/** Options for `q.lock`, `q.tryLock` and `election.campaign`. */
 export interface HoldOptions {
-  /** Gives up waiting, and the place in the queue. */
+  /** Stops waiting and leaves the queue when aborted. The call rejects with code `CANCELLED`. */
   readonly signal?: AbortSignal | undefined
-  /** Milliseconds to wait at most; without it, as long as it takes. */
+  /** The maximum time to wait, in milliseconds. Default: no limit. */
   readonly timeout?: number | undefined
-  /** Seconds until the next one has it, if its holder is gone without a word: 30. */
+  /**
+   * The time to live of the lock's lease, in seconds. If the holder crashes, the lock is released
+   * after this time. Default: 30.
+   */
   readonly ttl?: number | undefined
-  /** A lease to hold it with, instead of one of its own. `release` leaves it as it is. */
+  /** An existing lease to use instead of granting a new one. `release` does not revoke it. */
   readonly lease?: Lease | undefined
 }
 
@@ -31,24 +35,29 @@ export const HOLD_OPTIONS = settings({
   lease: is('the result of q.lease()', (lease) => typeof lease?.id === 'bigint' && lease.lost),
 })
 
-/** All keys as the cluster knows them. */
+/** The key space without a prefix. */
 const WHOLE = new KeySpace(new Uint8Array(0))
-/** The first of a queue. */
+/** Range options that select the first key in a queue. */
 export const OLDEST = {
   sort_target: 'CREATE',
   sort_order: 'ASCEND',
   limit: 1n,
   keys_only: true,
 } as const
-/** What leaving a queue may take. After that the place there ends with its lease. */
+/** Call options for leaving a queue. If the call times out, the key expires with its lease. */
 const LEAVING = { timeout: 5000 } as const
 
-/** A place that is held: a lock, or the lead of an election. */
+/**
+ * A held lock or election leadership, returned by `q.lock`, `q.tryLock` and `election.campaign`.
+ * `await using` releases it at the end of the block.
+ */
 export class Held {
   /**
-   * Greater than that of every holder before: who is asked to do something can refuse an older one.
+   * A fencing token that is greater than that of every previous holder. Pass it to external systems
+   * so that they can reject requests from a stale holder.
    */
   readonly fence: bigint
+  /** The lease that the lock is attached to. */
   readonly lease: Lease
   readonly #caller: Caller
   readonly #key: Uint8Array
@@ -62,13 +71,14 @@ export class Held {
     this.#isOwnLease = isOwnLease
   }
 
-  /** Aborted when it may be somebody else's: stop whatever needs it. */
+  /** Aborted when the lock may have been lost. Stop any work that depends on it. */
   get lost(): AbortSignal {
     return this.lease.lost
   }
 
   /**
-   * A condition for writes: they are done only as long as it is held, whatever clocks say.
+   * Returns a condition that is true only while this handle holds the lock. The cluster evaluates
+   * it atomically with the write, so it is safe regardless of clocks and pauses.
    *
    * ```ts
    * await using lock = await q.lock('report')
@@ -80,7 +90,9 @@ export class Held {
   }
 
   /**
-   * Tells the others something about the holder: `election.leader()` reads it.
+   * Updates the leader's value without a new election. Other clients see it through
+   * `election.leader()` and `election.observe()`. Rejects with code `FAILED_PRECONDITION` if this
+   * handle is no longer the leader.
    *
    * ```ts
    * await using lead = await q.election('scheduler').campaign('starting')
@@ -92,11 +104,11 @@ export class Held {
     const put = { key: this.#key, value: toBytes(value), lease: this.lease.id }
     const request = { compare: [this.guard()(WHOLE)], success: [{ request_put: put }] }
     const { succeeded } = await this.#caller.call(Txn, request, options)
-    if (!succeeded) throw new QuorateError('FAILED_PRECONDITION', 'it is not held any more')
+    if (!succeeded) throw new QuorateError('FAILED_PRECONDITION', 'the lock is no longer held')
   }
 
   /**
-   * Gives it to the next one.
+   * Releases the lock, or resigns the leadership, so that the next waiter can acquire it.
    *
    * ```ts
    * const lock = await q.lock('report')
@@ -116,8 +128,9 @@ export class Held {
   }
 
   /**
-   * As `release`; but if the cluster can't be reached, it ends with its lease. Where that is one of
-   * the caller's own, which goes on, it waits until either has happened.
+   * Like `release`, but ignores errors: if the cluster is unreachable, the lock expires with its
+   * lease. A lease that the caller supplied stays alive, so in that case the release is retried
+   * until it succeeds or the lease ends.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     const release = () => this.release(LEAVING)
@@ -126,8 +139,8 @@ export class Held {
 }
 
 /**
- * Tries until it succeeds or the lease has ended: one that goes on would keep a place that nobody
- * wants or knows of, and all behind it would wait for ever.
+ * Retries `attempt` until it succeeds or the lease ends. Otherwise a live lease could keep an
+ * abandoned key in the queue, which would block all later waiters forever.
  */
 async function insist<T>(lease: Lease, attempt: () => Promise<T>): Promise<T> {
   const age = stopwatch()
@@ -135,7 +148,7 @@ async function insist<T>(lease: Lease, attempt: () => Promise<T>): Promise<T> {
     try {
       return await attempt()
     } catch (thrown) {
-      // One that was revoked does not count as lost, but lasts no longer than this either.
+      // Revoking a lease does not abort `lost`, so also stop after one TTL.
       const isOver = lease.lost.aborted || age() > lease.ttl * 1000
       if (isOver || !toError(thrown).retryable) throw thrown
     }
@@ -143,21 +156,21 @@ async function insist<T>(lease: Lease, attempt: () => Promise<T>): Promise<T> {
   }
 }
 
-/** All who stand in a queue, in the space of its keys. */
+/** The range of all waiters' keys, relative to the queue's key space. */
 export const EVERYBODY = { prefix: '/' } as const
 
-/** A queue as one who stands in it sees it. */
+/** One waiter in a queue. */
 interface Place {
   readonly caller: Caller
   readonly everybody: { readonly key: Uint8Array; readonly range_end?: Uint8Array }
-  /** One's own key. */
+  /** This waiter's key. */
   readonly key: Uint8Array
   readonly signal: AbortSignal
 }
 
 /**
- * Takes a place in a queue, and waits until it is the first. With `isPatient` false it
- * takes none where anybody stands already, and resolves with null.
+ * Joins a queue and waits to reach its front. If `shouldWait` is false and the queue is not empty,
+ * resolves to null without joining.
  */
 export async function hold(
   caller: Caller,
@@ -171,7 +184,7 @@ export async function hold(
   const { signal } = cut
   const isOwnLease = options.lease === undefined
   const nothing = async (): Promise<void> => {}
-  /** Who stays in a queue and does not want the place any more holds up all behind him. */
+  /** Cleans up on failure. An abandoned key would block all later waiters. */
   let leave = nothing
   let forget = (): void => {}
   try {
@@ -185,7 +198,8 @@ export async function hold(
     signal.throwIfAborted()
     const key = queue.key(`/${id.toString(16)}`)
     const place = { caller, everybody: queue.range(EVERYBODY), key, signal }
-    // With a lease that goes on this is not given up half-way, nor left unknown.
+    // The caller's lease outlives this call, so joining must not be aborted or left with an unknown
+    // outcome.
     const entering = isOwnLease ? { signal } : {}
     const ask = () => enter(place, toBytes(value), id, isPatient, entering)
     const { revision: seen } = caller
@@ -212,8 +226,9 @@ export async function hold(
 }
 
 /**
- * The create revisions of one's own key, if one stands in the queue now, and of the first one.
- * `isNew` is false where the lease had a place there before.
+ * Adds this waiter's key to the queue. Returns the create revisions of that key (`fence`, undefined
+ * if it did not join) and of the first key. `isNew` is false if the lease already had a key in the
+ * queue.
  */
 async function enter(
   { caller, everybody, key }: Place,
@@ -240,7 +255,7 @@ async function enter(
   return { isNew, fence, first: first?.create_revision }
 }
 
-/** Resolves when all who stand before are gone: it watches the one next to it alone. */
+/** Resolves when all earlier waiters have left. Watches only the immediate predecessor. */
 async function wait({ caller, everybody, key, signal }: Place, fence: bigint): Promise<void> {
   const before = { ...OLDEST, sort_order: 'DESCEND', max_create_revision: fence - 1n } as const
   const success = [{ request_range: { key } }, { request_range: { ...everybody, ...before } }]
@@ -248,13 +263,13 @@ async function wait({ caller, everybody, key, signal }: Place, fence: bigint): P
     const response = await caller.call(Txn, { success }, { signal })
     const [own, next] = response.responses.map(({ response_range }) => response_range?.kvs[0])
     if (own?.create_revision !== fence)
-      throw new QuorateError('NOT_FOUND', 'the place in the queue has ended with its lease')
+      throw new QuorateError('NOT_FOUND', 'lease expired while waiting')
     if (next === undefined) return
     const options = { signal, startRevision: revisionOf(response) + 1n, only: 'delete' } as const
     try {
       for await (const _ of new Watcher(caller, WHOLE, next.key, options)) break
     } catch (thrown) {
-      // History was compacted before the watch had begun again: look once more.
+      // If the history was compacted before the watch resumed, read the queue again.
       if (toError(thrown).code !== 'OUT_OF_RANGE') throw thrown
     }
     if (signal.aborted) throw signal.reason

@@ -1,8 +1,9 @@
 /**
- * etcd's RPCs by their own names, for `client.call`: whatever the client has no method for.
+ * Definitions of etcd's RPCs, for use with `client.call` when the client has no dedicated method.
  *
  * ```ts
  * import { Status } from '@quorate/client/rpc'
+ *
  * const { version, leader } = await client.call(Status, {})
  * ```
  */

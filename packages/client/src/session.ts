@@ -1,6 +1,6 @@
 /**
- * Sessions (docs/reference/session-protocol.md): many calls on one WebSocket, as protocol buffers. This file is loaded
- * when the first session is opened.
+ * The client side of a session (docs/reference/session-protocol.md), which multiplexes protobuf
+ * calls over one WebSocket. Loaded when the first session is opened.
  */
 import { codeOf, QuorateError, serverError } from './errors.ts'
 import * as wire from './generated/session.ts'
@@ -9,31 +9,31 @@ import { after, pulse } from './time.ts'
 import type { CallContext, Listener, Stream } from './transport.ts'
 import type { Input, Message, Rpc } from './wire.ts'
 
-/** Bytes of one message, until the server has said how many it takes. */
+/** The maximum message size in bytes, until the server announces its own limit. */
 const FIRST_MESSAGE_BYTES = 2 ** 20
-/** What a call takes beside its request, about. */
+/** The approximate size of a call in bytes, excluding its request. */
 const CALL_BYTES = 64
 const NOTHING = new Uint8Array(0)
-/** A WebSocket's `readyState`. */
+/** The `readyState` of an open WebSocket. */
 const OPEN = 1
 
-/** A call that has no last answer yet. */
+/** A call that has not received its final response. */
 interface OpenCall {
   readonly response: Message<unknown>
   readonly listener: Listener<unknown>
   readonly isKeepAlive: boolean
-  /** What has come of its next message. */
+  /** The chunks of the next message received so far. */
   chunks: Uint8Array[]
   isSent: boolean
 }
 
-/** Guards one WebSocket, the calls that are open on it, and what leaves with the next message. */
+/** One WebSocket, with its pending calls and the next outgoing batch. */
 export class Session {
-  /** Resolves when it is open; with false if it never will be. */
+  /** Resolves to true when the socket opens, or to false if it fails to open. */
   readonly opened: Promise<boolean>
   readonly #socket: WebSocket
   readonly #incarnation: ReturnType<typeof pulse>
-  /** Milliseconds without a call after which it is closed. */
+  /** The session closes after this many milliseconds without a call. */
   readonly #idleMs: number
   readonly #calls = new Map<number, OpenCall>()
   #onOpened = (_: boolean): void => {}
@@ -47,7 +47,7 @@ export class Session {
   #maxBytes = FIRST_MESSAGE_BYTES
   #notIdle = (): void => {}
 
-  /** `socket` was opened with `token`, or is being opened. */
+  /** `socket` is open or connecting, and was created with `token`. */
   constructor(
     socket: WebSocket,
     token: string | undefined,
@@ -77,7 +77,7 @@ export class Session {
     this.#restIfIdle()
   }
 
-  /** It takes new calls. */
+  /** Whether the session accepts new calls. */
   get isReady(): boolean {
     return this.#isOpen && !this.#isOver && !this.#isEnding
   }
@@ -94,14 +94,14 @@ export class Session {
         onBegin: context.onBegin,
         onMessage: (message: Response) => {
           resolve(message)
-          // A stream, of which one answer is wanted.
+          // If the RPC is a stream, only its first response is needed.
           call.close()
         },
-        // An answer that is all zeros has no bytes.
+        // A response with only default values is encoded as zero bytes.
         onEnd: (why) => (why === ENDED ? resolve(decode(rpc.response, NOTHING)) : reject(why)),
       })
       signal.addEventListener('abort', () => {
-        // What is late here may be late for all: new calls go elsewhere.
+        // The whole session may be stalled, so stop using it for new calls.
         if (signal.reason?.code === 'DEADLINE_EXCEEDED') this.#isEnding = true
         call.close()
         reject(signal.reason)
@@ -131,7 +131,7 @@ export class Session {
     const id = this.#nextId++
     const bytes = encode(rpc.request, request)
     const isAnother = token !== this.#token
-    // A login counts for all calls of its message.
+    // A login applies to every call in its message, so a new token needs a new message.
     if (isAnother) this.#flush()
     this.#makeRoom(bytes.length + CALL_BYTES)
     if (isAnother) {
@@ -173,7 +173,7 @@ export class Session {
     this.#restIfIdle()
   }
 
-  /** All that is asked for in one turn of the event loop leaves together. */
+  /** Reserves space in the outgoing batch, which is flushed in a microtask or when it is full. */
   #makeRoom(bytes: number): void {
     if (this.#bytes + bytes > this.#maxBytes) this.#flush()
     if (this.#bytes === 0) queueMicrotask(() => this.#flush())
@@ -223,7 +223,7 @@ export class Session {
   #onResponse(answer: wire.CallResponse): void {
     const { call: id, message, partial, more, code } = answer
     const call = this.#calls.get(id)
-    // Nobody waits for it any more.
+    // The call was canceled.
     if (call === undefined) return
     if (message.length > 0) call.chunks.push(message)
     if (partial) {
@@ -259,8 +259,8 @@ export class Session {
   }
 }
 
-/** How a stream ends that has told everything. */
-const ENDED = new QuorateError('UNAVAILABLE', 'the stream has ended')
+/** The sentinel for a stream that ended normally. */
+const ENDED = new QuorateError('UNAVAILABLE', 'the stream ended')
 
 function nothing() {
   return {

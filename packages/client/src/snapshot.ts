@@ -1,4 +1,4 @@
-/** What `q.cached` knows, and how it learns more. This file is loaded when it first asks. */
+/** Loads and revalidates the snapshots behind `q.cached`. Imported on the first cached read. */
 import type { Caller } from './caller.ts'
 import { Entry } from './entry.ts'
 import { type Compare, RangeResponse } from './generated/messages.ts'
@@ -9,16 +9,17 @@ import { Txn } from './rpc.ts'
 import { cutAfter, stopwatch, unless } from './time.ts'
 import type { Input } from './wire.ts'
 
+/** Options for `q.cached`. */
 export interface CachedOptions {
   /**
-   * Milliseconds: nothing that is read is older. Who reads when half of them have passed asks the
-   * cluster, and for the others it is new again.
+   * The maximum age of the data that a read returns, in milliseconds. The first read after half of
+   * this time refreshes the cache, while other reads continue to use the cached data.
    */
   readonly maxStale: number
   /**
    * In Workers, a name under which the isolates of a data center share values through the Cache
-   * API. Only clients with the same cluster, credentials and prefix share. A client with a custom
-   * `fetch` or a token function never does.
+   * API. Values are shared only between clients with the same cluster, credentials and prefix, and
+   * never by a client with a custom `fetch` or a token function.
    */
   readonly shared?: string | undefined
 }
@@ -28,25 +29,25 @@ interface Source {
   readonly revision: bigint
 }
 
-/** Bytes of the largest value that revalidation sends for comparison. */
+/** The largest value that revalidation sends for comparison, in bytes. */
 const MAX_COMPARED_BYTES = 16_384
 
-/** All keys of a prefix, as they were when the cluster was asked. */
+/** All keys under a prefix at one point in time. */
 export interface Snapshot {
-  /** By the client's keys, in their order. */
+  /** Sorted and indexed by key, without the client's prefix. */
   readonly entries: ReadonlyMap<string, Entry>
   /**
    * The cluster ID and revision at which this client read the entries. Absent if they came from the
    * shared cache: revalidation does not compare every value, so it must not renew those.
    */
   readonly source?: Source | undefined
-  /** Milliseconds since the cluster was asked. */
+  /** Returns the milliseconds since the read was sent to the cluster. */
   readonly age: () => number
 }
 
 /**
- * A snapshot that is younger than half of what is borne: another isolate's, or the cluster's.
- * `timeout`: of each call, in milliseconds.
+ * Returns a snapshot from the shared cache if it is younger than half of `maxStale`, and otherwise
+ * from the cluster. `timeout` applies to each call, in milliseconds.
  */
 export async function ask(
   caller: Caller,
@@ -76,8 +77,9 @@ export async function ask(
 }
 
 /**
- * Whether the range is unchanged: no key is newer than the snapshot's newest, and none is gone. A
- * restored etcd keeps its cluster ID and reuses revisions, so the newest key is compared as well.
+ * Reports whether the range is unchanged: no key is newer than the snapshot's newest, and none was
+ * deleted. A restored etcd keeps its cluster ID and reuses revisions, so the newest key is compared
+ * as well.
  */
 async function isSame(
   caller: Caller,
@@ -121,7 +123,7 @@ async function readAll(caller: Caller, list: Listing): Promise<Omit<Snapshot, 'a
   return { entries, source }
 }
 
-/** The platform's cache, which all isolates of a data centre have; undefined: there is none. */
+/** The subset of the Workers Cache API used here. All isolates in a data center share it. */
 interface Store {
   match(url: string): Promise<Response | undefined>
   put(url: string, response: Response): Promise<void>
@@ -129,7 +131,10 @@ interface Store {
 const store = (): Store | undefined =>
   (globalThis as { readonly caches?: { readonly default?: Store } }).caches?.default
 
-/** The cache key: a hash of the caller's scope and `name`. Undefined if the scope is unknown. */
+/**
+ * Returns the cache key, a hash of the caller's scope and `name`, or undefined if the scope is
+ * unknown.
+ */
 async function urlOf(caller: Caller, name: unknown, timeout: number): Promise<string | undefined> {
   const { signal, release } = cutAfter(timeout / 3, undefined)
   try {
@@ -146,7 +151,7 @@ async function urlOf(caller: Caller, name: unknown, timeout: number): Promise<st
   }
 }
 
-/** Its keys are the client's own. */
+/** Keys in the shared cache are stored without the client's prefix. */
 const OWN = new KeySpace(new Uint8Array(0))
 
 async function load(url: string): Promise<Snapshot | undefined> {
