@@ -3,7 +3,7 @@
 import { describe, QuorateError, toError } from './errors.ts'
 import { errorFromBody, parseBody } from './gateway-response.ts'
 import { decode, encode } from './protobuf.ts'
-import { rejectionOf, Session } from './session.ts'
+import { errorFromResponse, Session } from './session.ts'
 import type { Binding, CallContext, Place } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
@@ -55,7 +55,7 @@ export async function callByBinding<Request, Response>(
     throw toError(cause, rpc.writes ? 'unknown' : 'not done')
   }
   if (response instanceof Uint8Array) return decode(rpc.response, response)
-  throw rejectionOf(response)
+  throw errorFromResponse(response)
 }
 
 export async function openSession(

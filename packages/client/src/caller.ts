@@ -1,5 +1,5 @@
 /** Sends calls to a cluster, with endpoint failover, safe retries and token renewal. */
-import { cancelled, QuorateError, toError } from './errors.ts'
+import { cancellationError, QuorateError, toError } from './errors.ts'
 import type { ResponseHeader } from './generated/messages.ts'
 import { Authenticate } from './rpc.ts'
 import { after, backoff, type Cut, cutAfter, late, pause, stopwatch, unless } from './time.ts'
@@ -182,7 +182,7 @@ export class Caller {
       token = await this.#tokenFor(transport, signal)
       signal.throwIfAborted()
     } catch (thrown) {
-      listener.onEnd(signal.aborted ? cancelled(signal.reason) : toError(thrown))
+      listener.onEnd(signal.aborted ? cancellationError(signal.reason) : toError(thrown))
       return { send: undefined, close: () => {}, shouldRetry }
     }
     const stream = transport.open(rpc, first, { token }, listener)

@@ -39,11 +39,11 @@ import { GetQuery } from './entry.ts'
 import { QuorateError } from './errors.ts'
 import { HTTPTransport } from './http.ts'
 import { type Bytes, KeySpace, type Range, toBytes } from './keys.ts'
-import { DEFAULT_TTL, grant, type Lease } from './lease.ts'
-import { Listing, type ListOptions } from './list.ts'
+import { DEFAULT_TTL, grantLease, type Lease } from './lease.ts'
+import { KeyIterator, type ListOptions } from './list.ts'
 import { Mirror, type MirrorOptions } from './mirror.ts'
 import * as op from './operations.ts'
-import { type Held, HOLD_OPTIONS, type HoldOptions, hold } from './queue.ts'
+import { acquire, LOCK_OPTIONS, type LockHandle, type LockOptions } from './queue.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './rpc.ts'
 import type { CachedOptions } from './snapshot.ts'
 import type { Draft } from './stm.ts'
@@ -201,9 +201,9 @@ export class Client {
    *   console.log(page.length)
    * ```
    */
-  list(keys: Range, options: ListOptions = {}): Listing {
+  list(keys: Range, options: ListOptions = {}): KeyIterator {
     check('list', arguments, { keys: RANGE, options: LIST_OPTIONS })
-    return new Listing(this.#caller, this.#space, copyOf(keys), options)
+    return new KeyIterator(this.#caller, this.#space, copyOf(keys), options)
   }
 
   /**
@@ -349,7 +349,7 @@ export class Client {
    */
   async lease(ttl = DEFAULT_TTL, options?: CallOptions): Promise<Lease> {
     check('lease', arguments, { ttl: optional(integer(1)), options: CALL_OPTIONS })
-    return grant(this.#caller, ttl, options)
+    return grantLease(this.#caller, ttl, options)
   }
 
   /**
@@ -383,9 +383,9 @@ export class Client {
    * await q.put('report', await write(lock.lost), { if: lock.guard() })
    * ```
    */
-  async lock(name: Bytes, options: HoldOptions = {}): Promise<Held> {
-    check('lock', arguments, { name: BYTES, options: HOLD_OPTIONS })
-    return hold(this.#caller, this.#space.within(name), '', options, true) as Promise<Held>
+  async lock(name: Bytes, options: LockOptions = {}): Promise<LockHandle> {
+    check('lock', arguments, { name: BYTES, options: LOCK_OPTIONS })
+    return acquire(this.#caller, this.#space.within(name), '', options, true) as Promise<LockHandle>
   }
 
   /**
@@ -396,9 +396,9 @@ export class Client {
    * if (lock !== null) await nightly(lock)
    * ```
    */
-  async tryLock(name: Bytes, options: HoldOptions = {}): Promise<Held | null> {
-    check('tryLock', arguments, { name: BYTES, options: HOLD_OPTIONS })
-    return hold(this.#caller, this.#space.within(name), '', options, false)
+  async tryLock(name: Bytes, options: LockOptions = {}): Promise<LockHandle | null> {
+    check('tryLock', arguments, { name: BYTES, options: LOCK_OPTIONS })
+    return acquire(this.#caller, this.#space.within(name), '', options, false)
   }
 
   /**

@@ -4,7 +4,14 @@ import { Entry } from './entry.ts'
 import { toError } from './errors.ts'
 import type { Bytes, KeySpace } from './keys.ts'
 import { revisionOf } from './operations.ts'
-import { EVERYBODY, type Held, HOLD_OPTIONS, type HoldOptions, hold, OLDEST } from './queue.ts'
+import {
+  ALL_WAITERS,
+  acquire,
+  LOCK_OPTIONS,
+  type LockHandle,
+  type LockOptions,
+  OLDEST,
+} from './queue.ts'
 import { Range } from './rpc.ts'
 import { backoff, pause } from './time.ts'
 import { Watcher } from './watch.ts'
@@ -28,12 +35,12 @@ export class Election {
    * await nightly(lead)
    * ```
    */
-  async campaign(value: Bytes = '', options: HoldOptions = {}): Promise<Held> {
+  async campaign(value: Bytes = '', options: LockOptions = {}): Promise<LockHandle> {
     check('campaign', arguments, {
       value: arguments.length === 0 ? optional(BYTES) : BYTES,
-      options: HOLD_OPTIONS,
+      options: LOCK_OPTIONS,
     })
-    return hold(this.#caller, this.#queue, value, options, true) as Promise<Held>
+    return acquire(this.#caller, this.#queue, value, options, true) as Promise<LockHandle>
   }
 
   /**
@@ -71,7 +78,7 @@ export class Election {
         isFirst = false
         yield leader
         failures = 0
-        const keys = leader?.keyBytes ?? EVERYBODY
+        const keys = leader?.keyBytes ?? ALL_WAITERS
         const options = { signal, startRevision: revision + 1n }
         for await (const { entry } of new Watcher(this.#caller, this.#queue, keys, options)) {
           // The leader has left, or the first candidate has joined.
@@ -88,7 +95,7 @@ export class Election {
   }
 
   async #readLeader(options?: CallOptions): Promise<{ leader: Entry | null; revision: bigint }> {
-    const request = { ...this.#queue.range(EVERYBODY), ...OLDEST, keys_only: false }
+    const request = { ...this.#queue.range(ALL_WAITERS), ...OLDEST, keys_only: false }
     const response = await this.#caller.call(Range, request, options)
     const [kv] = response.kvs
     const leader = kv === undefined ? null : new Entry(this.#queue, kv)

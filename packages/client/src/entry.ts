@@ -17,7 +17,7 @@ export class Entry {
   readonly lease: bigint
 
   constructor(space: KeySpace, kv: KeyValue) {
-    this.keyBytes = space.own(kv.key)
+    this.keyBytes = space.strip(kv.key)
     this.value = kv.value
     this.revision = kv.mod_revision
     this.createRevision = kv.create_revision

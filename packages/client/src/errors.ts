@@ -28,11 +28,11 @@ export type Code = Exclude<(typeof CODES)[number], 'OK'>
  * The outcome of a failed call: `'not done'` if it had no effect, or `'unknown'` if a write may
  * have been applied.
  */
-export type Outcome = 'not done' | 'unknown'
+export type ErrorOutcome = 'not done' | 'unknown'
 
 interface Details {
   readonly reason?: string | undefined
-  readonly outcome?: Outcome
+  readonly outcome?: ErrorOutcome
   readonly retryable?: boolean
   readonly compactRevision?: bigint | undefined
   readonly cause?: unknown
@@ -62,7 +62,7 @@ export class QuorateError extends Error {
    */
   readonly reason: string | undefined
   /** `'not done'` if the call had no effect, or `'unknown'` if a write may have been applied. */
-  readonly outcome: Outcome
+  readonly outcome: ErrorOutcome
   /**
    * Whether the same call may succeed later. The client has already retried it where that was safe,
    * until the deadline.
@@ -87,10 +87,10 @@ export class QuorateError extends Error {
 export function serverError(
   code: Code,
   message: string,
-  sent?: string | null,
-  outcome: Outcome = 'not done',
+  serverReason?: string | null,
+  outcome: ErrorOutcome = 'not done',
 ): QuorateError {
-  const reason = sent || reasonOfEtcdText(message)
+  const reason = serverReason || reasonOfEtcdText(message)
   // The code is not enough, because rate limits share it with size and quota errors.
   const isRateLimit = reason === 'tooManyRequests' || reason === 'tooManyAttempts'
   const retryable = code === 'UNAVAILABLE' || isRateLimit
@@ -104,18 +104,18 @@ export function codeOf(status: unknown): Code {
 }
 
 /** Converts Go's name for a status code, such as `PermissionDenied`. */
-export function codeNamed(name: string): Code {
+export function codeFromGoName(name: string): Code {
   return codeOf(CODES.findIndex((code) => code.replace('_', '') === name.toUpperCase()))
 }
 
 /** Returns the error for an aborted call. `cause` is the abort reason. */
-export function cancelled(cause: unknown): QuorateError {
+export function cancellationError(cause: unknown): QuorateError {
   if (cause instanceof QuorateError) return cause
   return new QuorateError('CANCELLED', 'the call was canceled', { cause })
 }
 
 /** Returns `cause` if it is a QuorateError, and otherwise wraps it in one. */
-export function toError(cause: unknown, outcome: Outcome = 'not done'): QuorateError {
+export function toError(cause: unknown, outcome: ErrorOutcome = 'not done'): QuorateError {
   if (cause instanceof QuorateError) return cause
   return new QuorateError('UNAVAILABLE', describe(cause), { cause, outcome })
 }
@@ -124,6 +124,6 @@ export function toError(cause: unknown, outcome: Outcome = 'not done'): QuorateE
 export function describe(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   const { message, cause, code } = error as Error & { readonly code?: unknown }
-  const own = message || String(code)
-  return cause === undefined ? own : `${own}: ${describe(cause)}`
+  const text = message || String(code)
+  return cause === undefined ? text : `${text}: ${describe(cause)}`
 }

@@ -1,6 +1,6 @@
 /** The HTTP transport. It uses etcd's JSON gateway, which both Quorate and etcd serve. */
 
-import { describe, type Outcome, QuorateError, toError } from './errors.ts'
+import { describe, type ErrorOutcome, QuorateError, toError } from './errors.ts'
 import {
   errorFromBody,
   findGatewayError,
@@ -17,10 +17,10 @@ const NEVER_SENT =
   /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|connect timeout|unable to connect|tcp connect error|dns error/i
 
 /** A watch request that etcd replies to immediately, used as a ping. */
-const PROGRESS = '{"progress_request":{}}'
+const PROGRESS_REQUEST = '{"progress_request":{}}'
 
 /** Status codes after which etcd may have applied a write, or may still apply it. */
-const MAYBE_DONE = /^(CANCELLED|DEADLINE_EXCEEDED|INTERNAL|UNAVAILABLE|DATA_LOSS)$/
+const AMBIGUOUS_CODES = /^(CANCELLED|DEADLINE_EXCEEDED|INTERNAL|UNAVAILABLE|DATA_LOSS)$/
 
 export class HTTPTransport implements Transport {
   readonly #root: string
@@ -45,8 +45,8 @@ export class HTTPTransport implements Transport {
   ): Promise<Response> {
     const { signal } = context
     // A cross-origin page may send etcd only the headers that its CORS policy allows.
-    const isUnderstood = !this.#isForeign() || (await this.takesRequestIds(signal))
-    const headers = headersOf(context, isUnderstood)
+    const allowsQuorateHeaders = !this.#isCrossOrigin() || (await this.takesRequestIds(signal))
+    const headers = buildHeaders(context, allowsQuorateHeaders)
     let response: globalThis.Response
     let text: string
     try {
@@ -56,12 +56,12 @@ export class HTTPTransport implements Transport {
     } catch (cause) {
       throw toError(cause, rpc.writes && !NEVER_SENT.test(describe(cause)) ? 'unknown' : 'not done')
     }
-    const answer = parseBody(text)
-    if (response.ok && answer !== undefined && answer.error === undefined)
-      return fromJSON(rpc.response, answer.result ?? answer)
-    const error = errorFromBody(answer, response)
+    const body = parseBody(text)
+    if (response.ok && body !== undefined && body.error === undefined)
+      return fromJSON(rpc.response, body.result ?? body)
+    const error = errorFromBody(body, response)
     if (!rpc.writes) throw error
-    throw this.#withOutcome(error, answer, response.headers.get('quorate-outcome'))
+    throw this.#withOutcome(error, body, response.headers.get('quorate-outcome'))
   }
 
   open<Request, Response>(
@@ -70,10 +70,10 @@ export class HTTPTransport implements Transport {
     { token }: Pick<CallContext, 'token'>,
     listener: Listener<Response>,
   ): Stream<Request> {
-    const headers = headersOf({ token }, false)
+    const headers = buildHeaders({ token }, false)
     // Otherwise a member that has lost its leader would keep the stream open and send no events.
-    if (!this.#isForeign()) headers['grpc-metadata-hasleader'] = 'true'
-    const line: Line = {
+    if (!this.#isCrossOrigin()) headers['grpc-metadata-hasleader'] = 'true'
+    const options: Line = {
       url: `${this.#base}/v3/${rpc.path}`,
       platform: this.#platform,
       token,
@@ -81,7 +81,9 @@ export class HTTPTransport implements Transport {
       first: toJSON(first),
       heartbeat: this.#heartbeat,
       question: async () =>
-        (await this.takesRequestIds(AbortSignal.timeout(this.#heartbeat))) ? 'ping' : PROGRESS,
+        (await this.takesRequestIds(AbortSignal.timeout(this.#heartbeat)))
+          ? 'ping'
+          : PROGRESS_REQUEST,
       onText: (text) => {
         const response = parseBody(text)
         if (response?.result !== undefined)
@@ -89,10 +91,10 @@ export class HTTPTransport implements Transport {
         channel.close()
         listener.onEnd(errorFromBody(response))
       },
-      onEnd: (why) => listener.onEnd(why),
+      onEnd: (error) => listener.onEnd(error),
     }
     // etcd supports WebSockets for all streams, but only a watch can be pinged.
-    const channel = rpc.path === 'watch' ? openSocket(line) : openPost(line)
+    const channel = rpc.path === 'watch' ? openSocket(options) : openPost(options)
     const { send, close } = channel
     return { send: send && ((request) => send(toJSON(request))), close }
   }
@@ -123,7 +125,7 @@ export class HTTPTransport implements Transport {
     return fetch(`${this.#base}/v3/${path}`, { ...init, method: 'POST' })
   }
 
-  #isForeign(): boolean {
+  #isCrossOrigin(): boolean {
     const { location } = globalThis as { readonly location?: { href: string; origin: string } }
     return location !== undefined && new URL(this.#root, location.href).origin !== location.origin
   }
@@ -134,30 +136,30 @@ export class HTTPTransport implements Transport {
   #withOutcome(
     error: QuorateError,
     response: GatewayResponse | undefined,
-    said: string | null,
+    outcomeHeader: string | null,
   ): QuorateError {
     const { code, message } = error
     // A proxy may have replaced Quorate's response with its own.
-    const isOfQuorate = this.#isQuorate && findGatewayError(response) !== undefined
+    const isFromQuorate = this.#isQuorate && findGatewayError(response) !== undefined
     const isRejection =
-      isOfQuorate ||
-      (!MAYBE_DONE.test(code) && (code !== 'UNKNOWN' || message.startsWith('etcdserver: ')))
-    const outcome: Outcome = said === null && isRejection ? 'not done' : 'unknown'
+      isFromQuorate ||
+      (!AMBIGUOUS_CODES.test(code) && (code !== 'UNKNOWN' || message.startsWith('etcdserver: ')))
+    const outcome: ErrorOutcome = outcomeHeader === null && isRejection ? 'not done' : 'unknown'
     return new QuorateError(code, message, { ...error, outcome })
   }
 }
 
-function headersOf(
+function buildHeaders(
   { token, requestId, ageMs, minRevision }: Partial<CallContext>,
-  ofQuorate: boolean,
+  withQuorateHeaders: boolean,
 ): Record<string, string> {
   const headers: Record<string, string> = {}
   if (token !== undefined) headers.authorization = token
-  if (ofQuorate && requestId !== undefined)
+  if (withQuorateHeaders && requestId !== undefined)
     headers['quorate-request-id'] = Array.from(requestId, (byte) =>
       byte.toString(16).padStart(2, '0'),
     ).join('')
-  if (ofQuorate && ageMs) headers['quorate-request-age'] = String(ageMs)
-  if (ofQuorate && minRevision) headers['quorate-min-revision'] = minRevision.toString()
+  if (withQuorateHeaders && ageMs) headers['quorate-request-age'] = String(ageMs)
+  if (withQuorateHeaders && minRevision) headers['quorate-min-revision'] = minRevision.toString()
   return headers
 }

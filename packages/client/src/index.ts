@@ -14,13 +14,14 @@ export type {
 export { connect } from './client.ts'
 export type { Election } from './election.ts'
 export type { Entry, GetQuery } from './entry.ts'
-export { type Code, type Outcome, QuorateError } from './errors.ts'
+export { type Code, type ErrorOutcome, QuorateError } from './errors.ts'
 export type { Bytes, Range } from './keys.ts'
 export type { Lease } from './lease.ts'
-export type { Listing, ListOptions } from './list.ts'
+export type { KeyIterator, ListOptions } from './list.ts'
 export type { Mirror, MirrorOptions } from './mirror.ts'
 export type {
-  Column,
+  CompareOperator,
+  CompareTarget,
   Condition,
   DeleteOptions,
   DeleteResult,
@@ -29,12 +30,11 @@ export type {
   GetOptions,
   LeaseLike,
   Operation,
-  Operator,
   PutOptions,
   PutResult,
 } from './operations.ts'
 export * as op from './operations.ts'
-export type { Held, HoldOptions } from './queue.ts'
+export type { LockHandle, LockOptions } from './queue.ts'
 export type { CachedOptions } from './snapshot.ts'
 export type { Draft } from './stm.ts'
 export type { Transaction, TransactionResult } from './transaction.ts'

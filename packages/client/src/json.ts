@@ -3,14 +3,14 @@ import { isBytes } from './keys.ts'
 import { type Field, type Fields, type Message, zeroOf } from './wire.ts'
 
 // Newer runtimes have native base64 methods, which are much faster.
-interface Base64 {
+interface NativeBase64Decoder {
   readonly fromBase64?: (text: string) => Uint8Array
 }
-interface Based {
+interface NativeBase64Encoder {
   readonly toBase64?: () => string
 }
 
-function toBase64(bytes: Uint8Array & Based): string {
+function toBase64(bytes: Uint8Array & NativeBase64Encoder): string {
   if (bytes.toBase64) return bytes.toBase64()
   let text = ''
   // Convert in chunks, because engines limit the number of arguments.
@@ -20,7 +20,7 @@ function toBase64(bytes: Uint8Array & Based): string {
 }
 
 function fromBase64(text: string): Uint8Array {
-  const native = (Uint8Array as Base64).fromBase64
+  const native = (Uint8Array as NativeBase64Decoder).fromBase64
   if (native) return native.call(Uint8Array, text)
   const binary = atob(text)
   const bytes = new Uint8Array(binary.length)
@@ -38,7 +38,7 @@ export function toJSON(request: unknown): string {
   })
 }
 
-function fieldOf([, type]: Field, value: unknown): unknown {
+function parseField([, type]: Field, value: unknown): unknown {
   if (typeof type === 'function') return fromJSON(type() as never, value)
   switch (type) {
     case 'bytes':
@@ -53,17 +53,17 @@ function fieldOf([, type]: Field, value: unknown): unknown {
 
 /** Converts parsed JSON to a message. Missing fields get their default values. */
 export function fromJSON<T>(message: Message<T>, json: unknown): T {
-  const given = json as Readonly<Record<string, unknown>>
-  const made: Record<string, unknown> = {}
+  const source = json as Readonly<Record<string, unknown>>
+  const result: Record<string, unknown> = {}
   for (const [name, field] of Object.entries(message as Fields)) {
-    const value = given[name] ?? zeroOf(field)
+    const value = source[name] ?? zeroOf(field)
     if (value === undefined) continue
-    made[name] =
-      given[name] === undefined
+    result[name] =
+      source[name] === undefined
         ? value
         : field[2] === 'list'
-          ? (value as readonly unknown[]).map((one) => fieldOf(field, one))
-          : fieldOf(field, value)
+          ? (value as readonly unknown[]).map((item) => parseField(field, item))
+          : parseField(field, value)
   }
-  return made as T
+  return result as T
 }

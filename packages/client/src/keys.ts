@@ -36,7 +36,7 @@ export function toText(bytes: Uint8Array): string {
  * Returns the exclusive upper bound of the keys that start with `prefix`. If there is no such
  * bound, returns a zero byte, which etcd treats as the end of the key space.
  */
-export function endOf(prefix: Uint8Array): Uint8Array {
+export function prefixEnd(prefix: Uint8Array): Uint8Array {
   const last = prefix.findLastIndex((byte) => byte < 255)
   if (last < 0) return new Uint8Array(1)
   // Copy explicitly: `slice()` on a Buffer would share memory with the caller.
@@ -76,12 +76,12 @@ export class KeySpace {
 
   /** Returns the full key, including the prefix. */
   key(key: Bytes): Uint8Array {
-    const [before, own] = [this.#prefix, toBytes(key)]
-    if (before.length === 0) return own
-    const whole = new Uint8Array(before.length + own.length)
-    whole.set(before)
-    whole.set(own, before.length)
-    return whole
+    const [prefix, strip] = [this.#prefix, toBytes(key)]
+    if (prefix.length === 0) return strip
+    const fullKey = new Uint8Array(prefix.length + strip.length)
+    fullKey.set(prefix)
+    fullKey.set(strip, prefix.length)
+    return fullKey
   }
 
   /** Returns the `key` and `range_end` fields of a request for a key or a range. */
@@ -90,13 +90,13 @@ export class KeySpace {
     const { from, to, prefix } = keys
     const key = this.key(from ?? prefix)
     const range_end =
-      to === undefined ? endOf(from === undefined ? key : this.#prefix) : this.key(to)
+      to === undefined ? prefixEnd(from === undefined ? key : this.#prefix) : this.key(to)
     // etcd rejects an empty key. The lowest valid key is a zero byte.
     return { key: key.length === 0 ? new Uint8Array(1) : key, range_end }
   }
 
   /** Returns the key without the prefix. */
-  own(key: Uint8Array): Uint8Array {
+  strip(key: Uint8Array): Uint8Array {
     return key.subarray(this.#prefix.length)
   }
 }

@@ -4,5 +4,5 @@
  */
 export { callByBinding, openSession } from './binding-calls.ts'
 export { Session } from './session.ts'
-export { ask } from './snapshot.ts'
+export { refreshSnapshot } from './snapshot.ts'
 export { stm } from './stm.ts'

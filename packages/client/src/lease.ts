@@ -7,7 +7,11 @@ import { pause, stopwatch } from './time.ts'
 /** The default time to live of a lease, in seconds. */
 export const DEFAULT_TTL = 30
 
-export async function grant(caller: Caller, ttl: number, options?: CallOptions): Promise<Lease> {
+export async function grantLease(
+  caller: Caller,
+  ttl: number,
+  options?: CallOptions,
+): Promise<Lease> {
   const age = stopwatch()
   const { ID, TTL } = await caller.call(LeaseGrant, { TTL: BigInt(ttl) }, options)
   return new Lease(caller, ID, Number(TTL), age)
@@ -40,11 +44,11 @@ export class Lease {
     this.id = id
     this.ttl = ttl
     this.lost = this.#lost.signal
-    const forget = caller.onClose(() => {
+    const unregister = caller.onClose(() => {
       this.#lost.abort(new QuorateError('CANCELLED', 'the client was closed'))
       this.#ended.abort()
     })
-    this.#ended.signal.addEventListener('abort', forget)
+    this.#ended.signal.addEventListener('abort', unregister)
     void this.#keepAlive(age)
   }
 
@@ -83,14 +87,14 @@ export class Lease {
         await pause(ms / 3 - age(), signal)
         if (signal.aborted) return
         const request = { ID: this.id }
-        const asked = stopwatch()
+        const sinceRenewal = stopwatch()
         const { TTL } = await this.#caller.call(LeaseKeepAlive, request, {
           signal,
           timeout: ms - age(),
         })
         if (TTL <= 0n)
           throw serverError('NOT_FOUND', 'etcdserver: requested lease not found', 'leaseNotFound')
-        age = asked
+        age = sinceRenewal
       }
     } catch (thrown) {
       if (!signal.aborted) this.#lost.abort(thrown)

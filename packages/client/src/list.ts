@@ -18,7 +18,7 @@ export interface ListOptions extends ReadOptions {
  * An async iterable over the entries in a range, returned by `q.list`. It fetches one page at a
  * time, in key order, and reads all pages at the same revision.
  */
-export class Listing implements AsyncIterable<Entry> {
+export class KeyIterator implements AsyncIterable<Entry> {
   readonly #pages: () => AsyncGenerator<Entries>
 
   constructor(caller: Caller, space: KeySpace, keys: Range, options: ListOptions) {

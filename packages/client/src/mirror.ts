@@ -3,7 +3,7 @@ import { check, STRING } from './check.ts'
 import type { Entry } from './entry.ts'
 import { toError } from './errors.ts'
 import type { Bytes, KeySpace } from './keys.ts'
-import { Listing } from './list.ts'
+import { KeyIterator } from './list.ts'
 import { backoff, pause } from './time.ts'
 import { type Changes, Watcher } from './watch.ts'
 
@@ -96,35 +96,35 @@ export class Mirror implements Iterable<Entry> {
 
   /** Reloads all keys. */
   async load(): Promise<void> {
-    const before = this.#entries
+    const previous = this.#entries
     const entries = new Map<string, Entry>()
-    const list = new Listing(this.#caller, this.#space, this.#range, { signal: this.ended })
+    const list = new KeyIterator(this.#caller, this.#space, this.#range, { signal: this.ended })
     for await (const page of list.pages()) {
       for (const entry of page) entries.set(entry.key, entry)
       this.#revision = page.revision
     }
     this.#entries = entries
-    const keys = [...new Set([...before.keys(), ...entries.keys()])]
-    this.#tell(keys.filter((key) => before.get(key)?.revision !== entries.get(key)?.revision))
+    const keys = [...new Set([...previous.keys(), ...entries.keys()])]
+    this.#notify(keys.filter((key) => previous.get(key)?.revision !== entries.get(key)?.revision))
   }
 
   /** Applies the changes after the loaded revision until the mirror is closed. */
   async follow(): Promise<void> {
-    let isBehind = false
+    let needsReload = false
     for (let failures = 0; !this.ended.aborted; failures++) {
       try {
-        if (isBehind) await this.load()
-        isBehind = false
+        if (needsReload) await this.load()
+        needsReload = false
         const options = { signal: this.ended, startRevision: this.#revision + 1n }
         const watcher = new Watcher(this.#caller, this.#space, this.#range, options)
-        for await (const told of watcher.batches()) {
-          this.#apply(told)
+        for await (const batch of watcher.batches()) {
+          this.#apply(batch)
           failures = 0
         }
       } catch (thrown) {
         const error = toError(thrown)
         // Changes that the mirror has not seen were compacted, so it has to reload.
-        if (error.code === 'OUT_OF_RANGE') isBehind = true
+        if (error.code === 'OUT_OF_RANGE') needsReload = true
         else if (!error.retryable) this.#ended.abort(error)
         await pause(backoff(failures), this.ended)
       }
@@ -136,11 +136,11 @@ export class Mirror implements Iterable<Entry> {
       if (entry === null) this.#entries.delete(key)
       else this.#entries.set(key, entry)
     this.#revision = revision
-    this.#tell(changes.map(({ key }) => key))
+    this.#notify(changes.map(({ key }) => key))
   }
 
   /** Calls `onChange` in a microtask, so that an exception in it cannot break the mirror. */
-  #tell(keys: readonly string[]): void {
+  #notify(keys: readonly string[]): void {
     if (keys.length > 0) queueMicrotask(() => this.#onChange(keys))
   }
 }

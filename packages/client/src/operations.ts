@@ -56,9 +56,9 @@ export type Condition = (space: KeySpace) => Input<Compare>
  * The field of a key that `op.compare` tests. `'create'` and `'mod'` are the revisions at which the
  * key was created and last modified, and `'lease'` is its lease ID.
  */
-export type Column = 'value' | 'version' | 'create' | 'mod' | 'lease'
+export type CompareTarget = 'value' | 'version' | 'create' | 'mod' | 'lease'
 /** A comparison operator for `op.compare`. */
-export type Operator = '==' | '!=' | '<' | '>'
+export type CompareOperator = '==' | '!=' | '<' | '>'
 
 /** A lease or a lease ID. */
 export type LeaseLike = bigint | { readonly id: bigint }
@@ -100,19 +100,19 @@ export interface GetAllOptions extends GetOptions {
   readonly keysOnly?: boolean | undefined
 }
 
-export interface Written {
+export interface WriteResult {
   /** The cluster's revision after the write. */
   readonly revision: bigint
 }
 
 /** The result of `put`. It also has `revision`, the revision of the write. */
-export interface PutResult extends Written {
+export interface PutResult extends WriteResult {
   /** The overwritten entry. Null if the key is new or the `previous` option was not set. */
   readonly previous: Entry | null
 }
 
 /** The result of `delete`. It also has `revision`, the cluster's revision after the write. */
-export interface DeleteResult extends Written {
+export interface DeleteResult extends WriteResult {
   /** The number of keys deleted. */
   readonly deleted: number
   /** The deleted entries. Empty unless the `previous` option was set. */
@@ -280,22 +280,24 @@ const FIELDS = {
  */
 export function compare(
   key: Bytes,
-  column: Column,
-  operator: Operator,
-  to: Bytes | bigint | number,
+  target: CompareTarget,
+  operator: CompareOperator,
+  operand: Bytes | bigint | number,
 ): Condition {
-  const number = typeof to === 'number' ? integer(0) : column === 'lease' ? INT64 : REVISION
+  const numberRule =
+    typeof operand === 'number' ? integer(0) : target === 'lease' ? INT64 : REVISION
   check('compare', arguments, {
     key: BYTES,
     target: oneOf(...Object.keys(FIELDS)),
     operator: oneOf(...Object.keys(RESULTS)),
-    value: column === 'value' ? BYTES : number,
+    value: target === 'value' ? BYTES : numberRule,
   })
-  const value = typeof to === 'bigint' || typeof to === 'number' ? BigInt(to) : toBytes(to)
+  const value =
+    typeof operand === 'bigint' || typeof operand === 'number' ? BigInt(operand) : toBytes(operand)
   return (space) => ({
     key: space.key(key),
-    target: column.toUpperCase() as Uppercase<Column>,
+    target: target.toUpperCase() as Uppercase<CompareTarget>,
     result: RESULTS[operator],
-    [FIELDS[column]]: value,
+    [FIELDS[target]]: value,
   })
 }

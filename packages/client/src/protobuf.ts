@@ -7,46 +7,46 @@ const FIXED32 = 5
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
-const FIRST_SIZE = 1024
+const INITIAL_SIZE = 1024
 /** Varints below this value are handled as numbers, which is much faster than using bigints. */
-const EXACT = 2 ** 49
+const MAX_FAST_VARINT = 2 ** 49
 
 /**
  * Writes a buffer back to front, so that a message's length is known when its prefix is written.
  */
 class Writer {
-  #buffer = new Uint8Array(FIRST_SIZE)
-  #at = FIRST_SIZE
+  #buffer = new Uint8Array(INITIAL_SIZE)
+  #offset = INITIAL_SIZE
 
   /** The number of bytes written. */
   get length(): number {
-    return this.#buffer.length - this.#at
+    return this.#buffer.length - this.#offset
   }
 
   finish(): Uint8Array {
-    return this.#buffer.subarray(this.#at)
+    return this.#buffer.subarray(this.#offset)
   }
 
   bytes(bytes: Uint8Array): void {
-    this.#take(bytes.length)
-    this.#buffer.set(bytes, this.#at)
+    this.#reserve(bytes.length)
+    this.#buffer.set(bytes, this.#offset)
   }
 
   varint(value: number | bigint): void {
-    if (value >= EXACT || value < 0) {
+    if (value >= MAX_FAST_VARINT || value < 0) {
       this.#longVarint(BigInt.asUintN(64, BigInt(value)))
       return
     }
     let rest = Number(value)
     let size = 1
     for (let limit = 128; rest >= limit; limit *= 128) size++
-    this.#take(size)
-    let at = this.#at
+    this.#reserve(size)
+    let offset = this.#offset
     for (; size > 1; size--) {
-      this.#buffer[at++] = (rest % 128) | 128
+      this.#buffer[offset++] = (rest % 128) | 128
       rest = Math.floor(rest / 128)
     }
-    this.#buffer[at] = rest
+    this.#buffer[offset] = rest
   }
 
   #longVarint(value: bigint): void {
@@ -56,35 +56,35 @@ class Writer {
   }
 
   /** Reserves `size` bytes in front of the data written so far, growing the buffer if needed. */
-  #take(size: number): void {
-    if (size > this.#at) {
+  #reserve(size: number): void {
+    if (size > this.#offset) {
       const { length } = this
       const larger = new Uint8Array(Math.max(this.#buffer.length * 2, length + size * 2))
       larger.set(this.finish(), larger.length - length)
-      this.#at = larger.length - length
+      this.#offset = larger.length - length
       this.#buffer = larger
     }
-    this.#at -= size
+    this.#offset -= size
   }
 }
 
 /** A cursor over an encoded message. */
 class Reader {
   readonly #bytes: Uint8Array
-  #at = 0
+  #offset = 0
 
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes
   }
 
   get isAtEnd(): boolean {
-    return this.#at >= this.#bytes.length
+    return this.#offset >= this.#bytes.length
   }
 
   varint(): number {
     let value = 0
     for (let scale = 1; ; scale *= 128) {
-      const byte = this.#bytes[this.#at++] ?? 0
+      const byte = this.#bytes[this.#offset++] ?? 0
       value += (byte & 127) * scale
       if (byte < 128) return value
     }
@@ -92,27 +92,27 @@ class Reader {
 
   /** Reads a 64-bit varint. */
   long(): bigint {
-    const start = this.#at
+    const start = this.#offset
     const value = this.varint()
     // Up to seven bytes (49 bits) fit in a number without loss of precision.
-    if (this.#at - start <= 7) return BigInt(value)
+    if (this.#offset - start <= 7) return BigInt(value)
     let exact = 0n
-    for (let i = this.#at - 1; i >= start; i--)
+    for (let i = this.#offset - 1; i >= start; i--)
       exact = (exact << 7n) | BigInt((this.#bytes[i] ?? 0) & 127)
     return exact
   }
 
   /** Reads a length-delimited field. Returns a view of the message's buffer, not a copy. */
-  part(): Uint8Array {
+  delimited(): Uint8Array {
     const length = this.varint()
-    this.#at += length
-    return this.#bytes.subarray(this.#at - length, this.#at)
+    this.#offset += length
+    return this.#bytes.subarray(this.#offset - length, this.#offset)
   }
 
   skip(wireType: number): void {
     if (wireType === VARINT) this.varint()
-    else if (wireType === BYTES) this.#at += this.varint()
-    else this.#at += wireType === FIXED32 ? 4 : 8
+    else if (wireType === BYTES) this.#offset += this.varint()
+    else this.#offset += wireType === FIXED32 ? 4 : 8
   }
 }
 
@@ -128,7 +128,7 @@ function tableOf(fields: Fields): Table {
   let table = tables.get(fields)
   if (table === undefined) {
     const list = Object.entries(fields)
-    table = { list, byNumber: new Map(list.map((one) => [one[1][0], one])) }
+    table = { list, byNumber: new Map(list.map((item) => [item[1][0], item])) }
     tables.set(fields, table)
   }
   return table
@@ -149,16 +149,18 @@ function write(writer: Writer, fields: Fields, value: Readonly<Record<string, un
   const { list } = tableOf(fields)
   for (let i = list.length - 1; i >= 0; i--) {
     const [name, field] = list[i] as Table['list'][number]
-    const given = value[name]
-    if (given === undefined) continue
-    if (field[2] !== 'list') writeField(writer, field, given)
+    const fieldValue = value[name]
+    if (fieldValue === undefined) continue
+    if (field[2] !== 'list') writeField(writer, field, fieldValue)
     else if (isPacked(field)) {
       const { length } = writer
-      for (const one of (given as readonly unknown[]).toReversed()) writeScalar(writer, field, one)
+      for (const item of (fieldValue as readonly unknown[]).toReversed())
+        writeScalar(writer, field, item)
       writer.varint(writer.length - length)
       writer.varint(field[0] * 8 + BYTES)
     } else
-      for (const one of (given as readonly unknown[]).toReversed()) writeField(writer, field, one)
+      for (const item of (fieldValue as readonly unknown[]).toReversed())
+        writeField(writer, field, item)
   }
 }
 
@@ -181,37 +183,37 @@ function writeScalar(writer: Writer, [, type]: Field, value: unknown): void {
 
 export function decode<T>(message: Message<T>, bytes: Uint8Array): T {
   const { list, byNumber } = tableOf(message as Fields)
-  const made: Record<string, unknown> = {}
+  const result: Record<string, unknown> = {}
   for (const [name, field] of list) {
     const zero = zeroOf(field)
-    if (zero !== undefined) made[name] = zero
+    if (zero !== undefined) result[name] = zero
   }
   const reader = new Reader(bytes)
   while (!reader.isAtEnd) {
     const tag = reader.varint()
     const [name, field] = byNumber.get(Math.floor(tag / 8)) ?? []
     if (name === undefined || field === undefined) reader.skip(tag & 7)
-    else if (field[2] !== 'list') made[name] = read(reader, field)
+    else if (field[2] !== 'list') result[name] = read(reader, field)
     else {
-      const values = made[name] as unknown[]
+      const values = result[name] as unknown[]
       if (!isPacked(field) || (tag & 7) !== BYTES) values.push(read(reader, field))
       else
-        for (const inner = new Reader(reader.part()); !inner.isAtEnd; )
+        for (const inner = new Reader(reader.delimited()); !inner.isAtEnd; )
           values.push(read(inner, field))
     }
   }
-  return made as T
+  return result as T
 }
 
 function read(reader: Reader, [, type]: Field): unknown {
-  if (typeof type === 'function') return decode(type() as never, reader.part())
+  if (typeof type === 'function') return decode(type() as never, reader.delimited())
   if (typeof type === 'object') return type[reader.varint()]
   switch (type) {
     case 'bytes':
       // Copy the bytes, so that keeping one value does not retain the whole message.
-      return reader.part().slice()
+      return reader.delimited().slice()
     case 'string':
-      return decoder.decode(reader.part())
+      return decoder.decode(reader.delimited())
     case 'bool':
       return reader.varint() !== 0
     case 'uint32':

@@ -8,14 +8,14 @@ import type { Caller, CallOptions } from './caller.ts'
 import { BYTES, CALL, CALL_OPTIONS, check, integer, is, settings } from './check.ts'
 import { QuorateError, toError } from './errors.ts'
 import { type Bytes, KeySpace, toBytes } from './keys.ts'
-import { DEFAULT_TTL, grant, type Lease } from './lease.ts'
+import { DEFAULT_TTL, grantLease, type Lease } from './lease.ts'
 import { type Condition, revisionOf } from './operations.ts'
 import { Txn } from './rpc.ts'
 import { cutAfter, pause, stopwatch } from './time.ts'
 import { Watcher } from './watch.ts'
 
 /** Options for `q.lock`, `q.tryLock` and `election.campaign`. */
-export interface HoldOptions {
+export interface LockOptions {
   /** Stops waiting and leaves the queue when aborted. The call rejects with code `CANCELLED`. */
   readonly signal?: AbortSignal | undefined
   /** The maximum time to wait, in milliseconds. Default: no limit. */
@@ -29,14 +29,14 @@ export interface HoldOptions {
   readonly lease?: Lease | undefined
 }
 
-export const HOLD_OPTIONS = settings({
+export const LOCK_OPTIONS = settings({
   ...CALL,
   ttl: integer(1),
   lease: is('the result of q.lease()', (lease) => typeof lease?.id === 'bigint' && lease.lost),
 })
 
 /** The key space without a prefix. */
-const WHOLE = new KeySpace(new Uint8Array(0))
+const UNPREFIXED = new KeySpace(new Uint8Array(0))
 /** Range options that select the first key in a queue. */
 export const OLDEST = {
   sort_target: 'CREATE',
@@ -45,13 +45,13 @@ export const OLDEST = {
   keys_only: true,
 } as const
 /** Call options for leaving a queue. If the call times out, the key expires with its lease. */
-const LEAVING = { timeout: 5000 } as const
+const LEAVE_OPTIONS = { timeout: 5000 } as const
 
 /**
  * A held lock or election leadership, returned by `q.lock`, `q.tryLock` and `election.campaign`.
  * `await using` releases it at the end of the block.
  */
-export class Held {
+export class LockHandle {
   /**
    * A fencing token that is greater than that of every previous holder. Pass it to external systems
    * so that they can reject requests from a stale holder.
@@ -102,7 +102,7 @@ export class Held {
   async proclaim(value: Bytes, options?: CallOptions): Promise<void> {
     check('proclaim', arguments, { value: BYTES, options: CALL_OPTIONS })
     const put = { key: this.#key, value: toBytes(value), lease: this.lease.id }
-    const request = { compare: [this.guard()(WHOLE)], success: [{ request_put: put }] }
+    const request = { compare: [this.guard()(UNPREFIXED)], success: [{ request_put: put }] }
     const { succeeded } = await this.#caller.call(Txn, request, options)
     if (!succeeded) throw new QuorateError('FAILED_PRECONDITION', 'the lock is no longer held')
   }
@@ -123,7 +123,7 @@ export class Held {
     check('release', arguments, { options: CALL_OPTIONS })
     if (this.#isOwnLease) return this.lease.revoke(options)
     const remove = { request_delete_range: { key: this.#key } }
-    const request = { compare: [this.guard()(WHOLE)], success: [remove] }
+    const request = { compare: [this.guard()(UNPREFIXED)], success: [remove] }
     await this.#caller.call(Txn, request, options)
   }
 
@@ -133,8 +133,8 @@ export class Held {
    * until it succeeds or the lease ends.
    */
   async [Symbol.asyncDispose](): Promise<void> {
-    const release = () => this.release(LEAVING)
-    await (this.#isOwnLease ? release() : insist(this.lease, release)).catch(() => {})
+    const release = () => this.release(LEAVE_OPTIONS)
+    await (this.#isOwnLease ? release() : retryWhileLeased(this.lease, release)).catch(() => {})
   }
 }
 
@@ -142,27 +142,27 @@ export class Held {
  * Retries `attempt` until it succeeds or the lease ends. Otherwise a live lease could keep an
  * abandoned key in the queue, which would block all later waiters forever.
  */
-async function insist<T>(lease: Lease, attempt: () => Promise<T>): Promise<T> {
+async function retryWhileLeased<T>(lease: Lease, attempt: () => Promise<T>): Promise<T> {
   const age = stopwatch()
   for (;;) {
     try {
       return await attempt()
     } catch (thrown) {
       // Revoking a lease does not abort `lost`, so also stop after one TTL.
-      const isOver = lease.lost.aborted || age() > lease.ttl * 1000
-      if (isOver || !toError(thrown).retryable) throw thrown
+      const isLeaseOver = lease.lost.aborted || age() > lease.ttl * 1000
+      if (isLeaseOver || !toError(thrown).retryable) throw thrown
     }
     await pause(1000, lease.lost)
   }
 }
 
 /** The range of all waiters' keys, relative to the queue's key space. */
-export const EVERYBODY = { prefix: '/' } as const
+export const ALL_WAITERS = { prefix: '/' } as const
 
 /** One waiter in a queue. */
-interface Place {
+interface Waiter {
   readonly caller: Caller
-  readonly everybody: { readonly key: Uint8Array; readonly range_end?: Uint8Array }
+  readonly waiters: { readonly key: Uint8Array; readonly range_end?: Uint8Array }
   /** This waiter's key. */
   readonly key: Uint8Array
   readonly signal: AbortSignal
@@ -172,55 +172,55 @@ interface Place {
  * Joins a queue and waits to reach its front. If `shouldWait` is false and the queue is not empty,
  * resolves to null without joining.
  */
-export async function hold(
+export async function acquire(
   caller: Caller,
   queue: KeySpace,
   value: Bytes,
-  options: HoldOptions,
-  isPatient: boolean,
-): Promise<Held | null> {
+  options: LockOptions,
+  shouldWait: boolean,
+): Promise<LockHandle | null> {
   const { timeout = Number.POSITIVE_INFINITY, ttl = DEFAULT_TTL } = options
   const cut = cutAfter(timeout, options.signal)
   const { signal } = cut
   const isOwnLease = options.lease === undefined
-  const nothing = async (): Promise<void> => {}
+  const noop = async (): Promise<void> => {}
   /** Cleans up on failure. An abandoned key would block all later waiters. */
-  let leave = nothing
-  let forget = (): void => {}
+  let leave = noop
+  let removeListener = (): void => {}
   try {
-    const lease = options.lease ?? (await grant(caller, ttl, { signal }))
-    if (isOwnLease) leave = () => lease.revoke(LEAVING)
+    const lease = options.lease ?? (await grantLease(caller, ttl, { signal }))
+    if (isOwnLease) leave = () => lease.revoke(LEAVE_OPTIONS)
     const { id, lost } = lease
     const onLost = (): void => cut.end(toError(lost.reason))
     lost.addEventListener('abort', onLost)
-    forget = () => lost.removeEventListener('abort', onLost)
+    removeListener = () => lost.removeEventListener('abort', onLost)
     if (lost.aborted) onLost()
     signal.throwIfAborted()
     const key = queue.key(`/${id.toString(16)}`)
-    const place = { caller, everybody: queue.range(EVERYBODY), key, signal }
+    const waiter = { caller, waiters: queue.range(ALL_WAITERS), key, signal }
     // The caller's lease outlives this call, so joining must not be aborted or left with an unknown
     // outcome.
-    const entering = isOwnLease ? { signal } : {}
-    const ask = () => enter(place, toBytes(value), id, isPatient, entering)
-    const { revision: seen } = caller
-    const { isNew, fence, first } = await ask().catch(async (error: QuorateError) => {
+    const joinOptions = isOwnLease ? { signal } : {}
+    const join = () => enqueue(waiter, toBytes(value), id, shouldWait, joinOptions)
+    const { revision: seenRevision } = caller
+    const { isNew, fence, first } = await join().catch(async (error: QuorateError) => {
       if (isOwnLease || error.outcome !== 'unknown') throw error
-      const entered = await insist(lease, ask)
-      return { ...entered, isNew: (entered.fence ?? 0n) > seen }
+      const joined = await retryWhileLeased(lease, join)
+      return { ...joined, isNew: (joined.fence ?? 0n) > seenRevision }
     })
     if (fence === undefined) return null
-    const held = new Held(caller, key, fence, lease, isOwnLease)
-    if (isNew) leave = () => held[Symbol.asyncDispose]()
+    const handle = new LockHandle(caller, key, fence, lease, isOwnLease)
+    if (isNew) leave = () => handle[Symbol.asyncDispose]()
     signal.throwIfAborted()
     if (fence !== first) {
-      if (!isPatient) return null
-      await wait(place, fence)
+      if (!shouldWait) return null
+      await waitForTurn(waiter, fence)
     }
-    leave = nothing
-    return held
+    leave = noop
+    return handle
   } finally {
     cut.release()
-    forget()
+    removeListener()
     await leave().catch(() => {})
   }
 }
@@ -230,19 +230,19 @@ export async function hold(
  * if it did not join) and of the first key. `isNew` is false if the lease already had a key in the
  * queue.
  */
-async function enter(
-  { caller, everybody, key }: Place,
+async function enqueue(
+  { caller, waiters, key }: Waiter,
   value: Uint8Array,
   lease: bigint,
-  isPatient: boolean,
+  shouldWait: boolean,
   options: CallOptions,
 ): Promise<{
   readonly isNew: boolean
   readonly fence: bigint | undefined
   readonly first: bigint | undefined
 }> {
-  const oldest = { request_range: { ...everybody, ...OLDEST } }
-  const isAbsent = { ...(isPatient ? { key } : everybody), target: 'CREATE' } as const
+  const oldest = { request_range: { ...waiters, ...OLDEST } }
+  const isAbsent = { ...(shouldWait ? { key } : waiters), target: 'CREATE' } as const
   const request = {
     compare: [{ ...isAbsent, create_revision: 0n }],
     success: [{ request_put: { key, value, lease } }, oldest],
@@ -256,9 +256,9 @@ async function enter(
 }
 
 /** Resolves when all earlier waiters have left. Watches only the immediate predecessor. */
-async function wait({ caller, everybody, key, signal }: Place, fence: bigint): Promise<void> {
-  const before = { ...OLDEST, sort_order: 'DESCEND', max_create_revision: fence - 1n } as const
-  const success = [{ request_range: { key } }, { request_range: { ...everybody, ...before } }]
+async function waitForTurn({ caller, waiters, key, signal }: Waiter, fence: bigint): Promise<void> {
+  const predecessor = { ...OLDEST, sort_order: 'DESCEND', max_create_revision: fence - 1n } as const
+  const success = [{ request_range: { key } }, { request_range: { ...waiters, ...predecessor } }]
   for (;;) {
     const response = await caller.call(Txn, { success }, { signal })
     const [own, next] = response.responses.map(({ response_range }) => response_range?.kvs[0])
@@ -267,7 +267,7 @@ async function wait({ caller, everybody, key, signal }: Place, fence: bigint): P
     if (next === undefined) return
     const options = { signal, startRevision: revisionOf(response) + 1n, only: 'delete' } as const
     try {
-      for await (const _ of new Watcher(caller, WHOLE, next.key, options)) break
+      for await (const _ of new Watcher(caller, UNPREFIXED, next.key, options)) break
     } catch (thrown) {
       // If the history was compacted before the watch resumed, read the queue again.
       if (toError(thrown).code !== 'OUT_OF_RANGE') throw thrown

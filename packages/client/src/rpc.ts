@@ -9,6 +9,6 @@
  */
 export * from './generated/messages.ts'
 export * from './generated/rpcs.ts'
-export { endOf as endOfPrefix } from './keys.ts'
+export { prefixEnd as endOfPrefix } from './keys.ts'
 export type { Listener, Stream } from './transport.ts'
 export type { Input, Message, Rpc } from './wire.ts'

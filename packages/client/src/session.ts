@@ -10,15 +10,15 @@ import type { CallContext, Listener, Stream } from './transport.ts'
 import type { Input, Message, Rpc } from './wire.ts'
 
 /** The maximum message size in bytes, until the server announces its own limit. */
-const FIRST_MESSAGE_BYTES = 2 ** 20
+const DEFAULT_MAX_MESSAGE_BYTES = 2 ** 20
 /** The approximate size of a call in bytes, excluding its request. */
-const CALL_BYTES = 64
-const NOTHING = new Uint8Array(0)
+const CALL_OVERHEAD_BYTES = 64
+const EMPTY = new Uint8Array(0)
 /** The `readyState` of an open WebSocket. */
 const OPEN = 1
 
 /** A call that has not received its final response. */
-interface OpenCall {
+interface PendingCall {
   readonly response: Message<unknown>
   readonly listener: Listener<unknown>
   readonly isKeepAlive: boolean
@@ -32,20 +32,20 @@ export class Session {
   /** Resolves to true when the socket opens, or to false if it fails to open. */
   readonly opened: Promise<boolean>
   readonly #socket: WebSocket
-  readonly #incarnation: ReturnType<typeof pulse>
+  readonly #watchdog: ReturnType<typeof pulse>
   /** The session closes after this many milliseconds without a call. */
   readonly #idleMs: number
-  readonly #calls = new Map<number, OpenCall>()
+  readonly #calls = new Map<number, PendingCall>()
   #onOpened = (_: boolean): void => {}
   #isOpen = false
-  #isOver = false
-  #isEnding = false
+  #isClosed = false
+  #isDraining = false
   #token: string | undefined
   #nextId = 1
-  #next = nothing()
+  #batch = emptyBatch()
   #bytes = 0
-  #maxBytes = FIRST_MESSAGE_BYTES
-  #notIdle = (): void => {}
+  #maxBytes = DEFAULT_MAX_MESSAGE_BYTES
+  #cancelIdleTimer = (): void => {}
 
   /** `socket` is open or connecting, and was created with `token`. */
   constructor(
@@ -61,25 +61,25 @@ export class Session {
     })
     socket.binaryType = 'arraybuffer'
     this.#socket = socket
-    const lost = () => this.#end('the session was lost')
-    this.#incarnation = pulse(heartbeat, () => socket.send('ping'), lost)
-    if (socket.readyState === OPEN) this.#begun()
-    else socket.addEventListener('open', () => this.#begun())
+    const onLost = () => this.#end('the session was lost')
+    this.#watchdog = pulse(heartbeat, () => socket.send('ping'), onLost)
+    if (socket.readyState === OPEN) this.#onOpen()
+    else socket.addEventListener('open', () => this.#onOpen())
     socket.addEventListener('message', ({ data }) => this.#onMessage(data))
-    socket.addEventListener('error', lost)
-    socket.addEventListener('close', lost)
+    socket.addEventListener('error', onLost)
+    socket.addEventListener('close', onLost)
   }
 
-  #begun(): void {
+  #onOpen(): void {
     this.#isOpen = true
     this.#onOpened(true)
     this.#flush()
-    this.#restIfIdle()
+    this.#resetIdleTimer()
   }
 
   /** Whether the session accepts new calls. */
   get isReady(): boolean {
-    return this.#isOpen && !this.#isOver && !this.#isEnding
+    return this.#isOpen && !this.#isClosed && !this.#isDraining
   }
 
   call<Request, Response>(
@@ -90,7 +90,7 @@ export class Session {
     return new Promise((resolve, reject) => {
       const { signal } = context
       signal.throwIfAborted()
-      const call = this.#begin(rpc, request, context, {
+      const call = this.#startCall(rpc, request, context, {
         onBegin: context.onBegin,
         onMessage: (message: Response) => {
           resolve(message)
@@ -98,11 +98,11 @@ export class Session {
           call.close()
         },
         // A response with only default values is encoded as zero bytes.
-        onEnd: (why) => (why === ENDED ? resolve(decode(rpc.response, NOTHING)) : reject(why)),
+        onEnd: (error) => (error === ENDED ? resolve(decode(rpc.response, EMPTY)) : reject(error)),
       })
       signal.addEventListener('abort', () => {
         // The whole session may be stalled, so stop using it for new calls.
-        if (signal.reason?.code === 'DEADLINE_EXCEEDED') this.#isEnding = true
+        if (signal.reason?.code === 'DEADLINE_EXCEEDED') this.#isDraining = true
         call.close()
         reject(signal.reason)
       })
@@ -115,14 +115,14 @@ export class Session {
     context: Pick<CallContext, 'token'>,
     listener: Listener<Response>,
   ): Stream<Request> {
-    return this.#begin(rpc, first, context, listener)
+    return this.#startCall(rpc, first, context, listener)
   }
 
   close(): void {
     this.#end('the client was closed')
   }
 
-  #begin<Request, Response>(
+  #startCall<Request, Response>(
     rpc: Rpc<Request, Response>,
     request: Input<Request>,
     { token, requestId, ageMs, minRevision }: Partial<CallContext>,
@@ -130,15 +130,15 @@ export class Session {
   ): Stream<Request> {
     const id = this.#nextId++
     const bytes = encode(rpc.request, request)
-    const isAnother = token !== this.#token
+    const isNewToken = token !== this.#token
     // A login applies to every call in its message, so a new token needs a new message.
-    if (isAnother) this.#flush()
-    this.#makeRoom(bytes.length + CALL_BYTES)
-    if (isAnother) {
+    if (isNewToken) this.#flush()
+    this.#reserve(bytes.length + CALL_OVERHEAD_BYTES)
+    if (isNewToken) {
       this.#token = token
-      this.#next.logins.push({ login: 0, token: token ?? '' })
+      this.#batch.logins.push({ login: 0, token: token ?? '' })
     }
-    this.#next.calls.push({
+    this.#batch.calls.push({
       id,
       method: rpc.method,
       request: bytes,
@@ -155,12 +155,12 @@ export class Session {
       chunks: [],
       isSent: false,
     })
-    this.#notIdle()
+    this.#cancelIdleTimer()
     return {
-      send: (more) => {
-        const request = encode(rpc.request, more)
-        this.#makeRoom(request.length + CALL_BYTES)
-        this.#next.requests.push({ call: id, request, last: false })
+      send: (nextRequest) => {
+        const request = encode(rpc.request, nextRequest)
+        this.#reserve(request.length + CALL_OVERHEAD_BYTES)
+        this.#batch.requests.push({ call: id, request, last: false })
       },
       close: () => this.#cancel(id),
     }
@@ -168,22 +168,22 @@ export class Session {
 
   #cancel(id: number): void {
     if (!this.#calls.delete(id)) return
-    this.#makeRoom(CALL_BYTES)
-    this.#next.cancels.push(id)
-    this.#restIfIdle()
+    this.#reserve(CALL_OVERHEAD_BYTES)
+    this.#batch.cancels.push(id)
+    this.#resetIdleTimer()
   }
 
   /** Reserves space in the outgoing batch, which is flushed in a microtask or when it is full. */
-  #makeRoom(bytes: number): void {
+  #reserve(bytes: number): void {
     if (this.#bytes + bytes > this.#maxBytes) this.#flush()
     if (this.#bytes === 0) queueMicrotask(() => this.#flush())
     this.#bytes += bytes
   }
 
   #flush(): void {
-    if (!this.#isOpen || this.#isOver || this.#bytes === 0) return
-    const message = this.#next
-    this.#next = nothing()
+    if (!this.#isOpen || this.#isClosed || this.#bytes === 0) return
+    const message = this.#batch
+    this.#batch = emptyBatch()
     this.#bytes = 0
     for (const { id = 0 } of message.calls) {
       const call = this.#calls.get(id)
@@ -193,8 +193,8 @@ export class Session {
   }
 
   #onMessage(data: unknown): void {
-    if (this.#isOver) return
-    this.#incarnation.heard()
+    if (this.#isClosed) return
+    this.#watchdog.heard()
     if (typeof data === 'string') return
     const { welcome, responses, drain } = decode(
       wire.ServerMessage,
@@ -202,10 +202,10 @@ export class Session {
     )
     if (welcome !== undefined) this.#maxBytes = welcome.max_message_bytes
     if (drain !== undefined || responses.some(({ reason }) => reason === 'streamExpired'))
-      this.#isEnding = true
+      this.#isDraining = true
     for (const response of responses) this.#onResponse(response)
     if (drain !== undefined) this.#expireKeepAlives()
-    this.#restIfIdle()
+    this.#resetIdleTimer()
   }
 
   /**
@@ -220,8 +220,8 @@ export class Session {
     }
   }
 
-  #onResponse(answer: wire.CallResponse): void {
-    const { call: id, message, partial, more, code } = answer
+  #onResponse(reply: wire.CallResponse): void {
+    const { call: id, message, partial, more, code } = reply
     const call = this.#calls.get(id)
     // The call was canceled.
     if (call === undefined) return
@@ -233,27 +233,27 @@ export class Session {
     if (!more) this.#calls.delete(id)
     const { response, listener, chunks } = call
     call.chunks = []
-    if (code !== 0) listener.onEnd(rejectionOf(answer))
+    if (code !== 0) listener.onEnd(errorFromResponse(reply))
     else if (chunks.length === 0) listener.onEnd(ENDED)
-    else listener.onMessage(decode(response, joined(chunks)))
+    else listener.onMessage(decode(response, concat(chunks)))
   }
 
-  #restIfIdle(): void {
-    this.#notIdle()
+  #resetIdleTimer(): void {
+    this.#cancelIdleTimer()
     if (this.#calls.size === 0)
-      this.#notIdle = after(this.#isEnding ? 0 : this.#idleMs, () => this.close())
+      this.#cancelIdleTimer = after(this.#isDraining ? 0 : this.#idleMs, () => this.close())
   }
 
-  #end(why: string): void {
-    if (this.#isOver) return
-    this.#isOver = true
-    this.#notIdle()
-    this.#incarnation.stop()
+  #end(error: string): void {
+    if (this.#isClosed) return
+    this.#isClosed = true
+    this.#cancelIdleTimer()
+    this.#watchdog.stop()
     this.#onOpened(false)
     this.#socket.close()
     for (const { listener, isSent } of this.#calls.values())
       listener.onEnd(
-        new QuorateError('UNAVAILABLE', why, { outcome: isSent ? 'unknown' : 'not done' }),
+        new QuorateError('UNAVAILABLE', error, { outcome: isSent ? 'unknown' : 'not done' }),
       )
     this.#calls.clear()
   }
@@ -262,7 +262,7 @@ export class Session {
 /** The sentinel for a stream that ended normally. */
 const ENDED = new QuorateError('UNAVAILABLE', 'the stream ended')
 
-function nothing() {
+function emptyBatch() {
   return {
     logins: [] as Input<wire.Login>[],
     calls: [] as Input<wire.Call>[],
@@ -271,21 +271,21 @@ function nothing() {
   }
 }
 
-export function rejectionOf(
+export function errorFromResponse(
   error: Pick<wire.CallResponse, 'code' | 'text' | 'reason' | 'unknown'>,
 ): QuorateError {
   const { code, text, reason, unknown } = error
   return serverError(codeOf(code), text, reason, unknown ? 'unknown' : 'not done')
 }
 
-function joined(chunks: readonly Uint8Array[]): Uint8Array {
+function concat(chunks: readonly Uint8Array[]): Uint8Array {
   const [first] = chunks
   if (chunks.length === 1 && first !== undefined) return first
-  const whole = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0))
-  let at = 0
+  const result = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0))
+  let offset = 0
   for (const chunk of chunks) {
-    whole.set(chunk, at)
-    at += chunk.length
+    result.set(chunk, offset)
+    offset += chunk.length
   }
-  return whole
+  return result
 }

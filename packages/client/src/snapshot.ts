@@ -4,7 +4,7 @@ import { Entry } from './entry.ts'
 import { type Compare, RangeResponse } from './generated/messages.ts'
 import { fromJSON, toJSON } from './json.ts'
 import { type Bytes, KeySpace, type Range } from './keys.ts'
-import { Listing } from './list.ts'
+import { KeyIterator } from './list.ts'
 import { Txn } from './rpc.ts'
 import { cutAfter, stopwatch, unless } from './time.ts'
 import type { Input } from './wire.ts'
@@ -49,28 +49,29 @@ export interface Snapshot {
  * Returns a snapshot from the shared cache if it is younger than half of `maxStale`, and otherwise
  * from the cluster. `timeout` applies to each call, in milliseconds.
  */
-export async function ask(
+export async function refreshSnapshot(
   caller: Caller,
   space: KeySpace,
   prefix: Bytes,
   { maxStale, shared, timeout }: CachedOptions & { readonly timeout: number },
-  known: Snapshot | undefined,
+  previous: Snapshot | undefined,
 ): Promise<Snapshot> {
   // The shared cache is an optimization: if it fails, the cluster is read instead.
   const name = [shared, space.key(''), space.key(prefix)]
-  const url = shared && store() && (await urlOf(caller, name, timeout).catch(() => undefined))
+  const url =
+    shared && sharedCache() && (await cacheKey(caller, name, timeout).catch(() => undefined))
   const stored = url && (await load(url).catch(() => undefined))
   if (stored && stored.age() < maxStale / 2) return stored
   const range = { prefix }
   const age = stopwatch()
   // An expired snapshot is not revalidated: the cluster may have been restored in the meantime.
   const isCurrent =
-    known !== undefined &&
-    known.age() < maxStale &&
-    (await isSame(caller, space, range, known, timeout))
+    previous !== undefined &&
+    previous.age() < maxStale &&
+    (await isUnchanged(caller, space, range, previous, timeout))
   const read = isCurrent
-    ? known
-    : await readAll(caller, new Listing(caller, space, range, { timeout }))
+    ? previous
+    : await readAll(caller, new KeyIterator(caller, space, range, { timeout }))
   const snapshot = { ...read, age }
   if (url) await save(url, snapshot, maxStale).catch(() => {})
   return snapshot
@@ -81,7 +82,7 @@ export async function ask(
  * deleted. A restored etcd keeps its cluster ID and reuses revisions, so the newest key is compared
  * as well.
  */
-async function isSame(
+async function isUnchanged(
   caller: Caller,
   space: KeySpace,
   keys: Range,
@@ -112,7 +113,7 @@ async function isSame(
   )
 }
 
-async function readAll(caller: Caller, list: Listing): Promise<Omit<Snapshot, 'age'>> {
+async function readAll(caller: Caller, list: KeyIterator): Promise<Omit<Snapshot, 'age'>> {
   const entries = new Map<string, Entry>()
   let source: Source | undefined
   for await (const page of list.pages()) {
@@ -124,18 +125,22 @@ async function readAll(caller: Caller, list: Listing): Promise<Omit<Snapshot, 'a
 }
 
 /** The subset of the Workers Cache API used here. All isolates in a data center share it. */
-interface Store {
+interface SharedCache {
   match(url: string): Promise<Response | undefined>
   put(url: string, response: Response): Promise<void>
 }
-const store = (): Store | undefined =>
-  (globalThis as { readonly caches?: { readonly default?: Store } }).caches?.default
+const sharedCache = (): SharedCache | undefined =>
+  (globalThis as { readonly caches?: { readonly default?: SharedCache } }).caches?.default
 
 /**
  * Returns the cache key, a hash of the caller's scope and `name`, or undefined if the scope is
  * unknown.
  */
-async function urlOf(caller: Caller, name: unknown, timeout: number): Promise<string | undefined> {
+async function cacheKey(
+  caller: Caller,
+  name: unknown,
+  timeout: number,
+): Promise<string | undefined> {
   const { signal, release } = cutAfter(timeout / 3, undefined)
   try {
     const scope = await unless(signal, caller.scope())
@@ -152,20 +157,20 @@ async function urlOf(caller: Caller, name: unknown, timeout: number): Promise<st
 }
 
 /** Keys in the shared cache are stored without the client's prefix. */
-const OWN = new KeySpace(new Uint8Array(0))
+const UNPREFIXED = new KeySpace(new Uint8Array(0))
 
 async function load(url: string): Promise<Snapshot | undefined> {
-  const response = await store()?.match(url)
+  const response = await sharedCache()?.match(url)
   if (response === undefined) return undefined
   const { at, kvs } = (await response.json()) as Readonly<Record<string, string>>
-  const entries = fromJSON(RangeResponse, { kvs }).kvs.map((kv) => new Entry(OWN, kv))
-  const before = Date.now() - Number(at)
+  const entries = fromJSON(RangeResponse, { kvs }).kvs.map((kv) => new Entry(UNPREFIXED, kv))
+  const ageAtLoad = Date.now() - Number(at)
   // An entry dated in the future would never expire.
-  if (!(before >= 0)) return undefined
-  const since = stopwatch()
+  if (!(ageAtLoad >= 0)) return undefined
+  const sinceLoad = stopwatch()
   return {
     entries: new Map(entries.map((entry) => [entry.key, entry])),
-    age: () => before + since(),
+    age: () => ageAtLoad + sinceLoad(),
   }
 }
 
@@ -181,5 +186,5 @@ async function save(url: string, snapshot: Snapshot, maxStale: number): Promise<
   }))
   const headers = { 'cache-control': `max-age=${Math.ceil(maxStale / 1000)}` }
   const body = toJSON({ at: Date.now() - age(), kvs })
-  await store()?.put(url, new Response(body, { headers }))
+  await sharedCache()?.put(url, new Response(body, { headers }))
 }

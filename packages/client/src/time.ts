@@ -1,5 +1,5 @@
 /** Waiting, and the end of it. */
-import { cancelled, QuorateError } from './errors.ts'
+import { cancellationError, QuorateError } from './errors.ts'
 
 /** Ends with the signal that it was made of, when its time is up, or by hand. */
 export interface Cut {
@@ -27,7 +27,7 @@ export function after(ms: number, work: () => void): () => void {
 export function cutAfter(ms: number, signal: AbortSignal | undefined): Cut {
   const controller = new AbortController()
   const end = (why: QuorateError): void => controller.abort(why)
-  const onAbort = (): void => end(cancelled(signal?.reason))
+  const onAbort = (): void => end(cancellationError(signal?.reason))
   const stop = after(ms, () => end(late()))
   if (signal?.aborted) onAbort()
   else signal?.addEventListener('abort', onAbort)

@@ -1,7 +1,7 @@
 /** Watches that outlive their connections: none is deaf, nothing is missed, nothing comes twice. */
 import type { Caller } from './caller.ts'
 import { Entry } from './entry.ts'
-import { cancelled, codeNamed, QuorateError, serverError, toError } from './errors.ts'
+import { cancellationError, codeFromGoName, QuorateError, serverError, toError } from './errors.ts'
 import type {
   Event,
   KeyValue,
@@ -183,7 +183,7 @@ function rejectionOf({ compact_revision, cancel_reason }: WatchResponse): Quorat
     })
   const [, code = 'Unavailable', text = cancel_reason] =
     /code = (\w+) desc = (.*)/.exec(cancel_reason) ?? []
-  return serverError(codeNamed(code), text)
+  return serverError(codeFromGoName(code), text)
 }
 
 /**
@@ -224,7 +224,7 @@ export class Watcher implements AsyncIterable<Change> {
     this.#next = this.#told.next()
     this.started = new Promise((resolve, reject) => {
       onCreated = resolve
-      this.#next.then(() => reject(cancelled(own.reason)), reject)
+      this.#next.then(() => reject(cancellationError(own.reason)), reject)
     })
     // Both may be of no interest to anybody.
     this.started.catch(() => {})

@@ -1,11 +1,11 @@
 import { runInNewContext } from 'node:vm'
 import { expect, test } from 'vitest'
 import { toJSON } from '../src/json.ts'
-import { endOf, toBytes } from '../src/keys.ts'
+import { prefixEnd, toBytes } from '../src/keys.ts'
 
 test('a prefix that is a Buffer is the same after it has been asked for', () => {
   const prefix = Buffer.from('flags/')
-  expect(Buffer.from(endOf(prefix)).toString()).toBe('flags0')
+  expect(Buffer.from(prefixEnd(prefix)).toString()).toBe('flags0')
   expect(prefix.toString()).toBe('flags/')
 })
 
