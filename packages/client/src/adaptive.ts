@@ -105,7 +105,7 @@ export class AdaptiveTransport implements Transport {
     this.#retryAt = Date.now() + retryMs
     try {
       if (!(await this.#http.takesRequestIds(AbortSignal.timeout(this.#heartbeat)))) return
-      const { Session } = await import('./later.ts')
+      const { Session } = await import('./lazy.ts')
       const idleMs = this.#alwaysOn ? Number.POSITIVE_INFINITY : IDLE_MS
       const url = this.#http.socketURL('session')
       const { WebSocket = globalThis.WebSocket } = this.#platform

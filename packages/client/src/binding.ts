@@ -32,7 +32,7 @@ export class BindingTransport implements Transport {
     request: Input<Request>,
     context: CallContext,
   ): Promise<Response> {
-    const { callByBinding } = await import('./later.ts')
+    const { callByBinding } = await import('./lazy.ts')
     return callByBinding(this.#binding, this.#near, this.#heartbeat, rpc, request, context)
   }
 
@@ -46,7 +46,7 @@ export class BindingTransport implements Transport {
     let close = (): void => {
       isClosed = true
     }
-    const opening = import('./later.ts').then(async ({ openSession }) => {
+    const opening = import('./lazy.ts').then(async ({ openSession }) => {
       const session = await openSession(this.#binding, this.#near, this.#heartbeat)
       // Each stream gets its own session, because a WebSocket belongs to the request that opened
       // it.

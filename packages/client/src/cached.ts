@@ -84,7 +84,7 @@ export class PrefixCache {
 
   async #refresh(cached: Snapshot | undefined, timeout = 0): Promise<Snapshot> {
     try {
-      const { refreshSnapshot: ask } = await import('./later.ts')
+      const { refreshSnapshot: ask } = await import('./lazy.ts')
       const options = { ...this.#options, timeout: Math.max(timeout, this.#caller.timeout) }
       const next = await ask(this.#caller, this.#space, this.#prefix, options, cached)
       // A concurrent request may already have stored a newer snapshot.

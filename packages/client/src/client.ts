@@ -41,9 +41,9 @@ import { HTTPTransport } from './http.ts'
 import { type Bytes, KeySpace, type Range, toBytes } from './keys.ts'
 import { DEFAULT_TTL, grantLease, type Lease } from './lease.ts'
 import { KeyIterator, type ListOptions } from './list.ts'
+import { acquire, LOCK_OPTIONS, type LockHandle, type LockOptions } from './lock.ts'
 import { Mirror, type MirrorOptions } from './mirror.ts'
 import * as op from './operations.ts'
-import { acquire, LOCK_OPTIONS, type LockHandle, type LockOptions } from './queue.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './rpc.ts'
 import type { CachedOptions } from './snapshot.ts'
 import type { Draft } from './stm.ts'
@@ -429,7 +429,7 @@ export class Client {
    */
   async stm<T>(work: (tx: Draft) => T | Promise<T>, options: CallOptions = {}): Promise<T> {
     check('stm', arguments, { work: FUNCTION, options: CALL_OPTIONS })
-    const { stm } = await import('./later.ts')
+    const { stm } = await import('./lazy.ts')
     return stm(this.#caller, this.#space, work, options)
   }
 

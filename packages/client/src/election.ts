@@ -3,7 +3,6 @@ import { BYTES, CALL_OPTIONS, check, optional, SIGNAL, settings } from './check.
 import { Entry } from './entry.ts'
 import { toError } from './errors.ts'
 import type { Bytes, KeySpace } from './keys.ts'
-import { revisionOf } from './operations.ts'
 import {
   ALL_WAITERS,
   acquire,
@@ -11,7 +10,8 @@ import {
   type LockHandle,
   type LockOptions,
   OLDEST,
-} from './queue.ts'
+} from './lock.ts'
+import { revisionOf } from './operations.ts'
 import { Range } from './rpc.ts'
 import { backoff, pause } from './time.ts'
 import { Watcher } from './watch.ts'

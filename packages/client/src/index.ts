@@ -18,6 +18,7 @@ export { type Code, type ErrorOutcome, QuorateError } from './errors.ts'
 export type { Bytes, Range } from './keys.ts'
 export type { Lease } from './lease.ts'
 export type { KeyIterator, ListOptions } from './list.ts'
+export type { LockHandle, LockOptions } from './lock.ts'
 export type { Mirror, MirrorOptions } from './mirror.ts'
 export type {
   CompareOperator,
@@ -34,7 +35,6 @@ export type {
   PutResult,
 } from './operations.ts'
 export * as op from './operations.ts'
-export type { LockHandle, LockOptions } from './queue.ts'
 export type { CachedOptions } from './snapshot.ts'
 export type { Draft } from './stm.ts'
 export type { Transaction, TransactionResult } from './transaction.ts'
