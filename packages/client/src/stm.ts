@@ -1,4 +1,4 @@
-/** Transactions written as code: what one reads is as it was at one moment, or it runs again. */
+/** Software transactional memory: runs a function against one revision and retries on conflict. */
 
 import type { Caller, CallOptions } from './caller.ts'
 import { BYTES, check, LEASE, settings } from './check.ts'
@@ -10,25 +10,28 @@ import { idOf, type PutOptions, revisionOf } from './operations.ts'
 import { Range, Txn } from './rpc.ts'
 import { pause, stopwatch } from './time.ts'
 
-/** A key, and what it holds; undefined: nothing. */
+/** A key and its value. `kv` is undefined if the key does not exist. */
 interface State {
   readonly key: Uint8Array
   readonly kv: KeyValue | undefined
 }
 
-/** By key. */
+/** Indexed by the key's bytes, joined with commas. */
 type States = ReadonlyMap<string, State>
 
-/** One run: it guards what was read, and what is to be written at the end. */
+/**
+ * The `tx` argument of a `q.stm` callback. It tracks the reads of one attempt and buffers its
+ * writes until the commit.
+ */
 export class Draft {
   readonly #caller: Caller
   readonly #space: KeySpace
   readonly #options: CallOptions
-  /** What is known as of `#revision`, because the run before has read it. */
+  /** Keys as of `#revision`, prefetched by the previous attempt's failed commit. */
   readonly #known: States
   readonly #reads = new Map<string, State>()
   readonly #writes = new Map<string, State>()
-  /** All is read as of this revision; 0n: nothing was read yet. */
+  /** The revision for all reads, or 0n before the first read. */
   #revision: bigint
   #firstRead: Promise<void> | undefined
 
@@ -47,7 +50,8 @@ export class Draft {
   }
 
   /**
-   * Reads a key: what this run has written, or else what was there when it began to read.
+   * Returns the entry for `key`, or null if the key does not exist. Reads see this attempt's own
+   * writes, and otherwise the revision of its first read.
    *
    * ```ts
    * await q.stm(async (tx) => (await tx.get('stock'))?.text())
@@ -66,7 +70,7 @@ export class Draft {
   }
 
   /**
-   * Puts a key when the run is over.
+   * Buffers a put, which is applied when the transaction commits.
    *
    * ```ts
    * await q.stm((tx) => tx.put('stock', '12'))
@@ -81,7 +85,7 @@ export class Draft {
   }
 
   /**
-   * Deletes a key when the run is over.
+   * Buffers a delete, which is applied when the transaction commits.
    *
    * ```ts
    * await q.stm((tx) => tx.delete('stock'))
@@ -93,9 +97,9 @@ export class Draft {
     this.#writes.set(whole.join(), { key: whole, kv: undefined })
   }
 
-  /** Undefined: it is done. Else something has changed that was read: the next run. */
+  /** Returns undefined on success, or the context for the next attempt after a conflict. */
   async commit(): Promise<Draft | undefined> {
-    // Reads alone are of one revision anyway.
+    // A read-only transaction needs no validation, because all reads were at one revision.
     if (this.#writes.size === 0) return undefined
     const reads = [...this.#reads]
     const request = {
@@ -122,7 +126,7 @@ export class Draft {
   }
 
   async #read(key: Uint8Array): Promise<KeyValue | undefined> {
-    // No pause before the first one: others that begin together with it have to find it.
+    // The first read must not await here, so that concurrent reads find `#firstRead` set.
     if (this.#revision === 0n && this.#firstRead !== undefined) await this.#firstRead
     const reading = this.#caller.call(Range, { key, revision: this.#revision }, this.#options)
     this.#firstRead ??= reading.then((response) => {
@@ -133,7 +137,7 @@ export class Draft {
   }
 }
 
-/** Runs `work` until nothing that it has read has changed meanwhile. */
+/** Runs `work` and commits its writes, retrying until there is no conflict or it times out. */
 export async function stm<T>(
   caller: Caller,
   space: KeySpace,
@@ -149,14 +153,14 @@ export async function stm<T>(
       next = await draft.commit()
       if (next === undefined) return result
     } catch (thrown) {
-      // What it reads was compacted meanwhile.
+      // Start over if the revision being read was compacted.
       if (!(thrown instanceof QuorateError && thrown.code === 'OUT_OF_RANGE')) throw thrown
       next = new Draft(caller, space, options, new Map(), 0n)
     }
     if (age() >= (options.timeout ?? caller.timeout))
-      throw new QuorateError('ABORTED', 'what is read changes all the time', { retryable: true })
+      throw new QuorateError('ABORTED', 'stm: too many conflicts', { retryable: true })
     draft = next
-    // Those who have met go on at different times.
+    // Random backoff, so that conflicting transactions do not collide again.
     await pause(Math.random() * 20 * conflicts, options.signal)
   }
 }

@@ -1,21 +1,19 @@
 /**
- * Streams over HTTP: texts that come one after the other, in a WebSocket or in the long answer to a
- * POST. One whose other end is gone ends, whether or not anybody says so.
+ * Streams of text messages over a WebSocket or a streaming POST response. A heartbeat ends the
+ * stream if the server disappears without closing it.
  */
 
 import { QuorateError, toError } from './errors.ts'
 import { errorFromBody, parseBody } from './gateway-response.ts'
 import { pulse } from './time.ts'
 
-/**
- * What of the platform this package needs; each may be given in the place of the platform's own.
- */
+/** Optional replacements for the global `fetch` and `WebSocket`. */
 export interface Platform {
   readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined
   readonly WebSocket?: (new (url: string, protocols: string[]) => WebSocket) | undefined
 }
 
-/** Where a stream goes, and who hears it. */
+/** The destination of a stream, and the callbacks that receive it. */
 export interface Line {
   readonly url: string
   readonly platform: Platform
@@ -23,16 +21,16 @@ export interface Line {
   readonly headers: Readonly<Record<string, string>>
   /** The first request. */
   readonly first: string
-  /** Milliseconds of silence after which the other end is asked for a sign of life. */
+  /** How long the stream may be silent before the server is pinged, in milliseconds. */
   readonly heartbeat: number
-  /** What to ask it with. */
+  /** Returns the ping message to send. */
   readonly question: () => Promise<string>
   readonly onText: (text: string) => void
   readonly onEnd: (why: QuorateError) => void
 }
 
 export interface Channel {
-  /** Undefined: it takes the first request alone. */
+  /** Undefined if the channel can carry only the first request. */
   readonly send: ((text: string) => void) | undefined
   readonly close: () => void
 }
@@ -42,9 +40,9 @@ function lost(why: string): QuorateError {
 }
 
 /**
- * A WebSocket, or the answer to a POST where none opens. A WebSocket does not say why it failed,
- * the answer does; and POSTs pass where proxies, or an etcd with auth before 3.5.32, stop
- * WebSockets.
+ * Opens a WebSocket, and falls back to a POST if that fails. Unlike a failed WebSocket, the POST
+ * reports the cause. It also works if WebSockets are blocked by a proxy, or by etcd before 3.5.32
+ * with authentication enabled.
  */
 export function openSocket(line: Line): Channel {
   const { platform, token, first, heartbeat, question, onText, onEnd } = line
@@ -52,7 +50,7 @@ export function openSocket(line: Line): Channel {
   if (WebSocketClass === undefined) return openPost(line)
   const protocols = token === undefined ? [] : ['Bearer', token]
   const socket = new WebSocketClass(line.url.replace(/^http/, 'ws'), protocols)
-  /** What is to be sent when it opens; undefined: it is open. */
+  /** Messages to send when the socket opens. Undefined once it is open. */
   let waiting: string[] | undefined = [first]
   let instead: Channel | undefined
   let isOver = false
@@ -79,9 +77,7 @@ export function openSocket(line: Line): Channel {
       () => {},
     )
   }
-  const incarnation = pulse(heartbeat, ask, () =>
-    end('the other end of the stream does not answer'),
-  )
+  const incarnation = pulse(heartbeat, ask, () => end('the stream timed out'))
   socket.addEventListener('open', () => {
     incarnation.heard()
     for (const text of waiting ?? []) socket.send(text)
@@ -103,7 +99,9 @@ export function openSocket(line: Line): Channel {
   }
 }
 
-/** The answer to a POST. It can't be asked whether it lives, so after some silence it ends. */
+/**
+ * Streams the response to a POST. It cannot be pinged, so it ends after `heartbeat` ms of silence.
+ */
 export function openPost(line: Line): Channel {
   const { platform, url, headers, first, heartbeat, onText, onEnd } = line
   const controller = new AbortController()
@@ -117,7 +115,7 @@ export function openPost(line: Line): Channel {
     close()
     onEnd(why)
   }
-  const silence = (): void => end(lost('the stream was silent'))
+  const silence = (): void => end(lost('the stream timed out'))
   const incarnation = pulse(heartbeat, silence, silence)
   const read = async (): Promise<void> => {
     const fetch = platform.fetch ?? globalThis.fetch
@@ -133,7 +131,7 @@ export function openPost(line: Line): Channel {
       const lines = (rest + decoder.decode(value, { stream: !done })).split('\n')
       rest = done ? '' : (lines.pop() ?? '')
       for (const text of lines) if (text !== '' && !signal.aborted) onText(text)
-      if (done) return end(lost('the stream has ended'))
+      if (done) return end(lost('the stream ended'))
     }
   }
   read().catch((cause: unknown) => end(toError(cause)))

@@ -1,22 +1,22 @@
-/** Waiting, and the end of it. */
+/** Timers, deadlines and backoff. */
 import { cancellationError, QuorateError } from './errors.ts'
 
-/** Ends with the signal that it was made of, when its time is up, or by hand. */
+/** A signal that aborts with its parent signal, on timeout, or when `abort` is called. */
 export interface Cut {
   readonly signal: AbortSignal
   readonly end: (why: QuorateError) => void
-  /** Takes back the timer and the listener. */
+  /** Clears the timer and removes the listener from the parent signal. */
   readonly release: () => void
 }
 
 export function late(): QuorateError {
-  const text = 'there was no answer in time'
+  const text = 'the call timed out'
   return new QuorateError('DEADLINE_EXCEEDED', text, { retryable: true })
 }
 
 /**
- * Calls `work` after `ms`, unless the function that it returns is called before. What is longer
- * than timers can hold never comes.
+ * Calls `callback` after `ms`, and returns a function that cancels the timer. A delay too long for
+ * `setTimeout` never fires.
  */
 export function after(ms: number, work: () => void): () => void {
   if (ms >= 2 ** 31) return () => {}
@@ -38,7 +38,7 @@ export function cutAfter(ms: number, signal: AbortSignal | undefined): Cut {
   return { signal: controller.signal, end, release }
 }
 
-/** What comes of `promise`, unless `signal` is aborted before: then that is thrown. */
+/** Awaits `promise`, but rejects with the abort reason if `signal` is aborted first. */
 export async function unless<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
   let onAbort = (): void => {}
   const aborted = new Promise<never>((_, reject) => {
@@ -67,21 +67,24 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   })
 }
 
-/** Milliseconds before the next try after so many failures: longer each time, by some chance. */
+/** Returns the delay before the next retry, in milliseconds: exponential backoff with jitter. */
 export function backoff(failures: number): number {
   return Math.min(2000, 50 * 2 ** failures) * (0.5 + Math.random() / 2)
 }
 
 /**
- * Tells how many milliseconds have passed, by the clock that says more: one stands still while a
- * computer sleeps, the other may be set back.
+ * Returns a function that reports the elapsed milliseconds. It uses the larger of two clocks,
+ * because the monotonic clock stops during system sleep and the wall clock can be set back.
  */
 export function stopwatch(): () => number {
   const [wall, steady] = [Date.now(), performance.now()]
   return () => Math.max(Date.now() - wall, performance.now() - steady)
 }
 
-/** Calls `onSilence` after `ms` without a word, and `onDead` if that changes nothing. */
+/**
+ * Calls `onSilence` after `ms` without a `reset`, then `onDead` after another third of `ms`. Before
+ * the first `reset`, calls `onDead` after `ms`.
+ */
 export function pulse(ms: number, onSilence: () => void, onDead: () => void) {
   let stop = after(ms, onDead)
   return {

@@ -10,15 +10,22 @@ type Results<All extends Operations> = {
   readonly [Index in keyof All]: All[Index] extends Operation<infer Result> ? Result : never
 }
 
-/** What came of a transaction: the results of one of its two lists, in their order. */
+/**
+ * The result of a transaction. `succeeded` is true if all conditions were true. `results` has one
+ * element for each operation in the branch that ran, in order.
+ */
 export type TransactionResult<Then extends Operations, Else extends Operations> =
   | { readonly succeeded: true; readonly revision: bigint; readonly results: Results<Then> }
   | { readonly succeeded: false; readonly revision: bigint; readonly results: Results<Else> }
 
-/** Carries out an operation: what a client does with it. */
+/** Executes an operation against the cluster. */
 export type Run = <T>(operation: Operation<T>, options?: CallOptions) => Promise<T>
 
-/** Conditions, what is done where all of them are true, and what is done else: all at once. */
+/**
+ * A transaction builder, returned by `q.txn` and `q.if`. If all conditions are true, the `then`
+ * operations run. Otherwise the `else` operations run. The whole transaction is atomic. Builders
+ * are immutable: `and`, `then` and `else` each return a new one.
+ */
 export class Transaction<Then extends Operations = [], Else extends Operations = []>
   implements Operation<TransactionResult<Then, Else>>
 {
@@ -36,7 +43,7 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   }
 
   /**
-   * One more condition.
+   * Adds a condition. Takes a `Condition`, or the same arguments as `op.compare`.
    *
    * ```ts
    * await q
@@ -52,13 +59,14 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   }
 
   /**
-   * What is done where all conditions are true.
+   * Sets the operations to run if all conditions are true. Pass them all in one call: a second call
+   * throws a `TypeError`.
    *
    * ```ts
    * await q.txn().then(op.put('a', '1'), op.delete('b')).commit()
    * ```
    */
-  // biome-ignore lint/suspicious/noThenProperty: etcd3's users know it, and commit() resolves.
+  // biome-ignore lint/suspicious/noThenProperty: matches the etcd3 package. Await commit().
   then<All extends Operations>(...operations: All): Transaction<All, Else> {
     OPERATIONS(operations, 'then: operations')
     assertUnset('then', this.#then)
@@ -66,7 +74,8 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   }
 
   /**
-   * What is done where one of the conditions is not true.
+   * Sets the operations to run if any condition is false. Pass them all in one call: a second call
+   * throws a `TypeError`.
    *
    * ```ts
    * const room = await q
@@ -83,7 +92,8 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   }
 
   /**
-   * Carries it out.
+   * Sends the transaction and resolves to `{ succeeded, revision, results }`. A false condition is
+   * not an error: it sets `succeeded` to false.
    *
    * ```ts
    * const { succeeded, results } = await q.txn().then(op.get('a')).commit()
@@ -119,7 +129,7 @@ function assertUnset(method: string, operations: Operations): void {
   if (operations.length > 0) invalid(`${method}: called twice. Pass all operations in one call`)
 }
 
-/** A condition, or what one is made of. */
+/** A condition, or the arguments of `op.compare`. */
 export type ConditionArguments = [condition: Condition] | Parameters<typeof compare>
 
 function conditionOf(condition: ConditionArguments): Condition {

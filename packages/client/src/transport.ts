@@ -1,46 +1,46 @@
 /**
- * How calls reach a cluster. This is all that the client knows of the way there: messages are typed
- * objects with bytes and bigints, so that a way which carries objects needs no JSON in between.
+ * The interface between the client and its transports. Messages are typed objects with bytes and
+ * bigints, so a binary transport does not have to go through JSON.
  */
 import type { QuorateError } from './errors.ts'
 import type { Input, Rpc } from './wire.ts'
 
-/** What goes with a call beside its request. */
+/** The metadata of a call. */
 export interface CallContext {
-  /** Who asks; undefined: nobody, or whoever the transport itself speaks for. */
+  /** The auth token. Undefined if the call is anonymous or the transport supplies the identity. */
   readonly token: string | undefined
-  /** 16 bytes that name a write, the same on every try; undefined for all else. */
+  /** A write's 16-byte idempotency key, the same for every attempt. Undefined for other calls. */
   readonly requestId?: Uint8Array | undefined
-  /** Of a write that may have been sent before: milliseconds since the first try. */
+  /** For a retry, the milliseconds since the first attempt was sent. */
   readonly ageMs?: number | undefined
-  /** A read waits until its member has applied this revision. */
+  /** Makes a read wait until the member has applied this revision. */
   readonly minRevision?: bigint | undefined
-  /** Nobody waits for the call any more. What it throws then is of no interest. */
+  /** Aborted when the attempt is abandoned. Any error that it throws after that is ignored. */
   readonly signal: AbortSignal
-  /** To be called when the answer has begun, where that shows before it is whole. */
+  /** Called when the response starts to arrive, if the transport can detect that. */
   readonly onBegin?: () => void
 }
 
-/** What a stream hears. After `onEnd` it hears nothing more. */
+/** Receives the messages of a stream. No method is called after `onEnd`. */
 export interface Listener<Response> {
-  /** A message has begun that is not whole yet. */
+  /** Called when part of a message has arrived. */
   readonly onBegin?: (() => void) | undefined
   onMessage(message: Response): void
   onEnd(why: QuorateError): void
 }
 
 export interface Stream<Request> {
-  /** One more request; undefined: this way there takes the first request alone. */
+  /** Sends another request. Undefined if the transport can carry only the first request. */
   readonly send: ((request: Input<Request>) => void) | undefined
-  /** Ends the stream. Its listener hears nothing more, not even the end. */
+  /** Closes the stream. The listener is not called again, not even `onEnd`. */
   close(): void
 }
 
-/** One way to a cluster. None of its methods tries anything twice. */
+/** A connection to one endpoint of a cluster. Transports never retry. */
 export interface Transport {
   /**
-   * One call with one answer. Throws a QuorateError whose `outcome` is right: `'not done'` only
-   * where a write was certainly not carried out, and never will be.
+   * Makes a unary call. Rejects with a QuorateError, whose `outcome` must be `'not done'` only if a
+   * write was definitely not applied and never will be.
    */
   call<Request, Response>(
     rpc: Rpc<Request, Response>,
@@ -48,7 +48,7 @@ export interface Transport {
     context: CallContext,
   ): Promise<Response>
 
-  /** A stream of answers. It returns at once; what goes wrong is told to the listener. */
+  /** Opens a stream. Returns immediately, and reports errors to the listener. */
   open<Request, Response>(
     rpc: Rpc<Request, Response>,
     first: Input<Request>,
@@ -57,8 +57,8 @@ export interface Transport {
   ): Stream<Request>
 
   /**
-   * Whether the cluster knows request ids, so that a write may be sent again under the same one.
-   * Throws where nobody answers.
+   * Reports whether the server deduplicates writes by request ID, which makes them safe to retry.
+   * Rejects if the server is unreachable.
    */
   takesRequestIds(signal: AbortSignal): Promise<boolean>
 
@@ -66,14 +66,14 @@ export interface Transport {
 }
 
 /**
- * A service binding whose entrypoint is `QuorateBinding`, or Quorate in one's own Worker
- * (`createQuorate`).
+ * A service binding to the `QuorateBinding` entrypoint, or a Quorate instance embedded in your own
+ * Worker with `createQuorate`.
  */
 export interface Binding {
   fetch(url: string, init?: { readonly headers: Record<string, string> }): Promise<Response>
 }
 
-/** What is used of `request.cf`. */
+/** The location fields of `request.cf`. */
 export interface Place {
   readonly latitude?: unknown
   readonly longitude?: unknown

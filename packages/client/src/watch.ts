@@ -1,4 +1,4 @@
-/** Watches that outlive their connections: none is deaf, nothing is missed, nothing comes twice. */
+/** Watches that resume after a lost connection, without missing or repeating an event. */
 import type { Caller } from './caller.ts'
 import { Entry } from './entry.ts'
 import { cancellationError, codeFromGoName, QuorateError, serverError, toError } from './errors.ts'
@@ -16,46 +16,51 @@ import { backoff, pause, stopwatch, unless } from './time.ts'
 import type { Listener } from './transport.ts'
 import type { Input } from './wire.ts'
 
-/** A key was put or deleted. */
+/** A put or delete of one key. `entry` is the new entry, or null for a delete. */
 export type Change = {
   readonly key: string
   readonly keyBytes: Uint8Array
-  /** The revision that changed it. */
+  /** The revision of the change. */
   readonly revision: bigint
-  /** What was there before, if that was asked for and history still has it; else null. */
+  /**
+   * The entry before the change. Null if the key is new, the `previous` option was not set, or the
+   * entry has been compacted.
+   */
   readonly previous: Entry | null
 } & (
   | { readonly type: 'put'; readonly entry: Entry }
   | { readonly type: 'delete'; readonly entry: null }
 )
 
-/** All changes of one or several revisions. */
+/** All changes from one or more complete revisions. */
 export interface Changes {
-  /** Everything up to this revision has been told: a watch from the next one on goes on here. */
+  /** All changes up to this revision have been delivered. Resume from `revision + 1n`. */
   readonly revision: bigint
-  /** Empty: nothing has changed up to there. */
+  /** The changes, in order. Empty if the batch only reports progress. */
   readonly changes: readonly Change[]
-  /** The member that tells, and the revision that it had reached by then. */
+  /** The response header, with the ID and current revision of the member that sent the batch. */
   readonly header: ResponseHeader | undefined
 }
 
+/** Options for `q.watch`. */
 export interface WatchOptions {
-  /** Ends the watch. */
+  /** Closes the watch when aborted. */
   readonly signal?: AbortSignal | undefined
-  /** The first revision to be told of, past ones too. Without it: all that comes from now on. */
+  /**
+   * The first revision to report, which may be in the past. By default, only new changes are
+   * reported.
+   */
   readonly startRevision?: bigint | undefined
-  /** Only these changes. */
+  /** Reports only puts or only deletes. */
   readonly only?: 'put' | 'delete' | undefined
-  /** Tell what was there before, too. */
+  /** Includes the previous entry in each change. */
   readonly previous?: boolean | undefined
 }
 
-/**
- * Messages that wait for a slow reader. Beyond, the stream is closed, and resumed when it is time.
- */
+/** The most messages buffered for a slow consumer. The stream then closes and resumes later. */
 const MOST_WAITING = 1000
 
-/** Guards what a stream has said and nobody has read yet. */
+/** Buffers a stream's messages until they are read. */
 class Inbox implements Listener<WatchResponse> {
   /** Closes the stream. */
   onFull = (): void => {}
@@ -68,7 +73,7 @@ class Inbox implements Listener<WatchResponse> {
     this.#messages.push(message)
     if (this.#messages.length >= MOST_WAITING) {
       this.onFull()
-      this.onEnd(new QuorateError('UNAVAILABLE', 'the reader of a watch is slow'))
+      this.onEnd(new QuorateError('UNAVAILABLE', 'the watch consumer is too slow'))
     }
     this.#wake()
   }
@@ -78,7 +83,7 @@ class Inbox implements Listener<WatchResponse> {
     this.#wake()
   }
 
-  /** Throws why the stream has ended, or that the signal was aborted. */
+  /** Returns the next message. Throws the error that ended the stream, or the abort reason. */
   async next(signal: AbortSignal): Promise<WatchResponse> {
     for (;;) {
       signal.throwIfAborted()
@@ -95,19 +100,19 @@ class Inbox implements Listener<WatchResponse> {
   }
 }
 
-/** Events, and the revision up to which all have been told. */
+/** Events, and the revision up to which all events have been delivered. */
 interface Told {
   readonly revision: bigint
   readonly events: readonly Event[]
   readonly header: ResponseHeader | undefined
 }
 
-/** A stream that lasted so long was no failure. */
+/** A stream that stays open for this many milliseconds resets the backoff. */
 const GOOD_STREAM_MS = 5000
 
 /**
- * Follows a range over as many streams as it takes. `onCreated` hears the revision behind which the
- * watch began.
+ * Watches a range, opening a new stream whenever one fails. Calls `onCreated` with the revision
+ * after which the watch starts.
  */
 async function* follow(
   caller: Caller,
@@ -115,7 +120,7 @@ async function* follow(
   signal: AbortSignal,
   onCreated: (revision: bigint) => void,
 ): AsyncGenerator<Told> {
-  // A member that is behind would begin with what this client has seen already.
+  // A lagging member would otherwise start with changes that this client has already seen.
   let { revision: seen, cluster } = caller
   const age = stopwatch()
   let next = create.start_revision ?? 0n
@@ -136,7 +141,7 @@ async function* follow(
           const { cluster_id: id } = message.header as ResponseHeader
           if (id !== cluster) {
             caller.recordHeader(message)
-            // Its revisions are others: nobody can tell what has changed in between.
+            // The new cluster's revisions are unrelated, so the watch cannot resume.
             if (next && cluster) throw new QuorateError('OUT_OF_RANGE', 'the cluster was replaced')
             cluster = id
             seen = 0n
@@ -147,12 +152,13 @@ async function* follow(
           isCreated = true
           continue
         }
-        // Not pushed: a function takes no hundred thousand arguments, and a range has more keys.
+        // Spreading into `push` would exceed the argument limit for a very large range.
         events = events.concat(message.events)
-        // The rest of the revision comes next; if the stream breaks, all of it comes again.
+        // Wait for the rest of the revision. If the stream breaks, the whole revision is resent.
         if (message.fragment) continue
-        // The revision of a message with events is the store's: more may follow up to there, even
-        // where all of these are too old to be told.
+        // If a message has events, its header has the store's revision, and more events up to that
+        // revision may follow. So use the last event's revision, even if all are filtered out
+        // below.
         const told = events.at(-1)?.kv?.mod_revision ?? revision
         events = events.filter(({ kv }) => kv !== undefined && kv.mod_revision >= next)
         if (told >= next) next = told + 1n
@@ -174,7 +180,7 @@ async function* follow(
 
 const COMPACTED = 'etcdserver: mvcc: required revision has been compacted'
 
-/** Why the cluster has cancelled a watch. Its reason is an error of gRPC's, as a text. */
+/** Returns the error for a canceled watch. `cancel_reason` is a gRPC error formatted as text. */
 function rejectionOf({ compact_revision, cancel_reason }: WatchResponse): QuorateError {
   if (compact_revision > 0n)
     return new QuorateError('OUT_OF_RANGE', COMPACTED, {
@@ -187,20 +193,25 @@ function rejectionOf({ compact_revision, cancel_reason }: WatchResponse): Quorat
 }
 
 /**
- * Changes of keys, one after the other. It ends when it is closed or its signal is aborted, and
- * throws a QuorateError where there is no point in going on: the keys may not be read, history was
- * compacted beyond what is still to be told (`compactRevision` says where it begins), or another
- * cluster has taken the place of this one, as after a restore.
+ * An async iterable of changes in revision order, returned by `q.watch`. Iteration ends when the
+ * watcher is closed or its signal is aborted. The watcher recovers from transient failures, and
+ * throws a `QuorateError` in these cases:
+ *
+ * - The client is not allowed to read the keys.
+ * - Changes that were not yet delivered have been compacted. The code is `OUT_OF_RANGE`, and
+ *   `compactRevision` is the oldest available revision.
+ * - The cluster was replaced, for example by a restore. The code is `OUT_OF_RANGE`.
+ * - The watch could not be created within the client's `timeout`.
  */
 export class Watcher implements AsyncIterable<Change> {
   /**
-   * Resolves when the cluster watches, with the revision behind which it tells of everything.
+   * Resolves to a revision once the watch is active. Every change after that revision is reported.
    */
   readonly started: Promise<bigint>
   readonly #space: KeySpace
   readonly #controller = new AbortController()
   readonly #told: AsyncGenerator<Told>
-  /** What comes next. It is asked for before anybody wants it, so that the watch begins at once. */
+  /** The next batch. It is prefetched, so that the watch starts before iteration does. */
   #next: Promise<IteratorResult<Told, void>>
 
   constructor(caller: Caller, space: KeySpace, keys: Bytes | Range, options: WatchOptions) {
@@ -226,7 +237,7 @@ export class Watcher implements AsyncIterable<Change> {
       onCreated = resolve
       this.#next.then(() => reject(cancellationError(own.reason)), reject)
     })
-    // Both may be of no interest to anybody.
+    // Avoid an unhandled rejection if the caller never awaits `started`.
     this.started.catch(() => {})
   }
 
@@ -235,8 +246,8 @@ export class Watcher implements AsyncIterable<Change> {
   }
 
   /**
-   * The same changes, those of one revision together, with the revision up to which all is told:
-   * for who writes it down, to go on from there another time.
+   * Iterates over batches instead of single changes. The changes of one revision are always in the
+   * same batch. Save a batch's `revision` to resume later with `startRevision: revision + 1n`.
    *
    * ```ts
    * for await (const { revision, changes } of q.watch({ prefix: 'flags/' }).batches())
@@ -260,7 +271,7 @@ export class Watcher implements AsyncIterable<Change> {
   }
 
   /**
-   * Ends the watch; so does leaving its loop.
+   * Stops the watch. Leaving a `for await` loop over the watcher also stops it.
    *
    * ```ts
    * const watcher = q.watch('flags/dark')

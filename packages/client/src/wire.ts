@@ -1,9 +1,6 @@
-/** What a message of etcd's is to this client: a typed object, and a table of its fields. */
+/** Types that describe etcd's messages and RPCs. Each message has a table of its fields. */
 
-/**
- * The type of a field: a scalar of protobuf, the names of an enum in the order of their numbers, or
- * a message.
- */
+/** The type of a field: a protobuf scalar, an enum (its names, indexed by number) or a message. */
 export type FieldType =
   | 'bytes'
   | 'string'
@@ -14,37 +11,37 @@ export type FieldType =
   | readonly string[]
   | (() => Fields)
 
-/**
- * `list`: it is repeated. `union`: one of several scalars, which are not there when they are zero.
- */
+/** `list` marks a repeated field. `union` marks a scalar in a oneof, which has no default value. */
 export type Field = readonly [number: number, type: FieldType, kind?: 'list' | 'union']
 export type Fields = Readonly<Record<string, Field>>
 
-/** The fields of the message T, by etcd's names. */
+/** The field table of message `T`, keyed by etcd's field names. */
 export type Message<T> = { readonly [K in keyof T]-?: Field }
 
-/** A message as a caller writes it: what is left out is zero, false or empty. */
+/** A message as input. Omitted fields have their default values: zero, false or empty. */
 export type Input<T> = T extends Uint8Array | bigint | string | number | boolean
   ? T
   : T extends readonly (infer One)[]
     ? readonly Input<One>[]
     : { readonly [K in keyof T]?: Input<T[K]> | undefined }
 
-/** One RPC of etcd's, with the messages it takes and answers. */
+/** An etcd RPC, with its request and response types. */
 export interface Rpc<Request, Response> {
-  /** Its number in a session: `id` in services.proto. */
+  /** The method number in a session: `id` in services.proto. */
   readonly method: number
-  /** Its path at etcd's JSON gateway, below `/v3/`. */
+  /** The path in etcd's JSON gateway, relative to `/v3/`. */
   readonly path: string
   readonly request: Message<Request>
   readonly response: Message<Response>
-  /** It may change something, so it must not be done twice. */
+  /** Set if the call may change state, and so must not be applied twice. */
   readonly writes?: true
-  /** It may stay open for long: a watch, an observer, a snapshot, a lock or a campaign. */
+  /**
+   * Set if the call may stay open for a long time: a watch, observer, snapshot, lock or campaign.
+   */
   readonly waits?: true
 }
 
-/** The value of a field that a message does not have; undefined: it is not there. */
+/** Returns the default value of a field, or undefined if it has none. */
 export function zeroOf([, type, kind]: Field): unknown {
   if (kind === 'list') return []
   if (typeof type === 'function' || kind === 'union') return undefined

@@ -1,4 +1,4 @@
-/** Clusters for an app's tests: one for each test, which can be harmed. */
+/** Disposable clusters for application tests, with fault injection. */
 
 import { isBinding } from '../binding.ts'
 import { isWorker } from '../caller.ts'
@@ -16,14 +16,15 @@ import {
 import { type BindingOptions, type Client, type ConnectOptions, connect } from '../client.ts'
 import type { Binding } from '../transport.ts'
 
+/** Options for `testCluster`. */
 export interface TestOptions {
-  /** How many members the cluster has: 3. */
+  /** The number of members, from 1 to 9. Default: 3. */
   readonly members?: number | undefined
-  /** In a test that runs in workerd: the app's binding to the Worker that `testWorker` gives. */
+  /** For tests that run in workerd: the app's service binding to the Worker from `testWorker`. */
   readonly binding?: Binding | undefined
 }
 
-/** What the server answers to a command. */
+/** The test server's response to a command. */
 interface CallResponse {
   readonly error?: string
   readonly cluster?: string
@@ -41,8 +42,9 @@ const MS = is(`an integer from 0 to ${LONGEST_MS} (30 days)`, between(0, LONGEST
 const BINDING = is('a service binding', isBinding)
 
 /**
- * Makes an empty cluster, in milliseconds: the server behind it is started by the first call, and
- * ends with this process. In a Worker's test, its binding reaches the new cluster from then on.
+ * Creates an empty cluster for a test, which takes milliseconds. In Node, the first call starts a
+ * local server that exits with the process. In workerd, pass `binding`, which then points to the
+ * new cluster.
  *
  * ```ts
  * await using cluster = await testCluster()
@@ -61,7 +63,7 @@ export async function testCluster(options: TestOptions = {}): Promise<TestCluste
   }
   if (isWorker)
     throw new TypeError(
-      'a test that runs in workerd reaches a cluster by a binding: testCluster({ binding: env.QUORATE })',
+      'testCluster: a test in workerd needs a binding. Call testCluster({ binding: env.QUORATE })',
     )
   const { serve } = await import('./server.ts')
   const server = await serve()
@@ -71,8 +73,9 @@ export async function testCluster(options: TestOptions = {}): Promise<TestCluste
 }
 
 /**
- * Quorate as a Worker beside the app's, for the options of `@cloudflare/vitest-plugin`. The app's
- * own configuration has the binding to it, as for a deployment.
+ * Returns the options that run Quorate as an auxiliary Worker under `@cloudflare/vitest-plugin`.
+ * Declare a service binding to it in the app's Wrangler configuration, as you would in production.
+ * `name` is the name of that service, and defaults to `quorate`.
  *
  * ```ts
  * cloudflareTest({
@@ -100,16 +103,16 @@ export async function testWorker(options: { readonly name?: string | undefined }
   }
 }
 
-/** A cluster that belongs to one test. `testCluster` makes it. */
+/** A cluster for a single test, returned by `testCluster`. */
 export class TestCluster {
-  /** The names of its members. */
+  /** The names of the cluster's members. */
   readonly members: readonly string[]
   readonly #run: Run
   readonly #binding: Binding | undefined
   readonly #url: string | undefined
   readonly #clients: Client[] = []
 
-  /** It is reached by the binding, or by the URL. */
+  /** Exactly one of `binding` and `url` is set. */
   constructor(
     run: Run,
     binding: Binding | undefined,
@@ -122,14 +125,15 @@ export class TestCluster {
     this.members = members
   }
 
-  /** For the app, and for any client of etcd's JSON API. */
+  /** The cluster's URL, for any client of etcd's JSON API. Throws if the cluster uses a binding. */
   get url(): string {
     if (this.#url !== undefined) return this.#url
-    throw new TypeError('this cluster has no URL: it is reached by the binding')
+    throw new TypeError('this test cluster has no URL. Use its binding or cluster.connect()')
   }
 
   /**
-   * A client of it, closed with the cluster. It takes the options of `connect`.
+   * Returns a client that is closed together with the cluster. Accepts the options of `connect`,
+   * except for `url`, `urls` and `cluster`.
    *
    * ```ts
    * const q = cluster.connect({ prefix: 'app/' })
@@ -151,7 +155,7 @@ export class TestCluster {
   }
 
   /**
-   * The name of the member that leads.
+   * Returns the name of the current leader.
    *
    * ```ts
    * await cluster.cutOff(await cluster.leader())
@@ -162,8 +166,8 @@ export class TestCluster {
   }
 
   /**
-   * Cuts members off, as if their regions were gone: neither the others nor any client reaches them
-   * until `heal`. Without a majority the cluster answers nobody.
+   * Partitions the named members from their peers and from all clients until `heal` is called, as
+   * in a regional outage. The cluster is unavailable if the remaining members are not a majority.
    *
    * ```ts
    * await cluster.cutOff('m2')
@@ -175,7 +179,7 @@ export class TestCluster {
   }
 
   /**
-   * All members that were cut off are back.
+   * Reconnects all members that `cutOff` partitioned.
    *
    * ```ts
    * await cluster.heal()
@@ -187,12 +191,12 @@ export class TestCluster {
   }
 
   /**
-   * Kills the member that leads, and tells its name as soon as another leads, which takes a second
-   * or two. It is back then, as a follower.
+   * Kills the leader and waits for a new one to be elected, which takes a second or two. Resolves
+   * to the name of the killed member, which rejoins as a follower.
    *
    * ```ts
    * await cluster.killLeader()
-   * await q.put('a', '2') // goes on with another leader
+   * await q.put('a', '2') // served by the new leader
    * ```
    */
   async killLeader(): Promise<string> {
@@ -201,9 +205,9 @@ export class TestCluster {
   }
 
   /**
-   * Lets time pass for the cluster at once, in which nobody has kept a lease alive: locks and
-   * leases of fewer milliseconds have ended when this is done. Their owners hear of it as after a
-   * long sleep: at their next sign of life, or when a guarded write is refused.
+   * Advances the cluster's clock by `ms` milliseconds (at most 30 days) without renewing any
+   * leases. Leases and locks with a shorter TTL have expired when the call resolves. As after a
+   * long process pause, their holders find out at the next keepalive or when a guarded write fails.
    *
    * ```ts
    * await cluster.advance(60_000)
@@ -215,7 +219,8 @@ export class TestCluster {
   }
 
   /**
-   * Closes its clients and deletes it; so does the end of a block with `await using`.
+   * Closes the cluster's clients and deletes the cluster. `await using` calls this at the end of
+   * the block.
    *
    * ```ts
    * const cluster = await testCluster()
@@ -238,7 +243,7 @@ function byURL(server: string, cluster: string): Run {
       method: 'POST',
       body: JSON.stringify(command),
     })
-    if (!response.ok) throw new Error(`the server for tests failed: ${await response.text()}`)
+    if (!response.ok) throw new Error(`the test server failed: ${await response.text()}`)
     return checked((await response.json()) as CallResponse)
   }
 }
@@ -249,7 +254,7 @@ function byBinding(binding: Binding): Run {
     const response = await testing(command).catch((cause: unknown) => {
       if (!/does not implement/.test(String(cause))) throw cause
       throw new TypeError(
-        'this binding leads to no Worker of testWorker(): name it as the service, and QuorateBinding as its entrypoint',
+        'this binding does not point to testWorker(). Set its service to that Worker and its entrypoint to QuorateBinding',
         { cause },
       )
     })

@@ -1,4 +1,4 @@
-/** The server behind `testCluster` in Node: one workerd, which ends with this process. */
+/** The server behind `testCluster` in Node: a single workerd that exits with this process. */
 import { spawn } from 'node:child_process'
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import { pathToFileURL } from 'node:url'
 
-/** The Worker of Quorate that runs in tests, as the package `quorate` gives it. */
+/** The test build of the Quorate Worker, as exported by `quorate/testing`. */
 interface Script {
   readonly path: string
   readonly compatibilityDate: string
@@ -16,11 +16,11 @@ interface Script {
 }
 
 const START_MS = 30_000
-/** Of what workerd says, the lines that an error shows. */
+/** The number of lines of workerd's output to include in an error. */
 const SHOWN = 20
 /**
- * Kills workerd and removes its data, the directory, as soon as nobody holds the other end of this
- * shell's input, however that process has ended.
+ * A shell script that runs workerd. When its stdin closes, which happens however the parent process
+ * exits, it kills workerd and removes the data directory.
  */
 const GUARD = `directory=$1; shift
 "$@" </dev/null & child=$!
@@ -31,7 +31,7 @@ rm -rf "$directory"`
 
 let server: Promise<string> | undefined
 
-/** The server's URL. It is started once. */
+/** Starts the server on the first call, and returns its URL. */
 export function serve(): Promise<string> {
   server ??= start().catch((error: unknown) => {
     server = undefined
@@ -45,7 +45,7 @@ export function script(): Promise<Script> {
 }
 
 async function start(): Promise<string> {
-  // Wrangler has it, but a package manager may keep it apart.
+  // workerd is a dependency of Wrangler, but the package manager may not have hoisted it.
   const workerd = createRequire(import.meta.url)(find('workerd', 'wrangler', 'miniflare'))
   const { path, ...compatibility } = await script()
   const directory = mkdtempSync(join(tmpdir(), 'quorate-testing-'))
@@ -65,7 +65,7 @@ async function start(): Promise<string> {
     : ['/bin/sh', '-c', GUARD, 'sh', directory, ...command]
   const child = spawn(first, rest, {
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
-    // Ctrl-C in a terminal would end the guard, and leave workerd.
+    // Otherwise Ctrl-C in a terminal would kill the supervisor and orphan workerd.
     detached: !isWindows,
   })
   const said: string[] = []
@@ -78,12 +78,12 @@ async function start(): Promise<string> {
     const fail = (why: string): void => {
       clearTimeout(timer)
       child.kill()
-      reject(new Error(`the server for tests did not start: ${[why, ...said].join('\n')}`))
+      reject(new Error(`the test server did not start: ${[why, ...said].join('\n')}`))
     }
-    const timer = setTimeout(() => fail(`nothing in ${START_MS / 1000} s`), START_MS)
+    const timer = setTimeout(() => fail(`timed out after ${START_MS / 1000} s`), START_MS)
     child.once('error', ({ message }) => fail(message))
-    // The guard would wait on.
-    child.stdout.once('end', () => fail('workerd has ended'))
+    // The supervisor outlives workerd, so detect the exit from its output.
+    child.stdout.once('end', () => fail('workerd exited'))
     listen(child.stdio[3], (line) => {
       const { event, port } = JSON.parse(line) as { event: string; port: number }
       if (event !== 'listen') return
@@ -96,7 +96,7 @@ async function start(): Promise<string> {
       child.kill()
       rmSync(directory, { recursive: true, force: true })
     })
-  // Neither the process nor its pipes keep a test run from ending.
+  // Do not let the child or its pipes keep the test process alive.
   for (const one of [child, ...child.stdio]) (one as { unref?(): void } | null)?.unref?.()
   return `http://127.0.0.1:${port}`
 }
@@ -127,7 +127,7 @@ const config :Workerd.Config = (
 `
 }
 
-/** A module's file, as the app sees it, or this package, or one of those in between. */
+/** Resolves a module from the app or from this package, directly or through the `via` packages. */
 function find(name: string, ...between: readonly string[]): string {
   let why: unknown
   for (const from of [join(process.cwd(), 'package.json'), import.meta.url])
@@ -140,7 +140,7 @@ function find(name: string, ...between: readonly string[]): string {
       }
   const [wanted] = name.split('/')
   throw new Error(
-    `@quorate/client/testing runs ${wanted}, which is not installed: npm install --save-dev ${wanted}`,
+    `@quorate/client/testing requires ${wanted}, which is not installed. Run: npm install --save-dev ${wanted}`,
     { cause: why },
   )
 }

@@ -17,7 +17,7 @@ export async function authenticate(call: GrpcCall, { link }: Cluster): Promise<U
   const { name, password } = decodeRequest(etcd.AuthenticateRequest, await call.receiveUnary())
   const release = await LOGINS.acquire(call.client, call.signal)
   // Not aborted when the client cancels: the cluster hashes the password anyway, so the slot must
-  // stay taken.
+  // stay held.
   const response = link.post(RPCS.Authenticate.paths[0], { name, password }, call.client)
   const { header = {}, token = '' } = (await response.finally(release)) as JsonResponse
   return etcd.AuthenticateResponse.encode({

@@ -22,7 +22,7 @@ const READ_AHEAD_BYTES = 64 * 1024
 const MAX_COPIED_BYTES = 64 * 1024
 /** The longest `grpc-message`, in characters. An error may quote a large request. */
 const MAX_TEXT_CHARS = 4096
-/** After a costly message, its slot stays taken for this multiple of the time that it took. */
+/** After a costly message, its slot is held for this multiple of the decompression time. */
 const REST_FACTOR = 3
 const TIMED_OUT: Status = { code: Code.DeadlineExceeded, text: 'context deadline exceeded' }
 /** The abort reason of every call. It is shared, because creating an Error is slow. */
@@ -36,11 +36,11 @@ export class GrpcCall implements Caller {
   readonly path: string
   readonly client: Client
   readonly token: string | null
-  /** The metadata `hasleader`. */
+  /** The `hasleader` metadata. */
   readonly requireLeader: boolean
   /** The client's timeout, or null if it has none. */
   readonly timeoutMs: number | null
-  /** The call may never end by itself, so a shutdown does not wait for it. */
+  /** Set if the call may never end by itself, so that a shutdown does not wait for it. */
   isOpenEnded = false
   readonly #stream: ServerHttp2Stream
   readonly #reader: MessageReader
@@ -159,7 +159,7 @@ export class GrpcCall implements Caller {
 
   // ---- responses ----
 
-  /** Sends a message of a stream. Resolves when the client can take more. */
+  /** Sends one message of a stream. Resolves when the stream can accept more. */
   send(message: Uint8Array): Promise<void> {
     return this.sendFrames(frame([message]))
   }
@@ -188,7 +188,7 @@ export class GrpcCall implements Caller {
     this.#wake()
   }
 
-  /** Resolves when the call has been cancelled, has timed out or was ended by a shutdown. */
+  /** Resolves when the call is canceled, times out or is ended by a shutdown. */
   async ended(): Promise<void> {
     if (!this.#isEnded) await once(this.signal, 'abort')
   }
@@ -228,7 +228,7 @@ export class GrpcCall implements Caller {
   }
 }
 
-/** Whether writing to the stream would throw. Its close event may not have been emitted yet. */
+/** Reports whether writing to the stream would throw. Its close event may still be pending. */
 export function isGone(stream: ServerHttp2Stream): boolean {
   return stream.destroyed || stream.closed
 }
@@ -260,7 +260,7 @@ function trailersOf({ code, text, reason }: Status): Record<string, string> {
 function tokenOf(headers: IncomingHttpHeaders): string | null {
   const token = headers.token ?? headers.authorization
   if (token !== undefined) return String(token)
-  // A browser presents its user's certificate for any page, so the certificate must not count.
+  // A browser presents its user's certificate on behalf of any page, so ignore the certificate.
   return headers.origin !== undefined || headers['sec-fetch-site'] !== undefined ? '' : null
 }
 
