@@ -3,7 +3,7 @@ import type { HTTPTransport } from './http.ts'
 import { Authenticate } from './rpc.ts'
 import type { Session } from './session.ts'
 import type { Platform } from './streams.ts'
-import { pause } from './time.ts'
+import { sleep } from './time.ts'
 import type { CallContext, Listener, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
@@ -70,8 +70,8 @@ export class AdaptiveTransport implements Transport {
     return transport.open(rpc, first, context, listener)
   }
 
-  takesRequestIds(signal: AbortSignal): Promise<boolean> {
-    return this.#http.takesRequestIds(signal)
+  supportsRequestIds(signal: AbortSignal): Promise<boolean> {
+    return this.#http.supportsRequestIds(signal)
   }
 
   close(): void {
@@ -91,7 +91,7 @@ export class AdaptiveTransport implements Transport {
       return undefined
     if (this.#opening === undefined) {
       const settled = new AbortController()
-      this.#opening = pause(OPEN_WAIT_MS, settled.signal)
+      this.#opening = sleep(OPEN_WAIT_MS, settled.signal)
       void this.#connect(token).finally(() => {
         this.#opening = undefined
         settled.abort()
@@ -104,7 +104,7 @@ export class AdaptiveTransport implements Transport {
     const retryMs = Math.min(FIRST_RETRY_MS * 2 ** this.#failures++, MAX_RETRY_MS)
     this.#retryAt = Date.now() + retryMs
     try {
-      if (!(await this.#http.takesRequestIds(AbortSignal.timeout(this.#heartbeat)))) return
+      if (!(await this.#http.supportsRequestIds(AbortSignal.timeout(this.#heartbeat)))) return
       const { Session } = await import('./lazy.ts')
       const idleMs = this.#alwaysOn ? Number.POSITIVE_INFINITY : IDLE_MS
       const url = this.#http.socketURL('session')

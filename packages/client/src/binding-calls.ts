@@ -4,7 +4,7 @@ import { describe, QuorateError, toError } from './errors.ts'
 import { errorFromBody, parseBody } from './gateway-response.ts'
 import { decode, encode } from './protobuf.ts'
 import { errorFromResponse, Session } from './session.ts'
-import type { Binding, CallContext, Place } from './transport.ts'
+import type { Binding, CallContext, RequestLocation } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
 /** The RPC methods of the QuorateBinding entrypoint (see src/worker/binding/). */
@@ -13,7 +13,7 @@ interface BindingRpc {
     method: number,
     request: Uint8Array,
     options: Pick<CallContext, 'requestId' | 'ageMs' | 'minRevision'> & {
-      readonly near: Place | undefined
+      readonly near: RequestLocation | undefined
     },
   ): Promise<Uint8Array | globalThis.Response | BindingError>
 }
@@ -27,7 +27,7 @@ interface BindingError {
 
 export async function callByBinding<Request, Response>(
   binding: Binding,
-  near: Place | undefined,
+  near: RequestLocation | undefined,
   heartbeat: number,
   rpc: Rpc<Request, Response>,
   request: Input<Request>,
@@ -60,7 +60,7 @@ export async function callByBinding<Request, Response>(
 
 export async function openSession(
   binding: Binding,
-  near: Place | undefined,
+  near: RequestLocation | undefined,
   heartbeat: number,
 ): Promise<Session> {
   const init = { headers: { upgrade: 'websocket' }, cf: near && pickLocation(near) }
@@ -72,6 +72,6 @@ export async function openSession(
 }
 
 /** Picks the location fields from `request.cf`, which has many others. */
-function pickLocation({ latitude, longitude, continent }: Place): Place {
+function pickLocation({ latitude, longitude, continent }: RequestLocation): RequestLocation {
   return { latitude, longitude, continent }
 }

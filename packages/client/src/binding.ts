@@ -1,7 +1,14 @@
 /** The transport for a Worker with a binding to Quorate. It needs no URL, token or JSON. */
 
 import { toError } from './errors.ts'
-import type { Binding, CallContext, Listener, Place, Stream, Transport } from './transport.ts'
+import type {
+  Binding,
+  CallContext,
+  Listener,
+  RequestLocation,
+  Stream,
+  Transport,
+} from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
 export function isBinding(value: unknown): value is Binding {
@@ -19,9 +26,9 @@ export function scopeOfBinding(binding: Binding): Promise<string | null> {
 export class BindingTransport implements Transport {
   readonly #binding: Binding
   readonly #heartbeat: number
-  readonly #near: Place | undefined
+  readonly #near: RequestLocation | undefined
 
-  constructor(binding: Binding, heartbeat: number, near: Place | undefined) {
+  constructor(binding: Binding, heartbeat: number, near: RequestLocation | undefined) {
     this.#binding = binding
     this.#heartbeat = heartbeat
     this.#near = near
@@ -58,7 +65,7 @@ export class BindingTransport implements Transport {
     return { send: undefined, close: () => close() }
   }
 
-  takesRequestIds(): Promise<boolean> {
+  supportsRequestIds(): Promise<boolean> {
     return Promise.resolve(true)
   }
 

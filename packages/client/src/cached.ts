@@ -3,7 +3,7 @@ import { CALL_OPTIONS, check, STRING } from './check.ts'
 import { type Entry, GetQuery } from './entry.ts'
 import type { Bytes, KeySpace } from './keys.ts'
 import type { CachedOptions, Snapshot } from './snapshot.ts'
-import { cutAfter, stopwatch, unless } from './time.ts'
+import { abortable, createDeadline, stopwatch } from './time.ts'
 
 /**
  * An in-memory cache of the keys under a prefix, returned by `q.cached`. Reads never return data
@@ -71,9 +71,9 @@ export class PrefixCache {
       this.#pending = { snapshot: this.#refresh(cached, timeout), age: stopwatch() }
     const pending = this.#pending.snapshot
     // Other readers may share this refresh, so a timeout or abort must not cancel it.
-    const deadline = cutAfter(timeout ?? Number.POSITIVE_INFINITY, signal)
+    const deadline = createDeadline(timeout ?? Number.POSITIVE_INFINITY, signal)
     try {
-      return await unless(deadline.signal, pending)
+      return await abortable(deadline.signal, pending)
     } catch (thrown) {
       if (cached && cached.age() < maxStale) return cached
       throw thrown

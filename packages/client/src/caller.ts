@@ -2,7 +2,16 @@
 import { cancellationError, QuorateError, toError } from './errors.ts'
 import type { ResponseHeader } from './generated/messages.ts'
 import { Authenticate } from './rpc.ts'
-import { after, backoff, type Cut, cutAfter, late, pause, stopwatch, unless } from './time.ts'
+import {
+  abortable,
+  after,
+  backoff,
+  createDeadline,
+  type Deadline,
+  sleep,
+  stopwatch,
+  timeoutError,
+} from './time.ts'
 import type { Listener, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
@@ -126,14 +135,15 @@ export class Caller {
     let firstSentAt: number | undefined
     for (let failures = 1; ; failures++) {
       const transport = this.#transport
-      const deadline = cutAfter(timeout - age(), signal)
+      const deadline = createDeadline(timeout - age(), signal)
       const cancelSlowTimer = after(timeout / 3, () => this.#onSlow(rpc, deadline))
       let token: string | undefined
       let isSent = false
       let isLast = false
       let delayMs: number
       try {
-        isLast = unknownOutcome !== undefined && !(await transport.takesRequestIds(deadline.signal))
+        isLast =
+          unknownOutcome !== undefined && !(await transport.supportsRequestIds(deadline.signal))
         if (isLast) throw unknownOutcome
         token = await this.#tokenFor(transport, deadline.signal)
         deadline.signal.throwIfAborted()
@@ -143,7 +153,7 @@ export class Caller {
         // Do not retry once the response has started: a large one would be just as slow again.
         const onBegin = cancelSlowTimer
         const context = { token, requestId, ageMs, minRevision, signal: deadline.signal, onBegin }
-        const response = await unless(deadline.signal, transport.call(rpc, request, context))
+        const response = await abortable(deadline.signal, transport.call(rpc, request, context))
         this.recordHeader(response as object)
         return response
       } catch (thrown) {
@@ -161,7 +171,7 @@ export class Caller {
         cancelSlowTimer()
         deadline.release()
       }
-      if (delayMs > 0) await pause(delayMs, signal)
+      if (delayMs > 0) await sleep(delayMs, signal)
     }
   }
 
@@ -242,12 +252,12 @@ export class Caller {
    * Aborts an attempt that has had no response for a third of the timeout, because the endpoint may
    * be unreachable. A write is aborted only if the next endpoint can deduplicate its retry.
    */
-  #onSlow(rpc: { readonly writes?: true }, { signal, end }: Cut): void {
+  #onSlow(rpc: { readonly writes?: true }, { signal, abort: end }: Deadline): void {
     const next = this.#transports[(this.#preferred + 1) % this.#transports.length] as Transport
-    if (!rpc.writes) end(late())
+    if (!rpc.writes) end(timeoutError())
     else
-      next.takesRequestIds(signal).then(
-        (isSupported) => isSupported && end(late()),
+      next.supportsRequestIds(signal).then(
+        (isSupported) => isSupported && end(timeoutError()),
         () => {},
       )
   }
@@ -261,16 +271,16 @@ export class Caller {
         const unregister = () => this.#logins.delete(transport)
         login.then(unregister, unregister)
       }
-      this.#token = await unless(signal, login)
+      this.#token = await abortable(signal, login)
     }
     return this.#token ?? undefined
   }
 
   async #logIn(transport: Transport): Promise<string | null> {
     const { username: name, password, token } = this.#credentials
-    const { signal, release } = cutAfter(this.timeout, undefined)
+    const { signal, release } = createDeadline(this.timeout, undefined)
     try {
-      if (typeof token === 'function') return await unless(signal, Promise.resolve(token()))
+      if (typeof token === 'function') return await abortable(signal, Promise.resolve(token()))
       if (token !== undefined || name === undefined) return token ?? null
       const response = await transport.call(
         Authenticate,

@@ -46,10 +46,10 @@ import { Mirror, type MirrorOptions } from './mirror.ts'
 import * as op from './operations.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './rpc.ts'
 import type { CachedOptions } from './snapshot.ts'
-import type { Draft } from './stm.ts'
+import type { TransactionContext } from './stm.ts'
 import type { Platform } from './streams.ts'
 import { CONDITION, type ConditionArguments, Transaction } from './transaction.ts'
-import type { Binding, Listener, Place, Stream, Transport } from './transport.ts'
+import type { Binding, Listener, RequestLocation, Stream, Transport } from './transport.ts'
 import { Watcher, type WatchOptions } from './watch.ts'
 import type { Fields, Input, Rpc } from './wire.ts'
 
@@ -427,7 +427,10 @@ export class Client {
    * })
    * ```
    */
-  async stm<T>(work: (tx: Draft) => T | Promise<T>, options: CallOptions = {}): Promise<T> {
+  async stm<T>(
+    work: (tx: TransactionContext) => T | Promise<T>,
+    options: CallOptions = {},
+  ): Promise<T> {
     check('stm', arguments, { work: FUNCTION, options: CALL_OPTIONS })
     const { stm } = await import('./lazy.ts')
     return stm(this.#caller, this.#space, work, options)
@@ -593,7 +596,7 @@ export interface BindingOptions extends Pick<ConnectOptions, 'prefix' | 'timeout
    * Pass `request.cf` to try the member nearest to the request first. By default, calls go to the
    * leader first.
    */
-  readonly near?: Place | undefined
+  readonly near?: RequestLocation | undefined
 }
 
 const CLIENT = {

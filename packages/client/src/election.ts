@@ -13,7 +13,7 @@ import {
 } from './lock.ts'
 import { revisionOf } from './operations.ts'
 import { Range } from './rpc.ts'
-import { backoff, pause } from './time.ts'
+import { backoff, sleep } from './time.ts'
 import { Watcher } from './watch.ts'
 
 /** A leader election, returned by `q.election`. At most one candidate is the leader at a time. */
@@ -89,7 +89,7 @@ export class Election {
         if (isStopped()) return
         const { code, retryable } = toError(thrown)
         if (isFirst || (code !== 'OUT_OF_RANGE' && !retryable)) throw thrown
-        await pause(backoff(failures++), signal)
+        await sleep(backoff(failures++), signal)
       }
     }
   }

@@ -8,7 +8,7 @@ import {
   parseBody,
 } from './gateway-response.ts'
 import { fromJSON, toJSON } from './json.ts'
-import { type Line, openPost, openSocket, type Platform } from './streams.ts'
+import { type ChannelOptions, openPost, openSocket, type Platform } from './streams.ts'
 import type { CallContext, Listener, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
@@ -45,7 +45,7 @@ export class HTTPTransport implements Transport {
   ): Promise<Response> {
     const { signal } = context
     // A cross-origin page may send etcd only the headers that its CORS policy allows.
-    const allowsQuorateHeaders = !this.#isCrossOrigin() || (await this.takesRequestIds(signal))
+    const allowsQuorateHeaders = !this.#isCrossOrigin() || (await this.supportsRequestIds(signal))
     const headers = buildHeaders(context, allowsQuorateHeaders)
     let response: globalThis.Response
     let text: string
@@ -73,15 +73,15 @@ export class HTTPTransport implements Transport {
     const headers = buildHeaders({ token }, false)
     // Otherwise a member that has lost its leader would keep the stream open and send no events.
     if (!this.#isCrossOrigin()) headers['grpc-metadata-hasleader'] = 'true'
-    const options: Line = {
+    const options: ChannelOptions = {
       url: `${this.#base}/v3/${rpc.path}`,
       platform: this.#platform,
       token,
       headers,
       first: toJSON(first),
       heartbeat: this.#heartbeat,
-      question: async () =>
-        (await this.takesRequestIds(AbortSignal.timeout(this.#heartbeat)))
+      pingMessage: async () =>
+        (await this.supportsRequestIds(AbortSignal.timeout(this.#heartbeat)))
           ? 'ping'
           : PROGRESS_REQUEST,
       onText: (text) => {
@@ -104,7 +104,7 @@ export class HTTPTransport implements Transport {
     return `${this.#base.replace(/^http/, 'ws')}/v3/${path}`
   }
 
-  async takesRequestIds(signal: AbortSignal): Promise<boolean> {
+  async supportsRequestIds(signal: AbortSignal): Promise<boolean> {
     if (this.#isQuorate === undefined) {
       const fetch = this.#platform.fetch ?? globalThis.fetch
       const response = await fetch(`${this.#root}/version`, { signal }).catch((cause: unknown) => {

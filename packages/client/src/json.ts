@@ -1,6 +1,6 @@
 /** Converts messages to and from the JSON format of etcd's gateway. */
 import { isBytes } from './keys.ts'
-import { type Field, type Fields, type Message, zeroOf } from './wire.ts'
+import { defaultValue, type Field, type Fields, type Message } from './wire.ts'
 
 // Newer runtimes have native base64 methods, which are much faster.
 interface NativeBase64Decoder {
@@ -56,7 +56,7 @@ export function fromJSON<T>(message: Message<T>, json: unknown): T {
   const source = json as Readonly<Record<string, unknown>>
   const result: Record<string, unknown> = {}
   for (const [name, field] of Object.entries(message as Fields)) {
-    const value = source[name] ?? zeroOf(field)
+    const value = source[name] ?? defaultValue(field)
     if (value === undefined) continue
     result[name] =
       source[name] === undefined

@@ -2,7 +2,7 @@ import type { Caller, CallOptions } from './caller.ts'
 import { CALL_OPTIONS, check } from './check.ts'
 import { QuorateError, serverError, toError } from './errors.ts'
 import { LeaseGrant, LeaseKeepAlive, LeaseRevoke } from './rpc.ts'
-import { pause, stopwatch } from './time.ts'
+import { sleep, stopwatch } from './time.ts'
 
 /** The default time to live of a lease, in seconds. */
 export const DEFAULT_TTL = 30
@@ -84,7 +84,7 @@ export class Lease {
     const ms = this.ttl * 1000
     try {
       for (;;) {
-        await pause(ms / 3 - age(), signal)
+        await sleep(ms / 3 - age(), signal)
         if (signal.aborted) return
         const request = { ID: this.id }
         const sinceRenewal = stopwatch()

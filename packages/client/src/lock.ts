@@ -11,7 +11,7 @@ import { type Bytes, KeySpace, toBytes } from './keys.ts'
 import { DEFAULT_TTL, grantLease, type Lease } from './lease.ts'
 import { type Condition, revisionOf } from './operations.ts'
 import { Txn } from './rpc.ts'
-import { cutAfter, pause, stopwatch } from './time.ts'
+import { createDeadline, sleep, stopwatch } from './time.ts'
 import { Watcher } from './watch.ts'
 
 /** Options for `q.lock`, `q.tryLock` and `election.campaign`. */
@@ -152,7 +152,7 @@ async function retryWhileLeased<T>(lease: Lease, attempt: () => Promise<T>): Pro
       const isLeaseOver = lease.lost.aborted || age() > lease.ttl * 1000
       if (isLeaseOver || !toError(thrown).retryable) throw thrown
     }
-    await pause(1000, lease.lost)
+    await sleep(1000, lease.lost)
   }
 }
 
@@ -180,7 +180,7 @@ export async function acquire(
   shouldWait: boolean,
 ): Promise<LockHandle | null> {
   const { timeout = Number.POSITIVE_INFINITY, ttl = DEFAULT_TTL } = options
-  const cut = cutAfter(timeout, options.signal)
+  const cut = createDeadline(timeout, options.signal)
   const { signal } = cut
   const isOwnLease = options.lease === undefined
   const noop = async (): Promise<void> => {}
@@ -191,7 +191,7 @@ export async function acquire(
     const lease = options.lease ?? (await grantLease(caller, ttl, { signal }))
     if (isOwnLease) leave = () => lease.revoke(LEAVE_OPTIONS)
     const { id, lost } = lease
-    const onLost = (): void => cut.end(toError(lost.reason))
+    const onLost = (): void => cut.abort(toError(lost.reason))
     lost.addEventListener('abort', onLost)
     removeListener = () => lost.removeEventListener('abort', onLost)
     if (lost.aborted) onLost()

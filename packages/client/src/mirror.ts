@@ -4,8 +4,8 @@ import type { Entry } from './entry.ts'
 import { toError } from './errors.ts'
 import type { Bytes, KeySpace } from './keys.ts'
 import { KeyIterator } from './list.ts'
-import { backoff, pause } from './time.ts'
-import { type Changes, Watcher } from './watch.ts'
+import { backoff, sleep } from './time.ts'
+import { type ChangeBatch, Watcher } from './watch.ts'
 
 /** Options for `q.mirror`. */
 export interface MirrorOptions {
@@ -126,12 +126,12 @@ export class Mirror implements Iterable<Entry> {
         // Changes that the mirror has not seen were compacted, so it has to reload.
         if (error.code === 'OUT_OF_RANGE') needsReload = true
         else if (!error.retryable) this.#ended.abort(error)
-        await pause(backoff(failures), this.ended)
+        await sleep(backoff(failures), this.ended)
       }
     }
   }
 
-  #apply({ revision, changes }: Changes): void {
+  #apply({ revision, changes }: ChangeBatch): void {
     for (const { key, entry } of changes)
       if (entry === null) this.#entries.delete(key)
       else this.#entries.set(key, entry)

@@ -1,5 +1,5 @@
 /** A table-driven protobuf encoder and decoder. */
-import { type Field, type Fields, type Input, type Message, zeroOf } from './wire.ts'
+import { defaultValue, type Field, type Fields, type Input, type Message } from './wire.ts'
 
 const VARINT = 0
 const BYTES = 2
@@ -185,7 +185,7 @@ export function decode<T>(message: Message<T>, bytes: Uint8Array): T {
   const { list, byNumber } = tableOf(message as Fields)
   const result: Record<string, unknown> = {}
   for (const [name, field] of list) {
-    const zero = zeroOf(field)
+    const zero = defaultValue(field)
     if (zero !== undefined) result[name] = zero
   }
   const reader = new Reader(bytes)

@@ -5,7 +5,7 @@
 import { codeOf, QuorateError, serverError } from './errors.ts'
 import * as wire from './generated/session.ts'
 import { decode, encode } from './protobuf.ts'
-import { after, pulse } from './time.ts'
+import { after, startWatchdog } from './time.ts'
 import type { CallContext, Listener, Stream } from './transport.ts'
 import type { Input, Message, Rpc } from './wire.ts'
 
@@ -32,7 +32,7 @@ export class Session {
   /** Resolves to true when the socket opens, or to false if it fails to open. */
   readonly opened: Promise<boolean>
   readonly #socket: WebSocket
-  readonly #watchdog: ReturnType<typeof pulse>
+  readonly #watchdog: ReturnType<typeof startWatchdog>
   /** The session closes after this many milliseconds without a call. */
   readonly #idleMs: number
   readonly #calls = new Map<number, PendingCall>()
@@ -62,7 +62,7 @@ export class Session {
     socket.binaryType = 'arraybuffer'
     this.#socket = socket
     const onLost = () => this.#end('the session was lost')
-    this.#watchdog = pulse(heartbeat, () => socket.send('ping'), onLost)
+    this.#watchdog = startWatchdog(heartbeat, () => socket.send('ping'), onLost)
     if (socket.readyState === OPEN) this.#onOpen()
     else socket.addEventListener('open', () => this.#onOpen())
     socket.addEventListener('message', ({ data }) => this.#onMessage(data))

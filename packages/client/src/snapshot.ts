@@ -6,7 +6,7 @@ import { fromJSON, toJSON } from './json.ts'
 import { type Bytes, KeySpace, type Range } from './keys.ts'
 import { KeyIterator } from './list.ts'
 import { Txn } from './rpc.ts'
-import { cutAfter, stopwatch, unless } from './time.ts'
+import { abortable, createDeadline, stopwatch } from './time.ts'
 import type { Input } from './wire.ts'
 
 /** Options for `q.cached`. */
@@ -141,9 +141,9 @@ async function cacheKey(
   name: unknown,
   timeout: number,
 ): Promise<string | undefined> {
-  const { signal, release } = cutAfter(timeout / 3, undefined)
+  const { signal, release } = createDeadline(timeout / 3, undefined)
   try {
-    const scope = await unless(signal, caller.scope())
+    const scope = await abortable(signal, caller.scope())
     if (typeof scope !== 'string') return undefined
     const hash = await crypto.subtle.digest(
       'SHA-256',

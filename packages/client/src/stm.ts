@@ -8,29 +8,29 @@ import type { KeyValue } from './generated/messages.ts'
 import { type Bytes, type KeySpace, toBytes } from './keys.ts'
 import { idOf, type PutOptions, revisionOf } from './operations.ts'
 import { Range, Txn } from './rpc.ts'
-import { pause, stopwatch } from './time.ts'
+import { sleep, stopwatch } from './time.ts'
 
 /** A key and its value. `kv` is undefined if the key does not exist. */
-interface State {
+interface KeyState {
   readonly key: Uint8Array
   readonly kv: KeyValue | undefined
 }
 
 /** Indexed by the key's bytes, joined with commas. */
-type States = ReadonlyMap<string, State>
+type KeyStates = ReadonlyMap<string, KeyState>
 
 /**
  * The `tx` argument of a `q.stm` callback. It tracks the reads of one attempt and buffers its
  * writes until the commit.
  */
-export class Draft {
+export class TransactionContext {
   readonly #caller: Caller
   readonly #space: KeySpace
   readonly #options: CallOptions
   /** Keys as of `#revision`, prefetched by the previous attempt's failed commit. */
-  readonly #known: States
-  readonly #reads = new Map<string, State>()
-  readonly #writes = new Map<string, State>()
+  readonly #prefetched: KeyStates
+  readonly #reads = new Map<string, KeyState>()
+  readonly #writes = new Map<string, KeyState>()
   /** The revision for all reads, or 0n before the first read. */
   #revision: bigint
   #firstRead: Promise<void> | undefined
@@ -39,13 +39,13 @@ export class Draft {
     caller: Caller,
     space: KeySpace,
     options: CallOptions,
-    known: States,
+    prefetched: KeyStates,
     revision: bigint,
   ) {
     this.#caller = caller
     this.#space = space
     this.#options = options
-    this.#known = known
+    this.#prefetched = prefetched
     this.#revision = revision
   }
 
@@ -59,11 +59,11 @@ export class Draft {
    */
   async get(key: Bytes): Promise<Entry | null> {
     check('get', arguments, { key: BYTES })
-    const whole = this.#space.key(key)
-    const name = whole.join()
+    const fullKey = this.#space.key(key)
+    const name = fullKey.join()
     let state = this.#writes.get(name) ?? this.#reads.get(name)
     if (state === undefined) {
-      state = this.#known.get(name) ?? { key: whole, kv: await this.#read(whole) }
+      state = this.#prefetched.get(name) ?? { key: fullKey, kv: await this.#read(fullKey) }
       this.#reads.set(name, state)
     }
     return state.kv === undefined ? null : new Entry(this.#space, state.kv)
@@ -79,8 +79,13 @@ export class Draft {
   put(key: Bytes, value: Bytes, options: Pick<PutOptions, 'lease'> = {}): void {
     check('put', arguments, { key: BYTES, value: BYTES, options: settings({ lease: LEASE }) })
     const { lease = 0n } = options
-    const none = { create_revision: 0n, mod_revision: 0n, version: 0n }
-    const kv = { ...none, key: this.#space.key(key), value: toBytes(value), lease: idOf(lease) }
+    const unsetFields = { create_revision: 0n, mod_revision: 0n, version: 0n }
+    const kv = {
+      ...unsetFields,
+      key: this.#space.key(key),
+      value: toBytes(value),
+      lease: idOf(lease),
+    }
     this.#writes.set(kv.key.join(), { key: kv.key, kv })
   }
 
@@ -93,12 +98,12 @@ export class Draft {
    */
   delete(key: Bytes): void {
     check('delete', arguments, { key: BYTES })
-    const whole = this.#space.key(key)
-    this.#writes.set(whole.join(), { key: whole, kv: undefined })
+    const fullKey = this.#space.key(key)
+    this.#writes.set(fullKey.join(), { key: fullKey, kv: undefined })
   }
 
   /** Returns undefined on success, or the context for the next attempt after a conflict. */
-  async commit(): Promise<Draft | undefined> {
+  async commit(): Promise<TransactionContext | undefined> {
     // A read-only transaction needs no validation, because all reads were at one revision.
     if (this.#writes.size === 0) return undefined
     const reads = [...this.#reads]
@@ -117,23 +122,29 @@ export class Draft {
     }
     const response = await this.#caller.call(Txn, request, this.#options)
     if (response.succeeded) return undefined
-    const known = reads.map(([name, { key }], i): [string, State] => [
+    const prefetched = reads.map(([name, { key }], i): [string, KeyState] => [
       name,
       { key, kv: response.responses[i]?.response_range?.kvs[0] },
     ])
     const revision = revisionOf(response)
-    return new Draft(this.#caller, this.#space, this.#options, new Map(known), revision)
+    return new TransactionContext(
+      this.#caller,
+      this.#space,
+      this.#options,
+      new Map(prefetched),
+      revision,
+    )
   }
 
   async #read(key: Uint8Array): Promise<KeyValue | undefined> {
     // The first read must not await here, so that concurrent reads find `#firstRead` set.
     if (this.#revision === 0n && this.#firstRead !== undefined) await this.#firstRead
-    const reading = this.#caller.call(Range, { key, revision: this.#revision }, this.#options)
-    this.#firstRead ??= reading.then((response) => {
+    const pending = this.#caller.call(Range, { key, revision: this.#revision }, this.#options)
+    this.#firstRead ??= pending.then((response) => {
       this.#revision ||= revisionOf(response)
     })
     await this.#firstRead
-    return (await reading).kvs[0]
+    return (await pending).kvs[0]
   }
 }
 
@@ -141,26 +152,26 @@ export class Draft {
 export async function stm<T>(
   caller: Caller,
   space: KeySpace,
-  work: (draft: Draft) => T | Promise<T>,
+  work: (tx: TransactionContext) => T | Promise<T>,
   options: CallOptions,
 ): Promise<T> {
   const age = stopwatch()
-  let draft = new Draft(caller, space, options, new Map(), 0n)
+  let tx = new TransactionContext(caller, space, options, new Map(), 0n)
   for (let conflicts = 1; ; conflicts++) {
-    let next: Draft | undefined
+    let next: TransactionContext | undefined
     try {
-      const result = await work(draft)
-      next = await draft.commit()
+      const result = await work(tx)
+      next = await tx.commit()
       if (next === undefined) return result
     } catch (thrown) {
       // Start over if the revision being read was compacted.
       if (!(thrown instanceof QuorateError && thrown.code === 'OUT_OF_RANGE')) throw thrown
-      next = new Draft(caller, space, options, new Map(), 0n)
+      next = new TransactionContext(caller, space, options, new Map(), 0n)
     }
     if (age() >= (options.timeout ?? caller.timeout))
       throw new QuorateError('ABORTED', 'stm: too many conflicts', { retryable: true })
-    draft = next
+    tx = next
     // Random backoff, so that conflicting transactions do not collide again.
-    await pause(Math.random() * 20 * conflicts, options.signal)
+    await sleep(Math.random() * 20 * conflicts, options.signal)
   }
 }

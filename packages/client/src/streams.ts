@@ -5,7 +5,7 @@
 
 import { QuorateError, toError } from './errors.ts'
 import { errorFromBody, parseBody } from './gateway-response.ts'
-import { pulse } from './time.ts'
+import { startWatchdog } from './time.ts'
 
 /** Optional replacements for the global `fetch` and `WebSocket`. */
 export interface Platform {
@@ -14,7 +14,7 @@ export interface Platform {
 }
 
 /** The destination of a stream, and the callbacks that receive it. */
-export interface Line {
+export interface ChannelOptions {
   readonly url: string
   readonly platform: Platform
   readonly token: string | undefined
@@ -24,9 +24,9 @@ export interface Line {
   /** How long the stream may be silent before the server is pinged, in milliseconds. */
   readonly heartbeat: number
   /** Returns the ping message to send. */
-  readonly question: () => Promise<string>
+  readonly pingMessage: () => Promise<string>
   readonly onText: (text: string) => void
-  readonly onEnd: (why: QuorateError) => void
+  readonly onEnd: (error: QuorateError) => void
 }
 
 export interface Channel {
@@ -35,8 +35,8 @@ export interface Channel {
   readonly close: () => void
 }
 
-function lost(why: string): QuorateError {
-  return new QuorateError('UNAVAILABLE', why)
+function unavailable(error: string): QuorateError {
+  return new QuorateError('UNAVAILABLE', error)
 }
 
 /**
@@ -44,56 +44,56 @@ function lost(why: string): QuorateError {
  * reports the cause. It also works if WebSockets are blocked by a proxy, or by etcd before 3.5.32
  * with authentication enabled.
  */
-export function openSocket(line: Line): Channel {
-  const { platform, token, first, heartbeat, question, onText, onEnd } = line
+export function openSocket(options: ChannelOptions): Channel {
+  const { platform, token, first, heartbeat, pingMessage, onText, onEnd } = options
   const WebSocketClass = platform.WebSocket ?? globalThis.WebSocket
-  if (WebSocketClass === undefined) return openPost(line)
+  if (WebSocketClass === undefined) return openPost(options)
   const protocols = token === undefined ? [] : ['Bearer', token]
-  const socket = new WebSocketClass(line.url.replace(/^http/, 'ws'), protocols)
+  const socket = new WebSocketClass(options.url.replace(/^http/, 'ws'), protocols)
   /** Messages to send when the socket opens. Undefined once it is open. */
-  let waiting: string[] | undefined = [first]
-  let instead: Channel | undefined
-  let isOver = false
+  let queued: string[] | undefined = [first]
+  let fallback: Channel | undefined
+  let isClosed = false
   const close = (): void => {
-    isOver = true
-    incarnation.stop()
-    instead?.close()
+    isClosed = true
+    watchdog.stop()
+    fallback?.close()
     socket.close()
   }
-  const end = (why: string): void => {
-    if (isOver) return
-    if (waiting === undefined) {
+  const end = (error: string): void => {
+    if (isClosed) return
+    if (queued === undefined) {
       close()
-      onEnd(lost(why))
-    } else if (instead === undefined) {
-      incarnation.stop()
+      onEnd(unavailable(error))
+    } else if (fallback === undefined) {
+      watchdog.stop()
       socket.close()
-      instead = openPost(line)
+      fallback = openPost(options)
     }
   }
-  const ask = (): void => {
-    question().then(
-      (text) => isOver || socket.send(text),
+  const ping = (): void => {
+    pingMessage().then(
+      (text) => isClosed || socket.send(text),
       () => {},
     )
   }
-  const incarnation = pulse(heartbeat, ask, () => end('the stream timed out'))
+  const watchdog = startWatchdog(heartbeat, ping, () => end('the stream timed out'))
   socket.addEventListener('open', () => {
-    incarnation.heard()
-    for (const text of waiting ?? []) socket.send(text)
-    waiting = undefined
+    watchdog.heard()
+    for (const text of queued ?? []) socket.send(text)
+    queued = undefined
   })
   socket.addEventListener('message', ({ data }) => {
-    if (isOver) return
-    incarnation.heard()
+    if (isClosed) return
+    watchdog.heard()
     if (data !== 'pong') onText(data as string)
   })
   socket.addEventListener('error', () => end('the connection was lost'))
   socket.addEventListener('close', () => end('the connection was lost'))
   return {
     send: (text) => {
-      if (waiting === undefined) socket.send(text)
-      else waiting.push(text)
+      if (queued === undefined) socket.send(text)
+      else queued.push(text)
     },
     close,
   }
@@ -102,21 +102,21 @@ export function openSocket(line: Line): Channel {
 /**
  * Streams the response to a POST. It cannot be pinged, so it ends after `heartbeat` ms of silence.
  */
-export function openPost(line: Line): Channel {
-  const { platform, url, headers, first, heartbeat, onText, onEnd } = line
+export function openPost(options: ChannelOptions): Channel {
+  const { platform, url, headers, first, heartbeat, onText, onEnd } = options
   const controller = new AbortController()
   const { signal } = controller
   const close = (): void => {
-    incarnation.stop()
+    watchdog.stop()
     controller.abort()
   }
-  const end = (why: QuorateError): void => {
+  const end = (error: QuorateError): void => {
     if (signal.aborted) return
     close()
-    onEnd(why)
+    onEnd(error)
   }
-  const silence = (): void => end(lost('the stream timed out'))
-  const incarnation = pulse(heartbeat, silence, silence)
+  const onSilence = (): void => end(unavailable('the stream timed out'))
+  const watchdog = startWatchdog(heartbeat, onSilence, onSilence)
   const read = async (): Promise<void> => {
     const fetch = platform.fetch ?? globalThis.fetch
     const response = await fetch(url, { method: 'POST', body: first, headers, signal })
@@ -127,11 +127,11 @@ export function openPost(line: Line): Channel {
     let rest = ''
     for (;;) {
       const { done, value } = await reader.read()
-      incarnation.heard()
+      watchdog.heard()
       const lines = (rest + decoder.decode(value, { stream: !done })).split('\n')
       rest = done ? '' : (lines.pop() ?? '')
       for (const text of lines) if (text !== '' && !signal.aborted) onText(text)
-      if (done) return end(lost('the stream ended'))
+      if (done) return end(unavailable('the stream ended'))
     }
   }
   read().catch((cause: unknown) => end(toError(cause)))

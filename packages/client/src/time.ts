@@ -2,14 +2,14 @@
 import { cancellationError, QuorateError } from './errors.ts'
 
 /** A signal that aborts with its parent signal, on timeout, or when `abort` is called. */
-export interface Cut {
+export interface Deadline {
   readonly signal: AbortSignal
-  readonly end: (why: QuorateError) => void
+  readonly abort: (error: QuorateError) => void
   /** Clears the timer and removes the listener from the parent signal. */
   readonly release: () => void
 }
 
-export function late(): QuorateError {
+export function timeoutError(): QuorateError {
   const text = 'the call timed out'
   return new QuorateError('DEADLINE_EXCEEDED', text, { retryable: true })
 }
@@ -18,28 +18,28 @@ export function late(): QuorateError {
  * Calls `callback` after `ms`, and returns a function that cancels the timer. A delay too long for
  * `setTimeout` never fires.
  */
-export function after(ms: number, work: () => void): () => void {
+export function after(ms: number, callback: () => void): () => void {
   if (ms >= 2 ** 31) return () => {}
-  const timer = setTimeout(work, Math.max(ms, 0))
+  const timer = setTimeout(callback, Math.max(ms, 0))
   return () => clearTimeout(timer)
 }
 
-export function cutAfter(ms: number, signal: AbortSignal | undefined): Cut {
+export function createDeadline(ms: number, signal: AbortSignal | undefined): Deadline {
   const controller = new AbortController()
-  const end = (why: QuorateError): void => controller.abort(why)
-  const onAbort = (): void => end(cancellationError(signal?.reason))
-  const stop = after(ms, () => end(late()))
+  const abort = (error: QuorateError): void => controller.abort(error)
+  const onAbort = (): void => abort(cancellationError(signal?.reason))
+  const stop = after(ms, () => abort(timeoutError()))
   if (signal?.aborted) onAbort()
   else signal?.addEventListener('abort', onAbort)
   const release = (): void => {
     stop()
     signal?.removeEventListener('abort', onAbort)
   }
-  return { signal: controller.signal, end, release }
+  return { signal: controller.signal, abort, release }
 }
 
 /** Awaits `promise`, but rejects with the abort reason if `signal` is aborted first. */
-export async function unless<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
+export async function abortable<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
   let onAbort = (): void => {}
   const aborted = new Promise<never>((_, reject) => {
     onAbort = () => reject(signal.reason)
@@ -54,7 +54,7 @@ export async function unless<T>(signal: AbortSignal, promise: Promise<T>): Promi
 }
 
 /** Resolves after `ms`, or as soon as `signal` is aborted. */
-export function pause(ms: number, signal?: AbortSignal): Promise<void> {
+export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const wake = (): void => {
       stop()
@@ -77,15 +77,15 @@ export function backoff(failures: number): number {
  * because the monotonic clock stops during system sleep and the wall clock can be set back.
  */
 export function stopwatch(): () => number {
-  const [wall, steady] = [Date.now(), performance.now()]
-  return () => Math.max(Date.now() - wall, performance.now() - steady)
+  const [wall, monotonic] = [Date.now(), performance.now()]
+  return () => Math.max(Date.now() - wall, performance.now() - monotonic)
 }
 
 /**
  * Calls `onSilence` after `ms` without a `reset`, then `onDead` after another third of `ms`. Before
  * the first `reset`, calls `onDead` after `ms`.
  */
-export function pulse(ms: number, onSilence: () => void, onDead: () => void) {
+export function startWatchdog(ms: number, onSilence: () => void, onDead: () => void) {
   let stop = after(ms, onDead)
   return {
     heard: (): void => {

@@ -6,8 +6,8 @@ import { type Condition, compare, type Operation, revisionOf } from './operation
 import type { Input } from './wire.ts'
 
 type Operations = readonly Operation<unknown>[]
-type Results<All extends Operations> = {
-  readonly [Index in keyof All]: All[Index] extends Operation<infer Result> ? Result : never
+type Results<Ops extends Operations> = {
+  readonly [Index in keyof Ops]: Ops[Index] extends Operation<infer Result> ? Result : never
 }
 
 /**
@@ -19,7 +19,7 @@ export type TransactionResult<Then extends Operations, Else extends Operations> 
   | { readonly succeeded: false; readonly revision: bigint; readonly results: Results<Else> }
 
 /** Executes an operation against the cluster. */
-export type Run = <T>(operation: Operation<T>, options?: CallOptions) => Promise<T>
+export type RunOperation = <T>(operation: Operation<T>, options?: CallOptions) => Promise<T>
 
 /**
  * A transaction builder, returned by `q.txn` and `q.if`. If all conditions are true, the `then`
@@ -30,12 +30,12 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   implements Operation<TransactionResult<Then, Else>>
 {
   readonly kind = 'txn'
-  readonly #run: Run
+  readonly #run: RunOperation
   readonly #conditions: readonly Condition[]
   readonly #then: Then
   readonly #else: Else
 
-  constructor(run: Run, conditions: readonly Condition[], then: Then, otherwise: Else) {
+  constructor(run: RunOperation, conditions: readonly Condition[], then: Then, otherwise: Else) {
     this.#run = run
     this.#conditions = conditions
     this.#then = then
@@ -67,7 +67,7 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
    * ```
    */
   // biome-ignore lint/suspicious/noThenProperty: matches the etcd3 package. Await commit().
-  then<All extends Operations>(...operations: All): Transaction<All, Else> {
+  then<Ops extends Operations>(...operations: Ops): Transaction<Ops, Else> {
     OPERATIONS(operations, 'then: operations')
     assertUnset('then', this.#then)
     return new Transaction(this.#run, this.#conditions, operations, this.#else)
@@ -85,7 +85,7 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
    *   .commit()
    * ```
    */
-  else<All extends Operations>(...operations: All): Transaction<Then, All> {
+  else<Ops extends Operations>(...operations: Ops): Transaction<Then, Ops> {
     OPERATIONS(operations, 'else: operations')
     assertUnset('else', this.#else)
     return new Transaction(this.#run, this.#conditions, this.#then, operations)
@@ -106,7 +106,7 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
 
   request(space: KeySpace): Input<TxnRequest> {
     const requests = (operations: Operations): Input<RequestOp>[] =>
-      operations.map((one) => ({ [`request_${one.kind}`]: one.request(space) }))
+      operations.map((operation) => ({ [`request_${operation.kind}`]: operation.request(space) }))
     return {
       compare: this.#conditions.map((condition) => condition(space)),
       success: requests(this.#then),
@@ -117,8 +117,11 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   result(space: KeySpace, response: TxnResponse): TransactionResult<Then, Else> {
     const { succeeded, responses } = response
     const operations: Operations = succeeded ? this.#then : this.#else
-    const results = operations.map((one, i) =>
-      one.result(space, responses[i]?.[`response_${one.kind}` as keyof ResponseOp] as never),
+    const results = operations.map((operation, i) =>
+      operation.result(
+        space,
+        responses[i]?.[`response_${operation.kind}` as keyof ResponseOp] as never,
+      ),
     )
     return { succeeded, revision: revisionOf(response), results } as TransactionResult<Then, Else>
   }

@@ -26,7 +26,7 @@ export interface Listener<Response> {
   /** Called when part of a message has arrived. */
   readonly onBegin?: (() => void) | undefined
   onMessage(message: Response): void
-  onEnd(why: QuorateError): void
+  onEnd(error: QuorateError): void
 }
 
 export interface Stream<Request> {
@@ -60,7 +60,7 @@ export interface Transport {
    * Reports whether the server deduplicates writes by request ID, which makes them safe to retry.
    * Rejects if the server is unreachable.
    */
-  takesRequestIds(signal: AbortSignal): Promise<boolean>
+  supportsRequestIds(signal: AbortSignal): Promise<boolean>
 
   close(): void
 }
@@ -74,7 +74,7 @@ export interface Binding {
 }
 
 /** The location fields of `request.cf`. */
-export interface Place {
+export interface RequestLocation {
   readonly latitude?: unknown
   readonly longitude?: unknown
   readonly continent?: unknown

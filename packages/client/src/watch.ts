@@ -12,7 +12,7 @@ import type {
 import type { Bytes, KeySpace, Range } from './keys.ts'
 import { revisionOf } from './operations.ts'
 import { Watch } from './rpc.ts'
-import { backoff, pause, stopwatch, unless } from './time.ts'
+import { abortable, backoff, sleep, stopwatch } from './time.ts'
 import type { Listener } from './transport.ts'
 import type { Input } from './wire.ts'
 
@@ -33,7 +33,7 @@ export type Change = {
 )
 
 /** All changes from one or more complete revisions. */
-export interface Changes {
+export interface ChangeBatch {
   /** All changes up to this revision have been delivered. Resume from `revision + 1n`. */
   readonly revision: bigint
   /** The changes, in order. Empty if the batch only reports progress. */
@@ -58,10 +58,10 @@ export interface WatchOptions {
 }
 
 /** The most messages buffered for a slow consumer. The stream then closes and resumes later. */
-const MOST_WAITING = 1000
+const MAX_BUFFERED = 1000
 
 /** Buffers a stream's messages until they are read. */
-class Inbox implements Listener<WatchResponse> {
+class MessageBuffer implements Listener<WatchResponse> {
   /** Closes the stream. */
   onFull = (): void => {}
   readonly #messages: WatchResponse[] = []
@@ -71,15 +71,15 @@ class Inbox implements Listener<WatchResponse> {
   onMessage(message: WatchResponse): void {
     if (this.#end !== undefined) return
     this.#messages.push(message)
-    if (this.#messages.length >= MOST_WAITING) {
+    if (this.#messages.length >= MAX_BUFFERED) {
       this.onFull()
       this.onEnd(new QuorateError('UNAVAILABLE', 'the watch consumer is too slow'))
     }
     this.#wake()
   }
 
-  onEnd(why: QuorateError): void {
-    this.#end ??= why
+  onEnd(error: QuorateError): void {
+    this.#end ??= error
     this.#wake()
   }
 
@@ -90,7 +90,7 @@ class Inbox implements Listener<WatchResponse> {
       const message = this.#messages.shift()
       if (message !== undefined) return message
       if (this.#end !== undefined) throw this.#end
-      await unless(
+      await abortable(
         signal,
         new Promise<void>((resolve) => {
           this.#wake = resolve
@@ -101,14 +101,14 @@ class Inbox implements Listener<WatchResponse> {
 }
 
 /** Events, and the revision up to which all events have been delivered. */
-interface Told {
+interface EventBatch {
   readonly revision: bigint
   readonly events: readonly Event[]
   readonly header: ResponseHeader | undefined
 }
 
 /** A stream that stays open for this many milliseconds resets the backoff. */
-const GOOD_STREAM_MS = 5000
+const STABLE_STREAM_MS = 5000
 
 /**
  * Watches a range, opening a new stream whenever one fails. Calls `onCreated` with the revision
@@ -119,7 +119,7 @@ async function* follow(
   create: Input<WatchCreateRequest>,
   signal: AbortSignal,
   onCreated: (revision: bigint) => void,
-): AsyncGenerator<Told> {
+): AsyncGenerator<EventBatch> {
   // A lagging member would otherwise start with changes that this client has already seen.
   let { revision: seen, cluster } = caller
   const age = stopwatch()
@@ -127,16 +127,16 @@ async function* follow(
   let isCreated = false
   for (let failures = 0; ; failures++) {
     const streamAge = stopwatch()
-    const inbox = new Inbox()
+    const buffer = new MessageBuffer()
     const request = { ...create, start_revision: next, progress_notify: true, fragment: true }
-    const stream = await caller.open(Watch, { create_request: request }, signal, inbox)
-    inbox.onFull = stream.close
+    const stream = await caller.open(Watch, { create_request: request }, signal, buffer)
+    buffer.onFull = stream.close
     try {
       let events: Event[] = []
       for (;;) {
-        const message = await inbox.next(signal)
+        const message = await buffer.next(signal)
         const revision = revisionOf(message)
-        if (message.canceled) throw rejectionOf(message)
+        if (message.canceled) throw watchCancelError(message)
         if (message.created) {
           const { cluster_id: id } = message.header as ResponseHeader
           if (id !== cluster) {
@@ -159,29 +159,29 @@ async function* follow(
         // If a message has events, its header has the store's revision, and more events up to that
         // revision may follow. So use the last event's revision, even if all are filtered out
         // below.
-        const told = events.at(-1)?.kv?.mod_revision ?? revision
+        const lastRevision = events.at(-1)?.kv?.mod_revision ?? revision
         events = events.filter(({ kv }) => kv !== undefined && kv.mod_revision >= next)
-        if (told >= next) next = told + 1n
+        if (lastRevision >= next) next = lastRevision + 1n
         yield { revision: next - 1n, events, header: message.header }
         events = []
       }
     } catch (thrown) {
       if (signal.aborted) return
       const error = toError(thrown)
-      const isHopeless = !isCreated && age() >= caller.timeout
-      if (isHopeless || !stream.shouldRetry(error)) throw error
+      const isTimedOut = !isCreated && age() >= caller.timeout
+      if (isTimedOut || !stream.shouldRetry(error)) throw error
     } finally {
       stream.close()
     }
-    if (streamAge() > GOOD_STREAM_MS) failures = 0
-    await pause(backoff(failures), signal)
+    if (streamAge() > STABLE_STREAM_MS) failures = 0
+    await sleep(backoff(failures), signal)
   }
 }
 
 const COMPACTED = 'etcdserver: mvcc: required revision has been compacted'
 
 /** Returns the error for a canceled watch. `cancel_reason` is a gRPC error formatted as text. */
-function rejectionOf({ compact_revision, cancel_reason }: WatchResponse): QuorateError {
+function watchCancelError({ compact_revision, cancel_reason }: WatchResponse): QuorateError {
   if (compact_revision > 0n)
     return new QuorateError('OUT_OF_RANGE', COMPACTED, {
       reason: 'compacted',
@@ -210,17 +210,17 @@ export class Watcher implements AsyncIterable<Change> {
   readonly started: Promise<bigint>
   readonly #space: KeySpace
   readonly #controller = new AbortController()
-  readonly #told: AsyncGenerator<Told>
+  readonly #batches: AsyncGenerator<EventBatch>
   /** The next batch. It is prefetched, so that the watch starts before iteration does. */
-  #next: Promise<IteratorResult<Told, void>>
+  #next: Promise<IteratorResult<EventBatch, void>>
 
   constructor(caller: Caller, space: KeySpace, keys: Bytes | Range, options: WatchOptions) {
     this.#space = space
     const { signal, startRevision, only, previous = false } = options
-    const own = this.#controller.signal
+    const closed = this.#controller.signal
     if (signal?.aborted) this.close()
-    else signal?.addEventListener('abort', () => this.close(), { once: true, signal: own })
-    own.addEventListener(
+    else signal?.addEventListener('abort', () => this.close(), { once: true, signal: closed })
+    closed.addEventListener(
       'abort',
       caller.onClose(() => this.close()),
     )
@@ -231,11 +231,11 @@ export class Watcher implements AsyncIterable<Change> {
       filters: only && [only === 'put' ? ('NODELETE' as const) : ('NOPUT' as const)],
     }
     let onCreated = (_: bigint): void => {}
-    this.#told = follow(caller, create, own, (revision) => onCreated(revision))
-    this.#next = this.#told.next()
+    this.#batches = follow(caller, create, closed, (revision) => onCreated(revision))
+    this.#next = this.#batches.next()
     this.started = new Promise((resolve, reject) => {
       onCreated = resolve
-      this.#next.then(() => reject(cancellationError(own.reason)), reject)
+      this.#next.then(() => reject(cancellationError(closed.reason)), reject)
     })
     // Avoid an unhandled rejection if the caller never awaits `started`.
     this.started.catch(() => {})
@@ -254,14 +254,14 @@ export class Watcher implements AsyncIterable<Change> {
    *   console.log(changes.length, 'changes up to', revision)
    * ```
    */
-  async *batches(): AsyncGenerator<Changes> {
+  async *batches(): AsyncGenerator<ChangeBatch> {
     try {
       for (;;) {
         const { done, value } = await this.#next
         if (done) return
-        this.#next = this.#told.next()
+        this.#next = this.#batches.next()
         this.#next.catch(() => {})
-        const changes = value.events.map((event) => changeOf(this.#space, event))
+        const changes = value.events.map((event) => toChange(this.#space, event))
         const { revision, header } = value
         yield { revision, changes, header }
       }
@@ -287,10 +287,12 @@ export class Watcher implements AsyncIterable<Change> {
   }
 }
 
-function changeOf(space: KeySpace, { type, kv, prev_kv }: Event): Change {
+function toChange(space: KeySpace, { type, kv, prev_kv }: Event): Change {
   const entry = new Entry(space, kv as KeyValue)
   const previous = prev_kv === undefined ? null : new Entry(space, prev_kv)
   const { key, keyBytes, revision } = entry
-  const what = { key, keyBytes, revision, previous }
-  return type === 'PUT' ? { ...what, type: 'put', entry } : { ...what, type: 'delete', entry: null }
+  const common = { key, keyBytes, revision, previous }
+  return type === 'PUT'
+    ? { ...common, type: 'put', entry }
+    : { ...common, type: 'delete', entry: null }
 }

@@ -21,8 +21,8 @@ export type Message<T> = { readonly [K in keyof T]-?: Field }
 /** A message as input. Omitted fields have their default values: zero, false or empty. */
 export type Input<T> = T extends Uint8Array | bigint | string | number | boolean
   ? T
-  : T extends readonly (infer One)[]
-    ? readonly Input<One>[]
+  : T extends readonly (infer Item)[]
+    ? readonly Input<Item>[]
     : { readonly [K in keyof T]?: Input<T[K]> | undefined }
 
 /** An etcd RPC, with its request and response types. */
@@ -42,14 +42,14 @@ export interface Rpc<Request, Response> {
 }
 
 /** Returns the default value of a field, or undefined if it has none. */
-export function zeroOf([, type, kind]: Field): unknown {
+export function defaultValue([, type, kind]: Field): unknown {
   if (kind === 'list') return []
   if (typeof type === 'function' || kind === 'union') return undefined
   if (typeof type === 'object') return type[0]
-  return ZEROS[type]
+  return DEFAULTS[type]
 }
 
-const ZEROS = {
+const DEFAULTS = {
   bytes: new Uint8Array(0),
   string: '',
   bool: false,

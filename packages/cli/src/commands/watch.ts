@@ -1,4 +1,4 @@
-import type { Change, Changes, Client, QuorateError } from '@quorate/client'
+import type { Change, ChangeBatch, Client, QuorateError } from '@quorate/client'
 import { KeyValue } from '@quorate/client/rpc'
 import { Command } from 'commander'
 import { connect } from '../connect.ts'
@@ -134,7 +134,7 @@ async function follow(command: Command, client: Client, order: Order): Promise<v
 
 async function runFor(
   { type, keyBytes, entry }: Change,
-  { header }: Changes,
+  { header }: ChangeBatch,
   command: readonly string[],
 ): Promise<void> {
   const code = await runCommand(command, {
@@ -146,7 +146,7 @@ async function runFor(
   if (code !== 0) throw new CommandError(`${command.join(' ')}: exit status ${code}`)
 }
 
-function tell(command: Command, { changes, header }: Changes): void {
+function tell(command: Command, { changes, header }: ChangeBatch): void {
   const { hex } = globalsOf(command)
   const events = changes.map(({ type, keyBytes, revision, entry, previous }) => ({
     type: type.toUpperCase(),

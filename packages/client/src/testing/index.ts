@@ -25,20 +25,20 @@ export interface TestOptions {
 }
 
 /** The test server's response to a command. */
-interface CallResponse {
+interface CommandResponse {
   readonly error?: string
   readonly cluster?: string
   readonly members?: readonly string[]
   readonly leader?: string
 }
 
-type Run = (command: object) => Promise<CallResponse>
+type RunCommand = (command: object) => Promise<CommandResponse>
 
-const LONGEST_MS = 30 * 24 * 3600 * 1000
+const MAX_ADVANCE_MS = 30 * 24 * 3600 * 1000
 const between = (min: number, max: number) => (value: unknown) =>
   Number.isInteger(value) && Number(value) >= min && Number(value) <= max
 const MEMBERS = is('an integer from 1 to 9', between(1, 9))
-const MS = is(`an integer from 0 to ${LONGEST_MS} (30 days)`, between(0, LONGEST_MS))
+const MS = is(`an integer from 0 to ${MAX_ADVANCE_MS} (30 days)`, between(0, MAX_ADVANCE_MS))
 const BINDING = is('a service binding', isBinding)
 
 /**
@@ -56,10 +56,10 @@ export async function testCluster(options: TestOptions = {}): Promise<TestCluste
     options: settings({ members: MEMBERS, binding: BINDING }),
   })
   const { members = 3, binding } = options
-  const make = { do: 'make', members }
+  const createCommand = { do: 'make', members }
   if (binding !== undefined) {
-    const run = byBinding(binding)
-    return new TestCluster(run, binding, undefined, (await run(make)).members ?? [])
+    const run = bindingRunner(binding)
+    return new TestCluster(run, binding, undefined, (await run(createCommand)).members ?? [])
   }
   if (isWorker)
     throw new TypeError(
@@ -67,9 +67,9 @@ export async function testCluster(options: TestOptions = {}): Promise<TestCluste
     )
   const { serve } = await import('./server.ts')
   const server = await serve()
-  const { cluster, members: names = [] } = await byURL(server, '')(make)
+  const { cluster, members: names = [] } = await urlRunner(server, '')(createCommand)
   const url = `${server}/clusters/${cluster}`
-  return new TestCluster(byURL(server, cluster ?? ''), undefined, url, names)
+  return new TestCluster(urlRunner(server, cluster ?? ''), undefined, url, names)
 }
 
 /**
@@ -107,14 +107,14 @@ export async function testWorker(options: { readonly name?: string | undefined }
 export class TestCluster {
   /** The names of the cluster's members. */
   readonly members: readonly string[]
-  readonly #run: Run
+  readonly #run: RunCommand
   readonly #binding: Binding | undefined
   readonly #url: string | undefined
   readonly #clients: Client[] = []
 
   /** Exactly one of `binding` and `url` is set. */
   constructor(
-    run: Run,
+    run: RunCommand,
     binding: Binding | undefined,
     url: string | undefined,
     members: readonly string[],
@@ -237,19 +237,19 @@ export class TestCluster {
   }
 }
 
-function byURL(server: string, cluster: string): Run {
+function urlRunner(server: string, cluster: string): RunCommand {
   return async (command) => {
     const response = await fetch(`${server}/testing?cluster=${cluster}`, {
       method: 'POST',
       body: JSON.stringify(command),
     })
     if (!response.ok) throw new Error(`the test server failed: ${await response.text()}`)
-    return checked((await response.json()) as CallResponse)
+    return throwIfError((await response.json()) as CommandResponse)
   }
 }
 
-function byBinding(binding: Binding): Run {
-  const { testing } = binding as unknown as { testing(command: object): Promise<CallResponse> }
+function bindingRunner(binding: Binding): RunCommand {
+  const { testing } = binding as unknown as { testing(command: object): Promise<CommandResponse> }
   return async (command) => {
     const response = await testing(command).catch((cause: unknown) => {
       if (!/does not implement/.test(String(cause))) throw cause
@@ -258,11 +258,11 @@ function byBinding(binding: Binding): Run {
         { cause },
       )
     })
-    return checked(response)
+    return throwIfError(response)
   }
 }
 
-function checked(response: CallResponse): CallResponse {
+function throwIfError(response: CommandResponse): CommandResponse {
   if (response.error !== undefined) throw new Error(response.error)
   return response
 }

@@ -15,14 +15,14 @@ interface Script {
   readonly compatibilityFlags: readonly string[]
 }
 
-const START_MS = 30_000
+const START_TIMEOUT_MS = 30_000
 /** The number of lines of workerd's output to include in an error. */
-const SHOWN = 20
+const MAX_OUTPUT_LINES = 20
 /**
  * A shell script that runs workerd. When its stdin closes, which happens however the parent process
  * exits, it kills workerd and removes the data directory.
  */
-const GUARD = `directory=$1; shift
+const SUPERVISOR = `directory=$1; shift
 "$@" </dev/null & child=$!
 exec >/dev/null 2>&1 3>&-
 read -r _
@@ -41,17 +41,17 @@ export function serve(): Promise<string> {
 }
 
 export function script(): Promise<Script> {
-  return import(pathToFileURL(find('quorate/testing')).href)
+  return import(pathToFileURL(resolveModule('quorate/testing')).href)
 }
 
 async function start(): Promise<string> {
   // workerd is a dependency of Wrangler, but the package manager may not have hoisted it.
-  const workerd = createRequire(import.meta.url)(find('workerd', 'wrangler', 'miniflare'))
+  const workerd = createRequire(import.meta.url)(resolveModule('workerd', 'wrangler', 'miniflare'))
   const { path, ...compatibility } = await script()
   const directory = mkdtempSync(join(tmpdir(), 'quorate-testing-'))
   const file = join(directory, 'config.capnp')
   copyFileSync(path, join(directory, 'worker.js'))
-  writeFileSync(file, configOf(compatibility))
+  writeFileSync(file, buildConfig(compatibility))
   const isWindows = process.platform === 'win32'
   const command = [
     workerd.default as string,
@@ -62,25 +62,28 @@ async function start(): Promise<string> {
   ]
   const [first = '', ...rest] = isWindows
     ? command
-    : ['/bin/sh', '-c', GUARD, 'sh', directory, ...command]
+    : ['/bin/sh', '-c', SUPERVISOR, 'sh', directory, ...command]
   const child = spawn(first, rest, {
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
     // Otherwise Ctrl-C in a terminal would kill the supervisor and orphan workerd.
     detached: !isWindows,
   })
-  const said: string[] = []
+  const output: string[] = []
   const listen = (stream: unknown, onLine: (line: string) => void): void => {
     createInterface({ input: stream as Readable }).on('line', onLine)
   }
   for (const stream of [child.stdout, child.stderr])
-    listen(stream, (line) => said.push(line) > SHOWN && said.shift())
+    listen(stream, (line) => output.push(line) > MAX_OUTPUT_LINES && output.shift())
   const port = await new Promise<number>((resolve, reject) => {
-    const fail = (why: string): void => {
+    const fail = (reason: string): void => {
       clearTimeout(timer)
       child.kill()
-      reject(new Error(`the test server did not start: ${[why, ...said].join('\n')}`))
+      reject(new Error(`the test server did not start: ${[reason, ...output].join('\n')}`))
     }
-    const timer = setTimeout(() => fail(`timed out after ${START_MS / 1000} s`), START_MS)
+    const timer = setTimeout(
+      () => fail(`timed out after ${START_TIMEOUT_MS / 1000} s`),
+      START_TIMEOUT_MS,
+    )
     child.once('error', ({ message }) => fail(message))
     // The supervisor outlives workerd, so detect the exit from its output.
     child.stdout.once('end', () => fail('workerd exited'))
@@ -97,11 +100,11 @@ async function start(): Promise<string> {
       rmSync(directory, { recursive: true, force: true })
     })
   // Do not let the child or its pipes keep the test process alive.
-  for (const one of [child, ...child.stdio]) (one as { unref?(): void } | null)?.unref?.()
+  for (const handle of [child, ...child.stdio]) (handle as { unref?(): void } | null)?.unref?.()
   return `http://127.0.0.1:${port}`
 }
 
-function configOf({
+function buildConfig({
   compatibilityDate: date,
   compatibilityFlags: flags,
 }: Omit<Script, 'path'>): string {
@@ -128,19 +131,21 @@ const config :Workerd.Config = (
 }
 
 /** Resolves a module from the app or from this package, directly or through the `via` packages. */
-function find(name: string, ...between: readonly string[]): string {
-  let why: unknown
+function resolveModule(name: string, ...via: readonly string[]): string {
+  let firstError: unknown
   for (const from of [join(process.cwd(), 'package.json'), import.meta.url])
-    for (let i = between.length; i >= 0; i--)
+    for (let i = via.length; i >= 0; i--)
       try {
-        const way = between.slice(i).reduce((at, one) => createRequire(at).resolve(one), from)
-        return createRequire(way).resolve(name)
+        const parent = via
+          .slice(i)
+          .reduce((base, dependency) => createRequire(base).resolve(dependency), from)
+        return createRequire(parent).resolve(name)
       } catch (cause) {
-        why ??= cause
+        firstError ??= cause
       }
-  const [wanted] = name.split('/')
+  const [packageName] = name.split('/')
   throw new Error(
-    `@quorate/client/testing requires ${wanted}, which is not installed. Run: npm install --save-dev ${wanted}`,
-    { cause: why },
+    `@quorate/client/testing requires ${packageName}, which is not installed. Run: npm install --save-dev ${packageName}`,
+    { cause: firstError },
   )
 }

@@ -23,7 +23,7 @@ const MAX_COPIED_BYTES = 64 * 1024
 /** The longest `grpc-message`, in characters. An error may quote a large request. */
 const MAX_TEXT_CHARS = 4096
 /** After a costly message, its slot is held for this multiple of the decompression time. */
-const REST_FACTOR = 3
+const COOLDOWN_FACTOR = 3
 const TIMED_OUT: Status = { code: Code.DeadlineExceeded, text: 'context deadline exceeded' }
 /** The abort reason of every call. It is shared, because creating an Error is slow. */
 const CANCELED = new StatusError({ code: Code.Canceled, text: 'context canceled' })
@@ -139,9 +139,9 @@ export class GrpcCall implements Caller {
       this.signal.throwIfAborted()
       return this.#reader.read(true) as Buffer
     } finally {
-      const restMs = REST_FACTOR * (performance.now() - start)
-      if (restMs < 1) release()
-      else setTimeout(release, restMs).unref()
+      const cooldownMs = COOLDOWN_FACTOR * (performance.now() - start)
+      if (cooldownMs < 1) release()
+      else setTimeout(release, cooldownMs).unref()
     }
   }
 
