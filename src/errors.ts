@@ -1,7 +1,7 @@
 /**
- * The errors that a client can receive. Those that etcd also has use etcd's code and text (etcd
- * api/v3rpc/rpctypes/error.go). Each has a reason: a stable name that identifies it. Reasons are
- * public API and are listed in docs/reference/errors.md.
+ * The errors that a client can receive. Errors that etcd also has use etcd's code and message (see
+ * api/v3rpc/rpctypes/error.go in etcd). Every error has a reason, a stable name that identifies it.
+ * Reasons are public API and are listed in docs/reference/errors.md.
  */
 import { MAX_MEMBERS, MAX_REMOVED_MEMBERS } from './limits.ts'
 
@@ -27,7 +27,7 @@ export const Code = {
 } as const
 export type Code = (typeof Code)[keyof typeof Code]
 
-/** The errors with a fixed text, by reason. */
+/** The errors with a fixed message, keyed by reason. */
 const FIXED = {
   emptyKey: [Code.InvalidArgument, 'etcdserver: key is not provided'],
   keyNotFound: [Code.InvalidArgument, 'etcdserver: key not found'],
@@ -45,7 +45,7 @@ const FIXED = {
   leaseTTLTooLarge: [Code.OutOfRange, 'etcdserver: too large lease TTL'],
   memberExists: [Code.FailedPrecondition, 'etcdserver: member ID already exist'],
   peerURLExists: [Code.FailedPrecondition, 'etcdserver: Peer URLs already exists'],
-  // etcd maps this one to a client-side error, so the wire shows Unknown.
+  // etcd maps this to a client-side error, so its code on the wire is Unknown.
   notEnoughStarted: [
     Code.Unknown,
     'etcdserver: re-configuration failed due to not enough started members',
@@ -59,11 +59,11 @@ const FIXED = {
   tooManyLearners: [Code.FailedPrecondition, 'etcdserver: too many learner members in cluster'],
   tooManyMembers: [
     Code.FailedPrecondition,
-    `quorate: a cluster has at most ${MAX_MEMBERS} members: remove one first`,
+    `quorate: a cluster can have at most ${MAX_MEMBERS} members: remove one first`,
   ],
   tooManyRemoved: [
     Code.FailedPrecondition,
-    `quorate: no member can be added after ${MAX_REMOVED_MEMBERS} removals: restore a snapshot into a new cluster`,
+    `quorate: cannot add a member after ${MAX_REMOVED_MEMBERS} removals: restore a snapshot into a new cluster`,
   ],
   memberNotFound: [Code.NotFound, 'etcdserver: member not found'],
   badLeaderTransferee: [Code.FailedPrecondition, 'etcdserver: bad leader transferee'],
@@ -80,15 +80,18 @@ const FIXED = {
   ],
   notLeader: [Code.FailedPrecondition, 'etcdserver: not leader'],
   // Temporary overload. etcd's clients retry a read or resume a watch only after Unavailable, and
-  // clientv3 would replace the code if the text were etcd's.
+  // clientv3 would replace the code if we used etcd's message.
   tooManyRequests: [Code.Unavailable, 'quorate: too many requests: retry later'],
-  // The write was applied, unlike with other errors of this code.
+  // Unlike with other ResourceExhausted errors, the write was applied.
   writeResponseTooLarge: [
     Code.ResourceExhausted,
-    'quorate: it was done, and its answer is too large to be told',
+    'quorate: the write was applied, but its response exceeds the size limit. Do not retry it',
   ],
   noLeader: [Code.Unavailable, 'etcdserver: no leader'],
-  catchingUp: [Code.Unavailable, 'quorate: this member has yet to hear from its leader'],
+  catchingUp: [
+    Code.Unavailable,
+    'quorate: this member is still catching up with the leader: retry later',
+  ],
   stopped: [Code.Unavailable, 'etcdserver: server stopped'],
   timeout: [Code.Unavailable, 'etcdserver: request timed out'],
   writeTooOld: [
@@ -130,42 +133,48 @@ const FIXED = {
     'auth: authentication failed, password was given for no password user',
   ],
   passwordTooLong: [Code.Unknown, 'bcrypt: password length exceeds 72 bytes'],
-  // Only between member and edge, for a paged response: another member may still have the rest.
+  // Internal to paged responses. The edge retries on another member, which may have the revision.
   continuationExpired: [
     Code.Unavailable,
-    'quorate: the rest of the answer is gone from this member',
+    'quorate: this member can no longer serve the next page of the response: retry the request',
   ],
   snapshotExpired: [
     Code.Unavailable,
-    'quorate: the snapshot is gone from this member: begin again',
+    'quorate: the snapshot has expired on this member: start a new one',
   ],
-  // During a rolling deployment: a later version sends snapshots in another format.
+  // Occurs during a rolling deployment if the newer version uses a different snapshot format.
   versionMismatch: [
     Code.Unavailable,
-    'quorate: the Worker and its member have different versions: take the snapshot after the deployment',
+    'quorate: the Worker and the member run different versions: retry the snapshot after the deployment finishes',
   ],
-  // Only between member and edge: the edge checks the password again.
-  userChanged: [Code.Aborted, 'quorate: the user changed while its password was checked'],
-  // Only between member and edge: the edge waits and retries at the same member.
-  loginsPending: [Code.ResourceExhausted, 'quorate: too many logins of this user are in progress'],
-  requestIdInUse: [Code.Unavailable, 'quorate: another request waits under this request id'],
+  // Internal to logins. The edge verifies the password again.
+  userChanged: [Code.Aborted, 'quorate: the user was modified during authentication: retry'],
+  // Internal to logins. The edge waits and retries on the same member.
+  loginsPending: [
+    Code.ResourceExhausted,
+    'quorate: too many concurrent logins for this user: retry later',
+  ],
+  requestIdInUse: [
+    Code.Unavailable,
+    'quorate: a different request with the same request ID is in progress: retry later',
+  ],
   tooManyAttempts: [
     Code.ResourceExhausted,
-    'quorate: too many tries to authenticate: wait a little',
+    'quorate: too many authentication attempts: retry later',
   ],
-  // A truncated body or message. The text is that of Go's encoding/json.
+  // A truncated body or message. The text comes from Go's encoding/json.
   unexpectedEOF: [Code.InvalidArgument, 'unexpected EOF'],
   learnerNotSupported: [Code.FailedPrecondition, 'etcdserver: rpc not supported for learner'],
   // The stream is close to the platform's limit of subrequests per request.
   streamExpired: [Code.Unavailable, 'quorate: the stream has expired: open a new one to continue'],
-  // The client is not the deployment's owner.
+  // An admin API call without the root password.
   ownerRequired: [
     Code.Unauthenticated,
-    'quorate: this is for the owner alone: Authorization: Basic base64(root:<QUORATE_ROOT_PASSWORD>)',
+    'quorate: this call requires the root password: send Authorization: Basic base64(root:<QUORATE_ROOT_PASSWORD>)',
   ],
 } as const
 
-/** The reasons of errors whose text varies. */
+/** The reasons of errors whose message varies. */
 const VARIABLE = [
   'clusterCreating',
   'clusterDeleted',
@@ -180,8 +189,8 @@ const VARIABLE = [
 ] as const
 
 /**
- * The reason of an error that has no specific one, by code. None of these is also a specific
- * reason: `permissionDenied`, for example, implies that the member has authenticated the caller.
+ * The fallback reason for each code. These never overlap with the specific reasons:
+ * `permissionDenied`, for example, implies that the member has authenticated the caller.
  */
 const GENERAL = {
   [Code.OK]: 'unknown',
@@ -211,24 +220,24 @@ export const REASONS: ReadonlySet<string> = new Set([
   ...Object.values(GENERAL),
 ])
 
-/** Returns the reason with this name, or null if this version does not know it. */
+/** Returns `name` as a reason, or null if this version does not recognize it. */
 export function reasonNamed(name: string | null | undefined): Reason | null {
   return name && REASONS.has(name) ? (name as Reason) : null
 }
 
-/** An error as a member's response carries it. */
+/** The serialized form of an error in a member's response. */
 export interface ErrorFields {
   readonly code: Code
   readonly message: string
   readonly reason: Reason
 }
 
-/** An error for a client. `message` is for people. Code must use `code` and `reason` instead. */
+/** An error that is returned to a client. Match on `code` and `reason`, never on `message`. */
 export class EtcdError extends Error {
   readonly code: Code
   readonly reason: Reason
 
-  /** Without a `reason`, the error gets the general one for its code. */
+  /** `reason` defaults to the general reason for `code`. */
   constructor(code: Code, message: string, reason: Reason | null = null) {
     super(message)
     this.name = 'EtcdError'
@@ -241,7 +250,7 @@ export class EtcdError extends Error {
     return { code, message, reason }
   }
 
-  /** Whether etcd's Go client would treat this as one of etcd's errors, which it does by prefix. */
+  /** Whether the message has the prefix by which etcd's Go client recognizes server errors. */
   get isOfEtcd(): boolean {
     return this.message.startsWith('etcdserver: ')
   }
@@ -250,7 +259,7 @@ export class EtcdError extends Error {
 /** An error that is known to have one of these reasons. */
 export type ErrorFor<R extends Reason> = EtcdError & { readonly reason: R }
 
-/** The outcome is unknown: the write may have been applied. */
+/** An error after which the write may or may not have been applied. */
 export class UnknownOutcome extends EtcdError {}
 
 /** Returns the same error, marked as an unknown outcome. */
@@ -270,32 +279,33 @@ const fixed = Object.fromEntries(
   Object.entries(FIXED).map(([name, [code, text]]) => [name, make(code, text, name as Reason)]),
 ) as { readonly [R in keyof typeof FIXED]: () => ErrorFor<R> }
 
-/** Constructors by name. Each call returns a new object, so that stack traces are accurate. */
+/** Error factories. Each call returns a new object, so that stack traces are accurate. */
 export const Errors = {
   ...fixed,
-  // The texts of Go's context package.
+  // The messages of Go's context package.
   canceled: make(Code.Canceled, 'context canceled', 'canceled'),
   deadlineExceeded: make(Code.DeadlineExceeded, 'context deadline exceeded', 'deadlineExceeded'),
-  // etcd maps this one to a client-side error, so the wire shows Unknown. Clients do not retry it.
+  // etcd maps this to a client-side error, so its code on the wire is Unknown. Clients do not retry
+  // it.
   etcdTooManyRequests: make(Code.Unknown, 'etcdserver: too many requests', 'tooManyRequests'),
   timeoutLeaderFail: makeTimeout('possibly due to previous leader failure'),
   timeoutConnectionLost: makeTimeout('possibly due to connection lost'),
   timeoutWaitApplied: makeTimeout('waiting for the applied index took too long'),
   // An exception can interrupt a write at any point.
   internal: (): EtcdError => new UnknownOutcome(Code.Internal, 'quorate: internal error'),
-  // etcd sends responses of up to gRPC's limit of 2 GiB.
+  // etcd has no equivalent: it sends responses up to gRPC's limit of 2 GiB.
   responseTooLarge: (most: number): EtcdError =>
     new EtcdError(
       Code.ResourceExhausted,
-      `etcdserver: the answer is larger than ${most} bytes: ask with a limit`,
+      `etcdserver: the response exceeds ${most} bytes: set a limit or request fewer keys`,
       'responseTooLarge',
     ),
   watchResponseTooLarge: (id: bigint, limit: number, fragmentsHelp: boolean): EtcdError => {
     const how = fragmentsHelp ? 'set fragment, or watch fewer keys' : 'watch fewer keys'
-    const text = `quorate: one revision has more than ${limit} bytes of events for watch ${id}: ${how}`
+    const text = `quorate: the events of one revision exceed ${limit} bytes for watch ${id}: ${how}`
     return new EtcdError(Code.ResourceExhausted, text, 'responseTooLarge')
   },
-  /** The request exceeds what etcd's gRPC server receives. */
+  /** The request exceeds the receive limit of etcd's gRPC server. */
   messageTooLarge: (bytes: number, most: number): EtcdError =>
     new EtcdError(
       Code.ResourceExhausted,
@@ -305,19 +315,15 @@ export const Errors = {
   majorityAlive: (live: number, of: number): EtcdError =>
     new EtcdError(
       Code.FailedPrecondition,
-      `quorate: ${live} of ${of} voters live, a majority: what is dead is removed by /v3/cluster/member/remove; {"force":true} begins anew all the same, and loses what only the others hold`,
+      `quorate: cannot recover: the cluster still has a quorum (${live} of ${of} voters). Remove dead members with /v3/cluster/member/remove. {"force":true} recovers anyway and may lose writes`,
       'majorityAlive',
     ),
   clusterDeleted: (cluster: string): EtcdError =>
-    new EtcdError(
-      Code.NotFound,
-      `quorate: deleted cluster: ${cluster} was deleted`,
-      'clusterDeleted',
-    ),
-  /** The member belongs to no cluster. */
+    new EtcdError(Code.NotFound, `quorate: cluster "${cluster}" was deleted`, 'clusterDeleted'),
+  /** The member does not belong to a cluster. */
   uninitialized: (why: string): EtcdError =>
     new EtcdError(Code.Unavailable, `${UNINITIALIZED}: ${why}`, 'uninitialized'),
 } as const
 
 /** The short form of `uninitialized`, for the close reason of a peer stream. */
-export const UNINITIALIZED = 'quorate: blank member'
+export const UNINITIALIZED = 'quorate: uninitialized member'

@@ -1,8 +1,10 @@
 /**
- * A limit on everything that a caller can meet or that several rooms share, by subject. A limit's
- * comment says the unit and what is bounded; "Beyond it" says what happens then; "Test" says which
- * test goes to the edge of a limit that a caller can meet. etcd's flag is named where there is one.
- * `node scripts/limits.ts` writes the tables of docs/reference/limits.md from these comments.
+ * All limits that affect clients or that several modules share, grouped by topic.
+ *
+ * `node scripts/limits.ts` generates the tables in docs/reference/limits.md from the doc comments.
+ * Each comment has a description, optionally followed by "If exceeded:" and the consequence. Limits
+ * that clients can hit end with "Test:" and the test that covers the boundary. The suffix of a name
+ * gives its unit.
  */
 
 export * from './limits/answers.ts'

@@ -1,89 +1,90 @@
-/** Answers: their pages, and the memory that they take at a member and at the edge. */
+/** Response sizes, paging and buffering. */
 import { KiB, MiB } from './units.ts'
 
-/** Bytes: one page of a range's answer, about. Beyond it: the next page has the rest. */
+/** The target size of one page of a range response. Larger responses are split into pages. */
 export const PAGE_BYTES = 1 * MiB
 
 /**
- * Bytes: the first page of a range that comes together with other large ones, about. So each begins
- * soon, and small answers do not wait for large ones.
- * Beyond it: the next page has the rest, in its turn.
+ * The target size of the first page when several large ranges arrive together. A short first page
+ * lets each one start promptly and keeps small responses from waiting.
  */
 export const SHORT_PAGE_BYTES = 16 * KiB
 
 /**
- * Bytes: one page with its last value, which can be as large as a request.
- * Beyond it: the page is deferred, and the edge reserves more memory for it.
+ * The maximum size of a page including its last value, which can be as large as a request. If
+ * exceeded: the page is deferred until the edge has reserved more memory.
  */
 export const MAX_PAGE_BYTES = 2.5 * MiB + 64 * KiB
 
 /**
- * Bytes: a response that is not paged (a transaction, sorted, filtered, `prev_kv`), counting 200
- * bytes for each key, and at most a fifth of the memory budget: 16 MiB on Cloudflare.
- * Beyond it: 429, 8 `etcdserver: the answer is larger than …`; to a write `quorate: it was done, …`
- * and `quorate-outcome: done`.
- * Test: `test/member/turn/jobs.test.ts: too large for any`
+ * The maximum size of a response that cannot be paged (transactions, sorted or filtered ranges,
+ * `prev_kv`), counting 200 bytes of overhead per key. It is also capped at a fifth of the memory
+ * budget, which is 16 MiB on Cloudflare. If exceeded: `responseTooLarge`, or
+ * `writeResponseTooLarge` for a write, which is still applied. Test:
+ * `test/member/turn/jobs.test.ts: too large for any`
  */
 export const MAX_RESPONSE_BYTES = 32 * MiB
 
-/** Share: of the memory budget that such a response may have. Beyond it: as of MAX_ANSWER_BYTES. */
+/**
+ * The fraction of the memory budget that one unpaged response may use. If exceeded: see
+ * MAX_RESPONSE_BYTES.
+ */
 export const MAX_RESPONSE_SHARE = 0.2
 
 /**
- * Bytes: a response that never waits behind a larger one.
- * Beyond it: the member builds such responses one at a time, round-robin by user.
+ * The size up to which a response never waits behind a larger one. If exceeded: the member builds
+ * such responses one at a time, round-robin by user.
  */
 export const SMALL_RESPONSE_BYTES = 64 * KiB
 
 /**
- * Share: of its caller's timeout that a response waits for memory at a member.
- * Beyond it: 503, 14 `quorate: too many requests`.
+ * The fraction of the caller's timeout that a response may spend waiting for memory on a member. If
+ * exceeded: `tooManyRequests`.
  */
 export const ROOM_WAIT_SHARE = 0.8
 
 /**
- * Revisions: held at one member for answers in pages.
- * Beyond it: older ones hold for newer ones.
+ * The maximum number of revisions that a member pins for paged responses. If exceeded: newer
+ * revisions share the pin of an older one.
  */
 export const MAX_PAGE_PINS = 256
 
 /**
- * Milliseconds: between two messages of the edge that tell all members at which revision an answer
- * in pages is read, and its own member of which a snapshot is.
+ * The interval at which the edge renews the pin of a paged response on all members, or of a
+ * snapshot on the member that serves it.
  */
 export const PAGE_HOLD_MS = 5000
 
-/** Milliseconds: until the first of those messages. */
+/** The delay before the edge first renews the pin of a paged response. */
 export const PAGE_FIRST_HOLD_MS = 250
 
-/** Milliseconds: until a page that no member gave is asked for again; twice as long each time. */
+/** The initial backoff when no member could serve a page. It doubles with each retry. */
 export const PAGE_AGAIN_MS = 100
 
-/** Milliseconds: that the edge asks for the next page. Beyond it: the answer is broken off. */
+/** How long the edge keeps trying to fetch the next page. If exceeded: the response is aborted. */
 export const NEXT_PAGE_TIMEOUT_MS = 30_000
 
 /**
- * Milliseconds: until the client has taken an answer in pages, or a snapshot's MiB.
- * Beyond it: broken off.
- * Test: `test/worker/service/long-answer.test.ts`
+ * How long a client may take to read a paged response, or each MiB of a snapshot. If exceeded: the
+ * response is aborted. Test: `test/worker/service/long-answer.test.ts`
  */
 export const LONG_RESPONSE_MS = 900_000
 
 /**
- * Bytes: the JSON of an answer in one piece.
- * Beyond it: it is given to its client piece by piece.
+ * The maximum size of a JSON response that is sent in one chunk. If exceeded: the response is
+ * streamed.
  */
 export const LONG_RESPONSE_FROM_BYTES = 64 * KiB
 
-/** Bytes: what such a response is charged in addition to its current page. */
+/** The memory charged for a streamed response in addition to its current page. */
 export const LONG_RESPONSE_OVERHEAD_BYTES = 32 * KiB
 
-/** Bytes: one of its pieces. */
+/** The chunk size of a streamed response. */
 export const LONG_RESPONSE_CHUNK_BYTES = 64 * KiB
 
 /**
- * Milliseconds: how long the edge waits for memory before it fetches a deferred response.
- * Beyond it: 503, 14 `quorate: too many requests`; the outcome of a write is unknown.
- * Test: `test/worker/transport/continuation.test.ts`
+ * How long the edge waits for memory before it fetches a deferred response. If exceeded:
+ * `tooManyRequests`, and the outcome of a write is unknown. Test:
+ * `test/worker/transport/continuation.test.ts`
  */
 export const RESPONSE_WAIT_MS = 6000

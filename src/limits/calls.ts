@@ -1,85 +1,83 @@
-/** How long calls wait, how many, and the lists in which they travel from the edge to a member. */
+/** Call timeouts, queue lengths, and batching between the edge and members. */
 import { MiB } from './units.ts'
 
 /**
- * Milliseconds: until the work of a call begins whose caller names no time (etcd: 5 s + 2 election
- * timeouts).
- * Beyond it: 503, 14 `etcdserver: request timed out`.
- * Test: `test/worker/http/edge.test.ts`
+ * How long a call may wait for its work to start if the caller sets no timeout (in etcd, 5 s plus
+ * two election timeouts). If exceeded: `timeout`. Test: `test/worker/http/edge.test.ts`
  */
 export const PROPOSAL_TIMEOUT_MS = 7000
 
 /**
- * Milliseconds: that a call's work takes.
- * Beyond it: its caller is told that it goes on, and no deadline counts but the caller's own.
+ * How long a call runs before the member reports that it is still working. From then on, only the
+ * caller's own deadline applies.
  */
 export const WORKING_MS = 500
 
 /**
- * Revisions: whose hashes callers of HashKV wait for, at one member; those who ask for the same
- * share it.
- * Beyond it: 503, 14 `quorate: too many requests`.
- * Test: `test/worker/service/long-running.test.ts`
+ * The maximum number of revisions with pending HashKV calls on one member. Calls for the same
+ * revision share the work. If exceeded: `tooManyRequests`. Test:
+ * `test/worker/service/long-running.test.ts`
  */
 export const MAX_HASHES = 8
 
 /**
- * Milliseconds: until the work of a call begins at one member, whatever time its caller names.
- * Beyond it: as of PROPOSAL_TIMEOUT_MS.
+ * How long a call may wait on one member for its work to start, regardless of the caller's timeout.
+ * If exceeded: `timeout`.
  */
 export const MAX_CALL_TIMEOUT_MS = 60_000
 
 /**
- * Milliseconds: that a read waits at each member for its `Quorate-Min-Revision`.
- * Beyond it: 503, 14 `… waiting for the applied index took too long`.
+ * How long a read waits on each member for its `Quorate-Min-Revision`. If exceeded: `timeout`.
  * Test: `test/limits/limits.test.ts`
  */
 export const MIN_REVISION_WAIT_MS = 5000
 
 /**
- * Entries: committed and not applied at one member (etcd's maxGapBetweenApplyAndCommitIndex).
- * Beyond it: 500, 2 `etcdserver: too many requests`.
+ * The maximum number of committed but unapplied entries on a member (etcd's
+ * maxGapBetweenApplyAndCommitIndex). If exceeded: writes fail with `etcdserver: too many requests`.
  */
 export const MAX_APPLY_LAG = 5000
 
 /**
- * Requests: about leases that wait at one member for the leader.
- * Beyond it: 503, 14 `quorate: too many requests`.
+ * The maximum number of lease requests on one member that are waiting for the leader. If exceeded:
+ * `tooManyRequests`.
  */
 export const MAX_WAITING_CALLS = 10_000
 
 /**
- * Calls: of a member to others that wait for response headers: the platform queues the seventh.
- * Beyond it: the next waits.
+ * The maximum number of a member's outbound requests that are waiting for response headers. The
+ * platform allows six. If exceeded: further requests are queued.
  */
 export const MAX_CALLS_IN_FLIGHT = 5
 
 /**
- * Names: of clusters, members and leaders that an isolate of the edge remembers, of each kind.
- * Beyond it: one of them is forgotten.
+ * The maximum number of entries in each of the edge's caches of clusters, members and leaders. If
+ * exceeded: an entry is evicted.
  */
 export const MAX_REMEMBERED = 1000
 
 /**
- * Milliseconds: how long the ready responses of a batch wait for the others.
- * Beyond it: the others are deferred.
+ * How long the finished responses in a batch wait for the others. If exceeded: the others are
+ * deferred.
  */
 export const BATCH_LINGER_MS = 50
 
-/** Bytes: the requests in one batch. Beyond it: the next batch has the rest. */
+/**
+ * The maximum total size of the requests in a batch. If exceeded: the rest go in the next batch.
+ */
 export const BATCH_REQUEST_BYTES = 4 * MiB
 
 /**
- * Bytes: the responses in one batch, or less if the edge is short of memory.
- * Beyond it: the others are deferred.
+ * The maximum total size of the responses in a batch. It is lower if the edge is short of memory.
+ * If exceeded: the rest are deferred.
  */
 export const BATCH_RESPONSE_BYTES = 1.5 * MiB
 
 /**
- * Milliseconds: how long a member keeps a deferred response that the edge does not fetch.
- * Beyond it: the response is dropped.
+ * How long a member keeps a deferred response for the edge to fetch. If exceeded: the response is
+ * dropped.
  */
 export const UNCLAIMED_RESPONSE_MS = 10_000
 
-/** Milliseconds: how long a poll for a running call blocks before the member replies. */
+/** How long a poll for a running call blocks before the member replies "still running". */
 export const WORKING_POLL_MS = 5000

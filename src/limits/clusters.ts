@@ -2,95 +2,93 @@
 import { KiB } from './units.ts'
 
 /**
- * Members: learners of one cluster (etcd's --max-learners).
- * Beyond it: 400, 9 `etcdserver: too many learner members in cluster`.
- * Test: `test/member/membership/membership.test.ts: too many learner`
+ * The maximum number of learners per cluster (etcd's --max-learners). If exceeded:
+ * `tooManyLearners`. Test: `test/member/membership/membership.test.ts: too many learner`
  */
 export const MAX_LEARNERS = 1
 
 /**
- * Members: of one cluster, including learners. Each stores all data and is billed to the owner.
- * Beyond it: 400, 9 `quorate: a cluster has at most 9 members`.
- * Test: `test/member/membership/membership.test.ts`
+ * The maximum number of members per cluster, including learners. Each member stores, and is billed
+ * for, a full copy of the data. If exceeded: `tooManyMembers`. Test:
+ * `test/member/membership/membership.test.ts`
  */
 export const MAX_MEMBERS = 9
 
 /**
- * Members: removed from one cluster. Each leaves an object behind, and its ID in the membership.
- * Beyond it: adding a member: 400, 9 `quorate: no member can be added after 1000 removals`.
+ * The maximum number of members removed over a cluster's lifetime. Each leaves behind an object and
+ * an ID in the membership. If exceeded: adding a member fails with `tooManyRemoved`.
  */
 export const MAX_REMOVED_MEMBERS = 1000
 
 /**
- * Bytes: a request to add or to change a member, most of them peer URLs. What is known of all
- * members is one row, of which the platform takes 2 MB: an entry that makes it larger could never
- * be applied.
- * Beyond it: 400, 3 `etcdserver: request is too large`.
- * Test: `test/member/membership/membership.test.ts: 'refuses more peer URLs`
+ * The maximum size of a request to add or update a member, which is mostly peer URLs. The whole
+ * membership must fit in one 2 MB row, or the entry could never be applied. If exceeded:
+ * `requestTooLarge`. Test: `test/member/membership/membership.test.ts: 'refuses more peer URLs`
  */
 export const MEMBER_CHANGE_BYTES = 16 * KiB
 
 /**
- * Share: of the leader's log that a learner must hold to be promoted (etcd's
- * readyPercentThreshold).
- * Beyond it: with less 400, 9 `etcdserver: can only promote a learner member which is in sync with
- * leader`.
+ * The fraction of the leader's log that a learner needs before it can be promoted (etcd's
+ * readyPercentThreshold). Until then, promotion fails with `learnerNotReady`.
  */
 export const LEARNER_READY = 0.9
 
 /**
- * Alarms: of a cluster, which are one row, and of a file that a cluster is restored from. There are
- * two of a member; but as in etcd one may be raised for a member that never was.
- * Beyond it: 500, 2 `etcdserver: too many requests`; a file: 400.
- * Test: `test/member/api/maintenance.test.ts: 'no more alarms`
+ * The maximum number of alarms in a cluster or snapshot file. They are stored in one row. A member
+ * has at most two, but as in etcd, an alarm can name a member that does not exist. If exceeded:
+ * `etcdserver: too many requests`, or HTTP 400 for a restore. Test:
+ * `test/member/api/maintenance.test.ts: 'no more alarms`
  */
 export const MAX_ALARMS = 1000
 
 /**
- * Changes: of members that wait at one member.
- * Beyond it: 503, 14 `quorate: too many requests`.
+ * The maximum number of pending membership changes on one member. If exceeded: `tooManyRequests`.
  */
 export const MAX_MEMBER_CHANGES = 100
 
 /**
- * Members: that a cluster is made with.
- * Beyond it: 400, 3 `quorate: a cluster is made of one to 9 members`.
- * Test: `test/worker/owner/clusters.test.ts`
+ * The maximum number of members in a new cluster. If exceeded: HTTP 400. Test:
+ * `test/worker/owner/clusters.test.ts`
  */
 export const MAX_INITIAL_MEMBERS = MAX_MEMBERS
 
 /**
- * Clusters: beside the default one; deleted ones count until all their members know.
- * Beyond it: 429, 8 `quorate: too many clusters`.
- * Test: `test/cluster/list.test.ts`
+ * The maximum number of clusters in addition to the default cluster. A deleted cluster counts until
+ * all its members have been notified. If exceeded: HTTP 429. Test: `test/cluster/list.test.ts`
  */
 export const MAX_CLUSTERS = 1000
 
 /**
- * Bytes: the row of the default cluster that lists all, with names of members and regions; as much
- * again fits.
- * Beyond it: 429, 8 `quorate: too many clusters`.
- * Test: `test/cluster/list.test.ts`
+ * The maximum size of the cluster list, including member names and regions. It is stored in one
+ * row, which has space for twice as much. If exceeded: HTTP 429. Test: `test/cluster/list.test.ts`
  */
 export const MAX_CLUSTER_LIST_BYTES = 768 * KiB
 
-/** Calls: to members of deleted clusters that are out together. Beyond it: the next waits. */
+/**
+ * The maximum number of concurrent requests to members of deleted clusters. If exceeded: further
+ * requests are queued.
+ */
 export const WIPES_OUT = 2
 
 /**
- * Milliseconds: that the caller of a deletion waits for the members.
- * Beyond it: the rest of them learn of it later.
+ * How long a call that deletes a cluster waits for its members to confirm. If exceeded: the
+ * remaining members are notified in the background.
  */
 export const WIPE_WAIT_MS = 3000
 
 /**
- * Rounds: in vain to reach a deleted cluster's members: two and a half days in all.
- * Beyond it: only when it is asked for again.
+ * The maximum number of attempts to reach a deleted cluster's members. They span two and a half
+ * days. If exceeded: there are no more attempts unless the deletion is requested again.
  */
 export const WIPE_TRIES = 9
 
-/** Milliseconds: until the second of those rounds; four times as long until each further one. */
+/**
+ * The initial backoff between attempts to reach a deleted cluster's members. It quadruples with
+ * each retry.
+ */
 export const WIPE_RETRY_MS = 10_000
 
-/** Milliseconds: by which the other members' alarms for that are later than the leader's. */
+/**
+ * How much later than the leader the other members set their alarms to retry a cluster deletion.
+ */
 export const WIPE_SLACK_MS = 30_000

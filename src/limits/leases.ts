@@ -1,39 +1,35 @@
 /** Leases. */
 
-/** Leases: whose deadlines a leader has in memory. Beyond it: the furthest go to their rows. */
+/**
+ * The maximum number of lease deadlines that a leader keeps in memory. If exceeded: the latest
+ * deadlines are written to SQLite.
+ */
 export const MAX_RENEWED = 50_000
 
-/** Leases: that are over and whose revokes are on their way. Beyond it: the next wait. */
+/**
+ * The maximum number of expired leases with a revoke in flight. If exceeded: further revokes wait.
+ */
 export const MAX_EXPIRING = 1000
 
 /**
- * Milliseconds: by which the lease clock advances at once, at most: what a jump of the wall clock
- * costs.
+ * The largest step by which the lease clock advances. It bounds the effect of a wall clock jump.
  */
 export const LEASE_CLOCK_STEP_MS = 1000
 
-/**
- * Milliseconds: by which a lease may end later for a planned sleep, so that fewer rows are written.
- */
+/** How much later a lease may expire after a planned sleep. The slack saves row writes. */
 export const LEASE_REST_SLACK_MS = 1000
 
-/** Rows: of leases that one turn looks at or writes. Beyond it: the next turn goes on. */
+/** The maximum number of lease rows that one turn reads or writes. */
 export const LEASE_SLICE_ROWS = 500
 
-/** Ticks: until a question to the leader without an answer is asked again. */
+/** How long a member waits for the leader's response to a lease request before it retries. */
 export const LEASE_ASK_TICKS = 5
 
-/** Ticks: between two words of the leader on when the next lease is due. */
+/** The interval at which the leader announces the next lease expiry. */
 export const LEASE_TELL_TICKS = 100
 
-/**
- * Milliseconds: by which the first follower's alarm is later than the leader's; each further one as
- * much again.
- */
+/** The offset between the lease alarms of the leader and of each successive follower. */
 export const LEASE_SLACK_MS = 4000
 
-/**
- * Milliseconds: that a member without a leader waits, at most, before it looks for one again to end
- * leases.
- */
+/** The maximum backoff between a leaderless member's attempts to find a leader to expire leases. */
 export const LEASE_SEEK_BACKOFF_MAX_MS = 600_000

@@ -1,33 +1,31 @@
-/** What is written to the log, and counted. */
+/** Logging and metrics. */
 
 /**
- * Milliseconds: between an entry's commit and its having been applied (etcd's
+ * The time from commit to apply above which an entry is logged as slow (etcd's
  * --warning-apply-duration).
- * Beyond it: it is told in the log.
  */
 export const SLOW_APPLY_MS = 100
 
 /**
- * Milliseconds: that a call takes (etcd's --warning-unary-request-duration: 300 ms, with members
- * side by side).
- * Beyond it: it is told in the log.
+ * The duration above which a call is logged as slow. etcd's --warning-unary-request-duration is 300
+ * ms, but assumes that members are close together.
  */
 export const SLOW_CALL_MS = 1000
 
-/** Milliseconds: between two lines about what happens again and again. */
+/** The minimum interval between log lines for a recurring event. */
 export const LOG_LINE_MS = 10_000
 
-/** Kinds: of lines of which it is remembered when the last was written. */
+/** The maximum number of event kinds that the log throttle tracks. */
 export const MAX_LOG_KINDS = 100
 
 /**
- * Changes: of rights, members, alarms and the like that a member remembers.
- * Beyond it: the oldest is forgotten; all of them are in the log.
+ * The number of recent admin changes (permissions, members, alarms and so on) that a member stores.
+ * Older changes are only in the log.
  */
 export const MAX_CHANGE_EVENTS = 50
 
-/** Changes: of the leader that a member remembers. Beyond it: the oldest is forgotten. */
+/** The number of recent leader changes that a member stores. */
 export const MAX_LEADER_EVENTS = 20
 
-/** Milliseconds: between two messages of an isolate about what it has counted. */
+/** The minimum interval at which an edge isolate reports its counters to a member. */
 export const EDGE_COUNTS_MS = 1000

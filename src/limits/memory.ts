@@ -2,31 +2,29 @@
 import { KiB, MiB } from './units.ts'
 
 /**
- * Bytes: everything in one isolate that grows with input, at the edge and in all its members,
- * unless `QUORATE_MEMORY_BUDGET_BYTES` sets another size.
- * Beyond it: stalled readers are evicted, and callers wait or get 503, 14 `quorate: too many
- * requests`.
- * Test: `test/limits/limits.test.ts`
+ * The budget for all memory in an isolate that grows with input, across the edge and its members.
+ * Set `QUORATE_MEMORY_BUDGET_BYTES` to override it. If exceeded: stalled readers are evicted, and
+ * calls wait or fail with `tooManyRequests`. Test: `test/limits/limits.test.ts`
  */
 export const MEMORY_BUDGET_BYTES = 80 * MiB
 
 /**
- * Bytes: the default budget of `npm start` and `quorate etcd`. They have no limit of 128 MB, and
+ * The default memory budget of `npm start` and `quorate etcd`. They are not limited to 128 MB, and
  * `npm start` runs three members in one isolate.
  */
 export const SELF_HOSTED_MEMORY_BUDGET_BYTES = 256 * MiB
 
-/** Bytes: the smallest valid `QUORATE_MEMORY_BUDGET_BYTES`. A restore must fit into it. */
+/** The smallest valid `QUORATE_MEMORY_BUDGET_BYTES`. It is large enough for a restore. */
 export const MIN_MEMORY_BUDGET_BYTES = 48 * MiB
 
-/** Bytes: what a waiting call is charged in addition to its request. */
+/** The memory charged for a pending call in addition to its request. */
 export const CALL_OVERHEAD_BYTES = 8 * KiB
 
-/** Bytes: what an idle member is charged. */
+/** The memory charged for an idle member. */
 export const MEMBER_OVERHEAD_BYTES = 256 * KiB
 
 /**
- * Copies: of a large response that are reserved while it is built. The member keeps one. The edge
- * needs the other two, so an edge in the same isolate can always fetch the response.
+ * The number of copies of a large response that are reserved while it is built. The member keeps
+ * one. The edge needs the other two, so an edge in the same isolate can always fetch the response.
  */
 export const RESPONSE_COPIES = 3

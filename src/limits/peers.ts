@@ -1,62 +1,66 @@
-/** Messages between members, and what waits for another member. */
+/** Communication between members. */
 import { MiB } from './units.ts'
 
 /**
- * Bytes: what waits for one other member, or what is free in the memory budget if that is less.
- * Beyond it: appends to it are dropped, and sent again later.
+ * The maximum size of the messages queued for one peer, or the free memory budget if that is
+ * smaller. If exceeded: appends are dropped and resent later.
  */
 export const MAX_PEER_BYTES = 16 * MiB
 
 /**
- * Milliseconds: that the news of a commit waits for an append to ride with, where nobody waits for
- * it.
+ * How long a commit index update waits to piggyback on an append, if no caller is waiting for it.
  */
 export const COMMIT_PUSH_MS = 5
 
-/** Milliseconds: until another member has answered a request. Beyond it: it counts as lost. */
+/** The timeout of a request to a peer. If exceeded: the request is treated as lost. */
 export const PIPELINE_TIMEOUT_MS = 2000
 
 /**
- * Milliseconds: until a stream to another member is open.
- * Beyond it: it is given up for now, and requests to others get its place.
+ * The timeout for opening a stream to a peer. If exceeded: the attempt is aborted, which frees its
+ * connection slot for other peers.
  */
 export const STREAM_OPEN_MS = 800
 
-/** Milliseconds: until a stream to another member that broke is opened again. */
+/** The delay before a failed stream to a peer is reopened. */
 export const STREAM_RETRY_MS = 1000
 
 /**
- * Milliseconds: in which a member says nothing to what a stream brings it.
- * Beyond it: the stream is given up, and another opened.
+ * How long a peer may leave the messages on a stream unanswered. If exceeded: the stream is closed
+ * and reopened.
  */
 export const STREAM_SILENCE_MS = 10_000
 
-/** Bytes: unsent on a stream to another member. Beyond it: what comes waits in the outbox. */
+/**
+ * The maximum size of the send buffer of a stream to a peer. If exceeded: further messages wait in
+ * the outbox.
+ */
 export const STREAM_BUFFER_BYTES = 4 * MiB
 
 /**
- * Ticks: without an outcome of a write.
- * Beyond it: it is proposed again, marked as a second try.
+ * How long a proposed write waits for its outcome. If exceeded: it is proposed again, marked as a
+ * retry.
  */
 export const REPROPOSE_TICKS = 10
 
-/** Ticks: until a ReadIndex round without a confirmation is begun again. */
+/** How long a ReadIndex round waits for confirmation before it is retried. */
 export const READ_INDEX_RETRY_TICKS = 5
 
-/** Ticks: after a wake that the last leader has to itself. Beyond it: another campaigns. */
+/**
+ * How long the previous leader has to resume after the cluster wakes. If exceeded: another member
+ * campaigns.
+ */
 export const WAKE_TICKS = 3
 
-/**
- * Bytes: proposals forwarded to the leader in one message.
- * Beyond it: the next message has the rest.
- */
+/** The maximum size of the proposals forwarded to the leader in one message. */
 export const FORWARD_BYTES = 4 * MiB
 
-/** Milliseconds: for a look in which data centre this member is. */
+/** The timeout for looking up a member's data center. */
 export const COLO_TIMEOUT_MS = 2000
 
-/** Tries: to introduce a new member to its object. Beyond it: the call fails. */
+/**
+ * The maximum number of attempts to initialize a new member's object. If exceeded: the call fails.
+ */
 export const INTRODUCE_TRIES = 10
 
-/** Milliseconds: between two of those tries. */
+/** The delay between attempts to initialize a new member's object. */
 export const INTRODUCE_RETRY_MS = 200

@@ -1,69 +1,67 @@
-/** The Raft log, and Raft itself. It counts in ticks of TICK_MS. */
+/** Raft and its log. A tick lasts TICK_MS. */
 import { MiB } from './units.ts'
 
 /**
- * Entries: the deduplication window, in which a retry is recognized by its request ID.
- * Beyond it: an older attempt is dropped and its outcome is unknown; an ID that is reused without
- * its age is applied again.
+ * The number of log entries within which a retry is deduplicated by its request ID. If exceeded: an
+ * older attempt is dropped and its outcome is unknown. An ID that is reused without its age is
+ * applied again.
  */
 export const REQUEST_WINDOW_ENTRIES = 10_000
 
-/** Rows: the log that is kept for members that are behind. Beyond it: they get a snapshot. */
+/**
+ * The number of log rows retained for members that are behind. If exceeded: they receive a
+ * snapshot.
+ */
 export const LOG_TAIL_ROWS = 4096
 
-/**
- * Ticks: how long what entries did to keys may be in memory alone. Beyond it: it is written into
- * the tables.
- */
+/** The interval at which applied changes are flushed from memory to the tables. */
 export const FLUSH_TICKS = 100
-/** Bytes: the same log. Beyond it: they get a snapshot. */
+/**
+ * The size of the log retained for members that are behind. If exceeded: they receive a snapshot.
+ */
 export const LOG_TAIL_BYTES = 8 * MiB
 
 /**
- * Bytes: the entries of one row of the log; one entry alone may be larger, up to MAX_REQUEST_BYTES.
- * Beyond it: the next row begins.
+ * The maximum size of the entries in one log row. A single entry may be larger, up to
+ * MAX_REQUEST_BYTES.
  */
 export const LOG_ROW_BYTES = 1 * MiB
 
-/** Milliseconds: one tick, in which Raft and all that waits count. */
+/** The duration of a tick, the unit of time for Raft and for a member's timeouts. */
 export const TICK_MS = 100
 
-/** Ticks: between two heartbeats of a leader (etcd's --heartbeat-interval). */
+/** The leader's heartbeat interval (etcd's --heartbeat-interval). */
 export const HEARTBEAT_TICKS = 1
 
 /**
- * Ticks: without a word from the leader, at least; at most twice as long (etcd's
- * --election-timeout).
- * Beyond it: a member campaigns.
+ * The election timeout (etcd's --election-timeout). It is randomized up to twice this value. If
+ * exceeded: the member campaigns.
  */
 export const ELECTION_TICKS = 10
 
-/**
- * Bytes: the entries of one append message; one entry alone may be larger.
- * Beyond it: the next message has the rest.
- */
+/** The maximum size of the entries in one append message. A single entry may be larger. */
 export const MAX_APPEND_BYTES = 1 * MiB
 
 /**
- * Messages: appends on their way to one member.
- * Beyond it: no more are sent to it until one is acknowledged.
+ * The maximum number of appends in flight to one member. If exceeded: the leader waits for an
+ * acknowledgment.
  */
 export const MAX_INFLIGHT_APPENDS = 64
 
 /**
- * Bytes: the entries of those appends.
- * Beyond it: no more are sent to it until one is acknowledged.
+ * The maximum size of the appends in flight to one member. If exceeded: the leader waits for an
+ * acknowledgment.
  */
 export const MAX_INFLIGHT_BYTES = 8 * MiB
 
 /**
- * Bytes: entries that a leader has proposed and that are not applied yet.
- * Beyond it: a proposal is dropped, and made again later.
+ * The maximum size of the entries that a leader has proposed but not yet applied. If exceeded:
+ * proposals are dropped and retried later.
  */
 export const MAX_UNCOMMITTED_BYTES = 32 * MiB
 
 /**
- * Bytes: committed entries that wait in memory to be applied.
- * Beyond it: their data is read from the log again.
+ * The maximum size of the committed entries held in memory until they are applied. If exceeded:
+ * their data is read back from the log.
  */
 export const APPLY_BACKLOG_BYTES = 2 * MiB

@@ -1,94 +1,98 @@
-/** Sessions: many calls on one WebSocket. */
+/** Sessions, which multiplex many calls over one WebSocket. */
 import { KiB, MiB } from './units.ts'
 
 /**
- * Bytes: charged to the memory budget for each session.
- * Beyond it: the session is rejected: 14 `quorate: too many requests`.
- * Test: `test/worker/session/session.test.ts`
+ * The memory charged for each session. If the budget is exhausted, the session is rejected with
+ * `tooManyRequests`. Test: `test/worker/session/session.test.ts`
  */
 export const SESSION_BYTES = 32 * KiB
 
-/** Bytes: charged for each login of a session. Beyond it: the session is closed: 1001. */
+/**
+ * The memory charged for each login in a session. If the budget is exhausted, the session is closed
+ * with code 1001.
+ */
 export const SESSION_LOGIN_BYTES = 1 * KiB
 
 /**
- * Bytes: charged for each stream, lock or login that the edge runs, besides its messages.
- * Beyond it: the call is rejected: 14 `quorate: too many requests`.
- * Test: `test/worker/service/streams.test.ts`
+ * The memory charged for each stream, lock or login that the edge runs, in addition to its
+ * messages. If the budget is exhausted, the call fails with `tooManyRequests`. Test:
+ * `test/worker/service/streams.test.ts`
  */
 export const RUNNING_CALL_BYTES = 8 * KiB
 
-/** Bytes: unsent in a WebSocket's buffer, covered by the fixed charge for the socket. */
+/**
+ * The amount of unsent data in a WebSocket's buffer that the socket's fixed memory charge covers.
+ */
 export const SOCKET_IDLE_BYTES = 4 * KiB
 
-/** Milliseconds: between two checks of a WebSocket's buffer while it holds more than that. */
+/** The interval at which a WebSocket's buffer is polled while it exceeds SOCKET_IDLE_BYTES. */
 export const SOCKET_POLL_MS = 10
 
-/** Milliseconds: between two signs to the memory budget that a long request is still running. */
+/** The interval at which a long-running request renews its memory reservation. */
 export const RESERVATION_TOUCH_MS = 30_000
 
 /**
- * Calls: that are open in a session at a time.
- * Beyond it: the next is refused: 14 `quorate: too many requests`.
- * Test: `test/worker/session/session.test.ts`
+ * The maximum number of concurrent calls in a session. If exceeded: `tooManyRequests`. Test:
+ * `test/worker/session/session.test.ts`
  */
 export const SESSION_CALLS = 4096
 
 /**
- * Calls: locks, campaigns, observers and watch streams in one session. Each needs a subrequest.
- * Beyond it: the session is drained, and further calls go to another one.
- * Test: `test/worker/session/session.test.ts`
+ * The maximum number of locks, campaigns, observers and watch streams in a session. Each needs a
+ * subrequest. If exceeded: the session is drained, and further calls use a new one. Test:
+ * `test/worker/session/session.test.ts`
  */
 export const SESSION_WAITING_CALLS = 250
 
 /**
- * Bytes: one message of a session's client.
- * Beyond it: the session is closed: 1009.
- * Test: `test/worker/session/session.test.ts`
+ * The maximum size of a message from a session's client. If exceeded: the session is closed with
+ * code 1009. Test: `test/worker/session/session.test.ts`
  */
 export const SESSION_MESSAGE_BYTES = 8 * MiB
 
 /**
- * Tokens: that a session has named for its calls.
- * Beyond it: the session is closed: 1002.
- * Test: `test/worker/session/session.test.ts`
+ * The maximum number of tokens registered in a session. If exceeded: the session is closed with
+ * code 1002. Test: `test/worker/session/session.test.ts`
  */
 export const SESSION_LOGINS = 1024
 
 /**
- * Bytes: answers that a session has sent and its client has not taken.
- * Beyond it: streams and long answers wait; short ones do not.
+ * The maximum size of the responses in a session that the client has not read yet. If exceeded:
+ * streams and large responses pause, but small responses are still sent.
  */
 export const SESSION_BUFFER_BYTES = 1 * MiB
 
-/** Milliseconds: in which a client with so much untaken takes nothing. Beyond it: closed. */
+/**
+ * How long a session's client may go without reading while its buffer is full. If exceeded: the
+ * session is closed.
+ */
 export const SESSION_STALL_MS = 30_000
 
-/** Bytes: one piece of an answer. Beyond it: the answer comes in several. */
+/** The chunk size of a response in a session. */
 export const SESSION_CHUNK_BYTES = 256 * KiB
 
-/** Bytes: in one batch of a stream's messages. Beyond it: the next batch has the rest. */
+/** The maximum size of one batch of a stream's messages. */
 export const STREAM_BATCH_BYTES = 256 * KiB
 
-/** Keepalives: in one call to a member. Beyond it: the next call has the rest. */
+/** The maximum number of keepalives in one call to a member. */
 export const KEEPALIVE_BATCH = 512
 
-/** Milliseconds: that a session is open. Beyond it: it is drained. */
+/** The maximum lifetime of a session. If exceeded: the session is drained. */
 export const SESSION_MS = 3_600_000
 
 /**
- * Subrequests: of one request, unless QUORATE_SUBREQUEST_LIMIT is set. The free plan allows 1,000.
- * Beyond it: at 90% a session is drained and a keepalive stream ends, at 95% all streams end: 14
- * `quorate: the stream has expired`.
- * Test: `test/worker/service/streams.test.ts`
+ * The maximum number of subrequests per request, which matches the Workers Free plan. Set
+ * QUORATE_SUBREQUEST_LIMIT to override it. If exceeded: at 90%, sessions are drained and keepalive
+ * streams end. At 95%, all streams end with `streamExpired`. Test:
+ * `test/worker/service/streams.test.ts`
  */
 export const SUBREQUEST_LIMIT = 1000
 
-/** Subrequests: of one request under `npm start` and `quorate etcd`, as on the paid plan. */
+/** The subrequest limit of `npm start` and `quorate etcd`, which matches the Workers Paid plan. */
 export const LOCAL_SUBREQUEST_LIMIT = 10_000
 
-/** Subrequests: the lowest QUORATE_SUBREQUEST_LIMIT. Beyond it: the default applies. */
+/** The smallest valid QUORATE_SUBREQUEST_LIMIT. A lower setting is replaced by the default. */
 export const MIN_SUBREQUEST_LIMIT = 100
 
-/** Milliseconds: from the word that a session ends to its end. Beyond it: open calls are cut. */
+/** How long a draining session stays open. If exceeded: the remaining calls are aborted. */
 export const SESSION_DRAIN_MS = 30_000

@@ -1,81 +1,88 @@
-/** When a cluster sleeps, and which member leads it. */
+/** Sleep and leader placement. */
 import { KiB } from './units.ts'
 
-/** Ticks: in which nothing happens. Beyond it: the leader asks the members to sleep. */
+/** How long a cluster must be idle before the leader asks the members to sleep. */
 export const SLEEP_AFTER_TICKS = 10
 
-/** Factor: by which that wait grows at most, after attempts in vain. */
+/** The maximum factor by which SLEEP_AFTER_TICKS grows after failed attempts to sleep. */
 export const SLEEP_BACKOFF_MAX = 64
 
-/** Ticks: in which the leader says nothing before it asks the members to sleep. */
+/** How long the leader stops sending messages before it asks the members to sleep. */
 export const SLEEP_QUIET_TICKS = 2
 
-/** Ticks: in which the leader is silent in all while it asks: well below ELECTION_TICKS. */
+/**
+ * The longest that the leader stays silent during an attempt to sleep. It must be well below
+ * ELECTION_TICKS.
+ */
 export const SLEEP_OFFER_TICKS = 7
 
-/**
- * Milliseconds: until the members have answered the question whether they may sleep.
- * Beyond it: the attempt was in vain.
- */
+/** The timeout of a sleep request. If exceeded: the attempt to sleep fails. */
 export const SLEEP_TIMEOUT_MS = 550
 
 /**
- * Ticks: in which a member has no leader and nobody asks it for anything.
- * Beyond it: it gives up looking for one, and sleeps.
+ * How long a member without a leader or any calls keeps looking for a leader. If exceeded: the
+ * member sleeps.
  */
 export const LEADERLESS_SLEEP_TICKS = 100
 
 /**
- * Entries: whose writes a sleeping member has in its log alone, to be applied again when it wakes
- * without its memory.
- * Beyond it: it writes them to its tables before it sleeps.
+ * The maximum number of unflushed entries that a member may sleep with. They are replayed from the
+ * log if it is evicted. If exceeded: the member flushes before it sleeps.
  */
 export const SLEEP_ENTRIES = 32
 
-/** Bytes: of keys and values in these entries. Beyond it: the same. */
+/**
+ * The maximum size of the unflushed keys and values that a member may sleep with. If exceeded: the
+ * member flushes before it sleeps.
+ */
 export const SLEEP_BYTES = 64 * KiB
 
 /**
- * Ticks: in which a leader that woke the members may write nothing: longer than a read keeps them
- * awake. Beyond it: it writes the first entry of its term.
+ * How long a leader that woke the cluster may defer the first entry of its term. This is longer
+ * than a read keeps the members awake.
  */
 export const FIRST_ENTRY_TICKS = 20
 
 /**
- * Milliseconds: until a leader that fell asleep looks for members that could not be reached; each
- * further look takes twice as long.
+ * The delay before a sleeping leader first probes unreachable members. It doubles with each probe.
  */
 export const FIRST_LOOK_MS = 10_000
 
-/** Milliseconds: between two such looks, at most. */
+/** The maximum interval between probes of unreachable members. */
 export const LONGEST_LOOK_MS = 600_000
 
-/** Ticks: between two looks at where the leader belongs. */
+/** The interval between leader placement checks. */
 export const PLACEMENT_LOOK_TICKS = 10
 
-/** Ticks: in which the writes of each member are counted. */
+/** The length of the window in which each member's writes are counted for leader placement. */
 export const PLACEMENT_MINUTE_TICKS = 600
 
-/** Counts: in a row that must name the same member before the leader follows the writes. */
+/**
+ * The number of consecutive windows in which a member must be the busiest before leadership moves
+ * to it.
+ */
 export const PLACEMENT_MINUTES = 5
 
 /**
- * Share: of the writes of one count that makes a member its busiest: two of like weight never both
- * are.
+ * The fraction of a window's writes that makes a member the busiest. It is above one half, so two
+ * members with similar load never both qualify.
  */
 export const PLACEMENT_SHARE = 0.6
 
-/** Writes: in one count, at least. Beyond it: it says nothing. */
+/** The minimum number of writes for a window to count toward leader placement. */
 export const PLACEMENT_WRITES = 12
 
-/** Ticks: that a member leads before it gives way to one of the owner's list. */
+/** How long a member leads before it transfers leadership to a preferred leader. */
 export const PLACEMENT_LIST_TICKS = 300
 
-/** Factor: by which that wait grows at most, where moves follow each other. */
+/** The maximum factor by which the wait before a leader move grows after repeated moves. */
 export const PLACEMENT_WAIT_FACTOR = 64
 
-/** Factor: of the wait without a move, after which the next move is the first again. */
+/**
+ * How long the leader must stay in place before that backoff resets, as a multiple of the current
+ * wait.
+ */
 export const PLACEMENT_CALM_FACTOR = 8
 
-/** Entries: on their way to a member that may lead next. Beyond it: it may not. */
+/** The maximum number of entries by which a member may lag and still receive leadership. */
 export const PLACEMENT_LAG_ENTRIES = 256

@@ -1,119 +1,119 @@
-/** Snapshots between members, backups, and restores. */
+/** Raft snapshots, backups and restores. */
 import { KiB, MiB } from './units.ts'
 
-/** Bytes: one message of a snapshot between members, about. */
+/** The target size of one snapshot message between members. */
 export const SNAPSHOT_CHUNK_BYTES = 1 * MiB
 
 /**
- * Bytes: of a member's database while it receives a full snapshot beside the state that it has; the
- * platform holds 10 GB. Beyond it: that state goes first, and the member has none until the
- * snapshot is whole.
+ * The maximum database size of a member that receives a full snapshot alongside its current state.
+ * The platform's limit is 10 GB. If exceeded: the current state is deleted first, and the member
+ * has no state until the snapshot is complete.
  */
 export const TWO_STATES_BYTES = 8704 * MiB
 
-/**
- * Backups: that are read from one member at a time.
- * Beyond it: 503, 14 `quorate: too many requests`.
- */
+/** The maximum number of concurrent backups from one member. If exceeded: `tooManyRequests`. */
 export const MAX_BACKUPS = 8
 
-/** Rows: one piece of a backup: some ten milliseconds. */
+/** The number of rows in one chunk of a backup, which takes about ten milliseconds to read. */
 export const BACKUP_CHUNK_ROWS = 2000
 
-/** Bytes: of a database, in one message of /v3/maintenance/snapshot (etcd's own size). */
+/** The size of the blob in one /v3/maintenance/snapshot message, as in etcd. */
 export const SNAPSHOT_BLOB_BYTES = 32 * KiB
 
-/** Backups: of one cluster that stay in the bucket. Beyond it: the oldest is deleted. */
+/** The default number of backups retained per cluster. If exceeded: the oldest is deleted. */
 export const DEFAULT_BACKUPS_KEPT = 14
 
 /**
- * Milliseconds: the minimum time that a backup requested by a cluster's admin is kept. These
- * backups are counted separately from the owner's.
- * Beyond it: a backup that would replace it sooner gets 429, 8 `quorate: too many backups`.
- * Test: `test/worker/owner/many-backups.test.ts`
+ * The minimum retention of a backup requested by a cluster's admin. These backups are counted
+ * separately from the owner's. A backup that would replace one sooner fails with HTTP 429. Test:
+ * `test/worker/owner/many-backups.test.ts`
  */
 export const ADMIN_BACKUP_MIN_AGE_MS = 7 * 86_400_000
 
 /**
- * Milliseconds: the minimum time between two backups requested by a cluster's admin, if each
- * replaces an older one.
- * Beyond it: an earlier request gets 429, 8 `quorate: too many backups`.
- * Test: `test/worker/owner/many-backups.test.ts`
+ * The minimum interval between backups requested by a cluster's admin, if each replaces an older
+ * one. An earlier request fails with HTTP 429. Test: `test/worker/owner/many-backups.test.ts`
  */
 export const ADMIN_BACKUP_INTERVAL_MS = 12 * 3_600_000
 
-/** Bytes: of a file that is uploaded, in one row; the platform takes 2 MB. */
+/**
+ * The size of the blocks in which an uploaded snapshot is stored. Each is one row, which the
+ * platform limits to 2 MB.
+ */
 export const RESTORE_BLOCK_BYTES = 512 * KiB
 
-/** Rows: of such a file that one turn removes. */
+/** The number of blocks of an uploaded snapshot that one turn deletes. */
 export const RESTORE_BLOCKS_REMOVED = 16
 
-/**
- * Milliseconds: that an uploaded file stays of which no cluster is made.
- * Beyond it: it is removed.
- */
+/** How long an uploaded snapshot is kept if no cluster is created from it. */
 export const RESTORE_ABANDONED_MS = 600_000
 
-/**
- * Milliseconds: since the last step of a restore, before another cluster may be made in its place.
- */
+/** How long a restore must make no progress before another cluster may be created in its place. */
 export const RESTORE_SILENCE_MS = 30_000
 
 /**
- * Bytes: a file that is uploaded: it and what becomes of it share an object's 10 GB.
- * Beyond it: it is refused.
+ * The maximum size of an uploaded snapshot. The file and the restored data share one object's 10
+ * GB. If exceeded: the upload is rejected.
  */
 export const RESTORE_MAX_BYTES = 4096 * MiB
 
-/** Blocks: of the file that the edge holds in memory. */
+/** The number of blocks of an uploaded snapshot that the edge caches. */
 export const RESTORE_CACHE_BLOCKS = 32
 
-/** Rows: of the state in one step of a restore; nobody else waits for a blank member. */
+/**
+ * The number of rows in one step of a restore. It can be large because an uninitialized member has
+ * no other callers.
+ */
 export const RESTORE_CHUNK_ROWS = 2048
 
-/** Bytes: of the state in one step of a restore; one value more. */
+/** The size of one step of a restore, which may be exceeded by one value. */
 export const RESTORE_CHUNK_BYTES = 512 * KiB
 
 /**
- * Revisions: with which a cluster begins, of keys or of auth. As many more can follow: a revision
- * has 40 bits where versions are numbered (mvcc/compaction/superseded.ts), and 47 in the ids of
- * rows. Beyond it: 400, before anything is made of the file.
+ * The maximum key or auth revision of a restored cluster. This leaves as many revisions again: a
+ * revision has 40 bits in version numbers (mvcc/compaction/superseded.ts) and 47 bits in row IDs.
+ * If exceeded: HTTP 400, before anything is restored.
  */
 export const MAX_RESTORED_REVISION = 2 ** 39
 
 /**
- * Bytes: one page of a file with all that belongs to it; etcd's hold four of its largest values.
- * Beyond it: 400.
+ * The maximum size of a page in a snapshot file, including its overflow pages. etcd's pages hold up
+ * to four of its largest values. If exceeded: HTTP 400.
  */
 export const RESTORE_PAGE_BYTES = 16 * MiB
 
 /**
- * Bytes: what a restore reserves at the edge, for its block cache, one page and one step.
- * Beyond it: 503, 14 `quorate: too many requests`.
+ * The memory that a restore reserves at the edge for its block cache, one page and one step. If the
+ * budget is exhausted, the restore fails with `tooManyRequests`.
  */
 export const RESTORE_MEMORY_BYTES =
   RESTORE_CACHE_BLOCKS * RESTORE_BLOCK_BYTES + RESTORE_PAGE_BYTES + 4 * MiB
 
 /**
- * Bytes: what a backup reserves at the edge, for two chunks and the pages made from them.
- * Beyond it: 503, 14 `quorate: too many requests`.
+ * The memory that a backup reserves at the edge for two chunks and the pages built from them. If
+ * the budget is exhausted, the backup fails with `tooManyRequests`.
  */
 export const BACKUP_MEMORY_BYTES = 8 * MiB
 
-/** Buckets: of a file; etcd has eleven. Beyond it: 400. */
+/**
+ * The maximum number of bbolt buckets in a snapshot file. etcd uses eleven. If exceeded: HTTP 400.
+ */
 export const RESTORE_BUCKETS = 1000
 
-/**
- * Milliseconds: until another member has answered one message of a snapshot.
- * Beyond it: it is sent again.
- */
+/** The timeout of one snapshot message to a peer. If exceeded: the message is resent. */
 export const SNAPSHOT_TIMEOUT_MS = 10_000
 
-/** Milliseconds: until a message of a snapshot that failed is sent again. */
+/** The delay before a failed snapshot message is resent. */
 export const SNAPSHOT_RETRY_MS = 100
 
-/** Failures: in a row of one snapshot between members. Beyond it: the transfer is given up. */
+/**
+ * The maximum number of consecutive failures in a snapshot transfer. If exceeded: the transfer is
+ * aborted.
+ */
 export const SNAPSHOT_MAX_RETRIES = 20
 
-/** Ticks: without a message of an incremental snapshot. Beyond it: its receiver gives it up. */
+/**
+ * How long the receiver of an incremental snapshot waits for the next message. If exceeded: it
+ * aborts the transfer.
+ */
 export const SNAPSHOT_SILENCE_TICKS = 50

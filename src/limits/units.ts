@@ -1,3 +1,3 @@
-/** Bytes. */
+/** Byte units. */
 export const KiB = 1024
 export const MiB = 1024 * KiB

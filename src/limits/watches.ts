@@ -1,212 +1,208 @@
-/** Watches, and the WebSockets of clients. */
+/** Watches, locks and client WebSockets. */
 import { PROPOSAL_TIMEOUT_MS } from './calls.ts'
 import { ELECTION_TICKS } from './raft.ts'
 import { KiB, MiB } from './units.ts'
 
 /**
- * Bytes: what a watch stream is charged in the memory budget, apart from its watches and buffers.
- * Beyond it: a stream that exceeds its user's share ends: 14 `quorate: too many requests`.
- * Test: `test/member/watch/shares.test.ts: empty streams`
+ * The memory charged for a watch stream, excluding its watches and buffers. A stream that exceeds
+ * its user's share of the budget ends with `tooManyRequests`. Test:
+ * `test/member/watch/shares.test.ts: empty streams`
  */
 export const WATCH_STREAM_BYTES = 2560
 
 /**
- * Bytes: what a watch is charged in the memory budget, in addition to three times its key and range
- * end.
- * Beyond it: a watch that exceeds its user's share is cancelled: `etcdserver: too many requests`.
+ * The memory charged for a watch, plus three times the length of its key and range end. A watch
+ * that exceeds its user's share of the budget is canceled with `etcdserver: too many requests`.
  * Test: `test/member/watch/shares.test.ts: used up their share`
  */
 export const WATCH_OVERHEAD_BYTES = 768
 
 /**
- * Bytes: what one user's watches at a member may hold before they must leave a margin of the budget
+ * The memory that one user's watches on a member may use before they must leave part of the budget
  * free for other calls.
  */
 export const WATCH_UNRESTRICTED_BYTES = 4 * MiB
 
 /**
- * Parts: the budget divided by this (16 MiB of 80) is the largest send window of a stream, and the
- * most that one revision may yield for one watch.
- * Beyond it: a revision that is too large ends the stream with code 8.
- * Test: `test/member/watch/limits.test.ts: more than a fifth`
+ * The memory budget divided by this value (16 MiB by default) limits a stream's send window, and
+ * the size of one revision's events for one watch. If exceeded: the stream ends with
+ * `responseTooLarge`. Test: `test/member/watch/limits.test.ts: more than a fifth`
  */
 export const WATCH_BUDGET_DIVISOR = 5
 
 /**
- * Watches: of one stream.
- * Beyond it: that watch is cancelled: `etcdserver: too many requests`.
- * Test: `test/member/watch/limits.test.ts`
+ * The maximum number of watches per stream. If exceeded: the new watch is canceled with
+ * `etcdserver: too many requests`. Test: `test/member/watch/limits.test.ts`
  */
 export const MAX_WATCHES_PER_STREAM = 10_000
 
 /**
- * Bytes: keys and range ends that one stream watches.
- * Beyond it: that watch is cancelled: `etcdserver: too many requests`.
- * Test: `test/limits/limits.test.ts`
+ * The maximum total size of the keys and range ends that one stream watches. If exceeded: the new
+ * watch is canceled with `etcdserver: too many requests`. Test: `test/limits/limits.test.ts`
  */
 export const MAX_WATCH_KEY_BYTES = 8 * MiB
 
 /**
- * Bytes: the initial send window of a stream. It grows by what the reader consumed recently.
- * Beyond it: the stream's watchers and requests wait for the reader.
- * Test: `test/member/watch/window.test.ts`
+ * The initial send window of a watch stream. It grows with the client's recent read rate. If
+ * exceeded: the stream pauses until the client catches up. Test: `test/member/watch/window.test.ts`
  */
 export const WATCH_BUFFER_BYTES = 1 * MiB
 
 /**
- * Bytes: the events that one turn encodes and sends for all streams. It bounds the turn's duration.
- * Beyond it: the remaining watchers are served in later turns.
- * Test: `test/member/watch/limits.test.ts`
+ * The maximum size of the events that one turn encodes and sends across all streams. It bounds the
+ * turn's duration. If exceeded: the remaining watchers are served in later turns. Test:
+ * `test/member/watch/limits.test.ts`
  */
 export const WATCH_TURN_BYTES = 16 * MiB
 
 /**
- * Requests: what one turn processes for all watch streams. Large requests count several times.
- * Beyond it: the next turn continues, with the next stream first.
- * Test: `test/member/watch/cost.test.ts`
+ * The maximum number of watch requests that one turn processes across all streams. Large requests
+ * count several times. If exceeded: the next turn continues with the next stream. Test:
+ * `test/member/watch/cost.test.ts`
  */
 export const WATCH_REQUESTS_PER_TURN = 512
 
 /**
- * Bytes: the messages of one watch stream that wait to be processed.
- * Beyond it: the next message ends the stream: 14 `quorate: too many requests`.
- * Test: `test/member/watch/limits.test.ts`
+ * The maximum size of the unprocessed messages on one watch stream. If exceeded: the stream ends
+ * with `tooManyRequests`. Test: `test/member/watch/limits.test.ts`
  */
 export const WATCH_BACKLOG_BYTES = 4 * MiB
 
-/** Milliseconds: between two checks of whether a blocked watch stream can proceed. */
+/** The interval at which a blocked watch stream checks whether it can proceed. */
 export const WATCH_DRAIN_MS = 5
 
 /**
- * Milliseconds: that a client takes nothing of what waits for it.
- * Beyond it: the stream ends: 14 `quorate: watch closed: …`.
- * Test: `test/member/watch/watch.test.ts: cuts off one that takes nothing`
+ * How long a client may go without reading its pending watch events. If exceeded: the stream ends
+ * with `watchStalled`. Test: `test/member/watch/watch.test.ts: cuts off one that takes nothing`
  */
 export const WATCH_STALL_MS = 30_000
 
 /**
- * Revisions: in one response to a watcher that catches up (etcd's watchBatchMaxRevs).
- * Beyond it: the next response has the rest.
+ * The maximum number of revisions in one response to a watcher that is catching up (etcd's
+ * watchBatchMaxRevs).
  */
 export const WATCH_BATCH_REVISIONS = 1000
 
-/** Slices: of history that a turn scans for all who catch up. Beyond it: the next turn goes on. */
+/** The number of history slices that a turn scans for all watchers that are catching up. */
 export const WATCH_SLICES_PER_TURN = 2
 
-/** Slices: the most that a turn scans in addition, to keep ahead of large writes. */
+/** The maximum number of additional slices that a turn scans to keep up with large writes. */
 export const WATCH_EXTRA_SLICES = 8
 
-/** Milliseconds: between two scans of history, so that those who come at once share one. */
+/**
+ * The minimum pause between history scans, which lets watchers that arrive together share a scan.
+ */
 export const WATCH_SCAN_PAUSE_MS = 5
 
-/** Milliseconds: the same after a scan of 100,000 events or more (etcd: 100, always). */
+/**
+ * The maximum pause between history scans, reached after a scan of 100,000 events. etcd always
+ * pauses for 100 ms.
+ */
 export const WATCH_SCAN_PAUSE_MAX_MS = 1000
 
 /**
- * Events: that a scan reads in vain, for each millisecond of the pause after it. So such reads take
- * at most a fifth of a member's time, however many watches reconnect one after another.
+ * The number of scanned events that match no watch for which the next pause grows by a millisecond.
+ * This limits wasted scanning to a fifth of a member's time, however many watches reconnect.
  */
 export const WATCH_SCAN_PAUSE_EVENTS = 100
 
 /**
- * Bytes: one fragment of a response, encoded (etcd's --max-request-bytes + 512 KiB).
- * Beyond it: the next fragment has the rest.
+ * The maximum encoded size of one fragment of a watch response (etcd's --max-request-bytes + 512
+ * KiB).
  */
 export const WATCH_FRAGMENT_BYTES = 2 * MiB
 
 /**
- * Bytes: what one revision may yield for a watch without `fragment`, however large the budget is. A
- * WebSocket message holds 32 MiB.
- * Beyond it: the stream ends with code 8.
+ * The maximum size of one revision's events for a watch without `fragment`, regardless of the
+ * memory budget. A WebSocket message is limited to 32 MiB. If exceeded: the stream ends with
+ * `responseTooLarge`.
  */
 export const MAX_WATCH_MESSAGE_BYTES = 24 * MiB
 
-/** Milliseconds: between two progress notifications (etcd's --watch-progress-notify-interval). */
+/** The interval between progress notifications (etcd's --watch-progress-notify-interval). */
 export const WATCH_PROGRESS_MS = 600_000
 
-/** Ticks: without a leader (etcd's maxNoLeaderCnt). Beyond it: streams that require one are cut. */
+/**
+ * How long a member may be without a leader before it closes the streams that require one (etcd's
+ * maxNoLeaderCnt).
+ */
 export const WATCH_NO_LEADER_TICKS = 3 * ELECTION_TICKS
 
-/**
- * Bytes: one row of watches' definitions; the platform takes 2 MB.
- * Beyond it: the next row has the rest.
- */
+/** The maximum size of one row of stored watch definitions. The platform limits a row to 2 MB. */
 export const WATCH_ROW_BYTES = 768 * KiB
 
-/** Milliseconds: until some member has taken a stream of watches. Beyond it: the stream ends. */
+/** The timeout for opening a watch stream on any member. If exceeded: the stream ends. */
 export const WATCH_OPEN_MS = 7000
 
 /**
- * Milliseconds: on a laptop, between two looks whether who has got a lock is there to hear of it.
+ * The interval between checks that a local client is still connected to receive the lock that it
+ * acquired.
  */
 export const DEPARTURE_LOOK_MS = 2
 
-/** Looks: of that kind. */
+/** The number of those checks. */
 export const DEPARTURE_LOOKS = 3
 
 /**
- * Milliseconds: until the caller has taken the answer that gives a lock.
- * Beyond it: he does not have the lock.
+ * How long a client has to read the response that grants it a lock. If exceeded: the client does
+ * not get the lock.
  */
 export const RESPONSE_TAKEN_MS = 10_000
 
-/**
- * Milliseconds: that other calls with the same lease wait while one's place in a queue is given up.
- */
+/** How long other calls with the same lease wait while a position in a lock's queue is released. */
 export const GIVE_UP_MS = 3 * PROPOSAL_TIMEOUT_MS
 
 /**
- * Calls: with one lease that wait for one lock, in an isolate. Beyond it: the oldest, whose caller
- * is thought gone, hears 500, 2 `etcdserver: too many requests`. Test:
- * `test/worker/service/lock.test.ts`
+ * The maximum number of calls per isolate that wait for the same lock with the same lease. If
+ * exceeded: the oldest call is assumed to be abandoned and fails with `etcdserver: too many
+ * requests`. Test: `test/worker/service/lock.test.ts`
  */
 export const CALLS_AT_PLACE = 100
 
-/** Milliseconds: between two looks whether so many calls have come. */
+/** The interval at which a waiting lock call checks MAX_LOCK_CALLS_PER_LEASE. */
 export const PLACE_LOOK_MS = 5000
 
-/** Milliseconds: until a watch of the edge's own that broke off is opened anew. */
+/** The delay before the edge reopens one of its own watches after a failure. */
 export const WATCH_AGAIN_MS = 100
 
-/** Bytes: taken by a client before its member is told. */
+/** The amount of data that a client reads before the edge acknowledges it to the member. */
 export const WATCH_ACK_BYTES = 64 * KiB
 
 /**
- * Bytes: requests of one stream on their way to the member.
- * Beyond it: the rest of the body waits.
+ * The maximum size of one watch stream's requests in flight to the member. If exceeded: the edge
+ * pauses reading the request body.
  */
 export const WATCH_REQUEST_BYTES = 256 * KiB
 
 /**
- * Milliseconds: that a stream may last by its `Grpc-Timeout`: the longest timer there is.
- * Beyond it: it lasts so long.
+ * The maximum `Grpc-Timeout` of a stream, which is the longest delay that a timer supports. Longer
+ * timeouts are capped.
  */
 export const MAX_STREAM_TIMEOUT_MS = 2 ** 31 - 1
 
 /**
- * WebSockets: of one member, those too that it has closed and whose clients have not answered; the
- * platform takes 32,768.
- * Beyond it: the next is refused: 14 `quorate: too many requests`.
+ * The maximum number of client WebSockets per member, including half-closed ones. The platform
+ * allows 32,768. If exceeded: new sockets are rejected with code 14.
  */
 export const MAX_CLIENT_SOCKETS = 20_000
 
 /**
- * WebSockets: of them, of one network, without a token or a certificate.
- * Beyond it: the next of them is refused.
+ * The maximum number of WebSockets per member from one network without a token or certificate. If
+ * exceeded: new sockets from that network are rejected.
  */
 export const MAX_NETWORK_SOCKETS = 5000
 
 /**
- * Milliseconds: between two counts of the WebSockets that the platform holds, where there seem to
- * be too many.
+ * The minimum interval between recounts of a member's WebSockets when a limit appears to be
+ * reached.
  */
 export const SOCKETS_COUNT_MS = 1000
 
-/** Characters: a name that the platform keeps with a WebSocket. Beyond it: it is cut to that. */
+/** The maximum length of a WebSocket tag. Longer tags are truncated. */
 export const MAX_SOCKET_TAG_CHARS = 256
 
 /**
- * Bytes: what is attached to a WebSocket; the platform keeps 16,384 with its own framing.
- * Beyond it: the rest goes to rows.
+ * The maximum size of a WebSocket attachment. The platform allows 16,384 bytes including its own
+ * framing. If exceeded: the rest is stored in SQLite.
  */
 export const MAX_ATTACHMENT_BYTES = 16_000

@@ -87,7 +87,7 @@ const ERRORS: readonly (readonly [words: string, fault: Fault | null])[] = [
   ['the client stopped reading events', 'watch cut as stalled'],
   ['being restored from a snapshot', 'watch refused during a restore'],
   ['it belongs to no cluster yet', null],
-  ['this member has yet to hear from its leader', null],
+  ['this member is still catching up with the leader', null],
   ['server stopped', 'watch refused by a removed member'],
 ]
 const ALL_WATCHES = '-1'

@@ -328,7 +328,7 @@ describe('user record lookups', () => {
       if ((response?.code ?? 0) === 0) continue
       expect(response).toMatchObject({
         code: Code.ResourceExhausted,
-        message: 'quorate: too many tries to authenticate: wait a little',
+        message: 'quorate: too many authentication attempts: retry later',
       })
       break
     }

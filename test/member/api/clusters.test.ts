@@ -21,7 +21,7 @@ import {
   storedNames,
 } from './clusters.ts'
 
-const DELETED = '5 quorate: deleted cluster: prod was deleted'
+const DELETED = '5 quorate: cluster "prod" was deleted'
 const GONE = ['member.departed']
 const HOUR = 3_600_000
 
@@ -182,7 +182,7 @@ describe('a cluster that is deleted', () => {
     deleteCluster(cluster, 'prod')
     const deleted = {
       code: 5,
-      message: 'quorate: deleted cluster: prod was deleted',
+      message: 'quorate: cluster "prod" was deleted',
       unknown: true,
     }
     expect(waiting.response).toMatchObject(deleted)

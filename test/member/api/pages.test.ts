@@ -98,7 +98,7 @@ test('an answer ends whole though all it reads is deleted and compacted meanwhil
   cluster.run(PIN_MS + 5000)
   expect(cluster.members.map(rows)).toEqual([0, 0, 0])
   expect(callOutcome(() => page(m2, reading))).toBe(
-    '14 quorate: the rest of the answer is gone from this member',
+    '14 quorate: this member can no longer serve the next page of the response: retry the request',
   )
 })
 

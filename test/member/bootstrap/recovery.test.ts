@@ -96,9 +96,13 @@ describe('a majority of three is lost', () => {
   it('says so a second time, and refuses where a majority lives unless it is forced', () => {
     const c = new Cluster()
     c.m1.put('a')
-    expect(callOutcome(() => recover(c.m2))).toMatch(/^9 quorate: 3 of 3 voters live, a majority/)
+    expect(callOutcome(() => recover(c.m2))).toMatch(
+      /^9 quorate: cannot recover: the cluster still has a quorum \(3 of 3 voters\)/,
+    )
     lose(c, c.m1)
-    expect(callOutcome(() => recover(c.m2))).toMatch(/^9 quorate: 2 of 3 voters live, a majority/)
+    expect(callOutcome(() => recover(c.m2))).toMatch(
+      /^9 quorate: cannot recover: the cluster still has a quorum \(2 of 3 voters\)/,
+    )
     const first = recover(c.m2, true)
     const second = recover(c.m2)
     expect(second.cluster).toBe(first.cluster)
@@ -157,7 +161,7 @@ describe('a majority of three is lost', () => {
     c.run(2000)
     expect(callOutcome(() => recover(gone))).toBe('14 etcdserver: server stopped')
     gone.wipe()
-    expect(callOutcome(() => recover(gone))).toMatch(/blank member/)
+    expect(callOutcome(() => recover(gone))).toMatch(/uninitialized member/)
   })
 })
 

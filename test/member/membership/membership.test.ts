@@ -282,7 +282,7 @@ describe('a newcomer loses its data', () => {
     c.m4.wipe()
     c.m1.put('b')
     c.run(20_000)
-    expect(callOutcome(() => c.m4.put('c'))).toMatch(/blank member/)
+    expect(callOutcome(() => c.m4.put('c'))).toMatch(/uninitialized member/)
   })
 })
 

@@ -363,7 +363,7 @@ describe('an answer that is too large for any member', () => {
     cluster.run(500)
     expect(asked.response).toMatchObject({
       code: 8,
-      message: `etcdserver: the answer is larger than ${MEMORY_BUDGET_BYTES / 5} bytes: ask with a limit`,
+      message: `etcdserver: the response exceeds ${MEMORY_BUDGET_BYTES / 5} bytes: set a limit or request fewer keys`,
     })
     expect(m1.node.callerBytes()).toBe(0)
   })
@@ -376,7 +376,8 @@ describe('an answer that is too large for any member', () => {
       cluster.run(500)
       expect(asked.response).toMatchObject({
         code: 8,
-        message: 'quorate: it was done, and its answer is too large to be told',
+        message:
+          'quorate: the write was applied, but its response exceeds the size limit. Do not retry it',
       })
       expect(m1.revision).toBe(revision + 1)
       expect(m1.node.callerBytes()).toBe(0)

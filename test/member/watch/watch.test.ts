@@ -313,7 +313,7 @@ describe('a stream at a member that can serve nobody', () => {
   it('is refused by a member without a cluster', () => {
     const socket = new Cluster({ size: 1, exact: true, created: false }).m1.watch()
     expect(heard(socket)).toMatchObject([
-      { code: 14, error: expect.stringContaining('quorate: blank member') },
+      { code: 14, error: expect.stringContaining('quorate: uninitialized member') },
     ])
     expect(socket.closed?.code).toBe(1013)
   })

@@ -164,7 +164,7 @@ describe('guessing', () => {
       const last = await d.post('/v3/auth/authenticate', unknown(), from(address(1), more))
       expect(await last.json()).toMatchObject({
         code: 8,
-        message: expect.stringContaining('too many tries'),
+        message: expect.stringContaining('too many authentication attempts'),
       })
       expect(d.calls.length).toBe(before)
       expect(

@@ -170,7 +170,7 @@ describe('what came of it', () => {
     const members = ['m1', 'm2', 'm3'].map((name) => ({ name }))
     const body = quorate.member.MemberAddresses.encode({ members }).finish()
     await edge(() => ({ body })).post('/members/m2/recover', '')
-    const error = expect.stringContaining('3 of 3 voters live')
+    const error = expect.stringContaining('still has a quorum (3 of 3 voters)')
     expect(audits()).toMatchObject([
       { change: 'recover', name: 'm2', code: 'FailedPrecondition', error },
     ])

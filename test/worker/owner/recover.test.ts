@@ -86,7 +86,9 @@ describe('recover', () => {
     const refused = await post('/members/m2/recover', '')
     expect([refused.status, await refused.text()]).toEqual([
       400,
-      expect.stringContaining('quorate: 2 of 3 voters live, a majority'),
+      expect.stringContaining(
+        'quorate: cannot recover: the cluster still has a quorum (2 of 3 voters)',
+      ),
     ])
     expect(asked.some(({ method }) => method === Method.RECOVER)).toBe(false)
     expect((await post('/members/m2/recover', { force: true })).status).toBe(200)
@@ -117,7 +119,9 @@ describe('recover', () => {
     const told = async (headers = {}) => (await post('/members/m2/recover', '', headers)).text()
     expect(await told()).toContain('etcdserver: user name is empty')
     expect(await told({ authorization: ann.token })).toContain('etcdserver: permission denied')
-    expect(await told({ authorization: root.token })).toContain('3 of 3 voters live')
+    expect(await told({ authorization: root.token })).toContain(
+      'still has a quorum (3 of 3 voters)',
+    )
   })
 
   it('is of a member alone, and by POST', async () => {

@@ -279,7 +279,11 @@ describe('members', () => {
       fake.sent.splice(0).map(({ object }) => object.split('/')[1] ?? '')
     await client.call(read(Method.RANGE))
     expect(asked()).toEqual(['m1'])
-    const gone = { code: 14, message: 'quorate: the rest of the answer is gone from this member' }
+    const gone = {
+      code: 14,
+      message:
+        'quorate: this member can no longer serve the next page of the response: retry the request',
+    }
     for (const member of ['m1', 'm2'])
       fake.members.set(`${target.cluster}/${member}`, (calls) => calls.map(() => gone))
     expect((await client.call(read(Method.NEXT))).code ?? 0).toBe(0)

@@ -112,7 +112,7 @@ it('one network of strangers holds no more than its part, also over the objectâ€
   for (const one of [sockets, incarnation(platform)]) {
     expect(one.checkLimit(far, 0)).toMatchObject({
       code: 8,
-      message: expect.stringContaining('of this network'),
+      message: expect.stringContaining('from this network'),
     })
     expect(one.checkLimit({ network: '203.0.113.5' }, 0)).toBeNull()
     expect(one.checkLimit({ user: 'ann' }, 0)).toBeNull()

@@ -87,7 +87,7 @@ test('the doctor finds it healthy, and closed', async () => {
 test('a cluster with a majority does not begin anew', async () => {
   const response = await quorate('recover', '--yes')
   expect(response).toMatch(/m3 +has the log up to \d/)
-  expect(response).toContain('3 of 3 voters live')
+  expect(response).toContain('still has a quorum (3 of 3 voters)')
 })
 
 test('who is not the owner hears who is', async () => {
