@@ -221,7 +221,7 @@ export const REASONS: ReadonlySet<string> = new Set([
 ])
 
 /** Returns `name` as a reason, or null if this version does not recognize it. */
-export function reasonNamed(name: string | null | undefined): Reason | null {
+export function parseReason(name: string | null | undefined): Reason | null {
   return name && REASONS.has(name) ? (name as Reason) : null
 }
 
@@ -251,7 +251,7 @@ export class EtcdError extends Error {
   }
 
   /** Whether the message has the prefix by which etcd's Go client recognizes server errors. */
-  get isOfEtcd(): boolean {
+  get hasEtcdPrefix(): boolean {
     return this.message.startsWith('etcdserver: ')
   }
 }
@@ -267,62 +267,73 @@ export function unknownOutcome({ code, message, reason }: EtcdError): UnknownOut
   return new UnknownOutcome(code, message, reason)
 }
 
-function make(code: Code, message: string, reason: Reason): () => EtcdError {
+function errorFactory(code: Code, message: string, reason: Reason): () => EtcdError {
   return () => new EtcdError(code, message, reason)
 }
 
-function makeTimeout(detail: string): () => EtcdError {
-  return make(Code.Unavailable, `etcdserver: request timed out, ${detail}`, 'timeout')
+function timeoutFactory(detail: string): () => EtcdError {
+  return errorFactory(Code.Unavailable, `etcdserver: request timed out, ${detail}`, 'timeout')
 }
 
 const fixed = Object.fromEntries(
-  Object.entries(FIXED).map(([name, [code, text]]) => [name, make(code, text, name as Reason)]),
+  Object.entries(FIXED).map(([name, [code, text]]) => [
+    name,
+    errorFactory(code, text, name as Reason),
+  ]),
 ) as { readonly [R in keyof typeof FIXED]: () => ErrorFor<R> }
 
 /** Error factories. Each call returns a new object, so that stack traces are accurate. */
 export const Errors = {
   ...fixed,
   // The messages of Go's context package.
-  canceled: make(Code.Canceled, 'context canceled', 'canceled'),
-  deadlineExceeded: make(Code.DeadlineExceeded, 'context deadline exceeded', 'deadlineExceeded'),
+  canceled: errorFactory(Code.Canceled, 'context canceled', 'canceled'),
+  deadlineExceeded: errorFactory(
+    Code.DeadlineExceeded,
+    'context deadline exceeded',
+    'deadlineExceeded',
+  ),
   // etcd maps this to a client-side error, so its code on the wire is Unknown. Clients do not retry
   // it.
-  etcdTooManyRequests: make(Code.Unknown, 'etcdserver: too many requests', 'tooManyRequests'),
-  timeoutLeaderFail: makeTimeout('possibly due to previous leader failure'),
-  timeoutConnectionLost: makeTimeout('possibly due to connection lost'),
-  timeoutWaitApplied: makeTimeout('waiting for the applied index took too long'),
+  etcdTooManyRequests: errorFactory(
+    Code.Unknown,
+    'etcdserver: too many requests',
+    'tooManyRequests',
+  ),
+  timeoutLeaderFail: timeoutFactory('possibly due to previous leader failure'),
+  timeoutConnectionLost: timeoutFactory('possibly due to connection lost'),
+  timeoutWaitApplied: timeoutFactory('waiting for the applied index took too long'),
   // An exception can interrupt a write at any point.
   internal: (): EtcdError => new UnknownOutcome(Code.Internal, 'quorate: internal error'),
   // etcd has no equivalent: it sends responses up to gRPC's limit of 2 GiB.
-  responseTooLarge: (most: number): EtcdError =>
+  responseTooLarge: (maxBytes: number): EtcdError =>
     new EtcdError(
       Code.ResourceExhausted,
-      `etcdserver: the response exceeds ${most} bytes: set a limit or request fewer keys`,
+      `etcdserver: the response exceeds ${maxBytes} bytes: set a limit or request fewer keys`,
       'responseTooLarge',
     ),
   watchResponseTooLarge: (id: bigint, limit: number, fragmentsHelp: boolean): EtcdError => {
-    const how = fragmentsHelp ? 'set fragment, or watch fewer keys' : 'watch fewer keys'
-    const text = `quorate: the events of one revision exceed ${limit} bytes for watch ${id}: ${how}`
+    const hint = fragmentsHelp ? 'set fragment, or watch fewer keys' : 'watch fewer keys'
+    const text = `quorate: the events of one revision exceed ${limit} bytes for watch ${id}: ${hint}`
     return new EtcdError(Code.ResourceExhausted, text, 'responseTooLarge')
   },
   /** The request exceeds the receive limit of etcd's gRPC server. */
-  messageTooLarge: (bytes: number, most: number): EtcdError =>
+  messageTooLarge: (bytes: number, maxBytes: number): EtcdError =>
     new EtcdError(
       Code.ResourceExhausted,
-      `grpc: received message larger than max (${bytes} vs. ${most})`,
+      `grpc: received message larger than max (${bytes} vs. ${maxBytes})`,
       'messageTooLarge',
     ),
-  majorityAlive: (live: number, of: number): EtcdError =>
+  majorityAlive: (live: number, voters: number): EtcdError =>
     new EtcdError(
       Code.FailedPrecondition,
-      `quorate: cannot recover: the cluster still has a quorum (${live} of ${of} voters). Remove dead members with /v3/cluster/member/remove. {"force":true} recovers anyway and may lose writes`,
+      `quorate: cannot recover: the cluster still has a quorum (${live} of ${voters} voters). Remove dead members with /v3/cluster/member/remove. {"force":true} recovers anyway and may lose writes`,
       'majorityAlive',
     ),
   clusterDeleted: (cluster: string): EtcdError =>
     new EtcdError(Code.NotFound, `quorate: cluster "${cluster}" was deleted`, 'clusterDeleted'),
   /** The member does not belong to a cluster. */
-  uninitialized: (why: string): EtcdError =>
-    new EtcdError(Code.Unavailable, `${UNINITIALIZED}: ${why}`, 'uninitialized'),
+  uninitialized: (detail: string): EtcdError =>
+    new EtcdError(Code.Unavailable, `${UNINITIALIZED}: ${detail}`, 'uninitialized'),
 } as const
 
 /** The short form of `uninitialized`, for the close reason of a peer stream. */

@@ -2,7 +2,7 @@
  * Simple tokens have the form `<secret>.<log index>`, where the index identifies the entry that
  * issued the token.
  */
-import { MAX_TOKENS, TOKEN_SKEW_MS, TOKENS_SWEPT } from '../limits.ts'
+import { MAX_TOKENS, TOKEN_SKEW_MS, TOKEN_SWEEP_BATCH } from '../limits.ts'
 import type { Sql } from '../ports.ts'
 import { type LogIndex, logIndex } from '../types.ts'
 import { countTokens, evictTokens, readToken, removeExpiredTokens, writeToken } from './rows.ts'
@@ -69,8 +69,12 @@ export class TokenStore {
    */
   #sweep(now: number): void {
     this.#count ??= countTokens(this.#sql)
-    this.#count -= removeExpiredTokens(this.#sql, Math.max(0, now - TOKEN_SKEW_MS), TOKENS_SWEPT)
-    if (this.#count >= MAX_TOKENS) this.#count -= evictTokens(this.#sql, TOKENS_SWEPT)
+    this.#count -= removeExpiredTokens(
+      this.#sql,
+      Math.max(0, now - TOKEN_SKEW_MS),
+      TOKEN_SWEEP_BATCH,
+    )
+    if (this.#count >= MAX_TOKENS) this.#count -= evictTokens(this.#sql, TOKEN_SWEEP_BATCH)
   }
 }
 

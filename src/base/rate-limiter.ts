@@ -3,9 +3,9 @@
 import {
   AUTH_CHECK_MS,
   MAX_KNOWN_NETWORKS,
-  MAX_TRIED_CHARS,
-  MAX_TRIED_NAMES,
-  TRIES_PER_SITE_FACTOR,
+  MAX_RATE_LIMITED_CHARS,
+  MAX_RATE_LIMITED_NAMES,
+  SITE_RATE_FACTOR,
 } from '../limits.ts'
 import { siteOf } from './network.ts'
 
@@ -86,8 +86,8 @@ export class RateLimiter {
 
   #add(name: string, now: number): Bucket {
     while (
-      this.#buckets.size >= MAX_TRIED_NAMES ||
-      (this.#buckets.size > 0 && this.#chars + name.length > MAX_TRIED_CHARS)
+      this.#buckets.size >= MAX_RATE_LIMITED_NAMES ||
+      (this.#buckets.size > 0 && this.#chars + name.length > MAX_RATE_LIMITED_CHARS)
     ) {
       this.#evict(now)
     }
@@ -131,7 +131,7 @@ export class NetworkRateLimiter {
 
   constructor(burst: number, perSecond: number) {
     this.#networks = new RateLimiter(burst, perSecond)
-    this.#sites = new RateLimiter(burst * TRIES_PER_SITE_FACTOR, perSecond * TRIES_PER_SITE_FACTOR)
+    this.#sites = new RateLimiter(burst * SITE_RATE_FACTOR, perSecond * SITE_RATE_FACTOR)
   }
 
   /** See `RateLimiter.take`. */
@@ -300,8 +300,8 @@ class KnownNetworks {
     this.#networks.set(name, networks)
     this.#chars += countChars(name, networks)
     while (
-      this.#networks.size > MAX_TRIED_NAMES ||
-      (this.#networks.size > 1 && this.#chars > MAX_TRIED_CHARS)
+      this.#networks.size > MAX_RATE_LIMITED_NAMES ||
+      (this.#networks.size > 1 && this.#chars > MAX_RATE_LIMITED_CHARS)
     ) {
       this.#remove(first(this.#networks.keys()) ?? '')
     }

@@ -4,7 +4,7 @@
  * term started, so it expires one TTL after that or at the due time in its row, whichever is later.
  * Times are milliseconds on the lease clock.
  */
-import { LEASE_REST_SLACK_MS } from '../limits.ts'
+import { LEASE_SLEEP_SLACK_MS } from '../limits.ts'
 import { type LeaseId, type LogIndex, NO_LEASE } from '../types.ts'
 import { Heap } from './heap.ts'
 import type { DueCursor, GrantedLease } from './table.ts'
@@ -72,7 +72,7 @@ export class Lessor {
   constructor(rows: LeaseRows, options: LessorOptions) {
     this.#rows = rows
     this.#options = options
-    this.#slack = options.resumedFromSleep ? LEASE_REST_SLACK_MS : 0
+    this.#slack = options.resumedFromSleep ? LEASE_SLEEP_SLACK_MS : 0
     this.#nextRowDue = rows.firstDue(null)
     this.#sweepCursor = { due: options.start, id: NO_LEASE }
   }
@@ -225,10 +225,10 @@ export class Lessor {
     let left = limit
     for (const tracked of this.#tracked.values()) {
       if (tracked.state !== 'alive') continue
-      if (tracked.due <= tracked.deadline && tracked.due >= tracked.deadline - LEASE_REST_SLACK_MS)
+      if (tracked.due <= tracked.deadline && tracked.due >= tracked.deadline - LEASE_SLEEP_SLACK_MS)
         continue
       if (left-- === 0) return false
-      tracked.due = tracked.deadline - LEASE_REST_SLACK_MS
+      tracked.due = tracked.deadline - LEASE_SLEEP_SLACK_MS
       this.#rows.setLeaseDue(tracked.id, tracked.due)
     }
     return true

@@ -41,7 +41,7 @@ export const SMALL_RESPONSE_BYTES = 64 * KiB
  * The fraction of the caller's timeout that a response may spend waiting for memory on a member. If
  * exceeded: `tooManyRequests`.
  */
-export const ROOM_WAIT_SHARE = 0.8
+export const MEMORY_WAIT_SHARE = 0.8
 
 /**
  * The maximum number of revisions that a member pins for paged responses. If exceeded: newer
@@ -59,7 +59,7 @@ export const PAGE_HOLD_MS = 5000
 export const PAGE_FIRST_HOLD_MS = 250
 
 /** The initial backoff when no member could serve a page. It doubles with each retry. */
-export const PAGE_AGAIN_MS = 100
+export const PAGE_RETRY_MS = 100
 
 /** How long the edge keeps trying to fetch the next page. If exceeded: the response is aborted. */
 export const NEXT_PAGE_TIMEOUT_MS = 30_000

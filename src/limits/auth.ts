@@ -11,7 +11,7 @@ export const TOKEN_WAIT_MS = 2000
 export const TOKEN_SKEW_MS = 60_000
 
 /** The maximum number of tokens that one log entry deletes in a sweep. */
-export const TOKENS_SWEPT = 64
+export const TOKEN_SWEEP_BATCH = 64
 
 /**
  * The maximum number of tokens per cluster. If exceeded: tokens of the user who has the most are
@@ -74,13 +74,13 @@ export const MIN_SECRET_CHARS = 32
  * The maximum number of users or networks that a rate limiter tracks. If exceeded: the entry with
  * the most attempts left is evicted. Test: `test/base/rate-limiter.test.ts`
  */
-export const MAX_TRIED_NAMES = 10_000
+export const MAX_RATE_LIMITED_NAMES = 10_000
 
 /**
  * The maximum total length of the names that a rate limiter tracks. If exceeded: see
  * MAX_RATE_LIMITED_NAMES. Test: `test/base/rate-limiter.test.ts`
  */
-export const MAX_TRIED_CHARS = 1024 * KiB
+export const MAX_RATE_LIMITED_CHARS = 1024 * KiB
 
 /**
  * The maximum number of known networks per user. If exceeded: the least recently used network is
@@ -98,10 +98,10 @@ export const MAX_STALE_CHECKS = 8
  * The burst of password attempts allowed per user, in each isolate and on each member. If exceeded:
  * `tooManyAttempts`. Test: `test/worker/identity/password-guessing.test.ts`
  */
-export const TRIES_PER_USER = 60
+export const USER_LOGIN_BURST = 60
 
 /** The sustained rate of password attempts per user. */
-export const TRIES_PER_USER_AND_SECOND = 2
+export const USER_LOGINS_PER_SECOND = 2
 
 /**
  * How long a password or token check counts as pending. If pending checks use up the rate limit of
@@ -133,35 +133,35 @@ export const MAX_WRONG_PASSWORDS = 1000
  * The burst of new password hashes that an isolate computes per network. If exceeded:
  * `tooManyAttempts`. Test: `test/worker/identity/password-guessing.test.ts`
  */
-export const HASHES_PER_CALLER = 300
+export const NETWORK_HASH_BURST = 300
 
 /** The sustained rate of new password hashes per network. */
-export const HASHES_PER_CALLER_AND_SECOND = 10
+export const NETWORK_HASHES_PER_SECOND = 10
 
 /**
  * The burst of password attempts allowed per network, in each isolate. If exceeded:
  * `tooManyAttempts`. Test: `test/worker/identity/password-guessing.test.ts`
  */
-export const TRIES_PER_CALLER = 120
+export const NETWORK_LOGIN_BURST = 120
 
 /** The sustained rate of password attempts per network. */
-export const TRIES_PER_CALLER_AND_SECOND = 4
+export const NETWORK_LOGINS_PER_SECOND = 4
 
 /**
  * The rate limit of an IPv6 /48, as a multiple of the limit of one network. If exceeded: the same
  * as for one network. Test: `test/base/rate-limiter.test.ts`
  */
-export const TRIES_PER_SITE_FACTOR = 8
+export const SITE_RATE_FACTOR = 8
 
 /**
  * The burst of unverified tokens that an isolate accepts per network, if the deployment requires
  * authentication. If exceeded: `tooManyAttempts`. Test:
  * `test/worker/identity/unauthenticated.test.ts`
  */
-export const REJECTIONS_PER_CALLER = 120
+export const NETWORK_TOKEN_BURST = 120
 
 /** The sustained rate of unverified tokens per network. */
-export const REJECTIONS_PER_CALLER_AND_SECOND = 4
+export const NETWORK_TOKENS_PER_SECOND = 4
 
 /** The number of valid tokens that an isolate caches. If exceeded: the oldest is evicted. */
 export const MAX_SEEN_TOKENS = 10_000
@@ -183,7 +183,7 @@ export const MAX_AUDIT_CHARS = 256
  * lines are suppressed and counted in `left_out`. Test:
  * `test/worker/identity/unauthenticated.test.ts`
  */
-export const AUDITED_REJECTIONS = 60
+export const AUDIT_REJECTION_BURST = 60
 
 /** The sustained rate of audit lines for rejected calls per network. */
-export const AUDITED_REJECTIONS_AND_SECOND = 1
+export const AUDIT_REJECTIONS_PER_SECOND = 1

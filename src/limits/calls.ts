@@ -54,7 +54,7 @@ export const MAX_CALLS_IN_FLIGHT = 5
  * The maximum number of entries in each of the edge's caches of clusters, members and leaders. If
  * exceeded: an entry is evicted.
  */
-export const MAX_REMEMBERED = 1000
+export const MAX_ROUTING_CACHE_ENTRIES = 1000
 
 /**
  * How long the finished responses in a batch wait for the others. If exceeded: the others are

@@ -68,7 +68,7 @@ export const MAX_CLUSTER_LIST_BYTES = 768 * KiB
  * The maximum number of concurrent requests to members of deleted clusters. If exceeded: further
  * requests are queued.
  */
-export const WIPES_OUT = 2
+export const MAX_WIPES_IN_FLIGHT = 2
 
 /**
  * How long a call that deletes a cluster waits for its members to confirm. If exceeded: the
@@ -80,7 +80,7 @@ export const WIPE_WAIT_MS = 3000
  * The maximum number of attempts to reach a deleted cluster's members. They span two and a half
  * days. If exceeded: there are no more attempts unless the deletion is requested again.
  */
-export const WIPE_TRIES = 9
+export const WIPE_ATTEMPTS = 9
 
 /**
  * The initial backoff between attempts to reach a deleted cluster's members. It quadruples with

@@ -17,16 +17,16 @@ export const MAX_EXPIRING = 1000
 export const LEASE_CLOCK_STEP_MS = 1000
 
 /** How much later a lease may expire after a planned sleep. The slack saves row writes. */
-export const LEASE_REST_SLACK_MS = 1000
+export const LEASE_SLEEP_SLACK_MS = 1000
 
 /** The maximum number of lease rows that one turn reads or writes. */
 export const LEASE_SLICE_ROWS = 500
 
 /** How long a member waits for the leader's response to a lease request before it retries. */
-export const LEASE_ASK_TICKS = 5
+export const LEASE_RETRY_TICKS = 5
 
 /** The interval at which the leader announces the next lease expiry. */
-export const LEASE_TELL_TICKS = 100
+export const LEASE_ANNOUNCE_TICKS = 100
 
 /** The offset between the lease alarms of the leader and of each successive follower. */
 export const LEASE_SLACK_MS = 4000

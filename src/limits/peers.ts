@@ -60,7 +60,7 @@ export const COLO_TIMEOUT_MS = 2000
 /**
  * The maximum number of attempts to initialize a new member's object. If exceeded: the call fails.
  */
-export const INTRODUCE_TRIES = 10
+export const INTRODUCE_ATTEMPTS = 10
 
 /** The delay between attempts to initialize a new member's object. */
 export const INTRODUCE_RETRY_MS = 200

@@ -46,13 +46,13 @@ export const FIRST_ENTRY_TICKS = 20
 /**
  * The delay before a sleeping leader first probes unreachable members. It doubles with each probe.
  */
-export const FIRST_LOOK_MS = 10_000
+export const FIRST_PROBE_MS = 10_000
 
 /** The maximum interval between probes of unreachable members. */
-export const LONGEST_LOOK_MS = 600_000
+export const MAX_PROBE_INTERVAL_MS = 600_000
 
 /** The interval between leader placement checks. */
-export const PLACEMENT_LOOK_TICKS = 10
+export const PLACEMENT_CHECK_TICKS = 10
 
 /** The length of the window in which each member's writes are counted for leader placement. */
 export const PLACEMENT_MINUTE_TICKS = 600
@@ -82,7 +82,7 @@ export const PLACEMENT_WAIT_FACTOR = 64
  * How long the leader must stay in place before that backoff resets, as a multiple of the current
  * wait.
  */
-export const PLACEMENT_CALM_FACTOR = 8
+export const PLACEMENT_RESET_FACTOR = 8
 
 /** The maximum number of entries by which a member may lag and still receive leadership. */
 export const PLACEMENT_LAG_ENTRIES = 256

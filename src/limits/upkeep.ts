@@ -26,7 +26,7 @@ export const HASH_SLICE_ROWS = 1000
 export const HASH_PAUSE_MS = 5
 
 /** The interval at which the leader polls a member that is still computing its hash. */
-export const HASH_ASK_TICKS = 5
+export const HASH_POLL_TICKS = 5
 
 /**
  * The maximum number of consecutive failed hash requests to one member. If exceeded: the member is
@@ -41,7 +41,7 @@ export const HASH_TIMEOUT_TICKS = 9000
  * The maximum number of consecutive hash comparisons that a compaction may invalidate. If exceeded:
  * the check waits for its next scheduled run.
  */
-export const HASH_TRIES = 3
+export const HASH_ATTEMPTS = 3
 
 /**
  * The default storage quota of a member's database (etcd's --quota-backend-bytes). Set
@@ -52,7 +52,7 @@ export const HASH_TRIES = 3
 export const DEFAULT_QUOTA_BYTES = 8 * 1024 * MiB
 
 /** How long the quota check caches the database size. */
-export const QUOTA_LOOK_MS = 100
+export const QUOTA_REFRESH_MS = 100
 
 /** The total size of the writes admitted before the quota check refreshes the database size. */
-export const QUOTA_LOOK_BYTES = 1 * MiB
+export const QUOTA_REFRESH_BYTES = 1 * MiB

@@ -138,32 +138,32 @@ export const WATCH_OPEN_MS = 7000
  * The interval between checks that a local client is still connected to receive the lock that it
  * acquired.
  */
-export const DEPARTURE_LOOK_MS = 2
+export const DISCONNECT_CHECK_MS = 2
 
 /** The number of those checks. */
-export const DEPARTURE_LOOKS = 3
+export const DISCONNECT_CHECKS = 3
 
 /**
  * How long a client has to read the response that grants it a lock. If exceeded: the client does
  * not get the lock.
  */
-export const RESPONSE_TAKEN_MS = 10_000
+export const LOCK_DELIVERY_MS = 10_000
 
 /** How long other calls with the same lease wait while a position in a lock's queue is released. */
-export const GIVE_UP_MS = 3 * PROPOSAL_TIMEOUT_MS
+export const LOCK_RELEASE_WAIT_MS = 3 * PROPOSAL_TIMEOUT_MS
 
 /**
  * The maximum number of calls per isolate that wait for the same lock with the same lease. If
  * exceeded: the oldest call is assumed to be abandoned and fails with `etcdserver: too many
  * requests`. Test: `test/worker/service/lock.test.ts`
  */
-export const CALLS_AT_PLACE = 100
+export const MAX_LOCK_CALLS_PER_LEASE = 100
 
 /** The interval at which a waiting lock call checks MAX_LOCK_CALLS_PER_LEASE. */
-export const PLACE_LOOK_MS = 5000
+export const LOCK_CALLS_CHECK_MS = 5000
 
 /** The delay before the edge reopens one of its own watches after a failure. */
-export const WATCH_AGAIN_MS = 100
+export const WATCH_RETRY_MS = 100
 
 /** The amount of data that a client reads before the edge acknowledges it to the member. */
 export const WATCH_ACK_BYTES = 64 * KiB

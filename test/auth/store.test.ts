@@ -8,7 +8,7 @@ import {
   readAuthRows,
 } from '../../src/auth/index.ts'
 import { AUTH_TABLES } from '../../src/auth/rows.ts'
-import { MAX_TOKENS, TOKENS_SWEPT } from '../../src/limits.ts'
+import { MAX_TOKENS, TOKEN_SWEEP_BATCH } from '../../src/limits.ts'
 import type { WriteRequest } from '../../src/mvcc/index.ts'
 import {
   authRevision,
@@ -322,9 +322,9 @@ describe('tokens', () => {
     const first = f.index + 1
     for (let i = 0; i < MAX_TOKENS + 1; i++) f.do(login('a', f.auth.revision, i))
     const count = () => readAuthRows(f.sql).filter((row) => row.kind === 3).length
-    expect(count()).toBe(MAX_TOKENS + 1 - TOKENS_SWEPT)
+    expect(count()).toBe(MAX_TOKENS + 1 - TOKEN_SWEEP_BATCH)
     expect(f.auth.token(`secret.${first}`, 100)).toBe(null)
-    expect(f.auth.token(`secret.${first + TOKENS_SWEPT}`, 100)).not.toBe(null)
+    expect(f.auth.token(`secret.${first + TOKEN_SWEEP_BATCH}`, 100)).not.toBe(null)
   })
 
   it('are few: those of the user who has most go, who logs in again and again ends none of others', () => {
@@ -335,13 +335,13 @@ describe('tokens', () => {
     }
     const theirs = ['root', 'ann'].map((name) => logIn(name, 0))
     const mids = Array.from({ length: 100 }, (_, i) => logIn('mid', i))
-    for (let i = 0; i < MAX_TOKENS + 2 * TOKENS_SWEPT; i++) logIn('low', 1000 + i)
+    for (let i = 0; i < MAX_TOKENS + 2 * TOKEN_SWEEP_BATCH; i++) logIn('low', 1000 + i)
     const last = logIn('low', 20_000)
     const left = (tokens: readonly string[]) =>
       tokens.filter((token) => f.auth.token(token, 20_001) !== null).length
     expect([left(theirs), left(mids), left([last])]).toEqual([2, 100, 1])
     const count = () => readAuthRows(f.sql).filter((row) => row.kind === 3).length
-    expect(count()).toBeGreaterThan(MAX_TOKENS - TOKENS_SWEPT)
+    expect(count()).toBeGreaterThan(MAX_TOKENS - TOKEN_SWEEP_BATCH)
     expect(count()).toBeLessThanOrEqual(MAX_TOKENS)
     expect(readAuthRows(f.sql).filter((row) => row.kind === 4)).toHaveLength(count())
   })
@@ -355,7 +355,7 @@ describe('tokens', () => {
       tokens.push(`secret.${f.index}`)
     }
     const gone = tokens.flatMap((token, i) => (f.auth.token(token, 20_000) === null ? [i] : []))
-    expect(gone).toEqual(Array.from({ length: TOKENS_SWEPT }, (_, i) => i))
+    expect(gone).toEqual(Array.from({ length: TOKEN_SWEEP_BATCH }, (_, i) => i))
   })
 })
 

@@ -3,10 +3,10 @@ import { LoginRateLimiter, NetworkRateLimiter, RateLimiter } from '../../src/bas
 import {
   AUTH_CHECK_MS,
   MAX_KNOWN_NETWORKS,
-  MAX_TRIED_CHARS,
-  MAX_TRIED_NAMES,
+  MAX_RATE_LIMITED_CHARS,
+  MAX_RATE_LIMITED_NAMES,
   MAX_USER_NAME_BYTES,
-  TRIES_PER_SITE_FACTOR,
+  SITE_RATE_FACTOR,
 } from '../../src/limits.ts'
 
 const times = (n: number, take: () => boolean): number =>
@@ -34,10 +34,10 @@ describe('tries', () => {
 
   it('of MAX_TRIED_NAMES names are remembered: one more forgets the first', () => {
     const tries = new RateLimiter(1, 0)
-    for (let i = 0; i < MAX_TRIED_NAMES; i++) tries.take(`n${i}`, 0)
+    for (let i = 0; i < MAX_RATE_LIMITED_NAMES; i++) tries.take(`n${i}`, 0)
     expect(tries.take('n0', 0)).toBe(false)
     tries.take('one more', 0)
-    expect(tries.take(`n${MAX_TRIED_NAMES - 1}`, 0)).toBe(false)
+    expect(tries.take(`n${MAX_RATE_LIMITED_NAMES - 1}`, 0)).toBe(false)
     expect(tries.take('n0', 0)).toBe(true)
   })
 })
@@ -45,17 +45,17 @@ describe('tries', () => {
 describe('a flood of names', () => {
   const longest = (i: number): string => `${i}`.padStart(MAX_USER_NAME_BYTES, 'n')
   // Just over each limit, because every eviction scans all names.
-  const SHORT_FLOOD = MAX_TRIED_NAMES + 100
-  const LONG_FLOOD = MAX_TRIED_CHARS / MAX_USER_NAME_BYTES + 100
+  const SHORT_FLOOD = MAX_RATE_LIMITED_NAMES + 100
+  const LONG_FLOOD = MAX_RATE_LIMITED_CHARS / MAX_USER_NAME_BYTES + 100
 
   it('takes no more memory than MAX_TRIED_NAMES and MAX_TRIED_CHARS say, however long they are', () => {
     const tries = new RateLimiter(60, 2)
     for (let i = 0; i < LONG_FLOOD; i++) tries.take(longest(i), 0)
-    expect(tries.usage.chars).toBeLessThanOrEqual(MAX_TRIED_CHARS)
-    expect(tries.usage.names).toBe(MAX_TRIED_CHARS / MAX_USER_NAME_BYTES)
+    expect(tries.usage.chars).toBeLessThanOrEqual(MAX_RATE_LIMITED_CHARS)
+    expect(tries.usage.names).toBe(MAX_RATE_LIMITED_CHARS / MAX_USER_NAME_BYTES)
     for (let i = 0; i < SHORT_FLOOD; i++) tries.take(`n${i}`, 0)
-    expect(tries.usage.names).toBe(MAX_TRIED_NAMES)
-    expect(tries.usage.chars).toBeLessThanOrEqual(MAX_TRIED_CHARS)
+    expect(tries.usage.names).toBe(MAX_RATE_LIMITED_NAMES)
+    expect(tries.usage.chars).toBeLessThanOrEqual(MAX_RATE_LIMITED_CHARS)
   })
 
   it('gives nobody back the tries that are used up', () => {
@@ -69,7 +69,8 @@ describe('a flood of names', () => {
   it('of one who can log in does not have forgotten where others have been', () => {
     const g = new LoginRateLimiter({ perName: [1, 0], perCaller: null })
     g.recordSuccess('root', 'home')
-    for (let i = 0; i < 3 * MAX_TRIED_NAMES; i++) g.recordSuccess('bob', `2001:db8:0:${i}::/64`)
+    for (let i = 0; i < 3 * MAX_RATE_LIMITED_NAMES; i++)
+      g.recordSuccess('bob', `2001:db8:0:${i}::/64`)
     g.take('root', 'elsewhere', 0)
     expect(g.take('root', 'elsewhere', 0)).toBe(false)
     expect(g.take('root', 'home', 0)).toBe(true)
@@ -90,7 +91,7 @@ describe('tries of networks', () => {
     let n = 0
     expect(times(99, () => tries.take('2001:db8:1:1::/64', 0))).toBe(5)
     expect(times(999, () => tries.take(`2001:db8:1:${(2 + n++).toString(16)}::/64`, 0))).toBe(
-      5 * TRIES_PER_SITE_FACTOR - 5,
+      5 * SITE_RATE_FACTOR - 5,
     )
     expect(tries.take('2001:db8:2:1::/64', 0)).toBe(true)
     // Addresses of IPv4, and the Workers of one zone, have no site; and what is given back is so
@@ -156,7 +157,7 @@ describe('guesses', () => {
 
   it('of MAX_TRIED_NAMES pairs are remembered as known: one more forgets the first', () => {
     const g = new LoginRateLimiter({ perName: [1, 0], perCaller: null })
-    for (let i = 0; i <= MAX_TRIED_NAMES; i++) g.recordSuccess(`user${i}`, 'home')
+    for (let i = 0; i <= MAX_RATE_LIMITED_NAMES; i++) g.recordSuccess(`user${i}`, 'home')
     for (const name of ['user0', 'user1']) expect(g.take(name, 'elsewhere', 0)).toBe(true)
     expect(g.take('user0', 'home', 0)).toBe(false)
     expect(g.take('user1', 'home', 0)).toBe(true)

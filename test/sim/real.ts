@@ -46,7 +46,7 @@ export function limitsOf(l: Limits): Readonly<Record<string, number>> {
     MAX_ATTACHMENT_BYTES: l.attachmentBytes,
     HASH_SLICE_ROWS: l.sliceRows,
     HASH_TIMEOUT_TICKS: 300,
-    PLACEMENT_LOOK_TICKS: 2,
+    PLACEMENT_CHECK_TICKS: 2,
     PLACEMENT_MINUTE_TICKS: l.placementTicks,
     PLACEMENT_MINUTES: 3,
     PLACEMENT_WRITES: 3,

@@ -14,7 +14,7 @@ import {
   encodeRoleGetResponse,
 } from '../../etcd/auth.ts'
 import type { Header } from '../../etcd/convert.ts'
-import { MAX_USER_NAME_BYTES, TRIES_PER_USER, TRIES_PER_USER_AND_SECOND } from '../../limits.ts'
+import { MAX_USER_NAME_BYTES, USER_LOGIN_BURST, USER_LOGINS_PER_SECOND } from '../../limits.ts'
 import type { Clock, Random } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
@@ -38,7 +38,7 @@ export class AuthCalls {
   readonly #ports: { readonly clock: Clock; readonly random: Random }
   readonly #header: () => Header
   readonly #guesses = new LoginRateLimiter({
-    perName: [TRIES_PER_USER, TRIES_PER_USER_AND_SECOND],
+    perName: [USER_LOGIN_BURST, USER_LOGINS_PER_SECOND],
     perCaller: null,
   })
 

@@ -11,10 +11,10 @@
 import type { Membership } from '../../cluster/membership.ts'
 import { AlarmType } from '../../etcd/maintenance.ts'
 import {
-  HASH_ASK_TICKS,
+  HASH_ATTEMPTS,
   HASH_FAILURES,
+  HASH_POLL_TICKS,
   HASH_TIMEOUT_TICKS,
-  HASH_TRIES,
   LEADERLESS_SLEEP_TICKS,
   PIPELINE_TIMEOUT_MS,
   TICK_MS,
@@ -249,7 +249,7 @@ export class CorruptionCheck {
     this.#host.peers.ask(peer.id, { hash }, PIPELINE_TIMEOUT_MS, (result) =>
       this.#turn(() => {
         peer.inFlight = false
-        peer.nextPollTick = this.#host.ticks + HASH_ASK_TICKS
+        peer.nextPollTick = this.#host.ticks + HASH_POLL_TICKS
         const response =
           typeof result === 'string' || result.rejection || result.uninitialized
             ? null
@@ -278,7 +278,7 @@ export class CorruptionCheck {
     )
       return
     this.#cancel()
-    if ((result === 'failed' || check.overtaken) && check.attempt < HASH_TRIES) {
+    if ((result === 'failed' || check.overtaken) && check.attempt < HASH_ATTEMPTS) {
       this.#start(check.attempt + 1)
       return
     }

@@ -6,7 +6,7 @@
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
-import { INTRODUCE_RETRY_MS, INTRODUCE_TRIES } from '../../limits.ts'
+import { INTRODUCE_ATTEMPTS, INTRODUCE_RETRY_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toU64 } from '../../proto/int64.ts'
@@ -275,7 +275,7 @@ export class Bootstrap {
     replica: Replica,
     peer: MemberInfo,
     done: (outcome: IntroductionResult) => void,
-    attemptsLeft = INTRODUCE_TRIES,
+    attemptsLeft = INTRODUCE_ATTEMPTS,
   ): void {
     const { sql, clock } = this.#ports
     const { identity, membership, conf, roster } = replica

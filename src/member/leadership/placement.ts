@@ -10,11 +10,11 @@
  */
 import { splitCommaList } from '../../cluster/names.ts'
 import {
-  PLACEMENT_CALM_FACTOR,
+  PLACEMENT_CHECK_TICKS,
   PLACEMENT_LIST_TICKS,
-  PLACEMENT_LOOK_TICKS,
   PLACEMENT_MINUTE_TICKS,
   PLACEMENT_MINUTES,
+  PLACEMENT_RESET_FACTOR,
   PLACEMENT_SHARE,
   PLACEMENT_WAIT_FACTOR,
   PLACEMENT_WRITES,
@@ -152,10 +152,10 @@ export class Placement {
     const led = tick - this.#since
     if (this.#preference === null || led <= 0) return null
     if (led % PLACEMENT_MINUTE_TICKS === 0) this.#endMinute()
-    if (led % PLACEMENT_LOOK_TICKS !== 0) return null
+    if (led % PLACEMENT_CHECK_TICKS !== 0) return null
     const byList = this.#preference.length > 0
     const usual = byList ? PLACEMENT_LIST_TICKS : PLACEMENT_MINUTES * PLACEMENT_MINUTE_TICKS
-    if (tick - this.#movedAt >= usual * this.#factor * PLACEMENT_CALM_FACTOR) this.#factor = 1
+    if (tick - this.#movedAt >= usual * this.#factor * PLACEMENT_RESET_FACTOR) this.#factor = 1
     if (led < usual * this.#factor || (!byList && this.#run.minutes < PLACEMENT_MINUTES))
       return null
     const seen = view()

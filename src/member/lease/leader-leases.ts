@@ -7,8 +7,8 @@ import { encodeLeaseRevokeRequest } from '../../etcd/convert.ts'
 import { AlarmType } from '../../etcd/maintenance.ts'
 import { LeaseClock, Lessor } from '../../lease/index.ts'
 import {
+  LEASE_ANNOUNCE_TICKS,
   LEASE_SLICE_ROWS,
-  LEASE_TELL_TICKS,
   MAX_EXPIRING,
   PROPOSAL_TIMEOUT_MS,
 } from '../../limits.ts'
@@ -348,7 +348,7 @@ export class LeaderLeases implements LeaseRole {
     const known = this.#announcedDue
     const same =
       next === null || known === null ? next === known : next >= known - 1000 && known > now
-    if (same && tick % LEASE_TELL_TICKS !== 0) return
+    if (same && tick % LEASE_ANNOUNCE_TICKS !== 0) return
     this.#announcedDue = next
     this.#announceToAll()
   }

@@ -3,7 +3,7 @@
  * long a lease has to live.
  */
 import { Errors, type EtcdError } from '../../errors.ts'
-import { LEASE_ASK_TICKS, MAX_WAITING_CALLS } from '../../limits.ts'
+import { LEASE_RETRY_TICKS, MAX_WAITING_CALLS } from '../../limits.ts'
 import type { LeaseId, LogIndex, Revision } from '../../types.ts'
 import { isOver } from '../turn/caller-deadline.ts'
 
@@ -136,7 +136,7 @@ export class LeaseRequests {
       } else if (
         waiting.response === null &&
         waiting.sentAt !== null &&
-        tick - waiting.sentAt >= LEASE_ASK_TICKS
+        tick - waiting.sentAt >= LEASE_RETRY_TICKS
       ) {
         waiting.sentAt = null
         this.#unsent = true

@@ -9,12 +9,12 @@
 import type { DeletedCluster, ListChange } from '../../cluster/list.ts'
 import { encodeListChange } from '../../cluster/list-wire.ts'
 import {
+  MAX_WIPES_IN_FLIGHT,
   PIPELINE_TIMEOUT_MS,
   PROPOSAL_TIMEOUT_MS,
+  WIPE_ATTEMPTS,
   WIPE_RETRY_MS,
   WIPE_SLACK_MS,
-  WIPE_TRIES,
-  WIPES_OUT,
 } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -120,7 +120,7 @@ export class ClusterDeletion {
   #due(now: number): DeletedCluster | undefined {
     const { deleted } = this.#host.clusters.list
     return deleted.find(
-      (g) => g.attempts < WIPE_TRIES && g.next <= now && !this.#rounds.has(g.generation),
+      (g) => g.attempts < WIPE_ATTEMPTS && g.next <= now && !this.#rounds.has(g.generation),
     )
   }
 
@@ -128,7 +128,8 @@ export class ClusterDeletion {
   get #first(): number | null {
     let first: number | null = null
     for (const { attempts: tries, next, generation } of this.#host.clusters.list.deleted) {
-      if (tries < WIPE_TRIES && !this.#rounds.has(generation)) first = Math.min(first ?? next, next)
+      if (tries < WIPE_ATTEMPTS && !this.#rounds.has(generation))
+        first = Math.min(first ?? next, next)
     }
     return first
   }
@@ -152,7 +153,7 @@ export class ClusterDeletion {
   }
 
   #ask(): void {
-    while (this.#out < WIPES_OUT) {
+    while (this.#out < MAX_WIPES_IN_FLIGHT) {
       const next = this.#agenda.shift()
       if (next === undefined) return
       this.#out++

@@ -4,7 +4,7 @@
  */
 import { Errors } from '../../errors.ts'
 import { AlarmType } from '../../etcd/maintenance.ts'
-import { DEFAULT_QUOTA_BYTES, QUOTA_LOOK_BYTES, QUOTA_LOOK_MS } from '../../limits.ts'
+import { DEFAULT_QUOTA_BYTES, QUOTA_REFRESH_BYTES, QUOTA_REFRESH_MS } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
 import type { MemberId, RequestId } from '../../types.ts'
@@ -60,7 +60,7 @@ export class Quota {
     if (this.#host.store.hasTwoStates) return
     const now = this.#ports.clock.now()
     const age = now - this.#lookedAt
-    if (age >= 0 && age < QUOTA_LOOK_MS && this.#admitted < QUOTA_LOOK_BYTES) return
+    if (age >= 0 && age < QUOTA_REFRESH_MS && this.#admitted < QUOTA_REFRESH_BYTES) return
     this.#size = this.#ports.sql.size
     this.#lookedAt = now
     this.#admitted = 0

@@ -3,7 +3,7 @@
  * until the next write: its watches would be silent, and its serializable reads old. So a leader
  * that sleeps before all have its log looks for them later, less and less often.
  */
-import { FIRST_LOOK_MS, LONGEST_LOOK_MS } from '../../limits.ts'
+import { FIRST_PROBE_MS, MAX_PROBE_INTERVAL_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { type Raft, Role } from '../../raft/index.ts'
 import { type LogIndex, type MemberId, NO_MEMBER } from '../../types.ts'
@@ -64,13 +64,13 @@ export class AbsentMembers {
     // One further away than it can have been set means that the clock went back.
     if (deadlines.get('absence') !== null && due <= now + wait) return
     const isAlone = leader === NO_MEMBER
-    if (isAlone && wait >= LONGEST_LOOK_MS) {
+    if (isAlone && wait >= MAX_PROBE_INTERVAL_MS) {
       // What has lost its majority is quiet in the end.
       if (due > 0) this.#set({ due: 0, wait })
       return
     }
     const isFirst = wait === 0 || (due === 0 && !isAlone)
-    const next = isFirst ? FIRST_LOOK_MS : Math.min(2 * wait, LONGEST_LOOK_MS)
+    const next = isFirst ? FIRST_PROBE_MS : Math.min(2 * wait, MAX_PROBE_INTERVAL_MS)
     this.#set({ due: now + next, wait: next })
   }
 

@@ -12,10 +12,10 @@ import {
   MAX_RESPONSE_BYTES,
   MAX_RESPONSE_SHARE,
   MAX_SLICES_PER_TURN,
+  MEMORY_WAIT_SHARE,
   PIN_MS,
   PROPOSAL_TIMEOUT_MS,
   RESPONSE_COPIES,
-  ROOM_WAIT_SHARE,
   SLICE_BYTES,
   SLICE_ROWS,
   SMALL_RESPONSE_BYTES,
@@ -273,7 +273,7 @@ export class Jobs {
   #limitWait(task: AnyTask): void {
     const now = this.#clock.now()
     if (task.reportedWorking) task.until = now + PROPOSAL_TIMEOUT_MS
-    else if (task.until === 0) task.until = now + (task.asked.deadline - now) * ROOM_WAIT_SHARE
+    else if (task.until === 0) task.until = now + (task.asked.deadline - now) * MEMORY_WAIT_SHARE
   }
 
   /**

@@ -3,7 +3,7 @@
  * its user, and one user can hold many. So the edge learns each token's user from a member's
  * response, and charges the caller's network until then.
  */
-import { MAX_REMEMBERED } from '../../limits.ts'
+import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 import type { Owner } from '../../ports.ts'
 import type { Identity, RequestScope } from './context.ts'
 
@@ -27,6 +27,6 @@ export function userOfToken(cluster: string, token: string): string | undefined 
 }
 
 export function rememberUser(cluster: string, token: string, user: string): void {
-  if (users.size >= MAX_REMEMBERED) users.clear()
+  if (users.size >= MAX_ROUTING_CACHE_ENTRIES) users.clear()
   users.set(`${cluster} ${token}`, user)
 }

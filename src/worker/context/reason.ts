@@ -1,10 +1,10 @@
 /** Errors in a member's response. */
-import { Code, EtcdError, type Reason, reasonNamed } from '../../errors.ts'
+import { Code, EtcdError, parseReason, type Reason } from '../../errors.ts'
 import type { CallResponse } from './contract.ts'
 
 /** Returns the reason of a member's error, or null if the response has none. */
 export function reasonOf({ reason }: CallResponse): Reason | null {
-  return reasonNamed(reason)
+  return parseReason(reason)
 }
 
 /** Returns the error that a member's response carries. */

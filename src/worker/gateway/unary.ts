@@ -1,7 +1,7 @@
 /** Unary RPCs by HTTP POST. */
 
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
-import { DEPARTURE_LOOK_MS, DEPARTURE_LOOKS, RESPONSE_TAKEN_MS } from '../../limits.ts'
+import { DISCONNECT_CHECK_MS, DISCONNECT_CHECKS, LOCK_DELIVERY_MS } from '../../limits.ts'
 import type { CallContext } from '../context/context.ts'
 import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
@@ -42,7 +42,7 @@ function confirmDelivery(
     onDelivery(delivered)
     reported.resolve()
   }
-  const timer = setTimeout(() => report(false), RESPONSE_TAKEN_MS)
+  const timer = setTimeout(() => report(false), LOCK_DELIVERY_MS)
   signal?.addEventListener('abort', () => report(false), { once: true })
   let isStarted = false
   return new ReadableStream<Uint8Array>(
@@ -54,8 +54,8 @@ function confirmDelivery(
           return
         }
         // Each short pause lets the runtime poll its connections, however busy the machine is.
-        for (let i = 0; isLoopback && i < DEPARTURE_LOOKS && !isReported; i++)
-          await pause(DEPARTURE_LOOK_MS)
+        for (let i = 0; isLoopback && i < DISCONNECT_CHECKS && !isReported; i++)
+          await pause(DISCONNECT_CHECK_MS)
         if (isReported) return
         report(true)
         controller.enqueue(json.subarray(-1))

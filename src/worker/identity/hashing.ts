@@ -7,16 +7,16 @@ import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as messages from '../../etcd/auth.ts'
 import { proposable } from '../../etcd/rpcs.ts'
 import {
-  HASHES_PER_CALLER,
-  HASHES_PER_CALLER_AND_SECOND,
   MAX_BCRYPT_COST,
   MAX_HASH_CHARS,
   MAX_USER_NAME_BYTES,
+  NETWORK_HASH_BURST,
+  NETWORK_HASHES_PER_SECOND,
 } from '../../limits.ts'
 import { bcryptCost, checkLength, hashPassword, type PasswordEnv, SALT_BYTES } from './password.ts'
 
 /** The rate limit on hashing, per network and isolate. */
-const hashLimiter = new NetworkRateLimiter(HASHES_PER_CALLER, HASHES_PER_CALLER_AND_SECOND)
+const hashLimiter = new NetworkRateLimiter(NETWORK_HASH_BURST, NETWORK_HASHES_PER_SECOND)
 
 function checkHashRate(network: string | null): void {
   if (network !== null && !hashLimiter.take(network, Date.now())) throw Errors.tooManyAttempts()

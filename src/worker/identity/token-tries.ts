@@ -9,16 +9,16 @@ import { Code, Errors, type Reason } from '../../errors.ts'
 import { decodeToken } from '../../etcd/auth.ts'
 import {
   MAX_SEEN_TOKENS,
+  NETWORK_TOKEN_BURST,
+  NETWORK_TOKENS_PER_SECOND,
   PROPOSAL_TIMEOUT_MS,
-  REJECTIONS_PER_CALLER,
-  REJECTIONS_PER_CALLER_AND_SECOND,
 } from '../../limits.ts'
 import type { CallResponse } from '../context/contract.ts'
 import { reasonOf } from '../context/reason.ts'
 import { whenNotBusy } from './auth-queue.ts'
 
 /** In this isolate. */
-const tries = new NetworkRateLimiter(REJECTIONS_PER_CALLER, REJECTIONS_PER_CALLER_AND_SECOND)
+const tries = new NetworkRateLimiter(NETWORK_TOKEN_BURST, NETWORK_TOKENS_PER_SECOND)
 /** Tokens that were good, with their clusters. The first is the one that has been there longest. */
 const seen = new Set<string>()
 /** The network of calls whose network is unknown, on a laptop: they share one. */

@@ -11,7 +11,11 @@ import { Code, EtcdError, UnknownOutcome } from '../../errors.ts'
 import { decodeMemberAdd, decodeMemberChange } from '../../etcd/cluster.ts'
 import { Fields } from '../../etcd/fields.ts'
 import { AlarmAction, AlarmType, decodeAlarm } from '../../etcd/maintenance.ts'
-import { AUDITED_REJECTIONS, AUDITED_REJECTIONS_AND_SECOND, MAX_AUDIT_CHARS } from '../../limits.ts'
+import {
+  AUDIT_REJECTION_BURST,
+  AUDIT_REJECTIONS_PER_SECOND,
+  MAX_AUDIT_CHARS,
+} from '../../limits.ts'
 import type { CallOptions, RequestScope, VerifiedBy } from '../context/context.ts'
 import { type CallResponse, type ClientCall, Method } from '../context/contract.ts'
 import { log } from './log.ts'
@@ -21,7 +25,7 @@ type What = Readonly<Record<string, string>>
 const LOOPBACK = 'loopback'
 
 /** In this isolate: a refused call may be a stranger's, and strangers must not fill the log. */
-const rejections = new NetworkRateLimiter(AUDITED_REJECTIONS, AUDITED_REJECTIONS_AND_SECOND)
+const rejections = new NetworkRateLimiter(AUDIT_REJECTION_BURST, AUDIT_REJECTIONS_PER_SECOND)
 /** Lines left out for that reason since the last line. */
 let leftOut = 0
 

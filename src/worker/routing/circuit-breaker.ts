@@ -5,7 +5,7 @@
  * each second.
  */
 
-import { MAX_REMEMBERED } from '../../limits.ts'
+import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 
 /**
  * How long a member is asked last after its first failure, in milliseconds. Each further failure
@@ -40,7 +40,7 @@ export class CircuitBreaker {
     const known = this.#known.get(key)
     // Calls that were out together fail together: they count as one failure.
     if (known !== undefined && known.until > now && !known.looking) return
-    if (known === undefined && this.#known.size >= MAX_REMEMBERED) this.#known.clear()
+    if (known === undefined && this.#known.size >= MAX_ROUTING_CACHE_ENTRIES) this.#known.clear()
     const failures = (known?.failures ?? 0) + 1
     const ms = Math.min(FIRST_MS * 2 ** (failures - 1), LONGEST_MS)
     this.#known.set(key, { until: now + ms, failures, looking: false })

@@ -7,7 +7,7 @@ import { locationHintOptions } from '../../cluster/regions.ts'
 import { isolateMemory } from '../../durable/memory.ts'
 import { Code } from '../../errors.ts'
 import { callOwner } from '../../etcd/call-owner.ts'
-import { MAX_REMEMBERED } from '../../limits.ts'
+import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 import type { Memory, Owner } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { type Call, CallBatcher, type Outcome, type Sender } from '../transport/call-batcher.ts'
@@ -137,7 +137,7 @@ function batcherOf(key: string): CallBatcher {
   const known = batchers.get(key)
   if (known !== undefined) return known
   // An idle batcher is worth keeping while there is room: it knows how many callers to expect.
-  if (batchers.size >= MAX_REMEMBERED)
+  if (batchers.size >= MAX_ROUTING_CACHE_ENTRIES)
     for (const [other, batcher] of batchers) if (batcher.idle) batchers.delete(other)
   const made = new CallBatcher()
   batchers.set(key, made)

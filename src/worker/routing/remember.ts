@@ -1,7 +1,7 @@
-import { MAX_REMEMBERED } from '../../limits.ts'
+import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 
 /** Adds an entry to a cache, and clears the cache first if it is full. Clients choose the keys. */
 export function remember<V>(map: Map<string, V>, key: string, value: V): void {
-  if (map.size >= MAX_REMEMBERED && !map.has(key)) map.clear()
+  if (map.size >= MAX_ROUTING_CACHE_ENTRIES && !map.has(key)) map.clear()
   map.set(key, value)
 }

@@ -10,11 +10,11 @@ import {
   AUTH_WAIT_MS,
   MAX_STALE_CHECKS,
   MAX_USER_NAME_BYTES,
+  NETWORK_LOGIN_BURST,
+  NETWORK_LOGINS_PER_SECOND,
   PROPOSAL_TIMEOUT_MS,
-  TRIES_PER_CALLER,
-  TRIES_PER_CALLER_AND_SECOND,
-  TRIES_PER_USER,
-  TRIES_PER_USER_AND_SECOND,
+  USER_LOGIN_BURST,
+  USER_LOGINS_PER_SECOND,
 } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
@@ -39,8 +39,8 @@ export type AuthEnv = JwtEnv & PasswordEnv & GateEnv
 
 /** In this isolate. */
 const guesses = new LoginRateLimiter({
-  perName: [TRIES_PER_USER, TRIES_PER_USER_AND_SECOND],
-  perCaller: [TRIES_PER_CALLER, TRIES_PER_CALLER_AND_SECOND],
+  perName: [USER_LOGIN_BURST, USER_LOGINS_PER_SECOND],
+  perCaller: [NETWORK_LOGIN_BURST, NETWORK_LOGINS_PER_SECOND],
 })
 
 /** The user that the owner's password makes. */

@@ -5,7 +5,7 @@ import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import {
   LONG_RESPONSE_FROM_BYTES,
   NEXT_PAGE_TIMEOUT_MS,
-  PAGE_AGAIN_MS,
+  PAGE_RETRY_MS,
   PROPOSAL_TIMEOUT_MS,
   RESPONSE_COPIES,
 } from '../../limits.ts'
@@ -39,7 +39,7 @@ export async function askForRest(
   wanted: () => boolean,
 ): Promise<CallResponse> {
   const until = Date.now() + NEXT_PAGE_TIMEOUT_MS
-  for (let wait = PAGE_AGAIN_MS; ; wait *= 2) {
+  for (let wait = PAGE_RETRY_MS; ; wait *= 2) {
     const response = await client.call(restOf(method, body, options)).catch((e: unknown) => {
       throw e instanceof EtcdError ? e : Errors.timeoutConnectionLost()
     })

@@ -3,7 +3,7 @@
  * each isolate tells a member its counts, beside a list of calls that goes there anyway, and
  * `/metrics` of the members has the sum. Counts are lost if the isolate sends no call after them.
  */
-import { EDGE_COUNTS_MS, MAX_REMEMBERED } from '../../limits.ts'
+import { EDGE_COUNTS_MS, MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 import type { quorate } from '../../proto/generated/member.js'
 
 interface Counted {
@@ -37,7 +37,7 @@ function proven(cluster: string): Counted {
   if (known !== undefined) return known
   const counted = unproven.get(cluster)
   unproven.delete(cluster)
-  return add(clusters, cluster, MAX_REMEMBERED, counted)
+  return add(clusters, cluster, MAX_ROUTING_CACHE_ENTRIES, counted)
 }
 
 /** Adds a cluster. If the map is full, the cluster that was added first makes room. */

@@ -7,7 +7,7 @@ import {
   MAX_TOKENS,
   MAX_USER_NAME_BYTES,
   TOKEN_TTL_MS,
-  TRIES_PER_USER,
+  USER_LOGIN_BURST,
 } from '../../../src/limits.ts'
 import { permitsWrite } from '../../../src/member/access/permissions.ts'
 import { decodeEntry, encodeEntry } from '../../../src/member/storage/log-entry.ts'
@@ -320,9 +320,9 @@ describe('user record lookups', () => {
   it('are rate limited per user, unless the password was correct', () => {
     const { cluster } = createAuthCluster()
     const record = authRecord('ann')
-    for (let i = 0; i < TRIES_PER_USER * 2; i++) login(cluster, 'root')
+    for (let i = 0; i < USER_LOGIN_BURST * 2; i++) login(cluster, 'root')
     let lookups = 0
-    for (; lookups < 2 * TRIES_PER_USER; lookups++) {
+    for (; lookups < 2 * USER_LOGIN_BURST; lookups++) {
       const response = cluster.m1.tryCall(record)
       cluster.m1.call({ ...record, method: Method.AUTH_WRONG })
       if ((response?.code ?? 0) === 0) continue
@@ -332,8 +332,8 @@ describe('user record lookups', () => {
       })
       break
     }
-    expect(lookups).toBeLessThan(2 * TRIES_PER_USER)
-    expect(lookups).toBeGreaterThan(TRIES_PER_USER / 2)
+    expect(lookups).toBeLessThan(2 * USER_LOGIN_BURST)
+    expect(lookups).toBeGreaterThan(USER_LOGIN_BURST / 2)
     cluster.m1.call(authRecord('root'))
     cluster.run(10_000)
     cluster.m1.call(record)
@@ -344,7 +344,7 @@ describe('user record lookups', () => {
     const { m1 } = cluster
     m1.partition()
     for (let i = 0; i < 3; i++) {
-      const request = Array.from({ length: TRIES_PER_USER }, () => m1.send(authRecord('ann')))
+      const request = Array.from({ length: USER_LOGIN_BURST }, () => m1.send(authRecord('ann')))
       cluster.run(8000)
       for (const { response } of request) expect(response?.code).toBe(Code.Unavailable)
     }

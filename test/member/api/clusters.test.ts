@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { WIPE_TRIES } from '../../../src/limits.ts'
+import { WIPE_ATTEMPTS } from '../../../src/limits.ts'
 import { clusterId } from '../../../src/types.ts'
 import { callOutcome } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -400,14 +400,16 @@ describe('rounds of a deletion', () => {
     expect(storedNames(m2)).toEqual(GONE)
   })
 
-  test(`after ${WIPE_TRIES} rounds in vain nothing is armed any more, and who asks again gets one more`, () => {
+  test(`after ${WIPE_ATTEMPTS} rounds in vain nothing is armed any more, and who asks again gets one more`, () => {
     const cluster = new Cluster()
     const record = addCluster(cluster, 'prod')
     const [, m2] = membersOf(cluster, record) as Three
     m2.partition()
     deleteCluster(cluster, 'prod')
     cluster.run(4 * 24 * HOUR)
-    expect(readList(cluster, 'prod', cluster.m1).deleted).toMatchObject([{ attempts: WIPE_TRIES }])
+    expect(readList(cluster, 'prod', cluster.m1).deleted).toMatchObject([
+      { attempts: WIPE_ATTEMPTS },
+    ])
     cluster.run(60_000)
     const before = [cluster.messages, cluster.alarmsSet, cluster.wakes]
     cluster.run(30 * 24 * HOUR)

@@ -3,7 +3,7 @@
  * a member chose.
  */
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { LEASE_REST_SLACK_MS, LEASE_SLACK_MS, TICK_MS } from '../../../src/limits.ts'
+import { LEASE_SLACK_MS, LEASE_SLEEP_SLACK_MS, TICK_MS } from '../../../src/limits.ts'
 import { Cluster, type ClusterOptions } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 
@@ -70,7 +70,7 @@ describe.each([1, 3])('in a cluster of %i', (size) => {
     const granted = grant(cluster)
     cluster.sleep()
     cluster.evict()
-    expect(expiry(cluster, granted)).toBe(TTL_MS + LEASE_REST_SLACK_MS)
+    expect(expiry(cluster, granted)).toBe(TTL_MS + LEASE_SLEEP_SLACK_MS)
   })
 
   test.each([false, true])(

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
-import { REJECTIONS_PER_CALLER } from '../../../src/limits.ts'
+import { NETWORK_TOKEN_BURST } from '../../../src/limits.ts'
 import { App } from '../../../src/worker/app.ts'
 import { CLIENT_HEADER } from '../../../src/worker/identity/client-address.ts'
 import { b64 } from '../../harness/encoding.ts'
@@ -68,7 +68,7 @@ it('limits invalid tokens by address, and never locks out a token it has issued'
   const status = async (address: string, authorization: string) =>
     (await d.json('POST', '/v3/kv/range', { key: 'aw==' }, { ...from(address), authorization }))[0]
   const invalid = 'abcdefghijklmnop.1'
-  for (let i = 0; i < REJECTIONS_PER_CALLER; i++) await status('192.0.2.1', invalid)
+  for (let i = 0; i < NETWORK_TOKEN_BURST; i++) await status('192.0.2.1', invalid)
   expect([await status('192.0.2.1', invalid), await status('192.0.2.2', invalid)]).toEqual([
     429, 401,
   ])

@@ -4,9 +4,9 @@ import { Code } from '../../../src/errors.ts'
 import {
   AUTH_WAIT_MS,
   MAX_AUTH_WAITERS,
-  REJECTIONS_PER_CALLER,
-  TRIES_PER_CALLER,
-  TRIES_PER_USER,
+  NETWORK_LOGIN_BURST,
+  NETWORK_TOKEN_BURST,
+  USER_LOGIN_BURST,
 } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { whenNotBusy } from '../../../src/worker/identity/auth-queue.ts'
@@ -58,16 +58,16 @@ async function withUser() {
 
 test('concurrent logins with the right password all succeed', async () => {
   const { login } = await withUser()
-  const count = TRIES_PER_CALLER + 30
+  const count = NETWORK_LOGIN_BURST + 30
   expect(await tally(count, () => login('right', '192.0.2.1'))).toEqual({ 200: count })
 })
 
 test('concurrent guesses get no more attempts than sequential ones', async () => {
   const { m1, name, login } = await withUser()
-  const statuses = await tally(TRIES_PER_USER + 30, (i) => login(`guess${i}`, '192.0.2.2'))
-  expect(statuses).toEqual({ 400: TRIES_PER_USER, 429: 30 })
+  const statuses = await tally(USER_LOGIN_BURST + 30, (i) => login(`guess${i}`, '192.0.2.2'))
+  expect(statuses).toEqual({ 400: USER_LOGIN_BURST, 429: 30 })
   // The member has learned that they failed, and lets no other isolate wait for them.
-  const reasons = Array.from({ length: TRIES_PER_USER }, () => m1.relay(authRecord(name))?.reason)
+  const reasons = Array.from({ length: USER_LOGIN_BURST }, () => m1.relay(authRecord(name))?.reason)
   expect(reasons).toContain('tooManyAttempts')
 })
 
@@ -79,7 +79,7 @@ test('a login waits at the member for the logins of other isolates', async () =>
       m1.relay({ method: Method.AUTH_RIGHT, body: new TextEncoder().encode(name) })
     return route()
   }
-  const pending = Array.from({ length: TRIES_PER_USER }, () => authRecord(name))
+  const pending = Array.from({ length: USER_LOGIN_BURST }, () => authRecord(name))
   m1.node.call(pending, () => {})
   expect(await login('right', '192.0.2.3')).toBe(200)
   expect(records).toBe(3)
@@ -89,13 +89,13 @@ test("concurrent calls with the owner's password all succeed", async () => {
   const env = { QUORATE_ROOT_PASSWORD: 'the right one' }
   const d = Deployment.single(env, AWAY)
   const headers = { authorization: `Basic ${b64('root:the right one')}` }
-  const count = TRIES_PER_USER + 30
+  const count = USER_LOGIN_BURST + 30
   const call = async () => (await d.fetch('/metrics', { headers })).status
   expect(await tally(count, call)).toEqual({ 200: count })
 })
 
 test('concurrent first calls with valid tokens all succeed', async () => {
-  const count = REJECTIONS_PER_CALLER + 30
+  const count = NETWORK_TOKEN_BURST + 30
   const call = async (i: number) =>
     (await askStranger('c', `token${i}`, { network: '192.0.2.4' }, async () => ({}))).code ??
     Code.OK

@@ -3,7 +3,7 @@
  * the log, learn which clusters and members exist, or lock out other users.
  */
 import { beforeAll, describe, expect, test, vi } from 'vitest'
-import { REJECTIONS_PER_CALLER } from '../../../src/limits.ts'
+import { NETWORK_TOKEN_BURST } from '../../../src/limits.ts'
 import { newKey } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
@@ -174,7 +174,7 @@ test('permission errors do not rate limit an authenticated user', async () => {
   const added = await send('/v3/auth/user/add', login('low', 'l'), await as('root', PASSWORD))
   expect(added.status).toBe(200)
   const headers = { ...(await as('low', 'l')), 'cf-connecting-ip': '198.51.100.77' }
-  for (let i = 0; i < REJECTIONS_PER_CALLER + 10; i++)
+  for (let i = 0; i < NETWORK_TOKEN_BURST + 10; i++)
     expect((await send('/v3/kv/put', '{"key":"eA=="}', headers)).status).toBe(403)
   expect((await send('/v3/lease/grant', '{"TTL":60}', headers)).status).toBe(200)
 })

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
 import {
-  HASHES_PER_CALLER,
   MAX_WRONG_PASSWORDS,
-  TRIES_PER_CALLER,
-  TRIES_PER_USER,
+  NETWORK_HASH_BURST,
+  NETWORK_LOGIN_BURST,
+  USER_LOGIN_BURST,
 } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { rememberWrong, wasWrong } from '../../../src/worker/identity/wrong-passwords.ts'
@@ -56,10 +56,10 @@ describe('guessing', () => {
     const [name, other] = [fresh(), fresh()]
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
     await d.ok('/v3/auth/user/add', { name: other, password: 'right' }, withToken(root))
-    for (let i = 0; i < TRIES_PER_USER + 5; i++) await d.login(name, 'right')
+    for (let i = 0; i < USER_LOGIN_BURST + 5; i++) await d.login(name, 'right')
     const wrong = (i: number) => ({ name, password: `guess${i}` })
-    const statuses = await tries(d, TRIES_PER_USER + 1, wrong, (i) => from(`10.0.0.${i}`))
-    expect(statuses).toEqual([...new Array(TRIES_PER_USER).fill(400), 429])
+    const statuses = await tries(d, USER_LOGIN_BURST + 1, wrong, (i) => from(`10.0.0.${i}`))
+    expect(statuses).toEqual([...new Array(USER_LOGIN_BURST).fill(400), 429])
     await d.login(other, 'right')
   })
 
@@ -77,7 +77,7 @@ describe('guessing', () => {
     expect(await login('2001:db8:1:2::3')).toEqual([200])
     await tries(
       d,
-      TRIES_PER_USER + 1,
+      USER_LOGIN_BURST + 1,
       (i) => ({ name, password: `guess${i}` }),
       (i) => from(`10.1.0.${i}`),
     )
@@ -86,11 +86,11 @@ describe('guessing', () => {
     // Who guesses from there has as many tries as anybody, and no more.
     const statuses = await tries(
       d,
-      TRIES_PER_USER + 1,
+      USER_LOGIN_BURST + 1,
       (i) => ({ name, password: `other guess${i}` }),
       () => from('2001:db8:1:2::3'),
     )
-    expect(statuses).toEqual([...new Array(TRIES_PER_USER).fill(400), 429])
+    expect(statuses).toEqual([...new Array(USER_LOGIN_BURST).fill(400), 429])
   })
 
   it('is not what a client does that goes on with an old password: nobody is kept out for it', async () => {
@@ -105,7 +105,7 @@ describe('guessing', () => {
         () => ({ name, password }),
         () => from(address),
       )
-    const times = TRIES_PER_USER + 5
+    const times = USER_LOGIN_BURST + 5
     expect(await login(times, 'old', '192.0.2.77')).toEqual(new Array(times).fill(400))
     expect(await login(1, 'new', '192.0.2.78')).toEqual([200])
     // What was wrong once may be right by now.
@@ -137,7 +137,7 @@ describe('guessing', () => {
           () => from('192.0.2.99'),
         )
       hasLeader = false
-      const times = TRIES_PER_CALLER + 1
+      const times = NETWORK_LOGIN_BURST + 1
       expect(await login(times)).toEqual(new Array(times).fill(503))
       hasLeader = true
       expect(await login(1)).toEqual([200])
@@ -158,8 +158,10 @@ describe('guessing', () => {
     async (_, address, neighbour, more) => {
       const { d } = await away()
       const unknown = () => ({ name: fresh(), password: 'x' })
-      const statuses = await tries(d, TRIES_PER_CALLER + 1, unknown, (i) => from(address(i), more))
-      expect(statuses).toEqual([...new Array(TRIES_PER_CALLER).fill(400), 429])
+      const statuses = await tries(d, NETWORK_LOGIN_BURST + 1, unknown, (i) =>
+        from(address(i), more),
+      )
+      expect(statuses).toEqual([...new Array(NETWORK_LOGIN_BURST).fill(400), 429])
       const before = d.calls.length
       const last = await d.post('/v3/auth/authenticate', unknown(), from(address(1), more))
       expect(await last.json()).toMatchObject({
@@ -201,9 +203,9 @@ describe('guessing', () => {
     }
     expect(await ask('the right one', '203.0.113.1')).toBe(200)
     let given = 0
-    for (let status = 401; status === 401 && given <= TRIES_PER_USER; given++)
+    for (let status = 401; status === 401 && given <= USER_LOGIN_BURST; given++)
       status = await ask('x', `10.2.0.${given}`)
-    expect(given).toBeLessThanOrEqual(TRIES_PER_USER + 1)
+    expect(given).toBeLessThanOrEqual(USER_LOGIN_BURST + 1)
     expect(await ask('the right one', '203.0.113.2')).toBe(429)
     expect(await ask('the right one', '203.0.113.1')).toBe(200)
     // A browser says it by itself for any page's request: that is not the owner's word.
@@ -234,12 +236,12 @@ describe('guessing', () => {
   it('nobody can have passwords hashed without end', async () => {
     const d = Deployment.single({ QUORATE_OPEN: 'true' }, AWAY)
     const statuses = []
-    for (let i = 0; i < HASHES_PER_CALLER + 1; i++) {
+    for (let i = 0; i < NETWORK_HASH_BURST + 1; i++) {
       const headers = { 'cf-connecting-ip': '192.0.2.8' }
       statuses.push(
         (await d.post('/v3/auth/user/add', { name: `u${i}`, password: 'x' }, headers)).status,
       )
     }
-    expect(statuses).toEqual([...new Array(HASHES_PER_CALLER).fill(200), 429])
+    expect(statuses).toEqual([...new Array(NETWORK_HASH_BURST).fill(200), 429])
   })
 })

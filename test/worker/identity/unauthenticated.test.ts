@@ -6,15 +6,15 @@ import bcrypt from 'bcryptjs'
 import { afterEach, beforeEach, describe, expect, it, test, vi } from 'vitest'
 import {
   ABSENT_CLUSTER_MS,
-  AUDITED_REJECTIONS,
+  AUDIT_REJECTION_BURST,
   MAX_AUDIT_CHARS,
   MAX_BCRYPT_COST,
   MAX_HASH_CHARS,
   MAX_USER_NAME_BYTES,
   MIN_ROOT_PASSWORD_CHARS,
-  REJECTIONS_PER_CALLER,
-  TRIES_PER_SITE_FACTOR,
-  TRIES_PER_USER,
+  NETWORK_TOKEN_BURST,
+  SITE_RATE_FACTOR,
+  USER_LOGIN_BURST,
 } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
@@ -152,7 +152,7 @@ describe('guessing, through a real member', () => {
     const guess = () =>
       status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(network()))
     let tries = 0
-    while ((await guess()) !== 429) expect(++tries).toBeLessThanOrEqual(TRIES_PER_USER)
+    while ((await guess()) !== 429) expect(++tries).toBeLessThanOrEqual(USER_LOGIN_BURST)
     // Straight at the member, past the edge's own count: what other isolates let through.
     const record = {
       method: Method.AUTH_RECORD,
@@ -163,7 +163,7 @@ describe('guessing, through a real member', () => {
     for (const member of defaultMembers(d.cluster).toReversed()) {
       let given = 0
       while (member.tryCall({ ...record, network: 'far' })?.code !== 8)
-        expect(++given).toBeLessThan(3 * TRIES_PER_USER)
+        expect(++given).toBeLessThan(3 * USER_LOGIN_BURST)
     }
     await login('', 'root', PASSWORD, home)
     expect(
@@ -183,7 +183,7 @@ describe('guessing, through a real member', () => {
     const { d, login, root, home } = await closed(extra)
     const name = fresh()
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(home, root))
-    for (let i = 0; i < TRIES_PER_USER * 2; i++) await login('', name, 'right', network())
+    for (let i = 0; i < USER_LOGIN_BURST * 2; i++) await login('', name, 'right', network())
   })
 
   it('of root’s password counts together, however it is tried', async () => {
@@ -212,9 +212,9 @@ describe('guessing, through a real member', () => {
         ).status,
     ]
     let tries = 0
-    for (; tries <= TRIES_PER_USER; tries++)
+    for (; tries <= USER_LOGIN_BURST; tries++)
       if ((await guesses[tries % guesses.length]?.()) === 429) break
-    expect(tries).toBeLessThanOrEqual(TRIES_PER_USER)
+    expect(tries).toBeLessThanOrEqual(USER_LOGIN_BURST)
     for (const guess of guesses) expect(await guess()).toBe(429)
     await login('', 'root', PASSWORD, home)
   })
@@ -399,8 +399,8 @@ describe('a token that nobody has', () => {
       }
       return statuses
     }
-    expect(await tries(() => home, REJECTIONS_PER_CALLER + 1)).toEqual([
-      ...new Array(REJECTIONS_PER_CALLER).fill(401),
+    expect(await tries(() => home, NETWORK_TOKEN_BURST + 1)).toEqual([
+      ...new Array(NETWORK_TOKEN_BURST).fill(401),
       429,
     ])
     await d.ok('/v3/kv/put', KEY, from(home, root))
@@ -415,7 +415,7 @@ describe('a token that nobody has', () => {
     const { d } = await closed()
     let n = 0
     const address = () => `2001:db8:77:${(++n).toString(16)}::1`
-    const most = REJECTIONS_PER_CALLER * TRIES_PER_SITE_FACTOR
+    const most = NETWORK_TOKEN_BURST * SITE_RATE_FACTOR
     for (let i = 0; i < most; i++)
       expect(await status(d, '/v3/kv/put', KEY, from(address(), made()))).toBe(401)
     expect(await status(d, '/v3/kv/put', KEY, from(address(), made()))).toBe(429)
@@ -453,7 +453,7 @@ describe('a token that nobody has', () => {
     const { d, login, home } = await closed()
     const address = network()
     lines = []
-    for (let i = 0; i < REJECTIONS_PER_CALLER; i++) {
+    for (let i = 0; i < NETWORK_TOKEN_BURST; i++) {
       await status(
         d,
         '/v3/auth/role/grant',
@@ -462,7 +462,7 @@ describe('a token that nobody has', () => {
       )
     }
     const audits = () => lines.filter((line) => line.includes('"audit"'))
-    expect(audits()).toHaveLength(AUDITED_REJECTIONS)
+    expect(audits()).toHaveLength(AUDIT_REJECTION_BURST)
     for (const line of audits()) {
       for (const text of Object.values(JSON.parse(line) as object))
         expect(String(text).length).toBeLessThanOrEqual(MAX_AUDIT_CHARS)
@@ -470,10 +470,10 @@ describe('a token that nobody has', () => {
     // What was done is always written down, and how much was not.
     const token = await login()
     await d.ok('/v3/auth/role/add', { name: 'r' }, from(home, token))
-    expect(JSON.parse(audits().at(AUDITED_REJECTIONS) ?? '')).toMatchObject({
+    expect(JSON.parse(audits().at(AUDIT_REJECTION_BURST) ?? '')).toMatchObject({
       change: 'authenticate',
       code: 'OK',
-      left_out: REJECTIONS_PER_CALLER - AUDITED_REJECTIONS,
+      left_out: NETWORK_TOKEN_BURST - AUDIT_REJECTION_BURST,
     })
     expect(JSON.parse(audits().at(-1) ?? '')).not.toHaveProperty('left_out')
   })

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest'
-import { MAX_INITIAL_MEMBERS, TRIES_PER_USER } from '../../../src/limits.ts'
+import { MAX_INITIAL_MEMBERS, USER_LOGIN_BURST } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
@@ -579,8 +579,8 @@ describe('in a deployment that is closed to strangers', () => {
     const status = async () =>
       (await d.json('POST', `/clusters/${a}/v3/auth/authenticate`, guess))[0]
     let tries = 0
-    while ((await status()) !== 429) expect(++tries).toBeLessThan(2 * TRIES_PER_USER)
-    expect(tries).toBeGreaterThanOrEqual(TRIES_PER_USER)
+    while ((await status()) !== 429) expect(++tries).toBeLessThan(2 * USER_LOGIN_BURST)
+    expect(tries).toBeGreaterThanOrEqual(USER_LOGIN_BURST)
     const right = { name, password: 'right' }
     expect((await d.json('POST', `/clusters/${b}/v3/auth/authenticate`, right))[0]).toBe(200)
   })

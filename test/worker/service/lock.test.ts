@@ -1,6 +1,10 @@
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
-import { CALLS_AT_PLACE, PLACE_LOOK_MS, WATCH_AGAIN_MS } from '../../../src/limits.ts'
+import {
+  LOCK_CALLS_CHECK_MS,
+  MAX_LOCK_CALLS_PER_LEASE,
+  WATCH_RETRY_MS,
+} from '../../../src/limits.ts'
 import { type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { standingCount } from '../../../src/worker/service/concurrency/queue-places.ts'
 import { pause } from '../../../src/worker/transport/pause.ts'
@@ -139,7 +143,7 @@ describe('lock', () => {
     const [first] = queue.d.sockets
     first?.hangUp()
     queue.drop('l/1')
-    await pause(WATCH_AGAIN_MS + 50)
+    await pause(WATCH_RETRY_MS + 50)
     expect(b.response?.status).toBe(200)
     expect(queue.d.sockets.map((s) => watchOf(s).from)).toEqual([3, 3])
   })
@@ -155,7 +159,7 @@ describe('lock', () => {
     const [first] = queue.d.sockets
     first?.say('{"error":{"code":14,"message":"etcdserver: no leader"}}')
     queue.drop('l/1')
-    await pause(8 * WATCH_AGAIN_MS)
+    await pause(8 * WATCH_RETRY_MS)
     expect(b.response?.status).toBe(200)
     const requireLeader = watch.mock.calls.map(([, , call]) => call.requireLeader)
     expect(requireLeader).toEqual([true, true, true, true])
@@ -177,7 +181,7 @@ describe('lock', () => {
     queue.drop('l/2')
     await settled()
     queue.drop('l/1')
-    await pause(3 * WATCH_AGAIN_MS)
+    await pause(3 * WATCH_RETRY_MS)
     expect(b.response?.status).toBe(200)
     expect(queue.d.sockets[0]?.received.at(-1)).toContain('compact_revision')
   })
@@ -411,7 +415,7 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     expect(JSON.parse(await stays.text())).toMatchObject({ header: {} })
     await settled()
     expect(standingCount()).toBe(before)
-    const again = await Promise.race([call(path, ask(2)), pause(2 * WATCH_AGAIN_MS)])
+    const again = await Promise.race([call(path, ask(2)), pause(2 * WATCH_RETRY_MS)])
     expect(again).toMatchObject({ status: 200 })
     expect(queue.order).toEqual(['l/2'])
   })
@@ -420,10 +424,10 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     const queue = new LockQueue()
     queue.put('l/1')
     const { begin } = over(queue)
-    const calls = Array.from({ length: CALLS_AT_PLACE + 3 }, () =>
+    const calls = Array.from({ length: MAX_LOCK_CALLS_PER_LEASE + 3 }, () =>
       begin(path, ask(2), { laptop: true }),
     )
-    await pause(PLACE_LOOK_MS + 500)
+    await pause(LOCK_CALLS_CHECK_MS + 500)
     const over3 = [500, 500, 500]
     expect(calls.map((call) => call.response?.status ?? 0)).toEqual([
       ...over3,
@@ -433,7 +437,9 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
       code: 2,
       message: 'etcdserver: too many requests',
     })
-    expect(queue.d.sockets.filter((socket) => !socket.closed)).toHaveLength(CALLS_AT_PLACE)
+    expect(queue.d.sockets.filter((socket) => !socket.closed)).toHaveLength(
+      MAX_LOCK_CALLS_PER_LEASE,
+    )
     expect(queue.order, 'the others have their place').toEqual(['l/1', 'l/2'])
     for (const call of calls) call.caller.abort()
     await settled()
@@ -456,7 +462,7 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     expect(asked, 'the second has to wait').toHaveLength(calls)
     hold = false
     release()
-    await pause(2 * WATCH_AGAIN_MS)
+    await pause(2 * WATCH_RETRY_MS)
     queue.drop('l/1')
     expect(JSON.parse(await second.text())).toMatchObject({ header: {} })
     expect(queue.order).toEqual(['l/2'])
@@ -599,7 +605,7 @@ describe('election', () => {
     const last = queue.d.sockets.at(-1)
     last?.hangUp()
     queue.put('e/1', 'd')
-    await pause(WATCH_AGAIN_MS + 50)
+    await pause(WATCH_RETRY_MS + 50)
     queue.drop('e/1')
     await settled()
     queue.drop('e/2')

@@ -8,7 +8,7 @@ import { Code, Errors, EtcdError } from '../../../errors.ts'
 import * as wire from '../../../etcd/concurrency.ts'
 import * as convert from '../../../etcd/convert.ts'
 import { checkDeleteRange, checkTxn } from '../../../etcd/rpcs.ts'
-import { PLACE_LOOK_MS, PROPOSAL_TIMEOUT_MS, WATCH_AGAIN_MS } from '../../../limits.ts'
+import { LOCK_CALLS_CHECK_MS, PROPOSAL_TIMEOUT_MS, WATCH_RETRY_MS } from '../../../limits.ts'
 import type { RangeRequest, TxnRequest } from '../../../mvcc/model/types.ts'
 import { type LeaseId, NO_LEASE } from '../../../types.ts'
 import type { CallContext, CallOptions } from '../../context/context.ts'
@@ -41,7 +41,7 @@ const LEADERLESS_PAUSE_MS = 5000
 
 /** etcd's server calls itself through a client, and the errors lose their code on that way. */
 function withoutCode(error: EtcdError): EtcdError {
-  return error.isOfEtcd ? new EtcdError(Code.Unknown, error.message, error.reason) : error
+  return error.hasEtcdPrefix ? new EtcdError(Code.Unknown, error.message, error.reason) : error
 }
 
 /** The calls that one lock or election RPC makes, and its position in a queue. */
@@ -148,7 +148,7 @@ export class Client {
     from: number,
   ): AsyncGenerator<wire.WatchedEvent> {
     let next = from
-    for (let canceled = false; !canceled; await pause(WATCH_AGAIN_MS, this.#signal)) {
+    for (let canceled = false; !canceled; await pause(WATCH_RETRY_MS, this.#signal)) {
       const stream = await this.#openWatch()
       try {
         await stream.send([wire.encodeWatchCreate(key, rangeEnd, next)])
@@ -175,7 +175,7 @@ export class Client {
    * and its waiter would block everyone behind it.
    */
   async #openWatch(): Promise<MemberWatchStream> {
-    for (let ms = WATCH_AGAIN_MS; ; ms = Math.min(2 * ms, LEADERLESS_PAUSE_MS)) {
+    for (let ms = WATCH_RETRY_MS; ; ms = Math.min(2 * ms, LEADERLESS_PAUSE_MS)) {
       this.#signal.throwIfAborted()
       try {
         return await MemberWatchStream.open(this.#running, true)
@@ -198,7 +198,7 @@ export class Client {
     // A timer of this request's own, since another request can't end what belongs to this one.
     this.#overtakenTimer = setInterval(() => {
       if (place.isOvertaken) this.#running.abort(Errors.etcdTooManyRequests())
-    }, PLACE_LOOK_MS)
+    }, LOCK_CALLS_CHECK_MS)
     const call = this.#aloneCall(request, this.#timeLeft(0))
     const response = await this.#askAlone(call)
     if (response.unknown) this.#unsure = call

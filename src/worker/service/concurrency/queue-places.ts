@@ -6,7 +6,7 @@
  * key that is being given up.
  */
 import { hexOf } from '../../../base/hex.ts'
-import { CALLS_AT_PLACE, GIVE_UP_MS, WATCH_AGAIN_MS } from '../../../limits.ts'
+import { LOCK_RELEASE_WAIT_MS, MAX_LOCK_CALLS_PER_LEASE, WATCH_RETRY_MS } from '../../../limits.ts'
 import { pause } from '../../transport/pause.ts'
 
 interface Standing {
@@ -72,7 +72,7 @@ export class Place {
       // A timer of its own and not the other call's promise, since the other call's request may end
       // first.
       while (standing.clearing > 0 && Date.now() < standing.clearedBy)
-        await pause(WATCH_AGAIN_MS, signal)
+        await pause(WATCH_RETRY_MS, signal)
     } catch (e) {
       place.settle(false)
       throw e
@@ -102,7 +102,7 @@ export class Place {
    * nobody has heard so.
    */
   get isOvertaken(): boolean {
-    return this.#standing.stood - this.#number >= CALLS_AT_PLACE
+    return this.#standing.stood - this.#number >= MAX_LOCK_CALLS_PER_LEASE
   }
 
   /**
@@ -122,7 +122,7 @@ export class Place {
     standing.left.clear()
     if (gone.length > 0) {
       standing.clearing++
-      standing.clearedBy = Date.now() + GIVE_UP_MS
+      standing.clearedBy = Date.now() + LOCK_RELEASE_WAIT_MS
     }
     this.#forget()
     return gone

@@ -1,7 +1,7 @@
 /** Who may do what through the JSON API. */
 import '../../../harness/digest.ts'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { CALLS_AT_PLACE, PLACE_LOOK_MS } from '../../../../src/limits.ts'
+import { LOCK_CALLS_CHECK_MS, MAX_LOCK_CALLS_PER_LEASE } from '../../../../src/limits.ts'
 import { Api } from '../../../harness/api.ts'
 import { b64 } from '../../../harness/encoding.ts'
 import { useCheapHashing } from '../../../harness/hashing.ts'
@@ -100,10 +100,12 @@ test("rejected lock calls with a waiter's lease do not evict that waiter", async
   await vi.advanceTimersByTimeAsync(100)
   expect((await api.ok('/v3/kv/range', queue, bob)).count).toBe('2')
 
-  const rejected = await Promise.all(Array.from({ length: CALLS_AT_PLACE + 50 }, () => lock(1)))
+  const rejected = await Promise.all(
+    Array.from({ length: MAX_LOCK_CALLS_PER_LEASE + 50 }, () => lock(1)),
+  )
   for (const { body } of rejected) expect(body.message).toBe('etcdserver: user name is empty')
   // A waiter checks on a timer whether later calls have replaced it.
-  await vi.advanceTimersByTimeAsync(PLACE_LOOK_MS + 500)
+  await vi.advanceTimersByTimeAsync(LOCK_CALLS_CHECK_MS + 500)
   await api.ok('/v3/lock/unlock', { key: held.body.key }, bob)
   expect((await waiting).status).toBe(200)
 })
