@@ -7,19 +7,19 @@
  * gives its unit.
  */
 
-export * from './limits/answers.ts'
 export * from './limits/auth.ts'
 export * from './limits/calls.ts'
 export * from './limits/clusters.ts'
 export * from './limits/leases.ts'
 export * from './limits/logging.ts'
+export * from './limits/maintenance.ts'
 export * from './limits/memory.ts'
 export * from './limits/peers.ts'
 export * from './limits/raft.ts'
 export * from './limits/requests.ts'
+export * from './limits/responses.ts'
 export * from './limits/sessions.ts'
 export * from './limits/sleep.ts'
 export * from './limits/snapshots.ts'
 export * from './limits/turns.ts'
-export * from './limits/upkeep.ts'
 export * from './limits/watches.ts'
