@@ -1,6 +1,6 @@
 /**
- * etcd's checks of a call, at the member that was asked: who makes the call, and whether that user
- * may make it. A check that refuses throws the EtcdError to refuse with, unless it returns one.
+ * Authentication and authorization of incoming calls, following etcd. A failed check throws an
+ * EtcdError, unless the method is declared to return one.
  */
 import {
   ANONYMOUS_PRINCIPAL,
@@ -19,42 +19,42 @@ import { toNumber } from '../../proto/int64.ts'
 import type { LeaseId } from '../../types.ts'
 import { permitsLease } from './permissions.ts'
 
-/** What a call says about who makes it. A stream of watches keeps its credentials for its life. */
+/** The fields of a call that identify its caller. A watch stream keeps them until it closes. */
 export type Credentials = Pick<quorate.member.ICall, 'token' | 'verified' | 'authRequired'>
 
 /**
- * A token may be in use at several members. Each waits this long more than the member before it, so
- * that usually the first alone proposes the token's use.
+ * Several members may be serving the same token. Each waits this much longer than the previous one
+ * before it renews the token, so that usually only the first proposes a renewal.
  */
 const PLACE_MS = 5000
-/** A token's use is proposed again if nothing came of it in this time. */
+/** How long to wait before proposing a token renewal again. */
 const USE_RETRY_MS = 5000
-/** The most tokens whose proposed use, or whose user, is remembered. */
+/** The maximum size of each of the two token caches. */
 const MAX_USES = 1000
 
 export interface AccessOwner {
-  /** The name and generation of the cluster, which a token that the edge verified has to name. */
+  /** The cluster's name and generation. A token that the edge verified must match it. */
   readonly cluster: string
   readonly store: Store
   readonly now: () => number
-  /** How long a simple token lasts, in milliseconds. Defaults to TOKEN_TTL_MS. */
+  /** The lifetime of a simple token, in milliseconds. Defaults to TOKEN_TTL_MS. */
   readonly tokenTtlMs?: number | undefined
-  /** This member's place among all members. */
+  /** Returns this member's position in the member list. */
   readonly place: () => number
-  /** Called when a token is used that is past half of its lifetime. */
+  /** Called when a token is used in the second half of its lifetime. */
   readonly onTokenUse: (use: ValidToken, now: number, expires: number) => void
 }
 
-/** Guards which uses of tokens have been proposed; all else is the store's. */
+/** Checks calls against the auth store, and renews the tokens that are in use. */
 export class Access {
   readonly #owner: AccessOwner
-  /** When a token's use was proposed, by the token's index. */
+  /** When each token's renewal was last proposed, keyed by the token's log index. */
   readonly #uses = new Map<number, number>()
   /** The user of each recently seen token. */
   readonly #principals = new Map<string, string>()
-  /** How long a simple token lasts, in milliseconds. */
+  /** The lifetime of a simple token, in milliseconds. */
   readonly tokenTtlMs: number
-  /** Shortens PLACE_MS and USE_RETRY_MS for a short TTL, so that a token is renewed in time. */
+  /** Shortens STAGGER_MS and RENEW_RETRY_MS for a short TTL, so that tokens are renewed in time. */
   readonly #scale: number
 
   constructor(owner: AccessOwner) {
@@ -64,8 +64,8 @@ export class Access {
   }
 
   /**
-   * Whether the token was made by an entry, or at a revision of auth, that this member has not
-   * applied yet: then the call waits for a quorum round.
+   * Reports whether the token refers to a log index or auth revision that this member has not
+   * applied yet. If so, the call must wait for a ReadIndex round.
    */
   behind(call: Credentials): boolean {
     const { store } = this.#owner
@@ -76,31 +76,31 @@ export class Access {
   }
 
   /**
-   * Whether the member may run a quorum round for this call before it knows who makes it. In a
-   * closed deployment it may not for a token that anybody could have made up: a member that knows
-   * the token says so to the edge, which asks all members.
+   * Reports whether the member may run a ReadIndex round before it has authenticated the call. If
+   * the deployment requires authentication, a token that could be forged must not trigger one. In
+   * that case the edge asks all members, and sets `tokenSeen` if one recognizes the token.
    */
   mayAsk(call: Pick<quorate.member.ICall, 'verified' | 'authRequired' | 'tokenSeen'>): boolean {
     return !call.authRequired || call.verified != null || call.tokenSeen === true
   }
 
   /**
-   * Who makes the call; null: auth is off, or the call has no token (etcd's AuthInfoFromCtx).
-   * Throws that the token is invalid, or of an old revision.
+   * Returns the caller's identity, or null if auth is disabled or the call has no token (etcd's
+   * AuthInfoFromCtx). Throws if the token is invalid or has an old auth revision.
    */
   whoIs(call: Credentials): Principal | null {
     const { auth } = this.#owner.store
     if (!auth.enabled) return null
     const { verified } = call
     if (verified) {
-      // The edge verified it for another cluster, or for an earlier one of this name.
+      // Reject a token that was verified for another cluster, or an earlier generation of this one.
       if ((verified.cluster || DEFAULT_CLUSTER) !== this.#owner.cluster)
         throw Errors.invalidAuthToken()
       const expires = toNumber(verified.expires)
       if (expires !== 0 && this.#owner.now() >= expires) throw Errors.invalidAuthToken()
       const said = toNumber(verified.revision)
-      // Any change of auth ends what the edge verified before it, also for calls that only root may
-      // make. etcd compares the revision only for calls about keys.
+      // Any auth change invalidates credentials that the edge verified earlier, even for root-only
+      // calls. etcd compares the revision only for key operations.
       if (said !== 0 && said !== auth.revision) throw Errors.authOldRevision()
       return { user: verified.user ?? '', revision: auth.revision }
     }
@@ -115,14 +115,14 @@ export class Access {
   }
 
   /**
-   * The user's name: null while auth is off, empty if the call has no token. Throws that the token
-   * is invalid, or of an old revision.
+   * Returns the caller's user name: null if auth is disabled, and empty if the call has no token.
+   * Throws like `identify`.
    */
   nameIn(call: Credentials): string | null {
     return this.#owner.store.auth.enabled ? (this.whoIs(call)?.user ?? '') : null
   }
 
-  /** The user's name, if that is known; else empty. */
+  /** Returns the caller's user name, or the empty string if the caller cannot be identified. */
   nameOf(call: Credentials): string {
     try {
       return this.whoIs(call)?.user ?? ''
@@ -156,18 +156,19 @@ export class Access {
   }
 
   /**
-   * In a closed deployment, refuses a caller who is no user, even while the cluster's auth is off.
+   * If the deployment requires authentication, rejects callers that are not users of this cluster,
+   * even while the cluster's auth is disabled.
    */
   admit(call: Credentials): void {
     if (!call.authRequired) return
     const { store, cluster } = this.#owner
     if (!store.auth.enabled) {
-      // A stranger must not learn which other clusters exist.
+      // Do not reveal to an unauthenticated client which named clusters exist.
       if (cluster !== DEFAULT_CLUSTER) throw Errors.invalidAuthToken()
-      const how = 'POST /clusters/<name> with the root password switches it on'
+      const how = 'to enable it, POST /clusters/<name> with the root password'
       throw new EtcdError(
         Code.PermissionDenied,
-        `quorate: this deployment is closed, and the cluster's auth is off: ${how}`,
+        `quorate: this deployment requires authentication, but the cluster has auth disabled: ${how}`,
       )
     }
     const who = this.whoIs(call)
@@ -176,29 +177,33 @@ export class Access {
     if (store.auth.user(who.user) === null) throw Errors.permissionDenied()
   }
 
-  /** Requires a user while auth is on (etcd's requireAuthInfo). */
+  /** Requires an authenticated user if auth is enabled (etcd's requireAuthInfo). */
   user(call: Credentials): void {
     if (this.#owner.store.auth.enabled && this.whoIs(call) === null) throw Errors.userEmpty()
   }
 
-  /** Requires the role root while auth is on (etcd's IsAdminPermitted). */
+  /** Requires the root role if auth is enabled (etcd's IsAdminPermitted). */
   root(call: Credentials): void {
     const { auth } = this.#owner.store
     if (auth.enabled) insist(auth.checkAdmin(this.whoIs(call) ?? ANONYMOUS_PRINCIPAL))
   }
 
-  /** Requires permission to read these keys. `watch` requires it too. */
+  /** Requires read permission for a key range. */
   range(call: Credentials, key: Uint8Array, rangeEnd: Uint8Array): void {
     this.check(call, (who) => this.#owner.store.auth.checkRange(who, key, rangeEnd, 'read'))
   }
 
-  /** Requires permission to watch these keys. Returns the watch's user; empty: auth is off. */
+  /**
+   * Requires permission to watch a key range. Returns the user name, or empty if auth is disabled.
+   */
   watch(call: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string {
     this.range(call, key, rangeEnd)
     return this.whoIs(call)?.user ?? ''
   }
 
-  /** Why this user's watch must end; null: it may go on. */
+  /**
+   * Returns the error to cancel an existing watch with, or null if the user still has permission.
+   */
   mayStillWatch(user: string, key: Uint8Array, rangeEnd: Uint8Array): EtcdError | null {
     const { auth } = this.#owner.store
     if (!auth.enabled) return null
@@ -207,7 +212,7 @@ export class Access {
     )
   }
 
-  /** Requires permission for all keys of these leases; root needs none. */
+  /** Requires permission for all keys attached to these leases. Root is exempt. */
   leases(call: Credentials, ids: Iterable<LeaseId>, type: 'read' | 'write'): void {
     const { store } = this.#owner
     if (!store.auth.enabled) return
@@ -216,14 +221,15 @@ export class Access {
     for (const id of ids) insist(permitsLease(store, who, id, type))
   }
 
-  /** Any other check of the principal. */
+  /** Runs a custom permission check if auth is enabled. */
   check(call: Credentials, permits: (who: Principal) => AuthResult): void {
     if (this.#owner.store.auth.enabled) insist(permits(this.whoIs(call) ?? ANONYMOUS_PRINCIPAL))
   }
 
   /**
-   * For a read that takes more than one turn: the answer stands only if auth has not changed since
-   * (etcd's doSerialize). The function returned says why it does not stand; null: it does.
+   * Returns a check to run at the end of a read that spans several turns. The check returns an
+   * error if the auth revision has changed in the meantime, and null otherwise (etcd's
+   * doSerialize).
    */
   unchanged(call: Credentials): () => EtcdError | null {
     const { auth } = this.#owner.store

@@ -1,14 +1,11 @@
-/**
- * Whether a user may do what a request asks, as etcd checks it (etcd
- * server/etcdserver/apply/auth.go).
- */
+/** Permission checks for requests, ported from etcd's server/etcdserver/apply/auth.go. */
 import { AuthResult, type Principal } from '../../auth/index.ts'
 import type { PutRequest, RequestOp, Store, TxnRequest, WriteRequest } from '../../mvcc/index.ts'
 import { type LeaseId, NO_LEASE } from '../../types.ts'
 
 const ONE_KEY = new Uint8Array(0)
 
-/** For a write, when it is applied. */
+/** Checks whether `principal` may perform a write. Runs when the entry is applied. */
 export function permitsWrite(store: Store, who: Principal, request: WriteRequest): AuthResult {
   const { auth } = store
   if (!auth.enabled) return AuthResult.Ok
@@ -31,13 +28,13 @@ export function permitsWrite(store: Store, who: Principal, request: WriteRequest
   }
 }
 
-/** Auth operations that members and the edge make by themselves: they need no user. */
+/** Internal auth operations of members and the edge, which need no user. */
 const NEEDS_NOBODY: readonly string[] = ['authenticate', 'use', 'bootstrap']
 
-/** What is known of leases while one request is checked. */
+/** Caches the result for each lease while one request is checked. */
 type KnownLeases = Map<LeaseId, AuthResult>
 
-/** For a transaction: all its compares and both branches, whichever branch will be taken. */
+/** Checks all comparisons and both branches of a transaction, regardless of which branch runs. */
 export function permitsTxn(
   store: Store,
   who: Principal,
@@ -63,7 +60,7 @@ function permitsOp(store: Store, who: Principal, op: RequestOp, leases: KnownLea
     case 'put':
       return permitsPut(store, who, op, leases)
     case 'deleteRange': {
-      // etcd checks these in the other order than for a delete outside a transaction.
+      // etcd checks these in the opposite order for a standalone delete.
       const read = op.prevKv ? auth.checkRange(who, op.key, op.rangeEnd, 'read') : AuthResult.Ok
       return read !== AuthResult.Ok ? read : auth.checkRange(who, op.key, op.rangeEnd, 'write')
     }
@@ -93,7 +90,7 @@ function permitsPut(
   return auth.checkRange(who, put.key, ONE_KEY, 'read')
 }
 
-/** For all keys of a lease. A lease that does not exist has none. */
+/** Checks all keys attached to a lease. A lease that does not exist passes. */
 export function permitsLease(
   store: Store,
   who: Principal,

@@ -1,4 +1,4 @@
-/** Answers the calls of etcd's Auth service, and the calls with which the edge checks passwords. */
+/** Handles etcd's Auth service, and the internal calls that the edge uses to verify passwords. */
 
 import { ANONYMOUS_PRINCIPAL, AuthResult, authResultToError, ROOT } from '../../auth/index.ts'
 import { textOf } from '../../base/bytes.ts'
@@ -24,7 +24,7 @@ import type { Replica } from '../replica/replica.ts'
 const Method = quorate.member.Method
 type Method = quorate.member.Method
 
-/** As in etcd, a token begins with SECRET_LETTERS of these letters. */
+/** As in etcd, a token starts with SECRET_LETTERS random letters from this alphabet. */
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
 const SECRET_LETTERS = 16
 const NOTHING = new Uint8Array(0)
@@ -32,7 +32,7 @@ const encoder = new TextEncoder()
 
 type Asker = Credentials & Pick<quorate.member.ICall, 'network'>
 
-/** Guards how often each user's record was given to the edge, which checks passwords against it. */
+/** Handles auth calls, and rate limits the edge's requests for each user's password hash. */
 export class AuthCalls {
   readonly #replica: Replica
   readonly #ports: { readonly clock: Clock; readonly random: Random }
@@ -49,24 +49,24 @@ export class AuthCalls {
   }
 
   /**
-   * Handles a call that tells the member something or asks only about its caller; false: it is
-   * another call. Throws the EtcdError to refuse with.
+   * Handles login result reports and admission checks, which need no ReadIndex round. Returns false
+   * for any other call. Throws an EtcdError to reject the call.
    */
   tell(method: Method, body: Uint8Array, call: Asker): boolean {
     const text = (): string => textOf(body)
     if (method === Method.AUTH_RIGHT) this.#guesses.recordSuccess(text(), call.network || null)
     else if (method === Method.AUTH_WRONG) this.#guesses.recordFailure(text(), call.network || null)
     else if (method !== Method.AUTH_ADMIT || text() === ROOT) return false
-    // A closed deployment has refused a caller who is no user before this. Elsewhere only an
-    // invalid token is refused.
+    // If the deployment requires authentication, non-users have already been rejected. Otherwise,
+    // only an invalid token is an error.
     else this.#replica.access.whoIs(call)
     return true
   }
 
   /**
-   * The function that answers a call that reads, once a quorum round has come back; null: the call
-   * does not read. (etcd sends these calls through its log, to the same effect.) This method and
-   * the function throw the EtcdError to refuse with.
+   * Returns a function that builds the response to a read, to be called after a ReadIndex round, or
+   * null if the call is not a read. etcd sends these calls through its log, which has the same
+   * effect. Both this method and the function may throw an EtcdError.
    */
   read(method: Method, body: Uint8Array, call: Asker): (() => Uint8Array) | null {
     switch (method) {
@@ -92,7 +92,7 @@ export class AuthCalls {
       case Method.AUTH_RECORD: {
         if (body.length > MAX_USER_NAME_BYTES) throw Errors.authFailed()
         const name = textOf(body)
-        // The try counts before the member asks the others.
+        // Charge the attempt before starting the ReadIndex round.
         const attempt = [name || null, call.network || null, this.#ports.clock.now()] as const
         if (this.#guesses.isBusy(...attempt)) throw Errors.loginsPending()
         if (!this.#guesses.take(...attempt)) throw Errors.tooManyAttempts()
@@ -103,12 +103,14 @@ export class AuthCalls {
     }
   }
 
-  /** No quorum round came back: nobody got a record to check a password against. */
+  /**
+   * Refunds a login attempt after a failed ReadIndex round, since no password hash was returned.
+   */
   onUnread(method: Method, body: Uint8Array, call: Asker): void {
     if (method === Method.AUTH_RECORD) this.#guesses.refundUser(textOf(body), call.network || null)
   }
 
-  /** The bytes to log for a call that writes; null: it is no call of auth that writes. */
+  /** Returns the request body to propose, or null if the call is not an auth write. */
   write(method: Method, body: Uint8Array, call: Asker): Uint8Array | null {
     if (method === Method.AUTH_TOKEN_USE || decodeAuthOp(method, body) === null) return null
     if (method !== Method.AUTHENTICATE) return body
@@ -158,8 +160,8 @@ export class AuthCalls {
 
   #record(name: string, { authRequired: closed }: Asker): Uint8Array {
     const { auth } = this.#replica.store
-    // A stranger to a closed deployment must not learn which other clusters exist. So a cluster
-    // whose auth is off answers as one where no password is right.
+    // If the deployment requires authentication, do not reveal which named clusters exist: one with
+    // auth disabled responds as if the password were wrong.
     if (!auth.enabled && (!closed || this.#replica.key === DEFAULT_CLUSTER))
       throw Errors.authNotEnabled()
     const user = auth.enabled ? auth.user(name) : null

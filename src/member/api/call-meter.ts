@@ -1,4 +1,4 @@
-/** Counts calls and their answers, and logs slow calls. */
+/** Records call metrics and logs slow calls. */
 
 import { hexOf } from '../../base/hex.ts'
 import type { Reason } from '../../errors.ts'
@@ -12,20 +12,20 @@ import { Waits } from '../turn/waits.ts'
 
 const Method = quorate.member.Method
 
-/** A call on its way through the member. */
+/** A call, with the state that the member attaches to it while it is being handled. */
 export type AskedCall = quorate.member.ICall & { waits?: Waits; reservation?: Reservation }
 
-/** A call that came from the edge. */
+/** A call whose timing has started. */
 type Metered = quorate.member.ICall & { waits: Waits }
 
-/** The metric's name for each refusal that is a limit, by the refusal's reason. */
+/** Maps the reason of each limit error to its metric label. */
 const LIMITS: ReadonlyMap<string, string> = new Map<Reason, string>([
   ['tooManyRequests', 'requests'],
   ['tooManyAttempts', 'tries'],
   ['noSpace', 'space'],
 ])
 
-/** Calls that are not logged as slow: the edge makes them for itself, or they wait by nature. */
+/** Methods that are never logged as slow, because they are internal or are expected to block. */
 const PATIENT: readonly quorate.member.Method[] = [
   Method.CHECK,
   Method.CREATE,
@@ -33,7 +33,6 @@ const PATIENT: readonly quorate.member.Method[] = [
   Method.METRICS,
 ]
 
-/** Guards nothing of its own: counts in `counters`. */
 export class CallMeter {
   readonly #counters: Counters
   readonly #clock: Clock
@@ -50,12 +49,12 @@ export class CallMeter {
       call.method ?? Method.METHOD_UNSPECIFIED,
       call.body?.length ?? 0,
     )
-    // Set in place: the call was decoded for this, and no other code holds it.
+    // Mutating the call is safe because no other code holds a reference to it.
     call.waits = new Waits(this.#clock.now(), counts)
     return call as Metered
   }
 
-  /** Counts the answer before it leaves. */
+  /** Records a response and adds the call's timings to it. Must be called before it is sent. */
   onResponse(call: Metered, response: CallResponse): void {
     const { waits } = call
     const ms = this.#clock.now() - waits.at
@@ -81,7 +80,7 @@ export class CallMeter {
   }
 }
 
-/** The fields by which a call is found in the logs of every part that handled it. */
+/** Returns the IDs that correlate a call across the logs of the edge and the members. */
 function namesOf({ trace, requestId }: quorate.member.ICall): {
   readonly trace?: string
   readonly request?: string

@@ -1,6 +1,6 @@
 /**
- * Answers the calls about other clusters, at a member of the default cluster. Only the edge makes
- * these calls, after it has checked who asks.
+ * Handles calls on the cluster list, which the default cluster stores. Only the edge makes these
+ * calls, after it has authorized the client.
  */
 
 import { textOf } from '../../base/bytes.ts'
@@ -24,7 +24,6 @@ import type { CallsOwner } from './context.ts'
 const Method = quorate.member.Method
 type Call = quorate.member.ICall
 
-/** Guards nothing of its own. */
 export class ClusterCalls {
   readonly #replica: Replica
   readonly #clock: Clock
@@ -40,12 +39,12 @@ export class ClusterCalls {
     this.#owner = owner
   }
 
-  /** One call, in a turn. Throws, or answers, the EtcdError to refuse with. */
+  /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
   handle(call: Call, body: Uint8Array, reply: Reply): void {
     if (this.#replica.identity.clusterName !== DEFAULT_CLUSTER) {
       throw new EtcdError(
         Code.FailedPrecondition,
-        'quorate: the default cluster keeps the list of clusters',
+        'quorate: only the default cluster stores the cluster list',
       )
     }
     this.#owner.needState()
@@ -58,7 +57,7 @@ export class ClusterCalls {
         return
       default: {
         const change = decodeListChange(body)
-        // Every try of this request makes the same id, and no other request makes it.
+        // Deriving the cluster ID from the request ID makes it unique, and stable across retries.
         const id = clusterId(idOfRequest(idOfWrite(call)))
         const logged = encodeListChange(change.kind === 'make' ? { ...change, id } : change)
         this.#owner.write(call, Method.CLUSTER_CHANGE, logged, reply)
@@ -66,7 +65,9 @@ export class ClusterCalls {
     }
   }
 
-  /** The answer for one name is a few hundred bytes; for all names, hundreds of KiB. */
+  /**
+   * The response is a few hundred bytes for one name, but up to hundreds of KiB for all clusters.
+   */
   #list(call: Call, body: Uint8Array, reply: Reply): void {
     const list = () => ({ body: encodeList(this.#of(textOf(body))) })
     if (body.length > 0) reply(list())
@@ -74,8 +75,8 @@ export class ClusterCalls {
   }
 
   /**
-   * Answers an applied change. The caller that deletes a cluster is answered when the cluster's
-   * members know of it, or after WIPE_WAIT_MS.
+   * Responds to an applied change. A deletion responds once the cluster's members have been
+   * notified, or after WIPE_WAIT_MS.
    */
   response({ replies }: Pick<PendingWrite, 'replies'>, request: ListRequest, result: number): void {
     const { change } = request
@@ -100,7 +101,9 @@ export class ClusterCalls {
       )
   }
 
-  /** The records of a name; empty name: all records, the default cluster first. */
+  /**
+   * Returns the records for `name`. An empty name returns all records, the default cluster first.
+   */
   #of(name: string): ClusterList {
     const { lastGeneration: made, clusters, deleted } = this.#replica.clusters.list
     const all = [this.#own, ...clusters]
@@ -112,7 +115,7 @@ export class ClusterCalls {
     }
   }
 
-  /** The default cluster's own record, with its present members. */
+  /** The default cluster's own record, with its current members. */
   get #own(): ClusterRecord {
     const { identity, membership } = this.#replica
     const initialMembers = membership.members.map(({ name, region, clientURLs }) => ({

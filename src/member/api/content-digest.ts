@@ -1,11 +1,11 @@
-/** Digests of decoded requests: two are alike only if what they say is, however it was encoded. */
+/** Canonical digests of decoded requests. They depend on the content, not on its encoding. */
 import { sha256 } from '@noble/hashes/sha2.js'
 
-/** Longer bytes enter the digest as a digest of their own: what is written here stays in memory. */
+/** Longer byte arrays are hashed separately, to avoid copying them into the buffer. */
 const MAX_PLAIN_BYTES = 1024
 const FIRST_BYTES = 16 * 1024
 
-/** What each value begins with; it says where the value ends. */
+/** The type tag that precedes each value and makes the encoding unambiguous. */
 const Kind = {
   Nothing: 0,
   False: 1,
@@ -13,7 +13,7 @@ const Kind = {
   Number: 3,
   BigInt: 4,
   Text: 5,
-  /** Text with characters that take two bytes. */
+  /** A string with characters above U+00FF, encoded as two bytes each. */
   WideText: 6,
   Bytes: 7,
   LongBytes: 8,
@@ -22,13 +22,12 @@ const Kind = {
   End: 11,
 } as const
 
-/** Guards the bytes that a digest is made of. */
+/** Serializes values into a reusable buffer and hashes them. */
 class Content {
   #bytes = new Uint8Array(FIRST_BYTES)
   #view = new DataView(this.#bytes.buffer)
   #length = 0
 
-  /** SHA-256 of a value made of plain objects, lists, bytes, text, numbers and booleans. */
   digest(value: unknown): Uint8Array {
     this.#length = 0
     this.#add(value)
@@ -71,7 +70,7 @@ class Content {
     this.#kind(Kind.End)
   }
 
-  /** A field that is undefined is as good as none. */
+  /** Undefined fields are treated as absent. */
   #fields(fields: Readonly<Record<string, unknown>>): void {
     this.#kind(Kind.Fields)
     for (const name of Object.keys(fields)) {
@@ -105,7 +104,7 @@ class Content {
     }
   }
 
-  /** Goes on where the text began, whose room is reserved. */
+  /** Rewrites the current string with two bytes per character. The space is already reserved. */
   #wide(text: string): void {
     this.#bytes[this.#length - 5] = Kind.WideText
     for (let i = 0; i < text.length; i++) {
@@ -114,7 +113,7 @@ class Content {
     }
   }
 
-  /** `room`: bytes that will follow the kind and the length. */
+  /** Writes a tag and a length, and reserves `payloadBytes` after them. */
   #begin(kind: number, length: number, room: number): void {
     this.#reserve(5 + room)
     this.#bytes[this.#length] = kind
@@ -143,9 +142,9 @@ class Content {
 const content = new Content()
 
 /**
- * SHA-256 of what a decoded request says: 32 bytes, the same at every member. `value` is made of
- * plain objects, lists, bytes, text, numbers and booleans; a field that is undefined is as good as
- * none.
+ * Returns the SHA-256 digest of a decoded request, which is the same on every member. `value` may
+ * contain plain objects, arrays, bytes, strings, numbers and booleans. Undefined fields are treated
+ * as absent.
  */
 export function digestOfContent(value: unknown): Uint8Array {
   return content.digest(value)

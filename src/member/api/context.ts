@@ -1,4 +1,4 @@
-/** What calls of every kind share (member/api/dispatch.ts). */
+/** The helpers that the dispatcher (dispatch.ts) provides to all call handlers. */
 import type { Header } from '../../etcd/responses.ts'
 import type { Revision } from '../../types.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
@@ -6,21 +6,21 @@ import type { CallResponse, Reply } from '../turn/answer.ts'
 import type { AskedCall } from './call-meter.ts'
 
 export interface CallsOwner {
-  /** The header at this revision; by default the present one. */
+  /** Returns the response header for a revision, by default the current one. */
   header(at?: Revision): Header
-  /** When the call's time is up, in milliseconds of the member's clock. */
+  /** Returns the call's deadline in milliseconds, on the member's clock. */
   deadline(call: AskedCall): number
-  /** @throws EtcdError this member is being restored */
+  /** Throws an EtcdError if this member is being restored from a snapshot. */
   needState(): void
   /**
-   * Runs `serve` when the read may be answered here: at once, at a revision, or after a quorum
-   * round.
+   * Runs `serve` when the read is safe: immediately, once a minimum revision is applied, or after a
+   * ReadIndex round.
    */
   read(call: AskedCall, linearizable: boolean, reply: Reply, serve: () => void): void
   write(call: AskedCall, method: PendingWrite['method'], body: Uint8Array, reply: Reply): void
   /**
-   * Builds an answer that may be long and comes in one piece, when there is room for it. Where
-   * `build` returns null, it has seen to the reply itself.
+   * Builds a potentially large, unpaged response once memory is available. If `build` returns null,
+   * it is responsible for calling `reply` itself.
    */
   whenRoom(call: AskedCall, reply: Reply, build: () => CallResponse | null): void
 }

@@ -1,4 +1,4 @@
-/** Answers each call to a member as etcd does. */
+/** The entry point for etcd API calls on a member. */
 
 import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
 import { invariant } from '../../base/invariant.ts'
@@ -38,9 +38,7 @@ type Method = quorate.member.Method
 type Call = AskedCall
 const NOTHING = new Uint8Array(0)
 
-/**
- * Guards nothing of its own: turns calls into work of the replica, and its results into answers.
- */
+/** Admits and authorizes each call, routes it to its handler, and queues writes for proposal. */
 export class Calls {
   readonly #replica: Replica
   readonly #clock: Clock
@@ -93,17 +91,17 @@ export class Calls {
     )
   }
 
-  /** Answers the writes that a turn has applied, within the turn. */
+  /** Responds to the writes that the current turn has applied. */
   response(answered: readonly Answered[]): void {
     for (const one of answered) this.#writeResponses.response(one)
   }
 
-  /** One call, in a turn. `reply` is called once, in this turn or a later one. */
+  /** Handles one call within a turn. `send` is called once, in this turn or a later one. */
   handle(asked: quorate.member.ICall, leave: Reply): void {
     const call = this.#meter.onCall(asked)
     const { access } = this.#replica
-    // The user is named before the call is carried out, which may end the token. If the token is
-    // not known here yet, the user is named afterwards.
+    // Resolve the user first, because the call may invalidate its own token. If this member has not
+    // applied the token yet, resolve the user afterward instead.
     const user = call.audited ? access.nameOf(call) : ''
     const reply: Reply = (response) => {
       this.#meter.onResponse(call, response)
@@ -120,7 +118,7 @@ export class Calls {
       }
       if (this.#goesOn(call, reply)) return
       if (call.requireLeader && !this.#replica.mayHaveLeader) throw Errors.noLeader()
-      // Another member may have made the token just now: after a quorum round it is known here.
+      // Another member may have just issued the token. A ReadIndex round makes it visible here.
       if (!access.behind(call) || this.#replica.isLearner || !access.mayAsk(call))
         this.#admit(call, reply)
       else
@@ -136,16 +134,16 @@ export class Calls {
     return this.#replica.writes.get(idOfWrite(this.#scoped(call))) !== undefined
   }
 
-  /** The call with its request ID scoped to its caller, if the caller chose the ID. */
+  /** Returns the call with its request ID scoped to the caller, if the client chose the ID. */
   #scoped(call: Call): Call {
     if (!call.clientAssignedId) return call
     return { ...call, requestId: idOfNamed(call, this.#replica.access.nameIn(call)) }
   }
 
   /**
-   * Answers a call for the rest of an answer; false: it is another call. The caller was checked
-   * once, when the answer began, as in etcd. Only the edge can make such a call: no cursor ever
-   * leaves the edge.
+   * Handles a call that continues an earlier response, or returns false for any other call. As in
+   * etcd, permissions are checked only when the response starts. This is safe because cursors never
+   * leave the edge, so only the edge can make such a call.
    */
   #goesOn(call: Call, reply: Reply): boolean {
     const body = call.body ?? NOTHING
@@ -173,7 +171,10 @@ export class Calls {
     if (rule?.withoutState !== true) this.#needState()
     const call = this.#scoped(asked)
     if (rule === undefined) {
-      reply({ code: Code.Unimplemented, message: 'quorate: this member does not know the method' })
+      reply({
+        code: Code.Unimplemented,
+        message: 'quorate: this member does not support the method',
+      })
       return
     }
     if (rule.access === 'root') access.root(call)
@@ -231,8 +232,8 @@ export class Calls {
   }
 
   /**
-   * Why this caller may not do what only root may; null: it may. In a closed deployment the edge
-   * has checked that the caller is the owner.
+   * Returns an error if the caller is not root, and null otherwise. If the deployment requires
+   * authentication, the edge has already verified the root password.
    */
   refusesRoot(call: Call): EtcdError | null {
     try {
@@ -263,7 +264,7 @@ export class Calls {
       return
     }
     const write = this.#authCalls.write(method, body, call)
-    invariant(write !== null, 'a call of auth tells, reads or writes')
+    invariant(write !== null, 'an auth call must be a report, a read or a write')
     this.#write(call, method, write, reply)
   }
 
@@ -278,7 +279,7 @@ export class Calls {
 
   // ---- writes ----
 
-  /** `isConfirmed`: a quorum round has shown this member's state to be current for this call. */
+  /** Queues a write. `isConfirmed` means that a ReadIndex round has already completed for it. */
   #write(
     call: Call,
     method: PendingWrite['method'],
@@ -289,12 +290,12 @@ export class Calls {
     const replica = this.#replica
     if (replica.isLearner) throw Errors.learnerNotSupported()
     if (replica.applyLag > MAX_APPLY_LAG) throw Errors.etcdTooManyRequests()
-    // A caller that authenticates is no user yet.
+    // A caller that is logging in has no identity yet.
     const who = method === Method.AUTHENTICATE ? null : replica.access.whoIs(call)
     const id = idOfWrite(call)
     const request = this.#timed(decodeWrite(method, body))
     const recent = replica.store.recent(id)
-    // A request that was applied at an earlier try takes no more room.
+    // A retry of an applied request does not count against the quota.
     if (recent === null && replica.quota.refuses(request, reply)) return
     const denial = this.#denialOf(call, id, who, request)
     if (denial !== null) {
@@ -305,7 +306,7 @@ export class Calls {
       )
       return
     }
-    // `proposeAndApply` proposes it when this turn ends. `WriteAnswers` responds once it is
+    // `proposeAndApply` proposes it at the end of this turn. `WriteResponses` responds once it is
     // applied.
     replica.writes.add({
       id,
@@ -342,9 +343,9 @@ export class Calls {
   }
 
   /**
-   * Where in the log earlier tries of a write can be. `recent`: one that this member remembers to
-   * have applied. `since` is at least 1: a log never begins with a write, and a member that has
-   * applied nothing yet would else say that it does not know.
+   * Determines where in the log earlier attempts of a write could be. `recent` is an attempt that
+   * this member has already applied, if any. `since` is at least 1 because 0 means unknown, which
+   * is safe because a log never starts with a write.
    */
   #triesOf(call: Call, recent: RecentEntry | null): Pick<PendingWrite, 'since' | 'isTracked'> {
     if (recent !== null) return { since: logIndex(recent.index - 1), isTracked: false }
@@ -365,17 +366,20 @@ export class Calls {
     return sentAt === 0 ? 0 : Math.abs(this.#clock.now() - sentAt)
   }
 
-  /** Apply reads no clock, so a grant carries the time at which it was asked for. */
+  /** Stamps a lease grant with the current time, because apply must not read the clock. */
   #timed(request: EntryRequest): EntryRequest {
     return request.kind === 'leaseGrant' ? { ...request, time: this.#clock.now() } : request
   }
 
   #needState(): void {
     if (!this.#replica.store.restoring) return
-    throw new EtcdError(Code.Unavailable, 'quorate: this member is being restored from a snapshot')
+    throw new EtcdError(
+      Code.Unavailable,
+      'quorate: this member is being restored from a snapshot: retry later',
+    )
   }
 
-  /** Builds an answer in one piece, however long, when there is room for it. */
+  /** See `CallContext.whenMemoryAvailable`. */
   #whenRoom(call: Call, reply: Reply, build: () => CallResponse | null): void {
     const response = (): void => {
       const built = build()

@@ -1,7 +1,4 @@
-/**
- * Answers the calls of etcd's Lease service that do not write, and makes what a grant says in the
- * log.
- */
+/** Handles the Lease calls that do not write, and prepares lease grants for the log. */
 
 import { invariant } from '../../base/invariant.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
@@ -20,14 +17,15 @@ import type { CallsOwner } from './context.ts'
 const Method = quorate.member.Method
 type Method = quorate.member.Method
 const NOTHING = new Uint8Array(0)
-/** The memory that an id takes, and that a key takes beside its bytes. */
+/** The memory used by a lease ID, and the overhead of a key. */
 const ID_BYTES = 40
-/** Rows looked at in one query. */
+/** The number of rows read per query. */
 const PAGE_ROWS = 1000
 
 /**
- * Decides what apply may not look up: the id, if none was asked for, and the TTL. The id is made
- * from the request's own, so that each try, at whichever member, asks for the same lease.
+ * Fills in the parts of a grant that must be fixed before it is proposed: the TTL, and the lease ID
+ * if the client did not choose one. The ID is derived from the request ID, so that every attempt on
+ * any member requests the same lease.
  */
 export function grantOf(body: Uint8Array, call: Pick<AskedCall, 'requestId'>): Uint8Array {
   const request = convert.decodeLeaseGrant(body)
@@ -35,7 +33,7 @@ export function grantOf(body: Uint8Array, call: Pick<AskedCall, 'requestId'>): U
   let { id } = request
   for (let at = 0; id === 0n && at <= 8; at += 8) {
     const bytes = (call.requestId ?? NOTHING).subarray(at, at + 8)
-    if (bytes.length < 8) break // the write is refused for that
+    if (bytes.length < 8) break // The write will be rejected for its invalid request ID.
     id = leaseId(
       new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0) & 0x7fff_ffff_ffff_ffffn,
     )
@@ -47,7 +45,6 @@ export function grantOf(body: Uint8Array, call: Pick<AskedCall, 'requestId'>): U
   })
 }
 
-/** Guards nothing of its own. */
 export class LeaseCalls {
   readonly #replica: Replica
   readonly #clock: Clock
@@ -63,7 +60,7 @@ export class LeaseCalls {
     this.#owner = owner
   }
 
-  /** One call, in a turn. Throws, or answers, the EtcdError to refuse with. */
+  /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
   handle(call: AskedCall, method: Method, body: Uint8Array, reply: Reply): void {
     const { access } = this.#replica
     switch (method) {
@@ -85,7 +82,7 @@ export class LeaseCalls {
         )
         return
       default:
-        invariant(false, 'a call of leases')
+        invariant(false, 'unexpected lease method')
     }
   }
 
@@ -96,7 +93,7 @@ export class LeaseCalls {
     })
   }
 
-  /** Many at once: answered when all are, or when one of them is refused. */
+  /** Renews a batch of leases. Responds when all have been renewed, or on the first error. */
   #renewAll(requests: readonly Uint8Array[], call: AskedCall, reply: Reply): void {
     const { access, counters } = this.#replica
     const ids = requests.map(convert.decodeLeaseKeepAlive)
@@ -111,7 +108,7 @@ export class LeaseCalls {
       else if (left === 0) reply({ body: quorate.member.Keepalives.encode({ messages }).finish() })
     }
     for (const [i, id] of ids.entries()) {
-      // Metrics count each as the keepalive that it is.
+      // Count each one as a separate keepalive in the metrics.
       const counts = counters.countCall(Method.LEASE_KEEP_ALIVE, 0)
       const began = this.#clock.now()
       const answered: Reply = (response) => {
@@ -141,8 +138,8 @@ export class LeaseCalls {
   }
 
   /**
-   * Asks the leader, wherever it is. When `done` is called, this member has applied what the leader
-   * had.
+   * Sends a lease request to the leader. By the time `done` is called, this member has applied
+   * everything that the leader had applied.
    */
   #ask(
     id: LeaseId,
@@ -164,7 +161,7 @@ export class LeaseCalls {
       if (request.keys) this.#replica.access.leases(call, [id], 'read')
       const keys: Uint8Array[] = []
       const lease = store.lease(id)
-      // One that was granted since the leader's response is another lease with the same id.
+      // A lease that was granted after the leader responded is a different lease with the same ID.
       if (grantedTtl === 0 || lease === null || lease.index > index) {
         return {
           body: convert.encodeLeaseTimeToLiveResponse(this.#owner.header(), {
@@ -181,7 +178,7 @@ export class LeaseCalls {
         bytes += key.length + ID_BYTES
         this.#checkSize(bytes)
       }
-      // Whole seconds, rounded towards zero as in etcd. Zero or less: expired and not revoked yet.
+      // Truncate to whole seconds, as etcd does. Zero or less means expired but not yet revoked.
       const ttl = Math.trunc(remaining / 1000)
       return {
         body: convert.encodeLeaseTimeToLiveResponse(this.#owner.header(), {
@@ -194,7 +191,8 @@ export class LeaseCalls {
     }
     const withKeys = (lease: LeaseResponse): CallResponse | null => {
       if (store.pendingJob === null) return response(lease)
-      // A long entry began while the answer waited for room, and may have taken some of the keys.
+      // A long entry started while we waited for memory and may have deleted some keys, so start
+      // over.
       this.#timeToLive(request, call, reply)
       return null
     }

@@ -1,6 +1,6 @@
 /**
- * Answers the calls of etcd's Maintenance service about the cluster's flags, its leader and the
- * database.
+ * Handles the Maintenance calls for alarms, downgrades, leader transfer, hashing and
+ * defragmentation.
  */
 
 import { invariant } from '../../base/invariant.ts'
@@ -34,7 +34,6 @@ const Method = quorate.member.Method
 type Call = quorate.member.ICall
 const NOTHING = new Uint8Array(0)
 
-/** Guards nothing of its own. */
 export class Maintenance {
   readonly #replica: Replica
   readonly #owner: CallsOwner
@@ -44,7 +43,7 @@ export class Maintenance {
     this.#owner = owner
   }
 
-  /** One call, in a turn. */
+  /** Handles one call within a turn. */
   handle(call: Call, method: PendingWrite['method'], reply: Reply): void {
     const body = call.body ?? NOTHING
     switch (method) {
@@ -69,16 +68,16 @@ export class Maintenance {
         })
         return
       default:
-        invariant(false, 'a call of maintenance')
+        invariant(false, 'unexpected maintenance method')
     }
   }
 
-  /** The answer to an applied change of the flags. */
+  /** Builds the response to an applied alarm or downgrade request. */
   response(request: EntryRequest, result: number): CallResponse {
     const header = this.#owner.header()
     if (request.kind === 'downgrade')
       return { body: encodeDowngradeResponse(header, CLUSTER_VERSION) }
-    invariant(request.kind === 'alarm', 'flags are changed by their own requests')
+    invariant(request.kind === 'alarm', 'expected an alarm or downgrade request')
     const alarms: Alarm[] =
       result === FlagsResult.Done ? [{ member: request.member, type: request.alarm }] : []
     return { body: encodeAlarmResponse(header, alarms) }
@@ -105,7 +104,7 @@ export class Maintenance {
     })
   }
 
-  /** This code has only one version, so a downgrade changes nothing but what Status says. */
+  /** Quorate implements only one etcd version, so a downgrade affects only what Status reports. */
   #downgrade(call: Call, body: Uint8Array, reply: Reply): void {
     const { action, version } = decodeDowngrade(body)
     if (
@@ -121,7 +120,7 @@ export class Maintenance {
         : body
     const write = (): void => this.#owner.write(call, Method.DOWNGRADE, logged, reply)
     this.#owner.read(call, true, reply, () => {
-      // An earlier try of this request may have brought about what it asks for.
+      // An earlier attempt may already have made the change, which would fail the checks below.
       if (this.#replica.store.recent(idOfWrite(call)) !== null) {
         write()
         return
@@ -141,8 +140,8 @@ export class Maintenance {
   }
 
   /**
-   * SQLite in a Durable Object reuses free pages, does not count them, and can't be told to move
-   * the others. So this only waits until compaction has removed all that it has to.
+   * SQLite in a Durable Object reuses free pages, excludes them from its size, and cannot be
+   * vacuumed. Defragmenting therefore only waits for physical compaction to finish.
    */
   #defragment(reply: Reply): void {
     this.#owner.needState()
@@ -155,8 +154,8 @@ export class Maintenance {
   }
 
   /**
-   * etcd hashes its file, which differs from store to store. This is the hash of everything at the
-   * present revision.
+   * etcd hashes its database file, which differs between members. We hash all data at the current
+   * revision instead.
    */
   #hash(reply: Reply): void {
     this.#owner.needState()
@@ -171,11 +170,11 @@ export class Maintenance {
   }
 }
 
-/** Major and minor number, as Downgrade answers them. */
+/** The major and minor version, as Downgrade reports it. */
 const CLUSTER_VERSION = ETCD_CLUSTER_VERSION.split('.').slice(0, 2).join('.')
 const LOWER_VERSION = `${CLUSTER_VERSION.split('.')[0]}.${Number(CLUSTER_VERSION.split('.')[1]) - 1}.0`
 
-/** The version with patch number 0: only major and minor count. */
+/** Normalizes a version to `major.minor.0`. Throws if it is malformed. */
 function targetOf(version: string): string {
   const [, major, minor] =
     /^(\d+)\.(\d+)(?:\.\d+(?:-[0-9A-Za-z.-]+)?(?:\+[0-9A-Za-z.-]+)?)?$/.exec(version) ?? []

@@ -1,4 +1,4 @@
-/** Answers the calls that change the members. */
+/** Handles the calls that change the cluster's membership. */
 
 import { parseAddress, parsePeerURLs } from '../../cluster/address.ts'
 import type { MemberChange } from '../../cluster/change.ts'
@@ -21,7 +21,9 @@ import { idOfWrite } from '../turn/ids.ts'
 
 const Method = quorate.member.Method
 
-/** A member as etcd shows it: while it is joining it has no name and no client URLs. */
+/**
+ * Converts a member to etcd's representation, in which a joining member has no name or client URLs.
+ */
 export function shownMember(m: MemberInfo): ShownMember {
   return {
     id: m.id,
@@ -32,7 +34,9 @@ export function shownMember(m: MemberInfo): ShownMember {
   }
 }
 
-/** Asks for the change; `reply` is called once it is applied here, or its time is up. */
+/**
+ * Proposes a membership change. `reply` is called once it is applied on this member or times out.
+ */
 export function changeMembers(
   replica: Replica,
   call: quorate.member.ICall,
@@ -73,7 +77,7 @@ function changeOf(
   if (method === Method.MEMBER_ADD) {
     const { peerURLs: urls, learner } = decodeMemberAdd(body)
     const id = idOfRequest(request)
-    // Who adds a machine says its URLs alone: it tells its own name once it is there.
+    // A self-hosted member is added by its URLs alone, and publishes its name after it joins.
     const { name, region, peerURLs } = replica.ownMachine.isThere
       ? { name: hex(id), region: '', peerURLs: parsePeerURLs(urls) }
       : parseAddress(urls)
