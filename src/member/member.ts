@@ -22,7 +22,7 @@ import type {
 import { quorate } from '../proto/generated/member.js'
 import { toU64 } from '../proto/int64.ts'
 import { type LogIndex, memberId, type Term } from '../types.ts'
-import { Calls } from './api/dispatch.ts'
+import { CallDispatcher } from './api/dispatch.ts'
 import { Bootstrap } from './bootstrap/bootstrap.ts'
 import { prepareRecovery, recover, recoveredToWire } from './bootstrap/force-new-cluster.ts'
 import { RemovedMember, writeDeletion, writeRemoval } from './bootstrap/removed-member.ts'
@@ -149,7 +149,12 @@ export class Member {
       },
       this.#config,
     )
-    this.#state = { kind: 'living', replica, calls: new Calls(replica, this.#ports), ending: null }
+    this.#state = {
+      kind: 'living',
+      replica,
+      calls: new CallDispatcher(replica, this.#ports),
+      ending: null,
+    }
   }
 
   // ---- a turn ----
@@ -167,7 +172,7 @@ export class Member {
     const living = this.#living
     if (living === null) return
     const { replica, calls } = living
-    calls.response(proposeAndApply(replica))
+    calls.respond(proposeAndApply(replica))
     serveAndSchedule(replica, this.#ports.clock.now())
     // This comes last: it replaces what the turn has written.
     const { ending: end } = living
@@ -407,7 +412,7 @@ export class Member {
     prepareRecovery(
       replica,
       this.#ports,
-      { call, authError: calls.refusesRoot(call), reply },
+      { call, authError: calls.checkRoot(call), reply },
       (rejectionOf) =>
         this.#run(() => {
           const living = this.#living

@@ -1,7 +1,7 @@
 import { Errors, type EtcdError } from '../errors.ts'
 import { callOwner } from '../etcd/call-owner.ts'
 import type { MemberMemory, Owner } from '../ports.ts'
-import type { AskedCall } from './api/call-meter.ts'
+import type { IncomingCall } from './api/call-meter.ts'
 import { type CallResponse, type Reply, rejection, sizeOf } from './turn/answer.ts'
 import type { Turn } from './turn/turn.ts'
 
@@ -28,7 +28,11 @@ export class OpenCalls {
    * Opens the reservation of a call of `user`, and returns the function that responds to it. Only
    * the first response counts, and `send` gets it after the turn.
    */
-  add(call: AskedCall, user: string, send: (response: CallResponse, owner: Owner) => void): Reply {
+  add(
+    call: IncomingCall,
+    user: string,
+    send: (response: CallResponse, owner: Owner) => void,
+  ): Reply {
     const owner = callOwner({ cluster: this.#memory.cluster, principal: user }, call.method)
     const reservation = this.#memory.open(owner)
     const isWrite = (call.requestId?.length ?? 0) > 0

@@ -1,4 +1,4 @@
-import type { Calls } from './api/dispatch.ts'
+import type { CallDispatcher } from './api/dispatch.ts'
 import type { RemovedMember } from './bootstrap/removed-member.ts'
 import type { ReplicaOptions } from './replica/options.ts'
 import type { Replica } from './replica/replica.ts'
@@ -22,7 +22,7 @@ export type State =
 export interface Living {
   readonly kind: 'living'
   readonly replica: Replica
-  readonly calls: Calls
+  readonly calls: CallDispatcher
   /**
    * Set in the turn in which this life ends. The life ends once what the turn sends has left. Null:
    * it goes on.

@@ -26,13 +26,13 @@ export type Credentials = Pick<quorate.member.ICall, 'token' | 'verified' | 'aut
  * Several members may be serving the same token. Each waits this much longer than the previous one
  * before it renews the token, so that usually only the first proposes a renewal.
  */
-const PLACE_MS = 5000
+const STAGGER_MS = 5000
 /** How long to wait before proposing a token renewal again. */
-const USE_RETRY_MS = 5000
+const RENEW_RETRY_MS = 5000
 /** The maximum size of each of the two token caches. */
-const MAX_USES = 1000
+const MAX_CACHED_TOKENS = 1000
 
-export interface AccessOwner {
+export interface AccessHost {
   /** The cluster's name and generation. A token that the edge verified must match it. */
   readonly cluster: string
   readonly store: Store
@@ -40,16 +40,16 @@ export interface AccessOwner {
   /** The lifetime of a simple token, in milliseconds. Defaults to TOKEN_TTL_MS. */
   readonly tokenTtlMs?: number | undefined
   /** Returns this member's position in the member list. */
-  readonly place: () => number
+  readonly position: () => number
   /** Called when a token is used in the second half of its lifetime. */
   readonly onTokenUse: (use: ValidToken, now: number, expires: number) => void
 }
 
 /** Checks calls against the auth store, and renews the tokens that are in use. */
 export class Access {
-  readonly #owner: AccessOwner
+  readonly #host: AccessHost
   /** When each token's renewal was last proposed, keyed by the token's log index. */
-  readonly #uses = new Map<number, number>()
+  readonly #renewals = new Map<number, number>()
   /** The user of each recently seen token. */
   readonly #principals = new Map<string, string>()
   /** The lifetime of a simple token, in milliseconds. */
@@ -57,9 +57,9 @@ export class Access {
   /** Shortens STAGGER_MS and RENEW_RETRY_MS for a short TTL, so that tokens are renewed in time. */
   readonly #scale: number
 
-  constructor(owner: AccessOwner) {
-    this.#owner = owner
-    this.tokenTtlMs = owner.tokenTtlMs ?? TOKEN_TTL_MS
+  constructor(host: AccessHost) {
+    this.#host = host
+    this.tokenTtlMs = host.tokenTtlMs ?? TOKEN_TTL_MS
     this.#scale = Math.min(1, this.tokenTtlMs / TOKEN_TTL_MS)
   }
 
@@ -67,8 +67,8 @@ export class Access {
    * Reports whether the token refers to a log index or auth revision that this member has not
    * applied yet. If so, the call must wait for a ReadIndex round.
    */
-  behind(call: Credentials): boolean {
-    const { store } = this.#owner
+  isBehind(call: Credentials): boolean {
+    const { store } = this.#host
     if (call.verified) return toNumber(call.verified.revision) > store.auth.revision
     if (!call.token) return false
     const index = parseTokenIndex(call.token)
@@ -80,7 +80,9 @@ export class Access {
    * the deployment requires authentication, a token that could be forged must not trigger one. In
    * that case the edge asks all members, and sets `tokenSeen` if one recognizes the token.
    */
-  mayAsk(call: Pick<quorate.member.ICall, 'verified' | 'authRequired' | 'tokenSeen'>): boolean {
+  mayConfirmToken(
+    call: Pick<quorate.member.ICall, 'verified' | 'authRequired' | 'tokenSeen'>,
+  ): boolean {
     return !call.authRequired || call.verified != null || call.tokenSeen === true
   }
 
@@ -88,29 +90,30 @@ export class Access {
    * Returns the caller's identity, or null if auth is disabled or the call has no token (etcd's
    * AuthInfoFromCtx). Throws if the token is invalid or has an old auth revision.
    */
-  whoIs(call: Credentials): Principal | null {
-    const { auth } = this.#owner.store
+  identify(call: Credentials): Principal | null {
+    const { auth } = this.#host.store
     if (!auth.enabled) return null
     const { verified } = call
     if (verified) {
       // Reject a token that was verified for another cluster, or an earlier generation of this one.
-      if ((verified.cluster || DEFAULT_CLUSTER) !== this.#owner.cluster)
+      if ((verified.cluster || DEFAULT_CLUSTER) !== this.#host.cluster)
         throw Errors.invalidAuthToken()
       const expires = toNumber(verified.expires)
-      if (expires !== 0 && this.#owner.now() >= expires) throw Errors.invalidAuthToken()
-      const said = toNumber(verified.revision)
+      if (expires !== 0 && this.#host.now() >= expires) throw Errors.invalidAuthToken()
+      const verifiedRevision = toNumber(verified.revision)
       // Any auth change invalidates credentials that the edge verified earlier, even for root-only
       // calls. etcd compares the revision only for key operations.
-      if (said !== 0 && said !== auth.revision) throw Errors.authOldRevision()
+      if (verifiedRevision !== 0 && verifiedRevision !== auth.revision)
+        throw Errors.authOldRevision()
       return { user: verified.user ?? '', revision: auth.revision }
     }
     if (!call.token) return null
-    const now = this.#owner.now()
+    const now = this.#host.now()
     const use = auth.token(call.token, now)
     if (use === null) throw Errors.invalidAuthToken()
     const half = use.expires - this.tokenTtlMs / 2
-    if (now > half && now > half + this.#owner.place() * PLACE_MS * this.#scale)
-      this.#onUse(use, now)
+    if (now > half && now > half + this.#host.position() * STAGGER_MS * this.#scale)
+      this.#renew(use, now)
     return { user: use.user, revision: auth.revision }
   }
 
@@ -118,14 +121,14 @@ export class Access {
    * Returns the caller's user name: null if auth is disabled, and empty if the call has no token.
    * Throws like `identify`.
    */
-  nameIn(call: Credentials): string | null {
-    return this.#owner.store.auth.enabled ? (this.whoIs(call)?.user ?? '') : null
+  userName(call: Credentials): string | null {
+    return this.#host.store.auth.enabled ? (this.identify(call)?.user ?? '') : null
   }
 
   /** Returns the caller's user name, or the empty string if the caller cannot be identified. */
-  nameOf(call: Credentials): string {
+  userNameOrEmpty(call: Credentials): string {
     try {
-      return this.whoIs(call)?.user ?? ''
+      return this.identify(call)?.user ?? ''
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
       return ''
@@ -137,22 +140,25 @@ export class Access {
    * nothing. It is cached, because looking up a token reads a row. It may run outside a turn.
    */
   principalOf({ token, verified }: Credentials): string {
-    const { auth } = this.#owner.store
+    const { auth } = this.#host.store
     if (verified) return verified.user ?? ''
-    if (!token || this.#owner.store.restoring || !auth.enabled) return ''
-    const user = this.#principals.get(token) ?? auth.token(token, this.#owner.now())?.user
-    if (user === undefined) return ''
-    if (this.#principals.size >= MAX_USES) this.#principals.clear()
-    this.#principals.set(token, user)
-    return user
+    if (!token || this.#host.store.restoring || !auth.enabled) return ''
+    const requireUser = this.#principals.get(token) ?? auth.token(token, this.#host.now())?.user
+    if (requireUser === undefined) return ''
+    if (this.#principals.size >= MAX_CACHED_TOKENS) this.#principals.clear()
+    this.#principals.set(token, requireUser)
+    return requireUser
   }
 
-  #onUse(use: ValidToken, now: number): void {
-    if (now - (this.#uses.get(use.index) ?? Number.NEGATIVE_INFINITY) < USE_RETRY_MS * this.#scale)
+  #renew(use: ValidToken, now: number): void {
+    if (
+      now - (this.#renewals.get(use.index) ?? Number.NEGATIVE_INFINITY) <
+      RENEW_RETRY_MS * this.#scale
+    )
       return
-    if (this.#uses.size >= MAX_USES) this.#uses.clear()
-    this.#uses.set(use.index, now)
-    this.#owner.onTokenUse(use, now, now + this.tokenTtlMs)
+    if (this.#renewals.size >= MAX_CACHED_TOKENS) this.#renewals.clear()
+    this.#renewals.set(use.index, now)
+    this.#host.onTokenUse(use, now, now + this.tokenTtlMs)
   }
 
   /**
@@ -161,69 +167,72 @@ export class Access {
    */
   admit(call: Credentials): void {
     if (!call.authRequired) return
-    const { store, cluster } = this.#owner
+    const { store, cluster } = this.#host
     if (!store.auth.enabled) {
       // Do not reveal to an unauthenticated client which named clusters exist.
       if (cluster !== DEFAULT_CLUSTER) throw Errors.invalidAuthToken()
-      const how = 'to enable it, POST /clusters/<name> with the root password'
+      const hint = 'to enable it, POST /clusters/<name> with the root password'
       throw new EtcdError(
         Code.PermissionDenied,
-        `quorate: this deployment requires authentication, but the cluster has auth disabled: ${how}`,
+        `quorate: this deployment requires authentication, but the cluster has auth disabled: ${hint}`,
       )
     }
-    const who = this.whoIs(call)
-    if (who === null) throw Errors.userEmpty()
+    const principal = this.identify(call)
+    if (principal === null) throw Errors.userEmpty()
     // A certificate may name a user that this cluster does not have.
-    if (store.auth.user(who.user) === null) throw Errors.permissionDenied()
+    if (store.auth.user(principal.user) === null) throw Errors.permissionDenied()
   }
 
   /** Requires an authenticated user if auth is enabled (etcd's requireAuthInfo). */
-  user(call: Credentials): void {
-    if (this.#owner.store.auth.enabled && this.whoIs(call) === null) throw Errors.userEmpty()
+  requireUser(call: Credentials): void {
+    if (this.#host.store.auth.enabled && this.identify(call) === null) throw Errors.userEmpty()
   }
 
   /** Requires the root role if auth is enabled (etcd's IsAdminPermitted). */
-  root(call: Credentials): void {
-    const { auth } = this.#owner.store
-    if (auth.enabled) insist(auth.checkAdmin(this.whoIs(call) ?? ANONYMOUS_PRINCIPAL))
+  requireRoot(call: Credentials): void {
+    const { auth } = this.#host.store
+    if (auth.enabled) throwIfDenied(auth.checkAdmin(this.identify(call) ?? ANONYMOUS_PRINCIPAL))
   }
 
   /** Requires read permission for a key range. */
-  range(call: Credentials, key: Uint8Array, rangeEnd: Uint8Array): void {
-    this.check(call, (who) => this.#owner.store.auth.checkRange(who, key, rangeEnd, 'read'))
+  requireRange(call: Credentials, key: Uint8Array, rangeEnd: Uint8Array): void {
+    this.check(call, (principal) =>
+      this.#host.store.auth.checkRange(principal, key, rangeEnd, 'read'),
+    )
   }
 
   /**
    * Requires permission to watch a key range. Returns the user name, or empty if auth is disabled.
    */
-  watch(call: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string {
-    this.range(call, key, rangeEnd)
-    return this.whoIs(call)?.user ?? ''
+  requireWatch(call: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string {
+    this.requireRange(call, key, rangeEnd)
+    return this.identify(call)?.user ?? ''
   }
 
   /**
    * Returns the error to cancel an existing watch with, or null if the user still has permission.
    */
-  mayStillWatch(user: string, key: Uint8Array, rangeEnd: Uint8Array): EtcdError | null {
-    const { auth } = this.#owner.store
+  recheckWatch(requireUser: string, key: Uint8Array, rangeEnd: Uint8Array): EtcdError | null {
+    const { auth } = this.#host.store
     if (!auth.enabled) return null
     return authResultToError(
-      auth.checkRange({ user, revision: auth.revision }, key, rangeEnd, 'read'),
+      auth.checkRange({ user: requireUser, revision: auth.revision }, key, rangeEnd, 'read'),
     )
   }
 
   /** Requires permission for all keys attached to these leases. Root is exempt. */
-  leases(call: Credentials, ids: Iterable<LeaseId>, type: 'read' | 'write'): void {
-    const { store } = this.#owner
+  requireLeases(call: Credentials, ids: Iterable<LeaseId>, type: 'read' | 'write'): void {
+    const { store } = this.#host
     if (!store.auth.enabled) return
-    const who = this.whoIs(call)
-    if (who === null) throw Errors.userEmpty()
-    for (const id of ids) insist(permitsLease(store, who, id, type))
+    const principal = this.identify(call)
+    if (principal === null) throw Errors.userEmpty()
+    for (const id of ids) throwIfDenied(permitsLease(store, principal, id, type))
   }
 
   /** Runs a custom permission check if auth is enabled. */
-  check(call: Credentials, permits: (who: Principal) => AuthResult): void {
-    if (this.#owner.store.auth.enabled) insist(permits(this.whoIs(call) ?? ANONYMOUS_PRINCIPAL))
+  check(call: Credentials, permits: (principal: Principal) => AuthResult): void {
+    if (this.#host.store.auth.enabled)
+      throwIfDenied(permits(this.identify(call) ?? ANONYMOUS_PRINCIPAL))
   }
 
   /**
@@ -231,15 +240,15 @@ export class Access {
    * error if the auth revision has changed in the meantime, and null otherwise (etcd's
    * doSerialize).
    */
-  unchanged(call: Credentials): () => EtcdError | null {
-    const { auth } = this.#owner.store
+  revisionCheck(call: Credentials): () => EtcdError | null {
+    const { auth } = this.#host.store
     if (!auth.enabled) return () => null
-    const revision = this.whoIs(call)?.revision ?? 0
+    const revision = this.identify(call)?.revision ?? 0
     return () => (revision !== 0 && revision !== auth.revision ? Errors.authOldRevision() : null)
   }
 }
 
-function insist(result: AuthResult): void {
+function throwIfDenied(result: AuthResult): void {
   const error = authResultToError(result)
   if (error !== null) throw error
 }

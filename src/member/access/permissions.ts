@@ -6,66 +6,81 @@ import { type LeaseId, NO_LEASE } from '../../types.ts'
 const ONE_KEY = new Uint8Array(0)
 
 /** Checks whether `principal` may perform a write. Runs when the entry is applied. */
-export function permitsWrite(store: Store, who: Principal, request: WriteRequest): AuthResult {
+export function permitsWrite(
+  store: Store,
+  principal: Principal,
+  request: WriteRequest,
+): AuthResult {
   const { auth } = store
   if (!auth.enabled) return AuthResult.Ok
   switch (request.kind) {
     case 'put':
-      return permitsPut(store, who, request, new Map())
+      return permitsPut(store, principal, request, new Map())
     case 'deleteRange': {
-      const write = auth.checkRange(who, request.key, request.rangeEnd, 'write')
+      const write = auth.checkRange(principal, request.key, request.rangeEnd, 'write')
       if (write !== AuthResult.Ok || !request.prevKv) return write
-      return auth.checkRange(who, request.key, request.rangeEnd, 'read')
+      return auth.checkRange(principal, request.key, request.rangeEnd, 'read')
     }
     case 'txn':
-      return permitsTxn(store, who, request)
+      return permitsTxn(store, principal, request)
     case 'leaseRevoke':
-      return permitsLease(store, who, request.id, 'write')
+      return permitsLease(store, principal, request.id, 'write')
     case 'auth':
-      return NEEDS_NOBODY.includes(request.op.kind) ? AuthResult.Ok : auth.checkAdmin(who)
+      return INTERNAL_AUTH_OPS.includes(request.op.kind)
+        ? AuthResult.Ok
+        : auth.checkAdmin(principal)
     default:
       return AuthResult.Ok
   }
 }
 
 /** Internal auth operations of members and the edge, which need no user. */
-const NEEDS_NOBODY: readonly string[] = ['authenticate', 'use', 'bootstrap']
+const INTERNAL_AUTH_OPS: readonly string[] = ['authenticate', 'use', 'bootstrap']
 
 /** Caches the result for each lease while one request is checked. */
-type KnownLeases = Map<LeaseId, AuthResult>
+type LeaseResults = Map<LeaseId, AuthResult>
 
 /** Checks all comparisons and both branches of a transaction, regardless of which branch runs. */
 export function permitsTxn(
   store: Store,
-  who: Principal,
+  principal: Principal,
   txn: TxnRequest,
-  leases: KnownLeases = new Map(),
+  leases: LeaseResults = new Map(),
 ): AuthResult {
   for (const compare of txn.compare) {
-    const result = store.auth.checkRange(who, compare.key, compare.rangeEnd, 'read')
+    const result = store.auth.checkRange(principal, compare.key, compare.rangeEnd, 'read')
     if (result !== AuthResult.Ok) return result
   }
   for (const op of [...txn.success, ...txn.failure]) {
-    const result = permitsOp(store, who, op, leases)
+    const result = permitsOp(store, principal, op, leases)
     if (result !== AuthResult.Ok) return result
   }
   return AuthResult.Ok
 }
 
-function permitsOp(store: Store, who: Principal, op: RequestOp, leases: KnownLeases): AuthResult {
+function permitsOp(
+  store: Store,
+  principal: Principal,
+  op: RequestOp,
+  leases: LeaseResults,
+): AuthResult {
   const { auth } = store
   switch (op.kind) {
     case 'range':
-      return auth.checkRange(who, op.key, op.rangeEnd, 'read')
+      return auth.checkRange(principal, op.key, op.rangeEnd, 'read')
     case 'put':
-      return permitsPut(store, who, op, leases)
+      return permitsPut(store, principal, op, leases)
     case 'deleteRange': {
       // etcd checks these in the opposite order for a standalone delete.
-      const read = op.prevKv ? auth.checkRange(who, op.key, op.rangeEnd, 'read') : AuthResult.Ok
-      return read !== AuthResult.Ok ? read : auth.checkRange(who, op.key, op.rangeEnd, 'write')
+      const read = op.prevKv
+        ? auth.checkRange(principal, op.key, op.rangeEnd, 'read')
+        : AuthResult.Ok
+      return read !== AuthResult.Ok
+        ? read
+        : auth.checkRange(principal, op.key, op.rangeEnd, 'write')
     }
     case 'txn':
-      return permitsTxn(store, who, op, leases)
+      return permitsTxn(store, principal, op, leases)
     case 'empty':
       return AuthResult.Ok
   }
@@ -74,30 +89,30 @@ function permitsOp(store: Store, who: Principal, op: RequestOp, leases: KnownLea
 /** A user who attaches a key to a lease must be permitted to revoke the lease. */
 function permitsPut(
   store: Store,
-  who: Principal,
+  principal: Principal,
   put: PutRequest,
-  leases: KnownLeases,
+  leases: LeaseResults,
 ): AuthResult {
   const { auth } = store
-  const write = auth.checkRange(who, put.key, ONE_KEY, 'write')
+  const write = auth.checkRange(principal, put.key, ONE_KEY, 'write')
   if (write !== AuthResult.Ok) return write
   const lease =
     put.lease === NO_LEASE
       ? AuthResult.Ok
-      : (leases.get(put.lease) ?? permitsLease(store, who, put.lease, 'write'))
+      : (leases.get(put.lease) ?? permitsLease(store, principal, put.lease, 'write'))
   leases.set(put.lease, lease)
   if (lease !== AuthResult.Ok || !put.prevKv) return lease
-  return auth.checkRange(who, put.key, ONE_KEY, 'read')
+  return auth.checkRange(principal, put.key, ONE_KEY, 'read')
 }
 
 /** Checks all keys attached to a lease. A lease that does not exist passes. */
 export function permitsLease(
   store: Store,
-  who: Principal,
+  principal: Principal,
   id: LeaseId,
   type: 'read' | 'write',
 ): AuthResult {
   const { auth } = store
-  if (auth.checkAdmin(who) === AuthResult.Ok) return AuthResult.Ok
-  return auth.checkKeys(who, (from) => store.leaseKeyFrom(id, from), type)
+  if (auth.checkAdmin(principal) === AuthResult.Ok) return AuthResult.Ok
+  return auth.checkKeys(principal, (from) => store.leaseKeyFrom(id, from), type)
 }

@@ -27,17 +27,17 @@ type Method = quorate.member.Method
 /** As in etcd, a token starts with SECRET_LETTERS random letters from this alphabet. */
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'
 const SECRET_LETTERS = 16
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const encoder = new TextEncoder()
 
-type Asker = Credentials & Pick<quorate.member.ICall, 'network'>
+type AuthCaller = Credentials & Pick<quorate.member.ICall, 'network'>
 
 /** Handles auth calls, and rate limits the edge's requests for each user's password hash. */
 export class AuthCalls {
   readonly #replica: Replica
   readonly #ports: { readonly clock: Clock; readonly random: Random }
   readonly #header: () => Header
-  readonly #guesses = new LoginRateLimiter({
+  readonly #loginLimiter = new LoginRateLimiter({
     perName: [USER_LOGIN_BURST, USER_LOGINS_PER_SECOND],
     perCaller: null,
   })
@@ -52,14 +52,15 @@ export class AuthCalls {
    * Handles login result reports and admission checks, which need no ReadIndex round. Returns false
    * for any other call. Throws an EtcdError to reject the call.
    */
-  tell(method: Method, body: Uint8Array, call: Asker): boolean {
+  handleImmediate(method: Method, body: Uint8Array, call: AuthCaller): boolean {
     const text = (): string => textOf(body)
-    if (method === Method.AUTH_RIGHT) this.#guesses.recordSuccess(text(), call.network || null)
-    else if (method === Method.AUTH_WRONG) this.#guesses.recordFailure(text(), call.network || null)
+    if (method === Method.AUTH_RIGHT) this.#loginLimiter.recordSuccess(text(), call.network || null)
+    else if (method === Method.AUTH_WRONG)
+      this.#loginLimiter.recordFailure(text(), call.network || null)
     else if (method !== Method.AUTH_ADMIT || text() === ROOT) return false
     // If the deployment requires authentication, non-users have already been rejected. Otherwise,
     // only an invalid token is an error.
-    else this.#replica.access.whoIs(call)
+    else this.#replica.access.identify(call)
     return true
   }
 
@@ -68,12 +69,12 @@ export class AuthCalls {
    * null if the call is not a read. etcd sends these calls through its log, which has the same
    * effect. Both this method and the function may throw an EtcdError.
    */
-  read(method: Method, body: Uint8Array, call: Asker): (() => Uint8Array) | null {
+  read(method: Method, body: Uint8Array, call: AuthCaller): (() => Uint8Array) | null {
     switch (method) {
       case Method.AUTH_STATUS:
         return () => {
           const { access, store } = this.#replica
-          access.whoIs(call)
+          access.identify(call)
           return encodeAuthStatusResponse(this.#header(), store.auth.enabled, store.auth.revision)
         }
       case Method.USER_GET:
@@ -86,7 +87,7 @@ export class AuthCalls {
         return () => this.#names(call, () => this.#replica.store.auth.roles())
       case Method.AUTH_ADMIT:
         return () => {
-          this.#replica.access.root(call)
+          this.#replica.access.requireRoot(call)
           return encoder.encode(this.#replica.key)
         }
       case Method.AUTH_RECORD: {
@@ -94,8 +95,8 @@ export class AuthCalls {
         const name = textOf(body)
         // Charge the attempt before starting the ReadIndex round.
         const attempt = [name || null, call.network || null, this.#ports.clock.now()] as const
-        if (this.#guesses.isBusy(...attempt)) throw Errors.loginsPending()
-        if (!this.#guesses.take(...attempt)) throw Errors.tooManyAttempts()
+        if (this.#loginLimiter.isBusy(...attempt)) throw Errors.loginsPending()
+        if (!this.#loginLimiter.take(...attempt)) throw Errors.tooManyAttempts()
         return () => this.#record(name, call)
       }
       default:
@@ -106,16 +107,17 @@ export class AuthCalls {
   /**
    * Refunds a login attempt after a failed ReadIndex round, since no password hash was returned.
    */
-  onUnread(method: Method, body: Uint8Array, call: Asker): void {
-    if (method === Method.AUTH_RECORD) this.#guesses.refundUser(textOf(body), call.network || null)
+  onReadFailed(method: Method, body: Uint8Array, call: AuthCaller): void {
+    if (method === Method.AUTH_RECORD)
+      this.#loginLimiter.refundUser(textOf(body), call.network || null)
   }
 
   /** Returns the request body to propose, or null if the call is not an auth write. */
-  write(method: Method, body: Uint8Array, call: Asker): Uint8Array | null {
+  write(method: Method, body: Uint8Array, call: AuthCaller): Uint8Array | null {
     if (method === Method.AUTH_TOKEN_USE || decodeAuthOp(method, body) === null) return null
     if (method !== Method.AUTHENTICATE) return body
     const { name, revision } = decodeMessage(quorate.member.AuthenticateRequest, body)
-    this.#guesses.recordSuccess(name, call.network || null)
+    this.#loginLimiter.recordSuccess(name, call.network || null)
     const now = this.#ports.clock.now()
     return quorate.member.AuthenticateRequest.encode({
       name,
@@ -135,9 +137,9 @@ export class AuthCalls {
 
   #userGet(name: string, call: Credentials): Uint8Array {
     const { access, store } = this.#replica
-    const who = access.whoIs(call) ?? ANONYMOUS_PRINCIPAL
-    const admin = store.auth.checkAdmin(who)
-    if (admin !== AuthResult.Ok && name !== who.user) insist(admin)
+    const principal = access.identify(call) ?? ANONYMOUS_PRINCIPAL
+    const admin = store.auth.checkAdmin(principal)
+    if (admin !== AuthResult.Ok && name !== principal.user) throwIfDenied(admin)
     const user = store.auth.user(name)
     if (user === null) throw Errors.userNotFound()
     return encodeNamesResponse(this.#header(), user.roles)
@@ -145,37 +147,37 @@ export class AuthCalls {
 
   #roleGet(name: string, call: Credentials): Uint8Array {
     const { access, store } = this.#replica
-    const who = access.whoIs(call) ?? ANONYMOUS_PRINCIPAL
-    const admin = store.auth.checkAdmin(who)
-    if (admin !== AuthResult.Ok && !store.auth.hasRole(who.user, name)) insist(admin)
+    const principal = access.identify(call) ?? ANONYMOUS_PRINCIPAL
+    const admin = store.auth.checkAdmin(principal)
+    if (admin !== AuthResult.Ok && !store.auth.hasRole(principal.user, name)) throwIfDenied(admin)
     const permissions = store.auth.role(name)
     if (permissions === null) throw Errors.roleNotFound()
     return encodeRoleGetResponse(this.#header(), permissions)
   }
 
   #names(call: Credentials, names: () => readonly string[]): Uint8Array {
-    this.#replica.access.root(call)
+    this.#replica.access.requireRoot(call)
     return encodeNamesResponse(this.#header(), names())
   }
 
-  #record(name: string, { authRequired: closed }: Asker): Uint8Array {
+  #record(name: string, { authRequired }: AuthCaller): Uint8Array {
     const { auth } = this.#replica.store
     // If the deployment requires authentication, do not reveal which named clusters exist: one with
     // auth disabled responds as if the password were wrong.
-    if (!auth.enabled && (!closed || this.#replica.key === DEFAULT_CLUSTER))
+    if (!auth.enabled && (!authRequired || this.#replica.key === DEFAULT_CLUSTER))
       throw Errors.authNotEnabled()
     const user = auth.enabled ? auth.user(name) : null
     return quorate.member.AuthRecord.encode({
       revision: auth.revision,
       response: encodeAuthResponse(this.#header(), null),
       cluster: this.#replica.key,
-      decoy: auth.user(ROOT)?.password ?? NOTHING,
+      decoy: auth.user(ROOT)?.password ?? EMPTY,
       ...(user === null ? {} : { password: user.password, noPassword: user.noPassword }),
     }).finish()
   }
 }
 
-function insist(result: AuthResult): void {
+function throwIfDenied(result: AuthResult): void {
   const error = authResultToError(result)
   if (error !== null) throw error
 }

@@ -13,10 +13,10 @@ import { Waits } from '../turn/waits.ts'
 const Method = quorate.member.Method
 
 /** A call, with the state that the member attaches to it while it is being handled. */
-export type AskedCall = quorate.member.ICall & { waits?: Waits; reservation?: Reservation }
+export type IncomingCall = quorate.member.ICall & { waits?: Waits; reservation?: Reservation }
 
 /** A call whose timing has started. */
-type Metered = quorate.member.ICall & { waits: Waits }
+type MeteredCall = quorate.member.ICall & { waits: Waits }
 
 /** Maps the reason of each limit error to its metric label. */
 const LIMITS: ReadonlyMap<string, string> = new Map<Reason, string>([
@@ -26,7 +26,7 @@ const LIMITS: ReadonlyMap<string, string> = new Map<Reason, string>([
 ])
 
 /** Methods that are never logged as slow, because they are internal or are expected to block. */
-const PATIENT: readonly quorate.member.Method[] = [
+const SLOW_LOG_EXEMPT: readonly quorate.member.Method[] = [
   Method.CHECK,
   Method.CREATE,
   Method.DEFRAGMENT,
@@ -44,18 +44,18 @@ export class CallMeter {
     this.#logger = logger
   }
 
-  onCall(call: AskedCall): Metered {
+  onCall(call: IncomingCall): MeteredCall {
     const counts = this.#counters.countCall(
       call.method ?? Method.METHOD_UNSPECIFIED,
       call.body?.length ?? 0,
     )
     // Mutating the call is safe because no other code holds a reference to it.
     call.waits = new Waits(this.#clock.now(), counts)
-    return call as Metered
+    return call as MeteredCall
   }
 
   /** Records a response and adds the call's timings to it. Must be called before it is sent. */
-  onResponse(call: Metered, response: CallResponse): void {
+  onResponse(call: MeteredCall, response: CallResponse): void {
     const { waits } = call
     const ms = this.#clock.now() - waits.at
     const code = response.code ?? 0
@@ -67,13 +67,13 @@ export class CallMeter {
     }
     waits.count(this.#counters)
     const method = call.method ?? Method.METHOD_UNSPECIFIED
-    if (ms >= SLOW_CALL_MS && !PATIENT.includes(method)) {
+    if (ms >= SLOW_CALL_MS && !SLOW_LOG_EXEMPT.includes(method)) {
       this.#logger.seldom('warn', 'slow call', {
         method: Method[method]?.toLowerCase(),
         ms,
         code,
         ...waits.fields,
-        ...namesOf(call),
+        ...correlationFields(call),
       })
     }
     waits.tell(response)
@@ -81,7 +81,7 @@ export class CallMeter {
 }
 
 /** Returns the IDs that correlate a call across the logs of the edge and the members. */
-function namesOf({ trace, requestId }: quorate.member.ICall): {
+function correlationFields({ trace, requestId }: quorate.member.ICall): {
   readonly trace?: string
   readonly request?: string
 } {

@@ -19,7 +19,7 @@ import { idOfRequest } from '../storage/conf-entry.ts'
 import type { ListRequest } from '../storage/log-entry.ts'
 import { type Reply, rejection } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
-import type { CallsOwner } from './context.ts'
+import type { CallContext } from './context.ts'
 
 const Method = quorate.member.Method
 type Call = quorate.member.ICall
@@ -27,16 +27,16 @@ type Call = quorate.member.ICall
 export class ClusterCalls {
   readonly #replica: Replica
   readonly #clock: Clock
-  readonly #owner: Pick<CallsOwner, 'needState' | 'read' | 'write' | 'whenRoom'>
+  readonly #context: Pick<CallContext, 'requireState' | 'read' | 'write' | 'whenMemoryAvailable'>
 
   constructor(
     replica: Replica,
     ports: { readonly clock: Clock },
-    owner: Pick<CallsOwner, 'needState' | 'read' | 'write' | 'whenRoom'>,
+    context: Pick<CallContext, 'requireState' | 'read' | 'write' | 'whenMemoryAvailable'>,
   ) {
     this.#replica = replica
     this.#clock = ports.clock
-    this.#owner = owner
+    this.#context = context
   }
 
   /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
@@ -47,20 +47,20 @@ export class ClusterCalls {
         'quorate: only the default cluster stores the cluster list',
       )
     }
-    this.#owner.needState()
+    this.#context.requireState()
     switch (call.method) {
       case Method.CLUSTER_FIND:
         this.#list(call, body, reply)
         return
       case Method.CLUSTER_LIST:
-        this.#owner.read(call, true, reply, () => this.#list(call, body, reply))
+        this.#context.read(call, true, reply, () => this.#list(call, body, reply))
         return
       default: {
         const change = decodeListChange(body)
         // Deriving the cluster ID from the request ID makes it unique, and stable across retries.
         const id = clusterId(idOfRequest(idOfWrite(call)))
         const logged = encodeListChange(change.kind === 'make' ? { ...change, id } : change)
-        this.#owner.write(call, Method.CLUSTER_CHANGE, logged, reply)
+        this.#context.write(call, Method.CLUSTER_CHANGE, logged, reply)
       }
     }
   }
@@ -69,33 +69,34 @@ export class ClusterCalls {
    * The response is a few hundred bytes for one name, but up to hundreds of KiB for all clusters.
    */
   #list(call: Call, body: Uint8Array, reply: Reply): void {
-    const list = () => ({ body: encodeList(this.#of(textOf(body))) })
+    const list = () => ({ body: encodeList(this.#recordsFor(textOf(body))) })
     if (body.length > 0) reply(list())
-    else this.#owner.whenRoom(call, reply, list)
+    else this.#context.whenMemoryAvailable(call, reply, list)
   }
 
   /**
    * Responds to an applied change. A deletion responds once the cluster's members have been
    * notified, or after WIPE_WAIT_MS.
    */
-  response({ replies }: Pick<PendingWrite, 'replies'>, request: ListRequest, result: number): void {
+  respond({ replies }: Pick<PendingWrite, 'replies'>, request: ListRequest, result: number): void {
     const { change } = request
     const error = rejectionOfResult(result, request)
-    const say = (name: string): void => {
-      const response = error === null ? { body: encodeList(this.#of(name)) } : rejection(error)
-      for (const reply of replies) reply(response)
+    const respondWith = (name: string): void => {
+      const respond =
+        error === null ? { body: encodeList(this.#recordsFor(name)) } : rejection(error)
+      for (const reply of replies) reply(respond)
     }
-    if (error !== null || change.kind === 'deletionRound') say('')
+    if (error !== null || change.kind === 'deletionRound') respondWith('')
     else if (change.kind === 'remove') {
       const { name } = change
       this.#replica.clusterDeletion.wait({
         name,
         deadline: this.#clock.now() + WIPE_WAIT_MS,
-        done: () => say(name),
+        done: () => respondWith(name),
       })
-    } else if (change.kind === 'make') say(change.name)
+    } else if (change.kind === 'make') respondWith(change.name)
     else
-      say(
+      respondWith(
         this.#replica.clusters.list.clusters.find((c) => c.generation === change.generation)
           ?.name ?? '',
       )
@@ -104,19 +105,19 @@ export class ClusterCalls {
   /**
    * Returns the records for `name`. An empty name returns all records, the default cluster first.
    */
-  #of(name: string): ClusterList {
-    const { lastGeneration: made, clusters, deleted } = this.#replica.clusters.list
-    const all = [this.#own, ...clusters]
-    if (name === '') return { lastGeneration: made, clusters: all, deleted }
+  #recordsFor(name: string): ClusterList {
+    const { lastGeneration, clusters, deleted } = this.#replica.clusters.list
+    const all = [this.#defaultRecord, ...clusters]
+    if (name === '') return { lastGeneration, clusters: all, deleted }
     return {
-      lastGeneration: made,
+      lastGeneration,
       clusters: all.filter((c) => c.name === name),
       deleted: deleted.filter((g) => g.name === name),
     }
   }
 
   /** The default cluster's own record, with its current members. */
-  get #own(): ClusterRecord {
+  get #defaultRecord(): ClusterRecord {
     const { identity, membership } = this.#replica
     const initialMembers = membership.members.map(({ name, region, clientURLs }) => ({
       name,

@@ -3,7 +3,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 
 /** Longer byte arrays are hashed separately, to avoid copying them into the buffer. */
 const MAX_PLAIN_BYTES = 1024
-const FIRST_BYTES = 16 * 1024
+const INITIAL_BYTES = 16 * 1024
 
 /** The type tag that precedes each value and makes the encoding unambiguous. */
 const Kind = {
@@ -23,8 +23,8 @@ const Kind = {
 } as const
 
 /** Serializes values into a reusable buffer and hashes them. */
-class Content {
-  #bytes = new Uint8Array(FIRST_BYTES)
+class ContentHasher {
+  #bytes = new Uint8Array(INITIAL_BYTES)
   #view = new DataView(this.#bytes.buffer)
   #length = 0
 
@@ -32,7 +32,7 @@ class Content {
     this.#length = 0
     this.#add(value)
     const digest = sha256(this.#bytes.subarray(0, this.#length))
-    if (this.#bytes.length > FIRST_BYTES) this.#resize(FIRST_BYTES)
+    if (this.#bytes.length > INITIAL_BYTES) this.#resize(INITIAL_BYTES)
     return digest
   }
 
@@ -85,13 +85,13 @@ class Content {
   #plain(value: Uint8Array): void {
     const long = value.length > MAX_PLAIN_BYTES
     const bytes = long ? sha256(value) : value
-    this.#begin(long ? Kind.LongBytes : Kind.Bytes, bytes.length, bytes.length)
+    this.#writeHeader(long ? Kind.LongBytes : Kind.Bytes, bytes.length, bytes.length)
     this.#bytes.set(bytes, this.#length)
     this.#length += bytes.length
   }
 
   #text(text: string): void {
-    this.#begin(Kind.Text, text.length, 2 * text.length)
+    this.#writeHeader(Kind.Text, text.length, 2 * text.length)
     const from = this.#length
     for (let i = 0; i < text.length; i++) {
       const code = text.charCodeAt(i)
@@ -114,8 +114,8 @@ class Content {
   }
 
   /** Writes a tag and a length, and reserves `payloadBytes` after them. */
-  #begin(kind: number, length: number, room: number): void {
-    this.#reserve(5 + room)
+  #writeHeader(kind: number, length: number, payloadBytes: number): void {
+    this.#reserve(5 + payloadBytes)
     this.#bytes[this.#length] = kind
     this.#view.setUint32(this.#length + 1, length)
     this.#length += 5
@@ -139,13 +139,13 @@ class Content {
   }
 }
 
-const content = new Content()
+const hasher = new ContentHasher()
 
 /**
  * Returns the SHA-256 digest of a decoded request, which is the same on every member. `value` may
  * contain plain objects, arrays, bytes, strings, numbers and booleans. Undefined fields are treated
  * as absent.
  */
-export function digestOfContent(value: unknown): Uint8Array {
-  return content.digest(value)
+export function contentDigest(value: unknown): Uint8Array {
+  return hasher.digest(value)
 }

@@ -3,24 +3,24 @@ import type { Header } from '../../etcd/responses.ts'
 import type { Revision } from '../../types.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { CallResponse, Reply } from '../turn/answer.ts'
-import type { AskedCall } from './call-meter.ts'
+import type { IncomingCall } from './call-meter.ts'
 
-export interface CallsOwner {
+export interface CallContext {
   /** Returns the response header for a revision, by default the current one. */
   header(at?: Revision): Header
   /** Returns the call's deadline in milliseconds, on the member's clock. */
-  deadline(call: AskedCall): number
+  deadline(call: IncomingCall): number
   /** Throws an EtcdError if this member is being restored from a snapshot. */
-  needState(): void
+  requireState(): void
   /**
    * Runs `serve` when the read is safe: immediately, once a minimum revision is applied, or after a
    * ReadIndex round.
    */
-  read(call: AskedCall, linearizable: boolean, reply: Reply, serve: () => void): void
-  write(call: AskedCall, method: PendingWrite['method'], body: Uint8Array, reply: Reply): void
+  read(call: IncomingCall, linearizable: boolean, reply: Reply, serve: () => void): void
+  write(call: IncomingCall, method: PendingWrite['method'], body: Uint8Array, reply: Reply): void
   /**
    * Builds a potentially large, unpaged response once memory is available. If `build` returns null,
    * it is responsible for calling `reply` itself.
    */
-  whenRoom(call: AskedCall, reply: Reply, build: () => CallResponse | null): void
+  whenMemoryAvailable(call: IncomingCall, reply: Reply, build: () => CallResponse | null): void
 }

@@ -20,10 +20,10 @@ import { idOfWrite } from '../turn/ids.ts'
 import { Logger } from '../turn/logger.ts'
 import { reserveOperations, reserveRequest } from './admission.ts'
 import { AuthCalls } from './auth.ts'
-import { type AskedCall, CallMeter } from './call-meter.ts'
+import { CallMeter, type IncomingCall } from './call-meter.ts'
 import { ClusterCalls } from './clusters.ts'
-import type { CallsOwner } from './context.ts'
-import { grantOf, LeaseCalls } from './lease.ts'
+import type { CallContext } from './context.ts'
+import { LeaseCalls, prepareGrant } from './lease.ts'
 import { Maintenance } from './maintenance.ts'
 import { changeMembers } from './members.ts'
 import { ruleOf } from './methods.ts'
@@ -35,11 +35,11 @@ import { WriteResponses } from './write-answers.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
-type Call = AskedCall
-const NOTHING = new Uint8Array(0)
+type Call = IncomingCall
+const EMPTY = new Uint8Array(0)
 
 /** Admits and authorizes each call, routes it to its handler, and queues writes for proposal. */
-export class Calls {
+export class CallDispatcher {
   readonly #replica: Replica
   readonly #clock: Clock
   readonly #memory: Memory
@@ -69,20 +69,20 @@ export class Calls {
     this.#meter = new CallMeter(replica.counters, ports.clock, new Logger(ports.host, ports.clock))
     this.#authCalls = new AuthCalls(replica, ports, () => this.#header())
     this.#backups = new Backups(replica, ports)
-    const shared: CallsOwner = {
+    const context: CallContext = {
       header: (at) => this.#header(at),
       deadline: (call) => this.#deadline(call),
-      needState: () => this.#needState(),
+      requireState: () => this.#requireState(),
       read: (call, linearizable, reply, serve) =>
         this.#readCalls.whenReadable(call, linearizable, reply, serve),
       write: (call, method, body, reply) => this.#write(call, method, body, reply),
-      whenRoom: (call, reply, build) => this.#whenRoom(call, reply, build),
+      whenMemoryAvailable: (call, reply, build) => this.#whenMemoryAvailable(call, reply, build),
     }
-    this.#readCalls = new ReadCalls(replica, ports.clock, shared)
-    this.#maintenance = new Maintenance(replica, shared)
-    this.#clusterCalls = new ClusterCalls(replica, ports, shared)
-    this.#leaseCalls = new LeaseCalls(replica, ports.clock, shared)
-    this.#statusCalls = new StatusCalls(replica, ports, shared)
+    this.#readCalls = new ReadCalls(replica, ports.clock, context)
+    this.#maintenance = new Maintenance(replica, context)
+    this.#clusterCalls = new ClusterCalls(replica, ports, context)
+    this.#leaseCalls = new LeaseCalls(replica, ports.clock, context)
+    this.#statusCalls = new StatusCalls(replica, ports, context)
     this.#writeResponses = new WriteResponses(
       replica,
       this.#maintenance,
@@ -92,34 +92,36 @@ export class Calls {
   }
 
   /** Responds to the writes that the current turn has applied. */
-  response(answered: readonly Answered[]): void {
-    for (const one of answered) this.#writeResponses.response(one)
+  respond(answered: readonly Answered[]): void {
+    for (const write of answered) this.#writeResponses.response(write)
   }
 
   /** Handles one call within a turn. `send` is called once, in this turn or a later one. */
-  handle(asked: quorate.member.ICall, leave: Reply): void {
-    const call = this.#meter.onCall(asked)
+  handle(incoming: quorate.member.ICall, send: Reply): void {
+    const call = this.#meter.onCall(incoming)
     const { access } = this.#replica
     // Resolve the user first, because the call may invalidate its own token. If this member has not
     // applied the token yet, resolve the user afterward instead.
-    const user = call.audited ? access.nameOf(call) : ''
-    const reply: Reply = (response) => {
-      this.#meter.onResponse(call, response)
-      const named = call.audited ? { ...response, user: user || access.nameOf(call) } : response
-      this.#replica.events.onResponse(call, named)
-      leave(named)
+    const user = call.audited ? access.userNameOrEmpty(call) : ''
+    const reply: Reply = (respond) => {
+      this.#meter.onResponse(call, respond)
+      const audited = call.audited
+        ? { ...respond, user: user || access.userNameOrEmpty(call) }
+        : respond
+      this.#replica.events.onResponse(call, audited)
+      send(audited)
     }
-    if (leave.working !== undefined) reply.working = leave.working
-    if (leave.queued !== undefined) reply.queued = leave.queued
+    if (send.working !== undefined) reply.working = send.working
+    if (send.queued !== undefined) reply.queued = send.queued
     refusing(reply, () => {
       if (!reserveRequest(call, this.#memory)) {
         reply({ ...rejection(Errors.tooManyRequests()), unknown: this.#isPending(call) })
         return
       }
-      if (this.#goesOn(call, reply)) return
+      if (this.#handleContinuation(call, reply)) return
       if (call.requireLeader && !this.#replica.mayHaveLeader) throw Errors.noLeader()
       // Another member may have just issued the token. A ReadIndex round makes it visible here.
-      if (!access.behind(call) || this.#replica.isLearner || !access.mayAsk(call))
+      if (!access.isBehind(call) || this.#replica.isLearner || !access.mayConfirmToken(call))
         this.#admit(call, reply)
       else
         this.#readCalls.whenReadable({ timeoutMs: call.timeoutMs ?? 0 }, true, reply, () =>
@@ -137,7 +139,7 @@ export class Calls {
   /** Returns the call with its request ID scoped to the caller, if the client chose the ID. */
   #scoped(call: Call): Call {
     if (!call.clientAssignedId) return call
-    return { ...call, requestId: idOfNamed(call, this.#replica.access.nameIn(call)) }
+    return { ...call, requestId: idOfNamed(call, this.#replica.access.userName(call)) }
   }
 
   /**
@@ -145,31 +147,31 @@ export class Calls {
    * etcd, permissions are checked only when the response starts. This is safe because cursors never
    * leave the edge, so only the edge can make such a call.
    */
-  #goesOn(call: Call, reply: Reply): boolean {
-    const body = call.body ?? NOTHING
+  #handleContinuation(call: Call, reply: Reply): boolean {
+    const body = call.body ?? EMPTY
     if (call.method === Method.NEXT) this.#readCalls.page(body, call, reply)
     else if (call.method === Method.HOLD) this.#readCalls.hold(body, reply)
     else if (call.method === Method.SNAPSHOT && continuesBackup(body)) {
-      this.#needState()
-      this.#whenRoom(call, reply, () => this.#backups.response(body))
+      this.#requireState()
+      this.#whenMemoryAvailable(call, reply, () => this.#backups.response(body))
     } else return false
     return true
   }
 
   #admit(call: Call, reply: Reply): void {
     if (call.authRequired && ruleOf(call.method ?? Method.METHOD_UNSPECIFIED)?.strangers !== true) {
-      this.#needState()
+      this.#requireState()
       this.#replica.access.admit(call)
     }
     this.#dispatch(call, reply)
   }
 
-  #dispatch(asked: Call, reply: Reply): void {
+  #dispatch(incoming: Call, reply: Reply): void {
     const { access } = this.#replica
-    const method = asked.method ?? Method.METHOD_UNSPECIFIED
+    const method = incoming.method ?? Method.METHOD_UNSPECIFIED
     const rule = ruleOf(method)
-    if (rule?.withoutState !== true) this.#needState()
-    const call = this.#scoped(asked)
+    if (rule?.withoutState !== true) this.#requireState()
+    const call = this.#scoped(incoming)
     if (rule === undefined) {
       reply({
         code: Code.Unimplemented,
@@ -177,12 +179,17 @@ export class Calls {
       })
       return
     }
-    if (rule.access === 'root') access.root(call)
-    else if (rule.access === 'user') access.user(call)
-    const body = call.body ?? NOTHING
+    if (rule.access === 'root') access.requireRoot(call)
+    else if (rule.access === 'user') access.requireUser(call)
+    const body = call.body ?? EMPTY
     switch (rule.part) {
       case 'write':
-        this.#write(call, method, method === Method.LEASE_GRANT ? grantOf(body, call) : body, reply)
+        this.#write(
+          call,
+          method,
+          method === Method.LEASE_GRANT ? prepareGrant(body, call) : body,
+          reply,
+        )
         return
       case 'keys':
         this.#keys(call, method, body, reply)
@@ -197,10 +204,10 @@ export class Calls {
         this.#maintenance.handle(call, method, reply)
         return
       case 'snapshot':
-        this.#beginBackup(call, body, reply)
+        this.#startBackup(call, body, reply)
         return
       case 'members': {
-        const { since } = this.#triesOf(call, this.#replica.store.recent(idOfWrite(call)))
+        const { since } = this.#attemptBounds(call, this.#replica.store.recent(idOfWrite(call)))
         const bounds = { since, deadline: this.#deadline(call) }
         changeMembers(this.#replica, call, body, bounds, this.#header(revision(0)), reply)
         return
@@ -213,10 +220,11 @@ export class Calls {
     }
   }
 
-  #beginBackup(call: Call, body: Uint8Array, reply: Reply): void {
-    const begin = (): void => this.#whenRoom(call, reply, () => this.#backups.response(body))
-    if (isLinearizable(body)) this.#readCalls.whenReadable(call, true, reply, begin)
-    else begin()
+  #startBackup(call: Call, body: Uint8Array, reply: Reply): void {
+    const start = (): void =>
+      this.#whenMemoryAvailable(call, reply, () => this.#backups.response(body))
+    if (isLinearizable(body)) this.#readCalls.whenReadable(call, true, reply, start)
+    else start()
   }
 
   #keys(call: Call, method: Method, body: Uint8Array, reply: Reply): void {
@@ -235,9 +243,9 @@ export class Calls {
    * Returns an error if the caller is not root, and null otherwise. If the deployment requires
    * authentication, the edge has already verified the root password.
    */
-  refusesRoot(call: Call): EtcdError | null {
+  checkRoot(call: Call): EtcdError | null {
     try {
-      if (!call.authRequired) this.#replica.access.root(call)
+      if (!call.authRequired) this.#replica.access.requireRoot(call)
       return null
     } catch (e) {
       if (e instanceof EtcdError) return e
@@ -246,20 +254,20 @@ export class Calls {
   }
 
   #auth(call: Call, method: Method, body: Uint8Array, reply: Reply): void {
-    if (this.#authCalls.tell(method, body, call)) {
+    if (this.#authCalls.handleImmediate(method, body, call)) {
       reply({})
       return
     }
     const read = this.#authCalls.read(method, body, call)
     if (read !== null) {
-      const unread = (response: CallResponse): void => {
-        this.#authCalls.onUnread(method, body, call)
-        reply(response)
+      const onReadFailed = (respond: CallResponse): void => {
+        this.#authCalls.onReadFailed(method, body, call)
+        reply(respond)
       }
-      this.#readCalls.whenReadable(call, true, unread, () => {
+      this.#readCalls.whenReadable(call, true, onReadFailed, () => {
         // A login's record is small, and must not wait behind large responses.
         if (method === Method.AUTH_RECORD) reply({ body: read() })
-        else this.#whenRoom(call, reply, () => ({ body: read() }))
+        else this.#whenMemoryAvailable(call, reply, () => ({ body: read() }))
       })
       return
     }
@@ -291,13 +299,13 @@ export class Calls {
     if (replica.isLearner) throw Errors.learnerNotSupported()
     if (replica.applyLag > MAX_APPLY_LAG) throw Errors.etcdTooManyRequests()
     // A caller that is logging in has no identity yet.
-    const who = method === Method.AUTHENTICATE ? null : replica.access.whoIs(call)
+    const principal = method === Method.AUTHENTICATE ? null : replica.access.identify(call)
     const id = idOfWrite(call)
-    const request = this.#timed(decodeWrite(method, body))
+    const request = this.#withTime(decodeWrite(method, body))
     const recent = replica.store.recent(id)
     // A retry of an applied request does not count against the quota.
     if (recent === null && replica.quota.refuses(request, reply)) return
-    const denial = this.#denialOf(call, id, who, request)
+    const denial = this.#checkPermission(call, id, principal, request)
     if (denial !== null) {
       if (isConfirmed) throw denial
       // The permission may have been granted by an entry that this member has not applied yet.
@@ -312,13 +320,13 @@ export class Calls {
       id,
       method,
       body,
-      who,
+      who: principal,
       ...(call.waits ? { waits: call.waits } : {}),
       request,
       replies: [reply],
       deadline: this.#deadline(call),
       retry: call.retry ?? false,
-      ...this.#triesOf(call, recent),
+      ...this.#attemptBounds(call, recent),
       proposedAt: null,
     })
   }
@@ -327,10 +335,10 @@ export class Calls {
    * Returns the error that apply would return now if the user may not make this write, or null.
    * This check only saves a log entry: apply checks every entry again.
    */
-  #denialOf(
+  #checkPermission(
     call: Call,
     id: RequestId,
-    who: Principal | null,
+    principal: Principal | null,
     request: EntryRequest,
   ): EtcdError | null {
     const { store, flags, writes } = this.#replica
@@ -338,8 +346,8 @@ export class Calls {
     // An earlier attempt may still be applied, and only the log can order this one after it. A
     // caller can mark its own request IDs as retries at will, so that mark does not count.
     if (writes.get(id) !== undefined || (call.retry && !call.clientAssignedId)) return null
-    const may = permitsWrite(store, who ?? ANONYMOUS_PRINCIPAL, request)
-    return may === AuthResult.Ok ? null : errorOf(flags.refuses(request) ?? may)
+    const permission = permitsWrite(store, principal ?? ANONYMOUS_PRINCIPAL, request)
+    return permission === AuthResult.Ok ? null : errorOf(flags.refuses(request) ?? permission)
   }
 
   /**
@@ -347,7 +355,10 @@ export class Calls {
    * this member has already applied, if any. `since` is at least 1 because 0 means unknown, which
    * is safe because a log never starts with a write.
    */
-  #triesOf(call: Call, recent: RecentEntry | null): Pick<PendingWrite, 'since' | 'isTracked'> {
+  #attemptBounds(
+    call: Call,
+    recent: RecentEntry | null,
+  ): Pick<PendingWrite, 'since' | 'isTracked'> {
     if (recent !== null) return { since: logIndex(recent.index - 1), isTracked: false }
     const { store, pastCommits } = this.#replica
     const ageMs = (call.ageMs ?? 0) + this.#transitMs(call)
@@ -367,11 +378,11 @@ export class Calls {
   }
 
   /** Stamps a lease grant with the current time, because apply must not read the clock. */
-  #timed(request: EntryRequest): EntryRequest {
+  #withTime(request: EntryRequest): EntryRequest {
     return request.kind === 'leaseGrant' ? { ...request, time: this.#clock.now() } : request
   }
 
-  #needState(): void {
+  #requireState(): void {
     if (!this.#replica.store.restoring) return
     throw new EtcdError(
       Code.Unavailable,
@@ -380,12 +391,12 @@ export class Calls {
   }
 
   /** See `CallContext.whenMemoryAvailable`. */
-  #whenRoom(call: Call, reply: Reply, build: () => CallResponse | null): void {
-    const response = (): void => {
+  #whenMemoryAvailable(call: Call, reply: Reply, build: () => CallResponse | null): void {
+    const respond = (): void => {
       const built = build()
       if (built !== null) reply(built)
     }
-    this.#replica.jobs.whenRoom(response, {
+    this.#replica.jobs.whenRoom(respond, {
       fail: (error) => reply(rejection(error)),
       deadline: this.#deadline(call),
       queued: reply.queued,

@@ -11,12 +11,12 @@ import { type LeaseId, leaseId, revision } from '../../types.ts'
 import type { LeaseResponse } from '../lease/requests.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
-import type { AskedCall } from './call-meter.ts'
-import type { CallsOwner } from './context.ts'
+import type { IncomingCall } from './call-meter.ts'
+import type { CallContext } from './context.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** The memory used by a lease ID, and the overhead of a key. */
 const ID_BYTES = 40
 /** The number of rows read per query. */
@@ -27,12 +27,12 @@ const PAGE_ROWS = 1000
  * if the client did not choose one. The ID is derived from the request ID, so that every attempt on
  * any member requests the same lease.
  */
-export function grantOf(body: Uint8Array, call: Pick<AskedCall, 'requestId'>): Uint8Array {
+export function prepareGrant(body: Uint8Array, call: Pick<IncomingCall, 'requestId'>): Uint8Array {
   const request = convert.decodeLeaseGrant(body)
   if (request.ttl > MAX_LEASE_TTL) throw Errors.leaseTTLTooLarge()
   let { id } = request
   for (let at = 0; id === 0n && at <= 8; at += 8) {
-    const bytes = (call.requestId ?? NOTHING).subarray(at, at + 8)
+    const bytes = (call.requestId ?? EMPTY).subarray(at, at + 8)
     if (bytes.length < 8) break // The write will be rejected for its invalid request ID.
     id = leaseId(
       new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0) & 0x7fff_ffff_ffff_ffffn,
@@ -48,20 +48,26 @@ export function grantOf(body: Uint8Array, call: Pick<AskedCall, 'requestId'>): U
 export class LeaseCalls {
   readonly #replica: Replica
   readonly #clock: Clock
-  readonly #owner: Pick<CallsOwner, 'header' | 'deadline' | 'needState' | 'read' | 'whenRoom'>
+  readonly #context: Pick<
+    CallContext,
+    'header' | 'deadline' | 'requireState' | 'read' | 'whenMemoryAvailable'
+  >
 
   constructor(
     replica: Replica,
     clock: Clock,
-    owner: Pick<CallsOwner, 'header' | 'deadline' | 'needState' | 'read' | 'whenRoom'>,
+    context: Pick<
+      CallContext,
+      'header' | 'deadline' | 'requireState' | 'read' | 'whenMemoryAvailable'
+    >,
   ) {
     this.#replica = replica
     this.#clock = clock
-    this.#owner = owner
+    this.#context = context
   }
 
   /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
-  handle(call: AskedCall, method: Method, body: Uint8Array, reply: Reply): void {
+  handle(call: IncomingCall, method: Method, body: Uint8Array, reply: Reply): void {
     const { access } = this.#replica
     switch (method) {
       case Method.LEASE_TIME_TO_LIVE:
@@ -69,7 +75,7 @@ export class LeaseCalls {
         return
       case Method.LEASE_KEEP_ALIVE: {
         const id = convert.decodeLeaseKeepAlive(body)
-        access.leases(call, [id], 'write')
+        access.requireLeases(call, [id], 'write')
         this.#renew(id, call, reply)
         return
       }
@@ -77,8 +83,8 @@ export class LeaseCalls {
         this.#renewAll(decodeMessage(quorate.member.Keepalives, body).messages, call, reply)
         return
       case Method.LEASE_LEASES:
-        this.#owner.read(call, true, reply, () =>
-          this.#owner.whenRoom(call, reply, () => this.#leases(call)),
+        this.#context.read(call, true, reply, () =>
+          this.#context.whenMemoryAvailable(call, reply, () => this.#leases(call)),
         )
         return
       default:
@@ -86,36 +92,37 @@ export class LeaseCalls {
     }
   }
 
-  #renew(id: LeaseId, call: AskedCall, reply: Reply): void {
-    this.#ask(id, true, call, reply, ({ ttl, revision: at }) => {
-      const header = this.#owner.header(revision(at))
+  #renew(id: LeaseId, call: IncomingCall, reply: Reply): void {
+    this.#requestFromLeader(id, true, call, reply, ({ ttl, revision: at }) => {
+      const header = this.#context.header(revision(at))
       reply({ body: convert.encodeLeaseKeepAliveResponse(header, id, ttl) })
     })
   }
 
   /** Renews a batch of leases. Responds when all have been renewed, or on the first error. */
-  #renewAll(requests: readonly Uint8Array[], call: AskedCall, reply: Reply): void {
+  #renewAll(requests: readonly Uint8Array[], call: IncomingCall, reply: Reply): void {
     const { access, counters } = this.#replica
     const ids = requests.map(convert.decodeLeaseKeepAlive)
-    access.leases(call, ids, 'write')
+    access.requireLeases(call, ids, 'write')
     const messages: Uint8Array[] = []
-    let left = ids.length
+    let pending = ids.length
     const onResponse = (i: number, response: CallResponse): void => {
-      if (left <= 0) return
-      messages[i] = response.body ?? NOTHING
-      left = response.code ? 0 : left - 1
+      if (pending <= 0) return
+      messages[i] = response.body ?? EMPTY
+      pending = response.code ? 0 : pending - 1
       if (response.code) reply(response)
-      else if (left === 0) reply({ body: quorate.member.Keepalives.encode({ messages }).finish() })
+      else if (pending === 0)
+        reply({ body: quorate.member.Keepalives.encode({ messages }).finish() })
     }
     for (const [i, id] of ids.entries()) {
       // Count each one as a separate keepalive in the metrics.
       const counts = counters.countCall(Method.LEASE_KEEP_ALIVE, 0)
-      const began = this.#clock.now()
-      const answered: Reply = (response) => {
-        counts.onResponse(response.code ?? 0, this.#clock.now() - began)
+      const startedAt = this.#clock.now()
+      const onRenewed: Reply = (response) => {
+        counts.onResponse(response.code ?? 0, this.#clock.now() - startedAt)
         onResponse(i, response)
       }
-      refusing(answered, () => this.#renew(id, call, answered))
+      refusing(onRenewed, () => this.#renew(id, call, onRenewed))
     }
     if (ids.length === 0) reply({})
   }
@@ -125,46 +132,46 @@ export class LeaseCalls {
     if (bytes > maxBytes) throw Errors.responseTooLarge(maxBytes)
   }
 
-  #leases(call: AskedCall): CallResponse {
+  #leases(call: IncomingCall): CallResponse {
     const ids: LeaseId[] = []
     for (;;) {
-      const some = this.#replica.store.leases(ids.at(-1) ?? null, PAGE_ROWS)
-      for (const lease of some) ids.push(lease.id)
+      const page = this.#replica.store.leases(ids.at(-1) ?? null, PAGE_ROWS)
+      for (const lease of page) ids.push(lease.id)
       this.#checkSize(ids.length * ID_BYTES)
-      if (some.length < PAGE_ROWS) break
+      if (page.length < PAGE_ROWS) break
     }
-    this.#replica.access.leases(call, ids, 'read')
-    return { body: convert.encodeLeaseLeasesResponse(this.#owner.header(), ids) }
+    this.#replica.access.requireLeases(call, ids, 'read')
+    return { body: convert.encodeLeaseLeasesResponse(this.#context.header(), ids) }
   }
 
   /**
    * Sends a lease request to the leader. By the time `done` is called, this member has applied
    * everything that the leader had applied.
    */
-  #ask(
+  #requestFromLeader(
     id: LeaseId,
     renew: boolean,
-    call: AskedCall,
+    call: IncomingCall,
     reply: Reply,
     done: (response: LeaseResponse) => void,
   ): void {
-    this.#owner.needState()
+    this.#context.requireState()
     if (this.#replica.isLearner) throw Errors.learnerNotSupported()
     const fail = (e: EtcdError): void => reply(rejection(e))
-    this.#replica.leases.ask({ id, renew, done, fail, deadline: this.#owner.deadline(call) })
+    this.#replica.leases.ask({ id, renew, done, fail, deadline: this.#context.deadline(call) })
   }
 
-  #timeToLive(request: convert.LeaseTimeToLiveRequest, call: AskedCall, reply: Reply): void {
+  #timeToLive(request: convert.LeaseTimeToLiveRequest, call: IncomingCall, reply: Reply): void {
     const { store } = this.#replica
     const { id } = request
     const response = ({ ttl: grantedTtl, remaining, index }: LeaseResponse): CallResponse => {
-      if (request.keys) this.#replica.access.leases(call, [id], 'read')
+      if (request.keys) this.#replica.access.requireLeases(call, [id], 'read')
       const keys: Uint8Array[] = []
       const lease = store.lease(id)
       // A lease that was granted after the leader responded is a different lease with the same ID.
       if (grantedTtl === 0 || lease === null || lease.index > index) {
         return {
-          body: convert.encodeLeaseTimeToLiveResponse(this.#owner.header(), {
+          body: convert.encodeLeaseTimeToLiveResponse(this.#context.header(), {
             id,
             ttl: -1,
             grantedTtl: 0,
@@ -181,7 +188,7 @@ export class LeaseCalls {
       // Truncate to whole seconds, as etcd does. Zero or less means expired but not yet revoked.
       const ttl = Math.trunc(remaining / 1000)
       return {
-        body: convert.encodeLeaseTimeToLiveResponse(this.#owner.header(), {
+        body: convert.encodeLeaseTimeToLiveResponse(this.#context.header(), {
           id,
           ttl,
           grantedTtl,
@@ -196,8 +203,8 @@ export class LeaseCalls {
       this.#timeToLive(request, call, reply)
       return null
     }
-    this.#ask(id, false, call, reply, (lease) => {
-      if (request.keys) this.#owner.whenRoom(call, reply, () => withKeys(lease))
+    this.#requestFromLeader(id, false, call, reply, (lease) => {
+      if (request.keys) this.#context.whenMemoryAvailable(call, reply, () => withKeys(lease))
       else refusing(reply, () => reply(response(lease)))
     })
   }

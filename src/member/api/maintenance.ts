@@ -28,24 +28,24 @@ import type { Replica } from '../replica/replica.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
 import { type CallResponse, type Reply, rejection } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
-import type { CallsOwner } from './context.ts'
+import type { CallContext } from './context.ts'
 
 const Method = quorate.member.Method
 type Call = quorate.member.ICall
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 export class Maintenance {
   readonly #replica: Replica
-  readonly #owner: CallsOwner
+  readonly #context: CallContext
 
-  constructor(replica: Replica, owner: CallsOwner) {
+  constructor(replica: Replica, context: CallContext) {
     this.#replica = replica
-    this.#owner = owner
+    this.#context = context
   }
 
   /** Handles one call within a turn. */
   handle(call: Call, method: PendingWrite['method'], reply: Reply): void {
-    const body = call.body ?? NOTHING
+    const body = call.body ?? EMPTY
     switch (method) {
       case Method.ALARM:
         this.#alarm(call, body, reply)
@@ -64,7 +64,7 @@ export class Maintenance {
           to: decodeMoveLeader(body),
           done: () => reply({}),
           fail: (e) => reply(rejection(e)),
-          deadline: this.#owner.deadline(call),
+          deadline: this.#context.deadline(call),
         })
         return
       default:
@@ -73,8 +73,8 @@ export class Maintenance {
   }
 
   /** Builds the response to an applied alarm or downgrade request. */
-  response(request: EntryRequest, result: number): CallResponse {
-    const header = this.#owner.header()
+  buildResponse(request: EntryRequest, result: number): CallResponse {
+    const header = this.#context.header()
     if (request.kind === 'downgrade')
       return { body: encodeDowngradeResponse(header, CLUSTER_VERSION) }
     invariant(request.kind === 'alarm', 'expected an alarm or downgrade request')
@@ -86,21 +86,21 @@ export class Maintenance {
   #alarm(call: Call, body: Uint8Array, reply: Reply): void {
     const { action, alarm } = decodeAlarm(body)
     const { access } = this.#replica
-    if (action === AlarmAction.Get) access.user(call)
-    else access.root(call)
+    if (action === AlarmAction.Get) access.requireUser(call)
+    else access.requireRoot(call)
     if (action === AlarmAction.Activate && this.#replica.flags.alarms.length >= MAX_ALARMS)
       throw Errors.etcdTooManyRequests()
     if (action === AlarmAction.Activate || action === AlarmAction.Deactivate) {
-      this.#owner.write(call, Method.ALARM, body, reply)
+      this.#context.write(call, Method.ALARM, body, reply)
       return
     }
-    this.#owner.read(call, true, reply, () => {
+    this.#context.read(call, true, reply, () => {
       const { alarms } = this.#replica.flags
-      const asked =
+      const matching =
         action !== AlarmAction.Get
           ? []
           : alarms.filter((a) => alarm === AlarmType.None || a.type === alarm)
-      reply({ body: encodeAlarmResponse(this.#owner.header(), asked) })
+      reply({ body: encodeAlarmResponse(this.#context.header(), matching) })
     })
   }
 
@@ -113,28 +113,28 @@ export class Maintenance {
       action !== DowngradeAction.Cancel
     )
       throw Errors.unknownMethod()
-    const target = action === DowngradeAction.Cancel ? '' : targetOf(version)
+    const target = action === DowngradeAction.Cancel ? '' : parseTargetVersion(version)
     const logged =
       action === DowngradeAction.Enable
         ? encodeDowngrade({ kind: 'downgrade', action, version: target })
         : body
-    const write = (): void => this.#owner.write(call, Method.DOWNGRADE, logged, reply)
-    this.#owner.read(call, true, reply, () => {
+    const write = (): void => this.#context.write(call, Method.DOWNGRADE, logged, reply)
+    this.#context.read(call, true, reply, () => {
       // An earlier attempt may already have made the change, which would fail the checks below.
       if (this.#replica.store.recent(idOfWrite(call)) !== null) {
         write()
         return
       }
-      const under = this.#replica.flags.downgrade !== null
+      const isDowngrading = this.#replica.flags.downgrade !== null
       if (action === DowngradeAction.Cancel) {
-        if (under) write()
-        else reply({ body: encodeDowngradeResponse(this.#owner.header(), CLUSTER_VERSION) })
+        if (isDowngrading) write()
+        else reply({ body: encodeDowngradeResponse(this.#context.header(), CLUSTER_VERSION) })
         return
       }
       if (target !== LOWER_VERSION) throw Errors.invalidDowngradeTarget()
-      if (under) throw Errors.downgradeInProcess()
+      if (isDowngrading) throw Errors.downgradeInProcess()
       if (action === DowngradeAction.Validate)
-        reply({ body: encodeDowngradeResponse(this.#owner.header(), CLUSTER_VERSION) })
+        reply({ body: encodeDowngradeResponse(this.#context.header(), CLUSTER_VERSION) })
       else write()
     })
   }
@@ -144,7 +144,7 @@ export class Maintenance {
    * vacuumed. Defragmenting therefore only waits for physical compaction to finish.
    */
   #defragment(reply: Reply): void {
-    this.#owner.needState()
+    this.#context.requireState()
     const { store, physical } = this.#replica
     physical.wait({
       revision: store.compactRevision,
@@ -158,11 +158,11 @@ export class Maintenance {
    * revision instead.
    */
   #hash(reply: Reply): void {
-    this.#owner.needState()
+    this.#context.requireState()
     this.#replica.hashes.enqueue(revision(0), {
       done: ({ hash, headerRevision }) =>
         reply({
-          body: encodeHashResponse({ ...this.#owner.header(), revision: headerRevision }, hash),
+          body: encodeHashResponse({ ...this.#context.header(), revision: headerRevision }, hash),
         }),
       fail: (error) => reply(rejection(error)),
       working: reply.working,
@@ -175,7 +175,7 @@ const CLUSTER_VERSION = ETCD_CLUSTER_VERSION.split('.').slice(0, 2).join('.')
 const LOWER_VERSION = `${CLUSTER_VERSION.split('.')[0]}.${Number(CLUSTER_VERSION.split('.')[1]) - 1}.0`
 
 /** Normalizes a version to `major.minor.0`. Throws if it is malformed. */
-function targetOf(version: string): string {
+function parseTargetVersion(version: string): string {
   const [, major, minor] =
     /^(\d+)\.(\d+)(?:\.\d+(?:-[0-9A-Za-z.-]+)?(?:\+[0-9A-Za-z.-]+)?)?$/.exec(version) ?? []
   if (major === undefined || minor === undefined) throw Errors.wrongDowngradeFormat()

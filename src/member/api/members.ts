@@ -24,7 +24,7 @@ const Method = quorate.member.Method
 /**
  * Converts a member to etcd's representation, in which a joining member has no name or client URLs.
  */
-export function shownMember(m: MemberInfo): ShownMember {
+export function toEtcdMember(m: MemberInfo): ShownMember {
   return {
     id: m.id,
     name: m.joining ? '' : (m.label ?? m.name),
@@ -52,23 +52,23 @@ export function changeMembers(
     return
   }
   const id = idOfWrite(call)
-  const change = changeOf(replica, call.method ?? Method.METHOD_UNSPECIFIED, body, id)
-  const response = (): void => {
-    const members = replica.membership.members.map(shownMember)
+  const change = parseMemberChange(replica, call.method ?? Method.METHOD_UNSPECIFIED, body, id)
+  const respond = (): void => {
+    const members = replica.membership.members.map(toEtcdMember)
     const added =
-      change.kind === 'add' ? { ...shownMember(change.member), name: '', clientUrls: [] } : null
+      change.kind === 'add' ? { ...toEtcdMember(change.member), name: '', clientUrls: [] } : null
     reply({
       body: encodeMemberChangeResponse({ ...header, raftTerm: replica.term }, members, added),
     })
   }
   const done = (error: EtcdError | null, unknown: boolean): void => {
-    if (error === null) response()
+    if (error === null) respond()
     else reply(unknown ? { ...rejection(error), unknown } : rejection(error))
   }
   replica.changes.add({ id, change, since, deadline, done }, call.retry ?? false)
 }
 
-function changeOf(
+function parseMemberChange(
   replica: Replica,
   method: quorate.member.Method,
   body: Uint8Array,

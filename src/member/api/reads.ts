@@ -20,22 +20,22 @@ import { type Revision, revision } from '../../types.ts'
 import { permitsTxn } from '../access/permissions.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
-import type { AskedCall } from './call-meter.ts'
-import type { CallsOwner } from './context.ts'
+import type { IncomingCall } from './call-meter.ts'
+import type { CallContext } from './context.ts'
 import { encodeResponse } from './write-answers.ts'
 
-type Call = AskedCall
+type Call = IncomingCall
 
 /** Guards nothing of its own. */
 export class ReadCalls {
   readonly #replica: Replica
   readonly #clock: Clock
-  readonly #owner: Pick<CallsOwner, 'header' | 'deadline' | 'needState'>
+  readonly #owner: Pick<CallContext, 'header' | 'deadline' | 'requireState'>
 
   constructor(
     replica: Replica,
     clock: Clock,
-    owner: Pick<CallsOwner, 'header' | 'deadline' | 'needState'>,
+    owner: Pick<CallContext, 'header' | 'deadline' | 'requireState'>,
   ) {
     this.#replica = replica
     this.#clock = clock
@@ -47,7 +47,7 @@ export class ReadCalls {
    * revision that the call asks for; or after a quorum round.
    */
   whenReadable(call: Call, linearizable: boolean, reply: Reply, serve: () => void): void {
-    this.#owner.needState()
+    this.#owner.requireState()
     const minRevision = revision(toNumber(call.minRevision))
     const read = minRevision > 0 ? () => this.#atRevision(minRevision, call, reply, serve) : serve
     // Until this member is sure to show all that its earlier life has shown, every read is asked of
@@ -102,8 +102,8 @@ export class ReadCalls {
 
   #range(request: RangeRequest, body: Uint8Array, call: Call, reply: Reply): void {
     const { access, counters, store } = this.#replica
-    access.range(call, request.key, request.rangeEnd)
-    const changed = access.unchanged(call)
+    access.requireRange(call, request.key, request.rangeEnd)
+    const changed = access.revisionCheck(call)
     counters.ranges++
     this.#replica.jobs.start({
       make: (short) => store.read(request, null, short ? SHORT_PAGE_BYTES : PAGE_BYTES),
@@ -133,7 +133,7 @@ export class ReadCalls {
    * revision, until that is compacted.
    */
   page(body: Uint8Array, call: Call, reply: Reply): void {
-    this.#owner.needState()
+    this.#owner.requireState()
     const { access, store, jobs } = this.#replica
     const { request, cursor } = this.#rest(body)
     const gone = (error: EtcdError): void =>
@@ -189,7 +189,7 @@ export class ReadCalls {
   #txn(request: TxnRequest, call: Call, reply: Reply): void {
     const { access, store, counters } = this.#replica
     access.check(call, (who) => permitsTxn(store, who, request))
-    const changed = access.unchanged(call)
+    const changed = access.revisionCheck(call)
     this.#replica.jobs.start({
       make: () => store.readTxn(request),
       done: (result) => {
@@ -210,7 +210,7 @@ export class ReadCalls {
   }
 
   hash(at: Revision, reply: Reply): void {
-    this.#owner.needState()
+    this.#owner.requireState()
     this.#replica.hashes.enqueue(at, {
       done: (h) =>
         reply({ body: convert.encodeHashKVResponse(this.#owner.header(h.headerRevision), h) }),

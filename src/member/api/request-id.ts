@@ -10,7 +10,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { REQUEST_ID_BYTES } from '../../types.ts'
 import { decodeIfWrite } from '../storage/log-entry.ts'
 import { idOfWrite } from '../turn/ids.ts'
-import { digestOfContent } from './content-digest.ts'
+import { contentDigest } from './content-digest.ts'
 
 const { Method } = quorate.member
 
@@ -25,7 +25,7 @@ export function idOfNamed(call: quorate.member.ICall, user: string | null): Uint
   const content = contentOf(method, call.body ?? new Uint8Array(0))
   const { onBehalfOf: asker, extraParams: beside } = call
   const who = asker ? [asker.cluster ?? '', asker.user ?? ''] : user
-  const digest = digestOfContent([idOfWrite(call), who, method, content, beside ?? ''])
+  const digest = contentDigest([idOfWrite(call), who, method, content, beside ?? ''])
   return digest.subarray(0, REQUEST_ID_BYTES)
 }
 

@@ -12,9 +12,9 @@ import { ETCD_STORAGE_VERSION, ETCD_VERSION } from '../../version.ts'
 import { metricsOf } from '../metrics/metrics.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type Reply, rejection } from '../turn/answer.ts'
-import type { AskedCall } from './call-meter.ts'
-import type { CallsOwner } from './context.ts'
-import { shownMember } from './members.ts'
+import type { IncomingCall } from './call-meter.ts'
+import type { CallContext } from './context.ts'
+import { toEtcdMember } from './members.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -24,12 +24,12 @@ export class StatusCalls {
   readonly #replica: Replica
   readonly #clock: Clock
   readonly #sql: Pick<Sql, 'size' | 'rows'>
-  readonly #owner: Pick<CallsOwner, 'header' | 'read'>
+  readonly #owner: Pick<CallContext, 'header' | 'read'>
 
   constructor(
     replica: Replica,
     ports: { readonly clock: Clock; readonly sql: Pick<Sql, 'size' | 'rows'> },
-    owner: Pick<CallsOwner, 'header' | 'read'>,
+    owner: Pick<CallContext, 'header' | 'read'>,
   ) {
     this.#replica = replica
     this.#clock = ports.clock
@@ -38,7 +38,7 @@ export class StatusCalls {
   }
 
   /** One call, in a turn. Throws, or answers, the EtcdError to refuse with. */
-  handle(call: AskedCall, method: Method, body: Uint8Array, reply: Reply): void {
+  handle(call: IncomingCall, method: Method, body: Uint8Array, reply: Reply): void {
     const { access, isLearner, membership } = this.#replica
     switch (method) {
       case Method.STATUS:
@@ -50,7 +50,7 @@ export class StatusCalls {
       case Method.MEMBER_LIST:
         if (isLearner) throw Errors.learnerNotSupported()
         this.#owner.read(call, convert.decodeMemberList(body), reply, () => {
-          access.user(call)
+          access.requireUser(call)
           reply({ body: this.#memberList() })
         })
         return
@@ -99,12 +99,12 @@ export class StatusCalls {
   }
 
   #memberList(): Uint8Array {
-    const members = this.#replica.membership.members.map(shownMember)
+    const members = this.#replica.membership.members.map(toEtcdMember)
     return convert.encodeMemberListResponse(this.#owner.header(revision(0)), members)
   }
 
   /** The checks behind /health, /livez and /readyz, by etcd's names. */
-  #check(name: string, call: AskedCall, reply: Reply): void {
+  #check(name: string, call: IncomingCall, reply: Reply): void {
     const replica = this.#replica
     switch (name) {
       case 'data_corruption':

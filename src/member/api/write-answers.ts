@@ -148,10 +148,10 @@ export class WriteResponses {
   #answerStateChange(write: PendingWrite, result: number, request: StateRequest): void {
     if (write.replies.length === 0) return
     if (request.kind === 'clusters') {
-      this.#clusterCalls.response(write, request, result)
+      this.#clusterCalls.respond(write, request, result)
       return
     }
-    const response = this.#maintenance.response(request, result)
+    const response = this.#maintenance.buildResponse(request, result)
     for (const reply of write.replies) reply(response)
   }
 }

@@ -106,7 +106,7 @@ export function openAccess(replica: ReplicaHost, ports: Ports, tokenTtlMs?: numb
     store: replica.store,
     now: () => ports.clock.now(),
     tokenTtlMs,
-    place: () => replica.membership.members.findIndex((m) => m.id === replica.identity.id),
+    position: () => replica.membership.members.findIndex((m) => m.id === replica.identity.id),
     onTokenUse: (use, now, expires) => replica.proposals.proposeTokenUse(use.index, now, expires),
   })
 }

@@ -38,7 +38,10 @@ export interface WatchOptions {
 
 /** What watches need from the member. It calls `onDeadline` at the time set by `setDeadline`. */
 export interface WatchesEnvironment extends ReportsEnvironment {
-  readonly access: Pick<Access, 'admit' | 'behind' | 'principalOf' | 'watch' | 'mayStillWatch'>
+  readonly access: Pick<
+    Access,
+    'admit' | 'isBehind' | 'principalOf' | 'requireWatch' | 'recheckWatch'
+  >
   readonly store: Store
   readonly sql: Sql
   readonly sockets: Sockets
@@ -167,11 +170,11 @@ export class Watches implements Part, StreamOwner {
   /** The token may be newer than this member's state, or the member may have just restarted. */
   mustWait(who: Credentials): boolean {
     const { access, store, isCurrent } = this.#env
-    return access.behind(who) || !(store.restoring || isCurrent)
+    return access.isBehind(who) || !(store.restoring || isCurrent)
   }
 
   permit(who: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string {
-    return this.#env.access.watch(who, key, rangeEnd)
+    return this.#env.access.requireWatch(who, key, rangeEnd)
   }
 
   onQueued(bytes: number): void {
@@ -291,7 +294,7 @@ export class Watches implements Part, StreamOwner {
       return
     this.#auth = { enabled, revision }
     for (const stream of this.#streams.values())
-      stream.review((key, rangeEnd) => access.mayStillWatch(stream.record.user, key, rangeEnd))
+      stream.review((key, rangeEnd) => access.recheckWatch(stream.record.user, key, rangeEnd))
   }
 
   /** Sends what the turn has queued. */

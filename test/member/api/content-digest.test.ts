@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { hexOf } from '../../../src/base/hex.ts'
-import { digestOfContent } from '../../../src/member/api/content-digest.ts'
+import { contentDigest } from '../../../src/member/api/content-digest.ts'
 
-const digest = (value: unknown) => hexOf(digestOfContent(value))
+const digest = (value: unknown) => hexOf(contentDigest(value))
 const bytes = (...all: number[]) => new Uint8Array(all)
 const long = (last: number) => new Uint8Array(70_000).fill(1).with(69_999, last)
 

@@ -150,9 +150,9 @@ export class Watched {
       access: {
         principalOf: () => '',
         admit: () => {},
-        behind: () => false,
-        watch: () => '',
-        mayStillWatch: () => null,
+        isBehind: () => false,
+        requireWatch: () => '',
+        recheckWatch: () => null,
       },
       sql: this.main.sql,
       clock: { now: () => this.now, setTimer: () => 0, clearTimer: () => {} },
