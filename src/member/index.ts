@@ -1,4 +1,4 @@
-/** What a member does, platform-free, and the wire to it. */
+/** The public interface of the member module, which is independent of the platform. */
 
 export {
   parseDuration,

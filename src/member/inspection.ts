@@ -2,7 +2,7 @@ import type { ConfState, Role } from '../raft/index.ts'
 import { type LogIndex, logIndex, type MemberId, type Revision, type Term } from '../types.ts'
 import type { Replica } from './replica/replica.ts'
 
-/** What tests and metrics may read. */
+/** A read-only view of a member's state, for tests and metrics. */
 export interface Inspection {
   readonly uninitialized: boolean
   readonly id: MemberId
@@ -12,7 +12,7 @@ export interface Inspection {
   readonly leader: MemberId
   readonly commit: LogIndex
   readonly applied: LogIndex
-  /** The index from which a new life would apply again. */
+  /** The last index flushed to the store. A restarted member reapplies the entries after it. */
   readonly written: LogIndex
   readonly firstIndex: LogIndex
   readonly lastIndex: LogIndex
@@ -21,7 +21,7 @@ export interface Inspection {
   readonly restoring: boolean
   readonly conf: ConfState
   readonly boot: bigint
-  /** The format in which the cluster's log begins. */
+  /** The format version at the start of the cluster's log. */
   readonly firstFormat: number
   termOf(i: LogIndex): number | null
 }

@@ -1,27 +1,24 @@
-/**
- * Every call that a member takes: who may make it, where that is checked, and which part carries it
- * out.
- */
+/** The access rule and handler for every method that a member serves. */
 import { quorate } from '../../proto/generated/member.js'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
 
-/** Who may make a call while auth is on, and where that is checked. */
+/** Specifies who may make a call while auth is enabled, and where that is checked. */
 export type AccessRule =
-  /** Anybody. */
-  | 'anybody'
-  /** The edge alone makes it, for itself or for a caller whom it has checked. */
+  /** No authentication is required. */
+  | 'public'
+  /** Only the edge makes the call, for itself or for a client that it has authorized. */
   | 'edge'
-  /** A user; checked before anything is done. */
+  /** Requires a user. Checked before dispatch. */
   | 'user'
-  /** A user with the role root; checked before anything is done. */
+  /** Requires the root role. Checked before dispatch. */
   | 'root'
-  /** It depends on what the body asks for; the part that carries the call out checks. */
+  /** Depends on the request body. Checked by the handler. */
   | 'body'
-  /** A user who may read it; checked when it is read, after a quorum round if there is one. */
+  /** Requires read permission. Checked when the read is served, after any ReadIndex round. */
   | 'read'
-  /** The user that the log's entry names; checked when the entry is applied. */
+  /** Checked against the user in the log entry when the entry is applied. */
   | 'entry'
 
 export interface MethodRule {
@@ -37,17 +34,17 @@ export interface MethodRule {
     | 'status'
     | 'clusters'
   /**
-   * A member that is receiving its state answers it too. Such a member knows neither users nor
-   * whether auth is on.
+   * The call is also served while the member is being restored from a snapshot. Such a member has
+   * no users and cannot tell whether auth is enabled.
    */
   readonly withoutState?: true
-  /** A closed deployment too answers it to a caller who is no user. */
+  /** The call is open to unauthenticated clients even if the deployment requires authentication. */
   readonly strangers?: true
 }
 
 const RULES: ReadonlyMap<Method, MethodRule> = new Map<Method, MethodRule>([
   [Method.RANGE, { access: 'read', part: 'keys' }],
-  // A transaction that only reads is read here; any other is a write.
+  // A read-only transaction is served locally. Any other transaction is a write.
   [Method.TXN, { access: 'entry', part: 'keys' }],
   [Method.HASH_KV, { access: 'root', part: 'keys' }],
   [Method.PUT, { access: 'entry', part: 'write' }],
@@ -72,13 +69,13 @@ const RULES: ReadonlyMap<Method, MethodRule> = new Map<Method, MethodRule>([
   [Method.MEMBER_LIST, { access: 'read', part: 'status', withoutState: true }],
   [Method.STATUS, { access: 'user', part: 'status', withoutState: true }],
   [Method.MEMBER_ADDRESSES, { access: 'edge', part: 'status', withoutState: true }],
-  [Method.CHECK, { access: 'anybody', part: 'status', withoutState: true, strangers: true }],
+  [Method.CHECK, { access: 'public', part: 'status', withoutState: true, strangers: true }],
   [Method.METRICS, { access: 'edge', part: 'status', withoutState: true, strangers: true }],
   [Method.EVENTS, { access: 'root', part: 'status' }],
   [Method.CLUSTER_FIND, { access: 'edge', part: 'clusters', withoutState: true }],
   [Method.CLUSTER_LIST, { access: 'edge', part: 'clusters' }],
   [Method.CLUSTER_CHANGE, { access: 'edge', part: 'clusters' }],
-  [Method.AUTHENTICATE, { access: 'anybody', part: 'auth', strangers: true }],
+  [Method.AUTHENTICATE, { access: 'public', part: 'auth', strangers: true }],
   [Method.AUTH_RECORD, { access: 'edge', part: 'auth', strangers: true }],
   [Method.AUTH_RIGHT, { access: 'edge', part: 'auth', strangers: true }],
   [Method.AUTH_WRONG, { access: 'edge', part: 'auth', strangers: true }],
@@ -103,8 +100,8 @@ const RULES: ReadonlyMap<Method, MethodRule> = new Map<Method, MethodRule>([
 ])
 
 /**
- * Undefined: a member has no such call, or it is answered before this table is asked
- * (member/member.ts `#call`, `Calls.#goesOn`).
+ * Returns the rule for a method, or undefined if the method is unsupported or is handled earlier
+ * (by `Member.#call` or `CallDispatcher.#handleContinuation`).
  */
 export function ruleOf(method: Method): MethodRule | undefined {
   return RULES.get(method)

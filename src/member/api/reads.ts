@@ -1,4 +1,4 @@
-/** Answers calls that read keys, page by page, once they may be answered here. */
+/** Serves key reads, including paged ranges, at the requested consistency level. */
 import { Code, Errors, type EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
 import { MIN_REVISION_WAIT_MS, PAGE_BYTES, SHORT_PAGE_BYTES } from '../../limits.ts'
@@ -26,7 +26,6 @@ import { encodeResponse } from './write-answers.ts'
 
 type Call = IncomingCall
 
-/** Guards nothing of its own. */
 export class ReadCalls {
   readonly #replica: Replica
   readonly #clock: Clock
@@ -43,15 +42,15 @@ export class ReadCalls {
   }
 
   /**
-   * Runs `serve` when the read may be answered here: at once; when this member has applied the
-   * revision that the call asks for; or after a quorum round.
+   * Runs `serve` when the read is safe: immediately, once this member has applied the call's
+   * minimum revision, or after a ReadIndex round.
    */
   whenReadable(call: Call, linearizable: boolean, reply: Reply, serve: () => void): void {
     this.#owner.requireState()
     const minRevision = revision(toNumber(call.minRevision))
     const read = minRevision > 0 ? () => this.#atRevision(minRevision, call, reply, serve) : serve
-    // Until this member is sure to show all that its earlier life has shown, every read is asked of
-    // a quorum.
+    // After a restart, every read needs a ReadIndex round until the member has reapplied everything
+    // that its previous incarnation may have served.
     if (!this.#replica.isCurrent || (linearizable && minRevision === 0))
       this.#afterRound(call, linearizable, reply, read)
     else refusing(reply, read)
@@ -129,8 +128,8 @@ export class ReadCalls {
   }
 
   /**
-   * Answers the rest of an answer, whichever member began it: all members have the same at its
-   * revision, until that is compacted.
+   * Serves the next page of a range, even if another member served the earlier pages. All members
+   * have the same data at the cursor's revision until it is compacted.
    */
   page(body: Uint8Array, call: Call, reply: Reply): void {
     this.#owner.requireState()
@@ -138,8 +137,8 @@ export class ReadCalls {
     const { request, cursor } = this.#rest(body)
     const gone = (error: EtcdError): void =>
       reply(rejection(error.code === Code.OutOfRange ? Errors.continuationExpired() : error))
-    // A member that is behind serves the page once it has applied that revision. There all have the
-    // same, also one that may have shown more in an earlier life.
+    // A lagging member waits until it has applied that revision. No ReadIndex round is needed, even
+    // after a restart, because the data at a given revision never changes.
     this.#atRevision(cursor.revision, { timeoutMs: call.timeoutMs ?? 0 }, reply, () =>
       jobs.start({
         make: () => store.read(convert.decodeRange(request), cursor, PAGE_BYTES),
@@ -155,23 +154,23 @@ export class ReadCalls {
   }
 
   /**
-   * The edge will ask for the rest of an answer, perhaps here: what that reads must still be there.
+   * Pins a paged response's revision, since the edge may request the next page from this member.
    */
   hold(body: Uint8Array, reply: Reply): void {
     this.#replica.pagePins.hold(this.#rest(body).cursor.revision)
     reply({})
   }
 
-  /** What a NEXT or HOLD asks for. */
+  /** Decodes the body of a NEXT or HOLD call. */
   #rest(body: Uint8Array): { readonly request: Uint8Array; readonly cursor: RangeCursor } {
     const { request, cluster, cursor } = decodeMessage(quorate.member.Continuation, body)
-    // A cluster that began anew from one member may have written other things at these revisions.
+    // A cluster that was recovered from one member may have different data at the same revisions.
     const of = toU64(cluster)
     if (of !== 0n && of !== this.#replica.identity.cluster) throw Errors.continuationExpired()
     return { request, cursor: decodeMessage({ decode: decodeCursor }, cursor) }
   }
 
-  /** A page, and the request for the next one. What that reads must still be there then. */
+  /** Returns a page with its continuation, and pins the revision that the next page will read. */
   #paged(body: Uint8Array, request: Uint8Array, { next }: RangePage): CallResponse {
     if (next === null) return { body }
     this.#replica.pagePins.hold(next.revision)
@@ -220,7 +219,7 @@ export class ReadCalls {
   }
 }
 
-/** As in etcd: every operation is a serializable range. */
+/** Reports whether every operation is a serializable range, which is etcd's rule. */
 function serializable(txn: TxnRequest): boolean {
   const test = (op: RequestOp): boolean => op.kind === 'range' && op.serializable
   return txn.success.every(test) && txn.failure.every(test)

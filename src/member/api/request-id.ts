@@ -1,9 +1,8 @@
 /**
- * Makes a request's id from the `Quorate-Request-Id` of its caller. That is a name among the
- * caller's own requests, and no capability: the same name from another caller, or for something
- * else, names another request. So the id in the log is a digest of the name, of who asks and of
- * what is asked. To make the id of another user's request, one would have to be that user and ask
- * for the same.
+ * Derives a request ID from a client's idempotency key (`Quorate-Request-Id`). The key must not act
+ * as a capability: the same key from another user, or with other content, is a different request.
+ * The ID in the log is therefore a digest of the key, the identity and the request, so a client
+ * cannot produce the ID of another user's request.
  */
 import { decodeMemberAdd, decodeMemberChange } from '../../etcd/cluster.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -15,10 +14,10 @@ import { contentDigest } from './content-digest.ts'
 const { Method } = quorate.member
 
 /**
- * The id of a request that its caller named: 16 bytes, the same on every try, at every member.
- * `user`: who asks; empty: the call names nobody; null: auth is off. If the edge asks for somebody
- * (`asker`), that is the caller. The content counts as decoded, however it was encoded. Throws the
- * EtcdError of an invalid name.
+ * Returns the 16-byte ID of a request that has an idempotency key. It is the same for every attempt
+ * on every member, however the request was encoded. `user` is empty for an anonymous call and null
+ * if auth is disabled. If the edge sets `onBehalfOf`, that identity is used instead. Throws an
+ * EtcdError if the key is invalid.
  */
 export function idOfNamed(call: quorate.member.ICall, user: string | null): Uint8Array {
   const method = call.method ?? Method.METHOD_UNSPECIFIED

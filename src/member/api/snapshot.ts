@@ -1,6 +1,4 @@
-/**
- * Backups that callers are reading here: the member keeps their state and hands it out in pieces.
- */
+/** Serves backups. The member pins a consistent state and returns it in chunks. */
 
 import { hexOf } from '../../base/hex.ts'
 import { type Membership, membershipToWire } from '../../cluster/membership.ts'
@@ -23,22 +21,24 @@ import type { Replica } from '../replica/replica.ts'
 import { confToWire } from '../storage/peer-codec.ts'
 import type { CallResponse } from '../turn/answer.ts'
 
-/** Of the entries since a backup: no more are read than one that is not empty. */
+/**
+ * The read limit for a probe, which can stop at the first non-empty entry since the last backup.
+ */
 const LOOK_BYTES = 1
 
-/** Whether a call goes on with a backup. Its caller was checked when the backup began. */
+/** Reports whether a call continues a backup. The caller was authorized when the backup started. */
 export function continuesBackup(body: Uint8Array): boolean {
   return decodeMessage(quorate.member.BackupRequest, body).cursor.length > 0
 }
 
-/** Whether a backup is to have all that any caller was told of before it was asked for. */
+/** Reports whether the backup must include every write that was acknowledged before it started. */
 export function isLinearizable(body: Uint8Array): boolean {
   return decodeMessage(quorate.member.BackupRequest, body).linearizable
 }
 
 /**
- * Guards the backups under way. They are lost with the memory; a backup goes on by itself if
- * nothing has been applied since it began.
+ * The backups in progress. They are lost on restart, but a backup can resume if no entry has been
+ * applied since it started.
  */
 export class Backups {
   readonly #replica: Replica
@@ -53,8 +53,8 @@ export class Backups {
   }
 
   /**
-   * Begins a backup, or answers its next piece. Throws an EtcdError if the backup can't go on and
-   * has to be begun again.
+   * Starts a backup or returns its next chunk. Throws an EtcdError if the backup cannot continue
+   * and must be restarted.
    */
   response(body: Uint8Array): CallResponse {
     const request = decodeMessage(quorate.member.BackupRequest, body)
@@ -102,8 +102,7 @@ export class Backups {
   }
 
   /**
-   * Goes on with a backup that memory has lost: if nothing was applied since, its state is still
-   * there.
+   * Reopens a backup after a restart. This works only if nothing has been applied since it started.
    */
   #again(name: string, header: Pick<Backup['header'], 'index' | 'revision' | 'compacted'>): Backup {
     const { store } = this.#replica

@@ -1,4 +1,4 @@
-/** Answers calls about the member that was asked, and about the members that it knows of. */
+/** Handles the status, member list, metrics, events and health check calls. */
 import { textOf } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
 import { memberAddresses } from '../../cluster/membership.ts'
@@ -19,7 +19,6 @@ import { toEtcdMember } from './members.ts'
 const Method = quorate.member.Method
 type Method = quorate.member.Method
 
-/** Guards nothing of its own. */
 export class StatusCalls {
   readonly #replica: Replica
   readonly #clock: Clock
@@ -37,7 +36,7 @@ export class StatusCalls {
     this.#owner = owner
   }
 
-  /** One call, in a turn. Throws, or answers, the EtcdError to refuse with. */
+  /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
   handle(call: IncomingCall, method: Method, body: Uint8Array, reply: Reply): void {
     const { access, isLearner, membership } = this.#replica
     switch (method) {
@@ -64,7 +63,7 @@ export class StatusCalls {
         this.#check(textOf(body), call, reply)
         return
       default:
-        invariant(false, 'a call about the member')
+        invariant(false, 'unexpected status method')
     }
   }
 
@@ -82,7 +81,7 @@ export class StatusCalls {
       raftTerm: term,
       raftAppliedIndex: store.appliedIndex,
       errors: likelyLeader === NO_MEMBER ? [Errors.noLeader().message, ...errors] : errors,
-      // Free pages do not count: SQLite uses them before the database grows.
+      // The size already excludes free pages, which SQLite reuses before the database grows.
       dbSizeInUse: size,
       isLearner,
       storageVersion: ETCD_STORAGE_VERSION,
@@ -103,7 +102,7 @@ export class StatusCalls {
     return convert.encodeMemberListResponse(this.#owner.header(revision(0)), members)
   }
 
-  /** The checks behind /health, /livez and /readyz, by etcd's names. */
+  /** Runs one of the checks behind /health, /livez and /readyz. The names are etcd's. */
   #check(name: string, call: IncomingCall, reply: Reply): void {
     const replica = this.#replica
     switch (name) {
@@ -135,7 +134,7 @@ export class StatusCalls {
         this.#owner.read(call, name === 'linearizable_read', reply, () => reply({}))
         return
       default:
-        reply({ code: Code.NotFound, message: `quorate: no check is named ${name}` })
+        reply({ code: Code.NotFound, message: `quorate: unknown health check "${name}"` })
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Answers the callers of a write that was applied, now or at an earlier try. */
+/** Responds to writes once they have been applied, by this attempt or an earlier one. */
 import type { AuthResult } from '../../auth/index.ts'
 import { Code, Errors, type EtcdError } from '../../errors.ts'
 import { encodeAuthResponse } from '../../etcd/auth.ts'
@@ -20,7 +20,7 @@ import { type CallResponse, type Reply, refusing, rejection } from '../turn/answ
 import type { ClusterCalls } from './clusters.ts'
 import type { Maintenance } from './maintenance.ts'
 
-/** Guards nothing of its own: an answer that takes long is one of the replica's jobs. */
+/** Builds write responses. Expensive ones run as jobs on the replica. */
 export class WriteResponses {
   readonly #replica: Replica
   readonly #maintenance: Maintenance
@@ -56,7 +56,7 @@ export class WriteResponses {
     }
   }
 
-  /** `request`: what the entry asked for. */
+  /** `request` is the request as decoded from the log entry. */
   #answerApplied(write: PendingWrite, outcome: Outcome, request: WriteRequest): void {
     const reply: Reply = (response) => {
       for (const r of write.replies) r(response)
@@ -95,7 +95,7 @@ export class WriteResponses {
   }
 
   /**
-   * Answers a write that an earlier try applied: its answer is built again, if the caller may see
+   * Responds to a retry of an applied write by rebuilding its response, if the caller may still see
    * it.
    */
   #duplicate(
@@ -120,9 +120,9 @@ export class WriteResponses {
       make: () => this.#replica.store.recover(request, recent),
       done: ({ outcome }) => {
         if (outcome !== null) this.#answerApplied(write, outcome, request)
-        // The history is compacted, so only the header can be answered, if that says enough. A bare
-        // answer to a transaction would read as "not succeeded", and one to a delete as "nothing
-        // was there".
+        // The history has been compacted, so only the header is available. That is not enough for a
+        // transaction, where it would read as "not succeeded", or for a delete, where it would read
+        // as "nothing deleted".
         else if (saysEnough(request)) {
           const { revision, wrote } = recent
           this.#answerApplied(
@@ -144,7 +144,9 @@ export class WriteResponses {
     })
   }
 
-  /** Answers a change of the flags or of the list of clusters that was made or refused. */
+  /**
+   * Responds to a change of the flags or the cluster list, whether it succeeded or was rejected.
+   */
   #answerStateChange(write: PendingWrite, result: number, request: StateRequest): void {
     if (write.replies.length === 0) return
     if (request.kind === 'clusters') {
@@ -157,8 +159,8 @@ export class WriteResponses {
 }
 
 /**
- * The answer that says why a write was refused. If auth has changed since the member was asked,
- * another try of the write may have been applied or may come: its outcome is unknown.
+ * Returns the response for a rejected write. If the auth revision changed after the call arrived,
+ * another attempt may have been applied or may still be, so the outcome is unknown.
  */
 function refused(error: EtcdError): CallResponse {
   return error.reason === 'authOldRevision'
@@ -167,8 +169,8 @@ function refused(error: EtcdError): CallResponse {
 }
 
 /**
- * The answer that says why a write that was done has no answer. The next try may have one, unless
- * it is too large: that is final.
+ * Returns the error for a write that was applied but whose response could not be built. A retry may
+ * succeed, unless the response is too large.
  */
 function doneAnd(error: EtcdError): CallResponse {
   return error.code === Code.ResourceExhausted
@@ -176,7 +178,9 @@ function doneAnd(error: EtcdError): CallResponse {
     : { ...rejection(error), unknown: true }
 }
 
-/** Encodes the answer to a write, or to a transaction that only read; null: to a compaction. */
+/**
+ * Encodes the response to a write or a read-only transaction. `response` is null for a compaction.
+ */
 export function encodeResponse(header: Header, response: WriteResponse | null): Uint8Array {
   switch (response?.kind) {
     case 'put':
@@ -196,7 +200,7 @@ export function encodeResponse(header: Header, response: WriteResponse | null): 
   }
 }
 
-/** Whether the header alone is an answer to the request. */
+/** Reports whether the header alone is a valid response to the request. */
 function saysEnough(request: WriteRequest): boolean {
   if (request.kind === 'auth') return request.op.kind !== 'authenticate'
   return (

@@ -3,14 +3,16 @@ import type { Outcome, RecentEntry, WriteRequest } from '../../mvcc/index.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
 import type { EntryRequest, StateRequest } from '../storage/log-entry.ts'
 
-/** An applied entry and its result. `id`: its request's, which a caller may wait for here. */
+/**
+ * An applied entry and its result. `id` is the request ID, which a local caller may be waiting for.
+ */
 export type Applied = { readonly index: LogIndex; readonly id: RequestId } & (
   | { readonly kind: 'write'; readonly request: WriteRequest; readonly outcome: Outcome }
-  /** A change of the flags, or of the list of clusters. */
+  /** A change to the flags or the cluster list. */
   | { readonly kind: 'state'; readonly request: StateRequest; readonly result: number }
   /**
-   * A second try, which changes nothing. `recent`: the first try's result; `may`: whether its
-   * caller would be permitted to make the request now.
+   * A retry of an applied request, which has no effect. `recent` is the original result, and
+   * `permission` is whether the caller would still be allowed to make the request.
    */
   | {
       readonly kind: 'duplicate'
@@ -19,8 +21,8 @@ export type Applied = { readonly index: LogIndex; readonly id: RequestId } & (
       readonly may: AuthResult
     }
   /**
-   * A second try that comes so late that the first may be forgotten. It changes nothing. Whether
-   * the first did is not known.
+   * A retry that is too old for the deduplication window. It has no effect, and the outcome of the
+   * original attempt is unknown.
    */
   | { readonly kind: 'tooLate' }
 )

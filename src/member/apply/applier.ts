@@ -1,13 +1,13 @@
 /**
- * Applies committed entries in order. One turn's entries are one batch of the store, whose row
- * carries the applied index. A long entry (a delete of very many keys) takes several turns; the
- * entries after it wait.
+ * Applies committed entries in order. The entries of one turn form one store batch, which records
+ * the applied index. A long entry, such as a delete of very many keys, takes several turns and
+ * blocks the entries after it.
  *
- * Reads do not wait: until the long entry shows, they are answered as of before it. No member may
- * show the entry, and so acknowledge it, while another still answers as of before it. So the entry
- * shows only once a second entry, its finish, is committed. The leader proposes the finish when its
- * own slices are done. A read whose index lies before the finish may be served without the long
- * entry, however far this has got.
+ * It does not block reads, which see the state before the entry until the entry becomes visible. No
+ * member may expose or acknowledge the entry while another can still serve the older state. The
+ * entry therefore becomes visible only when a second entry, its finish marker, is committed. The
+ * leader proposes the marker once it has run all its own slices. A read whose index precedes the
+ * marker may ignore the long entry, however far that has progressed.
  */
 import { AuthResult } from '../../auth/index.ts'
 import { invariant } from '../../base/invariant.ts'
@@ -38,9 +38,8 @@ import type { Clusters } from './cluster-list.ts'
 import type { Flags } from './flags.ts'
 
 /**
- * Brings a change of membership into force, at its place among the entries. Returns why it changed
- * nothing, as a number to be stored; 0: it changed the members. `before` is not null for a second
- * try.
+ * Applies a membership change at its position in the log. Returns 0 on success, or a numeric
+ * rejection reason to store. `before` is the earlier result if the entry is a retry.
  */
 type ApplyConfChange = (
   change: ConfChange,
@@ -49,20 +48,22 @@ type ApplyConfChange = (
   before: RecentEntry | null,
 ) => number
 
-/** Guards the committed entries that are not applied yet. */
+/** Queues committed entries and applies them to the state machine in batches. */
 export class Applier {
   readonly #store: Store
   readonly #confChange: ApplyConfChange
   readonly #state: { readonly flags: Flags; readonly clusters: Clusters }
   readonly #backlog: Backlog
-  /** Index of the last entry in the backlog, or applied. */
+  /** The index of the last entry that was queued or applied. */
   #last: LogIndex
-  /** Index of the finish of each long entry that has one, by the long entry's index. */
+  /** Maps the index of a long entry to the index of its committed finish marker. */
   readonly #finishes = new Map<LogIndex, LogIndex>()
   #held = false
-  /** The request that goes on in the next batch: it is neither decoded nor checked again. */
+  /**
+   * The request that continues in the next batch, so that it is not decoded or authorized again.
+   */
   #current: ({ readonly index: LogIndex } & LoggedRequest) | null = null
-  /** How many rows the open batch may still visit, about. */
+  /** The approximate number of rows that the current batch may still visit. */
   #rows = 0
 
   constructor(
@@ -81,18 +82,21 @@ export class Applier {
     this.#last = store.appliedIndex
   }
 
-  /** Index of a long entry that is done and waits for its finish; null: none does. */
+  /** The index of a completed long entry that is waiting for its finish marker, or null. */
   get held(): LogIndex | null {
-    const job = this.#store.pendingJob // gone if a snapshot took its place
+    const job = this.#store.pendingJob // null if a snapshot has replaced it
     return this.#held && job !== null && !this.#finishes.has(job.index) ? job.index : null
   }
 
-  /** An entry takes several turns and waits for nothing; it may only have compared so far. */
+  /**
+   * Whether an entry is running across several turns, possibly still in its comparisons, and is not
+   * blocked.
+   */
   get isAtWork(): boolean {
     return (this.#current !== null || this.#store.pendingJob !== null) && this.held === null
   }
 
-  /** Reads at indexes up to this one may be served: they need no entry that does not show yet. */
+  /** The highest read index that can be served without an entry that is not yet visible. */
   get readable(): LogIndex {
     const { appliedIndex, pendingJob } = this.#store
     if (pendingJob === null || !pendingJob.long) return appliedIndex
@@ -116,15 +120,15 @@ export class Applier {
     return this.waiting > 0 ? 'apply' : null
   }
 
-  /** How many changes of membership are committed and not in force yet. */
+  /** The number of membership changes that are committed but not yet applied. */
   get confChanges(): number {
     return this.#backlog.confChanges
   }
 
   /**
-   * The leases that a leader found over and whose revoke waits here, each with the index of the
-   * last such entry. A revoke of an earlier lease with the same id ends nothing, and is left out.
-   * It reads all that waits.
+   * Returns the expired leases whose revoke is committed but not yet applied, each with the index
+   * of its last such entry. Revokes of an earlier lease with the same ID have no effect and are
+   * skipped. Scans the whole backlog.
    */
   waitingExpiries(): Map<LeaseId, LogIndex> {
     const expiries = new Map<LeaseId, LogIndex>()
@@ -143,12 +147,12 @@ export class Applier {
       if (long !== null && !this.#finishes.has(long)) this.#finishes.set(long, e.index)
     }
     this.#last = higher(this.#last, entries.at(-1)?.index ?? this.#last)
-    // A snapshot may have been faster than the log.
+    // A snapshot may have overtaken these entries.
     const { appliedIndex } = this.#store
     if ((this.#backlog.from ?? Number.POSITIVE_INFINITY) <= appliedIndex) this.skipTo(appliedIndex)
   }
 
-  /** A snapshot took the place of everything up to `index`. */
+  /** Drops the entries up to `index`, which a snapshot has replaced. */
   skipTo(index: LogIndex): void {
     this.#backlog.skipTo(index)
     this.#last = higher(this.#last, index)
@@ -157,8 +161,8 @@ export class Applier {
   }
 
   /**
-   * Applies one batch, in the caller's transaction. Returns the requests applied, in order, without
-   * changes of membership.
+   * Applies one batch in the caller's transaction. Returns the applied requests in order, excluding
+   * membership changes.
    */
   run(): readonly Applied[] {
     const applied: Applied[] = []
@@ -172,7 +176,7 @@ export class Applier {
       if (entry === undefined) break
       invariant(
         entry.index === this.#store.appliedIndex + 1,
-        'entries are applied in order, each once',
+        'entries must be applied in order, exactly once',
       )
       if (entry.type === EntryType.ConfChange) this.#applyConfChange(batch, entry)
       else if (!isRequest(entry)) batch.note(entry.index, null)
@@ -180,9 +184,9 @@ export class Applier {
         const one = this.#applyRequest(batch, entry)
         if (one === null) break
         applied.push(one)
-        // This code may not understand the entries that follow.
+        // The format was raised, so this version may not understand the following entries.
         if (this.#state.flags.beyond) this.#rows = 0
-        // Watches are looked through first: their users may not hear of what follows any more.
+        // End the batch so that watches are reauthorized before they see any later events.
         if (auth.enabled !== enabled || auth.revision !== revision) this.#rows = 0
       }
       this.#backlog.shift()
@@ -208,7 +212,7 @@ export class Applier {
     )
   }
 
-  /** Null: the entry goes on in the next batch. */
+  /** Returns null if the entry continues in the next batch. */
   #applyRequest(batch: Batch, { index, data }: Entry): Applied | null {
     const { flags, clusters } = this.#state
     const current = this.#current?.index === index ? this.#current : null
@@ -238,7 +242,7 @@ export class Applier {
       return { kind: 'write', index, id, request, outcome }
     }
     const may = goesOn ? AuthResult.Ok : permitsWrite(this.#store, who, request)
-    // To cut a small transaction in two would cost more than to end it here.
+    // Overrunning the batch is cheaper than splitting a small transaction.
     const rows = Math.max(this.#rows, APPLY_SLICE_ROWS / 2)
     // A stale auth revision is not recorded under the request ID, so that a retry can succeed.
     const step =
@@ -255,8 +259,8 @@ export class Applier {
 }
 
 /**
- * Data of a finish: a zero byte (no protobuf message begins so), then the long entry's index, 8
- * bytes.
+ * Encodes a finish marker: a zero byte, which no protobuf message starts with, followed by the long
+ * entry's index as 8 bytes.
  */
 export function encodeFinish(long: LogIndex): Uint8Array {
   const data = new Uint8Array(9)

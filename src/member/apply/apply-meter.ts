@@ -1,6 +1,5 @@
 /**
- * Measures how long entries wait between their commit, as this member hears of it, and their being
- * applied here.
+ * Measures the time from when this member learns that an entry is committed until it applies it.
  */
 import { SLOW_APPLY_MS } from '../../limits.ts'
 import type { Clock } from '../../ports.ts'
@@ -12,12 +11,12 @@ import type { Waits } from '../turn/waits.ts'
 import type { Applied } from './applied.ts'
 
 /**
- * The most times kept at which entries came. More entries wait only if apply stands still; these
- * count as if they had come at the last of the times.
+ * The maximum number of commit times to track. It is reached only if apply is stalled, and further
+ * entries then share the last time.
  */
 const MAX_TIMES = 1000
 
-/** Guards the times at which entries came that are not applied yet. */
+/** Tracks the commit times of unapplied entries and records apply metrics. */
 export class ApplyMeter {
   readonly #counters: Counters
   readonly #clock: Pick<Clock, 'now'>
@@ -30,7 +29,7 @@ export class ApplyMeter {
     this.#logger = logger
   }
 
-  /** Entries up to this one are committed. */
+  /** Records that all entries up to `upTo` are committed. */
   onCommitted(upTo: LogIndex): void {
     const at = this.#clock.now()
     const last = this.#came.at(-1)
@@ -39,8 +38,7 @@ export class ApplyMeter {
   }
 
   /**
-   * One entry was applied; `waits` are those of the call that waits for it here. A second try does
-   * not count.
+   * Records an applied entry, unless it is a retry. `waits` belongs to its local caller, if any.
    */
   onApplied(applied: Applied, waits: Waits | undefined): void {
     if (applied.kind === 'duplicate' || applied.kind === 'tooLate') return
@@ -63,7 +61,7 @@ export class ApplyMeter {
   }
 }
 
-/** etcd's name of what an entry asks for. */
+/** Returns etcd's name for the request's operation. */
 function opOf(request: EntryRequest): string {
   const kind = request.kind === 'auth' ? request.op.kind : request.kind
   return OPS[kind] ?? kind

@@ -3,21 +3,21 @@ import { type Entry, EntryType } from '../../raft/index.ts'
 import type { LogIndex } from '../../types.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 
-/** An entry whose data is read from the log again when its turn comes. */
+/** A placeholder for an entry whose data is read back from the log when it is needed. */
 interface Left extends Pick<Entry, 'index' | 'type'> {
   readonly data: null
 }
 
 /**
- * Guards the committed entries that wait to be applied, in their order. While one takes long, more
- * may come behind it than the memory has room for.
+ * The queue of committed entries that have not been applied yet. Its memory is bounded, because any
+ * number of entries can pile up behind a slow one.
  */
 export class Backlog {
   readonly #log: Pick<SqlLog, 'entry'>
   #entries: (Entry | Left | undefined)[] = []
-  /** Those before are applied, and forgotten. */
+  /** The position of the first unapplied entry in `#entries`. */
   #head = 0
-  /** Of the data that is held. */
+  /** The total size of the entry data in memory. */
   #bytes = 0
 
   constructor(log: Pick<SqlLog, 'entry'>) {
@@ -32,12 +32,12 @@ export class Backlog {
     return this.#bytes
   }
 
-  /** Index of the first of them; undefined: there is none. */
+  /** The index of the first queued entry, or undefined if the queue is empty. */
   get from(): LogIndex | undefined {
     return this.#entries[this.#head]?.index
   }
 
-  /** How many of them change the membership. */
+  /** The number of queued membership changes. */
   get confChanges(): number {
     let count = 0
     for (let i = this.#head; i < this.#entries.length; i++)
@@ -52,13 +52,15 @@ export class Backlog {
     this.#entries.push(held ? entry : { index, type, data: null })
   }
 
-  /** The next entry to apply; undefined: none waits. The log must have it still. */
+  /**
+   * Returns the next entry to apply, or undefined if there is none. The log must still contain it.
+   */
   first(): Entry | undefined {
     const first = this.#entries[this.#head]
     return first && this.#withData(first)
   }
 
-  /** All that wait, in their order. */
+  /** Yields all queued entries in order. */
   *entries(): Generator<Entry> {
     for (const entry of this.#entries) if (entry !== undefined) yield this.#withData(entry)
   }
@@ -67,7 +69,7 @@ export class Backlog {
     return entry.data === null ? this.#log.entry(entry.index) : entry
   }
 
-  /** The first entry is applied. */
+  /** Removes the first entry after it has been applied. */
   shift(): void {
     this.#bytes -= this.#entries[this.#head]?.data?.length ?? 0
     this.#entries[this.#head++] = undefined
@@ -80,7 +82,7 @@ export class Backlog {
     }
   }
 
-  /** Forgets the entries up to `index`. */
+  /** Removes the entries up to `index`. */
   skipTo(index: LogIndex): void {
     for (;;) {
       const first = this.#entries[this.#head]

@@ -1,6 +1,6 @@
 /**
- * The list of clusters as this member of the default cluster has it: one row, changed by entries,
- * sent with a snapshot.
+ * The cluster list, which is part of the default cluster's replicated state. It is stored in one
+ * row, modified by log entries and included in snapshots.
  */
 import {
   applyListChange,
@@ -17,18 +17,15 @@ import type { quorate } from '../../proto/generated/member.js'
 import type { ListRequest } from '../storage/log-entry.ts'
 import { loadClusters, STORAGE_FORMAT, saveClusters } from '../storage/member-table.ts'
 
-/** Refusals are stored with a request id as numbers that follow this one. */
+/** The offset added to a rejection reason when it is stored under a request ID. */
 const FIRST_RESULT = Result.Foreign + 200
 
-/**
- * Why an entry changed nothing, from the result stored with its request id; null: it changed the
- * list.
- */
+/** Converts a stored result to an error, or returns null if the change succeeded. */
 export function rejectionOfResult(result: number, { change }: ListRequest): EtcdError | null {
   return listErrorFromCode(Math.max(0, result - FIRST_RESULT), change)
 }
 
-/** Guards the list as of what this member has applied. */
+/** The cluster list as of this member's applied index. */
 export class Clusters {
   readonly #sql: Ports['sql']
   readonly #logLine: Ports['host']['log']
@@ -45,7 +42,7 @@ export class Clusters {
     return this.#list
   }
 
-  /** Applies one entry, in apply's transaction. */
+  /** Applies one entry in the applier's transaction. */
   apply({ change }: ListRequest): number {
     const reason = checkListChange(this.#list, change)
     const list = reason === 0 ? applyListChange(this.#list, change) : this.#list
@@ -62,7 +59,7 @@ export class Clusters {
     return { version: STORAGE_FORMAT, ...listToWire(this.#list) }
   }
 
-  /** Takes a snapshot's list, in the turn that takes the snapshot's last piece. */
+  /** Replaces the list with a snapshot's. Runs in the turn that receives the last chunk. */
   restore(wire: quorate.member.IClusters | null): void {
     this.#list = wire === null ? NO_CLUSTERS : listFromWire(wire)
     if (wire !== null) saveClusters(this.#sql, this.toWire())

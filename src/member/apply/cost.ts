@@ -1,11 +1,11 @@
 /**
- * What a request may add to the database, as etcd estimates it: asked before a write is proposed,
- * and by apply where there is no room.
+ * Estimates how much a request adds to the database, using etcd's formula. Used before a write is
+ * proposed, and at apply time while the NOSPACE alarm is active.
  */
 import type { RequestOp, WriteRequest } from '../../mvcc/index.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
 
-/** The bytes that etcd counts for a lease, and for a key beside the key itself and its value. */
+/** etcd's estimates for a lease, and for the overhead of a key-value pair. */
 const LEASE_BYTES = 64
 const KEY_BYTES = 256
 
@@ -13,7 +13,7 @@ function costOfOp(op: RequestOp): number {
   return op.kind === 'put' || op.kind === 'txn' ? costOf(op) : 0
 }
 
-/** Bytes that a request may add; 0: it adds nothing, or takes away. */
+/** Returns the number of bytes that a request may add, or 0 if it cannot grow the database. */
 export function costOf(request: EntryRequest | WriteRequest): number {
   switch (request.kind) {
     case 'put':

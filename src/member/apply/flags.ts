@@ -1,8 +1,7 @@
 /**
- * The cluster's flags: what all members agree on beside keys, leases and membership. They are the
- * alarms, which stay until a caller disarms them, the downgrade under way, and the format of
- * entries and of members' messages. Entries of the log change the flags, one row keeps them, and a
- * snapshot carries them.
+ * The cluster's flags: the replicated state other than keys, leases and membership. They consist of
+ * the active alarms, the downgrade in progress, and the format version of log entries and peer
+ * messages. They are stored in one row, modified by log entries and included in snapshots.
  */
 
 import {
@@ -23,20 +22,20 @@ import type { FlagsRequest } from '../storage/log-entry.ts'
 import { loadFlags, NewerDataError, STORAGE_FORMAT, saveFlags } from '../storage/member-table.ts'
 import { costOf } from './cost.ts'
 
-/** A change's result as it is stored with its request id: never reuse a number. */
+/** The results of a flag change. They are stored under request IDs, so never reuse a number. */
 export const FlagsResult = {
-  /** The request concerns no flag: etcd's answer names none. */
+  /** The request matched no flag, so the response lists none. */
   Nothing: Result.Foreign + 100,
-  /** The flag is as the request asks, by this request or before it. */
+  /** The flag has the requested state, whether or not this request changed it. */
   Done: Result.Foreign + 101,
 } as const
 
 type Rejection = typeof Result.Corrupt | typeof Result.NoSpace
 
 /**
- * What each alarm refuses, as etcd's appliers do (server/etcdserver/apply/corrupt.go, capped.go);
- * `larger`: only a request that may add bytes. A new kind of request needs its line here. Requests
- * of auth go on under both alarms: a user who can't log in can't repair anything.
+ * The requests that each alarm blocks, as in etcd's server/etcdserver/apply/corrupt.go and
+ * capped.go. `larger` blocks a request only if it may grow the database. Auth requests are always
+ * allowed, because an operator has to log in to repair the cluster.
  */
 const REFUSED: Readonly<
   Record<WriteRequest['kind'], { readonly corrupt: boolean; readonly noSpace: boolean | 'larger' }>
@@ -50,14 +49,14 @@ const REFUSED: Readonly<
   auth: { corrupt: false, noSpace: false },
 }
 
-/** Guards the cluster's flags as of what this member has applied. */
+/** The cluster's flags as of this member's applied index. */
 export class Flags {
   readonly #sql: Ports['sql']
   readonly #logLine: Ports['host']['log']
   #alarms: readonly Alarm[] = []
   #downgrade = ''
   #format = 1
-  /** The highest format that this code knows. */
+  /** The highest format that this version supports. */
   readonly maxFormat: number
 
   /** @throws NewerDataError */
@@ -69,22 +68,22 @@ export class Flags {
     if (this.beyond) throw new NewerDataError(this.#format, knows)
   }
 
-  /** The format of entries and of members' messages. */
+  /** The format version of log entries and peer messages. */
   get format(): number {
     return this.#format
   }
 
-  /** The cluster's format is beyond this code: nothing more can be applied here. */
+  /** Whether the cluster's format is newer than this version supports. If so, apply stops. */
   get beyond(): boolean {
     return this.#format > this.maxFormat
   }
 
-  /** In the order of type and member. */
+  /** The active alarms, sorted by type and member. */
   get alarms(): readonly Alarm[] {
     return this.#alarms
   }
 
-  /** The version of the downgrade under way; null: none is. */
+  /** The target version of the downgrade in progress, or null. */
   get downgrade(): string | null {
     return this.#downgrade === '' ? null : this.#downgrade
   }
@@ -93,7 +92,7 @@ export class Flags {
     return this.#alarms.some((alarm) => alarm.type === type)
   }
 
-  /** Why an entry must not be carried out, as a result of apply; null: it may be. */
+  /** Returns the apply result for a request that an alarm blocks, or null if it is allowed. */
   refuses(request: WriteRequest): Rejection | null {
     if (this.#alarms.length === 0) return null
     const { corrupt, noSpace } = REFUSED[request.kind]
@@ -102,7 +101,7 @@ export class Flags {
     return full && this.has(AlarmType.NoSpace) ? Result.NoSpace : null
   }
 
-  /** Applies one entry, in apply's transaction. */
+  /** Applies one entry in the applier's transaction. */
   apply(request: FlagsRequest): number {
     switch (request.kind) {
       case 'alarm':
@@ -141,7 +140,7 @@ export class Flags {
     return FlagsResult.Done
   }
 
-  /** Members may propose a format more than once, and not in order. */
+  /** Ignores lower formats, because proposals can be duplicated or reordered. */
   #raise(format: number): number {
     if (format > this.#format) {
       this.#format = format
@@ -160,7 +159,7 @@ export class Flags {
     return { version: STORAGE_FORMAT, alarms, downgrade: this.#downgrade, format: this.#format }
   }
 
-  /** Takes a snapshot's flags, in the turn that takes the snapshot's last piece. */
+  /** Replaces the flags with a snapshot's. Runs in the turn that receives the last chunk. */
   restore(wire: quorate.member.IFlags): void {
     this.#take(wire)
     saveFlags(this.#sql, this.toWire())

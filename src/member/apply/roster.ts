@@ -1,6 +1,6 @@
 /**
- * The cluster's members as this member has applied them, and which of them are known: heard of as
- * members, not as blank objects.
+ * The applied membership, and the set of known members: those that have been seen in an initialized
+ * state.
  */
 
 import { invariant } from '../../base/invariant.ts'
@@ -28,15 +28,15 @@ import {
 import type { SqlLog } from '../storage/sql-log.ts'
 
 /**
- * An entry's effect: why it changed nothing, as a number to be stored (0: it changed the members),
- * and the member that it removed (null: none).
+ * The result of a membership change. `reason` is 0 on success or a numeric rejection reason to
+ * store. `removed` is the member that was removed, if any.
  */
 export interface AppliedChange {
   readonly reason: number
   readonly gone: MemberInfo | null
 }
 
-/** Guards the membership, Raft's configuration that goes with it, and which members are known. */
+/** Stores the membership, the matching Raft configuration, and the set of known members. */
 export class Roster {
   readonly #sql: Sql
   readonly #identity: Identity
@@ -65,7 +65,10 @@ export class Roster {
     return this.#membership.members.find((m) => m.id === id)
   }
 
-  /** The member was heard of as itself: if it is ever blank, it has lost its data. */
+  /**
+   * Reports whether the member has been seen initialized. If a known member later reports that it
+   * is uninitialized, it has lost its data.
+   */
   isKnown(id: MemberId): boolean {
     return this.#known.has(id)
   }
@@ -76,7 +79,7 @@ export class Roster {
     saveKnown(this.#sql, this.#known)
   }
 
-  /** Founders that this member has not heard of: they may still be blank. */
+  /** The initial members that this member has not heard from. They may still be uninitialized. */
   get unmet(): readonly MemberInfo[] {
     return this.#membership.members.filter(
       (m) =>
@@ -84,7 +87,7 @@ export class Roster {
     )
   }
 
-  /** These addresses are newer than this member's own, and do not name this member. */
+  /** Reports whether `addresses` is newer than the local membership and excludes this member. */
   isLeftOutBy(addresses: quorate.member.IMemberAddresses): boolean {
     const named = (addresses.members ?? []).some((m) => toU64(m.id) === this.#identity.id)
     return !named && toNumber(addresses.version) > membersVersion(this.#membership)
@@ -96,7 +99,7 @@ export class Roster {
     saveMembership(this.#sql, membership, conf)
   }
 
-  /** Applies an entry that changes the members; `before` is not null for a second try. */
+  /** Applies a membership change. `before` is the earlier result if the entry is a retry. */
   apply(raft: Raft, entry: ConfChange, index: LogIndex, before: RecentEntry | null): AppliedChange {
     const { change } = changeFromEntry(entry)
     const error = before === null ? checkChange(this.#membership, change, index) : null
@@ -114,11 +117,12 @@ export class Roster {
   }
 
   /**
-   * What proves a removal to the removed member, and to those whom it tells. If `cluster` is
-   * another, it proves nothing. `commit`: this member's commit index, not the index of the
-   * removal's entry. To apply that entry, the members that stay may need to know of a later commit,
-   * the finish of a long delete before it, and the removed member may have been the only one to
-   * know of that commit.
+   * Returns the proof of removal for a removed member, which passes it on to its peers. It includes
+   * a log position only if `cluster` is the current cluster.
+   *
+   * `commit` is this member's commit index, not the index of the removal entry. To apply the
+   * removal, the remaining members may need a later commit (the finish marker of a preceding long
+   * delete), and the removed member may be the only one that has seen it.
    */
   removal(cluster: ClusterId, log: SqlLog, commit: LogIndex): quorate.member.IRemoval {
     const addresses = memberAddresses(this.#membership)
@@ -128,9 +132,9 @@ export class Roster {
   }
 }
 
-/** Index and term of an entry of this log, by which others find the entry in theirs. */
+/** Returns the index and term that identify an entry in any member's log. */
 function placeOf(log: SqlLog, index: LogIndex): quorate.member.IRemoval {
   const term = log.term(index)
-  invariant(typeof term === 'number', 'what is committed last has a term')
+  invariant(typeof term === 'number', 'the last committed entry must have a term')
   return { index, term }
 }
