@@ -3,7 +3,7 @@
  * writes down what it heard.
  */
 
-import { idOfNamed } from '../../src/member/api/request-id.ts'
+import { scopedRequestId } from '../../src/member/api/request-id.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import type { FaultCounts } from '../harness/faults.ts'
 import type { Loop } from '../harness/loop.ts'
@@ -83,7 +83,10 @@ export class Client {
     // The log has a digest of an ID that the client of a session chose.
     const loggedId =
       sessions !== null && write
-        ? idOfNamed({ method: methodOf(request), body, requestId }, world.secured ? 'root' : null)
+        ? scopedRequestId(
+            { method: methodOf(request), body, requestId },
+            world.secured ? 'root' : null,
+          )
         : requestId
     if (sessions !== null) sessions.running++
     const op: Op = {

@@ -12,7 +12,7 @@ import { WIPE_WAIT_MS } from '../../limits.ts'
 import type { Clock } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { clusterId } from '../../types.ts'
-import { rejectionOfResult } from '../apply/cluster-list.ts'
+import { clusterListError } from '../apply/cluster-list.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import { idOfRequest } from '../storage/conf-entry.ts'
@@ -80,7 +80,7 @@ export class ClusterCalls {
    */
   respond({ replies }: Pick<PendingWrite, 'replies'>, request: ListRequest, result: number): void {
     const { change } = request
-    const error = rejectionOfResult(result, request)
+    const error = clusterListError(result, request)
     const respondWith = (name: string): void => {
       const respond =
         error === null ? { body: encodeList(this.#recordsFor(name)) } : rejection(error)

@@ -26,9 +26,9 @@ import type { CallContext } from './context.ts'
 import { LeaseCalls, prepareGrant } from './lease.ts'
 import { Maintenance } from './maintenance.ts'
 import { changeMembers } from './members.ts'
-import { ruleOf } from './methods.ts'
+import { methodRule } from './methods.ts'
 import { ReadCalls } from './reads.ts'
-import { idOfNamed } from './request-id.ts'
+import { scopedRequestId } from './request-id.ts'
 import { Backups, continuesBackup, isLinearizable } from './snapshot.ts'
 import { StatusCalls } from './status.ts'
 import { WriteResponses } from './write-answers.ts'
@@ -93,7 +93,7 @@ export class CallDispatcher {
 
   /** Responds to the writes that the current turn has applied. */
   respond(answered: readonly Answered[]): void {
-    for (const write of answered) this.#writeResponses.response(write)
+    for (const write of answered) this.#writeResponses.respond(write)
   }
 
   /** Handles one call within a turn. `send` is called once, in this turn or a later one. */
@@ -139,7 +139,7 @@ export class CallDispatcher {
   /** Returns the call with its request ID scoped to the caller, if the client chose the ID. */
   #scoped(call: Call): Call {
     if (!call.clientAssignedId) return call
-    return { ...call, requestId: idOfNamed(call, this.#replica.access.userName(call)) }
+    return { ...call, requestId: scopedRequestId(call, this.#replica.access.userName(call)) }
   }
 
   /**
@@ -153,13 +153,16 @@ export class CallDispatcher {
     else if (call.method === Method.HOLD) this.#readCalls.hold(body, reply)
     else if (call.method === Method.SNAPSHOT && continuesBackup(body)) {
       this.#requireState()
-      this.#whenMemoryAvailable(call, reply, () => this.#backups.response(body))
+      this.#whenMemoryAvailable(call, reply, () => this.#backups.handle(body))
     } else return false
     return true
   }
 
   #admit(call: Call, reply: Reply): void {
-    if (call.authRequired && ruleOf(call.method ?? Method.METHOD_UNSPECIFIED)?.strangers !== true) {
+    if (
+      call.authRequired &&
+      methodRule(call.method ?? Method.METHOD_UNSPECIFIED)?.allowUnauthenticated !== true
+    ) {
       this.#requireState()
       this.#replica.access.admit(call)
     }
@@ -169,7 +172,7 @@ export class CallDispatcher {
   #dispatch(incoming: Call, reply: Reply): void {
     const { access } = this.#replica
     const method = incoming.method ?? Method.METHOD_UNSPECIFIED
-    const rule = ruleOf(method)
+    const rule = methodRule(method)
     if (rule?.withoutState !== true) this.#requireState()
     const call = this.#scoped(incoming)
     if (rule === undefined) {
@@ -182,7 +185,7 @@ export class CallDispatcher {
     if (rule.access === 'root') access.requireRoot(call)
     else if (rule.access === 'user') access.requireUser(call)
     const body = call.body ?? EMPTY
-    switch (rule.part) {
+    switch (rule.handler) {
       case 'write':
         this.#write(
           call,
@@ -222,7 +225,7 @@ export class CallDispatcher {
 
   #startBackup(call: Call, body: Uint8Array, reply: Reply): void {
     const start = (): void =>
-      this.#whenMemoryAvailable(call, reply, () => this.#backups.response(body))
+      this.#whenMemoryAvailable(call, reply, () => this.#backups.handle(body))
     if (isLinearizable(body)) this.#readCalls.whenReadable(call, true, reply, start)
     else start()
   }
@@ -347,7 +350,7 @@ export class CallDispatcher {
     // caller can mark its own request IDs as retries at will, so that mark does not count.
     if (writes.get(id) !== undefined || (call.retry && !call.clientAssignedId)) return null
     const permission = permitsWrite(store, principal ?? ANONYMOUS_PRINCIPAL, request)
-    return permission === AuthResult.Ok ? null : errorOf(flags.refuses(request) ?? permission)
+    return permission === AuthResult.Ok ? null : errorOf(flags.checkAlarms(request) ?? permission)
   }
 
   /**

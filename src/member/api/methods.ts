@@ -23,7 +23,7 @@ export type AccessRule =
 
 export interface MethodRule {
   readonly access: AccessRule
-  readonly part:
+  readonly handler:
     | 'write'
     | 'keys'
     | 'auth'
@@ -39,70 +39,76 @@ export interface MethodRule {
    */
   readonly withoutState?: true
   /** The call is open to unauthenticated clients even if the deployment requires authentication. */
-  readonly strangers?: true
+  readonly allowUnauthenticated?: true
 }
 
 const RULES: ReadonlyMap<Method, MethodRule> = new Map<Method, MethodRule>([
-  [Method.RANGE, { access: 'read', part: 'keys' }],
+  [Method.RANGE, { access: 'read', handler: 'keys' }],
   // A read-only transaction is served locally. Any other transaction is a write.
-  [Method.TXN, { access: 'entry', part: 'keys' }],
-  [Method.HASH_KV, { access: 'root', part: 'keys' }],
-  [Method.PUT, { access: 'entry', part: 'write' }],
-  [Method.DELETE_RANGE, { access: 'entry', part: 'write' }],
-  [Method.COMPACT, { access: 'root', part: 'write' }],
-  [Method.LEASE_GRANT, { access: 'user', part: 'write' }],
-  [Method.LEASE_REVOKE, { access: 'user', part: 'write' }],
-  [Method.LEASE_KEEP_ALIVE, { access: 'body', part: 'lease' }],
-  [Method.LEASE_KEEP_ALIVES, { access: 'body', part: 'lease' }],
-  [Method.LEASE_TIME_TO_LIVE, { access: 'user', part: 'lease' }],
-  [Method.LEASE_LEASES, { access: 'read', part: 'lease' }],
-  [Method.ALARM, { access: 'body', part: 'maintenance' }],
-  [Method.DOWNGRADE, { access: 'root', part: 'maintenance' }],
-  [Method.DEFRAGMENT, { access: 'root', part: 'maintenance' }],
-  [Method.HASH, { access: 'root', part: 'maintenance' }],
-  [Method.MOVE_LEADER, { access: 'root', part: 'maintenance' }],
-  [Method.SNAPSHOT, { access: 'root', part: 'snapshot' }],
-  [Method.MEMBER_ADD, { access: 'root', part: 'members' }],
-  [Method.MEMBER_PROMOTE, { access: 'root', part: 'members' }],
-  [Method.MEMBER_UPDATE, { access: 'root', part: 'members' }],
-  [Method.MEMBER_REMOVE, { access: 'root', part: 'members' }],
-  [Method.MEMBER_LIST, { access: 'read', part: 'status', withoutState: true }],
-  [Method.STATUS, { access: 'user', part: 'status', withoutState: true }],
-  [Method.MEMBER_ADDRESSES, { access: 'edge', part: 'status', withoutState: true }],
-  [Method.CHECK, { access: 'public', part: 'status', withoutState: true, strangers: true }],
-  [Method.METRICS, { access: 'edge', part: 'status', withoutState: true, strangers: true }],
-  [Method.EVENTS, { access: 'root', part: 'status' }],
-  [Method.CLUSTER_FIND, { access: 'edge', part: 'clusters', withoutState: true }],
-  [Method.CLUSTER_LIST, { access: 'edge', part: 'clusters' }],
-  [Method.CLUSTER_CHANGE, { access: 'edge', part: 'clusters' }],
-  [Method.AUTHENTICATE, { access: 'public', part: 'auth', strangers: true }],
-  [Method.AUTH_RECORD, { access: 'edge', part: 'auth', strangers: true }],
-  [Method.AUTH_RIGHT, { access: 'edge', part: 'auth', strangers: true }],
-  [Method.AUTH_WRONG, { access: 'edge', part: 'auth', strangers: true }],
-  [Method.AUTH_BOOTSTRAP, { access: 'edge', part: 'auth', strangers: true }],
-  [Method.AUTH_ADMIT, { access: 'body', part: 'auth' }],
-  [Method.AUTH_STATUS, { access: 'read', part: 'auth' }],
-  [Method.USER_GET, { access: 'read', part: 'auth' }],
-  [Method.USER_LIST, { access: 'read', part: 'auth' }],
-  [Method.ROLE_GET, { access: 'read', part: 'auth' }],
-  [Method.ROLE_LIST, { access: 'read', part: 'auth' }],
-  [Method.AUTH_ENABLE, { access: 'entry', part: 'auth' }],
-  [Method.AUTH_DISABLE, { access: 'entry', part: 'auth' }],
-  [Method.USER_ADD, { access: 'entry', part: 'auth' }],
-  [Method.USER_DELETE, { access: 'entry', part: 'auth' }],
-  [Method.USER_CHANGE_PASSWORD, { access: 'entry', part: 'auth' }],
-  [Method.USER_GRANT_ROLE, { access: 'entry', part: 'auth' }],
-  [Method.USER_REVOKE_ROLE, { access: 'entry', part: 'auth' }],
-  [Method.ROLE_ADD, { access: 'entry', part: 'auth' }],
-  [Method.ROLE_DELETE, { access: 'entry', part: 'auth' }],
-  [Method.ROLE_GRANT_PERMISSION, { access: 'entry', part: 'auth' }],
-  [Method.ROLE_REVOKE_PERMISSION, { access: 'entry', part: 'auth' }],
+  [Method.TXN, { access: 'entry', handler: 'keys' }],
+  [Method.HASH_KV, { access: 'root', handler: 'keys' }],
+  [Method.PUT, { access: 'entry', handler: 'write' }],
+  [Method.DELETE_RANGE, { access: 'entry', handler: 'write' }],
+  [Method.COMPACT, { access: 'root', handler: 'write' }],
+  [Method.LEASE_GRANT, { access: 'user', handler: 'write' }],
+  [Method.LEASE_REVOKE, { access: 'user', handler: 'write' }],
+  [Method.LEASE_KEEP_ALIVE, { access: 'body', handler: 'lease' }],
+  [Method.LEASE_KEEP_ALIVES, { access: 'body', handler: 'lease' }],
+  [Method.LEASE_TIME_TO_LIVE, { access: 'user', handler: 'lease' }],
+  [Method.LEASE_LEASES, { access: 'read', handler: 'lease' }],
+  [Method.ALARM, { access: 'body', handler: 'maintenance' }],
+  [Method.DOWNGRADE, { access: 'root', handler: 'maintenance' }],
+  [Method.DEFRAGMENT, { access: 'root', handler: 'maintenance' }],
+  [Method.HASH, { access: 'root', handler: 'maintenance' }],
+  [Method.MOVE_LEADER, { access: 'root', handler: 'maintenance' }],
+  [Method.SNAPSHOT, { access: 'root', handler: 'snapshot' }],
+  [Method.MEMBER_ADD, { access: 'root', handler: 'members' }],
+  [Method.MEMBER_PROMOTE, { access: 'root', handler: 'members' }],
+  [Method.MEMBER_UPDATE, { access: 'root', handler: 'members' }],
+  [Method.MEMBER_REMOVE, { access: 'root', handler: 'members' }],
+  [Method.MEMBER_LIST, { access: 'read', handler: 'status', withoutState: true }],
+  [Method.STATUS, { access: 'user', handler: 'status', withoutState: true }],
+  [Method.MEMBER_ADDRESSES, { access: 'edge', handler: 'status', withoutState: true }],
+  [
+    Method.CHECK,
+    { access: 'public', handler: 'status', withoutState: true, allowUnauthenticated: true },
+  ],
+  [
+    Method.METRICS,
+    { access: 'edge', handler: 'status', withoutState: true, allowUnauthenticated: true },
+  ],
+  [Method.EVENTS, { access: 'root', handler: 'status' }],
+  [Method.CLUSTER_FIND, { access: 'edge', handler: 'clusters', withoutState: true }],
+  [Method.CLUSTER_LIST, { access: 'edge', handler: 'clusters' }],
+  [Method.CLUSTER_CHANGE, { access: 'edge', handler: 'clusters' }],
+  [Method.AUTHENTICATE, { access: 'public', handler: 'auth', allowUnauthenticated: true }],
+  [Method.AUTH_RECORD, { access: 'edge', handler: 'auth', allowUnauthenticated: true }],
+  [Method.AUTH_RIGHT, { access: 'edge', handler: 'auth', allowUnauthenticated: true }],
+  [Method.AUTH_WRONG, { access: 'edge', handler: 'auth', allowUnauthenticated: true }],
+  [Method.AUTH_BOOTSTRAP, { access: 'edge', handler: 'auth', allowUnauthenticated: true }],
+  [Method.AUTH_ADMIT, { access: 'body', handler: 'auth' }],
+  [Method.AUTH_STATUS, { access: 'read', handler: 'auth' }],
+  [Method.USER_GET, { access: 'read', handler: 'auth' }],
+  [Method.USER_LIST, { access: 'read', handler: 'auth' }],
+  [Method.ROLE_GET, { access: 'read', handler: 'auth' }],
+  [Method.ROLE_LIST, { access: 'read', handler: 'auth' }],
+  [Method.AUTH_ENABLE, { access: 'entry', handler: 'auth' }],
+  [Method.AUTH_DISABLE, { access: 'entry', handler: 'auth' }],
+  [Method.USER_ADD, { access: 'entry', handler: 'auth' }],
+  [Method.USER_DELETE, { access: 'entry', handler: 'auth' }],
+  [Method.USER_CHANGE_PASSWORD, { access: 'entry', handler: 'auth' }],
+  [Method.USER_GRANT_ROLE, { access: 'entry', handler: 'auth' }],
+  [Method.USER_REVOKE_ROLE, { access: 'entry', handler: 'auth' }],
+  [Method.ROLE_ADD, { access: 'entry', handler: 'auth' }],
+  [Method.ROLE_DELETE, { access: 'entry', handler: 'auth' }],
+  [Method.ROLE_GRANT_PERMISSION, { access: 'entry', handler: 'auth' }],
+  [Method.ROLE_REVOKE_PERMISSION, { access: 'entry', handler: 'auth' }],
 ])
 
 /**
  * Returns the rule for a method, or undefined if the method is unsupported or is handled earlier
  * (by `Member.#call` or `CallDispatcher.#handleContinuation`).
  */
-export function ruleOf(method: Method): MethodRule | undefined {
+export function methodRule(method: Method): MethodRule | undefined {
   return RULES.get(method)
 }

@@ -29,16 +29,16 @@ type Call = IncomingCall
 export class ReadCalls {
   readonly #replica: Replica
   readonly #clock: Clock
-  readonly #owner: Pick<CallContext, 'header' | 'deadline' | 'requireState'>
+  readonly #context: Pick<CallContext, 'header' | 'deadline' | 'requireState'>
 
   constructor(
     replica: Replica,
     clock: Clock,
-    owner: Pick<CallContext, 'header' | 'deadline' | 'requireState'>,
+    context: Pick<CallContext, 'header' | 'deadline' | 'requireState'>,
   ) {
     this.#replica = replica
     this.#clock = clock
-    this.#owner = owner
+    this.#context = context
   }
 
   /**
@@ -46,13 +46,13 @@ export class ReadCalls {
    * minimum revision, or after a ReadIndex round.
    */
   whenReadable(call: Call, linearizable: boolean, reply: Reply, serve: () => void): void {
-    this.#owner.requireState()
+    this.#context.requireState()
     const minRevision = revision(toNumber(call.minRevision))
     const read = minRevision > 0 ? () => this.#atRevision(minRevision, call, reply, serve) : serve
     // After a restart, every read needs a ReadIndex round until the member has reapplied everything
     // that its previous incarnation may have served.
     if (!this.#replica.isCurrent || (linearizable && minRevision === 0))
-      this.#afterRound(call, linearizable, reply, read)
+      this.#afterReadIndex(call, linearizable, reply, read)
     else refusing(reply, read)
   }
 
@@ -73,7 +73,7 @@ export class ReadCalls {
     })
   }
 
-  #afterRound(call: Call, linearizable: boolean, reply: Reply, serve: () => void): void {
+  #afterReadIndex(call: Call, linearizable: boolean, reply: Reply, serve: () => void): void {
     if (this.#replica.isLearner)
       throw linearizable ? Errors.learnerNotSupported() : Errors.catchingUp()
     const { waits } = call
@@ -83,7 +83,7 @@ export class ReadCalls {
         refusing(reply, serve)
       },
       fail: (e) => reply(rejection(e)),
-      deadline: this.#owner.deadline(call),
+      deadline: this.#context.deadline(call),
       ...(waits ? { waits } : {}),
     })
   }
@@ -96,30 +96,30 @@ export class ReadCalls {
   }
 
   txn(request: TxnRequest, call: Call, reply: Reply): void {
-    this.whenReadable(call, !serializable(request), reply, () => this.#txn(request, call, reply))
+    this.whenReadable(call, !isSerializable(request), reply, () => this.#txn(request, call, reply))
   }
 
   #range(request: RangeRequest, body: Uint8Array, call: Call, reply: Reply): void {
     const { access, counters, store } = this.#replica
     access.requireRange(call, request.key, request.rangeEnd)
-    const changed = access.revisionCheck(call)
+    const checkAuthRevision = access.revisionCheck(call)
     counters.ranges++
     this.#replica.jobs.start({
       make: (short) => store.read(request, null, short ? SHORT_PAGE_BYTES : PAGE_BYTES),
       done: (page: RangePage) => {
-        const stale = changed()
+        const stale = checkAuthRevision()
         if (stale !== null) reply(rejection(stale))
         else
           reply(
             this.#paged(
-              convert.encodeRangeResponse(this.#owner.header(page.headerRevision), page),
+              convert.encodeRangeResponse(this.#context.header(page.headerRevision), page),
               body,
               page,
             ),
           )
       },
       fail: (error) => reply(rejection(error)),
-      deadline: this.#owner.deadline(call),
+      deadline: this.#context.deadline(call),
       working: reply.working,
       queued: reply.queued,
       user: access.principalOf(call),
@@ -132,10 +132,10 @@ export class ReadCalls {
    * have the same data at the cursor's revision until it is compacted.
    */
   page(body: Uint8Array, call: Call, reply: Reply): void {
-    this.#owner.requireState()
+    this.#context.requireState()
     const { access, store, jobs } = this.#replica
-    const { request, cursor } = this.#rest(body)
-    const gone = (error: EtcdError): void =>
+    const { request, cursor } = this.#decodeContinuation(body)
+    const fail = (error: EtcdError): void =>
       reply(rejection(error.code === Code.OutOfRange ? Errors.continuationExpired() : error))
     // A lagging member waits until it has applied that revision. No ReadIndex round is needed, even
     // after a restart, because the data at a given revision never changes.
@@ -143,8 +143,8 @@ export class ReadCalls {
       jobs.start({
         make: () => store.read(convert.decodeRange(request), cursor, PAGE_BYTES),
         done: (page) => reply(this.#paged(convert.encodeRangePage(page.kvs), request, page)),
-        fail: gone,
-        deadline: this.#owner.deadline(call),
+        fail,
+        deadline: this.#context.deadline(call),
         queued: reply.queued,
         user: access.principalOf(call),
         long: true,
@@ -157,16 +157,20 @@ export class ReadCalls {
    * Pins a paged response's revision, since the edge may request the next page from this member.
    */
   hold(body: Uint8Array, reply: Reply): void {
-    this.#replica.pagePins.hold(this.#rest(body).cursor.revision)
+    this.#replica.pagePins.hold(this.#decodeContinuation(body).cursor.revision)
     reply({})
   }
 
   /** Decodes the body of a NEXT or HOLD call. */
-  #rest(body: Uint8Array): { readonly request: Uint8Array; readonly cursor: RangeCursor } {
+  #decodeContinuation(body: Uint8Array): {
+    readonly request: Uint8Array
+    readonly cursor: RangeCursor
+  } {
     const { request, cluster, cursor } = decodeMessage(quorate.member.Continuation, body)
     // A cluster that was recovered from one member may have different data at the same revisions.
-    const of = toU64(cluster)
-    if (of !== 0n && of !== this.#replica.identity.cluster) throw Errors.continuationExpired()
+    const clusterId = toU64(cluster)
+    if (clusterId !== 0n && clusterId !== this.#replica.identity.cluster)
+      throw Errors.continuationExpired()
     return { request, cursor: decodeMessage({ decode: decodeCursor }, cursor) }
   }
 
@@ -188,20 +192,20 @@ export class ReadCalls {
   #txn(request: TxnRequest, call: Call, reply: Reply): void {
     const { access, store, counters } = this.#replica
     access.check(call, (who) => permitsTxn(store, who, request))
-    const changed = access.revisionCheck(call)
+    const checkAuthRevision = access.revisionCheck(call)
     this.#replica.jobs.start({
       make: () => store.readTxn(request),
       done: (result) => {
-        const stale = changed()
+        const stale = checkAuthRevision()
         counters.countRead(result.response)
         reply(
           stale !== null
             ? rejection(stale)
-            : { body: encodeResponse(this.#owner.header(result.revision), result.response) },
+            : { body: encodeResponse(this.#context.header(result.revision), result.response) },
         )
       },
       fail: (error) => reply(rejection(error)),
-      deadline: this.#owner.deadline(call),
+      deadline: this.#context.deadline(call),
       working: reply.working,
       queued: reply.queued,
       user: access.principalOf(call),
@@ -209,10 +213,10 @@ export class ReadCalls {
   }
 
   hash(at: Revision, reply: Reply): void {
-    this.#owner.requireState()
+    this.#context.requireState()
     this.#replica.hashes.enqueue(at, {
       done: (h) =>
-        reply({ body: convert.encodeHashKVResponse(this.#owner.header(h.headerRevision), h) }),
+        reply({ body: convert.encodeHashKVResponse(this.#context.header(h.headerRevision), h) }),
       fail: (error) => reply(rejection(error)),
       working: reply.working,
     })
@@ -220,7 +224,7 @@ export class ReadCalls {
 }
 
 /** Reports whether every operation is a serializable range, which is etcd's rule. */
-function serializable(txn: TxnRequest): boolean {
-  const test = (op: RequestOp): boolean => op.kind === 'range' && op.serializable
-  return txn.success.every(test) && txn.failure.every(test)
+function isSerializable(txn: TxnRequest): boolean {
+  const isSerializableRange = (op: RequestOp): boolean => op.kind === 'range' && op.serializable
+  return txn.success.every(isSerializableRange) && txn.failure.every(isSerializableRange)
 }

@@ -19,16 +19,16 @@ const { Method } = quorate.member
  * if auth is disabled. If the edge sets `onBehalfOf`, that identity is used instead. Throws an
  * EtcdError if the key is invalid.
  */
-export function idOfNamed(call: quorate.member.ICall, user: string | null): Uint8Array {
+export function scopedRequestId(call: quorate.member.ICall, user: string | null): Uint8Array {
   const method = call.method ?? Method.METHOD_UNSPECIFIED
-  const content = contentOf(method, call.body ?? new Uint8Array(0))
-  const { onBehalfOf: asker, extraParams: beside } = call
-  const who = asker ? [asker.cluster ?? '', asker.user ?? ''] : user
-  const digest = contentDigest([idOfWrite(call), who, method, content, beside ?? ''])
+  const content = decodeContent(method, call.body ?? new Uint8Array(0))
+  const { onBehalfOf, extraParams } = call
+  const identity = onBehalfOf ? [onBehalfOf.cluster ?? '', onBehalfOf.user ?? ''] : user
+  const digest = contentDigest([idOfWrite(call), identity, method, content, extraParams ?? ''])
   return digest.subarray(0, REQUEST_ID_BYTES)
 }
 
-function contentOf(method: quorate.member.Method, body: Uint8Array): unknown {
+function decodeContent(method: quorate.member.Method, body: Uint8Array): unknown {
   switch (method) {
     case Method.MEMBER_ADD:
       return decodeMemberAdd(body)

@@ -24,7 +24,7 @@ import type { CallResponse } from '../turn/answer.ts'
 /**
  * The read limit for a probe, which can stop at the first non-empty entry since the last backup.
  */
-const LOOK_BYTES = 1
+const PROBE_BYTES = 1
 
 /** Reports whether a call continues a backup. The caller was authorized when the backup started. */
 export function continuesBackup(body: Uint8Array): boolean {
@@ -56,15 +56,15 @@ export class Backups {
    * Starts a backup or returns its next chunk. Throws an EtcdError if the backup cannot continue
    * and must be restarted.
    */
-  response(body: Uint8Array): CallResponse {
+  handle(body: Uint8Array): CallResponse {
     const request = decodeMessage(quorate.member.BackupRequest, body)
-    const { cursor, sizes, hold, probe: look, since, format } = request
-    if (look) return this.#look(logIndex(toNumber(since)))
+    const { cursor, sizes, hold, probe, since, format } = request
+    if (probe) return this.#probe(logIndex(toNumber(since)))
     if (format !== BACKUP_FORMAT) throw Errors.versionMismatch()
-    if (cursor.length === 0) return this.#begin()
+    if (cursor.length === 0) return this.#start()
     const { id, at, ...header } = decodeMessage({ decode: decodeBackupCursor }, cursor)
     const name = hexOf(id)
-    const backup = this.#open.get(name) ?? this.#again(name, header)
+    const backup = this.#open.get(name) ?? this.#reopen(name, header)
     backup.renew(this.#clock.now() + PIN_MS)
     if (hold) return {}
     const { data, next } = backup.chunk(at, sizes, BACKUP_CHUNK_ROWS, SNAPSHOT_CHUNK_BYTES)
@@ -74,10 +74,10 @@ export class Backups {
       : { body: data, next: encodeBackupCursor({ id, at: next, ...header }) }
   }
 
-  #look(since: LogIndex): CallResponse {
+  #probe(since: LogIndex): CallResponse {
     const { log, membership, conf } = this.#replica
     const end = log.lastIndex()
-    const entries = end > since ? log.entries(following(since), following(end), LOOK_BYTES) : []
+    const entries = end > since ? log.entries(following(since), following(end), PROBE_BYTES) : []
     const isSame =
       typeof entries !== 'string' &&
       entries.length === end - since &&
@@ -86,7 +86,7 @@ export class Backups {
     return { body: quorate.member.BackupState.encode(state).finish() }
   }
 
-  #begin(): CallResponse {
+  #start(): CallResponse {
     const { store, term, membership, conf, flags } = this.#replica
     const id = this.#random.bytes(8)
     const { header } = this.#add(hexOf(id))
@@ -104,7 +104,10 @@ export class Backups {
   /**
    * Reopens a backup after a restart. This works only if nothing has been applied since it started.
    */
-  #again(name: string, header: Pick<Backup['header'], 'index' | 'revision' | 'compacted'>): Backup {
+  #reopen(
+    name: string,
+    header: Pick<Backup['header'], 'index' | 'revision' | 'compacted'>,
+  ): Backup {
     const { store } = this.#replica
     const same = store.appliedIndex === header.index && store.compactRevision === header.compacted
     if (!same) throw Errors.snapshotExpired()

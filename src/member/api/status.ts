@@ -23,17 +23,17 @@ export class StatusCalls {
   readonly #replica: Replica
   readonly #clock: Clock
   readonly #sql: Pick<Sql, 'size' | 'rows'>
-  readonly #owner: Pick<CallContext, 'header' | 'read'>
+  readonly #context: Pick<CallContext, 'header' | 'read'>
 
   constructor(
     replica: Replica,
     ports: { readonly clock: Clock; readonly sql: Pick<Sql, 'size' | 'rows'> },
-    owner: Pick<CallContext, 'header' | 'read'>,
+    context: Pick<CallContext, 'header' | 'read'>,
   ) {
     this.#replica = replica
     this.#clock = ports.clock
     this.#sql = ports.sql
-    this.#owner = owner
+    this.#context = context
   }
 
   /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
@@ -48,7 +48,7 @@ export class StatusCalls {
         return
       case Method.MEMBER_LIST:
         if (isLearner) throw Errors.learnerNotSupported()
-        this.#owner.read(call, convert.decodeMemberList(body), reply, () => {
+        this.#context.read(call, convert.decodeMemberList(body), reply, () => {
           access.requireUser(call)
           reply({ body: this.#memberList() })
         })
@@ -73,7 +73,7 @@ export class StatusCalls {
     const errors = flags.alarms.map(
       ({ member, type }) => `memberID:${member} alarm:${alarmTypeName(type)}`,
     )
-    return convert.encodeStatusResponse(this.#owner.header(), {
+    return convert.encodeStatusResponse(this.#context.header(), {
       version: ETCD_VERSION,
       dbSize: size,
       leader: likelyLeader,
@@ -99,7 +99,7 @@ export class StatusCalls {
 
   #memberList(): Uint8Array {
     const members = this.#replica.membership.members.map(toEtcdMember)
-    return convert.encodeMemberListResponse(this.#owner.header(revision(0)), members)
+    return convert.encodeMemberListResponse(this.#context.header(revision(0)), members)
   }
 
   /** Runs one of the checks behind /health, /livez and /readyz. The names are etcd's. */
@@ -131,7 +131,7 @@ export class StatusCalls {
         return
       case 'serializable_read':
       case 'linearizable_read':
-        this.#owner.read(call, name === 'linearizable_read', reply, () => reply({}))
+        this.#context.read(call, name === 'linearizable_read', reply, () => reply({}))
         return
       default:
         reply({ code: Code.NotFound, message: `quorate: unknown health check "${name}"` })

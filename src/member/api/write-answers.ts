@@ -39,16 +39,16 @@ export class WriteResponses {
     this.#header = header
   }
 
-  response({ write, applied }: Answered): void {
+  respond({ write, applied }: Answered): void {
     switch (applied.kind) {
       case 'write':
-        this.#answerApplied(write, applied.outcome, applied.request)
+        this.#respondApplied(write, applied.outcome, applied.request)
         return
       case 'state':
-        this.#answerStateChange(write, applied.result, applied.request)
+        this.#respondStateChange(write, applied.result, applied.request)
         return
       case 'duplicate':
-        this.#duplicate(write, applied.recent, applied.request, applied.may)
+        this.#respondDuplicate(write, applied.recent, applied.request, applied.permission)
         return
       case 'tooLate':
         for (const reply of write.replies)
@@ -57,23 +57,23 @@ export class WriteResponses {
   }
 
   /** `request` is the request as decoded from the log entry. */
-  #answerApplied(write: PendingWrite, outcome: Outcome, request: WriteRequest): void {
-    const reply: Reply = (response) => {
-      for (const r of write.replies) r(response)
+  #respondApplied(write: PendingWrite, outcome: Outcome, request: WriteRequest): void {
+    const reply: Reply = (respond) => {
+      for (const r of write.replies) r(respond)
     }
     const working = (): void => {
       for (const r of write.replies) r.working?.()
     }
     if (outcome.error !== null) {
-      reply(refused(outcome.error))
+      reply(rejectedWrite(outcome.error))
       return
     }
-    const response = (): void =>
+    const respond = (): void =>
       this.#replica.jobs.start({
         make: () => this.#replica.store.response(request, outcome),
         done: (result) =>
           reply({ body: encodeResponse(this.#header(result.revision), result.response) }),
-        fail: (error) => reply(doneAnd(error)),
+        fail: (error) => reply(appliedWithoutResponse(error)),
         deadline: write.deadline,
         working,
         queued: () => {
@@ -82,13 +82,13 @@ export class WriteResponses {
         user: write.who?.user ?? '',
       })
     if (request.kind !== 'compaction' || !request.physical) {
-      response()
+      respond()
       return
     }
     refusing(reply, () =>
       this.#replica.physical.wait({
         revision: revision(request.revision),
-        done: response,
+        done: respond,
         working,
       }),
     )
@@ -98,34 +98,34 @@ export class WriteResponses {
    * Responds to a retry of an applied write by rebuilding its response, if the caller may still see
    * it.
    */
-  #duplicate(
+  #respondDuplicate(
     write: PendingWrite,
     recent: RecentEntry,
     request: EntryRequest,
-    may: AuthResult,
+    permission: AuthResult,
   ): void {
-    const error = errorOf(may) ?? errorOf(recent.result)
+    const error = errorOf(permission) ?? errorOf(recent.result)
     if (error !== null) {
-      for (const r of write.replies) r(refused(error))
+      for (const r of write.replies) r(rejectedWrite(error))
       return
     }
     if (isStateRequest(request)) {
-      this.#answerStateChange(write, recent.result, request)
+      this.#respondStateChange(write, recent.result, request)
       return
     }
     const fail = (e: EtcdError): void => {
-      for (const r of write.replies) r(doneAnd(e))
+      for (const r of write.replies) r(appliedWithoutResponse(e))
     }
     this.#replica.jobs.start({
       make: () => this.#replica.store.recover(request, recent),
       done: ({ outcome }) => {
-        if (outcome !== null) this.#answerApplied(write, outcome, request)
+        if (outcome !== null) this.#respondApplied(write, outcome, request)
         // The history has been compacted, so only the header is available. That is not enough for a
         // transaction, where it would read as "not succeeded", or for a delete, where it would read
         // as "nothing deleted".
-        else if (saysEnough(request)) {
+        else if (isHeaderSufficient(request)) {
           const { revision, wrote } = recent
-          this.#answerApplied(
+          this.#respondApplied(
             write,
             { revision, wrote, error: null, branches: [], ops: [] },
             request,
@@ -147,14 +147,14 @@ export class WriteResponses {
   /**
    * Responds to a change of the flags or the cluster list, whether it succeeded or was rejected.
    */
-  #answerStateChange(write: PendingWrite, result: number, request: StateRequest): void {
+  #respondStateChange(write: PendingWrite, result: number, request: StateRequest): void {
     if (write.replies.length === 0) return
     if (request.kind === 'clusters') {
       this.#clusterCalls.respond(write, request, result)
       return
     }
-    const response = this.#maintenance.buildResponse(request, result)
-    for (const reply of write.replies) reply(response)
+    const respond = this.#maintenance.buildResponse(request, result)
+    for (const reply of write.replies) reply(respond)
   }
 }
 
@@ -162,7 +162,7 @@ export class WriteResponses {
  * Returns the response for a rejected write. If the auth revision changed after the call arrived,
  * another attempt may have been applied or may still be, so the outcome is unknown.
  */
-function refused(error: EtcdError): CallResponse {
+function rejectedWrite(error: EtcdError): CallResponse {
   return error.reason === 'authOldRevision'
     ? { ...rejection(error), unknown: true }
     : rejection(error)
@@ -172,7 +172,7 @@ function refused(error: EtcdError): CallResponse {
  * Returns the error for a write that was applied but whose response could not be built. A retry may
  * succeed, unless the response is too large.
  */
-function doneAnd(error: EtcdError): CallResponse {
+function appliedWithoutResponse(error: EtcdError): CallResponse {
   return error.code === Code.ResourceExhausted
     ? rejection(Errors.writeResponseTooLarge())
     : { ...rejection(error), unknown: true }
@@ -201,7 +201,7 @@ export function encodeResponse(header: Header, response: WriteResponse | null): 
 }
 
 /** Reports whether the header alone is a valid response to the request. */
-function saysEnough(request: WriteRequest): boolean {
+function isHeaderSufficient(request: WriteRequest): boolean {
   if (request.kind === 'auth') return request.op.kind !== 'authenticate'
   return (
     request.kind !== 'txn' &&

@@ -18,7 +18,7 @@ export type Applied = { readonly index: LogIndex; readonly id: RequestId } & (
       readonly kind: 'duplicate'
       readonly request: EntryRequest
       readonly recent: RecentEntry
-      readonly may: AuthResult
+      readonly permission: AuthResult
     }
   /**
    * A retry that is too old for the deduplication window. It has no effect, and the outcome of the

@@ -58,7 +58,7 @@ export class Applier {
   #last: LogIndex
   /** Maps the index of a long entry to the index of its committed finish marker. */
   readonly #finishes = new Map<LogIndex, LogIndex>()
-  #held = false
+  #isAwaitingFinish = false
   /**
    * The request that continues in the next batch, so that it is not decoded or authorized again.
    */
@@ -83,17 +83,21 @@ export class Applier {
   }
 
   /** The index of a completed long entry that is waiting for its finish marker, or null. */
-  get held(): LogIndex | null {
+  get awaitingFinish(): LogIndex | null {
     const job = this.#store.pendingJob // null if a snapshot has replaced it
-    return this.#held && job !== null && !this.#finishes.has(job.index) ? job.index : null
+    return this.#isAwaitingFinish && job !== null && !this.#finishes.has(job.index)
+      ? job.index
+      : null
   }
 
   /**
    * Whether an entry is running across several turns, possibly still in its comparisons, and is not
    * blocked.
    */
-  get isAtWork(): boolean {
-    return (this.#current !== null || this.#store.pendingJob !== null) && this.held === null
+  get isRunning(): boolean {
+    return (
+      (this.#current !== null || this.#store.pendingJob !== null) && this.awaitingFinish === null
+    )
   }
 
   /** The highest read index that can be served without an entry that is not yet visible. */
@@ -130,12 +134,12 @@ export class Applier {
    * of its last such entry. Revokes of an earlier lease with the same ID have no effect and are
    * skipped. Scans the whole backlog.
    */
-  waitingExpiries(): Map<LeaseId, LogIndex> {
+  pendingExpiries(): Map<LeaseId, LogIndex> {
     const expiries = new Map<LeaseId, LogIndex>()
     for (const entry of this.#backlog.entries()) {
-      const over = isRequest(entry) ? expiredLeaseOf(entry.data) : null
-      if (over !== null && this.#store.lease(over.id)?.index === over.index)
-        expiries.set(over.id, entry.index)
+      const expired = isRequest(entry) ? expiredLeaseOf(entry.data) : null
+      if (expired !== null && this.#store.lease(expired.id)?.index === expired.index)
+        expiries.set(expired.id, entry.index)
     }
     return expiries
   }
@@ -149,14 +153,15 @@ export class Applier {
     this.#last = higher(this.#last, entries.at(-1)?.index ?? this.#last)
     // A snapshot may have overtaken these entries.
     const { appliedIndex } = this.#store
-    if ((this.#backlog.from ?? Number.POSITIVE_INFINITY) <= appliedIndex) this.skipTo(appliedIndex)
+    if ((this.#backlog.firstIndex ?? Number.POSITIVE_INFINITY) <= appliedIndex)
+      this.skipTo(appliedIndex)
   }
 
   /** Drops the entries up to `index`, which a snapshot has replaced. */
   skipTo(index: LogIndex): void {
     this.#backlog.skipTo(index)
     this.#last = higher(this.#last, index)
-    this.#held = false
+    this.#isAwaitingFinish = false
     this.#current = null
   }
 
@@ -181,11 +186,11 @@ export class Applier {
       if (entry.type === EntryType.ConfChange) this.#applyConfChange(batch, entry)
       else if (!isRequest(entry)) batch.note(entry.index, null)
       else {
-        const one = this.#applyRequest(batch, entry)
-        if (one === null) break
-        applied.push(one)
+        const result = this.#applyRequest(batch, entry)
+        if (result === null) break
+        applied.push(result)
         // The format was raised, so this version may not understand the following entries.
-        if (this.#state.flags.beyond) this.#rows = 0
+        if (this.#state.flags.isUnsupported) this.#rows = 0
         // End the batch so that watches are reauthorized before they see any later events.
         if (auth.enabled !== enabled || auth.revision !== revision) this.#rows = 0
       }
@@ -196,7 +201,8 @@ export class Applier {
   }
 
   get #mayRun(): boolean {
-    if (this.waiting === 0 || this.held !== null || this.#state.flags.beyond) return false
+    if (this.waiting === 0 || this.awaitingFinish !== null || this.#state.flags.isUnsupported)
+      return false
     return this.#store.isWritable
   }
 
@@ -217,15 +223,17 @@ export class Applier {
     const { flags, clusters } = this.#state
     const current = this.#current?.index === index ? this.#current : null
     const logged = current ?? decodeEntry(data, flags.format)
-    const { id, who, request, since } = logged
-    const goesOn = current !== null || this.#store.pendingJob?.index === index
-    const recent = goesOn ? null : this.#store.recent(id)
+    const { id, who: principal, request, since } = logged
+    const isContinuation = current !== null || this.#store.pendingJob?.index === index
+    const recent = isContinuation ? null : this.#store.recent(id)
     if (recent !== null) {
       batch.note(index, null)
-      const may = isStateRequest(request) ? AuthResult.Ok : permitsWrite(this.#store, who, request)
-      return { kind: 'duplicate', index, id, request, recent, may }
+      const permission = isStateRequest(request)
+        ? AuthResult.Ok
+        : permitsWrite(this.#store, principal, request)
+      return { kind: 'duplicate', index, id, request, recent, permission }
     }
-    if (!goesOn && since > 0 && !this.#store.remembers(since)) {
+    if (!isContinuation && since > 0 && !this.#store.remembers(since)) {
       batch.note(index, null)
       return { kind: 'tooLate', index, id }
     }
@@ -234,22 +242,24 @@ export class Applier {
       batch.note(index, id, result)
       return { kind: 'state', index, id, request, result }
     }
-    const rejection = goesOn ? null : flags.refuses(request)
+    const rejection = isContinuation ? null : flags.checkAlarms(request)
     if (rejection !== null) {
       batch.note(index, id, rejection)
       const { revision } = this.#store
       const outcome = { revision, wrote: false, error: errorOf(rejection), branches: [], ops: [] }
       return { kind: 'write', index, id, request, outcome }
     }
-    const may = goesOn ? AuthResult.Ok : permitsWrite(this.#store, who, request)
+    const permission = isContinuation
+      ? AuthResult.Ok
+      : permitsWrite(this.#store, principal, request)
     // Overrunning the batch is cheaper than splitting a small transaction.
     const rows = Math.max(this.#rows, APPLY_SLICE_ROWS / 2)
     // A stale auth revision is not recorded under the request ID, so that a retry can succeed.
     const step =
-      may === AuthResult.Ok
+      permission === AuthResult.Ok
         ? batch.write(index, id, request, rows, this.#finishes.has(index))
-        : batch.refuse(index, may === AuthResult.OldRevision ? null : id, may)
-    this.#held = !step.done && step.held
+        : batch.refuse(index, permission === AuthResult.OldRevision ? null : id, permission)
+    this.#isAwaitingFinish = !step.done && step.held
     this.#current = step.done ? null : { ...logged, index }
     if (!step.done) return null
     this.#rows -= 1 + step.rows

@@ -21,7 +21,7 @@ export class ApplyMeter {
   readonly #counters: Counters
   readonly #clock: Pick<Clock, 'now'>
   readonly #logger: Logger
-  #came: { upTo: LogIndex; readonly at: number }[] = []
+  #commitTimes: { upTo: LogIndex; readonly at: number }[] = []
 
   constructor(counters: Counters, clock: Pick<Clock, 'now'>, logger: Logger) {
     this.#counters = counters
@@ -32,9 +32,10 @@ export class ApplyMeter {
   /** Records that all entries up to `upTo` are committed. */
   onCommitted(upTo: LogIndex): void {
     const at = this.#clock.now()
-    const last = this.#came.at(-1)
-    if (last !== undefined && (last.at === at || this.#came.length >= MAX_TIMES)) last.upTo = upTo
-    else this.#came.push({ upTo, at })
+    const last = this.#commitTimes.at(-1)
+    if (last !== undefined && (last.at === at || this.#commitTimes.length >= MAX_TIMES))
+      last.upTo = upTo
+    else this.#commitTimes.push({ upTo, at })
   }
 
   /**
@@ -44,25 +45,31 @@ export class ApplyMeter {
     if (applied.kind === 'duplicate' || applied.kind === 'tooLate') return
     const { index, id, request } = applied
     const now = this.#clock.now()
-    const at = this.#cameAt(index) ?? now
+    const at = this.#committedAt(index) ?? now
     const done = applied.kind === 'state' || applied.outcome.error === null
     const ms = Math.max(0, now - at)
-    this.#counters.countApplied(opOf(request), done, ms)
+    this.#counters.countApplied(operationName(request), done, ms)
     if (applied.kind === 'write') this.#counters.countWrite(applied.request, applied.outcome)
     waits?.onApplied(at, now)
     if (ms < SLOW_APPLY_MS) return
     this.#counters.slowApplies++
-    this.#logger.seldom('warn', 'slow apply', { op: opOf(request), ms, entry: index, request: id })
+    this.#logger.seldom('warn', 'slow apply', {
+      op: operationName(request),
+      ms,
+      entry: index,
+      request: id,
+    })
   }
 
-  #cameAt(index: LogIndex): number | null {
-    while ((this.#came[0]?.upTo ?? Number.POSITIVE_INFINITY) < index) this.#came.shift()
-    return this.#came[0]?.at ?? null
+  #committedAt(index: LogIndex): number | null {
+    while ((this.#commitTimes[0]?.upTo ?? Number.POSITIVE_INFINITY) < index)
+      this.#commitTimes.shift()
+    return this.#commitTimes[0]?.at ?? null
   }
 }
 
 /** Returns etcd's name for the request's operation. */
-function opOf(request: EntryRequest): string {
+function operationName(request: EntryRequest): string {
   const kind = request.kind === 'auth' ? request.op.kind : request.kind
   return OPS[kind] ?? kind
 }

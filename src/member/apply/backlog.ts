@@ -4,7 +4,7 @@ import type { LogIndex } from '../../types.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 
 /** A placeholder for an entry whose data is read back from the log when it is needed. */
-interface Left extends Pick<Entry, 'index' | 'type'> {
+interface EntryStub extends Pick<Entry, 'index' | 'type'> {
   readonly data: null
 }
 
@@ -14,7 +14,7 @@ interface Left extends Pick<Entry, 'index' | 'type'> {
  */
 export class Backlog {
   readonly #log: Pick<SqlLog, 'entry'>
-  #entries: (Entry | Left | undefined)[] = []
+  #entries: (Entry | EntryStub | undefined)[] = []
   /** The position of the first unapplied entry in `#entries`. */
   #head = 0
   /** The total size of the entry data in memory. */
@@ -33,7 +33,7 @@ export class Backlog {
   }
 
   /** The index of the first queued entry, or undefined if the queue is empty. */
-  get from(): LogIndex | undefined {
+  get firstIndex(): LogIndex | undefined {
     return this.#entries[this.#head]?.index
   }
 
@@ -65,7 +65,7 @@ export class Backlog {
     for (const entry of this.#entries) if (entry !== undefined) yield this.#withData(entry)
   }
 
-  #withData(entry: Entry | Left): Entry {
+  #withData(entry: Entry | EntryStub): Entry {
     return entry.data === null ? this.#log.entry(entry.index) : entry
   }
 

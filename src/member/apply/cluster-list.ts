@@ -21,7 +21,7 @@ import { loadClusters, STORAGE_FORMAT, saveClusters } from '../storage/member-ta
 const FIRST_RESULT = Result.Foreign + 200
 
 /** Converts a stored result to an error, or returns null if the change succeeded. */
-export function rejectionOfResult(result: number, { change }: ListRequest): EtcdError | null {
+export function clusterListError(result: number, { change }: ListRequest): EtcdError | null {
   return listErrorFromCode(Math.max(0, result - FIRST_RESULT), change)
 }
 
@@ -49,8 +49,8 @@ export class Clusters {
     if (list !== this.#list) {
       this.#list = list
       saveClusters(this.#sql, this.toWire())
-      const what = 'name' in change ? { name: change.name } : { generation: change.generation }
-      this.#logLine('debug', 'clusters', { change: change.kind, ...what })
+      const subject = 'name' in change ? { name: change.name } : { generation: change.generation }
+      this.#logLine('debug', 'clusters', { change: change.kind, ...subject })
     }
     return FIRST_RESULT + reason
   }

@@ -9,12 +9,12 @@ import type { EntryRequest } from '../storage/log-entry.ts'
 const LEASE_BYTES = 64
 const KEY_BYTES = 256
 
-function costOfOp(op: RequestOp): number {
-  return op.kind === 'put' || op.kind === 'txn' ? costOf(op) : 0
+function estimateOpCost(op: RequestOp): number {
+  return op.kind === 'put' || op.kind === 'txn' ? estimateCost(op) : 0
 }
 
 /** Returns the number of bytes that a request may add, or 0 if it cannot grow the database. */
-export function costOf(request: EntryRequest | WriteRequest): number {
+export function estimateCost(request: EntryRequest | WriteRequest): number {
   switch (request.kind) {
     case 'put':
       return KEY_BYTES + request.key.length + request.value.length
@@ -22,7 +22,7 @@ export function costOf(request: EntryRequest | WriteRequest): number {
       return LEASE_BYTES
     case 'txn': {
       const sum = (ops: readonly RequestOp[]): number =>
-        ops.reduce((bytes, op) => bytes + costOfOp(op), 0)
+        ops.reduce((bytes, op) => bytes + estimateOpCost(op), 0)
       return Math.max(sum(request.success), sum(request.failure))
     }
     default:

@@ -20,7 +20,7 @@ import { fromU64, toU64 } from '../../proto/int64.ts'
 import { memberId } from '../../types.ts'
 import type { FlagsRequest } from '../storage/log-entry.ts'
 import { loadFlags, NewerDataError, STORAGE_FORMAT, saveFlags } from '../storage/member-table.ts'
-import { costOf } from './cost.ts'
+import { estimateCost } from './cost.ts'
 
 /** The results of a flag change. They are stored under request IDs, so never reuse a number. */
 export const FlagsResult = {
@@ -30,14 +30,14 @@ export const FlagsResult = {
   Done: Result.Foreign + 101,
 } as const
 
-type Rejection = typeof Result.Corrupt | typeof Result.NoSpace
+type AlarmResult = typeof Result.Corrupt | typeof Result.NoSpace
 
 /**
  * The requests that each alarm blocks, as in etcd's server/etcdserver/apply/corrupt.go and
  * capped.go. `larger` blocks a request only if it may grow the database. Auth requests are always
  * allowed, because an operator has to log in to repair the cluster.
  */
-const REFUSED: Readonly<
+const BLOCKED_BY_ALARM: Readonly<
   Record<WriteRequest['kind'], { readonly corrupt: boolean; readonly noSpace: boolean | 'larger' }>
 > = {
   put: { corrupt: true, noSpace: true },
@@ -60,12 +60,12 @@ export class Flags {
   readonly maxFormat: number
 
   /** @throws NewerDataError */
-  constructor({ sql, host }: Pick<Ports, 'sql' | 'host'>, knows: number) {
+  constructor({ sql, host }: Pick<Ports, 'sql' | 'host'>, maxFormat: number) {
     this.#sql = sql
     this.#logLine = (level, event, fields) => host.log(level, event, fields)
-    this.maxFormat = knows
-    this.#take(loadFlags(sql) ?? {})
-    if (this.beyond) throw new NewerDataError(this.#format, knows)
+    this.maxFormat = maxFormat
+    this.#load(loadFlags(sql) ?? {})
+    if (this.isUnsupported) throw new NewerDataError(this.#format, maxFormat)
   }
 
   /** The format version of log entries and peer messages. */
@@ -74,7 +74,7 @@ export class Flags {
   }
 
   /** Whether the cluster's format is newer than this version supports. If so, apply stops. */
-  get beyond(): boolean {
+  get isUnsupported(): boolean {
     return this.#format > this.maxFormat
   }
 
@@ -93,11 +93,11 @@ export class Flags {
   }
 
   /** Returns the apply result for a request that an alarm blocks, or null if it is allowed. */
-  refuses(request: WriteRequest): Rejection | null {
+  checkAlarms(request: WriteRequest): AlarmResult | null {
     if (this.#alarms.length === 0) return null
-    const { corrupt, noSpace } = REFUSED[request.kind]
+    const { corrupt, noSpace } = BLOCKED_BY_ALARM[request.kind]
     if (corrupt && this.has(AlarmType.Corrupt)) return Result.Corrupt
-    const full = noSpace === 'larger' ? costOf(request) > 0 : noSpace
+    const full = noSpace === 'larger' ? estimateCost(request) > 0 : noSpace
     return full && this.has(AlarmType.NoSpace) ? Result.NoSpace : null
   }
 
@@ -161,11 +161,11 @@ export class Flags {
 
   /** Replaces the flags with a snapshot's. Runs in the turn that receives the last chunk. */
   restore(wire: quorate.member.IFlags): void {
-    this.#take(wire)
+    this.#load(wire)
     saveFlags(this.#sql, this.toWire())
   }
 
-  #take(wire: quorate.member.IFlags): void {
+  #load(wire: quorate.member.IFlags): void {
     this.#alarms = (wire.alarms ?? []).map((a) => ({
       member: memberId(toU64(a.member)),
       type: a.type ?? 0,

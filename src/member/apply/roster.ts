@@ -33,7 +33,7 @@ import type { SqlLog } from '../storage/sql-log.ts'
  */
 export interface AppliedChange {
   readonly reason: number
-  readonly gone: MemberInfo | null
+  readonly removed: MemberInfo | null
 }
 
 /** Stores the membership, the matching Raft configuration, and the set of known members. */
@@ -80,7 +80,7 @@ export class Roster {
   }
 
   /** The initial members that this member has not heard from. They may still be uninitialized. */
-  get unmet(): readonly MemberInfo[] {
+  get unseen(): readonly MemberInfo[] {
     return this.#membership.members.filter(
       (m) =>
         m.id !== this.#identity.id && m.incarnation === 0n && !m.joining && !this.#known.has(m.id),
@@ -88,9 +88,9 @@ export class Roster {
   }
 
   /** Reports whether `addresses` is newer than the local membership and excludes this member. */
-  isLeftOutBy(addresses: quorate.member.IMemberAddresses): boolean {
-    const named = (addresses.members ?? []).some((m) => toU64(m.id) === this.#identity.id)
-    return !named && toNumber(addresses.version) > membersVersion(this.#membership)
+  isExcludedBy(addresses: quorate.member.IMemberAddresses): boolean {
+    const isListed = (addresses.members ?? []).some((m) => toU64(m.id) === this.#identity.id)
+    return !isListed && toNumber(addresses.version) > membersVersion(this.#membership)
   }
 
   set(membership: Membership, conf: ConfState): void {
@@ -108,12 +108,12 @@ export class Roster {
       return {
         reason:
           before === null ? changeErrorCode(error) : Math.max(0, before.result - Result.Foreign),
-        gone: null,
+        removed: null,
       }
     }
-    const gone = change.kind === 'remove' ? (this.get(change.id) ?? null) : null
+    const removed = change.kind === 'remove' ? (this.get(change.id) ?? null) : null
     this.set(applyMemberChange(this.#membership, change, index), raft.applyConfChange(entry))
-    return { reason: 0, gone }
+    return { reason: 0, removed }
   }
 
   /**
@@ -127,13 +127,13 @@ export class Roster {
   removal(cluster: ClusterId, log: SqlLog, commit: LogIndex): quorate.member.IRemoval {
     const addresses = memberAddresses(this.#membership)
     return cluster === this.#identity.cluster
-      ? { ...placeOf(log, commit), addresses }
+      ? { ...logPosition(log, commit), addresses }
       : { addresses }
   }
 }
 
 /** Returns the index and term that identify an entry in any member's log. */
-function placeOf(log: SqlLog, index: LogIndex): quorate.member.IRemoval {
+function logPosition(log: SqlLog, index: LogIndex): quorate.member.IRemoval {
   const term = log.term(index)
   invariant(typeof term === 'number', 'the last committed entry must have a term')
   return { index, term }

@@ -243,7 +243,7 @@ export class Bootstrap {
   #introduceRemaining(reply?: (response: CallResponse) => void): void {
     const { replica } = this.#owner
     if (replica === null || !replica.identity.creator) return
-    const others = replica.roster.unmet
+    const others = replica.roster.unseen
     let failure = ''
     const finish = (): void => {
       if (this.#introducing.size > 0) return
@@ -281,7 +281,7 @@ export class Bootstrap {
     const { identity, membership, conf, roster } = replica
     const storage = loadInitialMemberStorages(sql).get(peer.id) ?? 0n
     const retry = (): void => {
-      if (!roster.unmet.some(({ id }) => id === peer.id)) done('introduced')
+      if (!roster.unseen.some(({ id }) => id === peer.id)) done('introduced')
       else if (attemptsLeft <= 1 || this.#owner.replica !== replica) done('unreachable')
       else this.#introduce(replica, peer, done, attemptsLeft - 1)
     }

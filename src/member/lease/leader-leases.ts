@@ -163,7 +163,7 @@ export class LeaderLeases implements LeaseRole {
     // A round confirms only once all entries of earlier terms are committed. But they may wait
     // behind a long one: a lease renewed now would end when its revoke's turn comes. The grant
     // that such a revoke names was applied by its proposer, and so it is here by now.
-    this.#expiredBefore ??= applier.waitingExpiries()
+    this.#expiredBefore ??= applier.pendingExpiries()
     this.#confirmed = []
     for (const request of confirmed) {
       const isEnding = (this.#expiredBefore.get(request.id) ?? 0) > store.appliedIndex

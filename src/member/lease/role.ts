@@ -30,7 +30,7 @@ export interface LeaseHost {
   /** The flags, whose alarms say whether a lease may end. */
   readonly flags: Flags
   readonly raft: Pick<Raft, 'settleTerm'>
-  readonly applier: Pick<Applier, 'waitingExpiries'>
+  readonly applier: Pick<Applier, 'pendingExpiries'>
   readonly reads: PendingReads
   readonly writes: PendingWrites
   readonly peers: Peers

@@ -138,7 +138,7 @@ export class Proposer {
 
   /** A long entry whose slices are done here may show everywhere: see member/apply/applier.ts. */
   #finish(): void {
-    const long = this.#applier.held
+    const long = this.#applier.awaitingFinish
     if (long === null) return
     const { role, term, ticks, raft } = this.#host
     if (role !== Role.Leader) return

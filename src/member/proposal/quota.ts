@@ -8,7 +8,7 @@ import { DEFAULT_QUOTA_BYTES, QUOTA_REFRESH_BYTES, QUOTA_REFRESH_MS } from '../.
 import type { Store } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
 import type { MemberId, RequestId } from '../../types.ts'
-import { costOf } from '../apply/cost.ts'
+import { estimateCost } from '../apply/cost.ts'
 import type { Flags } from '../apply/flags.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
 import { type Reply, rejection } from '../turn/answer.ts'
@@ -44,7 +44,7 @@ export class Quota {
    * refusal once the alarm stands, or can't be raised; at once where too many wait for that.
    */
   refuses(request: EntryRequest, reply: Reply): boolean {
-    const cost = costOf(request)
+    const cost = estimateCost(request)
     if (cost === 0 || this.bytes < 0) return false
     this.#look()
     if (this.#size + this.#admitted + cost < this.bytes) {

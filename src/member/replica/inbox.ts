@@ -180,7 +180,7 @@ export class Inbox {
       if (removedMember) {
         const { addresses } = removedMember
         // The member that has left may know that this one had left before it.
-        if (addresses && this.#host.roster.isLeftOutBy(addresses)) {
+        if (addresses && this.#host.roster.isExcludedBy(addresses)) {
           this.#owner.onRemoved(removedMember)
           return
         }

@@ -20,7 +20,7 @@ export function applyConfChange(
 ): number {
   const { roster, raft, identity } = replica
   const { members } = roster.membership
-  const { reason, gone } = roster.apply(raft, entry, index, before)
+  const { reason, removed: gone } = roster.apply(raft, entry, index, before)
   onMembershipChange(replica, members)
   replica.joining.onMembershipChange()
   if (gone?.id === identity.id) owner.onRemoved(replica.removalOf(identity.cluster))

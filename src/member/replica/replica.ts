@@ -412,7 +412,7 @@ export class Replica implements ReplicaHost {
   // ---- time ----
 
   #expireWrites(now: number): void {
-    this.writes.expire(now, this.#ticks, this.applier.isAtWork && !this.catchUp.receives)
+    this.writes.expire(now, this.#ticks, this.applier.isRunning && !this.catchUp.receives)
   }
 
   /**
@@ -420,7 +420,7 @@ export class Replica implements ReplicaHost {
    * so gets them introduced.
    */
   #meetInitialMembers(): void {
-    for (const { id } of this.roster.unmet) this.peers.ping(id)
+    for (const { id } of this.roster.unseen) this.peers.ping(id)
   }
 
   /** Has another turn begin after the events that have come already: work is left. */

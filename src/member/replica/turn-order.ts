@@ -102,7 +102,7 @@ function noteApplied(
 function scheduleNextTurn(replica: Replica, watchesGoOn: boolean): void {
   const { catchUp, applier, store, jobs, physical, sleeper } = replica
   const catchingUp = catchUp.clearSlice()
-  const applies = applier.waiting > 0 && applier.held === null && store.isWritable
+  const applies = applier.waiting > 0 && applier.awaitingFinish === null && store.isWritable
   if (catchingUp || watchesGoOn || applies || jobs.ready) replica.runTurnSoon()
   physical.settle(sleeper.asleep)
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ruleOf } from '../../../src/member/api/methods.ts'
+import { methodRule } from '../../../src/member/api/methods.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 
 const Method = quorate.member.Method
@@ -17,14 +17,17 @@ const WITHOUT_RULE = [
 
 test('every call of a member has a rule about who may make it, but those that nobody calls', () => {
   const without = Object.entries(Method)
-    .filter(([, method]) => typeof method === 'number' && ruleOf(method) === undefined)
+    .filter(([, method]) => typeof method === 'number' && methodRule(method) === undefined)
     .map(([name]) => name)
   expect(without.sort()).toEqual(WITHOUT_RULE.toSorted())
 })
 
 test('strangers of a closed deployment are answered what tells nothing of it, and nothing else', () => {
   const answered = Object.entries(Method)
-    .filter(([, method]) => typeof method === 'number' && ruleOf(method)?.strangers === true)
+    .filter(
+      ([, method]) =>
+        typeof method === 'number' && methodRule(method)?.allowUnauthenticated === true,
+    )
     .map(([name]) => name)
   expect(answered.sort()).toEqual([
     'AUTHENTICATE',

@@ -1,6 +1,6 @@
 import { describe, expect, it, test } from 'vitest'
 import { encodeListChange } from '../../../src/cluster/list-wire.ts'
-import { idOfNamed } from '../../../src/member/api/request-id.ts'
+import { scopedRequestId } from '../../../src/member/api/request-id.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import {
   addRole,
@@ -320,7 +320,7 @@ describe('a second try', () => {
 describe('the id of a named request', () => {
   const key = bytes('k')
   const id = (method: requests.Method, body: Uint8Array, user: string | null = 'ann') =>
-    Buffer.from(idOfNamed({ requestId: NAME, method, body }, user)).toString('hex')
+    Buffer.from(scopedRequestId({ requestId: NAME, method, body }, user)).toString('hex')
   const putBody = (message: object) => etcd.PutRequest.encode(message).finish()
 
   it('does not depend on how the content is spelled', () => {
@@ -346,7 +346,7 @@ describe('the id of a named request', () => {
       }
       // As it arrives.
       const arrived = quorate.member.Call.decode(quorate.member.Call.encode(call).finish())
-      return Buffer.from(idOfNamed(arrived, user)).toString('hex')
+      return Buffer.from(scopedRequestId(arrived, user)).toString('hex')
     }
     const ann = { cluster: 'prod.7', user: 'ann' }
     expect(new Set([of(ann, null), of(ann, ''), of(ann, 'bob')]).size).toBe(1)

@@ -65,7 +65,7 @@ it('a founder that lost its data is not introduced again because its answer was 
   m3.heal()
   const from = cluster.now
   m3.send(put('a'))
-  cluster.until(() => m1.liveReplica.roster.unmet.length === 0)
+  cluster.until(() => m1.liveReplica.roster.unseen.length === 0)
   expect(cluster.now - from).toBeLessThan(PIPELINE_TIMEOUT_MS - 100)
   m3.wipe()
   cluster.run(10_000)
