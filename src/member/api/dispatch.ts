@@ -31,7 +31,7 @@ import { ReadCalls } from './reads.ts'
 import { scopedRequestId } from './request-id.ts'
 import { Backups, continuesBackup, isLinearizable } from './snapshot.ts'
 import { StatusCalls } from './status.ts'
-import { WriteResponses } from './write-answers.ts'
+import { WriteResponses } from './write-responses.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method

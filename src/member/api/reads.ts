@@ -22,7 +22,7 @@ import type { Replica } from '../replica/replica.ts'
 import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { CallContext } from './context.ts'
-import { encodeResponse } from './write-answers.ts'
+import { encodeResponse } from './write-responses.ts'
 
 type Call = IncomingCall
 
