@@ -1,8 +1,8 @@
 /**
- * A blank object on its way to be the first founder of a cluster with a state: it holds the blocks
- * of the uploaded file, and the store that is being filled. It stays blank, whatever is
- * interrupted, until the cluster is made: then the state shows in the same turn. A restore that
- * nobody goes on with is removed, so that a blank object costs nothing.
+ * Staging for a restore. The uninitialized object that will create the restored cluster holds the
+ * blocks of the uploaded file and the store that is being filled from them. It stays uninitialized
+ * through any interruption, and the data becomes visible in the turn that creates the cluster. An
+ * abandoned restore is deleted so that an uninitialized object costs nothing.
  */
 
 import { hexOf } from '../../base/hex.ts'
@@ -28,18 +28,18 @@ import { logIndex } from '../../types.ts'
 import { type CallResponse, rejection } from '../turn/answer.ts'
 
 const NOTHING = new Uint8Array(0)
-/** Restores that were given up for others, as many as are remembered. */
+/** The number of superseded restore IDs to remember. */
 const GIVEN_UP_KEPT = 8
 
-/** The index of the one log entry that stands for the state with which a cluster begins. */
+/** The index of the single log entry that represents a restored cluster's initial state. */
 export const RESTORED_INDEX = logIndex(1)
 
-/** Whether an object has something of a restore that was not finished. */
+/** Reports whether the object holds data from an unfinished restore. */
 export function isStaged(sql: Sql): boolean {
   return hasTable(sql, 'restore')
 }
 
-/** Removes a slice of the uploaded file. True: more is left. */
+/** Deletes one slice of the uploaded file. Returns true if more remains. */
 export function dropBlocks(sql: Sql): boolean {
   const last = 'SELECT at FROM restore_block ORDER BY at LIMIT 1 OFFSET +?'
   const row = firstRow(sql.query(last, RESTORE_BLOCKS_REMOVED))
@@ -48,12 +48,12 @@ export function dropBlocks(sql: Sql): boolean {
   return row !== null
 }
 
-/** Guards what is staged in a blank object. */
+/** The staged restore of an uninitialized object. */
 export class Staging {
   readonly #ports: Ports
   readonly #turn: (fn: () => void) => void
   #store: Store | null = null
-  /** When the last step came, on the member's clock. */
+  /** When the last step arrived, on the member's clock. */
   #stepped = Number.NEGATIVE_INFINITY
   #removing: (() => void)[] | null = null
   #stopped = false
@@ -68,12 +68,12 @@ export class Staging {
     return this.#store
   }
 
-  /** A restore is under way: no other cluster may be made here. */
+  /** Whether a restore is in progress, which prevents creating another cluster here. */
   get busy(): boolean {
     return this.#ports.clock.now() - this.#stepped < RESTORE_SILENCE_MS && isStaged(this.#ports.sql)
   }
 
-  /** Takes one step, in a turn. */
+  /** Executes one restore step. Must be called in a turn. */
   step(body: Uint8Array): CallResponse {
     this.#stepped = this.#ports.clock.now()
     try {
@@ -103,7 +103,7 @@ export class Staging {
     }
   }
 
-  /** @throws EtcdError if another restore is under way, or none */
+  /** @throws EtcdError unless the restore `id` is the one in progress */
   check(id: Uint8Array): void {
     if (this.#removing !== null || !isStaged(this.#ports.sql) || !this.#is(id)) {
       throw givenUpError()
@@ -111,8 +111,8 @@ export class Staging {
   }
 
   /**
-   * Takes the next piece of the state; true: it was the last. A piece that was taken before changes
-   * nothing.
+   * Imports the next chunk and returns true if it was the last. Repeating the previous chunk has no
+   * effect.
    */
   take(chunk: Uint8Array): boolean {
     const { store } = this
@@ -120,14 +120,16 @@ export class Staging {
     const at = store.importing?.cursor
     if (at !== undefined && next !== '' && hexOf(at) === next) return false
     if (at === undefined || hexOf(at) !== cursor)
-      throw new EtcdError(Code.Aborted, 'quorate: this is not the piece that comes next')
+      throw new EtcdError(Code.Aborted, 'quorate: restore chunk is out of order')
     return store.importChunk(chunk)
   }
 
   /**
-   * Removes what another restore left, and names this one. True: more is left to remove. If this
-   * restore has begun already, it goes on: the step may have come late. One that was given up for
-   * another does not begin again, since whoever goes on with it takes its blocks for kept.
+   * Cleans up any earlier restore and records this one. Returns true if more cleanup remains.
+   *
+   * If this restore has already started, it continues, because the step may be a delayed duplicate.
+   * A superseded restore cannot start again, because its client would assume that the blocks it
+   * uploaded are still there.
    */
   #begin(id: Uint8Array): boolean {
     const { sql, alarm, clock } = this.#ports
@@ -147,7 +149,7 @@ export class Staging {
     return false
   }
 
-  /** The id of the restore that is staged; empty: what is there is being removed. */
+  /** The ID of the staged restore. Empty while the staged data is being deleted. */
   get #id(): Uint8Array {
     const row = firstRow(this.#ports.sql.query('SELECT id FROM restore ORDER BY rowid'))
     return row === null ? NOTHING : blob(row[0])
@@ -160,7 +162,7 @@ export class Staging {
   #header(id: Uint8Array, header: SnapshotHeader): boolean {
     const { store } = this
     if (store.importing === null || hexOf(store.importing.id) !== hexOf(id)) {
-      // There is nothing to keep until the end.
+      // There is no existing data to preserve during the import.
       store.awaitSnapshot()
       store.beginImport(id, header)
     }
@@ -168,11 +170,12 @@ export class Staging {
   }
 
   /**
-   * Removes one slice of all that is staged. True: more is left; false: the object is as if nothing
-   * had ever been staged.
+   * Deletes one slice of the staged data. Returns true if more remains, and false once no trace of
+   * the restore is left.
    */
   #removeSlice(): boolean {
-    // A caller that still goes on with the restore hears of its end before anything is gone.
+    // Invalidate the ID before deleting anything, so that a client that is still uploading gets an
+    // error.
     const id = this.#id
     if (id.length > 0) {
       this.#ports.sql.run('UPDATE restore SET id = ? WHERE id = +?', NOTHING, id)
@@ -193,8 +196,8 @@ export class Staging {
   }
 
   /**
-   * Removes what is staged, slice by slice in turns of their own, then calls `done` in a turn:
-   * nobody goes on with the restore.
+   * Deletes the staged data of an abandoned restore, one slice per turn, then calls `done` in a
+   * turn.
    */
   remove(done: () => void): void {
     if (this.#removing !== null) {
@@ -214,14 +217,14 @@ export class Staging {
     next()
   }
 
-  /** Ends the removal here: the object becomes a removed member, which removes what is left. */
+  /** Stops the cleanup. The object is becoming a removed member, which deletes whatever remains. */
   stop(): void {
     this.#stopped = true
   }
 
   /**
-   * The alarm of a blank object: the caller of a restore has gone away in the middle, or still goes
-   * on with it.
+   * Handles the alarm of an uninitialized object. Deletes the restore if its client has
+   * disappeared, and otherwise rearms the alarm.
    */
   alarm(): void {
     const { sql, alarm, clock } = this.#ports
@@ -232,8 +235,8 @@ export class Staging {
   }
 
   /**
-   * Makes the store the cluster's, in the caller's turn, and leaves nothing else of the restore.
-   * Throws EtcdError if the state is not all there.
+   * Hands the store over to the cluster and drops the staging tables, in the caller's turn. Throws
+   * an EtcdError if the data is incomplete.
    */
   finish(restored: quorate.member.IRestored): void {
     this.check(restored.id ?? NOTHING)
@@ -241,14 +244,17 @@ export class Staging {
       firstRow(this.#ports.sql.query('SELECT 1 FROM restore_block LIMIT 1')) !== null ||
       !this.take(restored.chunk ?? NOTHING)
     ) {
-      throw new EtcdError(Code.FailedPrecondition, 'quorate: the state to restore is not all there')
+      throw new EtcdError(
+        Code.FailedPrecondition,
+        'quorate: cannot finish the restore: the snapshot data is incomplete',
+      )
     }
     this.#forget()
   }
 }
 
 function givenUpError(): EtcdError {
-  const text = 'quorate: another restore has begun here, or this one was given up'
+  const text = 'quorate: this restore was abandoned or superseded by another restore'
   return new EtcdError(Code.Aborted, text)
 }
 

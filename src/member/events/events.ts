@@ -1,7 +1,7 @@
 /**
- * What has happened to the cluster, for whoever looks after it: who has led and why, and what
- * people have changed. A member remembers what it had a part in, also over a loss of memory. Only a
- * change costs a row: no put does, and no sleep.
+ * The event history shown to operators: leader changes with their causes, and administrative
+ * changes. Each member persists the events that it took part in. Only these events cost a row
+ * write. Puts and sleeps do not.
  */
 import { MAX_CHANGE_EVENTS, MAX_LEADER_EVENTS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
@@ -14,24 +14,24 @@ import type { CallResponse } from '../turn/answer.ts'
 const { Method } = quorate.member
 const { Cause: Why } = quorate.member.LeaderEvent
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that the event history depends on. */
 export interface EventsHost {
   readonly identity: { readonly id: MemberId }
   readonly term: Term
   nameOf(id: MemberId): string
-  /** The leader when this member last fell asleep. */
+  /** The leader at the time this member last went to sleep. */
   readonly sleeper: { readonly lastLeader: MemberId }
 }
 
-/** Guards the row of events. */
+/** Records events in a single stored row. */
 export class Events {
   readonly #host: EventsHost
   readonly #ports: Pick<Ports, 'sql' | 'clock'>
-  /** The last leader that this life has known. */
+  /** The last leader seen by this incarnation. */
   #leader: MemberId = NO_MEMBER
-  /** The term in which this member was elected last. */
+  /** The term in which this member was last elected. */
   #elected = term(0)
-  /** The term in which a leader last handed over to this member. */
+  /** The term in which a leader last transferred leadership to this member. */
   #handover = term(0)
 
   constructor(host: EventsHost, ports: Pick<Ports, 'sql' | 'clock'>) {
@@ -43,12 +43,12 @@ export class Events {
     return loadEvents(this.#ports.sql)
   }
 
-  /** A leader asks this member to campaign at once. */
+  /** Called when the leader tells this member to campaign immediately. */
   onHandover(term: Term): void {
     this.#handover = term
   }
 
-  /** This member, as leader, hands over by itself. */
+  /** Called when leader placement makes this member transfer leadership. */
   onPlacement(to: MemberId): void {
     this.#addLeader(Why.PLACEMENT, to)
   }
@@ -58,7 +58,7 @@ export class Events {
     if (role === Role.Leader) {
       const last = this.#leader === NO_MEMBER ? sleeper.lastLeader : this.#leader
       this.#elected = term
-      // Who led before and leads again was only away, or asleep.
+      // Re-electing the previous leader after a restart or sleep is not a leader change.
       if (last !== NO_MEMBER && last !== identity.id)
         this.#addLeader(term === this.#handover + 1 ? Why.HANDOVER : Why.SILENCE, last)
     } else if (before.role === Role.Leader && leader === NO_MEMBER && term === this.#elected)
@@ -66,21 +66,24 @@ export class Events {
     if (leader !== NO_MEMBER) this.#leader = leader
   }
 
-  /** A call was answered. Refusals are in the log alone: strangers must not push changes out. */
+  /**
+   * Records the change made by a completed call. Rejected calls are only logged, so that
+   * unauthenticated clients cannot push real changes out of the history.
+   */
   onResponse(
     { change, method = null }: Pick<quorate.member.ICall, 'change' | 'method'>,
     { code = 0, unknown = false, user = '' }: CallResponse,
   ): void {
     if (!change || (code !== 0 && !unknown)) return
     const { leaders, changes } = this.all
-    // Compactions may come every few minutes: the last one tells as much as all.
+    // Compactions may run every few minutes, so keep only the latest.
     const others = changes.filter((one) => method !== Method.COMPACT || one.method !== method)
     const time = this.#ports.clock.now()
     const all = [...others, { time, method, user, change, unknown }]
     saveEvents(this.#ports.sql, { leaders, changes: all.slice(-MAX_CHANGE_EVENTS) })
   }
 
-  /** The same reply. If it says that the change was made, the change is remembered first. */
+  /** Wraps `reply` so that a change is recorded before the response is sent. */
   remembering(call: quorate.member.ICall, reply: (response: CallResponse) => void) {
     return (response: CallResponse): void => {
       this.onResponse(call, response)

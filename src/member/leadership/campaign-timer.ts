@@ -1,7 +1,7 @@
 /**
- * How long a member that hears of no leader waits before it campaigns, though the core's own time
- * has not come. A learner can't campaign, so it asks the others: it may have been removed while it
- * was away, by members who have left since.
+ * Starts an election before Raft's own timeout if the member has no leader and work is waiting. A
+ * learner cannot campaign, so it pings the voters instead. It may have been removed while it was
+ * down, by members that have since left.
  */
 import { WAKE_TICKS } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
@@ -11,7 +11,7 @@ import { Role } from '../../raft/index.ts'
 import type { MemberId } from '../../types.ts'
 import { NO_MEMBER } from '../../types.ts'
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that the campaign timer depends on. */
 export interface CampaignTimerHost {
   readonly leader: MemberId
   readonly role: Role
@@ -27,7 +27,7 @@ export interface CampaignTimerHost {
   readonly clusterDeletion: { readonly busy: boolean }
 }
 
-/** Guards the ticks without a leader. */
+/** Counts ticks without a leader. */
 export class CampaignTimer {
   readonly #host: CampaignTimerHost
   readonly #random: Random
@@ -46,7 +46,7 @@ export class CampaignTimer {
     const { leader, role, raft, store, isLearner, conf, peers } = this.#host
     if (leader !== NO_MEMBER || store.restoring) return
     this.#ticks++
-    // By then the member that led before has had time to speak.
+    // Give the previous leader time to make contact first.
     const timeoutTicks = WAKE_TICKS + this.#random.int(WAKE_TICKS)
     if (role !== Role.Follower || this.#ticks <= timeoutTicks) return
     if (isLearner) for (const id of conf.voters) peers.ping(id)
@@ -55,7 +55,7 @@ export class CampaignTimer {
     this.#ticks = 0
   }
 
-  /** A caller, or work of this member, waits for a leader. */
+  /** Whether a request or background task is waiting for a leader. */
   get #isAwaited(): boolean {
     const { writes, reads, leases, transfers, clusterDeletion } = this.#host
     return writes.size + reads.size > 0 || leases.busy || transfers.busy || clusterDeletion.busy

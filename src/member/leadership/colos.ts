@@ -1,8 +1,8 @@
 /**
- * Which data centre (colo) each member is in. A region is a hint that is followed once. Only a look
- * from outside tells which colo an object came to, or was moved to when that one failed. Each
- * member looks once a life and says what it saw with all it sends, so that the leader knows all. In
- * memory only.
+ * Tracks the data center (colo) of each member. A region is only a hint that applies at creation,
+ * so an external request is the only way to find out where an object was placed or has moved after
+ * a failure. Each member checks once per incarnation and includes the result in everything it
+ * sends, so the leader learns every location. Nothing is persisted.
  */
 
 import type { Membership } from '../../cluster/membership.ts'
@@ -11,12 +11,10 @@ import type { ConfState } from '../../raft/index.ts'
 import type { MemberId } from '../../types.ts'
 import type { LogLine } from '../turn/logger.ts'
 
-/**
- * Cloudflare names its data centres by three letters. Any other text is not believed to be a name.
- */
+/** Cloudflare data center codes have three letters. Anything else is ignored. */
 const COLO = /^[A-Z]{3}$/
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that data center tracking depends on. */
 export interface ColosHost {
   readonly identity: { readonly id: MemberId }
   readonly membership: Membership
@@ -25,7 +23,7 @@ export interface ColosHost {
   readonly logLine: LogLine
 }
 
-/** Guards the members' colos as heard of in this life. */
+/** The data centers that members have reported during this incarnation. */
 export class Colos {
   readonly #host: ColosHost
   readonly #place: Place
@@ -39,17 +37,17 @@ export class Colos {
     this.#place = place
   }
 
-  /** This member's colo; empty: not known. */
+  /** This member's data center, or empty if it is unknown. */
   get own(): string {
     return this.of(this.#host.identity.id)
   }
 
-  /** Empty: not known. */
+  /** Returns a member's data center, or an empty string if it is unknown. */
   of(id: MemberId): string {
     return this.#colos.get(id) ?? ''
   }
 
-  /** Voters that share a colo with another voter, by colo. */
+  /** The voters that share a data center with another voter, grouped by data center. */
   get shared(): ReadonlyMap<string, readonly MemberId[]> {
     const all = new Map<string, MemberId[]>()
     for (const id of this.#host.conf.voters) {
@@ -59,10 +57,7 @@ export class Colos {
     return new Map([...all].filter(([, ids]) => ids.length > 1))
   }
 
-  /**
-   * One tick of an awake member: the first of a life asks for the colo. Nothing waits for the
-   * answer.
-   */
+  /** Looks up this member's data center on the first tick of an incarnation, without blocking. */
   tick(): void {
     if (this.#asked) return
     this.#asked = true
@@ -71,7 +66,7 @@ export class Colos {
     })
   }
 
-  /** A member says which colo it is in; empty or nothing: it does not know. */
+  /** Records the data center that a member reported. An empty or missing value is ignored. */
   onColo(id: MemberId, colo: string | null | undefined): void {
     if (!colo || this.#colos.get(id) === colo || !COLO.test(colo)) return
     if (!this.#host.membership.members.some((m) => m.id === id)) return
@@ -86,6 +81,6 @@ export class Colos {
     const text = shared.join('; ')
     if (text === this.#warned) return
     this.#warned = text
-    if (text !== '') this.#host.logLine('warn', 'voters share a data centre', { shared: text })
+    if (text !== '') this.#host.logLine('warn', 'voters share a data center', { shared: text })
   }
 }

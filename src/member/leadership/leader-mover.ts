@@ -1,6 +1,6 @@
 /**
- * Carries out what member/leadership/placement.ts decides: counts the writes, knows which members
- * could lead, and moves the lead.
+ * Feeds write counts and member health to the policy in member/leadership/placement.ts, and
+ * transfers leadership when the policy calls for it.
  */
 
 import type { Membership } from '../../cluster/membership.ts'
@@ -15,7 +15,7 @@ import type { SqlLog } from '../storage/sql-log.ts'
 import type { LogLine } from '../turn/logger.ts'
 import { Placement, type PlacementView, type Preference, unknownNames } from './placement.ts'
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that leader placement depends on. */
 export interface LeaderMoverHost {
   readonly identity: { readonly id: MemberId }
   readonly membership: Membership
@@ -36,14 +36,14 @@ export interface LeaderMoverHost {
   readonly logLine: LogLine
 }
 
-/** Guards what this life has counted. */
+/** Runs the placement policy while this member is the leader. */
 export class LeaderMover {
-  /** Moves that this life asked for. */
+  /** The number of transfers that this incarnation has initiated. */
   moves = 0
   readonly #host: LeaderMoverHost
   readonly #preference: Preference
   readonly #policy: Placement
-  /** Writes asked of this member itself, as of the last look. */
+  /** The number of writes submitted directly to this member, as of the last tick. */
   #asked = 0
   #wakes = 0
   #warned = false
@@ -54,18 +54,18 @@ export class LeaderMover {
     this.#policy = new Placement(preference)
   }
 
-  /** Another member leads, or another term began. */
+  /** Restarts the measurement after a change of leader or term. */
   begin(): void {
     this.#asked = this.#host.writes.asked
     this.#policy.begin(this.#host.ticks)
   }
 
-  /** A member forwarded this number of writes. */
+  /** Counts writes forwarded by another member. */
   onForwarded(from: MemberId, writes: number): void {
     this.#policy.onWrites(from, writes)
   }
 
-  /** One tick of an awake member. The ticks alone keep no member awake. */
+  /** Runs on each tick while the member is awake. Placement never keeps a member awake. */
   tick(): void {
     const host = this.#host
     if (host.role !== Role.Leader) return
@@ -80,17 +80,18 @@ export class LeaderMover {
     const to = this.#policy.tick(host.ticks, () => this.#view())
     if (to === null) return
     this.moves++
-    host.logLine('info', 'leader moves', { to: host.nameOf(to) })
+    host.logLine('info', 'moving leader', { to: host.nameOf(to) })
     host.events.onPlacement(to)
     host.raft.transferLeadership(to)
   }
 
-  /** Warns once a life of names that no member has: the leader would ignore them in silence. */
+  /** Warns once per incarnation about unknown names, which would otherwise be silently ignored. */
   #warn(): void {
     if (this.#warned) return
     this.#warned = true
     const names = unknownNames(this.#preference, this.#host.membership.members)
-    if (names.length > 0) this.#host.logLine('warn', 'QUORATE_LEADERS names nobody', { names })
+    if (names.length > 0)
+      this.#host.logLine('warn', 'QUORATE_LEADERS contains unknown members or regions', { names })
   }
 
   #view(): PlacementView {

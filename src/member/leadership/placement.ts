@@ -1,12 +1,12 @@
 /**
- * Decides where the leader should be. A write that is asked of another member travels to the leader
- * and back before its round begins. So the best place is the member that is asked for most writes,
- * or the one that the owner names.
+ * The leader placement policy. A write submitted to a follower pays an extra round trip to the
+ * leader, so the best leader is the member that receives the most writes, unless the operator has
+ * configured a preference.
  *
- * A wake alone never moves the lead, and the lead never goes to and fro. A member must have led,
- * awake, for whole minutes, and each of them must have named the same place. Each move makes this
- * member's next one wait twice as long, until it has been quiet for a while. A failed move counts
- * as a move.
+ * The policy avoids flapping, and waking up never triggers a move by itself. The leader must have
+ * been awake for several full minutes, all with the same busiest member. Each move doubles the wait
+ * before this member's next one, until there has been a long enough period without moves. A failed
+ * move counts as a move.
  */
 import { splitCommaList } from '../../cluster/names.ts'
 import {
@@ -22,43 +22,43 @@ import {
 import type { MemberId } from '../../types.ts'
 
 /**
- * Names of members or regions, the best first, to which the leader is moved whatever the traffic;
- * empty: it is moved to where the writes come from. Null: it is never moved.
+ * Member or region names in order of preference, which override traffic. If the list is empty, the
+ * leader follows the writes. Null disables leader placement.
  */
 export type Preference = readonly string[] | null
 
-/** A member as its leader sees it. */
+/** A member, as seen by the leader. */
 export interface Candidate {
   readonly id: MemberId
   readonly name: string
   readonly region: string
   /**
-   * The member votes, was heard of just now, and its log is the leader's but for what is on its
-   * way. True of the leader itself.
+   * True if the member is a voter, is responsive, and has the leader's log apart from entries in
+   * flight. Always true for the leader.
    */
   readonly fit: boolean
 }
 
 export interface PlacementView {
   readonly self: MemberId
-  /** Nothing is under way that a move would interrupt. */
+  /** True if a transfer would not interrupt anything. */
   readonly calm: boolean
-  /** In the order of the membership. */
+  /** In membership order. */
   readonly members: readonly Candidate[]
 }
 
-/** Writes that one minute brought, by the member that was asked for them. */
+/** The number of writes in one minute, by the member that received them. */
 export type Minute = ReadonlyMap<MemberId, number>
 
-/** `QUORATE_LEADERS`: nothing, `off`, or a list. */
+/** Parses `QUORATE_LEADERS`, which is empty, `off`, or a comma-separated list. */
 export function parsePreference(text: string | undefined): Preference {
   const names = splitCommaList(text ?? '')
   return names.length === 1 && names[0] === 'off' ? null : names
 }
 
 /**
- * The member that was asked for most of a minute's writes; null: there were few writes, or no such
- * member.
+ * Returns the member that received most of a minute's writes. Returns null if there were too few
+ * writes or no member had a large enough share.
  */
 export function busiest(minute: Minute): MemberId | null {
   let all = 0
@@ -75,8 +75,8 @@ export function busiest(minute: Minute): MemberId | null {
 }
 
 /**
- * The fit member that comes first in the list; null: the leader comes first, or no listed member is
- * fit.
+ * Returns the eligible member that ranks highest in the list. Returns null if that is the leader or
+ * no listed member is eligible.
  */
 export function preferred(
   list: readonly string[],
@@ -84,7 +84,7 @@ export function preferred(
 ): MemberId | null {
   const rank = ({ name, region }: Candidate): number => {
     const named = list.indexOf(name)
-    // A name that a member and a region share is the member's.
+    // A name shared by a member and a region refers to the member.
     const isMember = (word: string): boolean => members.some((m) => m.name === word)
     const placed = list.findIndex((word) => word === region && !isMember(word))
     return Math.min(named < 0 ? list.length : named, placed < 0 ? list.length : placed)
@@ -100,7 +100,10 @@ export function preferred(
   return found
 }
 
-/** Names in a list that no member or region has: misspelt, or of a member that is still to come. */
+/**
+ * Returns the listed names that match no member or region. They are typos, or members that have not
+ * been added yet.
+ */
 export function unknownNames(
   preference: Preference,
   members: readonly Pick<Candidate, 'name' | 'region'>[],
@@ -111,19 +114,19 @@ export function unknownNames(
 }
 
 /**
- * Guards what this member has seen of the writes while it leads. In memory only: a life that
- * forgets it begins anew.
+ * Decides when to move the leader, based on the writes seen while leading. The state is in memory
+ * only and resets on restart.
  */
 export class Placement {
   readonly #preference: Preference
-  /** Tick at which this member began to lead, or woke as leader. */
+  /** The tick at which this member became leader or woke up as leader. */
   #since = 0
   #minute = new Map<MemberId, number>()
-  /** How many minutes in a row had the same busiest member. */
+  /** The busiest member, and for how many consecutive minutes it has been the busiest. */
   #run: { readonly who: MemberId | null; readonly minutes: number } = { who: null, minutes: 0 }
   /**
-   * Tick of the last move that this member asked for; the next waits `#factor` times as long as
-   * usual.
+   * The tick of the last move that this member initiated. The next move waits `#factor` times the
+   * base delay.
    */
   #movedAt = Number.NEGATIVE_INFINITY
   #factor = 1
@@ -132,21 +135,21 @@ export class Placement {
     this.#preference = preference
   }
 
-  /** This member leads from now on, or is awake again. */
+  /** Restarts the measurement when this member becomes leader or wakes up. */
   begin(tick: number): void {
     this.#since = tick
     this.#minute = new Map()
     this.#run = { who: null, minutes: 0 }
   }
 
-  /** This number of writes came by way of this member. */
+  /** Counts writes that were submitted to the member `from`. */
   onWrites(from: MemberId, writes: number): void {
     this.#minute.set(from, (this.#minute.get(from) ?? 0) + writes)
   }
 
   /**
-   * One tick of a leader: the member that the lead should go to from now on; null: it stays. Each
-   * member returned counts as a move.
+   * Runs on each leader tick. Returns the member to transfer leadership to, or null to stay. Every
+   * non-null result counts as a move.
    */
   tick(tick: number, view: () => PlacementView): MemberId | null {
     const led = tick - this.#since

@@ -1,4 +1,4 @@
-/** Callers that want the lead to move to a certain member, and wait until it has. */
+/** A caller that is waiting for leadership to move to a given member. */
 import { Errors, type EtcdError } from '../../errors.ts'
 import type { ConfState, Raft } from '../../raft/index.ts'
 import { Role } from '../../raft/index.ts'
@@ -9,22 +9,22 @@ interface Waiting {
   readonly to: MemberId
   readonly done: () => void
   readonly fail: (error: EtcdError) => void
-  /** On the member's clock, milliseconds. */
+  /** In milliseconds on the member's clock. */
   readonly deadline: number
 }
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that leadership transfers depend on. */
 export interface TransfersHost {
   readonly identity: { readonly id: MemberId }
   readonly raft: Pick<Raft, 'status' | 'transferLeadership'>
   readonly conf: Pick<ConfState, 'voters'>
   readonly role: Role
   readonly leader: MemberId
-  /** The member that leads, or led when all fell asleep. */
+  /** The current leader, or the leader at the time the cluster went to sleep. */
   readonly likelyLeader: MemberId
 }
 
-/** Guards the transfers that were asked for here. One is under way at a time, the first. */
+/** The leadership transfers requested from this member. They run one at a time, in order. */
 export class Transfers {
   readonly #host: TransfersHost
   #waiting: Waiting[] = []
@@ -41,7 +41,10 @@ export class Transfers {
     return this.busy ? 'leaderTransfer' : null
   }
 
-  /** Throws etcd's refusal. */
+  /**
+   * Queues a transfer. Throws etcd's error if this member is not the leader or the target is not a
+   * voter.
+   */
   add(waiting: Waiting): void {
     const { identity, likelyLeader, conf } = this.#host
     if (likelyLeader !== identity.id) throw Errors.notLeader()
@@ -49,7 +52,10 @@ export class Transfers {
     this.#waiting.push(waiting)
   }
 
-  /** Called in every turn. The member that led when all fell asleep has to lead again first. */
+  /**
+   * Runs in every turn. After a sleep, the previous leader must be re-elected before it can
+   * transfer.
+   */
   settle(): void {
     if (this.#waiting.length === 0) return
     const { leader, raft, role } = this.#host
@@ -57,7 +63,7 @@ export class Transfers {
     this.#waiting = this.#waiting.filter((w) => w.to !== leader)
     for (const { done } of there) done()
     const [next] = this.#waiting
-    // The core gives up a transfer that takes longer than an election: then it is asked again.
+    // Raft aborts a transfer after an election timeout, in which case this retries it.
     if (next !== undefined && role === Role.Leader && raft.status().leadTransferee === NO_MEMBER)
       raft.transferLeadership(next.to)
   }

@@ -1,6 +1,6 @@
 /**
- * Leases at a member that does not lead: it passes requests on to the leader, and its alarm says
- * when to look whether any member leads.
+ * Lease handling on a follower. It forwards requests to the leader, and sets an alarm to check that
+ * there is a leader when a lease is due.
  */
 import { AlarmType } from '../../etcd/maintenance.ts'
 import { LEASE_SEEK_BACKOFF_MAX_MS, LEASE_SLACK_MS } from '../../limits.ts'
@@ -10,14 +10,14 @@ import type { AppliedGrant, LeaseMessage, LeaseParts, LeaseRole } from './role.t
 import { behindAfter } from './sleep-marker.ts'
 
 /**
- * Guards when this member looks for a leader because a lease is due. Its deadline `lease` is all
- * that it knows of leases.
+ * Wakes a follower to find a leader when a lease is due. Its only lease state is the `lease`
+ * deadline.
  */
 export class FollowerLeases implements LeaseRole {
   readonly #parts: LeaseParts
-  /** A lease is due, and this member looks for a leader. */
+  /** True while a lease is due and this member is waiting for a leader. */
   #seeking = false
-  /** Milliseconds that it waits after its last look; 0: it has not looked. */
+  /** The delay after the last check, in milliseconds. 0 before the first check. */
   #backoffMs = 0
 
   constructor(parts: LeaseParts) {
@@ -29,9 +29,10 @@ export class FollowerLeases implements LeaseRole {
   }
 
   /**
-   * A life begins. Only a member that fell asleep as leader has rows with the right times. At any
-   * other, the alarm that its earlier life set is the only record of when to look, and must not be
-   * put off for another deadline. If there is none, it was lost.
+   * Restores the deadline after a restart. Only a member that went to sleep as leader has accurate
+   * due times in its rows. On any other member, the alarm set by the previous incarnation is the
+   * only record of when to check, so another deadline must not postpone it. If no alarm is set, it
+   * was lost.
    */
   onBoot(): void {
     const { host, ports, marker } = this.#parts
@@ -82,20 +83,21 @@ export class FollowerLeases implements LeaseRole {
   }
 
   /**
-   * Milliseconds. Members that do not lead look late, one after the other: each looks only if those
-   * before it have not.
+   * How long after the due time this member checks, in milliseconds. Followers are staggered, so
+   * each acts only if the earlier ones did not.
    */
   get #slack(): number {
-    // The member that led when all fell asleep looks first.
+    // The member that was leader when the cluster went to sleep checks first.
     if (this.#parts.marker.value !== null) return 0
     return LEASE_SLACK_MS * (1 + Math.max(this.#parts.host.voterIndex, 0))
   }
 
   /**
-   * When the first row is due, by the wall clock; null: there is no row. The rows of a member that
-   * fell asleep as leader are by its lease clock, which may be far from the wall clock. No lease
-   * lasts longer than its TTL: a row that says so was written by a clock that was ahead, and then
-   * only the time that the alarm was armed for is known.
+   * Returns the wall-clock time at which the first row is due, or null if there are no leases.
+   *
+   * A member that went to sleep as leader wrote its rows using its lease clock, which may be far
+   * from the wall clock. A row that is due more than one TTL from now was written by a clock that
+   * ran ahead. In that case the alarm time is the only reliable information.
    */
   #firstDue(now: number): number | null {
     const { host, marker } = this.#parts
@@ -111,14 +113,15 @@ export class FollowerLeases implements LeaseRole {
     const first = this.#firstDue(now)
     if (first === null) return
     if ((leader !== NO_MEMBER && !asleep) || first + this.#slack > now) {
-      // The leader has not told a later time: it will, or it is gone when the alarm goes off again.
+      // The leader has not announced a later time yet. If it has not done so by the next alarm, it
+      // is gone.
       deadlines.set('lease', Math.max(first, now) + this.#slack)
       return
     }
     this.#seeking = true
-    // The alarm is never set to now, also not for the first look: it would go off, and cost a row,
-    // again and again until a member leads. A life that knows of no earlier look waits as long
-    // again as the lease is late already.
+    // Never set the alarm to the current time, even for the first check. It would fire repeatedly
+    // until there is a leader, at the cost of one row write each time. After a restart, the backoff
+    // starts at the time by which the lease is overdue.
     const wanted = this.#backoffMs > 0 ? 2 * this.#backoffMs : now - first
     this.#backoffMs = Math.min(
       Math.max(wanted, this.#slack, LEASE_SLACK_MS),

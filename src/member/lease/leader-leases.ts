@@ -1,6 +1,6 @@
 /**
- * Leases at the leader of one term: it reckons when they end, revokes leases that are over by
- * entries of its own, and answers keepalives once a quorum has confirmed that it leads.
+ * Lease handling on the leader. It tracks deadlines, proposes the revocation of expired leases, and
+ * responds to keepalives once a quorum has confirmed its leadership.
  */
 import { INTERNAL_PRINCIPAL } from '../../auth/index.ts'
 import { encodeLeaseRevokeRequest } from '../../etcd/convert.ts'
@@ -20,38 +20,40 @@ import { LeaseResponses, type ReceivedLeaseRequest } from './responses.ts'
 import type { AppliedGrant, AppliedRevoke, LeaseMessage, LeaseParts, LeaseRole } from './role.ts'
 import { behindAfter } from './sleep-marker.ts'
 
-/** Guards what the leader of one term knows of leases beyond their rows, until `stop`. */
+/** The leader's in-memory lease state for one term. Valid until `stop` is called. */
 export class LeaderLeases implements LeaseRole {
   readonly term: Term
   readonly #parts: LeaseParts
   readonly #clock: LeaseClock
   readonly #lessor: Lessor
   #stopped = false
-  /** Requests confirmed in this term, to be answered as soon as no entry is half done. */
+  /** Requests confirmed in this term. They are served as soon as no entry is partially applied. */
   #confirmed: ReceivedLeaseRequest[] = []
   /**
-   * Leases that an earlier leader found over, each with the index of its revoke, where that was
-   * not applied yet at this term's first confirmation; null: none has come.
+   * Leases expired by an earlier leader whose revocations were still unapplied at this term's first
+   * confirmation, with the index of each revocation. Null until that confirmation.
    */
   #expiredBefore: Map<LeaseId, LogIndex> | null = null
-  /** Keepalives of leases that are over: the revoke decides their answer. */
+  /** Keepalives for expired leases. Their response depends on the outcome of the revocation. */
   readonly #awaitingRevoke = new Map<LeaseId, ReceivedLeaseRequest[]>()
   readonly #responses = new LeaseResponses()
-  /** The revokes on their way. Another leader's revoke of the same grant may be applied before. */
+  /**
+   * The pending revocations. Another leader's revocation of the same grant may be applied first.
+   */
   readonly #revokes = new Set<RequestId>()
-  /** When the next lease is due, as the other members were told; null: none is. */
+  /** The next due time announced to the peers, or null if no lease is due. */
   #announcedDue: number | null = null
   readonly #unannounced = new Set<MemberId>()
-  /** Leases ended in this turn, so there is room for more. */
+  /** True if leases were revoked in this turn, which frees capacity to expire more. */
   #hasRoom = false
 
-  /** A term begins. `max`: the most leases in memory. */
+  /** Starts a term. `max` is the maximum number of leases in memory. */
   constructor(parts: LeaseParts, term: Term, max: number) {
     this.#parts = parts
     this.term = term
     const { host, ports, marker } = parts
     const left = marker.value
-    // No other member can have led between these two terms.
+    // No other member can have been leader between two consecutive terms.
     const rested = left !== null && term === left.term + 1
     this.#clock = new LeaseClock(ports.clock)
     this.#clock.restart(rested ? behindAfter(left, ports.clock.now()) : 0)
@@ -65,8 +67,8 @@ export class LeaderLeases implements LeaseRole {
   }
 
   /**
-   * Stops: the next leader decides which leases are over, and this term says and proposes nothing
-   * any more.
+   * Stops responding and proposing for this term. The next leader decides which leases have
+   * expired.
    */
   stop(): void {
     this.#stopped = true
@@ -86,15 +88,15 @@ export class LeaderLeases implements LeaseRole {
   }
 
   /**
-   * While CORRUPT is raised no lease ends, as in etcd, which refuses the revoke. etcd's leader
-   * still tries every three seconds. Here no member tries, so that the log does not grow and the
-   * cluster may sleep. Leases that are over by then end once the alarm is disarmed.
+   * Leases do not expire while a CORRUPT alarm is active, as in etcd, which rejects the revocation.
+   * etcd's leader keeps retrying every three seconds. Quorate does not, so that the log does not
+   * grow and the cluster can sleep. Overdue leases expire once the alarm is disarmed.
    */
   get #corrupt(): boolean {
     return this.#parts.host.flags.has(AlarmType.Corrupt)
   }
 
-  /** Leases in memory. */
+  /** The number of leases in memory. */
   get size(): number {
     return this.#lessor.size
   }
@@ -107,8 +109,8 @@ export class LeaderLeases implements LeaseRole {
   // ---- sleep ----
 
   /**
-   * Writes renewed deadlines to their rows, some hundreds a turn. True: all are written, and the
-   * sleep marker too.
+   * Writes renewed deadlines to their rows, a few hundred per turn. Returns true once all of them
+   * and the sleep marker have been written.
    */
   beforeSleep(): boolean {
     const { marker, ports } = this.#parts
@@ -116,16 +118,16 @@ export class LeaderLeases implements LeaseRole {
     if (!this.#lessor.flushDeadlines(LEASE_SLICE_ROWS)) return false
     const { start } = this.#lessor
     marker.set({ term: this.term, start, behind: this.#clock.lag, at: ports.clock.now() })
-    // With the call to sleep the other members hear when to look whether this member does its part.
+    // The sleep message tells the peers when to check that this member has expired the next lease.
     this.#announcedDue = this.nextDue()
     this.#announceToAll()
     return true
   }
 
   /**
-   * Keeps the marker, which outlasts a waking, true to the clock. A jump that it does not know of
-   * would count as time asleep, the next time that it is read; one backwards would undo all time
-   * since the marker, at every waking.
+   * Updates the marker, which survives a wake, after a wall clock jump. An unrecorded jump would
+   * count as time asleep the next time the marker is read. An unrecorded backward jump would undo
+   * all time since the marker on every wake.
    */
   noteJump(): void {
     const { marker, ports } = this.#parts
@@ -134,16 +136,16 @@ export class LeaderLeases implements LeaseRole {
       marker.set({ ...marker.value, behind, at: ports.clock.now() })
   }
 
-  /** The time of the sleep counts for leases too. */
+  /** Advances the lease clock by the time spent asleep. */
   onWake(): void {
     const { marker, ports } = this.#parts
     if (marker.value !== null) this.#clock.restart(behindAfter(marker.value, ports.clock.now()))
   }
 
-  /** The leader is this member. */
+  /** Does nothing, since this member is the leader. */
   onLeaderHeard(): void {}
 
-  // ---- one turn ----
+  // ---- per-turn processing ----
 
   settle(): void {
     if (this.#hasRoom) this.#expire()
@@ -155,14 +157,18 @@ export class LeaderLeases implements LeaseRole {
     this.#confirm(requests.take(Number.POSITIVE_INFINITY).map((r) => ({ ...r, from: null, boot })))
   }
 
-  /** Answers the requests that a quorum has confirmed, or only those that renew a lease. */
+  /**
+   * Responds to the requests that a quorum has confirmed, or only to keepalives if `renewalsOnly`
+   * is set.
+   */
   answerConfirmed(renewalsOnly: boolean): void {
     if (this.#confirmed.length === 0) return
     const confirmed = this.#confirmed
     const { store, applier } = this.#parts.host
-    // A round confirms only once all entries of earlier terms are committed. But they may wait
-    // behind a long one: a lease renewed now would end when its revoke's turn comes. The grant
-    // that such a revoke names was applied by its proposer, and so it is here by now.
+    // A ReadIndex round completes only after all entries of earlier terms are committed, but they
+    // may still be queued behind a long-running entry. A lease renewed now would then be lost when
+    // its queued revocation is applied. The proposer of that revocation had applied the grant, so
+    // the grant is here by now.
     this.#expiredBefore ??= applier.pendingExpiries()
     this.#confirmed = []
     for (const request of confirmed) {
@@ -172,13 +178,13 @@ export class LeaderLeases implements LeaseRole {
     }
   }
 
-  /** At the turn's end: sets the alarm for what is due next. */
+  /** Sets the alarm for the next due lease. Runs at the end of each turn. */
   setAlarm(): void {
     const { host, ports } = this.#parts
-    // While asleep the lease clock stands still: the alarm stays as it was armed.
+    // The lease clock is stopped during sleep, so leave the alarm as it is.
     if (host.asleep) return
     const next = this.nextDue()
-    // Ticks end leases that are overdue; the alarm is for when there are no ticks.
+    // Ticks expire overdue leases. The alarm is only needed when there are no ticks.
     host.deadlines.set('lease', next === null ? null : Math.max(next, ports.clock.now() + 1000))
   }
 
@@ -199,7 +205,7 @@ export class LeaderLeases implements LeaseRole {
     this.#lessor.onGranted(grant, this.#clock.now())
   }
 
-  /** A revoke was applied, whichever member proposed it. */
+  /** Called when a revocation is applied, whichever member proposed it. */
   onRevoked({ request, id }: AppliedRevoke): void {
     this.#revokes.delete(request)
     this.#expiredBefore?.delete(id)
@@ -208,14 +214,14 @@ export class LeaderLeases implements LeaseRole {
     this.#answerAwaiting(id)
   }
 
-  /** CORRUPT was raised while the revoke was on its way: the lease still exists. */
+  /** Called when CORRUPT was raised while the revocation was pending. The lease still exists. */
   onRevokeRefused({ request, id, granted }: AppliedRevoke): void {
     this.#revokes.delete(request)
     if (granted !== undefined && this.#lessor.onRevokeRejected(id, granted))
       this.#answerAwaiting(id)
   }
 
-  /** Answers the callers that asked to keep a lease alive that is over. */
+  /** Responds to the keepalives that were waiting on an expired lease. */
   #answerAwaiting(id: LeaseId): void {
     const awaiting = this.#awaitingRevoke.get(id)
     if (awaiting === undefined) return
@@ -223,7 +229,7 @@ export class LeaderLeases implements LeaseRole {
     for (const request of awaiting) this.#respond(request, 0, 0)
   }
 
-  // ---- the end of leases ----
+  // ---- expiry ----
 
   #expire(): void {
     this.#hasRoom = false
@@ -232,7 +238,7 @@ export class LeaderLeases implements LeaseRole {
     const over = this.#lessor.expire(now, MAX_EXPIRING - this.#lessor.expiring)
     this.#parts.host.counters.leasesExpired += over.length
     for (const { id, index } of over) this.#revoke(id, index)
-    // Rows are looked at only if memory holds no lease that is over: so memory stays bounded.
+    // To keep memory bounded, load more rows only when no lease in memory has expired.
     if (over.length > 0 || this.#lessor.expiring >= MAX_EXPIRING) return
     this.#lessor.loadDue(now, LEASE_SLICE_ROWS)
     this.#lessor.sweep(now, LEASE_SLICE_ROWS)
@@ -255,19 +261,19 @@ export class LeaderLeases implements LeaseRole {
   // ---- requests ----
 
   /**
-   * Asks a quorum whether this member leads: the round confirms requests that came before it began.
+   * Confirms leadership with a quorum. A round covers only the requests that arrived before it
+   * started.
    */
   #confirm(requests: readonly ReceivedLeaseRequest[]): void {
     if (requests.length === 0) return
     const { host, ports } = this.#parts
     const drop = (): void => this.#drop(requests)
     host.reads.add({
-      // The round may have been another leader's, or of another term of this one: then it confirms
-      // nothing.
+      // A round run by another leader, or by this member in another term, confirms nothing.
       serve: () => {
         if (this.#stopped || this.term !== host.term) drop()
         else if (host.raft.settleTerm()) this.#confirmed.push(...requests)
-        // An entry that comes back with another leader might end the lease.
+        // An entry that another leader could still commit might revoke the lease.
         else this.#confirm(requests)
       },
       fail: drop,
@@ -275,7 +281,7 @@ export class LeaderLeases implements LeaseRole {
     })
   }
 
-  /** Gives these requests no response: they will be sent again. */
+  /** Drops requests without responding. Their senders will retry. */
   #drop(requests: readonly ReceivedLeaseRequest[]): void {
     for (const request of requests)
       if (request.from !== null) this.#responses.drop(request.from, request)
@@ -296,7 +302,7 @@ export class LeaderLeases implements LeaseRole {
     else if (!request.renew) this.#respond(request, lease.ttl, lessor.remaining(lease, now))
     else if (lessor.renew(lease, now)) this.#onRenewed(request, lease.ttl)
     else if (this.#corrupt && !lessor.isExpiring(request.id)) {
-      // The lease's end may be days away. etcd lets the caller wait for it.
+      // The revocation may be days away. etcd would make the caller wait for it.
       this.#respond(request, 0, 0)
     } else {
       const awaiting = this.#awaitingRevoke.get(request.id)
@@ -305,7 +311,7 @@ export class LeaderLeases implements LeaseRole {
     }
   }
 
-  /** `ttl` in seconds. */
+  /** `ttl` is in seconds. */
   #onRenewed(request: ReceivedLeaseRequest, ttl: number): void {
     const { host, marker } = this.#parts
     marker.clear()
@@ -326,7 +332,7 @@ export class LeaderLeases implements LeaseRole {
     else if (this.#responses.add(request.from, request, response)) peers.touch(request.from)
   }
 
-  // ---- between members ----
+  // ---- peer messages ----
 
   messageFor(to: MemberId): LeaseMessage | null {
     const message = this.#responses.take(to)
@@ -340,8 +346,7 @@ export class LeaderLeases implements LeaseRole {
   }
 
   /**
-   * Tells the other members, with the next heartbeat, when the next lease is due, if they do not
-   * know that.
+   * Announces the next due time with the next heartbeat, if the peers' information is out of date.
    */
   #announceDue(tick: number, now: number): void {
     const next = this.nextDue()

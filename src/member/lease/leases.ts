@@ -1,8 +1,8 @@
 /**
- * Leases beyond their rows. The leader reckons when they end (lease/lessor.ts), revokes leases that
- * are over by entries of its own, and answers keepalives once a quorum has confirmed that it leads
- * (leader-leases.ts). The other members pass requests on to the leader. The alarm of each makes
- * sure that leases end though nobody calls (follower-leases.ts). See docs/internals/leases.md.
+ * Lease expiry and keepalives. The leader tracks deadlines (lease/lessor.ts), proposes revocations,
+ * and responds to keepalives once a quorum has confirmed its leadership (leader-leases.ts).
+ * Followers forward requests to the leader, and their alarms ensure that leases expire even if
+ * there is no traffic (follower-leases.ts). See docs/internals/leases.md.
  */
 import { MAX_RENEWED } from '../../limits.ts'
 import type { Outcome, WriteRequest } from '../../mvcc/index.ts'
@@ -23,20 +23,22 @@ import { type LeaseCall, LeaseRequests } from './requests.ts'
 import type { LeaseHost, LeaseMessage, LeaseParts, LeasePorts, LeaseRole } from './role.ts'
 import { SleepMarker } from './sleep-marker.ts'
 
-/** Guards the role that this member has for leases, and what its callers ask of the leader. */
+/**
+ * Switches between the leader and follower lease roles, and queues this member's lease requests.
+ */
 export class Leases {
   readonly #host: LeaseHost
   readonly #parts: LeaseParts
   readonly #max: number
   readonly #requests = new LeaseRequests()
-  /** What this member does, as leader or as a member that does not lead. */
+  /** The behavior for this member's current Raft role. */
   #role: LeaseRole
-  /** The same role if this member leads; else null. */
+  /** The same object as `#role` while this member is the leader, otherwise null. */
   #leaderLeases: LeaderLeases | null = null
   #leader: MemberId = NO_MEMBER
   #ticks = 0
 
-  /** `max`: the most leases in a leader's memory. */
+  /** `max` is the maximum number of leases that a leader keeps in memory. */
   constructor(host: LeaseHost, ports: LeasePorts, max = MAX_RENEWED) {
     this.#host = host
     this.#max = max
@@ -47,7 +49,7 @@ export class Leases {
     this.#role = follower
   }
 
-  /** A lease is due, or a request waits. */
+  /** Whether a lease is due or a request is pending. */
   get busy(): boolean {
     return this.#requests.size > 0 || this.#role.busy
   }
@@ -56,65 +58,69 @@ export class Leases {
     return this.busy ? 'leases' : null
   }
 
-  /** Leases in a leader's memory. */
+  /** The number of leases in the leader's memory. */
   get held(): number {
     return this.#leaderLeases?.size ?? 0
   }
 
   /**
-   * When a lease is due by this member's own alarm, milliseconds since the epoch; null: none is.
+   * Returns this member's next lease deadline in milliseconds since the epoch, or null if there is
+   * none.
    */
   nextDue(): number | null {
     return this.#role.nextDue()
   }
 
   /**
-   * Before a planned sleep of the leader: writes renewed deadlines to their rows, some hundreds a
-   * turn. True: all are written, and remaining times outlast the sleep if this member is the next
-   * to lead.
+   * Prepares the leader for sleep by writing renewed deadlines to their rows, a few hundred per
+   * turn. Returns true once all are written. Remaining TTLs then survive the sleep if this member
+   * is the next leader.
    */
   beforeSleep(): boolean {
     return this.#leaderLeases?.beforeSleep() ?? true
   }
 
-  /** The member falls asleep: no tick has come here since it fell silent. */
+  /**
+   * Called when the member goes to sleep. No tick has run here since it stopped sending messages.
+   */
   onSleep(): void {
     this.#leaderLeases?.noteJump()
   }
 
-  /** After a planned sleep that memory outlasted: the time of the sleep counts for leases too. */
+  /** Called after a sleep without a restart. The time spent asleep counts against leases. */
   onWake(): void {
     this.#leaderLeases?.onWake()
   }
 
-  /** A leader is known: it ends the leases that are due. */
+  /** Called when a leader is known, which takes over the expiry of due leases. */
   onLeaderHeard(): void {
     this.#role.onLeaderHeard()
   }
 
   /**
-   * Asks the leader; `call` gets the answer.
+   * Submits a request to the leader. `call` receives the response.
+   *
    * @throws EtcdError too many requests
    */
   ask(call: LeaseCall): void {
     this.#requests.add(call)
   }
 
-  // ---- one turn ----
+  // ---- per-turn processing ----
 
-  /** Called at the turn's begin and whenever the leader may have changed. */
+  /** Called at the start of each turn and whenever the leader may have changed. */
   followLeader(): void {
     this.#follow()
     this.#leaderLeases?.settle()
     if (this.#requests.unsent && this.#leader !== NO_MEMBER) this.#role.sendRequests(this.#leader)
   }
 
-  /** Called after entries were applied and reads confirmed. */
+  /** Called after entries have been applied and reads confirmed. */
   serve(): void {
     const { store } = this.#host
     if (store.restoring) return
-    // A long revoke deletes its keys slice by slice: nobody may see it half done. Who keeps a lease
-    // alive sees nothing of that, and can't wait for it: his lease would end.
+    // A large revocation deletes its keys in slices, and clients must not see it half done.
+    // Keepalives are still served: they reveal no keys, and delaying them would let leases expire.
     const renewalsOnly = store.pendingJob !== null
     this.#leaderLeases?.answerConfirmed(renewalsOnly)
     this.#requests.serve(store.appliedIndex, renewalsOnly)
@@ -128,7 +134,7 @@ export class Leases {
     this.#leaderLeases?.tick(now, tick)
   }
 
-  /** A write was applied, in this turn; only grants and revokes matter here. */
+  /** Called for each write applied in this turn. Only grants and revocations are relevant. */
   onApplied(requestId: RequestId, request: WriteRequest, outcome: Outcome, index: LogIndex): void {
     const { counters } = this.#host
     const done = outcome.error === null
@@ -145,7 +151,7 @@ export class Leases {
     }
   }
 
-  // ---- who leads ----
+  // ---- leader changes ----
 
   #follow(): void {
     const { role, term, leader, identity } = this.#host
@@ -167,14 +173,14 @@ export class Leases {
     if (leader !== identity.id) this.#parts.marker.clear()
   }
 
-  // ---- between members ----
+  // ---- peer messages ----
 
-  /** The message that leaves for `to` with the next batch; null: none. */
+  /** Returns the lease message for the next batch to `to`, or null if there is none. */
   messageFor(to: MemberId): LeaseMessage | null {
     return this.#role.messageFor(to, this.#leader, this.#ticks)
   }
 
-  /** Takes the message of another member's life, whose boot id is `boot`. */
+  /** Handles a message from the peer incarnation with the boot ID `boot`. */
   onMessage(from: MemberId, boot: bigint, message: LeaseMessage): void {
     if (message.responses?.length && toU64(message.toBoot) === this.#host.boot) {
       for (const r of message.responses) {
@@ -189,11 +195,11 @@ export class Leases {
     this.#role.onMessage(from, boot, message)
   }
 
-  // ---- the alarm ----
+  // ---- alarm ----
 
   /**
-   * The platform calls the alarm. A life that has not been told of leases takes the alarm to be
-   * theirs: an earlier life may have armed it.
+   * Called when the Durable Object alarm fires. If this incarnation has no lease deadline, it
+   * assumes that an earlier incarnation set the alarm for a lease.
    */
   beforeAlarm(now: number): void {
     const { deadlines } = this.#host

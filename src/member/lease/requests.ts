@@ -1,37 +1,34 @@
-/**
- * Requests about leases that wait here for the leader's response: keepalives, and questions how
- * long a lease has to live.
- */
+/** Keepalive and time-to-live requests that are waiting for the leader's response. */
 import { Errors, type EtcdError } from '../../errors.ts'
 import { LEASE_RETRY_TICKS, MAX_WAITING_CALLS } from '../../limits.ts'
 import type { LeaseId, LogIndex, Revision } from '../../types.ts'
 import { isOver } from '../turn/caller-deadline.ts'
 
-/** The leader's response about a lease. */
+/** The leader's response to a lease request. */
 export interface LeaseResponse {
-  /** Seconds, as granted; 0: there is no such lease. */
+  /** The granted TTL in seconds, or 0 if the lease does not exist. */
   readonly ttl: number
-  /** Milliseconds; negative: the lease is over and not revoked yet. */
+  /** In milliseconds. Negative if the lease has expired but has not been revoked yet. */
   readonly remaining: number
-  /** The index that the leader had applied, and its revision. */
+  /** The leader's applied index and revision. */
   readonly index: LogIndex
   readonly revision: Revision
 }
 
-/** A caller that waits for a response. `done` or `fail` is called once. */
+/** A caller that is waiting for a response. Exactly one of `done` and `fail` is called, once. */
 export interface LeaseCall {
   readonly id: LeaseId
-  /** Whether the lease's time begins anew. */
+  /** Whether to renew the lease. */
   readonly renew: boolean
   readonly done: (response: LeaseResponse) => void
   readonly fail: (error: EtcdError) => void
-  /** On the member's clock, milliseconds. */
+  /** In milliseconds on the member's clock. */
   readonly deadline: number
 }
 
-/** A request on its way. */
+/** A request as it is sent to the leader. */
 export interface LeaseRequest {
-  /** Unique in this boot; the same on every try. */
+  /** Unique within this incarnation, and unchanged across retries. */
   readonly sequence: number
   readonly id: LeaseId
   readonly renew: boolean
@@ -40,14 +37,14 @@ export interface LeaseRequest {
 interface Waiting extends LeaseRequest {
   readonly call: LeaseCall
   /**
-   * Tick of the last try; null: still to be sent; infinite: sent to this member itself, which
-   * forgets nothing.
+   * The tick of the last attempt, or null if the request is waiting to be sent. Infinity if this
+   * member is the leader, since a local request cannot be lost.
    */
   sentAt: number | null
   response: LeaseResponse | null
 }
 
-/** Guards the requests of this member, bounded in number. */
+/** A bounded set of this member's pending lease requests. */
 export class LeaseRequests {
   readonly #waiting = new Map<number, Waiting>()
   readonly #responded = new Set<Waiting>()
@@ -58,7 +55,7 @@ export class LeaseRequests {
     return this.#waiting.size
   }
 
-  /** Some request is to be sent. */
+  /** Whether any request is waiting to be sent. */
   get unsent(): boolean {
     return this.#unsent
   }
@@ -78,7 +75,7 @@ export class LeaseRequests {
     this.#unsent = true
   }
 
-  /** The requests to send now, marked as sent at `tick`. */
+  /** Returns the unsent requests and marks them as sent at `tick`. */
   take(tick: number): LeaseRequest[] {
     if (!this.#unsent) return []
     this.#unsent = false
@@ -89,7 +86,7 @@ export class LeaseRequests {
     return requests
   }
 
-  /** Sends these requests again: they got no response, and will get none. */
+  /** Schedules a retry of requests that will not get a response. */
   sendAgain(requests: Iterable<LeaseRequest>): void {
     for (const { sequence } of requests) {
       const waiting = this.#waiting.get(sequence)
@@ -99,22 +96,22 @@ export class LeaseRequests {
     }
   }
 
-  /** Another member leads, or none. */
+  /** Schedules a retry of all requests after a leader change. */
   sendAllAgain(): void {
     this.sendAgain(this.#waiting.values())
   }
 
   onResponse(sequence: number, response: LeaseResponse): void {
     const waiting = this.#waiting.get(sequence)
-    // The first response counts: a later one is to a later try.
+    // The first response wins. Any later one belongs to a retry.
     if (waiting === undefined || waiting.response !== null) return
     waiting.response = response
     this.#responded.add(waiting)
   }
 
   /**
-   * Passes on the responses of a leader that had applied no more than this member has.
-   * `renewalsOnly`: to those alone who keep a lease alive.
+   * Delivers each response once this member has caught up to the leader's applied index at the time
+   * of that response. With `renewalsOnly`, delivers only keepalive responses.
    */
   serve(applied: LogIndex, renewalsOnly: boolean): void {
     for (const waiting of this.#responded) {

@@ -1,33 +1,30 @@
-/** The leader's side of requests about leases that other members pass on. */
+/** The leader's handling of lease requests forwarded by followers. */
 import { MAX_WAITING_CALLS } from '../../limits.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import { leaseId, type MemberId } from '../../types.ts'
 import type { LeaseRequest, LeaseResponse } from './requests.ts'
 
-/** A request and its sender. `from` null: this member itself. */
+/** A request and its sender. `from` is null if it originated on this member. */
 export interface ReceivedLeaseRequest extends LeaseRequest {
   readonly from: MemberId | null
   readonly boot: bigint
 }
 
-/** What goes to this life of a member, and to no other. */
+/** The requests and responses of one peer incarnation. They are never delivered to another. */
 interface Incarnation {
   readonly boot: bigint
   readonly pending: Set<number>
   responses: quorate.member.ILeaseResponse[]
 }
 
-/**
- * Guards the requests of other members that have no response yet, and the responses that have not
- * left.
- */
+/** Tracks the peers' pending requests and the responses that have not been sent yet. */
 export class LeaseResponses {
   readonly #lives = new Map<MemberId, Incarnation>()
 
   /**
-   * The new requests in a list: not second tries of requests under way, nor more than a member may
-   * have waiting.
+   * Returns the new requests in `list`, skipping retries of pending requests and any over the
+   * per-member limit.
    */
   onRequests(
     from: MemberId,
@@ -56,13 +53,13 @@ export class LeaseResponses {
     return requests
   }
 
-  /** This request gets no response: it will be sent again. */
+  /** Drops a request without responding. The peer will retry. */
   drop(from: MemberId, { boot, sequence }: ReceivedLeaseRequest): void {
     const incarnation = this.#lives.get(from)
     if (incarnation?.boot === boot) incarnation.pending.delete(sequence)
   }
 
-  /** True: there is a response to send to that life. */
+  /** Queues a response. Returns false if the peer has restarted since it sent the request. */
   add(from: MemberId, { boot, sequence }: ReceivedLeaseRequest, response: LeaseResponse): boolean {
     const incarnation = this.#lives.get(from)
     if (incarnation?.boot !== boot) return false
@@ -71,7 +68,7 @@ export class LeaseResponses {
     return true
   }
 
-  /** The message that leaves for a member now. */
+  /** Removes and returns the queued responses for a member, or null if there are none. */
   take(to: MemberId): quorate.member.ILeaseMessage | null {
     const incarnation = this.#lives.get(to)
     if (incarnation === undefined || incarnation.responses.length === 0) return null

@@ -1,6 +1,6 @@
 /**
- * What a member does about leases differs with its role: the leader ends them; the others pass
- * requests on to it, and look whether it does its part.
+ * The interface shared by the two lease roles. The leader expires leases. Followers forward
+ * requests to it and check that it is still there when a lease is due.
  */
 import type { Store } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
@@ -17,17 +17,17 @@ import type { Deadlines } from '../turn/deadlines.ts'
 import type { LeaseRequests } from './requests.ts'
 import type { SleepMarker } from './sleep-marker.ts'
 
-/** Messages about leases between members. */
+/** A lease message between members. */
 export type LeaseMessage = quorate.member.ILeaseMessage
 
 export type LeasePorts = Pick<Ports, 'sql' | 'clock' | 'random'>
 
-/** What leases need of the member they are part of. */
+/** The parts of the member that lease handling depends on. */
 export interface LeaseHost {
   readonly identity: { readonly id: MemberId }
   readonly boot: bigint
   readonly store: Store
-  /** The flags, whose alarms say whether a lease may end. */
+  /** The cluster's flags. Their alarms determine whether leases can expire. */
   readonly flags: Flags
   readonly raft: Pick<Raft, 'settleTerm'>
   readonly applier: Pick<Applier, 'pendingExpiries'>
@@ -38,57 +38,58 @@ export interface LeaseHost {
   readonly role: Role
   readonly leader: MemberId
   readonly term: Term
-  /** This member's place among the members that vote; −1: it has no vote. */
+  /** This member's position among the voters, or -1 if it is not a voter. */
   readonly voterIndex: number
   readonly asleep: boolean
   readonly counters: Counters
 }
 
-/** What both roles of one member work with. */
+/** The state shared by a member's two lease roles. */
 export interface LeaseParts {
   readonly host: LeaseHost
   readonly ports: LeasePorts
-  /** The requests of this member's own callers. */
+  /** The requests from this member's own clients. */
   readonly requests: LeaseRequests
   readonly marker: SleepMarker
 }
 
-/** A grant, as it was applied. */
+/** An applied grant. */
 export interface AppliedGrant {
   readonly id: LeaseId
-  /** Seconds. */
+  /** In seconds. */
   readonly ttl: number
-  /** When the lease ends by its proposer's clock, milliseconds since the epoch. */
+  /** When the lease expires according to the proposer's clock, in milliseconds since the epoch. */
   readonly due: number
   readonly index: LogIndex
 }
 
-/** A revoke, as it was applied or refused. */
+/** A revocation that was applied or rejected. */
 export interface AppliedRevoke {
   readonly request: RequestId
   readonly id: LeaseId
-  /** In a leader's own revoke: the index of the grant that it ends. */
+  /** The log index of the grant being revoked. Set only if the leader expired the lease. */
   readonly granted?: LogIndex
 }
 
-/** What a leader and another member each do in their own way. */
+/** The lease operations that differ between the leader and a follower. */
 export interface LeaseRole {
-  /** A lease is due: the member must not sleep. */
+  /** True if a lease is due, in which case the member must not sleep. */
   readonly busy: boolean
   /**
-   * When a lease is due by this member's own alarm, milliseconds since the epoch; null: none is.
+   * Returns this member's next lease deadline in milliseconds since the epoch, or null if there is
+   * none.
    */
   nextDue(): number | null
-  /** A leader was heard of. */
+  /** Called on contact with a leader. */
   onLeaderHeard(): void
-  /** Asks `leader` the requests of this member's callers. */
+  /** Sends this member's pending requests to `leader`. */
   sendRequests(leader: MemberId): void
   onGranted(grant: AppliedGrant): void
-  /** The message that leaves for `to` with the next batch; null: none. */
+  /** Returns the lease message for the next batch to `to`, or null if there is none. */
   messageFor(to: MemberId, leader: MemberId, tick: number): LeaseMessage | null
   /**
-   * Takes what the life of another member, whose boot id is `boot`, asks or tells. Not its
-   * responses.
+   * Handles the requests and announcements, but not the responses, in a message from the peer
+   * incarnation with the boot ID `boot`.
    */
   onMessage(from: MemberId, boot: bigint, message: LeaseMessage): void
   onAlarm(now: number): void
