@@ -15,7 +15,7 @@ import {
   Member,
   type MemberConfig,
   parseDuration,
-  parsePreference,
+  parseLeaderPreference,
   parseQuota,
   parseRetention,
   type Retention,
@@ -107,7 +107,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       retention: this.#retention(object),
       quotaBytes: this.#quota(object),
       corruptCheckMs: this.#corruptCheck(object),
-      leaders: parsePreference(this.env.QUORATE_LEADERS),
+      leaders: parseLeaderPreference(this.env.QUORATE_LEADERS),
       clientURLs: parseClientURLs(this.env.QUORATE_CLIENT_URLS ?? ''),
     }
   }

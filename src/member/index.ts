@@ -6,7 +6,7 @@ export {
   type Retention,
   RetentionError,
 } from './background/retention.ts'
-export { parsePreference } from './leadership/placement.ts'
+export { parseLeaderPreference } from './leadership/placement.ts'
 export { Member } from './member.ts'
 export { parseQuota } from './proposal/quota.ts'
 export type { MemberConfig } from './state.ts'

@@ -420,7 +420,7 @@ export class Member {
           const error = over ? Errors.stopped() : rejectionOf()
           if (error !== null) reply(rejection(error))
           else if (!over)
-            living.ending = { kind: 'anew', reply: replica.events.remembering(call, reply) }
+            living.ending = { kind: 'anew', reply: replica.events.recordingReply(call, reply) }
         }),
     )
   }

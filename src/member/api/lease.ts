@@ -158,7 +158,7 @@ export class LeaseCalls {
     this.#context.requireState()
     if (this.#replica.isLearner) throw Errors.learnerNotSupported()
     const fail = (e: EtcdError): void => reply(rejection(e))
-    this.#replica.leases.ask({ id, renew, done, fail, deadline: this.#context.deadline(call) })
+    this.#replica.leases.submit({ id, renew, done, fail, deadline: this.#context.deadline(call) })
   }
 
   #timeToLive(request: convert.LeaseTimeToLiveRequest, call: IncomingCall, reply: Reply): void {

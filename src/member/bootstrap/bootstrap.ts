@@ -32,7 +32,7 @@ import {
   initStorage,
   probeInitialMembers,
 } from './initial-state.ts'
-import { isStaged, Staging } from './restore-staging.ts'
+import { isStaged, RestoreStaging } from './restore-staging.ts'
 
 /** How long to wait for all self-hosted initial members before proceeding with a majority. */
 const INITIAL_MEMBERS_WAIT_MS = 3000
@@ -72,7 +72,7 @@ export class Bootstrap {
   /** The highest format that this code supports. */
   readonly #maxFormat: number
   readonly #owner: BootstrapOwner
-  readonly #staging: Staging
+  readonly #staging: RestoreStaging
   readonly #introducing = new Set<MemberId>()
   /** 0 until it is first requested. */
   #incarnation = 0n
@@ -84,7 +84,7 @@ export class Bootstrap {
     this.#config = config
     this.#startedAt = ports.clock.now()
     this.#owner = owner
-    this.#staging = new Staging(ports, (fn) => owner.turn(fn))
+    this.#staging = new RestoreStaging(ports, (fn) => owner.turn(fn))
   }
 
   /** Whether the object is currently creating a cluster. */

@@ -27,9 +27,9 @@ import { decodeMessage } from '../../proto/wire.ts'
 import { logIndex } from '../../types.ts'
 import { type CallResponse, rejection } from '../turn/answer.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** The number of superseded restore IDs to remember. */
-const GIVEN_UP_KEPT = 8
+const MAX_SUPERSEDED_IDS = 8
 
 /** The index of the single log entry that represents a restored cluster's initial state. */
 export const RESTORED_INDEX = logIndex(1)
@@ -49,12 +49,12 @@ export function dropBlocks(sql: Sql): boolean {
 }
 
 /** The staged restore of an uninitialized object. */
-export class Staging {
+export class RestoreStaging {
   readonly #ports: Ports
   readonly #turn: (fn: () => void) => void
   #store: Store | null = null
   /** When the last step arrived, on the member's clock. */
-  #stepped = Number.NEGATIVE_INFINITY
+  #lastStepAt = Number.NEGATIVE_INFINITY
   #removing: (() => void)[] | null = null
   #stopped = false
 
@@ -70,15 +70,17 @@ export class Staging {
 
   /** Whether a restore is in progress, which prevents creating another cluster here. */
   get busy(): boolean {
-    return this.#ports.clock.now() - this.#stepped < RESTORE_SILENCE_MS && isStaged(this.#ports.sql)
+    return (
+      this.#ports.clock.now() - this.#lastStepAt < RESTORE_SILENCE_MS && isStaged(this.#ports.sql)
+    )
   }
 
   /** Executes one restore step. Must be called in a turn. */
   step(body: Uint8Array): CallResponse {
-    this.#stepped = this.#ports.clock.now()
+    this.#lastStepAt = this.#ports.clock.now()
     try {
       const step = decodeMessage(quorate.member.RestoreStep, body)
-      if (step.start) return progress(this.#begin(step.id))
+      if (step.start) return progress(this.#start(step.id))
       this.check(step.id)
       if (step.drop) return progress(dropBlocks(this.#ports.sql))
       const { sql } = this.#ports
@@ -92,10 +94,10 @@ export class Staging {
         const row = firstRow(
           sql.query('SELECT data FROM restore_block WHERE at = +?', toNumber(step.read)),
         )
-        return { body: row === null ? NOTHING : blob(row[0]) }
+        return { body: row === null ? EMPTY : blob(row[0]) }
       } else if (step.header.length > 0)
-        return progress(this.#header(step.id, decodeSnapshotHeader(step.header)))
-      else this.take(step.chunk)
+        return progress(this.#importHeader(step.id, decodeSnapshotHeader(step.header)))
+      else this.importChunk(step.chunk)
       return {}
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
@@ -105,8 +107,8 @@ export class Staging {
 
   /** @throws EtcdError unless the restore `id` is the one in progress */
   check(id: Uint8Array): void {
-    if (this.#removing !== null || !isStaged(this.#ports.sql) || !this.#is(id)) {
-      throw givenUpError()
+    if (this.#removing !== null || !isStaged(this.#ports.sql) || !this.#isCurrent(id)) {
+      throw abandonedError()
     }
   }
 
@@ -114,7 +116,7 @@ export class Staging {
    * Imports the next chunk and returns true if it was the last. Repeating the previous chunk has no
    * effect.
    */
-  take(chunk: Uint8Array): boolean {
+  importChunk(chunk: Uint8Array): boolean {
     const { store } = this
     const { next, cursor } = store.chunkCursors(chunk)
     const at = store.importing?.cursor
@@ -131,20 +133,23 @@ export class Staging {
    * A superseded restore cannot start again, because its client would assume that the blocks it
    * uploaded are still there.
    */
-  #begin(id: Uint8Array): boolean {
+  #start(id: Uint8Array): boolean {
     const { sql, alarm, clock } = this.#ports
     if (this.#removing !== null) return true
-    let others: Uint8Array[] = []
+    let otherIds: Uint8Array[] = []
     if (isStaged(sql)) {
-      if (this.#is(id)) return false
-      others = [...sql.query('SELECT id FROM restore')].map(([its]) => blob(its))
-      if (others.some((its) => hexOf(its) === hexOf(id))) throw givenUpError()
+      if (this.#isCurrent(id)) return false
+      otherIds = [...sql.query('SELECT id FROM restore')].map(([otherId]) => blob(otherId))
+      if (otherIds.some((otherId) => hexOf(otherId) === hexOf(id))) throw abandonedError()
       if (this.#removeSlice()) return true
     }
     sql.run('CREATE TABLE restore(id BLOB NOT NULL)')
     sql.run('CREATE TABLE restore_block(at INTEGER PRIMARY KEY, data BLOB NOT NULL)')
-    for (const each of [id, ...others.filter((its) => its.length > 0).slice(-GIVEN_UP_KEPT)])
-      sql.run('INSERT INTO restore(id) VALUES (?)', each)
+    for (const restoreId of [
+      id,
+      ...otherIds.filter((otherId) => otherId.length > 0).slice(-MAX_SUPERSEDED_IDS),
+    ])
+      sql.run('INSERT INTO restore(id) VALUES (?)', restoreId)
     alarm.set(clock.now() + RESTORE_ABANDONED_MS)
     return false
   }
@@ -152,14 +157,14 @@ export class Staging {
   /** The ID of the staged restore. Empty while the staged data is being deleted. */
   get #id(): Uint8Array {
     const row = firstRow(this.#ports.sql.query('SELECT id FROM restore ORDER BY rowid'))
-    return row === null ? NOTHING : blob(row[0])
+    return row === null ? EMPTY : blob(row[0])
   }
 
-  #is(id: Uint8Array): boolean {
+  #isCurrent(id: Uint8Array): boolean {
     return id.length > 0 && hexOf(this.#id) === hexOf(id)
   }
 
-  #header(id: Uint8Array, header: SnapshotHeader): boolean {
+  #importHeader(id: Uint8Array, header: SnapshotHeader): boolean {
     const { store } = this
     if (store.importing === null || hexOf(store.importing.id) !== hexOf(id)) {
       // There is no existing data to preserve during the import.
@@ -178,17 +183,17 @@ export class Staging {
     // error.
     const id = this.#id
     if (id.length > 0) {
-      this.#ports.sql.run('UPDATE restore SET id = ? WHERE id = +?', NOTHING, id)
+      this.#ports.sql.run('UPDATE restore SET id = ? WHERE id = +?', EMPTY, id)
       this.#ports.sql.run('INSERT INTO restore(id) VALUES (?)', id)
     }
     if (dropBlocks(this.#ports.sql)) return true
     if (!this.store.wipeSlice(APPLY_SLICE_ROWS)) return true
     dropTables(this.#ports.sql)
-    this.#forget()
+    this.#dropStaging()
     return false
   }
 
-  #forget(): void {
+  #dropStaging(): void {
     this.#store = null
     for (const table of ['restore', 'restore_block'])
       this.#ports.sql.run(`DROP TABLE IF EXISTS ${table}`)
@@ -212,7 +217,7 @@ export class Staging {
       }
       const waiting = this.#removing ?? []
       this.#removing = null
-      for (const each of waiting) each()
+      for (const callback of waiting) callback()
     }
     next()
   }
@@ -229,7 +234,7 @@ export class Staging {
   alarm(): void {
     const { sql, alarm, clock } = this.#ports
     if (!isStaged(sql)) return
-    if (clock.now() - this.#stepped < RESTORE_ABANDONED_MS)
+    if (clock.now() - this.#lastStepAt < RESTORE_ABANDONED_MS)
       alarm.set(clock.now() + RESTORE_ABANDONED_MS)
     else this.remove(() => {})
   }
@@ -239,21 +244,21 @@ export class Staging {
    * an EtcdError if the data is incomplete.
    */
   finish(restored: quorate.member.IRestored): void {
-    this.check(restored.id ?? NOTHING)
+    this.check(restored.id ?? EMPTY)
     if (
       firstRow(this.#ports.sql.query('SELECT 1 FROM restore_block LIMIT 1')) !== null ||
-      !this.take(restored.chunk ?? NOTHING)
+      !this.importChunk(restored.chunk ?? EMPTY)
     ) {
       throw new EtcdError(
         Code.FailedPrecondition,
         'quorate: cannot finish the restore: the snapshot data is incomplete',
       )
     }
-    this.#forget()
+    this.#dropStaging()
   }
 }
 
-function givenUpError(): EtcdError {
+function abandonedError(): EtcdError {
   const text = 'quorate: this restore was abandoned or superseded by another restore'
   return new EtcdError(Code.Aborted, text)
 }

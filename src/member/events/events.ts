@@ -12,7 +12,7 @@ import { loadEvents, saveEvents } from '../storage/member-table.ts'
 import type { CallResponse } from '../turn/answer.ts'
 
 const { Method } = quorate.member
-const { Cause: Why } = quorate.member.LeaderEvent
+const { Cause } = quorate.member.LeaderEvent
 
 /** The parts of the member that the event history depends on. */
 export interface EventsHost {
@@ -30,9 +30,9 @@ export class Events {
   /** The last leader seen by this incarnation. */
   #leader: MemberId = NO_MEMBER
   /** The term in which this member was last elected. */
-  #elected = term(0)
+  #electedTerm = term(0)
   /** The term in which a leader last transferred leadership to this member. */
-  #handover = term(0)
+  #handoverTerm = term(0)
 
   constructor(host: EventsHost, ports: Pick<Ports, 'sql' | 'clock'>) {
     this.#host = host
@@ -45,24 +45,24 @@ export class Events {
 
   /** Called when the leader tells this member to campaign immediately. */
   onHandover(term: Term): void {
-    this.#handover = term
+    this.#handoverTerm = term
   }
 
   /** Called when leader placement makes this member transfer leadership. */
   onPlacement(to: MemberId): void {
-    this.#addLeader(Why.PLACEMENT, to)
+    this.#addLeader(Cause.PLACEMENT, to)
   }
 
   onRoleChange({ leader, role }: SoftState, before: SoftState): void {
     const { identity, term, sleeper } = this.#host
     if (role === Role.Leader) {
       const last = this.#leader === NO_MEMBER ? sleeper.lastLeader : this.#leader
-      this.#elected = term
+      this.#electedTerm = term
       // Re-electing the previous leader after a restart or sleep is not a leader change.
       if (last !== NO_MEMBER && last !== identity.id)
-        this.#addLeader(term === this.#handover + 1 ? Why.HANDOVER : Why.SILENCE, last)
-    } else if (before.role === Role.Leader && leader === NO_MEMBER && term === this.#elected)
-      this.#addLeader(Why.NO_MAJORITY, NO_MEMBER)
+        this.#addLeader(term === this.#handoverTerm + 1 ? Cause.HANDOVER : Cause.SILENCE, last)
+    } else if (before.role === Role.Leader && leader === NO_MEMBER && term === this.#electedTerm)
+      this.#addLeader(Cause.NO_MAJORITY, NO_MEMBER)
     if (leader !== NO_MEMBER) this.#leader = leader
   }
 
@@ -77,27 +77,27 @@ export class Events {
     if (!change || (code !== 0 && !unknown)) return
     const { leaders, changes } = this.all
     // Compactions may run every few minutes, so keep only the latest.
-    const others = changes.filter((one) => method !== Method.COMPACT || one.method !== method)
+    const others = changes.filter((event) => method !== Method.COMPACT || event.method !== method)
     const time = this.#ports.clock.now()
-    const all = [...others, { time, method, user, change, unknown }]
-    saveEvents(this.#ports.sql, { leaders, changes: all.slice(-MAX_CHANGE_EVENTS) })
+    const updated = [...others, { time, method, user, change, unknown }]
+    saveEvents(this.#ports.sql, { leaders, changes: updated.slice(-MAX_CHANGE_EVENTS) })
   }
 
   /** Wraps `reply` so that a change is recorded before the response is sent. */
-  remembering(call: quorate.member.ICall, reply: (response: CallResponse) => void) {
+  recordingReply(call: quorate.member.ICall, reply: (response: CallResponse) => void) {
     return (response: CallResponse): void => {
       this.onResponse(call, response)
       reply(response)
     }
   }
 
-  #addLeader(why: quorate.member.LeaderEvent.Cause, other: MemberId): void {
+  #addLeader(cause: quorate.member.LeaderEvent.Cause, other: MemberId): void {
     const { leaders, changes } = this.all
     const { term } = this.#host
     const event = {
       time: this.#ports.clock.now(),
       term,
-      cause: why,
+      cause,
       member: this.#host.nameOf(other),
     }
     saveEvents(this.#ports.sql, {

@@ -50,13 +50,13 @@ export class CampaignTimer {
     const timeoutTicks = WAKE_TICKS + this.#random.int(WAKE_TICKS)
     if (role !== Role.Follower || this.#ticks <= timeoutTicks) return
     if (isLearner) for (const id of conf.voters) peers.ping(id)
-    else if (this.#isAwaited) raft.campaign()
+    else if (this.#needsLeader) raft.campaign()
     else return
     this.#ticks = 0
   }
 
   /** Whether a request or background task is waiting for a leader. */
-  get #isAwaited(): boolean {
+  get #needsLeader(): boolean {
     const { writes, reads, leases, transfers, clusterDeletion } = this.#host
     return writes.size + reads.size > 0 || leases.busy || transfers.busy || clusterDeletion.busy
   }

@@ -26,42 +26,42 @@ export interface ColosHost {
 /** The data centers that members have reported during this incarnation. */
 export class Colos {
   readonly #host: ColosHost
-  readonly #place: Place
+  readonly #location: Place
   readonly #colos = new Map<MemberId, string>()
-  #asked = false
+  #requested = false
   /** The text of the last warning. */
-  #warned = ''
+  #lastWarning = ''
 
-  constructor(host: ColosHost, place: Place) {
+  constructor(host: ColosHost, location: Place) {
     this.#host = host
-    this.#place = place
+    this.#location = location
   }
 
   /** This member's data center, or empty if it is unknown. */
   get own(): string {
-    return this.of(this.#host.identity.id)
+    return this.coloOf(this.#host.identity.id)
   }
 
   /** Returns a member's data center, or an empty string if it is unknown. */
-  of(id: MemberId): string {
+  coloOf(id: MemberId): string {
     return this.#colos.get(id) ?? ''
   }
 
   /** The voters that share a data center with another voter, grouped by data center. */
   get shared(): ReadonlyMap<string, readonly MemberId[]> {
-    const all = new Map<string, MemberId[]>()
+    const byColo = new Map<string, MemberId[]>()
     for (const id of this.#host.conf.voters) {
-      const colo = this.of(id)
-      if (colo !== '') all.set(colo, [...(all.get(colo) ?? []), id])
+      const colo = this.coloOf(id)
+      if (colo !== '') byColo.set(colo, [...(byColo.get(colo) ?? []), id])
     }
-    return new Map([...all].filter(([, ids]) => ids.length > 1))
+    return new Map([...byColo].filter(([, ids]) => ids.length > 1))
   }
 
   /** Looks up this member's data center on the first tick of an incarnation, without blocking. */
   tick(): void {
-    if (this.#asked) return
-    this.#asked = true
-    this.#place.colo((colo) => {
+    if (this.#requested) return
+    this.#requested = true
+    this.#location.colo((colo) => {
       if (colo !== null) this.onColo(this.#host.identity.id, colo)
     })
   }
@@ -79,8 +79,8 @@ export class Colos {
       ([colo, ids]) => `${colo}: ${ids.map((id) => this.#host.nameOf(id)).join(', ')}`,
     )
     const text = shared.join('; ')
-    if (text === this.#warned) return
-    this.#warned = text
+    if (text === this.#lastWarning) return
+    this.#lastWarning = text
     if (text !== '') this.#host.logLine('warn', 'voters share a data center', { shared: text })
   }
 }

@@ -13,7 +13,7 @@ import { type MemberId, NO_MEMBER } from '../../types.ts'
 import type { Liveness } from '../peer/liveness.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 import type { LogLine } from '../turn/logger.ts'
-import { Placement, type PlacementView, type Preference, unknownNames } from './placement.ts'
+import { type LeaderPreference, Placement, type PlacementView, unknownNames } from './placement.ts'
 
 /** The parts of the member that leader placement depends on. */
 export interface LeaderMoverHost {
@@ -41,23 +41,23 @@ export class LeaderMover {
   /** The number of transfers that this incarnation has initiated. */
   moves = 0
   readonly #host: LeaderMoverHost
-  readonly #preference: Preference
+  readonly #preference: LeaderPreference
   readonly #policy: Placement
   /** The number of writes submitted directly to this member, as of the last tick. */
-  #asked = 0
+  #lastWriteCount = 0
   #wakes = 0
   #warned = false
 
-  constructor(host: LeaderMoverHost, preference: Preference) {
+  constructor(host: LeaderMoverHost, preference: LeaderPreference) {
     this.#host = host
     this.#preference = preference
     this.#policy = new Placement(preference)
   }
 
   /** Restarts the measurement after a change of leader or term. */
-  begin(): void {
-    this.#asked = this.#host.writes.asked
-    this.#policy.begin(this.#host.ticks)
+  reset(): void {
+    this.#lastWriteCount = this.#host.writes.asked
+    this.#policy.reset(this.#host.ticks)
   }
 
   /** Counts writes forwarded by another member. */
@@ -72,11 +72,11 @@ export class LeaderMover {
     this.#warn()
     if (host.sleeper.meter.wakes !== this.#wakes) {
       this.#wakes = host.sleeper.meter.wakes
-      this.begin()
+      this.reset()
     }
     const { asked } = host.writes
-    this.#policy.onWrites(host.identity.id, asked - this.#asked)
-    this.#asked = asked
+    this.#policy.onWrites(host.identity.id, asked - this.#lastWriteCount)
+    this.#lastWriteCount = asked
     const to = this.#policy.tick(host.ticks, () => this.#view())
     if (to === null) return
     this.moves++
@@ -103,7 +103,7 @@ export class LeaderMover {
       if (peer === undefined || !conf.voters.includes(id) || !liveness.isAlive(id)) return false
       return peer.state === 'replicate' && log.lastIndex() - peer.match <= PLACEMENT_LAG_ENTRIES
     }
-    const calm =
+    const stable =
       leadTransferee === NO_MEMBER &&
       !this.#host.transfers.busy &&
       !changing &&
@@ -113,12 +113,12 @@ export class LeaderMover {
       !this.#host.catchUp.sends
     return {
       self: identity.id,
-      calm,
+      stable,
       members: membership.members.map(({ id, name, region }) => ({
         id,
         name,
         region,
-        fit: mayLead(id),
+        eligible: mayLead(id),
       })),
     }
   }

@@ -25,10 +25,10 @@ import type { MemberId } from '../../types.ts'
  * Member or region names in order of preference, which override traffic. If the list is empty, the
  * leader follows the writes. Null disables leader placement.
  */
-export type Preference = readonly string[] | null
+export type LeaderPreference = readonly string[] | null
 
 /** A member, as seen by the leader. */
-export interface Candidate {
+export interface LeaderCandidate {
   readonly id: MemberId
   readonly name: string
   readonly region: string
@@ -36,22 +36,22 @@ export interface Candidate {
    * True if the member is a voter, is responsive, and has the leader's log apart from entries in
    * flight. Always true for the leader.
    */
-  readonly fit: boolean
+  readonly eligible: boolean
 }
 
 export interface PlacementView {
   readonly self: MemberId
   /** True if a transfer would not interrupt anything. */
-  readonly calm: boolean
+  readonly stable: boolean
   /** In membership order. */
-  readonly members: readonly Candidate[]
+  readonly members: readonly LeaderCandidate[]
 }
 
 /** The number of writes in one minute, by the member that received them. */
-export type Minute = ReadonlyMap<MemberId, number>
+export type WriteCounts = ReadonlyMap<MemberId, number>
 
 /** Parses `QUORATE_LEADERS`, which is empty, `off`, or a comma-separated list. */
-export function parsePreference(text: string | undefined): Preference {
+export function parseLeaderPreference(text: string | undefined): LeaderPreference {
   const names = splitCommaList(text ?? '')
   return names.length === 1 && names[0] === 'off' ? null : names
 }
@@ -60,40 +60,43 @@ export function parsePreference(text: string | undefined): Preference {
  * Returns the member that received most of a minute's writes. Returns null if there were too few
  * writes or no member had a large enough share.
  */
-export function busiest(minute: Minute): MemberId | null {
-  let all = 0
+export function busiestMember(minute: WriteCounts): MemberId | null {
+  let total = 0
   let most = 0
-  let who: MemberId | null = null
+  let member: MemberId | null = null
   for (const [id, writes] of minute) {
-    all += writes
+    total += writes
     if (writes > most) {
       most = writes
-      who = id
+      member = id
     }
   }
-  return all >= PLACEMENT_WRITES && most >= all * PLACEMENT_SHARE ? who : null
+  return total >= PLACEMENT_WRITES && most >= total * PLACEMENT_SHARE ? member : null
 }
 
 /**
  * Returns the eligible member that ranks highest in the list. Returns null if that is the leader or
  * no listed member is eligible.
  */
-export function preferred(
+export function preferredMember(
   list: readonly string[],
   { self, members }: PlacementView,
 ): MemberId | null {
-  const rank = ({ name, region }: Candidate): number => {
-    const named = list.indexOf(name)
+  const rank = ({ name, region }: LeaderCandidate): number => {
+    const nameRank = list.indexOf(name)
     // A name shared by a member and a region refers to the member.
-    const isMember = (word: string): boolean => members.some((m) => m.name === word)
-    const placed = list.findIndex((word) => word === region && !isMember(word))
-    return Math.min(named < 0 ? list.length : named, placed < 0 ? list.length : placed)
+    const isMember = (entry: string): boolean => members.some((m) => m.name === entry)
+    const regionRank = list.findIndex((entry) => entry === region && !isMember(entry))
+    return Math.min(
+      nameRank < 0 ? list.length : nameRank,
+      regionRank < 0 ? list.length : regionRank,
+    )
   }
   const leader = members.find((m) => m.id === self)
   let best = leader === undefined ? list.length : rank(leader)
   let found: MemberId | null = null
   for (const member of members) {
-    if (!member.fit || rank(member) >= best) continue
+    if (!member.eligible || rank(member) >= best) continue
     best = rank(member)
     found = member.id
   }
@@ -105,11 +108,11 @@ export function preferred(
  * been added yet.
  */
 export function unknownNames(
-  preference: Preference,
-  members: readonly Pick<Candidate, 'name' | 'region'>[],
+  preference: LeaderPreference,
+  members: readonly Pick<LeaderCandidate, 'name' | 'region'>[],
 ): string[] {
   return (preference ?? []).filter(
-    (word) => !members.some(({ name, region }) => word === name || word === region),
+    (entry) => !members.some(({ name, region }) => entry === name || entry === region),
   )
 }
 
@@ -118,12 +121,15 @@ export function unknownNames(
  * only and resets on restart.
  */
 export class Placement {
-  readonly #preference: Preference
+  readonly #preference: LeaderPreference
   /** The tick at which this member became leader or woke up as leader. */
   #since = 0
   #minute = new Map<MemberId, number>()
   /** The busiest member, and for how many consecutive minutes it has been the busiest. */
-  #run: { readonly who: MemberId | null; readonly minutes: number } = { who: null, minutes: 0 }
+  #streak: { readonly member: MemberId | null; readonly minutes: number } = {
+    member: null,
+    minutes: 0,
+  }
   /**
    * The tick of the last move that this member initiated. The next move waits `#factor` times the
    * base delay.
@@ -131,15 +137,15 @@ export class Placement {
   #movedAt = Number.NEGATIVE_INFINITY
   #factor = 1
 
-  constructor(preference: Preference) {
+  constructor(preference: LeaderPreference) {
     this.#preference = preference
   }
 
   /** Restarts the measurement when this member becomes leader or wakes up. */
-  begin(tick: number): void {
+  reset(tick: number): void {
     this.#since = tick
     this.#minute = new Map()
-    this.#run = { who: null, minutes: 0 }
+    this.#streak = { member: null, minutes: 0 }
   }
 
   /** Counts writes that were submitted to the member `from`. */
@@ -152,33 +158,39 @@ export class Placement {
    * non-null result counts as a move.
    */
   tick(tick: number, view: () => PlacementView): MemberId | null {
-    const led = tick - this.#since
-    if (this.#preference === null || led <= 0) return null
-    if (led % PLACEMENT_MINUTE_TICKS === 0) this.#endMinute()
-    if (led % PLACEMENT_CHECK_TICKS !== 0) return null
+    const ticksAsLeader = tick - this.#since
+    if (this.#preference === null || ticksAsLeader <= 0) return null
+    if (ticksAsLeader % PLACEMENT_MINUTE_TICKS === 0) this.#endMinute()
+    if (ticksAsLeader % PLACEMENT_CHECK_TICKS !== 0) return null
     const byList = this.#preference.length > 0
-    const usual = byList ? PLACEMENT_LIST_TICKS : PLACEMENT_MINUTES * PLACEMENT_MINUTE_TICKS
-    if (tick - this.#movedAt >= usual * this.#factor * PLACEMENT_RESET_FACTOR) this.#factor = 1
-    if (led < usual * this.#factor || (!byList && this.#run.minutes < PLACEMENT_MINUTES))
+    const baseDelay = byList ? PLACEMENT_LIST_TICKS : PLACEMENT_MINUTES * PLACEMENT_MINUTE_TICKS
+    if (tick - this.#movedAt >= baseDelay * this.#factor * PLACEMENT_RESET_FACTOR) this.#factor = 1
+    if (
+      ticksAsLeader < baseDelay * this.#factor ||
+      (!byList && this.#streak.minutes < PLACEMENT_MINUTES)
+    )
       return null
-    const seen = view()
-    const to = byList ? preferred(this.#preference, seen) : this.#run.who
+    const current = view()
+    const to = byList ? preferredMember(this.#preference, current) : this.#streak.member
     if (
       to === null ||
-      to === seen.self ||
-      !seen.calm ||
-      !seen.members.some((m) => m.id === to && m.fit)
+      to === current.self ||
+      !current.stable ||
+      !current.members.some((m) => m.id === to && m.eligible)
     )
       return null
     this.#factor = Math.min(this.#factor * 2, PLACEMENT_WAIT_FACTOR)
     this.#movedAt = tick
-    this.begin(tick)
+    this.reset(tick)
     return to
   }
 
   #endMinute(): void {
-    const who = busiest(this.#minute)
+    const member = busiestMember(this.#minute)
     this.#minute = new Map()
-    this.#run = { who, minutes: who !== null && who === this.#run.who ? this.#run.minutes + 1 : 1 }
+    this.#streak = {
+      member,
+      minutes: member !== null && member === this.#streak.member ? this.#streak.minutes + 1 : 1,
+    }
   }
 }

@@ -5,7 +5,7 @@ import { Role } from '../../raft/index.ts'
 import { type MemberId, NO_MEMBER } from '../../types.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
 
-interface Waiting {
+interface PendingTransfer {
   readonly to: MemberId
   readonly done: () => void
   readonly fail: (error: EtcdError) => void
@@ -27,14 +27,14 @@ export interface TransfersHost {
 /** The leadership transfers requested from this member. They run one at a time, in order. */
 export class Transfers {
   readonly #host: TransfersHost
-  #waiting: Waiting[] = []
+  #pending: PendingTransfer[] = []
 
   constructor(host: TransfersHost) {
     this.#host = host
   }
 
   get busy(): boolean {
-    return this.#waiting.length > 0
+    return this.#pending.length > 0
   }
 
   wakeReason(): WakeReason | null {
@@ -45,11 +45,11 @@ export class Transfers {
    * Queues a transfer. Throws etcd's error if this member is not the leader or the target is not a
    * voter.
    */
-  add(waiting: Waiting): void {
+  add(transfer: PendingTransfer): void {
     const { identity, likelyLeader, conf } = this.#host
     if (likelyLeader !== identity.id) throw Errors.notLeader()
-    if (!conf.voters.includes(waiting.to)) throw Errors.badLeaderTransferee()
-    this.#waiting.push(waiting)
+    if (!conf.voters.includes(transfer.to)) throw Errors.badLeaderTransferee()
+    this.#pending.push(transfer)
   }
 
   /**
@@ -57,20 +57,20 @@ export class Transfers {
    * transfer.
    */
   settle(): void {
-    if (this.#waiting.length === 0) return
+    if (this.#pending.length === 0) return
     const { leader, raft, role } = this.#host
-    const there = this.#waiting.filter((w) => w.to === leader)
-    this.#waiting = this.#waiting.filter((w) => w.to !== leader)
-    for (const { done } of there) done()
-    const [next] = this.#waiting
+    const completed = this.#pending.filter((w) => w.to === leader)
+    this.#pending = this.#pending.filter((w) => w.to !== leader)
+    for (const { done } of completed) done()
+    const [next] = this.#pending
     // Raft aborts a transfer after an election timeout, in which case this retries it.
     if (next !== undefined && role === Role.Leader && raft.status().leadTransferee === NO_MEMBER)
       raft.transferLeadership(next.to)
   }
 
   tick(now: number): void {
-    const late = this.#waiting.filter((w) => now >= w.deadline)
-    this.#waiting = this.#waiting.filter((w) => now < w.deadline)
-    for (const { fail } of late) fail(Errors.timeoutLeaderTransfer())
+    const expired = this.#pending.filter((w) => now >= w.deadline)
+    this.#pending = this.#pending.filter((w) => now < w.deadline)
+    for (const { fail } of expired) fail(Errors.timeoutLeaderTransfer())
   }
 }

@@ -16,7 +16,7 @@ import { behindAfter } from './sleep-marker.ts'
 export class FollowerLeases implements LeaseRole {
   readonly #parts: LeaseParts
   /** True while a lease is due and this member is waiting for a leader. */
-  #seeking = false
+  #awaitingLeader = false
   /** The delay after the last check, in milliseconds. 0 before the first check. */
   #backoffMs = 0
 
@@ -25,7 +25,7 @@ export class FollowerLeases implements LeaseRole {
   }
 
   get busy(): boolean {
-    return this.#seeking
+    return this.#awaitingLeader
   }
 
   /**
@@ -48,8 +48,8 @@ export class FollowerLeases implements LeaseRole {
     return this.#parts.host.deadlines.get('lease')
   }
 
-  onLeaderHeard(): void {
-    this.#seeking = false
+  onLeaderContact(): void {
+    this.#awaitingLeader = false
     this.#backoffMs = 0
   }
 
@@ -118,13 +118,13 @@ export class FollowerLeases implements LeaseRole {
       deadlines.set('lease', Math.max(first, now) + this.#slack)
       return
     }
-    this.#seeking = true
+    this.#awaitingLeader = true
     // Never set the alarm to the current time, even for the first check. It would fire repeatedly
     // until there is a leader, at the cost of one row write each time. After a restart, the backoff
     // starts at the time by which the lease is overdue.
-    const wanted = this.#backoffMs > 0 ? 2 * this.#backoffMs : now - first
+    const backoff = this.#backoffMs > 0 ? 2 * this.#backoffMs : now - first
     this.#backoffMs = Math.min(
-      Math.max(wanted, this.#slack, LEASE_SLACK_MS),
+      Math.max(backoff, this.#slack, LEASE_SLACK_MS),
       LEASE_SEEK_BACKOFF_MAX_MS,
     )
     deadlines.set('lease', now + this.#backoffMs)

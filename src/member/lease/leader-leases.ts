@@ -45,22 +45,22 @@ export class LeaderLeases implements LeaseRole {
   #announcedDue: number | null = null
   readonly #unannounced = new Set<MemberId>()
   /** True if leases were revoked in this turn, which frees capacity to expire more. */
-  #hasRoom = false
+  #hasCapacity = false
 
   /** Starts a term. `max` is the maximum number of leases in memory. */
   constructor(parts: LeaseParts, term: Term, max: number) {
     this.#parts = parts
     this.term = term
     const { host, ports, marker } = parts
-    const left = marker.value
+    const previous = marker.value
     // No other member can have been leader between two consecutive terms.
-    const rested = left !== null && term === left.term + 1
+    const resumedFromSleep = previous !== null && term === previous.term + 1
     this.#clock = new LeaseClock(ports.clock)
-    this.#clock.restart(rested ? behindAfter(left, ports.clock.now()) : 0)
+    this.#clock.restart(resumedFromSleep ? behindAfter(previous, ports.clock.now()) : 0)
     marker.clear()
     this.#lessor = new Lessor(host.store, {
-      start: rested ? left.start : this.#clock.now(),
-      resumedFromSleep: rested,
+      start: resumedFromSleep ? previous.start : this.#clock.now(),
+      resumedFromSleep,
       max,
     })
     this.#announceToAll()
@@ -75,10 +75,10 @@ export class LeaderLeases implements LeaseRole {
     const { host, requests } = this.#parts
     for (const id of this.#revokes) host.writes.take(id)
     this.#revokes.clear()
-    const left = [...this.#confirmed, ...[...this.#awaitingRevoke.values()].flat()]
+    const previous = [...this.#confirmed, ...[...this.#awaitingRevoke.values()].flat()]
     this.#confirmed = []
     this.#awaitingRevoke.clear()
-    requests.sendAgain(left.filter((r) => r.from === null))
+    requests.retry(previous.filter((r) => r.from === null))
   }
 
   get busy(): boolean {
@@ -129,11 +129,11 @@ export class LeaderLeases implements LeaseRole {
    * count as time asleep the next time the marker is read. An unrecorded backward jump would undo
    * all time since the marker on every wake.
    */
-  noteJump(): void {
+  recordClockJump(): void {
     const { marker, ports } = this.#parts
-    const { lag: behind } = this.#clock
-    if (marker.value !== null && behind !== marker.value.behind)
-      marker.set({ ...marker.value, behind, at: ports.clock.now() })
+    const { lag } = this.#clock
+    if (marker.value !== null && lag !== marker.value.behind)
+      marker.set({ ...marker.value, behind: lag, at: ports.clock.now() })
   }
 
   /** Advances the lease clock by the time spent asleep. */
@@ -143,12 +143,12 @@ export class LeaderLeases implements LeaseRole {
   }
 
   /** Does nothing, since this member is the leader. */
-  onLeaderHeard(): void {}
+  onLeaderContact(): void {}
 
   // ---- per-turn processing ----
 
   settle(): void {
-    if (this.#hasRoom) this.#expire()
+    if (this.#hasCapacity) this.#expire()
   }
 
   sendRequests(): void {
@@ -161,7 +161,7 @@ export class LeaderLeases implements LeaseRole {
    * Responds to the requests that a quorum has confirmed, or only to keepalives if `renewalsOnly`
    * is set.
    */
-  answerConfirmed(renewalsOnly: boolean): void {
+  serveConfirmed(renewalsOnly: boolean): void {
     if (this.#confirmed.length === 0) return
     const confirmed = this.#confirmed
     const { store, applier } = this.#parts.host
@@ -172,9 +172,9 @@ export class LeaderLeases implements LeaseRole {
     this.#expiredBefore ??= applier.pendingExpiries()
     this.#confirmed = []
     for (const request of confirmed) {
-      const isEnding = (this.#expiredBefore.get(request.id) ?? 0) > store.appliedIndex
-      if (isEnding || (renewalsOnly && !request.renew)) this.#confirmed.push(request)
-      else this.#answer(request)
+      const isBeingRevoked = (this.#expiredBefore.get(request.id) ?? 0) > store.appliedIndex
+      if (isBeingRevoked || (renewalsOnly && !request.renew)) this.#confirmed.push(request)
+      else this.#serve(request)
     }
   }
 
@@ -189,7 +189,7 @@ export class LeaderLeases implements LeaseRole {
   }
 
   tick(now: number, tick: number): void {
-    this.noteJump()
+    this.recordClockJump()
     this.#expire()
     this.#announceDue(tick, now)
   }
@@ -210,19 +210,19 @@ export class LeaderLeases implements LeaseRole {
     this.#revokes.delete(request)
     this.#expiredBefore?.delete(id)
     this.#lessor.onRevoked(id)
-    this.#hasRoom = true
-    this.#answerAwaiting(id)
+    this.#hasCapacity = true
+    this.#respondToAwaiting(id)
   }
 
   /** Called when CORRUPT was raised while the revocation was pending. The lease still exists. */
-  onRevokeRefused({ request, id, granted }: AppliedRevoke): void {
+  onRevokeRejected({ request, id, granted }: AppliedRevoke): void {
     this.#revokes.delete(request)
     if (granted !== undefined && this.#lessor.onRevokeRejected(id, granted))
-      this.#answerAwaiting(id)
+      this.#respondToAwaiting(id)
   }
 
   /** Responds to the keepalives that were waiting on an expired lease. */
-  #answerAwaiting(id: LeaseId): void {
+  #respondToAwaiting(id: LeaseId): void {
     const awaiting = this.#awaitingRevoke.get(id)
     if (awaiting === undefined) return
     this.#awaitingRevoke.delete(id)
@@ -232,14 +232,14 @@ export class LeaderLeases implements LeaseRole {
   // ---- expiry ----
 
   #expire(): void {
-    this.#hasRoom = false
+    this.#hasCapacity = false
     if (this.#corrupt) return
     const now = this.#clock.now()
-    const over = this.#lessor.expire(now, MAX_EXPIRING - this.#lessor.expiring)
-    this.#parts.host.counters.leasesExpired += over.length
-    for (const { id, index } of over) this.#revoke(id, index)
+    const expired = this.#lessor.expire(now, MAX_EXPIRING - this.#lessor.expiring)
+    this.#parts.host.counters.leasesExpired += expired.length
+    for (const { id, index } of expired) this.#revoke(id, index)
     // To keep memory bounded, load more rows only when no lease in memory has expired.
-    if (over.length > 0 || this.#lessor.expiring >= MAX_EXPIRING) return
+    if (expired.length > 0 || this.#lessor.expiring >= MAX_EXPIRING) return
     this.#lessor.loadDue(now, LEASE_SLICE_ROWS)
     this.#lessor.sweep(now, LEASE_SLICE_ROWS)
   }
@@ -285,10 +285,10 @@ export class LeaderLeases implements LeaseRole {
   #drop(requests: readonly ReceivedLeaseRequest[]): void {
     for (const request of requests)
       if (request.from !== null) this.#responses.drop(request.from, request)
-    this.#parts.requests.sendAgain(requests.filter((r) => r.from === null))
+    this.#parts.requests.retry(requests.filter((r) => r.from === null))
   }
 
-  #answer(request: ReceivedLeaseRequest): void {
+  #serve(request: ReceivedLeaseRequest): void {
     const { host } = this.#parts
     const lessor = this.#lessor
     const now = this.#clock.now()

@@ -59,7 +59,7 @@ export class Leases {
   }
 
   /** The number of leases in the leader's memory. */
-  get held(): number {
+  get trackedCount(): number {
     return this.#leaderLeases?.size ?? 0
   }
 
@@ -84,7 +84,7 @@ export class Leases {
    * Called when the member goes to sleep. No tick has run here since it stopped sending messages.
    */
   onSleep(): void {
-    this.#leaderLeases?.noteJump()
+    this.#leaderLeases?.recordClockJump()
   }
 
   /** Called after a sleep without a restart. The time spent asleep counts against leases. */
@@ -93,8 +93,8 @@ export class Leases {
   }
 
   /** Called when a leader is known, which takes over the expiry of due leases. */
-  onLeaderHeard(): void {
-    this.#role.onLeaderHeard()
+  onLeaderContact(): void {
+    this.#role.onLeaderContact()
   }
 
   /**
@@ -102,7 +102,7 @@ export class Leases {
    *
    * @throws EtcdError too many requests
    */
-  ask(call: LeaseCall): void {
+  submit(call: LeaseCall): void {
     this.#requests.add(call)
   }
 
@@ -110,7 +110,7 @@ export class Leases {
 
   /** Called at the start of each turn and whenever the leader may have changed. */
   followLeader(): void {
-    this.#follow()
+    this.#syncRole()
     this.#leaderLeases?.settle()
     if (this.#requests.unsent && this.#leader !== NO_MEMBER) this.#role.sendRequests(this.#leader)
   }
@@ -122,7 +122,7 @@ export class Leases {
     // A large revocation deletes its keys in slices, and clients must not see it half done.
     // Keepalives are still served: they reveal no keys, and delaying them would let leases expire.
     const renewalsOnly = store.pendingJob !== null
-    this.#leaderLeases?.answerConfirmed(renewalsOnly)
+    this.#leaderLeases?.serveConfirmed(renewalsOnly)
     this.#requests.serve(store.appliedIndex, renewalsOnly)
     this.#leaderLeases?.setAlarm()
   }
@@ -130,7 +130,7 @@ export class Leases {
   tick(now: number, tick: number): void {
     this.#ticks = tick
     this.#requests.tick(now, tick)
-    this.#follow()
+    this.#syncRole()
     this.#leaderLeases?.tick(now, tick)
   }
 
@@ -147,29 +147,29 @@ export class Leases {
       if (done) {
         counters.leasesRevoked++
         this.#leaderLeases?.onRevoked(revoke)
-      } else this.#leaderLeases?.onRevokeRefused(revoke)
+      } else this.#leaderLeases?.onRevokeRejected(revoke)
     }
   }
 
   // ---- leader changes ----
 
-  #follow(): void {
+  #syncRole(): void {
     const { role, term, leader, identity } = this.#host
-    const leads = role === Role.Leader
-    if (this.#leaderLeases !== null && (!leads || this.#leaderLeases.term !== term)) {
+    const isLeader = role === Role.Leader
+    if (this.#leaderLeases !== null && (!isLeader || this.#leaderLeases.term !== term)) {
       this.#leaderLeases.stop()
       this.#leaderLeases = null
       this.#role = new FollowerLeases(this.#parts)
     }
-    if (leads && this.#leaderLeases === null) {
+    if (isLeader && this.#leaderLeases === null) {
       this.#leaderLeases = new LeaderLeases(this.#parts, term, this.#max)
       this.#role = this.#leaderLeases
     }
     if (leader === this.#leader) return
     this.#leader = leader
     if (leader === NO_MEMBER) return
-    this.#role.onLeaderHeard()
-    this.#requests.sendAllAgain()
+    this.#role.onLeaderContact()
+    this.#requests.retryAll()
     if (leader !== identity.id) this.#parts.marker.clear()
   }
 
@@ -207,7 +207,7 @@ export class Leases {
   }
 
   #onAlarm(now: number): void {
-    this.#follow()
+    this.#syncRole()
     this.#role.onAlarm(now)
   }
 }

@@ -34,7 +34,7 @@ export interface LeaseRequest {
   readonly renew: boolean
 }
 
-interface Waiting extends LeaseRequest {
+interface PendingRequest extends LeaseRequest {
   readonly call: LeaseCall
   /**
    * The tick of the last attempt, or null if the request is waiting to be sent. Infinity if this
@@ -46,13 +46,13 @@ interface Waiting extends LeaseRequest {
 
 /** A bounded set of this member's pending lease requests. */
 export class LeaseRequests {
-  readonly #waiting = new Map<number, Waiting>()
-  readonly #responded = new Set<Waiting>()
+  readonly #pending = new Map<number, PendingRequest>()
+  readonly #responded = new Set<PendingRequest>()
   #sequence = 0
   #unsent = false
 
   get size(): number {
-    return this.#waiting.size
+    return this.#pending.size
   }
 
   /** Whether any request is waiting to be sent. */
@@ -62,9 +62,9 @@ export class LeaseRequests {
 
   /** @throws EtcdError too many requests */
   add(call: LeaseCall): void {
-    if (this.#waiting.size >= MAX_WAITING_CALLS) throw Errors.tooManyRequests()
+    if (this.#pending.size >= MAX_WAITING_CALLS) throw Errors.tooManyRequests()
     const sequence = ++this.#sequence
-    this.#waiting.set(sequence, {
+    this.#pending.set(sequence, {
       sequence,
       id: call.id,
       renew: call.renew,
@@ -79,34 +79,34 @@ export class LeaseRequests {
   take(tick: number): LeaseRequest[] {
     if (!this.#unsent) return []
     this.#unsent = false
-    const requests = [...this.#waiting.values()].filter(
+    const requests = [...this.#pending.values()].filter(
       (w) => w.sentAt === null && w.response === null,
     )
-    for (const waiting of requests) waiting.sentAt = tick
+    for (const pending of requests) pending.sentAt = tick
     return requests
   }
 
   /** Schedules a retry of requests that will not get a response. */
-  sendAgain(requests: Iterable<LeaseRequest>): void {
+  retry(requests: Iterable<LeaseRequest>): void {
     for (const { sequence } of requests) {
-      const waiting = this.#waiting.get(sequence)
-      if (waiting === undefined || waiting.response !== null) continue
-      waiting.sentAt = null
+      const pending = this.#pending.get(sequence)
+      if (pending === undefined || pending.response !== null) continue
+      pending.sentAt = null
       this.#unsent = true
     }
   }
 
   /** Schedules a retry of all requests after a leader change. */
-  sendAllAgain(): void {
-    this.sendAgain(this.#waiting.values())
+  retryAll(): void {
+    this.retry(this.#pending.values())
   }
 
   onResponse(sequence: number, response: LeaseResponse): void {
-    const waiting = this.#waiting.get(sequence)
+    const pending = this.#pending.get(sequence)
     // The first response wins. Any later one belongs to a retry.
-    if (waiting === undefined || waiting.response !== null) return
-    waiting.response = response
-    this.#responded.add(waiting)
+    if (pending === undefined || pending.response !== null) return
+    pending.response = response
+    this.#responded.add(pending)
   }
 
   /**
@@ -114,28 +114,28 @@ export class LeaseRequests {
    * of that response. With `renewalsOnly`, delivers only keepalive responses.
    */
   serve(applied: LogIndex, renewalsOnly: boolean): void {
-    for (const waiting of this.#responded) {
-      if (renewalsOnly && !waiting.renew) continue
-      const { response, call, sequence } = waiting
+    for (const pending of this.#responded) {
+      if (renewalsOnly && !pending.renew) continue
+      const { response, call, sequence } = pending
       if (response === null || response.index > applied) continue
-      this.#responded.delete(waiting)
-      this.#waiting.delete(sequence)
+      this.#responded.delete(pending)
+      this.#pending.delete(sequence)
       call.done(response)
     }
   }
 
   tick(now: number, tick: number): void {
-    for (const waiting of this.#waiting.values()) {
-      if (isOver(waiting.call.deadline, now)) {
-        this.#waiting.delete(waiting.sequence)
-        this.#responded.delete(waiting)
-        waiting.call.fail(Errors.timeout())
+    for (const pending of this.#pending.values()) {
+      if (isOver(pending.call.deadline, now)) {
+        this.#pending.delete(pending.sequence)
+        this.#responded.delete(pending)
+        pending.call.fail(Errors.timeout())
       } else if (
-        waiting.response === null &&
-        waiting.sentAt !== null &&
-        tick - waiting.sentAt >= LEASE_RETRY_TICKS
+        pending.response === null &&
+        pending.sentAt !== null &&
+        tick - pending.sentAt >= LEASE_RETRY_TICKS
       ) {
-        waiting.sentAt = null
+        pending.sentAt = null
         this.#unsent = true
       }
     }

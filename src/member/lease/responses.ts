@@ -12,7 +12,7 @@ export interface ReceivedLeaseRequest extends LeaseRequest {
 }
 
 /** The requests and responses of one peer incarnation. They are never delivered to another. */
-interface Incarnation {
+interface PeerRequests {
   readonly boot: bigint
   readonly pending: Set<number>
   responses: quorate.member.ILeaseResponse[]
@@ -20,7 +20,7 @@ interface Incarnation {
 
 /** Tracks the peers' pending requests and the responses that have not been sent yet. */
 export class LeaseResponses {
-  readonly #lives = new Map<MemberId, Incarnation>()
+  readonly #peers = new Map<MemberId, PeerRequests>()
 
   /**
    * Returns the new requests in `list`, skipping retries of pending requests and any over the
@@ -31,10 +31,10 @@ export class LeaseResponses {
     boot: bigint,
     list: readonly quorate.member.ILeaseRequest[],
   ): ReceivedLeaseRequest[] {
-    let incarnation = this.#lives.get(from)
+    let incarnation = this.#peers.get(from)
     if (incarnation?.boot !== boot) {
       incarnation = { boot, pending: new Set(), responses: [] }
-      this.#lives.set(from, incarnation)
+      this.#peers.set(from, incarnation)
     }
     const requests: ReceivedLeaseRequest[] = []
     for (const r of list) {
@@ -55,13 +55,13 @@ export class LeaseResponses {
 
   /** Drops a request without responding. The peer will retry. */
   drop(from: MemberId, { boot, sequence }: ReceivedLeaseRequest): void {
-    const incarnation = this.#lives.get(from)
+    const incarnation = this.#peers.get(from)
     if (incarnation?.boot === boot) incarnation.pending.delete(sequence)
   }
 
   /** Queues a response. Returns false if the peer has restarted since it sent the request. */
   add(from: MemberId, { boot, sequence }: ReceivedLeaseRequest, response: LeaseResponse): boolean {
-    const incarnation = this.#lives.get(from)
+    const incarnation = this.#peers.get(from)
     if (incarnation?.boot !== boot) return false
     incarnation.pending.delete(sequence)
     incarnation.responses.push({ sequence, ...response })
@@ -70,7 +70,7 @@ export class LeaseResponses {
 
   /** Removes and returns the queued responses for a member, or null if there are none. */
   take(to: MemberId): quorate.member.ILeaseMessage | null {
-    const incarnation = this.#lives.get(to)
+    const incarnation = this.#peers.get(to)
     if (incarnation === undefined || incarnation.responses.length === 0) return null
     const { responses } = incarnation
     incarnation.responses = []

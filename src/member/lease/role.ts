@@ -81,7 +81,7 @@ export interface LeaseRole {
    */
   nextDue(): number | null
   /** Called on contact with a leader. */
-  onLeaderHeard(): void
+  onLeaderContact(): void
   /** Sends this member's pending requests to `leader`. */
   sendRequests(leader: MemberId): void
   onGranted(grant: AppliedGrant): void

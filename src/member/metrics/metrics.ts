@@ -83,7 +83,7 @@ function ofMember(replica: Replica): Family[] {
       'quorate_member_colo',
       'The data centre that each member is in, as far as this one has heard.',
       membership.members
-        .map(({ id, name }) => ({ member: name, colo: replica.colos.of(id) }))
+        .map(({ id, name }) => ({ member: name, colo: replica.colos.coloOf(id) }))
         .filter(({ colo }) => colo !== '')
         .map((labels) => ({ labels, value: 1 })),
     ),

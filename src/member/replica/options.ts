@@ -13,7 +13,7 @@ import {
 } from '../../limits.ts'
 import { CLUSTER_FORMAT } from '../../version.ts'
 import type { Retention } from '../background/retention.ts'
-import type { Preference } from '../leadership/placement.ts'
+import type { LeaderPreference } from '../leadership/placement.ts'
 import type { RemovalReason } from '../storage/removal.ts'
 import type { LogLimits } from '../storage/sql-log.ts'
 
@@ -31,7 +31,7 @@ export interface ReplicaOptions {
   /** Bytes of the database above which this member raises the alarm; negative: never. */
   readonly quotaBytes: number
   /** The members or regions that should lead. */
-  readonly leaders: Preference
+  readonly leaders: LeaderPreference
   /** How long after a write the members' data is compared; 0: never. */
   readonly corruptCheckMs: number
   /** What is asked at a follower takes one round trip to the leader (raft/one-round.ts). */

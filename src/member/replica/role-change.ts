@@ -21,7 +21,7 @@ export function onRoleChange(
   changes.proposeAgain()
   reads.startAgain()
   leases.followLeader()
-  leaderMover.begin()
+  leaderMover.reset()
   if (leader !== NO_MEMBER) {
     replica.campaignTimer.onLeaderKnown()
     replica.proposals.onLeaderKnown()

@@ -156,7 +156,7 @@ export class Sleeper {
   onLeaderHeard(): void {
     this.#leaderTick = this.#host.ticks
     this.#unheard = false
-    this.#host.leases.onLeaderHeard()
+    this.#host.leases.onLeaderContact()
   }
 
   /** A message was taken in. */

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import {
-  busiest,
-  type Candidate,
+  busiestMember,
+  type LeaderCandidate,
+  type LeaderPreference,
   Placement,
   type PlacementView,
-  type Preference,
-  parsePreference,
-  preferred,
+  parseLeaderPreference,
+  preferredMember,
   unknownNames,
 } from '../../../src/member/leadership/placement.ts'
 import { type MemberId, memberId } from '../../../src/types.ts'
@@ -18,17 +18,17 @@ const ids = [1n, 2n, 3n].map(memberId)
 const [m1, m2, m3] = ids as [MemberId, MemberId, MemberId]
 const regions = ['wnam', 'weur', 'apac']
 
-function group(unfit: readonly MemberId[] = []): Candidate[] {
+function group(unfit: readonly MemberId[] = []): LeaderCandidate[] {
   return ids.map((id, i) => ({
     id,
     name: `m${i + 1}`,
     region: regions[i] ?? '',
-    fit: !unfit.includes(id),
+    eligible: !unfit.includes(id),
   }))
 }
 
 function view(self: MemberId, unfit: readonly MemberId[] = [], calm = true): PlacementView {
-  return { self, calm, members: group(unfit) }
+  return { self, stable: calm, members: group(unfit) }
 }
 
 test.each([
@@ -38,7 +38,7 @@ test.each([
   ['off', null],
   ['off,m1', ['off', 'm1']],
 ])('QUORATE_LEADERS %j means %j', (text, preference) => {
-  expect(parsePreference(text)).toEqual(preference)
+  expect(parseLeaderPreference(text)).toEqual(preference)
 })
 
 test.each([
@@ -51,7 +51,7 @@ test.each([
   ['all are asked alike', [50, 50, 50], null],
   ['the leader is asked for most', [90, 10, 0], m1],
 ])('a minute in which %s', (_, writes, who) => {
-  expect(busiest(new Map(writes.map((n, i) => [ids[i] ?? m1, n])))).toBe(who)
+  expect(busiestMember(new Map(writes.map((n, i) => [ids[i] ?? m1, n])))).toBe(who)
 })
 
 test.each([
@@ -64,7 +64,7 @@ test.each([
   ['a region after a member', ['m9', 'weur', 'm1'], m3, [], m2],
   ['nobody for names of nobody', ['m9', 'sam'], m3, [], null],
 ] as const)('a list moves the lead to %s', (_, list, self, unfit, to) => {
-  expect(preferred(list, view(self, unfit))).toBe(to)
+  expect(preferredMember(list, view(self, unfit))).toBe(to)
 })
 
 test('names of nobody are told apart', () => {
@@ -73,24 +73,24 @@ test('names of nobody are told apart', () => {
 })
 
 test('a name that is a member and a region is the member', () => {
-  const members: Candidate[] = [
-    { id: m1, name: 'm1', region: 'wnam', fit: true },
-    { id: m2, name: 'm2', region: 'wnam', fit: true },
-    { id: m3, name: 'wnam', region: 'weur', fit: true },
+  const members: LeaderCandidate[] = [
+    { id: m1, name: 'm1', region: 'wnam', eligible: true },
+    { id: m2, name: 'm2', region: 'wnam', eligible: true },
+    { id: m3, name: 'wnam', region: 'weur', eligible: true },
   ]
-  expect(preferred(['wnam'], { self: m1, calm: true, members })).toBe(m3)
+  expect(preferredMember(['wnam'], { self: m1, stable: true, members })).toBe(m3)
 })
 
 /** Lets `m1` lead for some ticks; the ticks at which it would move, and where to. */
 function lead(
-  preference: Preference,
+  preference: LeaderPreference,
   ticks: number,
   writes: (tick: number) => readonly number[],
   seen: (tick: number) => PlacementView = () => view(m1),
 ): [number, MemberId][] {
   const placement = new Placement(preference)
   const moves: [number, MemberId][] = []
-  placement.begin(0)
+  placement.reset(0)
   for (let tick = 1; tick <= ticks; tick++) {
     writes(tick).forEach((n, i) => {
       placement.onWrites(ids[i] ?? m1, n)
@@ -168,7 +168,7 @@ test('a wake begins anew: who wakes for a write every minute never moves', () =>
   for (const preference of [[], ['m2']]) {
     const placement = new Placement(preference)
     for (let tick = 1; tick < 100 * MINUTE; tick++) {
-      if (tick % 20 === 0) placement.begin(tick) // awake for two seconds each time
+      if (tick % 20 === 0) placement.reset(tick) // awake for two seconds each time
       placement.onWrites(m2, 5)
       expect(placement.tick(tick, () => view(m1))).toBeNull()
     }
@@ -180,7 +180,7 @@ test('a wake begins anew: who wakes for a write every minute never moves', () =>
  * another does.
  */
 function hour(
-  preference: Preference,
+  preference: LeaderPreference,
   writes: (tick: number) => readonly number[],
   unfit: (tick: number) => readonly MemberId[],
   elects: (tick: number) => MemberId | null,
@@ -188,7 +188,7 @@ function hour(
   const each = new Map(ids.map((id) => [id, new Placement(preference)]))
   const moves = new Map<MemberId, number>()
   let leader = m1
-  each.get(leader)?.begin(0)
+  each.get(leader)?.reset(0)
   for (let tick = 1; tick <= 60 * MINUTE; tick++) {
     const placement = each.get(leader)
     writes(tick).forEach((n, i) => {
@@ -199,7 +199,7 @@ function hour(
     next = elects(tick) ?? next
     if (next === null || next === leader) continue
     leader = next
-    each.get(leader)?.begin(tick)
+    each.get(leader)?.reset(tick)
   }
   return moves
 }
@@ -212,7 +212,7 @@ describe('no flapping', () => {
     let leader = 0
     const each = ids.map(() => new Placement([]))
     const moves: number[] = []
-    each[0]?.begin(0)
+    each[0]?.reset(0)
     for (let tick = 1; tick <= 600 * MINUTE; tick++) {
       const other = (leader + 1) % 2
       each[leader]?.onWrites(ids[other] ?? m1, 1)
@@ -220,7 +220,7 @@ describe('no flapping', () => {
       if (to === null) continue
       moves.push(tick / MINUTE)
       leader = other
-      each[leader]?.begin(tick)
+      each[leader]?.reset(tick)
     }
     expect(moves.filter((at) => at <= 60).length).toBeLessThanOrEqual(6)
     expect(moves.length).toBeLessThanOrEqual(12)

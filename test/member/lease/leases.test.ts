@@ -465,7 +465,7 @@ describe('many leases', () => {
     cluster.until(() => {
       const { leases, store, writes } = cluster.leader.liveReplica
       most = Math.max(most, writes.size)
-      return leases.held === 0 && store.firstDue(null) === null
+      return leases.trackedCount === 0 && store.firstDue(null) === null
     })
     expect(most).toBeLessThanOrEqual(1000)
     expect(most).toBeGreaterThan(100)
@@ -483,7 +483,7 @@ describe('many leases', () => {
     let applied = 0
     cluster.until(() => {
       const { leases, store } = leader.liveReplica
-      expect(leases.held).toBeLessThanOrEqual(20)
+      expect(leases.trackedCount).toBeLessThanOrEqual(20)
       // A lease ends only when an entry is applied.
       if (store.appliedIndex > applied)
         for (let id = 1; id <= 100; id++)

@@ -10,7 +10,7 @@ import {
   parseRetention,
   RetentionError,
 } from '../../../../src/member/background/retention.ts'
-import { parsePreference } from '../../../../src/member/leadership/placement.ts'
+import { parseLeaderPreference } from '../../../../src/member/leadership/placement.ts'
 import { parseQuota } from '../../../../src/member/proposal/quota.ts'
 import type { TlsFlags } from '../runtime/tls.ts'
 
@@ -287,7 +287,7 @@ function duration(given: Given | undefined): string {
 }
 
 function leaderList(given: Given | undefined): string {
-  const names = parsePreference(given?.text) ?? ['off']
+  const names = parseLeaderPreference(given?.text) ?? ['off']
   for (const name of names) {
     if (!/^[a-z0-9-]{1,63}$/.test(name))
       throw new OptionError(
