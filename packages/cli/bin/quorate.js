@@ -1,6 +1,7 @@
 #!/usr/bin/env node
-// Plain, for whatever Node is found. What is installed has dist/; in the project's own tree the
-// TypeScript of src/ runs as it is, on the Node that npm install brings where this one can't.
+// Plain JavaScript, so that it starts on any version of Node. An installed package runs dist/. In
+// the repository, the TypeScript in src/ runs directly, using the Node binary from npm install if
+// the current one cannot run TypeScript.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import * as module from 'node:module'
@@ -24,13 +25,13 @@ if (!existsSync(source)) {
 } else if (existsSync(installed) && process.execPath !== fileURLToPath(installed)) {
   const args = [fileURLToPath(import.meta.url), ...process.argv.slice(2)]
   const child = spawn(fileURLToPath(installed), args, { stdio: 'inherit' })
-  // A terminal tells both, and the child decides what becomes of it.
+  // The terminal sends SIGINT to both processes, so let the child handle it.
   process.on('SIGINT', () => {})
   process.on('SIGTERM', () => child.kill('SIGTERM'))
   child.on('exit', (code) => process.exit(code ?? 1))
 } else {
   process.stderr.write(
-    `quorate: this Node (${process.version}) does not run TypeScript: run npm install first, or use Node 22.18 or newer.\n`,
+    `quorate: Node ${process.version} cannot run TypeScript. Run npm install first, or use Node 22.18 or later.\n`,
   )
   process.exitCode = 1
 }

@@ -1,6 +1,6 @@
 /**
- * Builds `dist/`, which is what gets installed: the CLI with @quorate/server, in `workers/` the
- * Workers that the server runs, and in `worker/` what `quorate deploy` deploys.
+ * Builds `dist/`, the installable package: the CLI bundled with @quorate/server, the Workers that
+ * the server runs (`workers/`), and the Worker that `quorate deploy` uploads (`worker/`).
  */
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -62,7 +62,7 @@ const workers = [
   bundleOf(join(server, 'member/own.worker.ts'), []),
 ]
 for (const [name, text] of workers) {
-  // Names stay as they are, for who reads a stack.
+  // Identifiers are not minified, to keep stack traces readable.
   const small = { minifyWhitespace: true, minifySyntax: true }
   const { code } = await transform(text, small)
   writeFileSync(join(dist, 'workers', `${name}.js`), code)
@@ -85,7 +85,7 @@ writeFileSync(
     .replace(/^# The dashboard.*\n\[build\]\n(?:.+\n)+\n/m, ''),
 )
 const inputs = [command, worker].flatMap(({ metafile }) => Object.keys(metafile?.inputs ?? {}))
-// The dashboard lies in the Workers as text.
+// The dashboard is embedded in the Workers as text, so its dependencies are not among the inputs.
 const { devDependencies } = JSON.parse(readFileSync(join(root, 'packages/ui/package.json'), 'utf8'))
 const foreign = Object.keys(devDependencies).filter((name) => !name.startsWith('@quorate/'))
 const shown = foreign.map((name) => `node_modules/${name}/package.json`)

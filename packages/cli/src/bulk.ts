@@ -1,11 +1,14 @@
-/** Many keys with values of any size: read page by page, written by several transactions. */
+/** Paginated reads and batched writes for many keys with values of any size. */
 import type { Client, Entries } from '@quorate/client'
 import { endOfPrefix } from '@quorate/client/rpc'
 
-/** Bytes of values that a page should have: more takes memory, less takes time. */
+/**
+ * The target size of the values in one page, in bytes. Larger pages use more memory, and smaller
+ * pages need more round trips.
+ */
 const PAGE_BYTES = 4_000_000
 
-/** All keys that begin so, as of one revision, by pages whose size goes by that of the values. */
+/** Yields all keys with a prefix at a single revision. The page size adapts to the value sizes. */
 export async function* pagesOf(
   client: Client,
   prefix: Uint8Array,
@@ -24,11 +27,15 @@ export async function* pagesOf(
   }
 }
 
-/** etcd's limits, if it was told no others: operations of a transaction, bytes of a request. */
+/**
+ * etcd's default limit on operations per transaction. The byte limit stays below its request limit.
+ */
 export const MOST_OPERATIONS = 128
 const MOST_BYTES = 1_000_000
 
-/** As much at once as a server takes in one transaction. What is too large by itself is alone. */
+/**
+ * Splits items into batches that each fit in one transaction. An oversized item gets its own batch.
+ */
 export function* batchesOf<T>(
   all: readonly T[],
   bytesOf: (one: T) => number,

@@ -1,4 +1,4 @@
-/** Calls about whole clusters, which Quorate has and an etcd has not: `/clusters/<name>/…`. */
+/** A client for Quorate's admin API (`/clusters/<name>/…`), which etcd does not have. */
 
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
@@ -20,13 +20,13 @@ type OnLine = (line: Readonly<Record<string, string | undefined>>) => void
 export interface OwnersCall {
   readonly method?: 'GET' | 'POST' | 'DELETE'
   readonly body?: Upload | object | undefined
-  /** As a user of the cluster, by a token, and not as the deployment's owner. */
+  /** Authenticate as a cluster user with a token, instead of as the deployment's admin. */
   readonly byToken?: boolean
-  /** The answer is text, and no JSON. */
+  /** Return the response as text instead of parsing it as JSON. */
   readonly isText?: boolean
-  /** Hears each line of an answer that has several. The last one is the answer itself. */
+  /** Called for each line of a streamed response. The last line is the result. */
   readonly onLine?: OnLine
-  /** Milliseconds; 0: as long as it takes, which is usual. */
+  /** In milliseconds. The default of 0 means no timeout. */
   readonly timeout?: number
 }
 
@@ -43,14 +43,13 @@ export class Rejection extends CommandError {
 }
 
 /**
- * Asks for a path as the deployment's owner (`--user root`, by its root password), and resolves
- * with the JSON of the answer.
+ * Calls the admin API (as `--user root`, with the root password) and returns the parsed response.
  */
 export function ownersCall(command: Command, path: string, call?: OwnersCall): Promise<unknown> {
   return ownersCallBy(globalsOf(command), path, call)
 }
 
-/** The same by other flags than those that were given. */
+/** Like `adminRequest`, but with explicit global options. */
 export async function ownersCallBy(
   globals: Globals,
   path: string,
@@ -68,7 +67,7 @@ export async function ownersCallBy(
     ...(body !== undefined && { body: (upload?.stream as never) ?? JSON.stringify(body) }),
     ...(timeout > 0 && { signal: AbortSignal.timeout(timeout) }),
   }).catch(({ code, message }: NodeJS.ErrnoException) => {
-    const advice = 'Nothing answers there: is the cluster running, and are --endpoints right?'
+    const advice = 'Check that the cluster is running and that --endpoints is correct.'
     throw new CommandError(message, EXIT.error, code === 'ECONNREFUSED' ? advice : undefined)
   })
   if (response.ok && onLine !== undefined) return lastLineOf(response, onLine)
@@ -76,7 +75,7 @@ export async function ownersCallBy(
   if (response.ok) return isText ? text : jsonIn(text, url)
   const message = messageOf(text)
   if (response.status === 404 && message === undefined)
-    throw new CommandError(`${url} is no Quorate: it has no clusters of a name`)
+    throw new CommandError(`${url} is not a Quorate deployment: it has no admin API`)
   const { status, headers } = response
   throw new Rejection(message ?? `HTTP ${status}`, status, headers.get('quorate-reason'))
 }
@@ -96,12 +95,12 @@ async function lastLineOf({ body }: Response, onLine: OnLine): Promise<unknown> 
     onLine(last as Parameters<OnLine>[0])
   }
   const { error } = last
-  // By the first line the status has left.
+  // The HTTP status was sent with the first line, so a later error arrives in the body.
   if (error !== undefined) throw new Rejection(error.message, error.http_code, error.reason)
   return last
 }
 
-/** Makes the cluster that the flags name of a backup, and shows how far that is. */
+/** Restores a backup into the cluster named by `--cluster-name`, and shows progress. */
 export function restoreCall(
   command: Command,
   query: URLSearchParams,
@@ -147,8 +146,8 @@ function messageOf(text: string): string | undefined {
 
 function adviceOn(reason: Reason | null): string | undefined {
   if (reason === 'clusterNotCreated')
-    return 'It has the list of all clusters. Make it first: quorate clusters create default'
+    return 'The default cluster stores the list of clusters. Create it first: quorate clusters create default'
   return reason === 'ownerRequired'
-    ? "Say who asks: --user root, with the deployment's QUORATE_ROOT_PASSWORD."
+    ? "Authenticate with --user root and the deployment's QUORATE_ROOT_PASSWORD."
     : undefined
 }

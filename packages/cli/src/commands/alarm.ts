@@ -8,9 +8,9 @@ import { structOf } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 
 export function register(program: Command): void {
-  const alarm = program.command('alarm').description('List alarms, and disarm them.')
+  const alarm = program.command('alarm').description('List and disarm alarms.')
   define(alarm, 'list', 'List all alarms.', 'GET')
-  define(alarm, 'disarm', 'End all alarms, once what they warn of has been seen to.', 'DEACTIVATE')
+  define(alarm, 'disarm', 'Disarm all alarms. Fix their cause first.', 'DEACTIVATE')
 }
 
 function define(

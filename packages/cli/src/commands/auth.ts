@@ -18,9 +18,7 @@ import { reply } from '../output/message.ts'
 import { hasReason } from '../reason.ts'
 
 export function register(program: Command): void {
-  const auth = program
-    .command('auth')
-    .description('Switch authentication on and off, or say whether it is on.')
+  const auth = program.command('auth').description('Enable, disable or check authentication.')
   enable(auth)
   disable(auth)
   status(auth)
@@ -29,7 +27,7 @@ export function register(program: Command): void {
 function enable(auth: Command): void {
   const command = auth
     .command('enable')
-    .description('Let in only users with their passwords. There must be a user root.')
+    .description('Enable authentication. The root user must exist first.')
     .action(async () => {
       const client = await connect(command)
       const response = await client.call(AuthEnable, {}).catch(async (error: QuorateError) => {
@@ -48,7 +46,7 @@ function enable(auth: Command): void {
 function disable(auth: Command): void {
   const command = auth
     .command('disable')
-    .description('Let in everybody.')
+    .description('Disable authentication.')
     .action(async () => {
       const response = await (await connect(command)).call(AuthDisable, {})
       reply(command, AuthDisableResponse, response, { simple: () => 'Authentication Disabled\n' })
@@ -59,7 +57,7 @@ function disable(auth: Command): void {
 function status(auth: Command): void {
   const command = auth
     .command('status')
-    .description('Say whether authentication is on.')
+    .description('Show whether authentication is enabled.')
     .action(async () => {
       const response = await (await connect(command)).call(AuthStatus, {})
       const { enabled, authRevision } = response

@@ -14,10 +14,12 @@ export function register(program: Command): void {
   const command = program
     .command('backup')
     .description(
-      prose(`Have a cluster back itself up into the bucket of its deployment. Where nothing has changed since
-the last backup, none is made. For a file on this machine: quorate snapshot save.`),
+      prose(`Back up a cluster to the deployment's R2 bucket.
+
+The backup is skipped if nothing has changed since the last one. To save a backup to a local file,
+use "quorate snapshot save".`),
     )
-    .option('--list', 'list the backups that there are instead, the newest last')
+    .option('--list', 'list existing backups instead, oldest first')
     .action(async ({ list }: { readonly list?: boolean }) => {
       if (list) return listAll(command)
       const path = `${clusterPath(command)}/backup`
@@ -27,8 +29,8 @@ the last backup, none is made. For a file on this machine: quorate snapshot save
       show(command, {
         simple: () =>
           made
-            ? `Backup ${key} is made, at revision ${revision}\n${gone}`
-            : `Nothing has changed since ${key}\n`,
+            ? `Created backup ${key} at revision ${revision}\n${gone}`
+            : `No changes since backup ${key}\n`,
         json: () => response,
       })
     })

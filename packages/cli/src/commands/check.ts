@@ -21,10 +21,10 @@ interface CheckOptions {
   readonly autoDefrag?: boolean
 }
 
-/** They may share a WebSocket. */
+/** Lets concurrent calls share a WebSocket session. */
 const MANY_CALLS = { session: undefined } as const
 
-/** etcdctl's, by size. */
+/** The same workloads as etcdctl's. */
 const PERF_LOADS = {
   s: { limit: 150, clients: 50 },
   m: { limit: 1000, clients: 200 },
@@ -45,7 +45,7 @@ const SHORT: Readonly<Record<string, string>> = {
 }
 
 const PERF_SECONDS = 60
-/** Of the writes that are asked for. */
+/** The fraction of the target write rate that is needed to pass. */
 const LEAST_SHARE = 0.9
 const SLOWEST_SECONDS = 0.5
 const MOST_DEVIATION = 0.1
@@ -53,7 +53,7 @@ const MOST_DEVIATION = 0.1
 export function register(program: Command): void {
   const check = program
     .command('check')
-    .description('Try how fast a cluster writes, and how much memory its data takes.')
+    .description('Check the write performance and memory usage of a cluster.')
   perf(check)
   datascale(check)
 }
@@ -62,10 +62,10 @@ function define(check: Command, name: string, description: string): Command {
   return check
     .command(name)
     .description(description)
-    .option('--load <size>', 's, m, l or xl', 's')
-    .option('--prefix <prefix>', 'of the keys that are written', `/quorate-check-${name}/`)
-    .option('--auto-compact', 'compact when it is done')
-    .option('--auto-defrag', 'defragment when it is done')
+    .option('--load <size>', 'workload size: s, m, l or xl', 's')
+    .option('--prefix <prefix>', 'prefix for the test keys', `/quorate-check-${name}/`)
+    .option('--auto-compact', 'compact after the test')
+    .option('--auto-defrag', 'defragment after the test')
 }
 
 function loadOf<T>(loads: Readonly<Record<string, T>>, name: string): T {
@@ -74,7 +74,7 @@ function loadOf<T>(loads: Readonly<Record<string, T>>, name: string): T {
   return load
 }
 
-/** What is written must be the check's own, since it is deleted in the end. */
+/** Throws if the prefix is in use, because the check deletes all keys under it afterward. */
 async function checkEmpty(client: Client, prefix: string): Promise<void> {
   const { kvs } = await client.call(Range, {
     ...rangeOf(prefix, undefined, { prefix: true }),
@@ -84,7 +84,7 @@ async function checkEmpty(client: Client, prefix: string): Promise<void> {
     throw new CommandError(
       `prefix "${prefix}" has keys`,
       EXIT.badInput,
-      `Delete them first: quorate del --prefix ${prefix}`,
+      `Choose another --prefix, or delete them first: quorate del --prefix ${prefix}`,
     )
 }
 
@@ -102,14 +102,14 @@ async function cleanUp(command: Command, client: Client, options: CheckOptions):
   }
 }
 
-/** What writes have taken, in seconds, and why some have failed. */
+/** The latency of each write in seconds, and the number of failures by error message. */
 interface Report {
   readonly took: readonly number[]
   readonly failures: ReadonlyMap<string, number>
   readonly seconds: number
 }
 
-/** Puts new keys with so many at a time, until `next` says that there is none left. */
+/** Writes new keys from `clients` concurrent workers until `next` returns false. */
 async function fill(
   client: Client,
   clients: number,
@@ -143,7 +143,7 @@ function perf(check: Command): void {
   const command = define(
     check,
     'perf',
-    'Write for a minute, and say whether the cluster keeps up. It is busy meanwhile.',
+    'Run a 60-second write benchmark. This puts the cluster under load.',
   ).action(async (options: CheckOptions) => {
     const { limit, clients } = loadOf(PERF_LOADS, options.load)
     const client = await connect(command, MANY_CALLS)
@@ -151,7 +151,7 @@ function perf(check: Command): void {
     const signal = interruption()
     const began = performance.now()
     let sent = 0
-    // Each write has its time, and those that are late are not made up for.
+    // Writes follow a fixed schedule. Missed slots are skipped instead of being sent in a burst.
     const next = async (): Promise<boolean> => {
       const now = performance.now() - began
       const at = Math.max((sent * 1000) / limit, now - 1000 / limit)
@@ -208,7 +208,7 @@ function datascale(check: Command): void {
   const command = define(
     check,
     'datascale',
-    'Write many keys, and say how much memory the server of the first endpoint takes for them.',
+    'Write many keys and report the memory they use on the first endpoint.',
   ).action(async (options: CheckOptions) => {
     const { limit, clients } = loadOf(SCALE_LOADS, options.load)
     const client = await connect(command, MANY_CALLS)
@@ -238,7 +238,10 @@ function datascale(check: Command): void {
   example(command, 'quorate check datascale --load s')
 }
 
-/** What the server says of its memory; one of Quorate's has none of its own, so it is storage. */
+/**
+ * Returns the server's resident memory. A Quorate member has no process of its own, so this falls
+ * back to its storage size.
+ */
 async function memoryOf(
   command: Command,
   client: Client,

@@ -20,26 +20,33 @@ export interface InitialMembers {
 export function register(program: Command): void {
   const clusters = program
     .command('clusters')
-    .description('List, make and delete the clusters of a deployment, as its owner.')
+    .description('List, create and delete the clusters of a deployment.')
   list(clusters)
   create(clusters)
   remove(clusters)
 }
 
-/** Where the members of a new cluster are, and how they are called. */
+/** Adds the options that set the names and regions of a new cluster's members. */
 export function initialMembersOptions(command: Command): Command {
   const listOf = (text: string) => text.split(',').map((one) => one.trim())
   return command
     .addOption(
-      new Option('--regions <regions>', 'where its members are: wnam,weur,apac').argParser(listOf),
+      new Option(
+        '--regions <regions>',
+        'comma-separated member regions, such as wnam,weur,apac',
+      ).argParser(listOf),
     )
-    .addOption(new Option('--members <names>', 'what they are called: m1,m2,m3').argParser(listOf))
+    .addOption(
+      new Option('--members <names>', 'comma-separated member names, such as m1,m2,m3').argParser(
+        listOf,
+      ),
+    )
 }
 
 function list(clusters: Command): void {
   const command = clusters
     .command('list')
-    .description('List all clusters, with their members and regions.')
+    .description('List all clusters with their members and regions.')
     .action(async () => {
       const response = await ownersCall(command, '/clusters', { method: 'GET' })
       const { clusters: all } = response as { readonly clusters: readonly Cluster[] }
@@ -68,8 +75,10 @@ function membersOf({ members = [] }: Cluster): string {
 function create(clusters: Command): void {
   const command = initialMembersOptions(clusters.command('create'))
     .description(
-      prose(`Make a cluster. Where an earlier try was cut off, it goes on. Without options its members and
-regions are those of the deployment's configuration.`),
+      prose(`Create a cluster.
+
+Members and regions default to the deployment's configuration. If an earlier attempt was
+interrupted, running the command again resumes it.`),
     )
     .argument('<name>')
     .action(async (name: string, initialMembers: InitialMembers) => {
@@ -82,18 +91,22 @@ regions are those of the deployment's configuration.`),
 function remove(clusters: Command): void {
   const command = clusters
     .command('delete')
-    .description('Delete a cluster with all that it holds. You are asked before.')
+    .description('Delete a cluster and all its data. Prompts for confirmation.')
     .argument('<name>')
-    .option('-y, --yes', "don't ask")
+    .option('-y, --yes', 'skip the confirmation prompt')
     .action(async (name: string, { yes = false }: { readonly yes?: boolean }) => {
-      if (!yes && !(await isAgreed(`Delete cluster ${name} with all its keys, for ever?`)))
-        throw new CommandError('Nothing is deleted.', undefined, 'With --yes it is done unasked.')
+      if (!yes && !(await isAgreed(`Permanently delete cluster ${name} and all its keys?`)))
+        throw new CommandError(
+          'Canceled. Nothing was deleted.',
+          undefined,
+          'Use --yes to skip the confirmation prompt.',
+        )
       const response = await ownersCall(command, pathOf(name), { method: 'DELETE' })
       const { members = [] } = response as Cluster
       const left = members.map((member) => member.name).join(', ')
       show(command, {
         simple: () =>
-          `Cluster ${name} is deleted${left && `. ${left} will hear of it later, and may answer until then`}\n`,
+          `Deleted cluster ${name}${left && `. These members have not been notified yet and may still serve requests: ${left}`}\n`,
         json: () => response,
       })
     })

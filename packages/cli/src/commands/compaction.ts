@@ -8,9 +8,9 @@ import { wholeNumber } from '../ranges.ts'
 export function register(program: Command): void {
   const command = program
     .command('compaction')
-    .description('Forget all versions of keys that are older than the one of a revision.')
+    .description('Discard key history older than a revision.')
     .argument('<revision>', '', wholeNumber)
-    .option('--physical', 'wait until they are gone from the disk too')
+    .option('--physical', 'wait until the old revisions are removed from storage')
     .action(async (revision: bigint, { physical }: { readonly physical?: boolean }) => {
       await (await connect(command)).call(Compact, { revision, physical })
       show(command, {

@@ -6,10 +6,10 @@ export function register(program: Command, loadAll: () => Promise<Command>): voi
   const command = program
     .command('completion')
     .description(
-      prose(`Write a script that has a shell complete commands and flags.
+      prose(`Generate a shell completion script.
 
-For bash, put it where .bashrc is read: source <(quorate completion bash). For zsh likewise, behind
-compinit. For fish, save it in ~/.config/fish/completions/quorate.fish.`),
+For bash, add "source <(quorate completion bash)" to ~/.bashrc. For zsh, add the equivalent line to
+~/.zshrc after compinit. For fish, save the output as ~/.config/fish/completions/quorate.fish.`),
     )
     .addArgument(new Argument('<shell>').choices(['bash', 'zsh', 'fish']))
     .action(async (shell: 'bash' | 'zsh' | 'fish') => {
@@ -23,7 +23,9 @@ interface Word {
   readonly about: string
 }
 
-/** A command with what may follow it: ` lease grant`, or the program itself, which is empty. */
+/**
+ * A command and the words that may follow it. `path` is like ` lease grant`, or empty for the root.
+ */
 interface Place {
   readonly path: string
   readonly commands: readonly Word[]
@@ -43,7 +45,7 @@ function flagsOf(options: readonly Option[]): Word[] {
   return options.map(({ long, description }) => ({ text: long ?? '', about: description }))
 }
 
-/** A `case` that walks down to the command that is being written. */
+/** Returns a shell `case` statement that descends to the command being completed. */
 function walk(places: readonly Place[]): string {
   const paths = places.slice(1).map(({ path }) => `"${path}"`)
   return `case "$at $word" in ${paths.join('|')}) at="$at $word" ;; esac`
@@ -66,7 +68,7 @@ ${cases.join('\n')}
   words="$words ${names(flagsOf(program.options))}"
   word="\${COMP_WORDS[COMP_CWORD]}"
   COMPREPLY=($(compgen -W "$words" -- "$word"))
-  # Flags only for whom a dash has asked.
+  # Offer flags only if the word starts with a dash.
   [[ $word == -* ]] || COMPREPLY=(\${COMPREPLY[@]/#-*/})
 }
 complete -o default -F _quorate quorate
@@ -95,11 +97,11 @@ _quorate() {
 ${cases.join('\n')}
   esac
   all+=(${list(flagsOf(program.options))})
-  # Flags only for whom a dash has asked.
+  # Offer flags only if the word starts with a dash.
   [[ $words[CURRENT] == -* ]] || all=(\${all:#-*})
   _describe quorate all || _files
 }
-# It may be read, or lie in a directory of fpath.
+# Works both when sourced and when autoloaded from fpath.
 if [ "$funcstack[1]" = _quorate ]; then _quorate "$@"; else compdef _quorate quorate; fi
 `
 }

@@ -10,8 +10,8 @@ import { timeOf } from '../output/units.ts'
 export function register(program: Command): void {
   const command = program
     .command('defrag')
-    .description('Give back the space of what was compacted, one endpoint after the other.')
-    .option('--cluster', 'all endpoints that the members have, not --endpoints')
+    .description('Reclaim the storage freed by compaction, one endpoint at a time.')
+    .option('--cluster', 'use all endpoints from the cluster member list')
     .action(async ({ cluster }: { readonly cluster?: boolean }) => {
       for (const { name, client } of await eachEndpoint(command, cluster)) {
         const began = performance.now()

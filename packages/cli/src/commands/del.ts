@@ -22,17 +22,17 @@ interface DelOptions extends RangeOptions {
   readonly range?: boolean
 }
 
-/** Long enough to think again. */
+/** How long the user has to cancel a range delete. */
 const GRACE_MS = 2000
 
 export function register(program: Command): void {
   const command = defineDel(program.command('del'))
-    .description('Delete a key, or a range of keys.')
+    .description('Delete a key or a range of keys.')
     .action(async (key: string, end: string | undefined, options: DelOptions) => {
       const request = delRequest(key, end, options)
       if (end !== undefined && !options.range) {
         process.stderr.write(
-          `Warning: in two seconds all keys from ${quoted(key)} up to ${quoted(end)} are deleted, unless you interrupt this. With --range they are at once.\n`,
+          `Warning: deleting all keys from ${quoted(key)} up to ${quoted(end)} in 2 seconds. Press Ctrl-C to cancel, or use --range to skip this delay.\n`,
         )
         await sleep(GRACE_MS)
       }
@@ -50,13 +50,13 @@ export function register(program: Command): void {
   example(command, 'quorate del foo', 'quorate del --prefix tmp/', 'quorate del a c --range')
 }
 
-/** What a line of `txn` takes too. */
+/** Adds the arguments and options of `del`. `txn` uses them too. */
 export function defineDel(command: Command): Command {
   return rangeOptions(
-    command.argument('<key>').argument('[range_end]', 'the first key that is not meant'),
+    command.argument('<key>').argument('[range_end]', 'end of the range (exclusive)'),
   )
-    .option('--prev-kv', 'write what was there before')
-    .option('--range', 'delete up to RANGE_END without a pause')
+    .option('--prev-kv', 'print the deleted key-value pairs')
+    .option('--range', 'delete the range without the 2-second delay')
 }
 
 export function delRequest(

@@ -35,7 +35,7 @@ interface DeployOptions {
   readonly dryRun?: boolean
 }
 
-/** What the command line asks for. Undefined fields were not given. */
+/** The parsed command line. Undefined fields were not given. */
 interface Plan {
   readonly globals: Globals
   readonly name: string
@@ -59,7 +59,7 @@ interface Outcome {
 const SECRET = 'QUORATE_ROOT_PASSWORD'
 const MIN_ROOT_PASSWORD_CHARS = 8
 const DEFAULT_REGIONS = ['wnam', 'weur', 'apac']
-/** A name of workers.dev that is new takes a while to be known everywhere. */
+/** How long to wait for a new workers.dev hostname to propagate. */
 const KNOWN_MS = 180_000
 const LOOK_MS = 2000
 const RESPONSE_MS = 20_000
@@ -68,17 +68,22 @@ export function register(program: Command): void {
   const command = program
     .command('deploy')
     .description(
-      prose(`Deploy Quorate to your Cloudflare account with wrangler. The first run creates the Worker, its root
-password, the cluster, and a user for service bindings.
+      prose(`Deploy Quorate to your Cloudflare account with wrangler.
+
+The first run creates the Worker, its root password, the cluster, and a user for service bindings.
 
 Later runs replace only the code. They keep variables, secrets, bindings, crons, routes, workers.dev
 and all users. To also create a missing cluster or user, pass --endpoints and --password.`),
     )
-    .option('--regions <regions>', `one for each member (default: ${DEFAULT_REGIONS})`, listOf)
+    .option(
+      '--regions <regions>',
+      `comma-separated regions, one per member (default: ${DEFAULT_REGIONS})`,
+      listOf,
+    )
     .option('--name <name>', 'name of the Worker', 'quorate')
     .option(
       '--app-user [name]',
-      `create this user for bindings, also in an existing cluster (default: ${APP_USER})`,
+      `user to create for service bindings, even in an existing cluster (default: ${APP_USER})`,
     )
     .option('--dry-run', 'print the steps without running them')
     .action(async (options: DeployOptions) => {
@@ -224,7 +229,7 @@ async function setUp(plan: Plan, url: string, password: string, waitMs: number):
     commandTimeout: RESPONSE_MS,
   }
   warn('Setting up the cluster. A new address may take a minute to become reachable.\n')
-  // The default cluster has the list of all others. Its regions come from the Worker's variables.
+  // The default cluster stores the list of clusters. Its regions come from the Worker's variables.
   await createCluster(owner, DEFAULT_CLUSTER, waitMs)
   const isNew =
     cluster !== DEFAULT_CLUSTER && (await createCluster(owner, cluster, waitMs, regions))

@@ -1,4 +1,4 @@
-/** A cluster on this machine. */
+/** Runs a local cluster. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -10,17 +10,17 @@ export function register(program: Command): void {
   const command = program
     .command('dev')
     .description(
-      'Run a cluster on this machine, in a process for each member. In a terminal you can kill them, ' +
-        'pause them and cut them off, to see what your app does then. Its data stays in .quorate/.',
+      'Run a local cluster, with one process per member. In a terminal, you can kill, pause or ' +
+        'partition members to test how your app handles failures. Data is stored in .quorate/.',
     )
     .usage('[options]')
-    // The server knows its options, and says what they are.
+    // The server parses its own options and prints its own help.
     .helpOption(false)
     .allowUnknownOption()
     .argument('[options...]')
     .addHelpText(
       'after',
-      '\nOptions: quorate dev --help lists them. Beside them there is --together, which\nhas all members in one process.',
+      '\nRun "quorate dev --help" to list the options. In addition, --together runs all\nmembers in one process.',
     )
     .action(() => runServer('clusterCommand', startArgs(command.args, process.env)))
   example(
@@ -31,8 +31,8 @@ export function register(program: Command): void {
 }
 
 /**
- * A new cluster has a process for each member, lest there be nothing to kill; one that is there
- * stays as it is. `--together` is the way out.
+ * Returns the server's arguments. A new cluster gets one process per member so that members can be
+ * killed individually, unless `--together` is given. An existing cluster keeps its mode.
  */
 export function startArgs(args: readonly string[], env: NodeJS.ProcessEnv): string[] {
   const rest = args.filter((arg) => arg !== '--together')

@@ -8,7 +8,7 @@ import { show } from '../output/show.ts'
 import { type Paint, paintFor, printable } from '../output/terminal.ts'
 import { asking, keyAt, versionsOf } from '../versions.ts'
 
-/** A key as it was at some time, by the name that says when. */
+/** One side of a diff: a key at some revision, and its label. */
 interface Side {
   readonly name: string
   readonly entry: Entry | null
@@ -17,18 +17,18 @@ interface Side {
 export function register(program: Command): void {
   const command = program
     .command('diff')
-    .argument('<key@revision>', 'a key as it was then')
-    .argument('[other[@revision]]', 'what it is compared with; the same key as it is now')
+    .argument('<key@revision>', 'key and revision to compare')
+    .argument('[other[@revision]]', 'key to compare it with (default: the current value)')
     .description(
-      `Show in which lines two values differ, JSON indented.
+      `Show a line diff between two values.
 
-A key alone is compared with what it was before its last change. quorate history has the revisions.`,
+JSON is formatted first. Without a revision, a key is compared with its previous version.`,
     )
     .action(async (one: string, other: string | undefined) => {
       const client = await connect(command, asking())
       const [before, after] = await sidesOf(client, one, other)
       if (before.entry === null && after.entry === null)
-        throw new CommandError(`${printable(one)} is not there`, 1, HISTORY)
+        throw new CommandError(`key not found: ${printable(one)}`, 1, HISTORY)
       const value = ({ entry }: Side) => entry && { revision: entry.revision, value: entry.value }
       show(command, {
         simple: () => ({ styled: drawn(before, after, paintFor(process.stdout)) }),
@@ -43,7 +43,7 @@ A key alone is compared with what it was before its last change. quorate history
   )
 }
 
-const HISTORY = 'quorate history KEY tells what it was, and at which revisions.'
+const HISTORY = 'Run "quorate history KEY" to list the revisions of a key.'
 
 async function sidesOf(client: Client, one: string, other?: string): Promise<[Side, Side]> {
   const first = keyAt(one)
@@ -69,8 +69,8 @@ async function sideOf(client: Client, name: string): Promise<Side> {
 function drawn(before: Side, after: Side, paint: Paint): string {
   const difference = differenceOf(before.entry?.value, after.entry?.value, paint)
   const head = ({ name, entry }: Side) =>
-    paint('bold', printable(name)) + (entry === null ? ' (not there)' : '')
+    paint('bold', printable(name)) + (entry === null ? ' (not found)' : '')
   return difference === ''
-    ? 'No difference.\n'
+    ? 'No differences.\n'
     : `--- ${head(before)}\n+++ ${head(after)}\n${difference}`
 }

@@ -12,9 +12,10 @@ export function register(program: Command): void {
   const command = program
     .command('doctor')
     .description(
-      prose(`Look for what is wrong, here and with the cluster: configuration, bindings, regions, versions, clocks,
-permissions, health, and who gets in. It says what to do, and ends with 5 if something has to be
-done.`),
+      prose(`Check your project and cluster for problems.
+
+Checks configuration, bindings, regions, versions, clocks, file permissions, health and
+authentication, and suggests a fix for each problem. Exits with code 5 if it finds an error.`),
     )
     .action(async () => {
       const cluster = await clusterFindings(command, manifest.version)
