@@ -14,7 +14,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
 const server = join(root, 'packages/server/src')
 const dist = fileURLToPath(new URL('../dist', import.meta.url))
 
-function bundleOf(...[entry, ...rest]: Parameters<typeof bundle>): readonly [string, string] {
+function bundleWorker(...[entry, ...rest]: Parameters<typeof bundle>): readonly [string, string] {
   return [basename(entry, '.ts'), bundle(entry, ...rest)]
 }
 
@@ -57,14 +57,14 @@ writeFileSync(join(dist, 'compatibility.json'), JSON.stringify(compatibility()))
 mkdirSync(join(dist, 'workers'))
 const members = Array.from({ length: MAX_MEMBERS }, (_, i) => `m${i + 1}`)
 const workers = [
-  bundleOf(join(root, 'src/worker/main.ts'), members, true),
-  bundleOf(join(server, 'cluster/far.worker.ts'), members, true),
-  bundleOf(join(server, 'member/own.worker.ts'), []),
+  bundleWorker(join(root, 'src/worker/main.ts'), members, true),
+  bundleWorker(join(server, 'cluster/far.worker.ts'), members, true),
+  bundleWorker(join(server, 'member/own.worker.ts'), []),
 ]
 for (const [name, text] of workers) {
   // Identifiers are not minified, to keep stack traces readable.
-  const small = { minifyWhitespace: true, minifySyntax: true }
-  const { code } = await transform(text, small)
+  const minify = { minifyWhitespace: true, minifySyntax: true }
+  const { code } = await transform(text, minify)
   writeFileSync(join(dist, 'workers', `${name}.js`), code)
 }
 
@@ -87,6 +87,6 @@ writeFileSync(
 const inputs = [command, worker].flatMap(({ metafile }) => Object.keys(metafile?.inputs ?? {}))
 // The dashboard is embedded in the Workers as text, so its dependencies are not among the inputs.
 const { devDependencies } = JSON.parse(readFileSync(join(root, 'packages/ui/package.json'), 'utf8'))
-const foreign = Object.keys(devDependencies).filter((name) => !name.startsWith('@quorate/'))
-const shown = foreign.map((name) => `node_modules/${name}/package.json`)
-writeFileSync(join(dist, 'LICENSES.txt'), licenses([...inputs, ...shown]))
+const thirdParty = Object.keys(devDependencies).filter((name) => !name.startsWith('@quorate/'))
+const dashboardInputs = thirdParty.map((name) => `node_modules/${name}/package.json`)
+writeFileSync(join(dist, 'LICENSES.txt'), licenses([...inputs, ...dashboardInputs]))

@@ -9,7 +9,7 @@ import { endOfPrefix } from '@quorate/client/rpc'
 const PAGE_BYTES = 4_000_000
 
 /** Yields all keys with a prefix at a single revision. The page size adapts to the value sizes. */
-export async function* pagesOf(
+export async function* readPages(
   client: Client,
   prefix: Uint8Array,
   revision?: bigint,
@@ -30,26 +30,26 @@ export async function* pagesOf(
 /**
  * etcd's default limit on operations per transaction. The byte limit stays below its request limit.
  */
-export const MOST_OPERATIONS = 128
-const MOST_BYTES = 1_000_000
+export const MAX_TXN_OPS = 128
+const MAX_TXN_BYTES = 1_000_000
 
 /**
  * Splits items into batches that each fit in one transaction. An oversized item gets its own batch.
  */
-export function* batchesOf<T>(
-  all: readonly T[],
-  bytesOf: (one: T) => number,
+export function* splitIntoBatches<T>(
+  items: readonly T[],
+  bytesOf: (item: T) => number,
 ): Generator<readonly T[]> {
   let batch: T[] = []
   let bytes = 0
-  for (const one of all) {
-    const size = bytesOf(one)
-    if (batch.length === MOST_OPERATIONS || (batch.length > 0 && bytes + size > MOST_BYTES)) {
+  for (const item of items) {
+    const size = bytesOf(item)
+    if (batch.length === MAX_TXN_OPS || (batch.length > 0 && bytes + size > MAX_TXN_BYTES)) {
       yield batch
       batch = []
       bytes = 0
     }
-    batch.push(one)
+    batch.push(item)
     bytes += size
   }
   if (batch.length > 0) yield batch

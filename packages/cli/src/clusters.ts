@@ -17,11 +17,11 @@ export interface Upload {
 
 type OnLine = (line: Readonly<Record<string, string | undefined>>) => void
 
-export interface OwnersCall {
+export interface AdminRequestOptions {
   readonly method?: 'GET' | 'POST' | 'DELETE'
   readonly body?: Upload | object | undefined
   /** Authenticate as a cluster user with a token, instead of as the deployment's admin. */
-  readonly byToken?: boolean
+  readonly useToken?: boolean
   /** Return the response as text instead of parsing it as JSON. */
   readonly isText?: boolean
   /** Called for each line of a streamed response. The last line is the result. */
@@ -31,12 +31,12 @@ export interface OwnersCall {
 }
 
 /** An error from the admin API, with its HTTP status and its reason. */
-export class Rejection extends CommandError {
+export class AdminError extends CommandError {
   readonly status: number
   readonly reason: Reason | null
 
   constructor(message: string, status: number, reason: string | null) {
-    super(message, EXIT.error, adviceOn(reason as Reason | null))
+    super(message, EXIT.error, adviceFor(reason as Reason | null))
     this.status = status
     this.reason = reason as Reason | null
   }
@@ -45,18 +45,29 @@ export class Rejection extends CommandError {
 /**
  * Calls the admin API (as `--user root`, with the root password) and returns the parsed response.
  */
-export function ownersCall(command: Command, path: string, call?: OwnersCall): Promise<unknown> {
-  return ownersCallBy(globalsOf(command), path, call)
+export function adminRequest(
+  command: Command,
+  path: string,
+  call?: AdminRequestOptions,
+): Promise<unknown> {
+  return adminRequestWith(globalsOf(command), path, call)
 }
 
 /** Like `adminRequest`, but with explicit global options. */
-export async function ownersCallBy(
+export async function adminRequestWith(
   globals: Globals,
   path: string,
-  { method = 'POST', body, byToken = false, isText = false, onLine, timeout = 0 }: OwnersCall = {},
+  {
+    method = 'POST',
+    body,
+    useToken = false,
+    isText = false,
+    onLine,
+    timeout = 0,
+  }: AdminRequestOptions = {},
 ): Promise<unknown> {
   const [url = ''] = endpointsOf(globals)
-  const authorization = await authorizationOf(globals, byToken)
+  const authorization = await authorizationHeader(globals, useToken)
   const upload = body !== undefined && 'stream' in body ? body : undefined
   const response = await fetchWith(tlsOf(globals))(`${url}${path}`, {
     method,
@@ -70,17 +81,17 @@ export async function ownersCallBy(
     const advice = 'Check that the cluster is running and that --endpoints is correct.'
     throw new CommandError(message, EXIT.error, code === 'ECONNREFUSED' ? advice : undefined)
   })
-  if (response.ok && onLine !== undefined) return lastLineOf(response, onLine)
+  if (response.ok && onLine !== undefined) return readLastLine(response, onLine)
   const text = await response.text()
-  if (response.ok) return isText ? text : jsonIn(text, url)
-  const message = messageOf(text)
+  if (response.ok) return isText ? text : parseResponse(text, url)
+  const message = errorMessage(text)
   if (response.status === 404 && message === undefined)
     throw new CommandError(`${url} is not a Quorate deployment: it has no admin API`)
   const { status, headers } = response
-  throw new Rejection(message ?? `HTTP ${status}`, status, headers.get('quorate-reason'))
+  throw new AdminError(message ?? `HTTP ${status}`, status, headers.get('quorate-reason'))
 }
 
-function jsonIn(text: string, url: string): unknown {
+function parseResponse(text: string, url: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
@@ -88,7 +99,7 @@ function jsonIn(text: string, url: string): unknown {
   }
 }
 
-async function lastLineOf({ body }: Response, onLine: OnLine): Promise<unknown> {
+async function readLastLine({ body }: Response, onLine: OnLine): Promise<unknown> {
   let last: { readonly error?: { message: string; http_code: number; reason: string } } = {}
   for await (const line of createInterface({ input: Readable.from(body ?? []) })) {
     last = JSON.parse(line)
@@ -96,12 +107,12 @@ async function lastLineOf({ body }: Response, onLine: OnLine): Promise<unknown> 
   }
   const { error } = last
   // The HTTP status was sent with the first line, so a later error arrives in the body.
-  if (error !== undefined) throw new Rejection(error.message, error.http_code, error.reason)
+  if (error !== undefined) throw new AdminError(error.message, error.http_code, error.reason)
   return last
 }
 
 /** Restores a backup into the cluster named by `--cluster-name`, and shows progress. */
-export function restoreCall(
+export function requestRestore(
   command: Command,
   query: URLSearchParams,
   upload?: Upload,
@@ -110,7 +121,7 @@ export function restoreCall(
   const onLine: OnLine = ({ restored, size }) => {
     if (restored !== undefined) progress(Number(restored), Number(size))
   }
-  return ownersCall(command, path, { body: upload, onLine }).finally(() => progress(0, 0))
+  return adminRequest(command, path, { body: upload, onLine }).finally(() => progress(0, 0))
 }
 
 export function clusterPath(command: Command): string {
@@ -121,10 +132,10 @@ function clusterPathOf({ clusterName = 'default' }: Globals): string {
   return `/clusters/${clusterName}`
 }
 
-async function authorizationOf(globals: Globals, byToken: boolean) {
+async function authorizationHeader(globals: Globals, useToken: boolean) {
   const { username, password, token } = await credentialsOf(globals)
   if (token !== undefined || username === undefined) return token
-  if (!byToken) return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`
+  if (!useToken) return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`
   const login = fetchWith(tlsOf(globals))
   const [url = ''] = endpointsOf(globals)
   const response = await login(`${url}${clusterPathOf(globals)}/v3/auth/authenticate`, {
@@ -132,11 +143,11 @@ async function authorizationOf(globals: Globals, byToken: boolean) {
     body: JSON.stringify({ name: username, password }),
   })
   const text = await response.text()
-  if (!response.ok) throw new CommandError(messageOf(text) ?? `HTTP ${response.status}`)
+  if (!response.ok) throw new CommandError(errorMessage(text) ?? `HTTP ${response.status}`)
   return (JSON.parse(text) as { readonly token: string }).token
 }
 
-function messageOf(text: string): string | undefined {
+function errorMessage(text: string): string | undefined {
   try {
     return (JSON.parse(text) as { readonly message?: string }).message
   } catch {
@@ -144,7 +155,7 @@ function messageOf(text: string): string | undefined {
   }
 }
 
-function adviceOn(reason: Reason | null): string | undefined {
+function adviceFor(reason: Reason | null): string | undefined {
   if (reason === 'clusterNotCreated')
     return 'The default cluster stores the list of clusters. Create it first: quorate clusters create default'
   return reason === 'ownerRequired'

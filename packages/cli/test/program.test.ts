@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { settle } from '../../../test/harness/event-loop.ts'
 import manifest from '../package.json' with { type: 'json' }
-import { helpOf, leavesOf } from '../scripts/docs.ts'
+import { leafCommands, renderHelp } from '../scripts/docs.ts'
 import { getRequest } from '../src/commands/get.ts'
 import { endpointsOf } from '../src/connect.ts'
 import { durationOf, globalsOf } from '../src/globals.ts'
@@ -25,9 +25,9 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
 test('every command says what it does, and gives examples that it takes', async () => {
   const commandOf = await parser()
   const program = await programWith()
-  for (const leaf of leavesOf(program)) {
+  for (const leaf of leafCommands(program)) {
     expect(leaf.description(), leaf.name()).toMatch(/^[A-Z].*\.$/s)
-    const [, examples = ''] = helpOf(leaf).split('\nExample:\n')
+    const [, examples = ''] = renderHelp(leaf).split('\nExample:\n')
     const lines = [...examples.matchAll(/\bquorate (.*?)(?= [|<>] |$)/gm)]
     expect(lines.length, leaf.name()).toBeGreaterThan(0)
     for (const [, line = ''] of lines) expect(await commandOf(line), line).toBe(leaf.name())
@@ -61,7 +61,7 @@ test('every command in the documentation is one that it takes', async () => {
 async function parser(): Promise<(line: string) => Promise<string>> {
   let name = ''
   const program = await programWith()
-  for (const command of leavesOf(program)) {
+  for (const command of leafCommands(program)) {
     command.exitOverride()
     command.action(() => {
       name = command.name()

@@ -26,15 +26,16 @@ function define(
       const response = await (await connect(command)).call(Alarm, { action })
       const { header, alarms } = response
       reply(command, AlarmResponse, response, {
-        simple: () => alarms.map((one) => `memberID:${one.memberID} alarm:${one.alarm}\n`).join(''),
-        rows: () => alarms.map((one) => structOf(AlarmMember, one)),
+        simple: () =>
+          alarms.map((entry) => `memberID:${entry.memberID} alarm:${entry.alarm}\n`).join(''),
+        rows: () => alarms.map((entry) => structOf(AlarmMember, entry)),
         fields: () => {
           const { hex } = globalsOf(command)
-          const found = alarms.map(
+          const entries = alarms.map(
             ({ memberID: id, alarm: type }) =>
               `"MemberID" : ${hex ? id.toString(16) : id}\n"AlarmType" : ${type}\n\n`,
           )
-          return headerFields(header, hex) + found.join('')
+          return headerFields(header, hex) + entries.join('')
         },
       })
     })

@@ -32,8 +32,8 @@ function enable(auth: Command): void {
       const client = await connect(command)
       const response = await client.call(AuthEnable, {}).catch(async (error: QuorateError) => {
         if (!hasReason(error, 'rootRoleNotExist')) throw error
-        await client.call(RoleAdd, { name: 'root' }).catch((other: QuorateError) => {
-          if (other.code !== 'FAILED_PRECONDITION') throw other
+        await client.call(RoleAdd, { name: 'root' }).catch((addError: QuorateError) => {
+          if (addError.code !== 'FAILED_PRECONDITION') throw addError
         })
         await client.call(UserGrantRole, { user: 'root', role: 'root' })
         return client.call(AuthEnable, {})

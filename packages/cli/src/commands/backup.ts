@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { clusterPath, ownersCall } from '../clusters.ts'
+import { adminRequest, clusterPath } from '../clusters.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 
@@ -23,13 +23,13 @@ use "quorate snapshot save".`),
     .action(async ({ list }: { readonly list?: boolean }) => {
       if (list) return listAll(command)
       const path = `${clusterPath(command)}/backup`
-      const response = (await ownersCall(command, path, { byToken: true })) as Backup
+      const response = (await adminRequest(command, path, { useToken: true })) as Backup
       const { key, made, revision, removed } = response
-      const gone = removed.map((old) => `Removed ${old}\n`).join('')
+      const removedLines = removed.map((old) => `Removed ${old}\n`).join('')
       show(command, {
         simple: () =>
           made
-            ? `Created backup ${key} at revision ${revision}\n${gone}`
+            ? `Created backup ${key} at revision ${revision}\n${removedLines}`
             : `No changes since backup ${key}\n`,
         json: () => response,
       })
@@ -38,7 +38,7 @@ use "quorate snapshot save".`),
 }
 
 async function listAll(command: Command): Promise<void> {
-  const response = await ownersCall(command, `${clusterPath(command)}/backups`, { method: 'GET' })
+  const response = await adminRequest(command, `${clusterPath(command)}/backups`, { method: 'GET' })
   const { backups } = response as { readonly backups: readonly string[] }
   show(command, {
     simple: () => backups.map((key) => `${key}\n`).join(''),

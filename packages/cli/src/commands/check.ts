@@ -22,7 +22,7 @@ interface CheckOptions {
 }
 
 /** Lets concurrent calls share a WebSocket session. */
-const MANY_CALLS = { session: undefined } as const
+const SHARED_SESSION = { session: undefined } as const
 
 /** The same workloads as etcdctl's. */
 const PERF_LOADS = {
@@ -37,7 +37,7 @@ const SCALE_LOADS = {
   l: { limit: 1_000_000, clients: 500 },
   xl: { limit: 3_000_000, clients: 1000 },
 } as const
-const SHORT: Readonly<Record<string, string>> = {
+const LOAD_ALIASES: Readonly<Record<string, string>> = {
   small: 's',
   medium: 'm',
   large: 'l',
@@ -46,9 +46,9 @@ const SHORT: Readonly<Record<string, string>> = {
 
 const PERF_SECONDS = 60
 /** The fraction of the target write rate that is needed to pass. */
-const LEAST_SHARE = 0.9
-const SLOWEST_SECONDS = 0.5
-const MOST_DEVIATION = 0.1
+const MIN_THROUGHPUT_RATIO = 0.9
+const MAX_LATENCY_SECONDS = 0.5
+const MAX_STDDEV_SECONDS = 0.1
 
 export function register(program: Command): void {
   const check = program
@@ -68,8 +68,8 @@ function define(check: Command, name: string, description: string): Command {
     .option('--auto-defrag', 'defragment after the test')
 }
 
-function loadOf<T>(loads: Readonly<Record<string, T>>, name: string): T {
-  const load = loads[SHORT[name] ?? name]
+function selectLoad<T>(loads: Readonly<Record<string, T>>, name: string): T {
+  const load = loads[LOAD_ALIASES[name] ?? name]
   if (load === undefined) throw new CommandError(`unknown load option ${name}`, EXIT.badFeature)
   return load
 }
@@ -96,15 +96,15 @@ async function cleanUp(command: Command, client: Client, options: CheckOptions):
     await client.call(Compact, { revision: header?.revision, physical: true }, { timeout: 30_000 })
     write(`Compacted with revision ${header?.revision}\n`)
   }
-  for (const one of autoDefrag ? await eachEndpoint(command) : []) {
-    await one.client.call(Defragment, {}, { timeout: 30_000 })
-    write(`Defragmented "${one.name}"\n`)
+  for (const endpoint of autoDefrag ? await eachEndpoint(command) : []) {
+    await endpoint.client.call(Defragment, {}, { timeout: 30_000 })
+    write(`Defragmented "${endpoint.name}"\n`)
   }
 }
 
 /** The latency of each write in seconds, and the number of failures by error message. */
 interface Report {
-  readonly took: readonly number[]
+  readonly latencies: readonly number[]
   readonly failures: ReadonlyMap<string, number>
   readonly seconds: number
 }
@@ -117,26 +117,26 @@ async function fill(
   valueBytes: number,
   next: () => Promise<boolean>,
 ): Promise<Report> {
-  const took: number[] = []
+  const latencies: number[] = []
   const failures = new Map<string, number>()
   const value = new Uint8Array(valueBytes)
-  const began = performance.now()
+  const startedAt = performance.now()
   const work = async (): Promise<void> => {
     while (await next()) {
       const start = performance.now()
       await client.call(Put, { key: key(), value }).catch(({ message }: Error) => {
         failures.set(message, (failures.get(message) ?? 0) + 1)
       })
-      took.push((performance.now() - start) / 1000)
+      latencies.push((performance.now() - start) / 1000)
     }
   }
   await Promise.all(Array.from({ length: clients }, work))
-  return { took, failures, seconds: (performance.now() - began) / 1000 }
+  return { latencies, failures, seconds: (performance.now() - startedAt) / 1000 }
 }
 
-function keysBehind(prefix: string, bytes: number): () => Uint8Array {
-  const begin = Buffer.from(prefix)
-  return () => Buffer.concat([begin, randomBytes(8), new Uint8Array(bytes - 8)])
+function randomKeys(prefix: string, bytes: number): () => Uint8Array {
+  const prefixBytes = Buffer.from(prefix)
+  return () => Buffer.concat([prefixBytes, randomBytes(8), new Uint8Array(bytes - 8)])
 }
 
 function perf(check: Command): void {
@@ -145,61 +145,61 @@ function perf(check: Command): void {
     'perf',
     'Run a 60-second write benchmark. This puts the cluster under load.',
   ).action(async (options: CheckOptions) => {
-    const { limit, clients } = loadOf(PERF_LOADS, options.load)
-    const client = await connect(command, MANY_CALLS)
+    const { limit, clients } = selectLoad(PERF_LOADS, options.load)
+    const client = await connect(command, SHARED_SESSION)
     await checkEmpty(client, options.prefix)
     const signal = interruption()
-    const began = performance.now()
+    const startedAt = performance.now()
     let sent = 0
     // Writes follow a fixed schedule. Missed slots are skipped instead of being sent in a burst.
     const next = async (): Promise<boolean> => {
-      const now = performance.now() - began
+      const now = performance.now() - startedAt
       const at = Math.max((sent * 1000) / limit, now - 1000 / limit)
       sent = Math.round((at * limit) / 1000) + 1
       progress(now, PERF_SECONDS * 1000, '')
       if (at > now) await sleep(at - now)
       return !signal.aborted && at < PERF_SECONDS * 1000
     }
-    const report = await fill(client, clients, keysBehind(options.prefix, 256), 1024, next)
+    const report = await fill(client, clients, randomKeys(options.prefix, 256), 1024, next)
     progress(0, 0)
     await cleanUp(command, client, options)
     if (signal.aborted) throw new CommandError('interrupted')
-    judge(report, limit)
+    printVerdict(report, limit)
   })
   example(command, 'quorate check perf --load m')
 }
 
-function judge({ took, failures, seconds }: Report, limit: number): void {
-  const rate = took.length / seconds
-  const mean = took.reduce((sum, one) => sum + one, 0) / took.length
-  const variance = took.reduce((sum, one) => sum + (one - mean) ** 2, 0) / took.length
-  const slowest = took.reduce((most, one) => Math.max(most, one), 0)
+function printVerdict({ latencies, failures, seconds }: Report, limit: number): void {
+  const rate = latencies.length / seconds
+  const mean = latencies.reduce((sum, value) => sum + value, 0) / latencies.length
+  const variance = latencies.reduce((sum, value) => sum + (value - mean) ** 2, 0) / latencies.length
+  const slowest = latencies.reduce((max, value) => Math.max(max, value), 0)
   const deviation = Math.sqrt(variance)
   const checks: readonly (readonly [isGood: boolean, good: string, bad: string])[] = [
     [
-      rate / limit > LEAST_SHARE,
+      rate / limit > MIN_THROUGHPUT_RATIO,
       `Throughput is ${Math.floor(rate) + 1} writes/s`,
       `Throughput too low: ${Math.floor(rate) + 1} writes/s`,
     ],
     [
-      slowest <= SLOWEST_SECONDS,
+      slowest <= MAX_LATENCY_SECONDS,
       `Slowest request took ${slowest.toFixed(6)}s`,
       `Slowest request took too long: ${slowest.toFixed(6)}s`,
     ],
     [
-      deviation <= MOST_DEVIATION,
+      deviation <= MAX_STDDEV_SECONDS,
       `Stddev is ${deviation.toFixed(6)}s`,
       `Stddev too high: ${deviation.toFixed(6)}s`,
     ],
   ]
-  tellFailures(failures)
-  for (const [isGood, good, bad] of checks) write(isGood ? `PASS: ${good}\n` : `FAIL: ${bad}\n`)
-  const isGood = failures.size === 0 && checks.every(([one]) => one)
-  write(isGood ? 'PASS\n' : 'FAIL\n')
-  if (!isGood) process.exitCode = EXIT.error
+  printFailures(failures)
+  for (const [passed, good, bad] of checks) write(passed ? `PASS: ${good}\n` : `FAIL: ${bad}\n`)
+  const passed = failures.size === 0 && checks.every(([value]) => value)
+  write(passed ? 'PASS\n' : 'FAIL\n')
+  if (!passed) process.exitCode = EXIT.error
 }
 
-function tellFailures(failures: Report['failures']): void {
+function printFailures(failures: Report['failures']): void {
   if (failures.size > 0) write('FAIL: too many errors\n')
   for (const [message, count] of failures) write(`FAIL: ERROR(${message}) -> ${count}\n`)
 }
@@ -210,11 +210,11 @@ function datascale(check: Command): void {
     'datascale',
     'Write many keys and report the memory they use on the first endpoint.',
   ).action(async (options: CheckOptions) => {
-    const { limit, clients } = loadOf(SCALE_LOADS, options.load)
-    const client = await connect(command, MANY_CALLS)
+    const { limit, clients } = selectLoad(SCALE_LOADS, options.load)
+    const client = await connect(command, SHARED_SESSION)
     await checkEmpty(client, options.prefix)
     const signal = interruption()
-    const before = await memoryOf(command, client)
+    const before = await memoryUsage(command, client)
     write(
       `Start data scale check for work load [${limit} key-value pairs, 1024 bytes per key-value, ${clients} concurrent clients].\n`,
     )
@@ -223,12 +223,12 @@ function datascale(check: Command): void {
       progress(sent, limit, '')
       return !signal.aborted && sent++ < limit
     }
-    const { failures } = await fill(client, clients, keysBehind(options.prefix, 512), 512, next)
+    const { failures } = await fill(client, clients, randomKeys(options.prefix, 512), 512, next)
     progress(0, 0)
-    const after = await memoryOf(command, client)
+    const after = await memoryUsage(command, client)
     await cleanUp(command, client, options)
     if (signal.aborted) throw new CommandError('interrupted')
-    tellFailures(failures)
+    printFailures(failures)
     if (failures.size > 0) process.exitCode = EXIT.error
     else {
       const used = ((after.bytes - before.bytes) / 2 ** 20).toFixed(2)
@@ -242,7 +242,7 @@ function datascale(check: Command): void {
  * Returns the server's resident memory. A Quorate member has no process of its own, so this falls
  * back to its storage size.
  */
-async function memoryOf(
+async function memoryUsage(
   command: Command,
   client: Client,
 ): Promise<{ readonly what: string; readonly bytes: number }> {

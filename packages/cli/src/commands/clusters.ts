@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { ownersCall } from '../clusters.ts'
+import { adminRequest } from '../clusters.ts'
 import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
@@ -28,17 +28,17 @@ export function register(program: Command): void {
 
 /** Adds the options that set the names and regions of a new cluster's members. */
 export function initialMembersOptions(command: Command): Command {
-  const listOf = (text: string) => text.split(',').map((one) => one.trim())
+  const splitList = (text: string) => text.split(',').map((item) => item.trim())
   return command
     .addOption(
       new Option(
         '--regions <regions>',
         'comma-separated member regions, such as wnam,weur,apac',
-      ).argParser(listOf),
+      ).argParser(splitList),
     )
     .addOption(
       new Option('--members <names>', 'comma-separated member names, such as m1,m2,m3').argParser(
-        listOf,
+        splitList,
       ),
     )
 }
@@ -48,27 +48,27 @@ function list(clusters: Command): void {
     .command('list')
     .description('List all clusters with their members and regions.')
     .action(async () => {
-      const response = await ownersCall(command, '/clusters', { method: 'GET' })
+      const response = await adminRequest(command, '/clusters', { method: 'GET' })
       const { clusters: all } = response as { readonly clusters: readonly Cluster[] }
       show(command, {
-        simple: () => all.map(lineOf).join(''),
+        simple: () => all.map(formatCluster).join(''),
         json: () => response,
         rows: () => all,
         table: () =>
           tableOf(
             ['name', 'state', 'members'],
-            all.map((one) => [one.name, one.state, membersOf(one)]),
+            all.map((cluster) => [cluster.name, cluster.state, formatMembers(cluster)]),
           ),
       })
     })
   example(command, 'quorate clusters list')
 }
 
-function lineOf(cluster: Cluster): string {
-  return `${cluster.name}, ${cluster.state}, ${membersOf(cluster)}\n`
+function formatCluster(cluster: Cluster): string {
+  return `${cluster.name}, ${cluster.state}, ${formatMembers(cluster)}\n`
 }
 
-function membersOf({ members = [] }: Cluster): string {
+function formatMembers({ members = [] }: Cluster): string {
   return members.map(({ name, region }) => (region ? `${name} in ${region}` : name)).join(', ')
 }
 
@@ -82,8 +82,8 @@ interrupted, running the command again resumes it.`),
     )
     .argument('<name>')
     .action(async (name: string, initialMembers: InitialMembers) => {
-      const response = await ownersCall(command, pathOf(name), { body: initialMembers })
-      show(command, { simple: () => lineOf(response as Cluster), json: () => response })
+      const response = await adminRequest(command, pathOf(name), { body: initialMembers })
+      show(command, { simple: () => formatCluster(response as Cluster), json: () => response })
     })
   example(command, 'quorate clusters create prod --regions weur,eeur,wnam')
 }
@@ -101,12 +101,12 @@ function remove(clusters: Command): void {
           undefined,
           'Use --yes to skip the confirmation prompt.',
         )
-      const response = await ownersCall(command, pathOf(name), { method: 'DELETE' })
+      const response = await adminRequest(command, pathOf(name), { method: 'DELETE' })
       const { members = [] } = response as Cluster
-      const left = members.map((member) => member.name).join(', ')
+      const pending = members.map((member) => member.name).join(', ')
       show(command, {
         simple: () =>
-          `Deleted cluster ${name}${left && `. These members have not been notified yet and may still serve requests: ${left}`}\n`,
+          `Deleted cluster ${name}${pending && `. These members have not been notified yet and may still serve requests: ${pending}`}\n`,
         json: () => response,
       })
     })

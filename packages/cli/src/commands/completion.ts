@@ -13,54 +13,56 @@ For bash, add "source <(quorate completion bash)" to ~/.bashrc. For zsh, add the
     )
     .addArgument(new Argument('<shell>').choices(['bash', 'zsh', 'fish']))
     .action(async (shell: 'bash' | 'zsh' | 'fish') => {
-      write({ bash, zsh, fish }[shell](placesOf(await loadAll())))
+      write({ bash, zsh, fish }[shell](commandNodes(await loadAll())))
     })
   example(command, 'quorate completion bash > /etc/bash_completion.d/quorate')
 }
 
 interface Word {
   readonly text: string
-  readonly about: string
+  readonly summary: string
 }
 
 /**
  * A command and the words that may follow it. `path` is like ` lease grant`, or empty for the root.
  */
-interface Place {
+interface CommandNode {
   readonly path: string
   readonly commands: readonly Word[]
   readonly options: readonly Option[]
 }
 
-function placesOf(command: Command, path = ''): [Place, ...Place[]] {
-  const commands = command.commands.map((one) => ({
-    text: one.name(),
-    about: one.description().split('\n')[0] ?? '',
+function commandNodes(command: Command, path = ''): [CommandNode, ...CommandNode[]] {
+  const commands = command.commands.map((child) => ({
+    text: child.name(),
+    summary: child.description().split('\n')[0] ?? '',
   }))
-  const below = command.commands.flatMap((one) => placesOf(one, `${path} ${one.name()}`))
-  return [{ path, commands, options: command.options }, ...below]
+  const children = command.commands.flatMap((child) =>
+    commandNodes(child, `${path} ${child.name()}`),
+  )
+  return [{ path, commands, options: command.options }, ...children]
 }
 
 function flagsOf(options: readonly Option[]): Word[] {
-  return options.map(({ long, description }) => ({ text: long ?? '', about: description }))
+  return options.map(({ long, description }) => ({ text: long ?? '', summary: description }))
 }
 
 /** Returns a shell `case` statement that descends to the command being completed. */
-function walk(places: readonly Place[]): string {
-  const paths = places.slice(1).map(({ path }) => `"${path}"`)
+function walk(nodes: readonly CommandNode[]): string {
+  const paths = nodes.slice(1).map(({ path }) => `"${path}"`)
   return `case "$at $word" in ${paths.join('|')}) at="$at $word" ;; esac`
 }
 
-function bash([program, ...places]: [Place, ...Place[]]): string {
+function bash([program, ...nodes]: [CommandNode, ...CommandNode[]]): string {
   const names = (all: readonly Word[]) => all.map(({ text }) => text).join(' ')
-  const cases = [{ ...program, options: [] }, ...places].map(
+  const cases = [{ ...program, options: [] }, ...nodes].map(
     ({ path, commands, options }) =>
       `    "${path}") words="${names([...commands, ...flagsOf(options)])}" ;;`,
   )
   return `_quorate() {
   local at= word words=
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
-    ${walk([program, ...places])}
+    ${walk([program, ...nodes])}
   done
   case "$at" in
 ${cases.join('\n')}
@@ -79,10 +81,10 @@ function quoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`
 }
 
-function zsh([program, ...places]: [Place, ...Place[]]): string {
+function zsh([program, ...nodes]: [CommandNode, ...CommandNode[]]): string {
   const list = (all: readonly Word[]) =>
-    all.map(({ text, about }) => quoted(`${text}:${about}`)).join(' ')
-  const cases = [{ ...program, options: [] }, ...places].map(
+    all.map(({ text, summary }) => quoted(`${text}:${summary}`)).join(' ')
+  const cases = [{ ...program, options: [] }, ...nodes].map(
     ({ path, commands, options }) =>
       `    "${path}") all=(${list([...commands, ...flagsOf(options)])}) ;;`,
   )
@@ -91,7 +93,7 @@ _quorate() {
   local at= word
   local -a all
   for word in "\${(@)words[2,CURRENT-1]}"; do
-    ${walk([program, ...places])}
+    ${walk([program, ...nodes])}
   done
   case "$at" in
 ${cases.join('\n')}
@@ -106,19 +108,19 @@ if [ "$funcstack[1]" = _quorate ]; then _quorate "$@"; else compdef _quorate quo
 `
 }
 
-function fish([program, ...places]: [Place, ...Place[]]): string {
+function fish([program, ...nodes]: [CommandNode, ...CommandNode[]]): string {
   const flag = ({ long, required, description }: Option) =>
     `-l ${long?.slice(2)}${required ? ' -r' : ''} -d ${quoted(description)}`
-  const lines = [{ ...program, options: [] }, ...places].flatMap(({ path, commands, options }) => {
+  const lines = [{ ...program, options: [] }, ...nodes].flatMap(({ path, commands, options }) => {
     const seen = path
       .split(' ')
       .slice(1)
       .map((name) => `__fish_seen_subcommand_from ${name}`)
-    const below = commands.map(({ text }) => text).join(' ')
-    const here = below === '' ? [] : [`not __fish_seen_subcommand_from ${below}`]
+    const children = commands.map(({ text }) => text).join(' ')
+    const here = children === '' ? [] : [`not __fish_seen_subcommand_from ${children}`]
     const when = quoted([...seen, ...here].join('; and '))
     return [
-      ...commands.map(({ text, about }) => `-f -n ${when} -a ${text} -d ${quoted(about)}`),
+      ...commands.map(({ text, summary }) => `-f -n ${when} -a ${text} -d ${quoted(summary)}`),
       ...options.map((option) => `-n ${when} ${flag(option)}`),
     ]
   })

@@ -14,12 +14,12 @@ export function register(program: Command): void {
     .option('--cluster', 'use all endpoints from the cluster member list')
     .action(async ({ cluster }: { readonly cluster?: boolean }) => {
       for (const { name, client } of await eachEndpoint(command, cluster)) {
-        const began = performance.now()
+        const startedAt = performance.now()
         const error = await client.call(Defragment, {}).then(
           () => undefined,
           ({ message }: Error) => message,
         )
-        const took = timeOf(performance.now() - began)
+        const took = timeOf(performance.now() - startedAt)
         if (error !== undefined) {
           process.exitCode = EXIT.error
           warn(`Failed to defragment etcd member[${name}]. took ${took}. (${error})\n`)

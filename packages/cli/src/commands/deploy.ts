@@ -5,7 +5,7 @@ import { QuorateError } from '@quorate/client'
 import type { Command } from 'commander'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
-import { ownersCallBy, Rejection } from '../clusters.ts'
+import { AdminError, adminRequestWith } from '../clusters.ts'
 import { clientTo, endpointsOf } from '../connect.ts'
 import { createAppUser } from '../deploy/app-user.ts'
 import {
@@ -49,7 +49,7 @@ interface Plan {
   readonly wantsUser: boolean
 }
 
-interface Outcome {
+interface DeployResult {
   readonly url: string | undefined
   /** The root password, if this run set it. */
   readonly password?: string | undefined
@@ -60,9 +60,9 @@ const SECRET = 'QUORATE_ROOT_PASSWORD'
 const MIN_ROOT_PASSWORD_CHARS = 8
 const DEFAULT_REGIONS = ['wnam', 'weur', 'apac']
 /** How long to wait for a new workers.dev hostname to propagate. */
-const KNOWN_MS = 180_000
-const LOOK_MS = 2000
-const RESPONSE_MS = 20_000
+const PROPAGATION_MS = 180_000
+const RETRY_MS = 2000
+const REQUEST_TIMEOUT_MS = 20_000
 
 export function register(program: Command): void {
   const command = program
@@ -78,7 +78,7 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
     .option(
       '--regions <regions>',
       `comma-separated regions, one per member (default: ${DEFAULT_REGIONS})`,
-      listOf,
+      splitList,
     )
     .option('--name <name>', 'name of the Worker', 'quorate')
     .option(
@@ -87,16 +87,16 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
     )
     .option('--dry-run', 'print the steps without running them')
     .action(async (options: DeployOptions) => {
-      const plan = planOf(command, options)
-      if (options.dryRun) return write(stepsOf(plan))
-      const outcome = await withWorker(plan.name, async (worker) => {
+      const plan = buildPlan(command, options)
+      if (options.dryRun) return write(formatSteps(plan))
+      const result = await withWorker(plan.name, async (worker) => {
         const deployed = await deployedVersion(worker)
         return deployed === null ? create(worker, plan) : update(worker, deployed, plan)
       })
       const { name, cluster, binding } = plan
       show(command, {
-        simple: () => textOf(plan, outcome),
-        json: () => ({ ...outcome, name, cluster, binding }),
+        simple: () => formatResult(plan, result),
+        json: () => ({ ...result, name, cluster, binding }),
       })
     })
   example(
@@ -106,15 +106,15 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
   )
 }
 
-function listOf(text: string): string[] {
-  return text.split(',').map((one) => one.trim())
+function splitList(text: string): string[] {
+  return text.split(',').map((item) => item.trim())
 }
 
-function planOf(command: Command, { name, regions, appUser }: DeployOptions): Plan {
+function buildPlan(command: Command, { name, regions, appUser }: DeployOptions): Plan {
   const globals = globalsOf(command)
   const { clusterName: cluster = DEFAULT_CLUSTER } = globals
   const password = globals.password ?? /^root:(.*)$/s.exec(globals.user ?? '')?.[1]
-  const unknown = regions?.find((one) => !isRegion(one))
+  const unknown = regions?.find((item) => !isRegion(item))
   if (unknown !== undefined)
     throw bad(`unknown region "${unknown}". Valid regions: ${REGIONS.join(', ')}`)
   if (!/^\w[\w-]*$/.test(name))
@@ -141,7 +141,7 @@ function initialVariables({ regions = DEFAULT_REGIONS }: Plan): Record<string, s
   return { QUORATE_MEMBERS: members.join(), QUORATE_REGIONS: regions.join() }
 }
 
-function stepsOf(plan: Plan): string {
+function formatSteps(plan: Plan): string {
   const { name, cluster, password, binding } = plan
   return `wrangler deployments status --name ${name}
 # If the Worker does not exist:
@@ -155,7 +155,7 @@ wrangler versions deploy <version>@100% --name ${name}
 `
 }
 
-async function create(worker: Worker, plan: Plan): Promise<Outcome> {
+async function create(worker: Worker, plan: Plan): Promise<DeployResult> {
   warn(`Creating the Worker ${plan.name}, which does not exist yet.\n`)
   const url = (await createWorker(worker, initialVariables(plan))) ?? plan.url
   const password = plan.password ?? randomBytes(24).toString('base64url')
@@ -165,14 +165,14 @@ async function create(worker: Worker, plan: Plan): Promise<Outcome> {
     return {
       url,
       password,
-      notes: await setUp({ ...plan, wantsUser: true }, url, password, KNOWN_MS),
+      notes: await setUp({ ...plan, wantsUser: true }, url, password, PROPAGATION_MS),
     }
   } catch (error) {
-    throw unfinished(error, { ...plan, wantsUser: true }, url, password)
+    throw setupError(error, { ...plan, wantsUser: true }, url, password)
   }
 }
 
-async function update(worker: Worker, deployed: Version, plan: Plan): Promise<Outcome> {
+async function update(worker: Worker, deployed: Version, plan: Plan): Promise<DeployResult> {
   const { url, password, wantsUser } = plan
   const canSetUp = url !== undefined && password !== undefined
   if (wantsUser && !canSetUp)
@@ -189,10 +189,10 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<Ou
     notes.push('The Worker has no root password. To set one, run this again with --password.')
   try {
     if (isUnset && password !== undefined) await setPassword(worker, password)
-    if (canSetUp) notes.push(...(await setUp(plan, url, password, isUnset ? KNOWN_MS : 0)))
+    if (canSetUp) notes.push(...(await setUp(plan, url, password, isUnset ? PROPAGATION_MS : 0)))
     else notes.push('Clusters and users were not checked: that needs --endpoints and --password.')
   } catch (error) {
-    throw unfinished(error, plan, url, password)
+    throw setupError(error, plan, url, password)
   }
   return { url, password: isUnset ? password : undefined, notes }
 }
@@ -221,29 +221,29 @@ async function setPassword({ name, folder }: Worker, password: string): Promise<
 async function setUp(plan: Plan, url: string, password: string, waitMs: number): Promise<string[]> {
   const { cluster, regions, wantsUser, binding } = plan
   const { authJwtToken: _, ...globals } = plan.globals
-  const owner = {
+  const admin = {
     ...globals,
     endpoints: [url],
     user: 'root',
     password,
-    commandTimeout: RESPONSE_MS,
+    commandTimeout: REQUEST_TIMEOUT_MS,
   }
   warn('Setting up the cluster. A new address may take a minute to become reachable.\n')
   // The default cluster stores the list of clusters. Its regions come from the Worker's variables.
-  await createCluster(owner, DEFAULT_CLUSTER, waitMs)
+  await createCluster(admin, DEFAULT_CLUSTER, waitMs)
   const isNew =
-    cluster !== DEFAULT_CLUSTER && (await createCluster(owner, cluster, waitMs, regions))
+    cluster !== DEFAULT_CLUSTER && (await createCluster(admin, cluster, waitMs, regions))
   // The owner may have deleted the user of an existing cluster on purpose.
   if (!isNew && !wantsUser) return []
   const { user } = binding.props
-  return (await createAppUser(await clientTo([url], owner), user))
+  return (await createAppUser(await clientTo([url], admin), user))
     ? [`Created the user ${user} for bindings. To see its permissions: quorate role get ${user}`]
     : [`The user ${user} already exists. Its permissions were not changed.`]
 }
 
 /** Returns false if a named cluster already exists. Retries for `waitMs`. */
 async function createCluster(
-  owner: Globals,
+  admin: Globals,
   cluster: string,
   waitMs: number,
   regions?: readonly string[],
@@ -251,23 +251,23 @@ async function createCluster(
   const end = performance.now() + waitMs
   for (;;) {
     try {
-      const options = { body: regions && { regions }, timeout: RESPONSE_MS }
-      await ownersCallBy(owner, `/clusters/${cluster}`, options)
+      const options = { body: regions && { regions }, timeout: REQUEST_TIMEOUT_MS }
+      await adminRequestWith(admin, `/clusters/${cluster}`, options)
       return true
     } catch (error) {
       if (!(error instanceof CommandError)) throw error
-      const status = error instanceof Rejection ? error.status : 0
+      const status = error instanceof AdminError ? error.status : 0
       if (status === 409) return false
       if (status === 400 || performance.now() > end) throw error
-      await sleep(LOOK_MS)
+      await sleep(RETRY_MS)
     }
   }
 }
 
 /** The error for a failure after the upload. It includes the password if we generated it. */
-function unfinished(error: unknown, plan: Plan, url = '<url>', password?: string): unknown {
+function setupError(error: unknown, plan: Plan, url = '<url>', password?: string): unknown {
   if (!(error instanceof CommandError || error instanceof QuorateError)) return error
-  const again = [
+  const retryCommand = [
     `quorate --endpoints ${url} --cluster-name ${plan.cluster}`,
     `--password=${plan.password === undefined ? password : '<password>'} deploy --name ${plan.name}`,
     ...(plan.wantsUser ? [`--app-user ${plan.binding.props.user}`] : []),
@@ -275,11 +275,14 @@ function unfinished(error: unknown, plan: Plan, url = '<url>', password?: string
   return new CommandError(
     `The Worker is deployed, but its setup failed: ${error.message}`,
     EXIT.error,
-    `To finish it, run: ${again.join(' ')}`,
+    `To finish it, run: ${retryCommand.join(' ')}`,
   )
 }
 
-function textOf({ name, cluster, binding }: Plan, { url, password, notes }: Outcome): string {
+function formatResult(
+  { name, cluster, binding }: Plan,
+  { url, password, notes }: DeployResult,
+): string {
   const shell = [
     `export QUORATE_ENDPOINTS=${shellWord(url ?? '')}`,
     ...(cluster === DEFAULT_CLUSTER ? [] : [`export QUORATE_CLUSTER_NAME=${cluster}`]),

@@ -42,6 +42,6 @@ export function startArgs(args: readonly string[], env: NodeJS.ProcessEnv): stri
     strict: false,
   })
   const dir = String(values['data-dir'] ?? env.DATA_DIR ?? '.quorate')
-  const isChosen = rest.length < args.length || rest.includes('--separate')
-  return isChosen || existsSync(join(dir, 'quorate.json')) ? rest : ['--separate', ...rest]
+  const isExplicit = rest.length < args.length || rest.includes('--separate')
+  return isExplicit || existsSync(join(dir, 'quorate.json')) ? rest : ['--separate', ...rest]
 }

@@ -24,14 +24,14 @@ export function register(program: Command): void {
 
 JSON is formatted first. Without a revision, a key is compared with its previous version.`,
     )
-    .action(async (one: string, other: string | undefined) => {
+    .action(async (target: string, other: string | undefined) => {
       const client = await connect(command, asking())
-      const [before, after] = await sidesOf(client, one, other)
+      const [before, after] = await loadSides(client, target, other)
       if (before.entry === null && after.entry === null)
-        throw new CommandError(`key not found: ${printable(one)}`, 1, HISTORY)
+        throw new CommandError(`key not found: ${printable(target)}`, 1, HISTORY_ADVICE)
       const value = ({ entry }: Side) => entry && { revision: entry.revision, value: entry.value }
       show(command, {
-        simple: () => ({ styled: drawn(before, after, paintFor(process.stdout)) }),
+        simple: () => ({ styled: renderDiff(before, after, paintFor(process.stdout)) }),
         json: () => ({ before: value(before), after: value(after) }),
       })
     })
@@ -43,12 +43,12 @@ JSON is formatted first. Without a revision, a key is compared with its previous
   )
 }
 
-const HISTORY = 'Run "quorate history KEY" to list the revisions of a key.'
+const HISTORY_ADVICE = 'Run "quorate history KEY" to list the revisions of a key.'
 
-async function sidesOf(client: Client, one: string, other?: string): Promise<[Side, Side]> {
-  const first = keyAt(one)
+async function loadSides(client: Client, target: string, other?: string): Promise<[Side, Side]> {
+  const first = keyAt(target)
   if (other !== undefined || first.revision !== undefined)
-    return Promise.all([sideOf(client, one), sideOf(client, other ?? `${first.key}@`)])
+    return Promise.all([loadSide(client, target), loadSide(client, other ?? `${first.key}@`)])
   const sides: Side[] = []
   for await (const version of versionsOf(client, first.key)) {
     if (version.type === 'compacted') break
@@ -56,17 +56,17 @@ async function sidesOf(client: Client, one: string, other?: string): Promise<[Si
     sides.unshift({ name: `${first.key}@${version.revision}`, entry })
     if (sides.length === 2) break
   }
-  const nothing = { name: `${first.key}@`, entry: null }
-  const [before = nothing, after = nothing] = sides.length === 1 ? [nothing, ...sides] : sides
+  const missing = { name: `${first.key}@`, entry: null }
+  const [before = missing, after = missing] = sides.length === 1 ? [missing, ...sides] : sides
   return [before, after]
 }
 
-async function sideOf(client: Client, name: string): Promise<Side> {
+async function loadSide(client: Client, name: string): Promise<Side> {
   const { key, revision } = keyAt(name)
   return { name, entry: await client.get(key, { revision }) }
 }
 
-function drawn(before: Side, after: Side, paint: Paint): string {
+function renderDiff(before: Side, after: Side, paint: Paint): string {
   const difference = differenceOf(before.entry?.value, after.entry?.value, paint)
   const head = ({ name, entry }: Side) =>
     paint('bold', printable(name)) + (entry === null ? ' (not found)' : '')

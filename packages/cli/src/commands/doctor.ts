@@ -22,7 +22,9 @@ authentication, and suggests a fix for each problem. Exits with code 5 if it fin
       const findings = [...(await projectFindings(process.cwd(), cluster)), ...cluster.findings]
       const paint = paintFor(process.stdout)
       show(command, {
-        simple: () => ({ styled: findings.map((one) => textOf(one, paint)).join('') }),
+        simple: () => ({
+          styled: findings.map((finding) => formatFinding(finding, paint)).join(''),
+        }),
         json: () => findings,
       })
       if (findings.some(({ state }) => state === 'wrong')) process.exitCode = EXIT.unhealthy
@@ -30,10 +32,10 @@ authentication, and suggests a fix for each problem. Exits with code 5 if it fin
   example(command, 'quorate doctor', 'quorate --endpoints https://quorate.example.com doctor')
 }
 
-const SIGNS = { well: ['green', '✓'], doubtful: ['magenta', '?'], wrong: ['red', '✗'] } as const
+const SYMBOLS = { well: ['green', '✓'], doubtful: ['magenta', '?'], wrong: ['red', '✗'] } as const
 
-function textOf({ state, what, advice }: Finding, paint: Paint): string {
-  const [style, sign] = SIGNS[state]
+function formatFinding({ state, what, advice }: Finding, paint: Paint): string {
+  const [style, sign] = SYMBOLS[state]
   const rest = advice ? `  ${printable(advice)}\n` : ''
   return `${paint(style, sign)} ${printable(what)}\n${rest}`
 }

@@ -1,6 +1,6 @@
 import type { Client } from '@quorate/client'
 import type { Command } from 'commander'
-import { pagesOf } from '../bulk.ts'
+import { readPages } from '../bulk.ts'
 import { connect } from '../connect.ts'
 import { formatOption, writeItems } from '../files/index.ts'
 import type { Item } from '../files/item.ts'
@@ -59,7 +59,7 @@ async function* itemsOf(
 ): AsyncGenerator<Item> {
   const length = Buffer.byteLength(prefix)
   let all = 0
-  for await (const page of pagesOf(client, Buffer.from(prefix), rev)) {
+  for await (const page of readPages(client, Buffer.from(prefix), rev)) {
     all ||= page.count
     for (const { keyBytes, value, lease } of page) {
       if (lease > 0n && !leased) told.leased++

@@ -1,6 +1,6 @@
 import { type Client, type Entry, type Operation, op } from '@quorate/client'
 import type { Command } from 'commander'
-import { batchesOf, MOST_OPERATIONS } from '../bulk.ts'
+import { MAX_TXN_OPS, splitIntoBatches } from '../bulk.ts'
 import { connect } from '../connect.ts'
 import { formatOption, readItems } from '../files/index.ts'
 import type { Item } from '../files/item.ts'
@@ -91,7 +91,7 @@ class Import {
 
   async put(all: readonly Wanted[]): Promise<void> {
     let done = 0
-    const batches = batchesOf(all, ({ key, item }) => key.length + item.value.length)
+    const batches = splitIntoBatches(all, ({ key, item }) => key.length + item.value.length)
     const work = async (): Promise<void> => {
       for (const batch of batches) {
         await this.#inParts(batch, (part) => this.#putPart(part))
@@ -133,8 +133,8 @@ class Import {
         .filter(({ lease }) => lease === 0n)
         .map(({ keyBytes }) => keyBytes)
         .filter((key) => !isWanted(Buffer.from(key).toString('latin1')))
-      for (let i = 0; i < others.length; i += MOST_OPERATIONS)
-        await this.#inParts(others.slice(i, i + MOST_OPERATIONS), async (part) => {
+      for (let i = 0; i < others.length; i += MAX_TXN_OPS)
+        await this.#inParts(others.slice(i, i + MAX_TXN_OPS), async (part) => {
           if (!this.#isDry) await this.#commit(part.map((key) => op.delete(key)))
           this.#counts.deleted += part.length
           for (const key of part) if (this.#isDry) await this.#tell('-', key)

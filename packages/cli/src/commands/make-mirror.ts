@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client, QuorateError } from '@quorate/client'
 import { type Input, type RequestOp, Txn } from '@quorate/client/rpc'
 import { type Command, Option } from 'commander'
-import { batchesOf, pagesOf } from '../bulk.ts'
+import { readPages, splitIntoBatches } from '../bulk.ts'
 import { clientTo, connect, endpointsOf } from '../connect.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
@@ -81,10 +81,10 @@ function destinationOf(destination: string, options: MirrorOptions, own: Globals
 async function mirror(source: Client, copy: Copy, { prefix, rev }: MirrorOptions): Promise<void> {
   let next = rev ?? 0n
   if (next === 0n)
-    for await (const page of pagesOf(source, Buffer.from(prefix))) {
+    for await (const page of readPages(source, Buffer.from(prefix))) {
       const all = page.map(({ keyBytes, value }) => ({ key: keyBytes, value }))
       const bytesOf = ({ key, value }: (typeof all)[number]) => key.length + value.length
-      for (const batch of batchesOf(all, bytesOf)) await copy.write(batch)
+      for (const batch of splitIntoBatches(all, bytesOf)) await copy.write(batch)
       next = page.revision + 1n
     }
   const watcher = source.watch({ prefix }, { startRevision: next })

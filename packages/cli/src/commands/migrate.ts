@@ -5,7 +5,7 @@ import type { Client } from '@quorate/client'
 import { HashKV, Snapshot } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { hashSnapshotKV } from '../../../../src/backup/hashkv.ts'
-import { Rejection, restoreCall } from '../clusters.ts'
+import { AdminError, requestRestore } from '../clusters.ts'
 import { clientTo, endpointsOf } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
@@ -64,7 +64,7 @@ async function migrate(
     ...(members && { members: members.join() }),
     ...(regions && { regions: regions.join() }),
   })
-  const restored = restoreCall(command, query, upload)
+  const restored = requestRestore(command, query, upload)
   const response = await restored.catch((error: CommandError) => {
     throw new CommandError(error.message, error.exitCode, adviceOn(error, upload.length))
   })
@@ -153,7 +153,7 @@ async function hashOfFile(path: string): Promise<number> {
 const UPLOAD_BYTES = 100_000_000
 
 function adviceOn(error: CommandError, bytes: number): string | undefined {
-  if (error instanceof Rejection && error.reason === 'clusterExists')
+  if (error instanceof AdminError && error.reason === 'clusterExists')
     return 'What is there is never replaced. Say how the new cluster is called: --cluster-name NAME'
   if (bytes > UPLOAD_BYTES)
     return 'Cloudflare takes 100 MB a request: put the file into the bucket, then: quorate restore KEY'

@@ -1,6 +1,6 @@
 /** The way out of a lost majority: docs/guides/operations.md says what it costs. */
 import type { Command } from 'commander'
-import { clusterPath, ownersCall } from '../clusters.ts'
+import { adminRequest, clusterPath } from '../clusters.ts'
 import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
@@ -65,7 +65,7 @@ only the lost ones had is gone. You are asked before.`),
       if (!yes && !(await isAgreed(question)))
         throw new CommandError('Nothing is changed.', undefined, 'With --yes it is done unasked.')
       const path = `${clusterPath(command)}/members/${encodeURIComponent(name)}/recover`
-      const response = (await ownersCall(command, path, {
+      const response = (await adminRequest(command, path, {
         body: force ? { force } : {},
       })) as Recovered
       show(command, {
@@ -93,7 +93,7 @@ function compareLogs(a: LogEnd | null, b: LogEnd | null): number {
  */
 async function standingsOf(command: Command): Promise<Standing[]> {
   const metrics = (path: string, timeout: number) =>
-    ownersCall(command, `${clusterPath(command)}${path}/metrics`, {
+    adminRequest(command, `${clusterPath(command)}${path}/metrics`, {
       method: 'GET',
       isText: true,
       timeout,

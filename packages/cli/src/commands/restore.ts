@@ -1,7 +1,7 @@
 import { createReadStream, statSync } from 'node:fs'
 import { pipeline, Transform } from 'node:stream'
 import type { Command } from 'commander'
-import { restoreCall, type Upload } from '../clusters.ts'
+import { requestRestore, type Upload } from '../clusters.ts'
 import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
@@ -45,7 +45,7 @@ is called.`),
         ...(markCompacted && { 'mark-compacted': 'true' }),
         ...(skipHashCheck && { 'skip-hash-check': 'true' }),
       })
-      const response = await restoreCall(command, query, upload)
+      const response = await requestRestore(command, query, upload)
       const { cluster, revision } = response as Readonly<Record<string, string>>
       show(command, {
         simple: () => `Cluster ${cluster} begins at revision ${revision}\n`,
