@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { adminRequest, clusterPath } from '../clusters.ts'
+import { adminRequest, clusterPath } from '../admin-api.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 

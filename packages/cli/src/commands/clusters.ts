@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { adminRequest } from '../clusters.ts'
+import { adminRequest } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'

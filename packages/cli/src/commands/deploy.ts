@@ -5,7 +5,7 @@ import { QuorateError } from '@quorate/client'
 import type { Command } from 'commander'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
-import { AdminError, adminRequestWith } from '../clusters.ts'
+import { AdminError, adminRequestWith } from '../admin-api.ts'
 import { clientTo, endpointsOf } from '../connect.ts'
 import { createAppUser } from '../deploy/app-user.ts'
 import {

@@ -1,6 +1,6 @@
 /** The way out of a lost majority: docs/guides/operations.md says what it costs. */
 import type { Command } from 'commander'
-import { adminRequest, clusterPath } from '../clusters.ts'
+import { adminRequest, clusterPath } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'

@@ -1,7 +1,7 @@
 import { createReadStream, statSync } from 'node:fs'
 import { pipeline, Transform } from 'node:stream'
 import type { Command } from 'commander'
-import { requestRestore, type Upload } from '../clusters.ts'
+import { requestRestore, type Upload } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'

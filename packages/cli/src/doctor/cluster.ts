@@ -3,7 +3,7 @@
 import type { Client } from '@quorate/client'
 import { Alarm, type Member, MemberList, Range, Status } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { clusterPath } from '../clusters.ts'
+import { clusterPath } from '../admin-api.ts'
 import { clientTo, connect, endpointsOf, tlsOf } from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
 import { type Globals, globalsOf } from '../globals.ts'
