@@ -1,6 +1,6 @@
 /**
- * What a leader writes down when it goes to sleep, so that leases keep their remaining times if it
- * leads again.
+ * The marker that a leader writes before it sleeps, so that leases keep their remaining TTLs if it
+ * is re-elected.
  */
 import type { Sql } from '../../ports.ts'
 import {
@@ -11,16 +11,17 @@ import {
 } from '../storage/member-table.ts'
 
 /**
- * How far the lease clock goes on behind the wall clock after the sleep, in milliseconds. If the
- * wall clock went back meanwhile, leases end later by the sleep, not by the jump.
+ * Returns how far the lease clock lags the wall clock after a sleep, in milliseconds. If the wall
+ * clock was set back in the meantime, leases are extended by the length of the sleep rather than by
+ * the jump.
  */
 export function behindAfter(left: LeaseSleepMarker, now: number): number {
   return left.behind - Math.max(0, left.at - now)
 }
 
 /**
- * Guards the marker's row. The marker is true until this member changes a lease, or another member
- * leads.
+ * The stored sleep marker. It is valid until this member changes a lease or another member becomes
+ * leader.
  */
 export class SleepMarker {
   readonly #sql: Sql
@@ -31,7 +32,7 @@ export class SleepMarker {
     this.#value = loadLeaseSleepMarker(sql)
   }
 
-  /** Null: the last leader's sleep was not planned, or another member led. */
+  /** Null unless this member went to sleep as leader and no other member has been leader since. */
   get value(): LeaseSleepMarker | null {
     return this.#value
   }
@@ -41,7 +42,7 @@ export class SleepMarker {
     saveLeaseSleepMarker(this.#sql, value)
   }
 
-  /** Removes the marker: it is true no more. */
+  /** Deletes the marker once it is no longer valid. */
   clear(): void {
     if (this.#value === null) return
     this.#value = null

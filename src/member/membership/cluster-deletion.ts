@@ -1,10 +1,14 @@
 /**
- * How the members of a deleted cluster learn of its deletion. The leader of the default cluster
- * tells each of them. It notes in the list which members know, and which other members those knew
- * of (a member that was added is in no list but its own cluster's). The alarm has a member that
- * can't be reached told again, each time later; after the last try the member is told only when a
- * caller deletes the name again. A member that was told keeps a row that says so, and tells any
- * member of its cluster that speaks to it.
+ * Notifies the members of a deleted cluster.
+ *
+ * The leader of the default cluster contacts each member. It records in the cluster list which
+ * members acknowledged and which other members they reported, because a member that was added later
+ * is listed only in its own cluster. Unreachable members are retried from the alarm with
+ * exponential backoff. After the last attempt, only another delete request for the name triggers a
+ * retry.
+ *
+ * A notified member keeps a tombstone row and passes the deletion on to any member of its cluster
+ * that contacts it.
  */
 import type { DeletedCluster, ListChange } from '../../cluster/list.ts'
 import { encodeListChange } from '../../cluster/list-wire.ts'
@@ -27,7 +31,7 @@ import type { WakeReason } from '../turn/awake-reason.ts'
 import { isOver } from '../turn/caller-deadline.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that cluster deletion depends on. */
 export interface WipingHost {
   readonly clusters: Clusters
   readonly writes: PendingWrites
@@ -38,7 +42,7 @@ export interface WipingHost {
   turn(fn: () => void): void
 }
 
-/** One round of messages to the members of one deleted cluster. */
+/** One round of notices to the members of a deleted cluster. */
 interface Round {
   readonly cluster: DeletedCluster
   readonly wiped: string[]
@@ -46,23 +50,26 @@ interface Round {
   waiting: number
 }
 
-/** A caller that waits until all members of the deleted clusters of a name know. */
+/**
+ * A caller that is waiting until all members of the deleted clusters with this name have been
+ * notified.
+ */
 export interface WipeWait {
   readonly name: string
   readonly deadline: number
   done(): void
 }
 
-/** Guards the rounds under way. The list has the results of earlier rounds. */
+/** Runs the notification rounds. The results of completed rounds are stored in the cluster list. */
 export class ClusterDeletion {
   readonly #host: WipingHost
   readonly #ports: Pick<Ports, 'clock' | 'random' | 'transport'>
-  /** By the cluster's generation; a round stays here until it is on record. */
+  /** Keyed by cluster generation. A round stays here until its result has been recorded. */
   readonly #rounds = new Map<number, Round>()
-  /** Messages to be sent, each once there is room. */
+  /** Notices that are waiting for a free request slot. */
   #agenda: { readonly round: Round; readonly object: string }[] = []
   #out = 0
-  /** The time until which this member stays awake for a leader to do the work. */
+  /** This member stays awake until this time so that a leader can run a due round. */
   #dueUntil = 0
   #waits: WipeWait[] = []
 
@@ -84,7 +91,7 @@ export class ClusterDeletion {
     return this.busy ? 'clusterDeletion' : null
   }
 
-  /** `done` is called in a turn: once all members know, or at the deadline. */
+  /** Calls `done` in a turn once all members have been notified, or at the deadline. */
   wait(wait: WipeWait): void {
     if (this.#isLeft(wait.name)) this.#waits.push(wait)
     else wait.done()
@@ -95,7 +102,7 @@ export class ClusterDeletion {
     this.#answer((wait) => isOver(wait.deadline, now))
   }
 
-  /** At the end of a turn. */
+  /** Runs at the end of each turn. */
   settle(): void {
     const { role, leader, store, deadlines } = this.#host
     this.#answer((wait) => !this.#isLeft(wait.name))
@@ -111,12 +118,12 @@ export class ClusterDeletion {
     this.#rounds.clear()
     this.#agenda = []
     if (leader === NO_MEMBER) return
-    // A round that is late is the leader's to begin.
+    // Starting an overdue round is the leader's job.
     const at = (this.#first ?? 0) + WIPE_SLACK_MS
     deadlines.set('clusters', at > now ? at : null)
   }
 
-  /** A round that is due and not under way. */
+  /** Returns a cluster whose next round is due and has not started. */
   #due(now: number): DeletedCluster | undefined {
     const { deleted } = this.#host.clusters.list
     return deleted.find(
@@ -124,7 +131,7 @@ export class ClusterDeletion {
     )
   }
 
-  /** When the first round that is not under way is due; null: none is. */
+  /** When the next round that has not started is due, or null if there is none. */
   get #first(): number | null {
     let first: number | null = null
     for (const { attempts: tries, next, generation } of this.#host.clusters.list.deleted) {
@@ -188,8 +195,7 @@ export class ClusterDeletion {
     const left = cluster.objects.filter((o) => !o.wiped && !wiped.includes(o.object)).length
     const news = [...found].filter((object) => !cluster.objects.some((o) => o.object === object))
     const tries = left > 0 ? cluster.attempts + 1 : cluster.attempts
-    // The members that were found are told at once. From then on they and the members that could
-    // not be reached are in one round.
+    // Newly discovered members are notified immediately, in the same round as the unreachable ones.
     const next = left > 0 && news.length === 0 ? now + WIPE_RETRY_MS * 4 ** (tries - 1) : now
     const change: ListChange = {
       kind: 'deletionRound',

@@ -1,9 +1,10 @@
 /**
- * Changes of the cluster's members. A call waits at the member that was asked, by request id, and
- * is answered when its entry is applied there. Only the leader puts such entries into the log, one
- * at a time: each once the one before is in force, and after the checks that only a leader can
- * make. A change that the leader refuses goes into the log as well, so that the member that was
- * asked hears why.
+ * Proposes membership changes. A request waits, keyed by request ID, on the member that received it
+ * and completes when its entry is applied there.
+ *
+ * Only the leader appends these entries, one at a time. It waits for the previous change to take
+ * effect and then runs the checks that only a leader can make. A rejected change is appended too,
+ * so that the requesting member learns the reason.
  */
 import {
   type ChangeError,
@@ -47,14 +48,14 @@ import type { SqlLog } from '../storage/sql-log.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
 import { isOver } from '../turn/caller-deadline.ts'
 
-/** What a change needs of the member it waits at. */
+/** The parts of the member that membership changes depend on. */
 export interface ChangesHost {
   readonly identity: { readonly id: MemberId }
   readonly raft: Raft
   readonly peers: Peers
   readonly log: Pick<SqlLog, 'lastIndex'>
   readonly store: Pick<Store, 'appliedIndex' | 'recent' | 'remembers'>
-  /** Knows which members have been heard of lately. */
+  /** Tracks which members have been responsive recently. */
   readonly liveness: Pick<Liveness, 'hasListened' | 'isAlive' | 'steadyTicks'>
   readonly catchUp: Pick<CatchUp, 'hasState'>
   readonly membership: Membership
@@ -63,36 +64,38 @@ export interface ChangesHost {
   readonly role: Role
   readonly term: Parameters<Forwards['make']>[2]
   readonly ticks: number
-  /** How many committed changes are not in force here yet. */
+  /** The number of committed changes that have not yet taken effect on this member. */
   readonly changesHeld: number
 }
 
 export interface PendingChange {
   readonly id: RequestId
   readonly change: MemberChange
-  /** No other attempt of the change is at or before this log index. 0: it needs no such check. */
+  /** No other attempt of this change is at or before this log index. 0 disables the check. */
   readonly since: LogIndex
-  /** On the member's clock, milliseconds. */
+  /** In milliseconds on the member's clock. */
   readonly deadline: number
-  /** `error` null: the change is made. `unknown`: it may still be made. */
+  /** `error` is null if the change was applied. `unknown` is true if it may still be applied. */
   readonly done: (error: EtcdError | null, unknown: boolean) => void
 }
 
 interface Waiting extends PendingChange {
   since: LogIndex
   proposedAt: number | null
-  /** The change, or another try of it, has left this member. */
+  /** True if this attempt or an earlier one has been proposed. */
   sent: boolean
 }
 
-/** Guards the changes that wait here. */
+/** The membership changes that are pending on this member. */
 export class ConfChanges {
   readonly #host: ChangesHost
   readonly #forwards: Forwards
   readonly #steadyTicks: number
   readonly #waiting = new Map<RequestId, Waiting[]>()
 
-  /** `steadyTicks`: for how long a member must have been heard of to count as one that lives. */
+  /**
+   * `steadyTicks` is how long a member must have been continuously responsive to count as alive.
+   */
   constructor(host: ChangesHost, forwards: Forwards, steadyTicks: number) {
     this.#host = host
     this.#steadyTicks = steadyTicks
@@ -122,22 +125,23 @@ export class ConfChanges {
   }
 
   /**
-   * Adds a change that the member wants itself, under an id of its own. It is never refused: there
-   * is one of each kind at most.
+   * Adds a change initiated by the member itself, under its own request ID. It is exempt from the
+   * limit because there is at most one of each kind.
    */
   addOwn(change: Omit<PendingChange, 'done' | 'since'>): void {
     const waiting = { ...change, since: logIndex(0), done: () => {}, proposedAt: null, sent: false }
     this.#waiting.set(change.id, [waiting])
   }
 
-  /** Puts the changes that can go into the log, or sends them to the leader. */
+  /** Appends the pending changes that are ready, or forwards them to the leader. */
   propose(): void {
     const { leader, role, ticks, identity, term, peers, store } = this.#host
     if (leader === NO_MEMBER) return
     for (const list of this.#waiting.values()) {
       const [first] = list
       if (first === undefined || first.proposedAt !== null) continue
-      // A change may wait long for its turn. Meanwhile this member checks each entry it applies.
+      // A change may wait a long time. This member checks every entry it applies in the meantime,
+      // so `since` can advance.
       if (first.since > 0 && store.remembers(first.since) && store.recent(first.id) === null)
         first.since = higher(first.since, store.appliedIndex)
       const entry = changeToEntry(first.id, first.change)
@@ -153,8 +157,7 @@ export class ConfChanges {
   }
 
   /**
-   * Takes a change that another member asks this leader for. If the change can't go now, that
-   * member asks again.
+   * Handles a change forwarded to this leader. If it cannot be appended now, the sender will retry.
    */
   onForwarded(m: Message): void {
     for (const e of m.entries) this.#append(decodeConfChange(e.data), m.index)
@@ -163,7 +166,7 @@ export class ConfChanges {
   #append(entry: ConfChange, since: LogIndex): boolean {
     const { raft, changesHeld, store, log } = this.#host
     if (changesHeld > 0 || raft.confChangePending) return false
-    // Another attempt may have left the request window by the time this entry would be applied.
+    // An earlier attempt might drop out of the request window before this entry is applied.
     if (since > 0 && !store.remembers(since, log.lastIndex())) return false
     const { id, change } = changeFromEntry(entry)
     const verdict = this.#verdict(change)
@@ -174,12 +177,14 @@ export class ConfChanges {
     return raft.proposeConfChange(checked) === null
   }
 
-  /** An entry was applied. `reason`: why it changed nothing; 0: it changed the members. */
+  /**
+   * Called when an entry is applied. `reason` is the error code, or 0 if the membership changed.
+   */
   onApplied(id: RequestId, reason: number): void {
     for (const one of this.#take(id)) one.done(changeErrorFromCode(reason), false)
   }
 
-  /** Another member leads, or none: whatever was proposed may be lost. */
+  /** Schedules all changes to be proposed again after a leader change, which may have lost them. */
   proposeAgain(): void {
     for (const list of this.#waiting.values()) for (const one of list) one.proposedAt = null
   }
@@ -192,7 +197,7 @@ export class ConfChanges {
         const left = list.filter((one) => !isOver(one.deadline, now))
         if (left.length > 0) this.#waiting.set(id, left)
         else this.#waiting.delete(id)
-        // A change that never left this member had no leader, as far as this member knows.
+        // If the change was never proposed, this member had no leader that would accept it.
         for (const one of late) one.done(one.sent ? Errors.timeout() : Errors.unhealthy(), one.sent)
       }
       for (const one of list)
@@ -207,7 +212,7 @@ export class ConfChanges {
     return list
   }
 
-  // ---- what a leader checks first (etcd's --strict-reconfig-check) ----
+  // ---- leader-only checks (etcd's --strict-reconfig-check) ----
 
   #verdict(change: MemberChange): ChangeError | null | 'later' {
     const { members, removed } = this.#host.membership
@@ -244,8 +249,8 @@ export class ConfChanges {
           change.id,
           voters.map((m) => m.id),
         )
-        // A member that is still joining has no vote yet: the members that vote must do without the
-        // removed one too.
+        // A joining member cannot vote yet, so the effective voters must also keep a quorum without
+        // the removed member.
         return (
           listed ?? (conf.voters.includes(change.id) ? this.#mayGo(change.id, conf.voters) : null)
         )
@@ -256,8 +261,8 @@ export class ConfChanges {
   }
 
   /**
-   * Whether a quorum of `of` members is heard of. A leader that has only just begun to listen waits
-   * before it refuses.
+   * Checks that the live voters form a quorum in a cluster of `size` voters. A leader that has only
+   * just started tracking liveness defers the decision instead of rejecting.
    */
   #checkQuorum(voters: readonly MemberId[], of: number): ChangeError | null | 'later' {
     if (voters.length === 1 || this.#countAlive(voters) >= quorum(of)) return null
@@ -265,9 +270,9 @@ export class ConfChanges {
   }
 
   /**
-   * A voter that is not heard of may go. A voter that is heard of must leave a quorum behind that
-   * is heard of and has the state. A member that waits for a snapshot has none, or an old one, and
-   * the voter that goes may be the last to have it whole.
+   * Checks whether a voter can be removed. An unresponsive voter always can. Removing a responsive
+   * voter must leave a quorum that is responsive and has the state. A member that is waiting for a
+   * snapshot has no state or a stale one, and the departing voter may hold the last complete copy.
    */
   #mayGo(id: MemberId, voters: readonly MemberId[]): ChangeError | null | 'later' {
     const { liveness, identity, catchUp } = this.#host

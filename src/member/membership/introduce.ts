@@ -1,6 +1,6 @@
 /**
- * How a blank object hears which member it is: from the creator of the cluster, or from its leader
- * if the member was added.
+ * Introductions, which tell an uninitialized object which member it is. They come from the
+ * cluster's creator, or from the leader if the member was added later.
  */
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
 import { membershipFromWire, membershipToWire } from '../../cluster/membership.ts'
@@ -22,19 +22,22 @@ import {
   WIRE_VERSION,
 } from '../storage/peer-codec.ts'
 
-/** The ids of all members in a cluster that is being made. */
+/** The identity and membership that a new member starts with. */
 export interface NewIdentity {
   readonly identity: Identity
   readonly membership: Membership
   readonly conf: ConfState
 }
 
-/** Who alone takes an introduction: one life of an added member, or one storage of a founder. */
+/**
+ * The only valid recipient of an introduction: one incarnation of an added member, or one storage
+ * ID of an initial member.
+ */
 type Addressee = { readonly incarnation: bigint } | { readonly storage: bigint }
 
 /**
- * Tells a blank founder, or a member that was added, which member it is from now on. `done` hears
- * the answer; null: none came.
+ * Sends an introduction to an uninitialized member. `done` receives the response, or null if there
+ * was none.
  */
 export function introduce(
   ports: Ports,
@@ -49,8 +52,7 @@ export function introduce(
     clusterName: from.clusterName,
     id: idToWire(to.id),
     membership: { ...membershipToWire(membership), conf: confToWire(conf) },
-    // A member that comes after changes of the members can't apply them again: it needs the state
-    // that they led to.
+    // A member that joins after membership changes cannot replay them, so it needs a snapshot.
     restored: from.restored || membership.version > 0,
     ...('storage' in only
       ? { storage: idToWire(only.storage) }
@@ -71,12 +73,15 @@ export function introduce(
   )
 }
 
-/** Decodes what a blank member is told. */
+/** Decodes and validates an introduction. */
 export function decodeIntroduction(wire: quorate.member.IIntroduce): NewIdentity {
   const membership = membershipFromWire(wire.membership ?? {})
   const id: MemberId = memberId(toU64(wire.id))
   if (!membership.members.some((m) => m.id === id)) {
-    throw new EtcdError(Code.InvalidArgument, 'quorate: introduced as nobody of the membership')
+    throw new EtcdError(
+      Code.InvalidArgument,
+      'quorate: the introduced member is not in the membership',
+    )
   }
   const identity = {
     clusterName: wire.clusterName ?? '',

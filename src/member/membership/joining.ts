@@ -1,15 +1,17 @@
 /**
- * How a member that was added comes to life. The leader introduces it, as long as the record does
- * not say that it has the state. It begins in the middle of a full snapshot, and gets that. Then
- * it publishes: an entry puts on record which life of its object it is. Only a member that has
- * applied this entry asks for its vote, and names the life that it asks. So the life on record
- * votes from the moment that its vote may be needed, though its own log may not hold the record
- * yet.
+ * How an added member joins the cluster.
  *
- * The member may be introduced once more if it loses all before that: no earlier life of it was
- * ever asked for a vote. For that the leader must know all that was committed before the object
- * said that it was blank: so it makes a quorum round first. The introduction names the life that
- * said so, lest a delayed introduction reach a later life.
+ * The leader introduces the member for as long as the membership lists it as joining. The member
+ * starts out waiting for a full snapshot. Once it has the snapshot, it publishes an entry that
+ * records the incarnation of its object. Only members that have applied this entry request its
+ * vote, and their requests name that incarnation. The recorded incarnation can therefore vote as
+ * soon as its vote may be needed, even if its own log does not have the entry yet.
+ *
+ * If the member loses its storage before it publishes, it can safely be introduced again, because
+ * no earlier incarnation was ever asked to vote. To be sure of that, the leader must know every
+ * entry that was committed before the object reported being uninitialized, so it first completes a
+ * quorum round. The introduction names the reporting incarnation, so a delayed introduction cannot
+ * initialize a later one.
  */
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
@@ -24,7 +26,7 @@ import { mintRequestId } from '../turn/ids.ts'
 import type { ConfChanges } from './conf-changes.ts'
 import { introduce } from './introduce.ts'
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that joining depends on. */
 export interface JoiningHost {
   readonly identity: Identity
   readonly self: MemberInfo | undefined
@@ -39,7 +41,7 @@ export interface JoiningHost {
   turn(fn: () => void): void
 }
 
-/** Guards which members this one introduces, and whether it is on record itself. */
+/** Introduces added members as the leader, and publishes this member once it has caught up. */
 export class Joining {
   readonly #host: JoiningHost
   readonly #ports: Ports
@@ -53,15 +55,13 @@ export class Joining {
     this.#ports = ports
   }
 
-  /**
-   * This life of the member is on record, as far as the member itself knows: it may ask for votes.
-   */
+  /** Whether this member's own membership records its incarnation, which allows it to campaign. */
   get started(): boolean {
     const { self, identity } = this.#host
     return self !== undefined && !self.joining && self.incarnation === identity.incarnation
   }
 
-  /** The member has the state and is not on record. */
+  /** Whether the member has caught up but has not been published yet. */
   get unpublished(): boolean {
     const { self, store } = this.#host
     return self?.joining === true && !store.restoring
@@ -93,8 +93,8 @@ export class Joining {
   }
 
   /**
-   * If the record names another life, this one must never vote, and no member will ever know it by
-   * that record again.
+   * Logs an error if the membership records a different incarnation. This one must then never vote,
+   * and no peer will ever accept it under that member ID.
    */
   onMembershipChange(): void {
     const { self, identity } = this.#host
@@ -107,8 +107,8 @@ export class Joining {
   }
 
   /**
-   * A member that is not on record says that it is blank. `incarnation`: the number of its object's
-   * life.
+   * Called when a joining member reports that it is uninitialized. `incarnation` identifies the
+   * reporting object.
    */
   onUninitialized(id: MemberId, incarnation: bigint): void {
     const { role, reads, raft } = this.#host
@@ -120,8 +120,8 @@ export class Joining {
     const serve = (): void => {
       const { membership, conf, identity } = this.#host
       const peer = membership.members.find((m) => m.id === id)
-      // An entry that comes back with another leader might record an earlier life of the member. If
-      // that can be, the member is introduced when it next says that it is blank.
+      // An entry that another leader could still commit might record an earlier incarnation. If
+      // that is possible, wait until the member next reports that it is uninitialized.
       const settled = this.#host.role === Role.Leader && raft.settleTerm()
       if (!settled || peer === undefined || !peer.joining) {
         end()

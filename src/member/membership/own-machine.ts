@@ -1,8 +1,7 @@
 /**
- * A member on a machine of its own (cluster/machine.ts) tells the others what it is called and
- * where clients reach it, as an etcd does at its start: nobody but itself has been told so. And it
- * stays awake, unless told otherwise: nobody pays for its time, and an etcd has a leader before the
- * first call.
+ * Behavior specific to a self-hosted member (cluster/machine.ts). Like etcd at startup, it
+ * publishes its name and client URLs, which only it knows. It also stays awake by default, because
+ * its time is not billed and etcd clients expect a leader before the first request.
  */
 import type { Machine } from '../../cluster/machine.ts'
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
@@ -13,10 +12,10 @@ import type { WakeReason } from '../turn/awake-reason.ts'
 import { mintRequestId } from '../turn/ids.ts'
 import type { ConfChanges } from './conf-changes.ts'
 
-/** Between what two members say of themselves when a cluster begins. */
+/** The delay between two members' announcements when a cluster starts. */
 const TICKS_APART = 2
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that self-hosting depends on. */
 export interface OwnMachineHost {
   readonly self: MemberInfo | undefined
   readonly membership: Membership
@@ -24,12 +23,12 @@ export interface OwnMachineHost {
   readonly changes: ConfChanges
 }
 
-/** Guards what the others know of this member's machine. */
+/** Keeps this member's name and client URLs up to date in the membership. */
 export class OwnMachine {
   readonly #host: OwnMachineHost
   readonly #random: Random
   readonly #machine: Machine | null
-  /** Ticks since there is a leader to tell. */
+  /** Ticks since a leader became known. */
   #ticks = 0
 
   constructor(host: OwnMachineHost, random: Random, machine: Machine | null) {
@@ -38,12 +37,12 @@ export class OwnMachine {
     this.#machine = machine
   }
 
-  /** The member has a machine for itself. */
+  /** Whether the member is self-hosted. */
   get isThere(): boolean {
     return this.#machine !== null
   }
 
-  /** All members know what this one is called and where clients reach it. */
+  /** Whether the membership has this member's current name and client URLs. */
   get isKnown(): boolean {
     const { self } = this.#host
     if (this.#machine === null || self === undefined || self.joining) return false
@@ -59,7 +58,8 @@ export class OwnMachine {
     const { self, membership, leader, changes } = this.#host
     if (this.#machine === null || self === undefined || self.joining || this.isKnown) return
     this.#ticks = leader === NO_MEMBER ? 0 : this.#ticks + 1
-    // One after the other: a leader takes one change at a time, and who comes too early waits long.
+    // Stagger the announcements. The leader accepts one change at a time, and a dropped change
+    // waits a long time for its retry.
     const turn = TICKS_APART * membership.members.indexOf(self) + 1
     if (this.#ticks < turn || changes.has('describe')) return
     const { name, clientURLs } = this.#machine

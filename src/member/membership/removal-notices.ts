@@ -1,8 +1,8 @@
 /**
- * Tells removed members that they are removed. The leader tells each, again and again while it is
- * awake, until the member has answered. A removed member that is cut off or asleep would otherwise
- * serve old data, and keep watches open that never hear anything. The same holds for the members of
- * a cluster that this one was before it began anew.
+ * Notifies removed members of their removal. While it is awake, the leader retries each notice
+ * until it gets a response. A removed member that was partitioned or asleep would otherwise serve
+ * stale data and hold watches that never get events. The same applies to members that were left
+ * behind by a recovery.
  */
 import type { MemberInfo } from '../../cluster/membership.ts'
 import { ELECTION_TICKS, PIPELINE_TIMEOUT_MS } from '../../limits.ts'
@@ -15,26 +15,23 @@ import { type Former, type Identity, saveIdentity } from '../storage/member-tabl
 import { idToWire, PeerBatch, WIRE_VERSION } from '../storage/peer-codec.ts'
 
 /**
- * How many members of a cluster may be removed and not have heard of it, as far as a member knows;
- * then the first of them is forgotten. Only the leader hears that they have: the others remember
- * them all, in one row, of which the platform takes 2 MB.
+ * The maximum number of unnotified members remembered per cluster, beyond which the oldest is
+ * dropped. Only the leader sees the acknowledgments, so followers remember them all in a single
+ * row, which the platform limits to 2 MB.
  */
 const MAX_UNNOTIFIED = 100
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that removal notices depend on. */
 export interface RemovalNoticesHost {
   readonly identity: Identity
   readonly boot: BootId
   readonly role: Role
-  /** What shows a removed member, of this cluster or of a former one, that it is removed. */
+  /** Returns the removal notice for a member of this cluster or of a former one. */
   removalOf(cluster: ClusterId): quorate.member.IRemoval
   turn(fn: () => void): void
 }
 
-/**
- * The former clusters, with these members of the present one, which have not heard that they are
- * removed.
- */
+/** Returns the former clusters with `members` added to the current cluster's unnotified members. */
 export function withUnnotified(
   { formerClusters: former, cluster }: Pick<Identity, 'formerClusters' | 'cluster'>,
   members: readonly MemberInfo[],
@@ -44,14 +41,14 @@ export function withUnnotified(
   return [...former.filter((f) => f !== known), { cluster, unnotified }]
 }
 
-/** The member without what may be long and is not needed to call it. */
+/** Strips the fields that may be large and are not needed to contact the member. */
 function callable(member: MemberInfo): MemberInfo {
   return { ...member, peerURLs: [], clientURLs: [], label: '' }
 }
 
 /**
- * Guards which members were removed and have not heard of it. One is told at a time: those that are
- * gone for good must not hold the calls that the living need (MAX_CALLS_IN_FLIGHT).
+ * Tracks and notifies removed members. It contacts one at a time so that dead members cannot use up
+ * the calls that live peers need (MAX_CALLS_IN_FLIGHT).
  */
 export class RemovalNotices {
   readonly #host: RemovalNoticesHost
@@ -59,9 +56,9 @@ export class RemovalNotices {
   #former: readonly Former[]
   #isTelling = false
   /**
-   * Which is told next, counted back from the one that was removed last. A life may be over before
-   * the first has not answered, so each begins with another: else nobody behind a member that is
-   * gone for good would ever be told.
+   * The next member to notify, counting back from the most recently removed. An incarnation may end
+   * before its first notice times out, so each one starts at a different position. Otherwise a dead
+   * member would block all the members behind it.
    */
   #next: number
   #soon = true
@@ -73,12 +70,12 @@ export class RemovalNotices {
     this.#next = Number(host.boot % 1000n)
   }
 
-  /** The former clusters as they are now. */
+  /** The current list of former clusters. */
   get formerClusters(): readonly Former[] {
     return this.#former
   }
 
-  /** Whether a batch is of a cluster that this one was. */
+  /** Reports whether a batch carries an ID that this cluster had before a recovery. */
   isFormer(batch: PeerBatch): boolean {
     const cluster = toU64(batch.cluster)
     return (
@@ -86,7 +83,7 @@ export class RemovalNotices {
     )
   }
 
-  /** A member was removed, by an entry that is being applied. */
+  /** Called while the entry that removes a member is being applied. */
   onRemoved(member: MemberInfo): void {
     this.#save(withUnnotified({ ...this.#host.identity, formerClusters: this.#former }, [member]))
     this.#soon = true
@@ -100,7 +97,7 @@ export class RemovalNotices {
     this.#tellNext()
   }
 
-  /** Tells one member. Each that does not answer has the others follow. */
+  /** Notifies one member. If it does not respond, the next attempt moves on to another. */
   #tellNext(): void {
     const untold = this.#former.flatMap(({ cluster, unnotified }) =>
       unnotified.map((member) => ({ cluster, member })),
@@ -123,7 +120,7 @@ export class RemovalNotices {
     this.#ports.transport.request(member, body, PIPELINE_TIMEOUT_MS, (result) =>
       this.#host.turn(() => {
         this.#isTelling = false
-        // Any answer will do: a blank object has nothing to serve either.
+        // Any response is enough, since an uninitialized object has no data to serve either.
         if (result.ok) {
           this.#onNotified(cluster, member.id)
           this.#tellNext()

@@ -1,4 +1,7 @@
-/** A member's metrics that etcd has too, with etcd's names, meanings, types, help and buckets. */
+/**
+ * The metrics that a member shares with etcd. Names, meanings, types, help texts and buckets match
+ * etcd's.
+ */
 
 import {
   counter,
@@ -21,7 +24,7 @@ const { Method } = quorate.member
 
 const one = (labels: Labels): readonly Sample[] => [{ labels, value: 1 }]
 
-/** `size`: of the database, in bytes. */
+/** `size` is the database size in bytes. */
 export function etcdFamilies(replica: Replica, size: number): Family[] {
   return [
     ...ofServer(replica),
@@ -337,7 +340,7 @@ function pairs(
   ])
 }
 
-/** gRPC's name of a code. */
+/** Returns the gRPC name of a status code. */
 function codeName(code: number): string {
   return Object.entries(Code).find(([, value]) => value === code)?.[0] ?? 'Unknown'
 }

@@ -1,4 +1,4 @@
-/** etcd's metrics of what goes between members: etcd_network_* and etcd_snap_*. */
+/** etcd's metrics for peer traffic: etcd_network_* and etcd_snap_*. */
 import {
   counter,
   type Family,

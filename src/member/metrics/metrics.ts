@@ -1,6 +1,6 @@
 /**
- * `/metrics` of one member: etcd's metrics (member/metrics/etcd-metrics.ts), and here the others.
- * Reading them wakes no member and changes nothing.
+ * A member's `/metrics` output: Quorate's own metrics, defined here, plus etcd's
+ * (member/metrics/etcd-metrics.ts). Scraping does not wake the member or change any state.
  */
 import { counter, expose, type Family, gauge, histogram } from '../../base/exposition.ts'
 import { AlarmType, alarmTypeName } from '../../etcd/maintenance.ts'
@@ -12,15 +12,21 @@ import { etcdFamilies } from './etcd-metrics.ts'
 
 const { Method } = quorate.member
 
-/** What the replica does not know: the clock in milliseconds since the epoch, and the database. */
+/**
+ * Inputs from outside the replica: the time in milliseconds since the epoch, and database
+ * statistics.
+ */
 export interface Surroundings {
   readonly now: number
-  /** Bytes. */
+  /** The database size in bytes. */
   readonly size: number
   readonly rows: { readonly read: number; readonly written: number }
 }
 
-/** Text in Prometheus' format 0.0.4. Counters begin at zero with each life (`boot`). */
+/**
+ * Renders the metrics in Prometheus text format 0.0.4. Counters reset with each incarnation
+ * (`boot`).
+ */
 export function metricsOf(replica: Replica, surroundings: Surroundings): string {
   return expose([
     ...ofMember(replica),
@@ -41,12 +47,14 @@ function ofMember(replica: Replica): Family[] {
     boot,
   }
   return [
-    gauge('quorate_info', 'Who this is; boot is new with each life in memory.', [
-      { labels: who, value: 1 },
-    ]),
+    gauge(
+      'quorate_info',
+      'Version and identity of this member. The boot label changes on every restart.',
+      [{ labels: who, value: 1 }],
+    ),
     gauge(
       'quorate_member_region',
-      'The region that each member was first placed in.',
+      'The region in which each member was originally placed.',
       membership.members.map(({ name, region }) => ({
         labels: { member: name, region },
         value: 1,
@@ -54,7 +62,7 @@ function ofMember(replica: Replica): Family[] {
     ),
     gauge(
       'quorate_alarm',
-      'Alarms that are raised, by the member that raised each.',
+      'Active alarms, by the member that raised them.',
       flags.alarms.map(({ member, type }) => ({
         labels: {
           member: replica.nameOf(member) || member.toString(16),
@@ -65,7 +73,7 @@ function ofMember(replica: Replica): Family[] {
     ),
     gauge(
       'quorate_alarms',
-      'How many alarms of each kind are raised in the cluster.',
+      'The number of active alarms in the cluster, by type.',
       [AlarmType.NoSpace, AlarmType.Corrupt].map((type) => ({
         labels: { alarm: alarmTypeName(type) },
         value: flags.alarms.filter((a) => a.type === type).length,
@@ -73,7 +81,7 @@ function ofMember(replica: Replica): Family[] {
     ),
     gauge(
       'quorate_member_lost_data',
-      'Whether a member was there once and came back blank, as far as this one has heard.',
+      'Whether each member is known to have lost its data. 1 if it has, 0 otherwise.',
       membership.members.map(({ id, name }) => ({
         labels: { member: name },
         value: counters.lost.has(id) ? 1 : 0,
@@ -81,7 +89,7 @@ function ofMember(replica: Replica): Family[] {
     ),
     gauge(
       'quorate_member_colo',
-      'The data centre that each member is in, as far as this one has heard.',
+      'The data center of each member, as last reported to this member.',
       membership.members
         .map(({ id, name }) => ({ member: name, colo: replica.colos.coloOf(id) }))
         .filter(({ colo }) => colo !== '')
@@ -89,7 +97,7 @@ function ofMember(replica: Replica): Family[] {
     ),
     gauge(
       'quorate_voters_sharing_colo',
-      'Voters that are in one data centre with another, as far as this member has heard.',
+      'The number of voters known to share a data center with another voter.',
       [...replica.colos.shared.values()].reduce((n, ids) => n + ids.length, 0),
     ),
   ]
@@ -102,43 +110,55 @@ function ofIncarnation(replica: Replica, { now, rows }: Surroundings): Family[] 
   return [
     counter(
       'quorate_hash_checks_total',
-      'Times this member, as leader, compared what all members hold.',
+      'The total number of corruption checks completed by this member as leader.',
       replica.corruption.completedChecks,
     ),
     counter(
       'quorate_leader_moves_total',
-      'Times this member, as leader, gave the lead away by itself.',
+      'The total number of automatic leadership transfers initiated by this member.',
       replica.leaderMover.moves,
     ),
     gauge(
       'quorate_awake',
-      'Whether the member is awake: ticks and holds streams.',
+      'Whether the member is awake. 1 if it is ticking and holding peer streams, 0 if it is asleep.',
       replica.asleep ? 0 : 1,
     ),
     counter(
       'quorate_wakes_total',
-      'Times this life woke, by what woke it.',
+      'The total number of wakes since the last restart, by cause.',
       [...meter.wakesBy].map(([why, value]) => ({ labels: { why: WAKE_LABELS[why] }, value })),
     ),
-    counter('quorate_sleeps_total', 'Times this life fell asleep.', meter.sleeps),
+    counter(
+      'quorate_sleeps_total',
+      'The total number of sleeps since the last restart.',
+      meter.sleeps,
+    ),
     counter(
       'quorate_awake_seconds_total',
-      'Seconds awake in this life.',
+      'The total time spent awake since the last restart, in seconds.',
       meter.awakeMs(now) / 1000,
     ),
-    counter('quorate_rows_read_total', 'Rows read, as the platform bills them.', rows.read),
+    counter(
+      'quorate_rows_read_total',
+      'The total number of SQLite rows read, as billed by Cloudflare.',
+      rows.read,
+    ),
     counter(
       'quorate_rows_written_total',
-      'Rows written, as the platform bills them.',
+      'The total number of SQLite rows written, as billed by Cloudflare.',
       rows.written,
     ),
-    counter('quorate_elections_total', 'Elections that this member stood in.', counters.elections),
+    counter(
+      'quorate_elections_total',
+      'The total number of elections in which this member was a candidate.',
+      counters.elections,
+    ),
     gauge(
       'quorate_log_last_term',
-      'The term of the last entry in this log, committed or not.',
+      'The term of the last log entry, committed or not.',
       Number(log.term(last)),
     ),
-    gauge('quorate_log_last_index', 'The index of that entry.', last),
+    gauge('quorate_log_last_index', 'The index of the last log entry, committed or not.', last),
   ]
 }
 
@@ -148,7 +168,7 @@ function ofCalls(replica: Replica): Family[] {
   return [
     counter(
       'quorate_calls_total',
-      'Calls of the door, by method.',
+      'The total number of calls received from the edge, by method.',
       [...counters.calls].map(([method, { calls }]) => ({
         labels: { method: Method[method]?.toLowerCase() ?? '' },
         value: calls,
@@ -156,25 +176,29 @@ function ofCalls(replica: Replica): Family[] {
     ),
     histogram(
       'quorate_wait_seconds',
-      'What calls waited for here, as far as something came in meanwhile: clocks stand still within a turn.',
+      'Time that calls spent waiting on this member, by cause. Excludes time within a turn, when the clock does not advance.',
       Object.entries(counters.waitSeconds).map(([on, h]) => ({ labels: { on }, histogram: h })),
     ),
-    gauge('quorate_queue_length', 'What waits here.', [
+    gauge('quorate_queue_length', 'The current number of items in each queue.', [
       queue('writes', writes.size),
       queue('reads', reads.size),
       queue('long_reads', jobs.pending),
       queue('apply', replica.applyLag),
     ]),
-    counter('quorate_limited_total', 'Calls refused for a limit, and where.', [
-      ...[...counters.limited].map(([limit, value]) => ({
-        labels: { at: 'member', limit },
-        value,
-      })),
-      { labels: { at: 'edge', limit: 'requests' }, value: counters.edgeLimited },
-    ]),
+    counter(
+      'quorate_limited_total',
+      'The total number of calls rejected by a limit, by limit and location.',
+      [
+        ...[...counters.limited].map(([limit, value]) => ({
+          labels: { at: 'member', limit },
+          value,
+        })),
+        { labels: { at: 'edge', limit: 'requests' }, value: counters.edgeLimited },
+      ],
+    ),
     counter(
       'quorate_edge_requests_total',
-      'Requests that the edge answered, by path of the API and status of HTTP; it tells its nearest member now and then.',
+      'The total number of requests served by the edge, by API path and HTTP status. The edge periodically reports them to its nearest member.',
       [...counters.edge].map(([key, value]) => {
         const [path = '', status = ''] = key.split(' ')
         return { labels: { path, status }, value }
@@ -182,12 +206,12 @@ function ofCalls(replica: Replica): Family[] {
     ),
     gauge(
       'quorate_watch_buffered_bytes',
-      'Bytes that clients of watches have not taken yet.',
+      'Bytes buffered for watch clients that have not read them yet.',
       watches.buffered,
     ),
     counter(
       'quorate_watch_sent_bytes_total',
-      'Bytes sent on watch streams.',
+      'The total number of bytes sent on watch streams.',
       watches.counts.sentBytes,
     ),
   ]
@@ -198,22 +222,22 @@ function ofPeers({ peers }: Replica): Family[] {
   return [
     counter(
       'quorate_peer_requests_total',
-      'Requests sent to other members, but those of snapshots.',
+      'The total number of requests sent to peers, excluding snapshots.',
       peers.sent.requests,
     ),
     counter(
       'quorate_peer_stream_messages_total',
-      'Stream messages sent to other members.',
+      'The total number of stream messages sent to peers.',
       peers.sent.streamMessages,
     ),
     counter(
       'quorate_peer_snapshot_requests_total',
-      'Requests that carried snapshots to other members.',
+      'The total number of snapshot requests sent to peers.',
       peers.sent.snapshotChunks,
     ),
     gauge(
       'quorate_peer_up',
-      'Whether the last call to each peer came through, or something was heard of it since.',
+      'Whether each peer is reachable. 1 if the last request succeeded or the peer has made contact since, 0 otherwise.',
       census.map(({ info, counts }) => ({
         labels: { peer: info.name },
         value: counts.down ? 0 : 1,
@@ -221,12 +245,12 @@ function ofPeers({ peers }: Replica): Family[] {
     ),
     gauge(
       'quorate_peer_waiting_bytes',
-      'Bytes that wait to be sent to each peer.',
+      'Bytes queued for sending to each peer.',
       census.map(({ info, waiting }) => ({ labels: { peer: info.name }, value: waiting })),
     ),
     histogram(
       'quorate_peer_request_duration_seconds',
-      "Requests to each peer, from their leaving to their answers: the peer's turn and its commit are in them.",
+      "Round-trip time of requests to each peer, including the peer's processing and storage commit.",
       census.map(({ info, counts }) => ({
         labels: { peer: info.name },
         histogram: counts.roundTrip,
