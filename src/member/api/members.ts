@@ -78,7 +78,7 @@ function parseMemberChange(
     const { peerURLs: urls, learner } = decodeMemberAdd(body)
     const id = idOfRequest(request)
     // A self-hosted member is added by its URLs alone, and publishes its name after it joins.
-    const { name, region, peerURLs } = replica.ownMachine.isThere
+    const { name, region, peerURLs } = replica.ownMachine.enabled
       ? { name: hex(id), region: '', peerURLs: parsePeerURLs(urls) }
       : parseAddress(urls)
     const object = `${replica.key}/${name}.${hex(id)}`

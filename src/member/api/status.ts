@@ -9,7 +9,7 @@ import type { Clock, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { NO_MEMBER, revision } from '../../types.ts'
 import { ETCD_STORAGE_VERSION, ETCD_VERSION } from '../../version.ts'
-import { metricsOf } from '../metrics/metrics.ts'
+import { renderMemberMetrics } from '../metrics/metrics.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type Reply, rejection } from '../turn/answer.ts'
 import type { IncomingCall } from './call-meter.ts'
@@ -93,7 +93,7 @@ export class StatusCalls {
   #metrics(): Uint8Array {
     const { size, rows } = this.#sql
     return new TextEncoder().encode(
-      metricsOf(this.#replica, { now: this.#clock.now(), size, rows }),
+      renderMemberMetrics(this.#replica, { now: this.#clock.now(), size, rows }),
     )
   }
 

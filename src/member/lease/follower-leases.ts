@@ -7,7 +7,7 @@ import { LEASE_SEEK_BACKOFF_MAX_MS, LEASE_SLACK_MS } from '../../limits.ts'
 import { fromU64, toNumber } from '../../proto/int64.ts'
 import { type MemberId, NO_MEMBER } from '../../types.ts'
 import type { AppliedGrant, LeaseMessage, LeaseParts, LeaseRole } from './role.ts'
-import { behindAfter } from './sleep-marker.ts'
+import { lagAfterSleep } from './sleep-marker.ts'
 
 /**
  * Wakes a follower to find a leader when a lease is due. Its only lease state is the `lease`
@@ -103,7 +103,7 @@ export class FollowerLeases implements LeaseRole {
     const { host, marker } = this.#parts
     const [first] = host.store.dueLeases(null, Number.MAX_SAFE_INTEGER, 1)
     if (first === undefined) return null
-    const due = first.due + (marker.value === null ? 0 : behindAfter(marker.value, now))
+    const due = first.due + (marker.value === null ? 0 : lagAfterSleep(marker.value, now))
     return due > now + first.ttl * 1000 ? now - this.#slack : due
   }
 

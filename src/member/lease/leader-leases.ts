@@ -18,7 +18,7 @@ import { ownWrite } from '../proposal/pending-writes.ts'
 import type { LeaseResponse } from './requests.ts'
 import { LeaseResponses, type ReceivedLeaseRequest } from './responses.ts'
 import type { AppliedGrant, AppliedRevoke, LeaseMessage, LeaseParts, LeaseRole } from './role.ts'
-import { behindAfter } from './sleep-marker.ts'
+import { lagAfterSleep } from './sleep-marker.ts'
 
 /** The leader's in-memory lease state for one term. Valid until `stop` is called. */
 export class LeaderLeases implements LeaseRole {
@@ -56,7 +56,7 @@ export class LeaderLeases implements LeaseRole {
     // No other member can have been leader between two consecutive terms.
     const resumedFromSleep = previous !== null && term === previous.term + 1
     this.#clock = new LeaseClock(ports.clock)
-    this.#clock.restart(resumedFromSleep ? behindAfter(previous, ports.clock.now()) : 0)
+    this.#clock.restart(resumedFromSleep ? lagAfterSleep(previous, ports.clock.now()) : 0)
     marker.clear()
     this.#lessor = new Lessor(host.store, {
       start: resumedFromSleep ? previous.start : this.#clock.now(),
@@ -139,7 +139,7 @@ export class LeaderLeases implements LeaseRole {
   /** Advances the lease clock by the time spent asleep. */
   onWake(): void {
     const { marker, ports } = this.#parts
-    if (marker.value !== null) this.#clock.restart(behindAfter(marker.value, ports.clock.now()))
+    if (marker.value !== null) this.#clock.restart(lagAfterSleep(marker.value, ports.clock.now()))
   }
 
   /** Does nothing, since this member is the leader. */

@@ -15,8 +15,8 @@ import {
  * clock was set back in the meantime, leases are extended by the length of the sleep rather than by
  * the jump.
  */
-export function behindAfter(left: LeaseSleepMarker, now: number): number {
-  return left.behind - Math.max(0, left.at - now)
+export function lagAfterSleep(marker: LeaseSleepMarker, now: number): number {
+  return marker.behind - Math.max(0, marker.at - now)
 }
 
 /**

@@ -32,7 +32,7 @@ import { isOver } from '../turn/caller-deadline.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
 
 /** The parts of the member that cluster deletion depends on. */
-export interface WipingHost {
+export interface ClusterDeletionHost {
   readonly clusters: Clusters
   readonly writes: PendingWrites
   readonly deadlines: Deadlines
@@ -54,7 +54,7 @@ interface Round {
  * A caller that is waiting until all members of the deleted clusters with this name have been
  * notified.
  */
-export interface WipeWait {
+export interface DeletionWaiter {
   readonly name: string
   readonly deadline: number
   done(): void
@@ -62,29 +62,29 @@ export interface WipeWait {
 
 /** Runs the notification rounds. The results of completed rounds are stored in the cluster list. */
 export class ClusterDeletion {
-  readonly #host: WipingHost
+  readonly #host: ClusterDeletionHost
   readonly #ports: Pick<Ports, 'clock' | 'random' | 'transport'>
   /** Keyed by cluster generation. A round stays here until its result has been recorded. */
   readonly #rounds = new Map<number, Round>()
   /** Notices that are waiting for a free request slot. */
-  #agenda: { readonly round: Round; readonly object: string }[] = []
-  #out = 0
+  #queue: { readonly round: Round; readonly object: string }[] = []
+  #inFlight = 0
   /** This member stays awake until this time so that a leader can run a due round. */
   #dueUntil = 0
-  #waits: WipeWait[] = []
+  #waiters: DeletionWaiter[] = []
 
-  constructor(host: WipingHost, ports: Pick<Ports, 'clock' | 'random' | 'transport'>) {
+  constructor(host: ClusterDeletionHost, ports: Pick<Ports, 'clock' | 'random' | 'transport'>) {
     this.#host = host
     this.#ports = ports
     host.deadlines.register('clusters', (now) => {
       if (this.#due(now) !== undefined) this.#dueUntil = now + PROPOSAL_TIMEOUT_MS
     })
-    const first = this.#first
+    const first = this.#nextDue
     if (first !== null) host.deadlines.set('clusters', first + WIPE_SLACK_MS)
   }
 
   get busy(): boolean {
-    return this.#rounds.size > 0 || this.#dueUntil > 0 || this.#waits.length > 0
+    return this.#rounds.size > 0 || this.#dueUntil > 0 || this.#waiters.length > 0
   }
 
   wakeReason(): WakeReason | null {
@@ -92,34 +92,35 @@ export class ClusterDeletion {
   }
 
   /** Calls `done` in a turn once all members have been notified, or at the deadline. */
-  wait(wait: WipeWait): void {
-    if (this.#isLeft(wait.name)) this.#waits.push(wait)
-    else wait.done()
+  wait(waiter: DeletionWaiter): void {
+    if (this.#isPending(waiter.name)) this.#waiters.push(waiter)
+    else waiter.done()
   }
 
   tick(now: number): void {
     if (now >= this.#dueUntil) this.#dueUntil = 0
-    this.#answer((wait) => isOver(wait.deadline, now))
+    this.#resolveWaiters((waiter) => isOver(waiter.deadline, now))
   }
 
   /** Runs at the end of each turn. */
   settle(): void {
     const { role, leader, store, deadlines } = this.#host
-    this.#answer((wait) => !this.#isLeft(wait.name))
+    this.#resolveWaiters((waiter) => !this.#isPending(waiter.name))
     if (store.restoring) return
     const now = this.#ports.clock.now()
     if (this.#due(now) === undefined) this.#dueUntil = 0
     if (role === Role.Leader) {
-      for (let cluster = this.#due(now); cluster; cluster = this.#due(now)) this.#begin(cluster)
-      this.#ask()
-      deadlines.set('clusters', this.#first)
+      for (let cluster = this.#due(now); cluster; cluster = this.#due(now))
+        this.#startRound(cluster)
+      this.#sendQueued()
+      deadlines.set('clusters', this.#nextDue)
       return
     }
     this.#rounds.clear()
-    this.#agenda = []
+    this.#queue = []
     if (leader === NO_MEMBER) return
     // Starting an overdue round is the leader's job.
-    const at = (this.#first ?? 0) + WIPE_SLACK_MS
+    const at = (this.#nextDue ?? 0) + WIPE_SLACK_MS
     deadlines.set('clusters', at > now ? at : null)
   }
 
@@ -127,48 +128,51 @@ export class ClusterDeletion {
   #due(now: number): DeletedCluster | undefined {
     const { deleted } = this.#host.clusters.list
     return deleted.find(
-      (g) => g.attempts < WIPE_ATTEMPTS && g.next <= now && !this.#rounds.has(g.generation),
+      (cluster) =>
+        cluster.attempts < WIPE_ATTEMPTS &&
+        cluster.next <= now &&
+        !this.#rounds.has(cluster.generation),
     )
   }
 
   /** When the next round that has not started is due, or null if there is none. */
-  get #first(): number | null {
+  get #nextDue(): number | null {
     let first: number | null = null
-    for (const { attempts: tries, next, generation } of this.#host.clusters.list.deleted) {
-      if (tries < WIPE_ATTEMPTS && !this.#rounds.has(generation))
+    for (const { attempts, next, generation } of this.#host.clusters.list.deleted) {
+      if (attempts < WIPE_ATTEMPTS && !this.#rounds.has(generation))
         first = Math.min(first ?? next, next)
     }
     return first
   }
 
-  #isLeft(name: string): boolean {
-    return this.#host.clusters.list.deleted.some((g) => g.name === name)
+  #isPending(name: string): boolean {
+    return this.#host.clusters.list.deleted.some((cluster) => cluster.name === name)
   }
 
-  #answer(over: (wait: WipeWait) => boolean): void {
-    const done = this.#waits.filter(over)
+  #resolveWaiters(isDone: (waiter: DeletionWaiter) => boolean): void {
+    const done = this.#waiters.filter(isDone)
     if (done.length === 0) return
-    this.#waits = this.#waits.filter((wait) => !done.includes(wait))
-    for (const wait of done) wait.done()
+    this.#waiters = this.#waiters.filter((waiter) => !done.includes(waiter))
+    for (const waiter of done) waiter.done()
   }
 
-  #begin(cluster: DeletedCluster): void {
+  #startRound(cluster: DeletedCluster): void {
     const objects = cluster.objects.filter((o) => !o.wiped)
     const round: Round = { cluster, wiped: [], found: new Set(), waiting: objects.length }
     this.#rounds.set(cluster.generation, round)
-    for (const { object } of objects) this.#agenda.push({ round, object })
+    for (const { object } of objects) this.#queue.push({ round, object })
   }
 
-  #ask(): void {
-    while (this.#out < MAX_WIPES_IN_FLIGHT) {
-      const next = this.#agenda.shift()
+  #sendQueued(): void {
+    while (this.#inFlight < MAX_WIPES_IN_FLIGHT) {
+      const next = this.#queue.shift()
       if (next === undefined) return
-      this.#out++
-      this.#tell(next.round, next.object)
+      this.#inFlight++
+      this.#notify(next.round, next.object)
     }
   }
 
-  #tell(round: Round, object: string): void {
+  #notify(round: Round, object: string): void {
     const { name, id } = round.cluster
     const body = PeerBatch.encode({
       version: WIRE_VERSION,
@@ -177,7 +181,7 @@ export class ClusterDeletion {
     }).finish()
     this.#ports.transport.request({ object, region: '' }, body, PIPELINE_TIMEOUT_MS, (result) =>
       this.#host.turn(() => {
-        this.#out--
+        this.#inFlight--
         if (this.#rounds.get(round.cluster.generation) !== round) return
         const removedMember = result.ok ? peerResponse(result.body)?.removedMember : null
         if (removedMember?.deleted) {
@@ -192,17 +196,20 @@ export class ClusterDeletion {
 
   #record({ cluster, wiped, found }: Round): void {
     const now = this.#ports.clock.now()
-    const left = cluster.objects.filter((o) => !o.wiped && !wiped.includes(o.object)).length
-    const news = [...found].filter((object) => !cluster.objects.some((o) => o.object === object))
-    const tries = left > 0 ? cluster.attempts + 1 : cluster.attempts
+    const remaining = cluster.objects.filter((o) => !o.wiped && !wiped.includes(o.object)).length
+    const discovered = [...found].filter(
+      (object) => !cluster.objects.some((o) => o.object === object),
+    )
+    const attempts = remaining > 0 ? cluster.attempts + 1 : cluster.attempts
     // Newly discovered members are notified immediately, in the same round as the unreachable ones.
-    const next = left > 0 && news.length === 0 ? now + WIPE_RETRY_MS * 4 ** (tries - 1) : now
+    const next =
+      remaining > 0 && discovered.length === 0 ? now + WIPE_RETRY_MS * 4 ** (attempts - 1) : now
     const change: ListChange = {
       kind: 'deletionRound',
       generation: cluster.generation,
       wiped,
-      found: news,
-      attempts: tries,
+      found: discovered,
+      attempts,
       next,
     }
     this.#host.writes.addOwn(

@@ -79,7 +79,7 @@ export interface PendingChange {
   readonly done: (error: EtcdError | null, unknown: boolean) => void
 }
 
-interface Waiting extends PendingChange {
+interface QueuedChange extends PendingChange {
   since: LogIndex
   proposedAt: number | null
   /** True if this attempt or an earlier one has been proposed. */
@@ -91,7 +91,7 @@ export class ConfChanges {
   readonly #host: ChangesHost
   readonly #forwards: Forwards
   readonly #steadyTicks: number
-  readonly #waiting = new Map<RequestId, Waiting[]>()
+  readonly #pending = new Map<RequestId, QueuedChange[]>()
 
   /**
    * `steadyTicks` is how long a member must have been continuously responsive to count as alive.
@@ -103,25 +103,25 @@ export class ConfChanges {
   }
 
   get size(): number {
-    return this.#waiting.size
+    return this.#pending.size
   }
 
   wakeReason(): WakeReason | null {
-    return this.#waiting.size > 0 ? 'memberChange' : null
+    return this.#pending.size > 0 ? 'memberChange' : null
   }
 
   has(kind: MemberChange['kind']): boolean {
-    for (const [first] of this.#waiting.values()) if (first?.change.kind === kind) return true
+    for (const [first] of this.#pending.values()) if (first?.change.kind === kind) return true
     return false
   }
 
   /** @throws EtcdError too many requests */
   add(change: PendingChange, retry: boolean): void {
-    const same = this.#waiting.get(change.id)
+    const same = this.#pending.get(change.id)
     const waiting = { ...change, proposedAt: same?.[0]?.proposedAt ?? null, sent: retry }
     if (same !== undefined) same.push(waiting)
-    else if (this.#waiting.size >= MAX_MEMBER_CHANGES) throw Errors.tooManyRequests()
-    else this.#waiting.set(change.id, [waiting])
+    else if (this.#pending.size >= MAX_MEMBER_CHANGES) throw Errors.tooManyRequests()
+    else this.#pending.set(change.id, [waiting])
   }
 
   /**
@@ -130,14 +130,14 @@ export class ConfChanges {
    */
   addOwn(change: Omit<PendingChange, 'done' | 'since'>): void {
     const waiting = { ...change, since: logIndex(0), done: () => {}, proposedAt: null, sent: false }
-    this.#waiting.set(change.id, [waiting])
+    this.#pending.set(change.id, [waiting])
   }
 
   /** Appends the pending changes that are ready, or forwards them to the leader. */
   propose(): void {
     const { leader, role, ticks, identity, term, peers, store } = this.#host
     if (leader === NO_MEMBER) return
-    for (const list of this.#waiting.values()) {
+    for (const list of this.#pending.values()) {
       const [first] = list
       if (first === undefined || first.proposedAt !== null) continue
       // A change may wait a long time. This member checks every entry it applies in the meantime,
@@ -149,9 +149,9 @@ export class ConfChanges {
         const data = encodeConfChange(entry)
         peers.send(this.#forwards.makeChange(identity.id, leader, term, data, first.since))
       } else if (!this.#append(entry, first.since)) continue
-      for (const one of list) {
-        one.proposedAt = ticks
-        one.sent = true
+      for (const attempt of list) {
+        attempt.proposedAt = ticks
+        attempt.sent = true
       }
     }
   }
@@ -169,7 +169,7 @@ export class ConfChanges {
     // An earlier attempt might drop out of the request window before this entry is applied.
     if (since > 0 && !store.remembers(since, log.lastIndex())) return false
     const { id, change } = changeFromEntry(entry)
-    const verdict = this.#verdict(change)
+    const verdict = this.#checkAsLeader(change)
     if (verdict === 'later') return false
     const reason = changeErrorCode(verdict)
     const checked =
@@ -181,40 +181,41 @@ export class ConfChanges {
    * Called when an entry is applied. `reason` is the error code, or 0 if the membership changed.
    */
   onApplied(id: RequestId, reason: number): void {
-    for (const one of this.#take(id)) one.done(changeErrorFromCode(reason), false)
+    for (const attempt of this.#take(id)) attempt.done(changeErrorFromCode(reason), false)
   }
 
   /** Schedules all changes to be proposed again after a leader change, which may have lost them. */
   proposeAgain(): void {
-    for (const list of this.#waiting.values()) for (const one of list) one.proposedAt = null
+    for (const list of this.#pending.values()) for (const attempt of list) attempt.proposedAt = null
   }
 
   tick(now: number): void {
     const { ticks } = this.#host
-    for (const [id, list] of this.#waiting) {
-      const late = list.filter((one) => isOver(one.deadline, now))
-      if (late.length > 0) {
-        const left = list.filter((one) => !isOver(one.deadline, now))
-        if (left.length > 0) this.#waiting.set(id, left)
-        else this.#waiting.delete(id)
+    for (const [id, list] of this.#pending) {
+      const expired = list.filter((attempt) => isOver(attempt.deadline, now))
+      if (expired.length > 0) {
+        const remaining = list.filter((attempt) => !isOver(attempt.deadline, now))
+        if (remaining.length > 0) this.#pending.set(id, remaining)
+        else this.#pending.delete(id)
         // If the change was never proposed, this member had no leader that would accept it.
-        for (const one of late) one.done(one.sent ? Errors.timeout() : Errors.unhealthy(), one.sent)
+        for (const attempt of expired)
+          attempt.done(attempt.sent ? Errors.timeout() : Errors.unhealthy(), attempt.sent)
       }
-      for (const one of list)
-        if (one.proposedAt !== null && ticks - one.proposedAt >= REPROPOSE_TICKS)
-          one.proposedAt = null
+      for (const attempt of list)
+        if (attempt.proposedAt !== null && ticks - attempt.proposedAt >= REPROPOSE_TICKS)
+          attempt.proposedAt = null
     }
   }
 
-  #take(id: RequestId): Waiting[] {
-    const list = this.#waiting.get(id) ?? []
-    this.#waiting.delete(id)
+  #take(id: RequestId): QueuedChange[] {
+    const list = this.#pending.get(id) ?? []
+    this.#pending.delete(id)
     return list
   }
 
   // ---- leader-only checks (etcd's --strict-reconfig-check) ----
 
-  #verdict(change: MemberChange): ChangeError | null | 'later' {
+  #checkAsLeader(change: MemberChange): ChangeError | null | 'later' {
     const { members, removed } = this.#host.membership
     const voters = members.filter((m) => !m.learner)
     const started = voters.filter((m) => !m.joining).length
@@ -235,24 +236,25 @@ export class ConfChanges {
         )
       case 'promote':
         return (
-          this.#ready(change.id) ??
+          this.#checkLearnerReady(change.id) ??
           (started + 1 < quorum(voters.length + 1) ? Errors.notEnoughStarted() : null)
         )
       case 'remove': {
         if (members.some((m) => m.id === change.id && m.learner)) return null
-        const left = voters.filter((m) => m.id !== change.id)
-        if (left.filter((m) => !m.joining).length < quorum(left.length))
+        const remaining = voters.filter((m) => m.id !== change.id)
+        if (remaining.filter((m) => !m.joining).length < quorum(remaining.length))
           return Errors.notEnoughStarted()
-        if (left.length === voters.length) return null
+        if (remaining.length === voters.length) return null
         const { conf } = this.#host
-        const listed = this.#mayGo(
+        const error = this.#checkRemovable(
           change.id,
           voters.map((m) => m.id),
         )
         // A joining member cannot vote yet, so the effective voters must also keep a quorum without
         // the removed member.
         return (
-          listed ?? (conf.voters.includes(change.id) ? this.#mayGo(change.id, conf.voters) : null)
+          error ??
+          (conf.voters.includes(change.id) ? this.#checkRemovable(change.id, conf.voters) : null)
         )
       }
       default:
@@ -264,8 +266,8 @@ export class ConfChanges {
    * Checks that the live voters form a quorum in a cluster of `size` voters. A leader that has only
    * just started tracking liveness defers the decision instead of rejecting.
    */
-  #checkQuorum(voters: readonly MemberId[], of: number): ChangeError | null | 'later' {
-    if (voters.length === 1 || this.#countAlive(voters) >= quorum(of)) return null
+  #checkQuorum(voters: readonly MemberId[], size: number): ChangeError | null | 'later' {
+    if (voters.length === 1 || this.#countAlive(voters) >= quorum(size)) return null
     return this.#host.liveness.hasListened ? Errors.unhealthy() : 'later'
   }
 
@@ -274,30 +276,32 @@ export class ConfChanges {
    * voter must leave a quorum that is responsive and has the state. A member that is waiting for a
    * snapshot has no state or a stale one, and the departing voter may hold the last complete copy.
    */
-  #mayGo(id: MemberId, voters: readonly MemberId[]): ChangeError | null | 'later' {
+  #checkRemovable(id: MemberId, voters: readonly MemberId[]): ChangeError | null | 'later' {
     const { liveness, identity, catchUp } = this.#host
     if (!liveness.hasListened && this.#countAlive(voters) < voters.length) return 'later'
     if (id !== identity.id && !liveness.isAlive(id)) return null
-    const left = voters.filter((voter) => voter !== id)
-    return this.#countAlive(left.filter((voter) => catchUp.hasState(voter))) < quorum(left.length)
+    const remaining = voters.filter((voter) => voter !== id)
+    return this.#countAlive(remaining.filter((voter) => catchUp.hasState(voter))) <
+      quorum(remaining.length)
       ? Errors.unhealthy()
       : null
   }
 
   #countAlive(voters: readonly MemberId[]): number {
     const { liveness, identity } = this.#host
-    const lives = (id: MemberId) =>
+    const isSteady = (id: MemberId) =>
       liveness.isAlive(id) && liveness.steadyTicks(id) >= this.#steadyTicks
-    return voters.filter((id) => id === identity.id || lives(id)).length
+    return voters.filter((id) => id === identity.id || isSteady(id)).length
   }
 
-  #ready(id: MemberId): ChangeError | null {
+  #checkLearnerReady(id: MemberId): ChangeError | null {
     const { raft, identity, membership } = this.#host
     const { progress } = raft.status()
-    const its = progress.get(id)
-    if (its === undefined) return Errors.memberNotFound()
+    const learnerProgress = progress.get(id)
+    if (learnerProgress === undefined) return Errors.memberNotFound()
     const joining = membership.members.some((m) => m.id === id && m.joining)
-    return joining || its.match < LEARNER_READY * (progress.get(identity.id)?.match ?? 0)
+    return joining ||
+      learnerProgress.match < LEARNER_READY * (progress.get(identity.id)?.match ?? 0)
       ? Errors.learnerNotReady()
       : null
   }

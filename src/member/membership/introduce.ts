@@ -33,7 +33,7 @@ export interface NewIdentity {
  * The only valid recipient of an introduction: one incarnation of an added member, or one storage
  * ID of an initial member.
  */
-type Addressee = { readonly incarnation: bigint } | { readonly storage: bigint }
+type Recipient = { readonly incarnation: bigint } | { readonly storage: bigint }
 
 /**
  * Sends an introduction to an uninitialized member. `done` receives the response, or null if there
@@ -45,7 +45,7 @@ export function introduce(
   membership: Membership,
   conf: ConfState,
   to: MemberInfo,
-  only: Addressee,
+  recipient: Recipient,
   done: (response: PeerResponse | null) => void,
 ): void {
   const introduction = {
@@ -54,9 +54,9 @@ export function introduce(
     membership: { ...membershipToWire(membership), conf: confToWire(conf) },
     // A member that joins after membership changes cannot replay them, so it needs a snapshot.
     restored: from.restored || membership.version > 0,
-    ...('storage' in only
-      ? { storage: idToWire(only.storage) }
-      : { incarnation: idToWire(only.incarnation) }),
+    ...('storage' in recipient
+      ? { storage: idToWire(recipient.storage) }
+      : { incarnation: idToWire(recipient.incarnation) }),
     generation: from.generation,
     origin: idToWire(from.origin),
     format: from.format,

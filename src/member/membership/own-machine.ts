@@ -13,10 +13,10 @@ import { mintRequestId } from '../turn/ids.ts'
 import type { ConfChanges } from './conf-changes.ts'
 
 /** The delay between two members' announcements when a cluster starts. */
-const TICKS_APART = 2
+const STAGGER_TICKS = 2
 
 /** The parts of the member that self-hosting depends on. */
-export interface OwnMachineHost {
+export interface SelfHostedHost {
   readonly self: MemberInfo | undefined
   readonly membership: Membership
   readonly leader: MemberId
@@ -24,26 +24,26 @@ export interface OwnMachineHost {
 }
 
 /** Keeps this member's name and client URLs up to date in the membership. */
-export class OwnMachine {
-  readonly #host: OwnMachineHost
+export class SelfHosted {
+  readonly #host: SelfHostedHost
   readonly #random: Random
   readonly #machine: Machine | null
   /** Ticks since a leader became known. */
   #ticks = 0
 
-  constructor(host: OwnMachineHost, random: Random, machine: Machine | null) {
+  constructor(host: SelfHostedHost, random: Random, machine: Machine | null) {
     this.#host = host
     this.#random = random
     this.#machine = machine
   }
 
   /** Whether the member is self-hosted. */
-  get isThere(): boolean {
+  get enabled(): boolean {
     return this.#machine !== null
   }
 
   /** Whether the membership has this member's current name and client URLs. */
-  get isKnown(): boolean {
+  get isPublished(): boolean {
     const { self } = this.#host
     if (this.#machine === null || self === undefined || self.joining) return false
     const { name, clientURLs } = this.#machine
@@ -56,12 +56,12 @@ export class OwnMachine {
 
   tick(now: number): void {
     const { self, membership, leader, changes } = this.#host
-    if (this.#machine === null || self === undefined || self.joining || this.isKnown) return
+    if (this.#machine === null || self === undefined || self.joining || this.isPublished) return
     this.#ticks = leader === NO_MEMBER ? 0 : this.#ticks + 1
     // Stagger the announcements. The leader accepts one change at a time, and a dropped change
     // waits a long time for its retry.
-    const turn = TICKS_APART * membership.members.indexOf(self) + 1
-    if (this.#ticks < turn || changes.has('describe')) return
+    const delayTicks = STAGGER_TICKS * membership.members.indexOf(self) + 1
+    if (this.#ticks < delayTicks || changes.has('describe')) return
     const { name, clientURLs } = this.#machine
     changes.addOwn({
       id: mintRequestId(this.#random),

@@ -37,12 +37,14 @@ export function withUnnotified(
   members: readonly MemberInfo[],
 ): readonly Former[] {
   const known = former.find((f) => f.cluster === cluster)
-  const unnotified = [...(known?.unnotified ?? []), ...members].slice(-MAX_UNNOTIFIED).map(callable)
+  const unnotified = [...(known?.unnotified ?? []), ...members]
+    .slice(-MAX_UNNOTIFIED)
+    .map(contactInfo)
   return [...former.filter((f) => f !== known), { cluster, unnotified }]
 }
 
 /** Strips the fields that may be large and are not needed to contact the member. */
-function callable(member: MemberInfo): MemberInfo {
+function contactInfo(member: MemberInfo): MemberInfo {
   return { ...member, peerURLs: [], clientURLs: [], label: '' }
 }
 
@@ -54,14 +56,14 @@ export class RemovalNotices {
   readonly #host: RemovalNoticesHost
   readonly #ports: Ports
   #former: readonly Former[]
-  #isTelling = false
+  #inFlight = false
   /**
    * The next member to notify, counting back from the most recently removed. An incarnation may end
    * before its first notice times out, so each one starts at a different position. Otherwise a dead
    * member would block all the members behind it.
    */
   #next: number
-  #soon = true
+  #notifyNow = true
 
   constructor(host: RemovalNoticesHost, ports: Ports) {
     this.#host = host
@@ -86,28 +88,28 @@ export class RemovalNotices {
   /** Called while the entry that removes a member is being applied. */
   onRemoved(member: MemberInfo): void {
     this.#save(withUnnotified({ ...this.#host.identity, formerClusters: this.#former }, [member]))
-    this.#soon = true
+    this.#notifyNow = true
     this.#next = 0
   }
 
   tick(_now: number, tick: number): void {
-    if (this.#host.role !== Role.Leader || this.#isTelling) return
-    if (tick % ELECTION_TICKS !== 0 && !this.#soon) return
-    this.#soon = false
-    this.#tellNext()
+    if (this.#host.role !== Role.Leader || this.#inFlight) return
+    if (tick % ELECTION_TICKS !== 0 && !this.#notifyNow) return
+    this.#notifyNow = false
+    this.#notifyNext()
   }
 
   /** Notifies one member. If it does not respond, the next attempt moves on to another. */
-  #tellNext(): void {
-    const untold = this.#former.flatMap(({ cluster, unnotified }) =>
+  #notifyNext(): void {
+    const pending = this.#former.flatMap(({ cluster, unnotified }) =>
       unnotified.map((member) => ({ cluster, member })),
     )
-    const next = untold.at(-1 - (this.#next % untold.length))
-    if (next !== undefined) this.#tell(next.cluster, next.member)
+    const next = pending.at(-1 - (this.#next % pending.length))
+    if (next !== undefined) this.#notify(next.cluster, next.member)
   }
 
-  #tell(cluster: ClusterId, member: MemberInfo): void {
-    this.#isTelling = true
+  #notify(cluster: ClusterId, member: MemberInfo): void {
+    this.#inFlight = true
     const { identity, boot } = this.#host
     const body = PeerBatch.encode({
       version: WIRE_VERSION,
@@ -119,11 +121,11 @@ export class RemovalNotices {
     }).finish()
     this.#ports.transport.request(member, body, PIPELINE_TIMEOUT_MS, (result) =>
       this.#host.turn(() => {
-        this.#isTelling = false
+        this.#inFlight = false
         // Any response is enough, since an uninitialized object has no data to serve either.
         if (result.ok) {
           this.#onNotified(cluster, member.id)
-          this.#tellNext()
+          this.#notifyNext()
         } else this.#next++
       }),
     )

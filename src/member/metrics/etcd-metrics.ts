@@ -18,44 +18,44 @@ import { quorate } from '../../proto/generated/member.js'
 import { Role } from '../../raft/index.ts'
 import { ETCD_CLUSTER_VERSION, ETCD_VERSION } from '../../version.ts'
 import type { Replica } from '../replica/replica.ts'
-import { flag, hex, ofPeers, ofTransfers } from './etcd-network-metrics.ts'
+import { etcdPeerFamilies, etcdSnapshotFamilies, flag, hex } from './etcd-network-metrics.ts'
 
 const { Method } = quorate.member
 
-const one = (labels: Labels): readonly Sample[] => [{ labels, value: 1 }]
+const infoSample = (labels: Labels): readonly Sample[] => [{ labels, value: 1 }]
 
 /** `size` is the database size in bytes. */
 export function etcdFamilies(replica: Replica, size: number): Family[] {
   return [
-    ...ofServer(replica),
-    ...ofProposals(replica),
-    ...ofCalls(replica),
-    ...ofStore(replica, size),
-    ...ofWatches(replica),
-    ...ofLeases(replica),
-    ...ofPeers(replica),
-    ...ofTransfers(replica),
+    ...serverFamilies(replica),
+    ...proposalFamilies(replica),
+    ...grpcFamilies(replica),
+    ...storeFamilies(replica, size),
+    ...watchFamilies(replica),
+    ...leaseFamilies(replica),
+    ...etcdPeerFamilies(replica),
+    ...etcdSnapshotFamilies(replica),
   ]
 }
 
-function ofServer(replica: Replica): Family[] {
+function serverFamilies(replica: Replica): Family[] {
   const { identity, counters, store, quota } = replica
   const minor = ETCD_CLUSTER_VERSION.split('.').slice(0, 2).join('.')
   return [
     gauge(
       'etcd_server_id',
       "Server or member ID in hexadecimal format. 1 for 'server_id' label with current ID.",
-      [...one({ server_id: hex(identity.id) })],
+      [...infoSample({ server_id: hex(identity.id) })],
     ),
     gauge(
       'etcd_server_version',
       "Which version is running. 1 for 'server_version' label with current version.",
-      one({ server_version: ETCD_VERSION }),
+      infoSample({ server_version: ETCD_VERSION }),
     ),
     gauge(
       'etcd_cluster_version',
       "Which version is running. 1 for 'cluster_version' label with current cluster version",
-      one({ cluster_version: minor }),
+      infoSample({ cluster_version: minor }),
     ),
     gauge(
       'etcd_server_has_leader',
@@ -100,7 +100,7 @@ function ofServer(replica: Replica): Family[] {
   ]
 }
 
-function ofProposals(replica: Replica): Family[] {
+function proposalFamilies(replica: Replica): Family[] {
   const { counters, store, reads } = replica
   return [
     gauge(
@@ -131,7 +131,7 @@ function ofProposals(replica: Replica): Family[] {
     histogram(
       'etcd_server_apply_duration_seconds',
       'The latency distributions of v2 apply called by backend.',
-      pairs(counters.applySeconds, (op, success) => ({ version: 'v3', op, success })),
+      bySuccess(counters.applySeconds, (op, success) => ({ version: 'v3', op, success })),
     ),
     counter(
       'etcd_server_slow_read_indexes_total',
@@ -155,7 +155,7 @@ const COUNTED_RPCS = new Map<quorate.member.Method, Rpc>([
   [Method.SNAPSHOT, RPCS.Snapshot],
 ])
 
-function labelsOf({ grpcPath, name, requestStream }: Rpc): Record<string, string> {
+function grpcLabels({ grpcPath, name, requestStream }: Rpc): Record<string, string> {
   return {
     grpc_service: grpcPath.slice(1, grpcPath.lastIndexOf('/')),
     grpc_method: name,
@@ -163,11 +163,11 @@ function labelsOf({ grpcPath, name, requestStream }: Rpc): Record<string, string
   }
 }
 
-function ofCalls({ counters, watches }: Replica): Family[] {
-  const labels = labelsOf(RPCS.Watch)
-  const keepAlive = labelsOf(RPCS.LeaseKeepAlive)
-  const kept = counters.calls.get(Method.LEASE_KEEP_ALIVE)
-  const named = [...COUNTED_RPCS].map(([method, rpc]) => ({ method, labels: labelsOf(rpc) }))
+function grpcFamilies({ counters, watches }: Replica): Family[] {
+  const labels = grpcLabels(RPCS.Watch)
+  const keepAlive = grpcLabels(RPCS.LeaseKeepAlive)
+  const keepAlives = counters.calls.get(Method.LEASE_KEEP_ALIVE)
+  const named = [...COUNTED_RPCS].map(([method, rpc]) => ({ method, labels: grpcLabels(rpc) }))
   const durations = new Map(
     [...counters.calls].flatMap(([method, { done, refused }]) => {
       const rpc = COUNTED_RPCS.get(method)
@@ -197,7 +197,7 @@ function ofCalls({ counters, watches }: Replica): Family[] {
       'Total number of RPC stream messages received on the server.',
       [
         { labels, value: watches.counts.received },
-        { labels: keepAlive, value: kept?.calls ?? 0 },
+        { labels: keepAlive, value: keepAlives?.calls ?? 0 },
       ],
     ),
     counter(
@@ -205,13 +205,13 @@ function ofCalls({ counters, watches }: Replica): Family[] {
       'Total number of gRPC stream messages sent by the server.',
       [
         { labels, value: watches.counts.sent },
-        { labels: keepAlive, value: kept?.codes.get(Code.OK) ?? 0 },
+        { labels: keepAlive, value: keepAlives?.codes.get(Code.OK) ?? 0 },
       ],
     ),
     histogram(
       'etcd_server_request_duration_seconds',
       'Response latency distribution in seconds for each type.',
-      pairs(durations, (type, success) => ({ type, success })),
+      bySuccess(durations, (type, success) => ({ type, success })),
     ),
     counter(
       'etcd_network_client_grpc_received_bytes_total',
@@ -226,7 +226,7 @@ function ofCalls({ counters, watches }: Replica): Family[] {
   ]
 }
 
-function ofStore({ store, counters }: Replica, size: number): Family[] {
+function storeFamilies({ store, counters }: Replica, size: number): Family[] {
   return [
     gauge(
       'etcd_mvcc_db_total_size_in_bytes',
@@ -282,11 +282,11 @@ function ofStore({ store, counters }: Replica, size: number): Family[] {
   ]
 }
 
-function ofWatches({ watches }: Replica): Family[] {
-  const { all, slow } = watches.hub.census
+function watchFamilies({ watches }: Replica): Family[] {
+  const { all: histograms, slow } = watches.hub.census
   return [
     gauge('etcd_debugging_mvcc_watch_stream_total', 'Total number of watch streams.', watches.size),
-    gauge('etcd_debugging_mvcc_watcher_total', 'Total number of watchers.', all),
+    gauge('etcd_debugging_mvcc_watcher_total', 'Total number of watchers.', histograms),
     gauge(
       'etcd_debugging_mvcc_slow_watcher_total',
       'Total number of unsynced slow watchers.',
@@ -300,7 +300,7 @@ function ofWatches({ watches }: Replica): Family[] {
   ]
 }
 
-function ofLeases({ counters }: Replica): Family[] {
+function leaseFamilies({ counters }: Replica): Family[] {
   return [
     counter(
       'etcd_debugging_lease_granted_total',
@@ -330,11 +330,11 @@ function ofLeases({ counters }: Replica): Family[] {
   ]
 }
 
-function pairs(
-  all: ReadonlyMap<string, readonly [done: Histogram, refused: Histogram]>,
+function bySuccess(
+  histograms: ReadonlyMap<string, readonly [done: Histogram, refused: Histogram]>,
   labels: (name: string, success: string) => Labels,
 ): { readonly labels: Labels; readonly histogram: Histogram }[] {
-  return [...all].flatMap(([name, [done, refused]]) => [
+  return [...histograms].flatMap(([name, [done, refused]]) => [
     ...(done.count > 0 ? [{ labels: labels(name, 'true'), histogram: done }] : []),
     ...(refused.count > 0 ? [{ labels: labels(name, 'false'), histogram: refused }] : []),
   ])

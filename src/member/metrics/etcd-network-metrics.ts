@@ -12,9 +12,9 @@ import type { TransferCount } from '../peer/transfer-counts.ts'
 import type { Replica } from '../replica/replica.ts'
 
 export const hex = (id: bigint): string => id.toString(16)
-export const flag = (is: boolean): number => (is ? 1 : 0)
+export const flag = (value: boolean): number => (value ? 1 : 0)
 
-export function ofPeers({ identity, membership, peers }: Replica): Family[] {
+export function etcdPeerFamilies({ identity, membership, peers }: Replica): Family[] {
   const local = hex(identity.id)
   const census = [...peers.census()]
   const pair = (id: MemberId): Labels => ({ Local: local, Remote: hex(id) })
@@ -55,15 +55,16 @@ export function ofPeers({ identity, membership, peers }: Replica): Family[] {
   ]
 }
 
-export function ofTransfers({ catchUp, store }: Replica): Family[] {
+export function etcdSnapshotFamilies({ catchUp, store }: Replica): Family[] {
   const { sends, receives } = catchUp.counts
   const count = (
-    way: ReadonlyMap<MemberId, TransferCount>,
+    transfers: ReadonlyMap<MemberId, TransferCount>,
     label: string,
     value: (c: TransferCount) => number,
-  ): Sample[] => [...way].map(([id, c]) => ({ labels: { [label]: hex(id) }, value: value(c) }))
-  const seconds = (way: ReadonlyMap<MemberId, TransferCount>, label: string) =>
-    [...way].map(([id, c]) => ({ labels: { [label]: hex(id) }, histogram: c.seconds }))
+  ): Sample[] =>
+    [...transfers].map(([id, c]) => ({ labels: { [label]: hex(id) }, value: value(c) }))
+  const seconds = (transfers: ReadonlyMap<MemberId, TransferCount>, label: string) =>
+    [...transfers].map(([id, c]) => ({ labels: { [label]: hex(id) }, histogram: c.seconds }))
   return [
     gauge(
       'etcd_server_snapshot_apply_in_progress_total',

@@ -16,7 +16,7 @@ const { Method } = quorate.member
  * Inputs from outside the replica: the time in milliseconds since the epoch, and database
  * statistics.
  */
-export interface Surroundings {
+export interface MetricsContext {
   readonly now: number
   /** The database size in bytes. */
   readonly size: number
@@ -27,20 +27,20 @@ export interface Surroundings {
  * Renders the metrics in Prometheus text format 0.0.4. Counters reset with each incarnation
  * (`boot`).
  */
-export function metricsOf(replica: Replica, surroundings: Surroundings): string {
+export function renderMemberMetrics(replica: Replica, context: MetricsContext): string {
   return expose([
-    ...ofMember(replica),
-    ...ofIncarnation(replica, surroundings),
-    ...ofCalls(replica),
-    ...ofPeers(replica),
-    ...etcdFamilies(replica, surroundings.size),
+    ...memberFamilies(replica),
+    ...incarnationFamilies(replica, context),
+    ...callFamilies(replica),
+    ...peerFamilies(replica),
+    ...etcdFamilies(replica, context.size),
   ])
 }
 
-function ofMember(replica: Replica): Family[] {
+function memberFamilies(replica: Replica): Family[] {
   const { identity, membership, flags, counters } = replica
   const boot = replica.boot.toString(16).padStart(16, '0')
-  const who = {
+  const info = {
     version: QUORATE_VERSION,
     cluster: identity.clusterName,
     member: replica.self?.name ?? '',
@@ -50,7 +50,7 @@ function ofMember(replica: Replica): Family[] {
     gauge(
       'quorate_info',
       'Version and identity of this member. The boot label changes on every restart.',
-      [{ labels: who, value: 1 }],
+      [{ labels: info, value: 1 }],
     ),
     gauge(
       'quorate_member_region',
@@ -103,7 +103,7 @@ function ofMember(replica: Replica): Family[] {
   ]
 }
 
-function ofIncarnation(replica: Replica, { now, rows }: Surroundings): Family[] {
+function incarnationFamilies(replica: Replica, { now, rows }: MetricsContext): Family[] {
   const { counters, log } = replica
   const { meter } = replica.sleeper
   const last = log.lastIndex()
@@ -162,7 +162,7 @@ function ofIncarnation(replica: Replica, { now, rows }: Surroundings): Family[] 
   ]
 }
 
-function ofCalls(replica: Replica): Family[] {
+function callFamilies(replica: Replica): Family[] {
   const { counters, writes, reads, jobs, watches } = replica
   const queue = (name: string, value: number) => ({ labels: { queue: name }, value })
   return [
@@ -217,7 +217,7 @@ function ofCalls(replica: Replica): Family[] {
   ]
 }
 
-function ofPeers({ peers }: Replica): Family[] {
+function peerFamilies({ peers }: Replica): Family[] {
   const census = [...peers.census()]
   return [
     counter(

@@ -41,7 +41,7 @@ import { Leases } from '../lease/leases.ts'
 import { ClusterDeletion } from '../membership/cluster-deletion.ts'
 import { ConfChanges } from '../membership/conf-changes.ts'
 import { Joining } from '../membership/joining.ts'
-import { OwnMachine } from '../membership/own-machine.ts'
+import { SelfHosted } from '../membership/own-machine.ts'
 import { RemovalNotices } from '../membership/removal-notices.ts'
 import { CatchUp } from '../peer/catch-up.ts'
 import { Forwards } from '../peer/forwards.ts'
@@ -108,7 +108,7 @@ export class Replica implements ReplicaHost {
   readonly absent: AbsentMembers
   readonly changes: ConfChanges
   readonly joining: Joining
-  readonly ownMachine: OwnMachine
+  readonly ownMachine: SelfHosted
   readonly roster: Roster
   readonly removalNotices: RemovalNotices
   readonly catchUp: CatchUp
@@ -189,7 +189,7 @@ export class Replica implements ReplicaHost {
     const steadyTicks = (this.#options.machine?.steadyMs ?? 0) / this.#options.tickMs
     this.changes = new ConfChanges(this, this.forwards, steadyTicks)
     this.joining = new Joining(this, ports, this.#options.clientURLs)
-    this.ownMachine = new OwnMachine(this, ports.random, this.#options.machine)
+    this.ownMachine = new SelfHosted(this, ports.random, this.#options.machine)
     this.removalNotices = new RemovalNotices(this, ports)
     this.campaignTimer = new CampaignTimer(this, ports.random)
     this.inbox = new Inbox(this, owner, this.format, this.forwards, this.#logger)

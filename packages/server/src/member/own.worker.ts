@@ -192,7 +192,7 @@ export class QuorateMember extends Member {
     await this.#notePosition()
     const { identity, membership, ownMachine, leader, store } = replica
     return {
-      state: leader !== NO_MEMBER && ownMachine.isKnown ? 'ready' : 'starting',
+      state: leader !== NO_MEMBER && ownMachine.isPublished ? 'ready' : 'starting',
       member: identity.id.toString(16),
       cluster: identity.cluster.toString(16),
       name: replica.self?.name ?? '',
