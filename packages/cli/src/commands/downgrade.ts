@@ -7,10 +7,15 @@ import { reply } from '../output/message.ts'
 export function register(program: Command): void {
   const downgrade = program
     .command('downgrade')
-    .description('Prepare a cluster for an older version.')
-  define(downgrade, 'validate', 'VALIDATE', 'Say whether the cluster can go back to a version.')
-  define(downgrade, 'enable', 'ENABLE', 'Begin to go back to a version.')
-  define(downgrade, 'cancel', 'CANCEL', 'Stay at this version after all.')
+    .description('Prepare a cluster for a downgrade to an older version.')
+  define(
+    downgrade,
+    'validate',
+    'VALIDATE',
+    'Check whether the cluster can be downgraded to a version.',
+  )
+  define(downgrade, 'enable', 'ENABLE', 'Start a downgrade to a version.')
+  define(downgrade, 'cancel', 'CANCEL', 'Cancel the downgrade in progress.')
 }
 
 function define(

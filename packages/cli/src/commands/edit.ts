@@ -14,22 +14,26 @@ export function register(program: Command): void {
     .command('edit')
     .argument('<key>')
     .description(
-      prose(`Change a value in an editor: $VISUAL, $EDITOR or vi.
+      prose(`Edit a value in $VISUAL, $EDITOR or vi.
 
-It is put only if nobody else has changed the key meanwhile. Else you see what they did, and choose.
-JSON in one line is indented for you, and put back in one line.`),
+The value is saved only if the key has not changed in the meantime. If it has, you can merge,
+overwrite or quit. Single-line JSON is formatted for editing and saved as a single line.`),
     )
     .action(async (key: string) => {
       const client = await connect(command)
       const entry = await client.get(key)
       if (entry !== null && !isText(entry.value))
-        throw new CommandError(`${printable(key)} is no text`, EXIT.badInput, BINARY)
+        throw new CommandError(
+          `cannot edit ${printable(key)}: the value is binary`,
+          EXIT.badInput,
+          BINARY,
+        )
       const draft = new Draft(key, entry?.value)
       try {
         process.stdout.write(`${await edit(client, key, entry, draft)}\n`)
       } catch (error) {
         if (!draft.isChanged) draft.remove()
-        else process.stderr.write(`What you wrote is in ${draft.file}\n`)
+        else process.stderr.write(`Your changes are saved in ${draft.file}\n`)
         throw error
       }
       draft.remove()
@@ -37,10 +41,10 @@ JSON in one line is indented for you, and put back in one line.`),
   example(command, 'quorate edit flags/beta', 'EDITOR="code --wait" quorate edit limits')
 }
 
-const BINARY = `Put it from a file instead:
+const BINARY = `Edit it as a file instead:
 quorate show KEY --raw > FILE, then: quorate put KEY < FILE`
 
-/** Resolves with what came of it, when it is put or there is nothing to put. */
+/** Runs the editor until the value is saved or unchanged, and returns a status message. */
 async function edit(
   client: Client,
   key: string,
@@ -52,23 +56,24 @@ async function edit(
     if (choice === 'e') await draft.open()
     const { problem, value } = draft
     if (choice === 'e' && problem !== undefined) {
-      choice = await choose(`${problem}: edit again, put it, or quit?`, 'epq')
+      choice = await choose(`${problem}. Edit again, put it anyway, or quit?`, 'epq')
       if (choice === 'e') continue
-      if (choice === 'q') throw new CommandError(`${problem}, and nothing is put`)
+      if (choice === 'q') throw new CommandError(`${problem}. The key was not changed.`)
     }
-    if (Buffer.compare(value, base?.value ?? new Uint8Array()) === 0) return 'Nothing is changed.'
+    if (Buffer.compare(value, base?.value ?? new Uint8Array()) === 0) return 'No changes.'
     const revision = await putUnlessChanged(client, key, value, base)
-    if (revision !== undefined) return `Put at revision ${revision}.`
+    if (revision !== undefined) return `Saved at revision ${revision}.`
     const now = await client.get(key)
     if (isSame(base, now)) {
-      // It was put again as it was, or got another lease.
+      // The key was rewritten with the same value, or only its lease changed.
       base = now
       choice = 'o'
       continue
     }
     tellConflict(key, base, now)
-    choice = await choose('Edit again with that in it, overwrite it, or quit?', 'eoq')
-    if (choice === 'q') throw new CommandError('Somebody else has changed it, and nothing is put')
+    choice = await choose('Edit the merged value, overwrite their change, or quit?', 'eoq')
+    if (choice === 'q')
+      throw new CommandError('Another client changed the key. Your changes were not applied.')
     if (choice === 'e') draft.merge(base?.value, now?.value)
     base = now
   }
@@ -79,7 +84,7 @@ function isSame(one: Entry | null, other: Entry | null): boolean {
   return Buffer.compare(one.value, other.value) === 0
 }
 
-/** The revision at which it is put; undefined: the key is not as it was. */
+/** Returns the revision of the write, or undefined if the key no longer matches `base`. */
 async function putUnlessChanged(
   client: Client,
   key: string,
@@ -99,6 +104,6 @@ async function putUnlessChanged(
 function tellConflict(key: string, base: Entry | null, now: Entry | null): void {
   const what = now === null ? 'deleted' : 'changed'
   process.stderr.write(
-    `Meanwhile somebody else has ${what} ${printable(key)}:\n${differenceOf(base?.value, now?.value, paintFor(process.stderr))}`,
+    `Another client ${what} ${printable(key)} while you were editing:\n${differenceOf(base?.value, now?.value, paintFor(process.stderr))}`,
   )
 }

@@ -14,10 +14,12 @@ import { rangeResponse } from './get.ts'
 export function register(program: Command): void {
   const command = program
     .command('elect')
-    .description('Stand for election, and lead until you interrupt this; or see who leads.')
+    .description(
+      'Campaign in a leader election, or observe it. A winner stays leader until interrupted.',
+    )
     .argument('<election>')
-    .argument('[proposal]', 'what the others hear of the leader')
-    .option('-l, --listen', 'only say who leads, whenever that changes')
+    .argument('[proposal]', 'value to publish while leader')
+    .option('-l, --listen', 'observe the election and print each new leader')
     .action(
       async (
         name: string,
@@ -26,7 +28,7 @@ export function register(program: Command): void {
       ) => {
         const { listen = false } = options
         if (listen === (proposal !== undefined))
-          throw bad('elect takes a proposal, or --listen without one')
+          throw bad('elect requires either a proposal or --listen, but not both')
         const client = await connect(command)
         const tell = (response: RangeResponse) =>
           show(command, rangeResponse(response, globalsOf(command)))

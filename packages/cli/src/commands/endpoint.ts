@@ -21,7 +21,7 @@ interface ClusterOption {
 export function register(program: Command): void {
   const endpoint = program
     .command('endpoint')
-    .description('Ask each endpoint for its health, its status, or a hash of its keys.')
+    .description('Show the health, status or KV hash of each endpoint.')
   health(endpoint)
   status(endpoint)
   hashKV(endpoint)
@@ -29,7 +29,7 @@ export function register(program: Command): void {
 
 function define(endpoint: Command, name: string, description: string): Command {
   const command = endpoint.command(name).description(description)
-  return command.option('--cluster', 'all endpoints that the members have, not --endpoints')
+  return command.option('--cluster', 'use all endpoints from the cluster member list')
 }
 
 interface Health {
@@ -40,39 +40,37 @@ interface Health {
 }
 
 function health(endpoint: Command): void {
-  const command = define(
-    endpoint,
-    'health',
-    'Say whether each endpoint can read and write.',
-  ).action(async ({ cluster }: ClusterOption) => {
-    const endpoints = await eachEndpoint(command, cluster)
-    const found = await Promise.all(endpoints.map(healthOf))
-    const cells = found.map((one) => [one.endpoint, `${one.health}`, one.took, one.error ?? ''])
-    show(command, {
-      simple: () =>
-        found
-          .filter((one) => one.health)
-          .map(healthLine)
-          .join(''),
-      json: () => found,
-      table: () => tableOf(['endpoint', 'health', 'took', 'error'], cells),
-      fields: () =>
-        cells
-          .map(([name = '', isHealthy, took, error]) =>
-            [
-              `"Endpoint" : ${quoted(name)}`,
-              `"Health" : ${isHealthy}`,
-              `"Took" : ${took}`,
-              `"Error" : ${error}\n\n`,
-            ].join('\n'),
-          )
-          .join(''),
-    })
-    const ill = found.filter((one) => !one.health)
-    if (ill.length === 0) return
-    if (globalsOf(command).writeOut === 'simple') warn(ill.map(healthLine).join(''))
-    throw new CommandError('unhealthy cluster')
-  })
+  const command = define(endpoint, 'health', 'Check the health of each endpoint.').action(
+    async ({ cluster }: ClusterOption) => {
+      const endpoints = await eachEndpoint(command, cluster)
+      const found = await Promise.all(endpoints.map(healthOf))
+      const cells = found.map((one) => [one.endpoint, `${one.health}`, one.took, one.error ?? ''])
+      show(command, {
+        simple: () =>
+          found
+            .filter((one) => one.health)
+            .map(healthLine)
+            .join(''),
+        json: () => found,
+        table: () => tableOf(['endpoint', 'health', 'took', 'error'], cells),
+        fields: () =>
+          cells
+            .map(([name = '', isHealthy, took, error]) =>
+              [
+                `"Endpoint" : ${quoted(name)}`,
+                `"Health" : ${isHealthy}`,
+                `"Took" : ${took}`,
+                `"Error" : ${error}\n\n`,
+              ].join('\n'),
+            )
+            .join(''),
+      })
+      const ill = found.filter((one) => !one.health)
+      if (ill.length === 0) return
+      if (globalsOf(command).writeOut === 'simple') warn(ill.map(healthLine).join(''))
+      throw new CommandError('unhealthy cluster')
+    },
+  )
   example(command, 'quorate endpoint health --cluster')
 }
 
@@ -82,7 +80,9 @@ function healthLine({ endpoint, took, error }: Health): string {
     : `${endpoint} is unhealthy: failed to commit proposal: ${error}\n`
 }
 
-/** Any read that the members agree on will do; that a key may not be read shows it as well. */
+/**
+ * Checks an endpoint with a linearizable read. A permission error also proves that it has a quorum.
+ */
 async function healthOf({ name, client }: Endpoint): Promise<Health> {
   const began = performance.now()
   const read = client.call(Range, { key: Buffer.from('health') }).then(
@@ -105,7 +105,9 @@ async function alarmsOf(client: Endpoint['client']): Promise<string | undefined>
   }
 }
 
-/** What each endpoint answers. Those that don't are told of, and the command fails in the end. */
+/**
+ * Calls every endpoint and prints the responses. If any call fails, logs it and throws at the end.
+ */
 async function responsesOf<T>(
   endpoints: readonly Endpoint[],
   what: string,
@@ -137,7 +139,7 @@ function status(endpoint: Command): void {
   const command = define(
     endpoint,
     'status',
-    `Say how far each endpoint's member is, who leads, and how much is stored.`,
+    `Show the Raft status, leader and database size of each endpoint.`,
   ).action(async ({ cluster }: ClusterOption) => {
     const endpoints = await eachEndpoint(command, cluster)
     await responsesOf(
@@ -199,9 +201,9 @@ function hashKV(endpoint: Command): void {
   const command = define(
     endpoint,
     'hashkv',
-    'Say the hash of all keys with their history: the same at the same revision of each member.',
+    'Print a hash of the key history of each endpoint. Hashes at the same revision should match.',
   )
-    .option('--rev <revision>', 'up to this one; without it, all', wholeNumber)
+    .option('--rev <revision>', 'hash up to this revision (default: latest)', wholeNumber)
     .action(async ({ cluster, rev }: ClusterOption & { readonly rev?: bigint }) => {
       const endpoints = await eachEndpoint(command, cluster)
       await responsesOf(

@@ -1,4 +1,4 @@
-/** One member on a machine of its own, started as an etcd is. */
+/** Runs a self-hosted member that is configured like etcd. */
 import type { Command } from 'commander'
 import { example } from '../help.ts'
 import { runServer } from '../server.ts'
@@ -7,15 +7,15 @@ export function register(program: Command): void {
   const command = program
     .command('etcd')
     .description(
-      "Run one member of a cluster on this machine, in the place of an etcd: with etcd's flags, its " +
-        'ETCD_* variables and its configuration file.',
+      "Run a self-hosted cluster member as a replacement for etcd. Accepts etcd's flags, " +
+        'ETCD_* environment variables and configuration file.',
     )
     .usage('[flags]')
-    // program.ts gives them to the server before they are read here.
+    // program.ts passes the flags to the server without parsing them.
     .helpOption(false)
     .allowUnknownOption()
     .argument('[flags...]')
-    .addHelpText('after', '\nFlags: quorate etcd --help lists them.')
+    .addHelpText('after', '\nRun "quorate etcd --help" to list the flags.')
   example(
     command,
     'quorate etcd',

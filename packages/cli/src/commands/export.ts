@@ -18,29 +18,33 @@ interface ExportOptions {
 export function register(program: Command): void {
   const command = program
     .command('export')
-    .argument('[prefix]', 'what the keys begin with; the file has them without it', '')
+    .argument('[prefix]', 'key prefix to export; it is stripped from the keys', '')
     .description(
-      prose(`Write keys and values to a file of JSON, YAML or .env, or to a folder with a file for each.
+      prose(`Export keys to a JSON, YAML or .env file, or to a directory.
 
-All are as of one revision, however many there are. Keys with leases are left out: a lock or a
-server's address would stay for ever where it is imported. quorate import reads what this writes.
+All keys are read at the same revision. Keys with a lease, such as locks and service registrations,
+are skipped by default because they would never expire after an import. Use "quorate import" to load
+the result.
 
 A .env file is safe to source in a shell. The export fails if a key would control the shell (PATH,
 BASH_ENV), or if a value cannot be quoted for both shells and dotenv parsers.`),
     )
-    .option('-o, --output <file>', 'a name that ends with .json, .yaml, .env or /; else to stdout')
+    .option(
+      '-o, --output <file>',
+      'output path ending in .json, .yaml, .env or / (default: stdout)',
+    )
     .addOption(formatOption())
-    .option('--leased', 'keys with leases too')
-    .option('--rev <revision>', 'as it was then', wholeNumber)
+    .option('--leased', 'include keys that have a lease')
+    .option('--rev <revision>', 'export keys as of this revision', wholeNumber)
     .action(async (prefix: string, options: ExportOptions) => {
       const { output: file, format } = options
       const told = { keys: 0, leased: 0 }
       const items = itemsOf(await connect(command), prefix, options, told)
       await writeItems(items, file, format).finally(() => progress(0, 0))
-      if (file !== undefined) process.stderr.write(`Wrote ${told.keys} keys to ${file}.\n`)
+      if (file !== undefined) process.stderr.write(`Exported ${told.keys} keys to ${file}.\n`)
       if (told.leased > 0)
         process.stderr.write(
-          `${told.leased} keys with leases are left out (--leased: with them).\n`,
+          `Skipped ${told.leased} keys with leases. Use --leased to include them.\n`,
         )
     })
   example(
@@ -68,7 +72,7 @@ async function* itemsOf(
         yield { key: keyBytes.subarray(length), value }
       }
     }
-    // On a terminal it would be written into the text.
+    // Progress would be mixed into the exported text if both went to the terminal.
     if (output !== undefined || !process.stdout.isTTY)
       progress(told.keys + told.leased, all, `${all} keys`)
   }

@@ -34,19 +34,19 @@ interface GetOptions extends RangeOptions {
   readonly stream?: boolean
 }
 
-/** Keys. */
+/** The number of keys per page with `--stream`. */
 const PAGE = 1000
 
 export function register(program: Command): void {
   const command = defineGet(program.command('get'))
-    .description('Get a key, or a range of keys.')
+    .description('Read a key or a range of keys.')
     .action(async (key: string, end: string | undefined, options: GetOptions) => {
       const request = getRequest(key, end, options)
       const { writeOut, hex } = globalsOf(command)
       if (options.countOnly && writeOut === 'simple')
-        throw bad('--count-only has nothing to write in simple: say -w fields')
+        throw bad('--count-only requires another output format, such as -w fields')
       if (options.printValueOnly && writeOut !== 'simple')
-        throw bad('--print-value-only is for -w simple')
+        throw bad('--print-value-only requires -w simple')
       const client = await connect(command)
       const style = { hex, valueOnly: options.printValueOnly }
       if (options.stream) await showPages(command, client, request, style)
@@ -60,29 +60,26 @@ export function register(program: Command): void {
   )
 }
 
-/** What a line of `txn` takes too. */
+/** Adds the arguments and options of `get`. `txn` uses them too. */
 export function defineGet(command: Command): Command {
   return rangeOptions(
-    command.argument('<key>').argument('[range_end]', 'the first key that is not meant'),
+    command.argument('<key>').argument('[range_end]', 'end of the range (exclusive)'),
   )
     .addOption(
-      new Option(
-        '--consistency <l|s>',
-        'linearizable, or serializable: what one member has',
-      ).default('l'),
+      new Option('--consistency <l|s>', 'linearizable (l) or serializable (s)').default('l'),
     )
-    .option('--order <order>', 'ASCEND or DESCEND')
-    .option('--sort-by <column>', 'KEY, VERSION, CREATE, MODIFY or VALUE')
-    .option('--limit <n>', 'so many keys at most', wholeNumber)
-    .option('--rev <revision>', 'as it was then', wholeNumber)
-    .option('--keys-only', 'no values')
-    .option('--count-only', 'only how many there are')
-    .option('--print-value-only', 'no keys')
-    .option('--min-create-rev <revision>', 'created then or later', wholeNumber)
-    .option('--max-create-rev <revision>', 'created then or before', wholeNumber)
-    .option('--min-mod-rev <revision>', 'changed then or later', wholeNumber)
-    .option('--max-mod-rev <revision>', 'changed then or before', wholeNumber)
-    .option('--stream', 'read and write page by page: for more than fits into memory')
+    .option('--order <order>', 'sort order: ASCEND or DESCEND')
+    .option('--sort-by <column>', 'sort by KEY, VERSION, CREATE, MODIFY or VALUE')
+    .option('--limit <n>', 'maximum number of results', wholeNumber)
+    .option('--rev <revision>', 'read at this revision', wholeNumber)
+    .option('--keys-only', 'get only the keys')
+    .option('--count-only', 'get only the number of keys')
+    .option('--print-value-only', 'print only the values')
+    .option('--min-create-rev <revision>', 'minimum create revision', wholeNumber)
+    .option('--max-create-rev <revision>', 'maximum create revision', wholeNumber)
+    .option('--min-mod-rev <revision>', 'minimum modification revision', wholeNumber)
+    .option('--max-mod-rev <revision>', 'maximum modification revision', wholeNumber)
+    .option('--stream', 'fetch and print results page by page, for large ranges')
 }
 
 const TARGETS: Readonly<Record<string, SortTarget>> = {
@@ -95,7 +92,7 @@ export function getRequest(
   options: GetOptions,
 ): Input<RangeRequest> {
   const { consistency, order = '', sortBy = 'KEY', keysOnly, countOnly } = options
-  if (keysOnly && countOnly) throw bad('--keys-only and --count-only: choose one')
+  if (keysOnly && countOnly) throw bad('--keys-only and --count-only cannot be used together')
   const range = rangeOf(key, end, options)
   const sort_target = TARGETS[sortBy.toUpperCase()]
   const sort_order = order.toUpperCase()
@@ -107,13 +104,16 @@ export function getRequest(
     [options.minModRev, options.maxModRev],
   ])
     if (max > 0n && min > max)
-      throw new CommandError(`no revision is at least ${min} and at most ${max}`, EXIT.badFeature)
+      throw new CommandError(
+        `minimum revision ${min} is greater than maximum revision ${max}`,
+        EXIT.badFeature,
+      )
   return {
     ...range,
     limit: options.limit,
     revision: options.rev,
     sort_target,
-    // They come by key as it is, and sorting them would cost a server all of them.
+    // Results are in key order anyway, and an explicit sort makes the server load the whole range.
     sort_order:
       sort_order === 'DESCEND'
         ? 'DESCEND'
@@ -131,10 +131,10 @@ export function getRequest(
 }
 
 function unknownValue(flag: string, value: string): CommandError {
-  return new CommandError(`${flag} can't be ${value}`, EXIT.badFeature)
+  return new CommandError(`invalid value for ${flag}: ${value}`, EXIT.badFeature)
 }
 
-/** All pages as of one revision. What has no beginning and no end is written as it comes. */
+/** Reads all pages at one revision. Line-based formats are printed as each page arrives. */
 async function showPages(
   command: Command,
   client: Client,
@@ -142,7 +142,7 @@ async function showPages(
   style: EntryStyle,
 ): Promise<void> {
   if (request.sort_order !== 'NONE' || request.sort_target !== 'KEY')
-    throw new CommandError('--stream has keys in their own order only')
+    throw new CommandError('--stream supports only ascending key order')
   const isLines = /^(simple|jsonl)$/.test(globalsOf(command).writeOut)
   const kvs: KeyValue[] = []
   let [{ key, revision }, left] = [request, Number(request.limit) || Number.POSITIVE_INFINITY]
@@ -162,7 +162,7 @@ async function showPages(
   }
 }
 
-/** Behind a key, it makes the next one. */
+/** Appending this to a key gives the next possible key. */
 const ZERO = new Uint8Array(1)
 
 export function rangeResponse(response: RangeResponse, style: EntryStyle): CallResponse {

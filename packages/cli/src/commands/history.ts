@@ -20,12 +20,12 @@ export function register(program: Command): void {
     .command('history')
     .argument('<key>')
     .description(
-      `Show what a key was before, the newest first.
+      `Show the previous versions of a key, newest first.
 
-It goes back to the last compaction. To have an old value as it was, get it by its revision.`,
+History goes back to the last compaction. Use "quorate show KEY@REVISION" to read a full value.`,
     )
-    .option('--limit <n>', 'so many versions; 0: all (default: 20)', wholeNumber)
-    .option('--diff', 'with the lines that each has changed')
+    .option('--limit <n>', 'maximum number of versions, or 0 for all (default: 20)', wholeNumber)
+    .option('--diff', 'show a diff for each version')
     .action(async (key: string, options: HistoryOptions) => {
       const { limit = 20n, diff = false } = options
       const versions = versionsOf(await connect(command, asking()), key)
@@ -55,7 +55,7 @@ async function tell(
 ): Promise<void> {
   const paint = paintFor(process.stdout)
   let told = 0
-  /** It is told when it is known what was before it. */
+  /** Printed once the next older version is known, because the diff needs both. */
   let newer: Version | undefined
   const next = async (older?: Version) => {
     if (newer !== undefined) await print(lineOf(newer, paint))
@@ -70,10 +70,10 @@ async function tell(
   }
   for await (const version of versions) {
     await next(version)
-    if (told++ === limit && limit > 0) return print(paint('dim', 'There is more: --limit 0\n'))
+    if (told++ === limit && limit > 0)
+      return print(paint('dim', 'Use --limit 0 to show older versions.\n'))
   }
-  if (newer === undefined)
-    throw new CommandError(`${printable(key)} was never there, as far as the cluster knows`)
+  if (newer === undefined) throw new CommandError(`no history found for key ${printable(key)}`)
   await next()
 }
 
@@ -84,7 +84,7 @@ function bytesOf(version: Version | undefined): Uint8Array | undefined {
 function lineOf(version: Version, paint: Paint): string {
   const revision = paint('magenta', String(version.revision).padEnd(8))
   if (version.type === 'compacted')
-    return paint('dim', `What was before revision ${version.revision} is compacted.\n`)
+    return paint('dim', `History before revision ${version.revision} has been compacted.\n`)
   if (version.type === 'deleted') return `${revision} ${paint('red', 'deleted')}\n`
   const { value, lease } = version.entry
   const marks = lease > 0n ? ` (lease ${lease.toString(16)})` : ''

@@ -21,19 +21,19 @@ interface ImportOptions {
 export function register(program: Command): void {
   const command = program
     .command('import')
-    .argument('<file>', 'as quorate export writes it, or as you do; -: stdin')
-    .argument('[prefix]', 'what is put before each key in the file', '')
+    .argument('<file>', 'file or directory to import, or - for stdin')
+    .argument('[prefix]', 'prefix to add to each key', '')
     .description(
-      prose(`Put what a file of JSON, YAML or .env has, or a folder with a file for each key.
+      prose(`Import keys from a JSON, YAML or .env file, or from a directory.
 
-Keys that have their value already are left alone. It is done in transactions as large as the server
-takes them, so others may see a part of it; if it is interrupted, do it again.`),
+Keys that already have the same value are skipped. A large import is split into several
+transactions, so it is not atomic. If it is interrupted, run it again.`),
     )
     .addOption(formatOption())
-    .option('--delete', 'delete keys with the prefix that are not in the file and have no lease')
-    .option('--dry-run', 'show what would change, and change nothing')
+    .option('--delete', 'delete keys under the prefix that are not in the file and have no lease')
+    .option('--dry-run', 'show the changes without applying them')
     .action(async (file: string, prefix: string, options: ImportOptions) => {
-      if (options.delete && prefix === '') throw bad('--delete needs a PREFIX')
+      if (options.delete && prefix === '') throw bad('--delete requires a prefix')
       const items = await readItems(file, options.format)
       const work = new Import(await connect(command), options.dryRun ?? false)
       const keyed = new Map(
@@ -63,10 +63,10 @@ interface Wanted {
   readonly item: Item
 }
 
-/** Transactions: a cluster may be far away. */
+/** The number of concurrent transactions, to hide the latency of a distant cluster. */
 const AT_ONCE = 4
 
-/** Guards what an import has done so far. */
+/** Applies an import and counts its changes. */
 class Import {
   readonly #client: Client
   readonly #isDry: boolean
@@ -84,9 +84,9 @@ class Import {
 
   get report(): string {
     const { new: created, changed, same, deleted } = this.#counts
-    const would = this.#isDry ? 'Would put' : 'Put'
+    const would = this.#isDry ? 'Would import' : 'Imported'
     const gone = deleted > 0 ? `, ${this.#isDry ? 'delete' : 'deleted'} ${deleted}` : ''
-    return `${would} ${created} new and ${changed} changed keys${gone}; ${same} are as they were.`
+    return `${would} ${created} new and ${changed} changed keys${gone}; ${same} unchanged.`
   }
 
   async put(all: readonly Wanted[]): Promise<void> {
@@ -99,9 +99,9 @@ class Import {
         if (!this.#isDry) progress(done, all.length, `${all.length} keys`)
       }
     }
-    // What is shown is to be in order.
+    // A dry run uses one worker to keep its output in order.
     const workers = Array.from({ length: this.#isDry ? 1 : AT_ONCE }, work)
-    // Where one fails the others end what they have begun, so that it is counted.
+    // If one worker fails, wait for the others so that their writes are counted.
     await Promise.allSettled(workers)
     await Promise.all(workers)
   }
@@ -115,7 +115,7 @@ class Import {
         : [{ key, value, entry }]
     })
     if (!this.#isDry)
-      // Who gave a key its lease wants it to end with that.
+      // Keep the existing lease, so that the key still expires with it.
       await this.#commit(
         changes.map(({ key, value, entry }) => op.put(key, value, { lease: entry?.lease ?? 0n })),
       )
@@ -128,7 +128,7 @@ class Import {
 
   async deleteOthers(prefix: string, isWanted: (key: string) => boolean): Promise<void> {
     for await (const page of this.#client.list({ prefix }, { keysOnly: true }).pages()) {
-      // A key with a lease is somebody's lock or address, which no file has.
+      // Keys with a lease, such as locks and service registrations, are not expected in the file.
       const others = page
         .filter(({ lease }) => lease === 0n)
         .map(({ keyBytes }) => keyBytes)
@@ -142,7 +142,10 @@ class Import {
     }
   }
 
-  /** In halves, and halves of these, where the server takes less than etcd does by itself. */
+  /**
+   * Runs a batch, and splits it in half recursively if the server's limits are below etcd's
+   * defaults.
+   */
   async #inParts<T>(all: readonly T[], run: (part: readonly T[]) => Promise<void>): Promise<void> {
     try {
       await run(all)

@@ -27,7 +27,7 @@ interface InitOptions {
   readonly yes?: boolean
 }
 
-/** The class of the members, as the package exports it, and as their objects are bound. */
+/** The exported Durable Object class of the members, and the name of its binding. */
 const CLASS = 'QuorateMember'
 const MEMBERS = 'MEMBERS'
 
@@ -35,19 +35,21 @@ export function register(program: Command): void {
   const command = program
     .command('init')
     .description(
-      prose(`Give the Worker in this folder a cluster of its own, or a binding to one that is deployed. It adds
-what is missing to wrangler's configuration and to the Worker's main module; you see it before, and
-are asked.`),
+      prose(`Add Quorate to the Worker in this directory.
+
+By default, this embeds a cluster in the Worker. With --service, it adds a service binding to a
+separate Quorate deployment instead. Changes to the wrangler configuration and the main module are
+shown for confirmation first.`),
     )
-    .option('--service [name]', 'bind a deployed Worker of Quorate instead, called quorate')
+    .option('--service [name]', 'bind to a deployed Quorate Worker (default: quorate)')
     .option(
       '--app-user <name>',
       `the user that the --service binding acts as (default: ${APP_USER})`,
     )
-    .option('-c, --config <file>', "wrangler's configuration, where it is not found here")
-    .option('-y, --yes', "don't ask")
+    .option('-c, --config <file>', 'path to the wrangler configuration file')
+    .option('-y, --yes', 'skip the confirmation prompt')
     .action(async ({ service, appUser, config: file, yes = false }: InitOptions) => {
-      if (appUser !== undefined && !service) throw bad('--app-user needs --service')
+      if (appUser !== undefined && !service) throw bad('--app-user requires --service')
       const config = findConfig(process.cwd(), file)
       const { clusterName } = globalsOf(command)
       const name = service === true ? 'quorate' : service
@@ -58,14 +60,18 @@ are asked.`),
       if (edits.length > 0) {
         const paint = paintFor(process.stderr)
         process.stderr.write(`${edits.map((edit) => differenceOf(edit, paint)).join('\n')}\n`)
-        if (!yes && !(await isAgreed('Change it so?')))
-          throw new CommandError('Nothing is changed.', undefined, 'With --yes it is done unasked.')
+        if (!yes && !(await isAgreed('Apply these changes?')))
+          throw new CommandError(
+            'Canceled. Nothing was changed.',
+            undefined,
+            'Use --yes to skip the confirmation prompt.',
+          )
         applyAll(edits)
       }
       show(command, {
         simple: () =>
           changed.length === 0
-            ? 'All is there already: nothing is changed.\n'
+            ? 'Quorate is already set up. Nothing was changed.\n'
             : `Changed: ${changed.join(', ')}\n${environmentsOf(config)}\n${service ? NEXT_BOUND : NEXT_EMBEDDED}`,
         json: () => ({ changed }),
       })
@@ -73,19 +79,23 @@ are asked.`),
   example(command, 'quorate init', 'quorate init --service quorate --yes')
 }
 
-const NEXT_EMBEDDED = `Next: npm install quorate @quorate/client, and in the Worker
+const NEXT_EMBEDDED = `Next, install quorate and @quorate/client. They are not on npm yet, so pack them
+from a clone of the repository (see docs/getting-started/quickstart.md).
+
+Then connect from your Worker:
 
   import { env } from 'cloudflare:workers'
   import { connect } from '@quorate/client'
   import { createQuorate } from 'quorate'
-
   const q = connect(createQuorate(env).binding)
 `
-const NEXT_BOUND = `Next: npm install @quorate/client, and in the Worker
+const NEXT_BOUND = `Next, install @quorate/client. It is not on npm yet, so pack it from a clone of
+the repository (see docs/getting-started/quickstart.md).
+
+Then connect from your Worker:
 
   import { env } from 'cloudflare:workers'
   import { connect } from '@quorate/client'
-
   const q = connect(env.QUORATE)
 
 The binding acts as the cluster user in props.user. To check that user against a deployment:
@@ -93,12 +103,14 @@ The binding acts as the cluster user in props.user. To check that user against a
   quorate --endpoints <url> --user root doctor
 `
 
-/** wrangler gives an environment none of the bindings that stand above it. */
+/**
+ * Returns a reminder if there are wrangler environments, which do not inherit top-level bindings.
+ */
 function environmentsOf({ data }: Config): string {
   const names = Object.keys((data.env ?? {}) as object).map((name) => `env.${name}`)
   return names.length === 0
     ? ''
-    : `Bindings are not inherited: ${names.join(', ')} need the same.\n`
+    : `Environments do not inherit bindings. Add the same binding to: ${names.join(', ')}\n`
 }
 
 function editOf(config: Config, additions: readonly Addition[]): Edit[] {
@@ -106,7 +118,7 @@ function editOf(config: Config, additions: readonly Addition[]): Edit[] {
   return additions.length === 0 ? [] : [{ file, before, after: textWith(config, additions) }]
 }
 
-/** A service binding: another Worker has the cluster. `appUser` is the value of `--app-user`. */
+/** Returns the edits that add a service binding. `appUser` is the value of `--app-user`. */
 function bound(config: Config, entry: ReturnType<typeof serviceEntry>, appUser?: string): Edit[] {
   const own = listAt(config.data, ['services']).find(({ binding }) => binding === entry.binding)
   if (own !== undefined && (own.service !== entry.service || own.entrypoint !== entry.entrypoint))
@@ -126,7 +138,9 @@ function bound(config: Config, entry: ReturnType<typeof serviceEntry>, appUser?:
   return []
 }
 
-/** The members are objects of the Worker itself. */
+/**
+ * Returns the edits that embed a cluster, whose members are Durable Objects of the Worker itself.
+ */
 function embedded(config: Config): Edit[] {
   const { data, file } = config
   const bindings = ['durable_objects', 'bindings']
@@ -142,10 +156,14 @@ function embedded(config: Config): Edit[] {
   return [...editOf(config, additions), ...mainModule(data.main, file)]
 }
 
-/** Else a caller that has gone may still be given the lock that it waited for. */
+/**
+ * Without this flag, a caller that has disconnected can still acquire the lock it was waiting for.
+ */
 const SIGNAL: Addition = { path: ['compatibility_flags'], entry: 'enable_request_signal' }
 
-/** Says that the class is new, in the one way or the other that wrangler has. */
+/**
+ * Declares the Durable Object class in `exports` if the configuration uses it, or as a migration.
+ */
 function storage({ data }: Config): Addition[] {
   if (typeof data.exports === 'object' && data.exports !== null) {
     const entry = { type: 'durable-object', storage: 'sqlite' }
@@ -164,14 +182,14 @@ function mainModule(main: unknown, config: string): Edit[] {
   const file = join(dirname(config), typeof main === 'string' ? main : '')
   if (typeof main !== 'string' || !existsSync(file))
     throw new CommandError(
-      `${relative('', config)} names no main module that is there`,
+      `${relative('', config)} has no "main" module, or the file does not exist`,
       undefined,
-      'A cluster lives in a Worker with code: write main = "src/index.ts", and the module.',
+      'An embedded cluster needs a Worker script. Create one and set main = "src/index.ts".',
     )
   const before = readFileSync(file, 'utf8')
   if (!/\bexport\b/.test(before))
     throw new CommandError(
-      `${relative('', file)} exports nothing: it is no module, and can't have Durable Objects`,
+      `${relative('', file)} has no exports. Durable Objects require an ES module Worker.`,
     )
   return hasExport(before, CLASS)
     ? []
@@ -180,8 +198,8 @@ function mainModule(main: unknown, config: string): Edit[] {
 
 function taken({ file }: Config, name: string): CommandError {
   return new CommandError(
-    `${relative('', file)} has another binding called ${name}`,
+    `${relative('', file)} already has a different binding named ${name}`,
     undefined,
-    'Give that one another name, there and in your code.',
+    'Rename that binding in the configuration and in your code, then try again.',
   )
 }

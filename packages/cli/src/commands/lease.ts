@@ -20,9 +20,7 @@ import { show, write } from '../output/show.ts'
 import { idOf, wholeNumber } from '../ranges.ts'
 
 export function register(program: Command): void {
-  const lease = program
-    .command('lease')
-    .description('Grant, revoke, look at and keep alive leases.')
+  const lease = program.command('lease').description('Grant, revoke, inspect and renew leases.')
   grant(lease)
   revoke(lease)
   timeToLive(lease)
@@ -30,12 +28,12 @@ export function register(program: Command): void {
   keepAlive(lease)
 }
 
-/** As leases are shown. */
+/** Formats a lease ID as 16 hexadecimal digits. */
 function nameOf(id: bigint): string {
   return id.toString(16).padStart(16, '0')
 }
 
-/** In Go the header's fields stand beside those of the answer. */
+/** Inlines the header's fields into the response, as Go does for an embedded struct. */
 function flat(header: ResponseHeader | undefined, rest: object): object {
   return { ...header, ...rest }
 }
@@ -47,8 +45,8 @@ function idField(id: bigint, hex?: boolean): string {
 function grant(lease: Command): void {
   const command = lease
     .command('grant')
-    .description('Grant a lease, which ends after so many seconds, and its keys with it.')
-    .argument('<ttl>', 'seconds', wholeNumber)
+    .description('Create a lease. Keys attached to it are deleted when it expires.')
+    .argument('<ttl>', 'time to live in seconds', wholeNumber)
     .action(async (ttl: bigint) => {
       const client = await connect(command)
       const call = client.call(LeaseGrant, { TTL: ttl })
@@ -68,8 +66,8 @@ function grant(lease: Command): void {
 function revoke(lease: Command): void {
   const command = lease
     .command('revoke')
-    .description('End a lease, and its keys with it.')
-    .argument('<id>', '', idOf)
+    .description('Revoke a lease and delete its keys.')
+    .argument('<id>', 'lease ID in hexadecimal', idOf)
     .action(async (ID: bigint) => {
       const call = (await connect(command)).call(LeaseRevoke, { ID })
       const response = await orExit(EXIT.error, call, 'failed to revoke lease: ')
@@ -83,9 +81,9 @@ function revoke(lease: Command): void {
 function timeToLive(lease: Command): void {
   const command = lease
     .command('timetolive')
-    .description('Say how long a lease still lasts.')
-    .argument('<id>', '', idOf)
-    .option('--keys', 'and which keys end with it')
+    .description('Show the remaining TTL of a lease.')
+    .argument('<id>', 'lease ID in hexadecimal', idOf)
+    .option('--keys', 'list the keys attached to the lease')
     .action(async (id: bigint, options: { readonly keys?: boolean }) => {
       const client = await connect(command)
       const call = client.call(LeaseTimeToLive, { ID: id, keys: options.keys })
@@ -122,7 +120,7 @@ function timeToLive(lease: Command): void {
 function list(lease: Command): void {
   const command = lease
     .command('list')
-    .description('List all leases.')
+    .description('List all active leases.')
     .action(async () => {
       const call = (await connect(command)).call(LeaseLeases, {})
       const { header, leases } = await orExit(EXIT.badConnection, call)
@@ -143,9 +141,9 @@ function list(lease: Command): void {
 function keepAlive(lease: Command): void {
   const command = lease
     .command('keep-alive')
-    .description('Keep a lease alive, until you interrupt this.')
-    .argument('<id>', '', idOf)
-    .option('--once', 'renew it once')
+    .description('Renew a lease until interrupted.')
+    .argument('<id>', 'lease ID in hexadecimal', idOf)
+    .option('--once', 'renew the lease once and exit')
     .action(async (ID: bigint, { once }: { readonly once?: boolean }) => {
       const client = await connect(command)
       const { commandTimeout } = globalsOf(command)
@@ -166,7 +164,7 @@ function keepAlive(lease: Command): void {
         if (once) return
         const third = (Number(TTL) * 1000) / 3
         await sleep(third)
-        // So long it lives on, though nobody answers.
+        // The lease survives this long without a renewal, so keep trying until then.
         timeout = Math.max(commandTimeout, 2 * third)
       }
       if (globalsOf(command).writeOut === 'simple')

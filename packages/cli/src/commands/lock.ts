@@ -14,14 +14,23 @@ export function register(program: Command): void {
   const command = program
     .command('lock')
     .description(
-      prose(`Wait for a lock, and hold it until you interrupt this, or while a command runs.
+      prose(`Acquire a distributed lock.
 
-If the lock is lost, because the cluster was out of reach for too long, the command gets SIGTERM. It
-finds the lock's key in ETCD_LOCK_KEY and its revision in ETCD_LOCK_REV.`),
+The lock is held until you interrupt quorate or, if you give a command, until that command exits.
+The command receives the lock's key in ETCD_LOCK_KEY and its revision in ETCD_LOCK_REV. If the lock
+is lost because the cluster is unreachable for too long, the command is sent SIGTERM.`),
     )
     .argument('<name>')
-    .argument('[command...]', 'what to run; behind -- it may have flags')
-    .option('--ttl <seconds>', 'until the next one has it, if this dies', wholeNumber, 10n)
+    .argument(
+      '[command...]',
+      'command to run while holding the lock; put -- before it if it has flags',
+    )
+    .option(
+      '--ttl <seconds>',
+      'release the lock this long after the process dies',
+      wholeNumber,
+      10n,
+    )
     .action(async (name: string, args: readonly string[], options: { readonly ttl: bigint }) => {
       const ttl = Math.max(1, Number(options.ttl))
       const signal = interruption()
@@ -31,10 +40,10 @@ finds the lock's key in ETCD_LOCK_KEY and its revision in ETCD_LOCK_REV.`),
       try {
         if (args.length > 0) {
           const environment = { ETCD_LOCK_KEY: key, ETCD_LOCK_REV: String(client.revision) }
-          // A signal that ended this would leave the command running without its lock.
+          // Ignore signals, because exiting now would leave the command running without the lock.
           const code = await undisturbed(runCommand(args, environment, lock.lost))
           if (lock.lost.aborted)
-            throw new CommandError('the lock was lost, and the command was told to end')
+            throw new CommandError('the lock was lost, so the command was sent SIGTERM')
           if (code !== 0) throw new CommandError(`exit status ${code}`, code)
           return
         }

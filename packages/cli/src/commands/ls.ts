@@ -14,22 +14,26 @@ interface LsOptions {
   readonly rev?: bigint
 }
 
-/** Of a folder in the one that was asked for, where people read. Programs get all. */
+/** The default number of entries per subfolder with `-w simple`. Other formats list everything. */
 const LIMIT = 10
 
 export function register(program: Command): void {
   const command = program
     .command('ls')
-    .argument('[prefix]', 'what the keys begin with', '')
+    .argument('[prefix]', 'key prefix to list', '')
     .description(
-      `Show keys as a tree, with how many there are in each folder.
+      `List keys as a tree, with the number of keys in each folder.
 
-What is not shown is not read: it takes as long for a million keys as for a thousand.`,
+Keys that are not displayed are counted but not fetched, so this is fast for large key spaces.`,
     )
-    .option('--depth <n>', 'so many levels (default: 2)', wholeNumber)
-    .option('--limit <n>', `so much of each folder within; 0: all (default: ${LIMIT})`, wholeNumber)
-    .option('--separator <text>', 'what stands between folders', '/')
-    .option('--rev <revision>', 'as it was then', wholeNumber)
+    .option('--depth <n>', 'number of levels to show (default: 2)', wholeNumber)
+    .option(
+      '--limit <n>',
+      `maximum entries per subfolder, or 0 for all (default: ${LIMIT})`,
+      wholeNumber,
+    )
+    .option('--separator <text>', 'folder separator in keys', '/')
+    .option('--rev <revision>', 'list keys as of this revision', wholeNumber)
     .action((prefix: string, options: LsOptions) => list(command, prefix, options))
   example(
     command,
@@ -42,8 +46,8 @@ What is not shown is not read: it takes as long for a million keys as for a thou
 async function list(command: Command, prefix: string, options: LsOptions): Promise<void> {
   const { writeOut } = globalsOf(command)
   const { separator, rev, depth = 2n, limit = writeOut === 'simple' ? LIMIT : 0n } = options
-  if (separator === '') throw bad('--separator is empty')
-  if (depth < 1n) throw bad('--depth is 1 or more')
+  if (separator === '') throw bad('--separator must not be empty')
+  if (depth < 1n) throw bad('--depth must be at least 1')
   const { count, branches } = await treeOf(await connect(command), Buffer.from(prefix), {
     separator,
     depth: Number(depth),
@@ -71,7 +75,8 @@ function lineOf(branch: Branch | Rest, paint: Paint): string {
     i === lasts.length - 1 ? (isLast ? '└─ ' : '├─ ') : isLast ? '   ' : '│  ',
   )
   const before = paint('dim', guides.join(''))
-  if ('rest' in branch) return before + paint('dim', `… ${branch.rest} more keys (--limit 0: all)`)
+  if ('rest' in branch)
+    return before + paint('dim', `… ${branch.rest} more keys (use --limit 0 to show all)`)
   const name = printable(branch.name)
   if (branch.count === undefined) return before + (name || paint('dim', '(no name)'))
   return `${before}${paint('cyan', name)} ${paint('dim', `(${branch.count})`)}`

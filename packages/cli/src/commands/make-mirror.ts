@@ -30,21 +30,23 @@ const RETRY_MS = 1000
 export function register(program: Command): void {
   const command = program
     .command('make-mirror')
-    .description('Copy all keys to another cluster, then every change, until you interrupt this.')
+    .description(
+      'Mirror keys to another cluster. Copies existing keys, then streams changes until interrupted.',
+    )
     .argument(
       '<destination>',
-      'where the other cluster answers: a URL, with /clusters/NAME for one of many',
+      'URL of the destination cluster; append /clusters/NAME for a named cluster',
     )
-    .option('--prefix <prefix>', 'only keys that begin so', '')
-    .option('--rev <revision>', 'only changes from then on', wholeNumber)
-    .option('--max-txn-ops <n>', 'so many changes at once at most', Number, 128)
-    .option('--dest-prefix <prefix>', 'what stands there in the place of --prefix')
-    .option('--no-dest-prefix', 'nothing stands there in its place')
-    .option('--dest-user <name[:password]>', 'who writes there')
-    .option('--dest-password <password>', 'the password, where --dest-user does not have it')
-    .option('--dest-cacert <file>', 'as --cacert, for the other cluster')
-    .option('--dest-cert <file>', 'as --cert')
-    .option('--dest-key <file>', 'as --key')
+    .option('--prefix <prefix>', 'mirror only keys with this prefix', '')
+    .option('--rev <revision>', 'skip the initial copy and start at this revision', wholeNumber)
+    .option('--max-txn-ops <n>', 'maximum number of operations per transaction', Number, 128)
+    .option('--dest-prefix <prefix>', 'replace --prefix with this prefix in the destination')
+    .option('--no-dest-prefix', 'strip --prefix from keys in the destination')
+    .option('--dest-user <name[:password]>', 'username[:password] for the destination')
+    .option('--dest-password <password>', 'password for the destination, if not in --dest-user')
+    .option('--dest-cacert <file>', "CA bundle to verify the destination's certificate")
+    .option('--dest-cert <file>', 'TLS client certificate for the destination')
+    .option('--dest-key <file>', 'TLS client key for the destination')
     .addOption(new Option('--dest-insecure-transport').hideHelp())
     .addOption(new Option('--no-dest-insecure-transport').hideHelp())
     .action(async (destination: string, options: MirrorOptions) => {
@@ -89,7 +91,7 @@ async function mirror(source: Client, copy: Copy, { prefix, rev }: MirrorOptions
     }
   const watcher = source.watch({ prefix }, { startRevision: next })
   for await (const { changes } of watcher.batches()) {
-    // A transaction can't change a key twice, so each revision is one of its own.
+    // A transaction cannot modify a key twice, so each revision gets its own transaction.
     for (let i = 0, end = 0; i < changes.length; i = end) {
       while (changes[end]?.revision === changes[i]?.revision) end++
       const all = changes.slice(i, end)
@@ -98,13 +100,13 @@ async function mirror(source: Client, copy: Copy, { prefix, rev }: MirrorOptions
   }
 }
 
-/** A key as it is to be; without a value it is to be gone. */
+/** A write to apply to the destination. An undefined value deletes the key. */
 interface Wanted {
   readonly key: Uint8Array
   readonly value: Uint8Array | undefined
 }
 
-/** Guards how much the other cluster has been told. */
+/** Writes to the destination cluster and counts the operations. */
 class Copy {
   total = 0
   readonly #client: Client
@@ -113,7 +115,7 @@ class Copy {
   readonly #most: number
 
   constructor(client: Client, { prefix, destPrefix, maxTxnOps }: MirrorOptions) {
-    if (!(maxTxnOps >= 1)) throw bad('--max-txn-ops is at least 1')
+    if (!(maxTxnOps >= 1)) throw bad('--max-txn-ops must be at least 1')
     this.#client = client
     this.#cut = Buffer.byteLength(prefix)
     this.#prefix = Buffer.from(destPrefix === false ? '' : (destPrefix ?? prefix))
@@ -135,7 +137,7 @@ class Copy {
       : { request_put: { key: there, value } }
   }
 
-  /** Nobody else writes there, so what may have been done may be done again. */
+  /** Retries even after an unknown outcome, which is safe because the mirror is the only writer. */
   async #commit(success: readonly Input<RequestOp>[]): Promise<void> {
     for (;;) {
       try {
@@ -144,7 +146,7 @@ class Copy {
       } catch (thrown) {
         const { retryable, outcome, message } = thrown as QuorateError
         if (!retryable && outcome !== 'unknown') throw thrown
-        warn(`The destination does not answer: ${message}\n`)
+        warn(`Destination unavailable, retrying: ${message}\n`)
         await sleep(RETRY_MS)
       }
     }
