@@ -25,14 +25,14 @@ function define(
   description: string,
 ): void {
   const command = downgrade.command(name).description(description)
-  const isTold = action !== 'CANCEL'
-  if (isTold) command.argument('<version>')
+  const needsVersion = action !== 'CANCEL'
+  if (needsVersion) command.argument('<version>')
   command.action(async (version: unknown) => {
-    const request = { action, version: isTold ? (version as string) : '' }
+    const request = { action, version: needsVersion ? (version as string) : '' }
     const response = await (await connect(command)).call(Downgrade, request)
     reply(command, DowngradeResponse, response, {
       simple: () => `Downgrade ${name} success, cluster version ${response.version}\n`,
     })
   })
-  example(command, `quorate downgrade ${name}${isTold ? ' 3.6' : ''}`)
+  example(command, `quorate downgrade ${name}${needsVersion ? ' 3.6' : ''}`)
 }

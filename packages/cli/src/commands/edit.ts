@@ -26,7 +26,7 @@ overwrite or quit. Single-line JSON is formatted for editing and saved as a sing
         throw new CommandError(
           `cannot edit ${printable(key)}: the value is binary`,
           EXIT.badInput,
-          BINARY,
+          BINARY_ADVICE,
         )
       const draft = new Draft(key, entry?.value)
       try {
@@ -41,7 +41,7 @@ overwrite or quit. Single-line JSON is formatted for editing and saved as a sing
   example(command, 'quorate edit flags/beta', 'EDITOR="code --wait" quorate edit limits')
 }
 
-const BINARY = `Edit it as a file instead:
+const BINARY_ADVICE = `Edit it as a file instead:
 quorate show KEY --raw > FILE, then: quorate put KEY < FILE`
 
 /** Runs the editor until the value is saved or unchanged, and returns a status message. */
@@ -63,25 +63,25 @@ async function edit(
     if (Buffer.compare(value, base?.value ?? new Uint8Array()) === 0) return 'No changes.'
     const revision = await putUnlessChanged(client, key, value, base)
     if (revision !== undefined) return `Saved at revision ${revision}.`
-    const now = await client.get(key)
-    if (isSame(base, now)) {
+    const current = await client.get(key)
+    if (isSame(base, current)) {
       // The key was rewritten with the same value, or only its lease changed.
-      base = now
+      base = current
       choice = 'o'
       continue
     }
-    tellConflict(key, base, now)
+    printConflict(key, base, current)
     choice = await choose('Edit the merged value, overwrite their change, or quit?', 'eoq')
     if (choice === 'q')
       throw new CommandError('Another client changed the key. Your changes were not applied.')
-    if (choice === 'e') draft.merge(base?.value, now?.value)
-    base = now
+    if (choice === 'e') draft.merge(base?.value, current?.value)
+    base = current
   }
 }
 
-function isSame(one: Entry | null, other: Entry | null): boolean {
-  if (one === null || other === null) return one === other
-  return Buffer.compare(one.value, other.value) === 0
+function isSame(a: Entry | null, b: Entry | null): boolean {
+  if (a === null || b === null) return a === b
+  return Buffer.compare(a.value, b.value) === 0
 }
 
 /** Returns the revision of the write, or undefined if the key no longer matches `base`. */
@@ -101,9 +101,9 @@ async function putUnlessChanged(
   }
 }
 
-function tellConflict(key: string, base: Entry | null, now: Entry | null): void {
-  const what = now === null ? 'deleted' : 'changed'
+function printConflict(key: string, base: Entry | null, current: Entry | null): void {
+  const action = current === null ? 'deleted' : 'changed'
   process.stderr.write(
-    `Another client ${what} ${printable(key)} while you were editing:\n${differenceOf(base?.value, now?.value, paintFor(process.stderr))}`,
+    `Another client ${action} ${printable(key)} while you were editing:\n${differenceOf(base?.value, current?.value, paintFor(process.stderr))}`,
   )
 }

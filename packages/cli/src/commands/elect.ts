@@ -30,10 +30,10 @@ export function register(program: Command): void {
         if (listen === (proposal !== undefined))
           throw bad('elect requires either a proposal or --listen, but not both')
         const client = await connect(command)
-        const tell = (response: RangeResponse) =>
+        const print = (response: RangeResponse) =>
           show(command, rangeResponse(response, globalsOf(command)))
-        if (proposal === undefined) await observe(client, name, tell)
-        else await campaign(client, name, proposal, tell)
+        if (proposal === undefined) await observe(client, name, print)
+        else await campaign(client, name, proposal, print)
       },
     )
   example(command, 'quorate elect scheduler host-7', 'quorate elect scheduler --listen')
@@ -43,20 +43,20 @@ async function campaign(
   client: Client,
   name: string,
   proposal: string,
-  tell: (response: RangeResponse) => void,
+  print: (response: RangeResponse) => void,
 ): Promise<void> {
   const signal = interruption()
-  await using lead = await client.election(name).campaign(proposal, { signal, ttl: 60 })
-  const key = `${name}/${lead.lease.id.toString(16)}`
-  tell(await client.call(Range, { key: Buffer.from(key) }))
-  await Promise.race([abortionOf(signal), abortionOf(lead.lost)])
+  await using leadership = await client.election(name).campaign(proposal, { signal, ttl: 60 })
+  const key = `${name}/${leadership.lease.id.toString(16)}`
+  print(await client.call(Range, { key: Buffer.from(key) }))
+  await Promise.race([abortionOf(signal), abortionOf(leadership.lost)])
   if (!signal.aborted) throw new CommandError('elect: session expired')
 }
 
 async function observe(
   client: Client,
   name: string,
-  tell: (response: RangeResponse) => void,
+  print: (response: RangeResponse) => void,
 ): Promise<void> {
   const signal = interruption()
   const { header } = await client.call(Range, { key: Buffer.from(name) }, { signal })
@@ -64,7 +64,7 @@ async function observe(
     if (leader === null || header === undefined) continue
     const kv = kvOf(leader)
     const key = Buffer.concat([Buffer.from(name), kv.key])
-    const now = { ...header, revision: client.revision }
-    tell({ header: now, kvs: [{ ...kv, key }], more: false, count: 0n })
+    const current = { ...header, revision: client.revision }
+    print({ header: current, kvs: [{ ...kv, key }], more: false, count: 0n })
   }
 }

@@ -43,15 +43,20 @@ function health(endpoint: Command): void {
   const command = define(endpoint, 'health', 'Check the health of each endpoint.').action(
     async ({ cluster }: ClusterOption) => {
       const endpoints = await eachEndpoint(command, cluster)
-      const found = await Promise.all(endpoints.map(healthOf))
-      const cells = found.map((one) => [one.endpoint, `${one.health}`, one.took, one.error ?? ''])
+      const results = await Promise.all(endpoints.map(checkHealth))
+      const cells = results.map((result) => [
+        result.endpoint,
+        `${result.health}`,
+        result.took,
+        result.error ?? '',
+      ])
       show(command, {
         simple: () =>
-          found
-            .filter((one) => one.health)
+          results
+            .filter((result) => result.health)
             .map(healthLine)
             .join(''),
-        json: () => found,
+        json: () => results,
         table: () => tableOf(['endpoint', 'health', 'took', 'error'], cells),
         fields: () =>
           cells
@@ -65,9 +70,9 @@ function health(endpoint: Command): void {
             )
             .join(''),
       })
-      const ill = found.filter((one) => !one.health)
-      if (ill.length === 0) return
-      if (globalsOf(command).writeOut === 'simple') warn(ill.map(healthLine).join(''))
+      const unhealthy = results.filter((result) => !result.health)
+      if (unhealthy.length === 0) return
+      if (globalsOf(command).writeOut === 'simple') warn(unhealthy.map(healthLine).join(''))
       throw new CommandError('unhealthy cluster')
     },
   )
@@ -83,19 +88,19 @@ function healthLine({ endpoint, took, error }: Health): string {
 /**
  * Checks an endpoint with a linearizable read. A permission error also proves that it has a quorum.
  */
-async function healthOf({ name, client }: Endpoint): Promise<Health> {
-  const began = performance.now()
+async function checkHealth({ name, client }: Endpoint): Promise<Health> {
+  const startedAt = performance.now()
   const read = client.call(Range, { key: Buffer.from('health') }).then(
     () => undefined,
     ({ code, message }: QuorateError) => (code === 'PERMISSION_DENIED' ? undefined : message),
   )
-  const why = await read
-  const took = timeOf(performance.now() - began)
-  const error = why ?? (await alarmsOf(client))
+  const readError = await read
+  const took = timeOf(performance.now() - startedAt)
+  const error = readError ?? (await checkAlarms(client))
   return { endpoint: name, health: error === undefined, took, error }
 }
 
-async function alarmsOf(client: Endpoint['client']): Promise<string | undefined> {
+async function checkAlarms(client: Endpoint['client']): Promise<string | undefined> {
   try {
     const { alarms } = await client.call(Alarm, { action: 'GET' })
     const names = alarms.map(({ alarm }) => `${alarm} `)
@@ -108,25 +113,25 @@ async function alarmsOf(client: Endpoint['client']): Promise<string | undefined>
 /**
  * Calls every endpoint and prints the responses. If any call fails, logs it and throws at the end.
  */
-async function responsesOf<T>(
+async function callEach<T>(
   endpoints: readonly Endpoint[],
   what: string,
-  ask: (endpoint: Endpoint) => Promise<T>,
-  tell: (responses: readonly (readonly [name: string, response: T])[]) => void,
+  call: (endpoint: Endpoint) => Promise<T>,
+  print: (responses: readonly (readonly [name: string, response: T])[]) => void,
 ): Promise<void> {
-  const settled = await Promise.allSettled(endpoints.map(ask))
+  const settled = await Promise.allSettled(endpoints.map(call))
   const responses: (readonly [string, T])[] = []
-  let why: string | undefined
-  for (const [i, one] of settled.entries()) {
+  let lastError: string | undefined
+  for (const [i, result] of settled.entries()) {
     const name = endpoints[i]?.name ?? ''
-    if (one.status === 'fulfilled') responses.push([name, one.value])
+    if (result.status === 'fulfilled') responses.push([name, result.value])
     else {
-      why = (one.reason as Error).message
-      warn(`Failed to get the ${what} of endpoint ${name} (${why})\n`)
+      lastError = (result.reason as Error).message
+      warn(`Failed to get the ${what} of endpoint ${name} (${lastError})\n`)
     }
   }
-  tell(responses)
-  if (why !== undefined) throw new CommandError(why, EXIT.error)
+  print(responses)
+  if (lastError !== undefined) throw new CommandError(lastError, EXIT.error)
 }
 
 const STATUS_COLUMNS = [
@@ -142,7 +147,7 @@ function status(endpoint: Command): void {
     `Show the Raft status, leader and database size of each endpoint.`,
   ).action(async ({ cluster }: ClusterOption) => {
     const endpoints = await eachEndpoint(command, cluster)
-    await responsesOf(
+    await callEach(
       endpoints,
       'status',
       ({ client }) => client.call(Status, {}),
@@ -206,7 +211,7 @@ function hashKV(endpoint: Command): void {
     .option('--rev <revision>', 'hash up to this revision (default: latest)', wholeNumber)
     .action(async ({ cluster, rev }: ClusterOption & { readonly rev?: bigint }) => {
       const endpoints = await eachEndpoint(command, cluster)
-      await responsesOf(
+      await callEach(
         endpoints,
         'hash',
         ({ client }) => client.call(HashKV, { revision: rev }),

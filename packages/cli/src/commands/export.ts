@@ -38,13 +38,13 @@ BASH_ENV), or if a value cannot be quoted for both shells and dotenv parsers.`),
     .option('--rev <revision>', 'export keys as of this revision', wholeNumber)
     .action(async (prefix: string, options: ExportOptions) => {
       const { output: file, format } = options
-      const told = { keys: 0, leased: 0 }
-      const items = itemsOf(await connect(command), prefix, options, told)
+      const counts = { keys: 0, leased: 0 }
+      const items = readEntries(await connect(command), prefix, options, counts)
       await writeItems(items, file, format).finally(() => progress(0, 0))
-      if (file !== undefined) process.stderr.write(`Exported ${told.keys} keys to ${file}.\n`)
-      if (told.leased > 0)
+      if (file !== undefined) process.stderr.write(`Exported ${counts.keys} keys to ${file}.\n`)
+      if (counts.leased > 0)
         process.stderr.write(
-          `Skipped ${told.leased} keys with leases. Use --leased to include them.\n`,
+          `Skipped ${counts.leased} keys with leases. Use --leased to include them.\n`,
         )
     })
   example(
@@ -55,25 +55,25 @@ BASH_ENV), or if a value cannot be quoted for both shells and dotenv parsers.`),
   )
 }
 
-async function* itemsOf(
+async function* readEntries(
   client: Client,
   prefix: string,
   { leased = false, rev, output }: ExportOptions,
-  told: { keys: number; leased: number },
+  counts: { keys: number; leased: number },
 ): AsyncGenerator<Item> {
   const length = Buffer.byteLength(prefix)
-  let all = 0
+  let total = 0
   for await (const page of readPages(client, Buffer.from(prefix), rev)) {
-    all ||= page.count
+    total ||= page.count
     for (const { keyBytes, value, lease } of page) {
-      if (lease > 0n && !leased) told.leased++
+      if (lease > 0n && !leased) counts.leased++
       else {
-        told.keys++
+        counts.keys++
         yield { key: keyBytes.subarray(length), value }
       }
     }
     // Progress would be mixed into the exported text if both went to the terminal.
     if (output !== undefined || !process.stdout.isTTY)
-      progress(told.keys + told.leased, all, `${all} keys`)
+      progress(counts.keys + counts.leased, total, `${total} keys`)
   }
 }

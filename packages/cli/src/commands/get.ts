@@ -35,7 +35,7 @@ interface GetOptions extends RangeOptions {
 }
 
 /** The number of keys per page with `--stream`. */
-const PAGE = 1000
+const PAGE_SIZE = 1000
 
 export function register(program: Command): void {
   const command = defineGet(program.command('get'))
@@ -145,18 +145,18 @@ async function showPages(
     throw new CommandError('--stream supports only ascending key order')
   const isLines = /^(simple|jsonl)$/.test(globalsOf(command).writeOut)
   const kvs: KeyValue[] = []
-  let [{ key, revision }, left] = [request, Number(request.limit) || Number.POSITIVE_INFINITY]
+  let [{ key, revision }, remaining] = [request, Number(request.limit) || Number.POSITIVE_INFINITY]
   for (let first: RangeResponse | undefined; ; ) {
-    const limit = BigInt(Math.min(left, PAGE))
+    const limit = BigInt(Math.min(remaining, PAGE_SIZE))
     const page = await client.call(Range, { ...request, key, revision, limit })
     first ??= page
     revision ||= page.header?.revision
-    left -= page.kvs.length
+    remaining -= page.kvs.length
     if (isLines) show(command, rangeResponse(page, style))
     else kvs.push(...page.kvs)
     await flushed()
     const last = page.kvs.at(-1)
-    if (page.more && last !== undefined && left > 0) key = Buffer.concat([last.key, ZERO])
+    if (page.more && last !== undefined && remaining > 0) key = Buffer.concat([last.key, ZERO])
     else if (isLines) return
     else return show(command, rangeResponse({ ...first, kvs, more: page.more }, style))
   }

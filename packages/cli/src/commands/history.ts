@@ -29,7 +29,8 @@ History goes back to the last compaction. Use "quorate show KEY@REVISION" to rea
     .action(async (key: string, options: HistoryOptions) => {
       const { limit = 20n, diff = false } = options
       const versions = versionsOf(await connect(command, asking()), key)
-      if (globalsOf(command).writeOut === 'simple') return tell(key, versions, Number(limit), diff)
+      if (globalsOf(command).writeOut === 'simple')
+        return printHistory(key, versions, Number(limit), diff)
       const rows: object[] = []
       for await (const version of versions) {
         if (limit > 0n && rows.length >= limit) break
@@ -47,18 +48,18 @@ function rowOf(version: Version): object {
   return { type, revision, version: number, value, ...(lease > 0n && { lease }) }
 }
 
-async function tell(
+async function printHistory(
   key: string,
   versions: AsyncIterable<Version>,
   limit: number,
   withDiff: boolean,
 ): Promise<void> {
   const paint = paintFor(process.stdout)
-  let told = 0
+  let printed = 0
   /** Printed once the next older version is known, because the diff needs both. */
   let newer: Version | undefined
   const next = async (older?: Version) => {
-    if (newer !== undefined) await print(lineOf(newer, paint))
+    if (newer !== undefined) await print(formatVersion(newer, paint))
     if (
       withDiff &&
       newer !== undefined &&
@@ -70,7 +71,7 @@ async function tell(
   }
   for await (const version of versions) {
     await next(version)
-    if (told++ === limit && limit > 0)
+    if (printed++ === limit && limit > 0)
       return print(paint('dim', 'Use --limit 0 to show older versions.\n'))
   }
   if (newer === undefined) throw new CommandError(`no history found for key ${printable(key)}`)
@@ -81,12 +82,12 @@ function bytesOf(version: Version | undefined): Uint8Array | undefined {
   return version?.type === 'put' ? version.entry.value : undefined
 }
 
-function lineOf(version: Version, paint: Paint): string {
+function formatVersion(version: Version, paint: Paint): string {
   const revision = paint('magenta', String(version.revision).padEnd(8))
   if (version.type === 'compacted')
     return paint('dim', `History before revision ${version.revision} has been compacted.\n`)
   if (version.type === 'deleted') return `${revision} ${paint('red', 'deleted')}\n`
   const { value, lease } = version.entry
-  const marks = lease > 0n ? ` (lease ${lease.toString(16)})` : ''
-  return `${revision} ${fitting(inShort(value), 9 + marks.length)}${paint('dim', marks)}\n`
+  const suffix = lease > 0n ? ` (lease ${lease.toString(16)})` : ''
+  return `${revision} ${fitting(inShort(value), 9 + suffix.length)}${paint('dim', suffix)}\n`
 }

@@ -35,7 +35,7 @@ transactions, so it is not atomic. If it is interrupted, run it again.`),
     .action(async (file: string, prefix: string, options: ImportOptions) => {
       if (options.delete && prefix === '') throw bad('--delete requires a prefix')
       const items = await readItems(file, options.format)
-      const work = new Import(await connect(command), options.dryRun ?? false)
+      const importer = new Import(await connect(command), options.dryRun ?? false)
       const keyed = new Map(
         items.map((item) => {
           const key = Buffer.concat([Buffer.from(prefix), item.key])
@@ -43,11 +43,11 @@ transactions, so it is not atomic. If it is interrupted, run it again.`),
         }),
       )
       try {
-        await work.put([...keyed.values()])
-        if (options.delete) await work.deleteOthers(prefix, (key) => keyed.has(key))
+        await importer.put([...keyed.values()])
+        if (options.delete) await importer.deleteMissing(prefix, (key) => keyed.has(key))
       } finally {
         progress(0, 0)
-        if (work.hasDone) process.stderr.write(`${work.report}\n`)
+        if (importer.hasResults) process.stderr.write(`${importer.report}\n`)
       }
     })
   example(
@@ -58,55 +58,55 @@ transactions, so it is not atomic. If it is interrupted, run it again.`),
   )
 }
 
-interface Wanted {
+interface ImportEntry {
   readonly key: Uint8Array
   readonly item: Item
 }
 
 /** The number of concurrent transactions, to hide the latency of a distant cluster. */
-const AT_ONCE = 4
+const CONCURRENCY = 4
 
 /** Applies an import and counts its changes. */
 class Import {
   readonly #client: Client
-  readonly #isDry: boolean
+  readonly #isDryRun: boolean
   readonly #paint: Paint = paintFor(process.stdout)
   readonly #counts = { new: 0, changed: 0, same: 0, deleted: 0 }
 
-  constructor(client: Client, isDry: boolean) {
+  constructor(client: Client, isDryRun: boolean) {
     this.#client = client
-    this.#isDry = isDry
+    this.#isDryRun = isDryRun
   }
 
-  get hasDone(): boolean {
+  get hasResults(): boolean {
     return Object.values(this.#counts).some((count) => count > 0)
   }
 
   get report(): string {
     const { new: created, changed, same, deleted } = this.#counts
-    const would = this.#isDry ? 'Would import' : 'Imported'
-    const gone = deleted > 0 ? `, ${this.#isDry ? 'delete' : 'deleted'} ${deleted}` : ''
-    return `${would} ${created} new and ${changed} changed keys${gone}; ${same} unchanged.`
+    const verb = this.#isDryRun ? 'Would import' : 'Imported'
+    const deletions = deleted > 0 ? `, ${this.#isDryRun ? 'delete' : 'deleted'} ${deleted}` : ''
+    return `${verb} ${created} new and ${changed} changed keys${deletions}; ${same} unchanged.`
   }
 
-  async put(all: readonly Wanted[]): Promise<void> {
+  async put(entries: readonly ImportEntry[]): Promise<void> {
     let done = 0
-    const batches = splitIntoBatches(all, ({ key, item }) => key.length + item.value.length)
-    const work = async (): Promise<void> => {
+    const batches = splitIntoBatches(entries, ({ key, item }) => key.length + item.value.length)
+    const worker = async (): Promise<void> => {
       for (const batch of batches) {
-        await this.#inParts(batch, (part) => this.#putPart(part))
+        await this.#runSplitting(batch, (part) => this.#putPart(part))
         done += batch.length
-        if (!this.#isDry) progress(done, all.length, `${all.length} keys`)
+        if (!this.#isDryRun) progress(done, entries.length, `${entries.length} keys`)
       }
     }
     // A dry run uses one worker to keep its output in order.
-    const workers = Array.from({ length: this.#isDry ? 1 : AT_ONCE }, work)
+    const workers = Array.from({ length: this.#isDryRun ? 1 : CONCURRENCY }, worker)
     // If one worker fails, wait for the others so that their writes are counted.
     await Promise.allSettled(workers)
     await Promise.all(workers)
   }
 
-  async #putPart(part: readonly Wanted[]): Promise<void> {
+  async #putPart(part: readonly ImportEntry[]): Promise<void> {
     const present = await this.#commit(part.map(({ key }) => op.get(key)))
     const changes = part.flatMap(({ key, item: { value } }, i) => {
       const entry = present[i] as Entry | null
@@ -114,7 +114,7 @@ class Import {
         ? []
         : [{ key, value, entry }]
     })
-    if (!this.#isDry)
+    if (!this.#isDryRun)
       // Keep the existing lease, so that the key still expires with it.
       await this.#commit(
         changes.map(({ key, value, entry }) => op.put(key, value, { lease: entry?.lease ?? 0n })),
@@ -122,22 +122,23 @@ class Import {
     this.#counts.same += part.length - changes.length
     for (const { key, value, entry } of changes) {
       this.#counts[entry === null ? 'new' : 'changed']++
-      if (this.#isDry) await this.#tell(entry === null ? '+' : '~', key, entry?.value, value)
+      if (this.#isDryRun)
+        await this.#printChange(entry === null ? '+' : '~', key, entry?.value, value)
     }
   }
 
-  async deleteOthers(prefix: string, isWanted: (key: string) => boolean): Promise<void> {
+  async deleteMissing(prefix: string, isImported: (key: string) => boolean): Promise<void> {
     for await (const page of this.#client.list({ prefix }, { keysOnly: true }).pages()) {
       // Keys with a lease, such as locks and service registrations, are not expected in the file.
-      const others = page
+      const missing = page
         .filter(({ lease }) => lease === 0n)
         .map(({ keyBytes }) => keyBytes)
-        .filter((key) => !isWanted(Buffer.from(key).toString('latin1')))
-      for (let i = 0; i < others.length; i += MAX_TXN_OPS)
-        await this.#inParts(others.slice(i, i + MAX_TXN_OPS), async (part) => {
-          if (!this.#isDry) await this.#commit(part.map((key) => op.delete(key)))
+        .filter((key) => !isImported(Buffer.from(key).toString('latin1')))
+      for (let i = 0; i < missing.length; i += MAX_TXN_OPS)
+        await this.#runSplitting(missing.slice(i, i + MAX_TXN_OPS), async (part) => {
+          if (!this.#isDryRun) await this.#commit(part.map((key) => op.delete(key)))
           this.#counts.deleted += part.length
-          for (const key of part) if (this.#isDry) await this.#tell('-', key)
+          for (const key of part) if (this.#isDryRun) await this.#printChange('-', key)
         })
     }
   }
@@ -146,14 +147,17 @@ class Import {
    * Runs a batch, and splits it in half recursively if the server's limits are below etcd's
    * defaults.
    */
-  async #inParts<T>(all: readonly T[], run: (part: readonly T[]) => Promise<void>): Promise<void> {
+  async #runSplitting<T>(
+    entries: readonly T[],
+    run: (part: readonly T[]) => Promise<void>,
+  ): Promise<void> {
     try {
-      await run(all)
+      await run(entries)
     } catch (error) {
-      if (!hasReason(error, ...TOO_MUCH) || all.length < 2) throw error
-      const middle = Math.ceil(all.length / 2)
-      await this.#inParts(all.slice(0, middle), run)
-      await this.#inParts(all.slice(middle), run)
+      if (!hasReason(error, ...LIMIT_REASONS) || entries.length < 2) throw error
+      const middle = Math.ceil(entries.length / 2)
+      await this.#runSplitting(entries.slice(0, middle), run)
+      await this.#runSplitting(entries.slice(middle), run)
     }
   }
 
@@ -167,7 +171,7 @@ class Import {
     ).results
   }
 
-  async #tell(sign: string, key: Uint8Array, before?: Uint8Array, after?: Uint8Array) {
+  async #printChange(sign: string, key: Uint8Array, before?: Uint8Array, after?: Uint8Array) {
     const style = ({ '+': 'green', '-': 'red' } as const)[sign] ?? 'cyan'
     const name = `${sign} ${printable(key)}`
     const isNew = before === undefined && after !== undefined
@@ -177,7 +181,7 @@ class Import {
   }
 }
 
-const TOO_MUCH: readonly Reason[] = [
+const LIMIT_REASONS: readonly Reason[] = [
   'tooManyOps',
   'requestTooLarge',
   'messageTooLarge',

@@ -54,8 +54,8 @@ shown for confirmation first.`),
       const { clusterName } = globalsOf(command)
       const name = service === true ? 'quorate' : service
       const edits = name
-        ? bound(config, serviceEntry(name, appUser, clusterName), appUser)
-        : embedded(config)
+        ? serviceBindingEdits(config, serviceEntry(name, appUser, clusterName), appUser)
+        : embeddedEdits(config)
       const changed = edits.map((edit) => relative('', edit.file))
       if (edits.length > 0) {
         const paint = paintFor(process.stderr)
@@ -72,7 +72,7 @@ shown for confirmation first.`),
         simple: () =>
           changed.length === 0
             ? 'Quorate is already set up. Nothing was changed.\n'
-            : `Changed: ${changed.join(', ')}\n${environmentsOf(config)}\n${service ? NEXT_BOUND : NEXT_EMBEDDED}`,
+            : `Changed: ${changed.join(', ')}\n${environmentsNote(config)}\n${service ? NEXT_SERVICE : NEXT_EMBEDDED}`,
         json: () => ({ changed }),
       })
     })
@@ -89,7 +89,7 @@ Then connect from your Worker:
   import { createQuorate } from 'quorate'
   const q = connect(createQuorate(env).binding)
 `
-const NEXT_BOUND = `Next, install @quorate/client. It is not on npm yet, so pack it from a clone of
+const NEXT_SERVICE = `Next, install @quorate/client. It is not on npm yet, so pack it from a clone of
 the repository (see docs/getting-started/quickstart.md).
 
 Then connect from your Worker:
@@ -106,25 +106,34 @@ The binding acts as the cluster user in props.user. To check that user against a
 /**
  * Returns a reminder if there are wrangler environments, which do not inherit top-level bindings.
  */
-function environmentsOf({ data }: Config): string {
+function environmentsNote({ data }: Config): string {
   const names = Object.keys((data.env ?? {}) as object).map((name) => `env.${name}`)
   return names.length === 0
     ? ''
     : `Environments do not inherit bindings. Add the same binding to: ${names.join(', ')}\n`
 }
 
-function editOf(config: Config, additions: readonly Addition[]): Edit[] {
+function configEdits(config: Config, additions: readonly Addition[]): Edit[] {
   const { file, text: before } = config
   return additions.length === 0 ? [] : [{ file, before, after: textWith(config, additions) }]
 }
 
 /** Returns the edits that add a service binding. `appUser` is the value of `--app-user`. */
-function bound(config: Config, entry: ReturnType<typeof serviceEntry>, appUser?: string): Edit[] {
-  const own = listAt(config.data, ['services']).find(({ binding }) => binding === entry.binding)
-  if (own !== undefined && (own.service !== entry.service || own.entrypoint !== entry.entrypoint))
-    throw taken(config, entry.binding)
-  if (own === undefined) return editOf(config, [{ path: ['services'], entry }])
-  const { user } = (own.props ?? {}) as { readonly user?: unknown }
+function serviceBindingEdits(
+  config: Config,
+  entry: ReturnType<typeof serviceEntry>,
+  appUser?: string,
+): Edit[] {
+  const existing = listAt(config.data, ['services']).find(
+    ({ binding }) => binding === entry.binding,
+  )
+  if (
+    existing !== undefined &&
+    (existing.service !== entry.service || existing.entrypoint !== entry.entrypoint)
+  )
+    throw bindingConflict(config, entry.binding)
+  if (existing === undefined) return configEdits(config, [{ path: ['services'], entry }])
+  const { user } = (existing.props ?? {}) as { readonly user?: unknown }
   if (appUser !== undefined && user !== appUser)
     throw new CommandError(
       `The binding ${entry.binding} already exists, and does not act as the user ${appUser}.`,
@@ -141,19 +150,22 @@ function bound(config: Config, entry: ReturnType<typeof serviceEntry>, appUser?:
 /**
  * Returns the edits that embed a cluster, whose members are Durable Objects of the Worker itself.
  */
-function embedded(config: Config): Edit[] {
+function embeddedEdits(config: Config): Edit[] {
   const { data, file } = config
   const bindings = ['durable_objects', 'bindings']
-  const own = listAt(data, bindings).find(({ name }) => name === MEMBERS)
-  if (own !== undefined && (own.class_name !== CLASS || own.script_name !== undefined))
-    throw taken(config, MEMBERS)
+  const existing = listAt(data, bindings).find(({ name }) => name === MEMBERS)
+  if (
+    existing !== undefined &&
+    (existing.class_name !== CLASS || existing.script_name !== undefined)
+  )
+    throw bindingConflict(config, MEMBERS)
   const entry = { name: MEMBERS, class_name: CLASS }
   const additions = [
-    ...(own === undefined ? [{ path: bindings, entry }] : []),
+    ...(existing === undefined ? [{ path: bindings, entry }] : []),
     ...storage(config),
     ...(lacksRequestSignal(data) ? [SIGNAL] : []),
   ]
-  return [...editOf(config, additions), ...mainModule(data.main, file)]
+  return [...configEdits(config, additions), ...mainModule(data.main, file)]
 }
 
 /**
@@ -196,7 +208,7 @@ function mainModule(main: unknown, config: string): Edit[] {
     : [{ file, before, after: withExport(before, CLASS, 'quorate') }]
 }
 
-function taken({ file }: Config, name: string): CommandError {
+function bindingConflict({ file }: Config, name: string): CommandError {
   return new CommandError(
     `${relative('', file)} already has a different binding named ${name}`,
     undefined,

@@ -29,17 +29,17 @@ export function register(program: Command): void {
 }
 
 /** Formats a lease ID as 16 hexadecimal digits. */
-function nameOf(id: bigint): string {
+function formatLeaseId(id: bigint): string {
   return id.toString(16).padStart(16, '0')
 }
 
 /** Inlines the header's fields into the response, as Go does for an embedded struct. */
-function flat(header: ResponseHeader | undefined, rest: object): object {
+function withHeader(header: ResponseHeader | undefined, rest: object): object {
   return { ...header, ...rest }
 }
 
 function idField(id: bigint, hex?: boolean): string {
-  return `"ID" : ${hex ? nameOf(id) : id}\n`
+  return `"ID" : ${hex ? formatLeaseId(id) : id}\n`
 }
 
 function grant(lease: Command): void {
@@ -52,8 +52,8 @@ function grant(lease: Command): void {
       const call = client.call(LeaseGrant, { TTL: ttl })
       const { header, ID, TTL } = await orExit(EXIT.error, call, 'failed to grant lease: ')
       show(command, {
-        simple: () => `lease ${nameOf(ID)} granted with TTL(${TTL}s)\n`,
-        json: () => flat(header, { ID, TTL, Error: '' }),
+        simple: () => `lease ${formatLeaseId(ID)} granted with TTL(${TTL}s)\n`,
+        json: () => withHeader(header, { ID, TTL, Error: '' }),
         fields: () => {
           const { hex } = globalsOf(command)
           return `${headerFields(header, hex)}${idField(ID, hex)}"TTL" : ${TTL}\n`
@@ -72,7 +72,7 @@ function revoke(lease: Command): void {
       const call = (await connect(command)).call(LeaseRevoke, { ID })
       const response = await orExit(EXIT.error, call, 'failed to revoke lease: ')
       reply(command, LeaseRevokeResponse, response, {
-        simple: () => `lease ${nameOf(ID)} revoked\n`,
+        simple: () => `lease ${formatLeaseId(ID)} revoked\n`,
       })
     })
   example(command, 'quorate lease revoke 694d5765fc71500b')
@@ -91,12 +91,13 @@ function timeToLive(lease: Command): void {
       const attached = keys.flatMap((key, i) => (i === 0 ? [key] : [' ', key]))
       show(command, {
         simple: () => {
-          if (grantedTTL === 0n && TTL === -1n) return `lease ${nameOf(ID)} already expired\n`
-          const text = `lease ${nameOf(ID)} granted with TTL(${grantedTTL}s), remaining(${TTL}s)`
+          if (grantedTTL === 0n && TTL === -1n)
+            return `lease ${formatLeaseId(ID)} already expired\n`
+          const text = `lease ${formatLeaseId(ID)} granted with TTL(${grantedTTL}s), remaining(${TTL}s)`
           return options.keys ? [text, ', attached keys([', ...attached, '])\n'] : `${text}\n`
         },
         json: () =>
-          flat(header, {
+          withHeader(header, {
             id: ID,
             ttl: TTL,
             'granted-ttl': grantedTTL,
@@ -126,8 +127,10 @@ function list(lease: Command): void {
       const { header, leases } = await orExit(EXIT.badConnection, call)
       show(command, {
         simple: () =>
-          [`found ${leases.length} leases`, ...leases.map(({ ID }) => nameOf(ID)), ''].join('\n'),
-        json: () => flat(header, { leases: leases.map(({ ID }) => ({ id: ID })) }),
+          [`found ${leases.length} leases`, ...leases.map(({ ID }) => formatLeaseId(ID)), ''].join(
+            '\n',
+          ),
+        json: () => withHeader(header, { leases: leases.map(({ ID }) => ({ id: ID })) }),
         rows: () => leases.map(({ ID }) => ({ id: ID })),
         fields: () => {
           const { hex } = globalsOf(command)
@@ -154,8 +157,8 @@ function keepAlive(lease: Command): void {
           throw new CommandError('etcdserver: requested lease not found', EXIT.badConnection)
         if (TTL <= 0n) break
         show(command, {
-          simple: () => `lease ${nameOf(ID)} keepalived with TTL(${TTL})\n`,
-          json: () => flat(header, { ID, TTL }),
+          simple: () => `lease ${formatLeaseId(ID)} keepalived with TTL(${TTL})\n`,
+          json: () => withHeader(header, { ID, TTL }),
           fields: () => {
             const { hex } = globalsOf(command)
             return `${headerFields(header, hex)}${idField(ID, hex)}"TTL" : ${TTL}\n`
@@ -168,7 +171,7 @@ function keepAlive(lease: Command): void {
         timeout = Math.max(commandTimeout, 2 * third)
       }
       if (globalsOf(command).writeOut === 'simple')
-        write(`lease ${nameOf(ID)} expired or revoked.\n`)
+        write(`lease ${formatLeaseId(ID)} expired or revoked.\n`)
     })
   example(command, 'quorate lease keep-alive 694d5765fc71500b')
 }

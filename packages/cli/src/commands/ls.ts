@@ -66,10 +66,10 @@ async function list(command: Command, prefix: string, options: LsOptions): Promi
   }
   const paint = paintFor(process.stdout)
   await print(`${paint('bold', printable(prefix) || 'all keys')} ${paint('dim', `(${count})`)}\n`)
-  for await (const branch of branches) await print(`${lineOf(branch, paint)}\n`)
+  for await (const branch of branches) await print(`${formatBranch(branch, paint)}\n`)
 }
 
-function lineOf(branch: Branch | Rest, paint: Paint): string {
+function formatBranch(branch: Branch | Rest, paint: Paint): string {
   const { lasts } = branch
   const guides = lasts.map((isLast, i) =>
     i === lasts.length - 1 ? (isLast ? '└─ ' : '├─ ') : isLast ? '   ' : '│  ',

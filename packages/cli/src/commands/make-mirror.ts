@@ -50,10 +50,10 @@ export function register(program: Command): void {
     .addOption(new Option('--dest-insecure-transport').hideHelp())
     .addOption(new Option('--no-dest-insecure-transport').hideHelp())
     .action(async (destination: string, options: MirrorOptions) => {
-      const globals = destinationOf(destination, options, globalsOf(command))
+      const globals = destinationGlobals(destination, options, globalsOf(command))
       const source = await connect(command)
       const urls = endpointsOf({ ...globals, insecureSkipTlsVerify: false })
-      const copy = new Copy(await clientTo(urls, globals), options)
+      const copy = new Destination(await clientTo(urls, globals), options)
       const reports = setInterval(() => write(`${copy.total}\n`), REPORT_MS)
       try {
         await mirror(source, copy, options)
@@ -64,8 +64,8 @@ export function register(program: Command): void {
   example(command, 'quorate make-mirror http://10.0.0.7:2379 --prefix flags/')
 }
 
-function destinationOf(destination: string, options: MirrorOptions, own: Globals): Globals {
-  const { endpoints: _, clusterName, user, password, authJwtToken, ...more } = own
+function destinationGlobals(destination: string, options: MirrorOptions, source: Globals): Globals {
+  const { endpoints: _, clusterName, user, password, authJwtToken, ...more } = source
   const { insecureTransport, cacert, cert, key, ...rest } = more
   const { destUser, destPassword, destInsecureTransport, destCacert, destCert, destKey } = options
   return {
@@ -80,13 +80,17 @@ function destinationOf(destination: string, options: MirrorOptions, own: Globals
   }
 }
 
-async function mirror(source: Client, copy: Copy, { prefix, rev }: MirrorOptions): Promise<void> {
+async function mirror(
+  source: Client,
+  copy: Destination,
+  { prefix, rev }: MirrorOptions,
+): Promise<void> {
   let next = rev ?? 0n
   if (next === 0n)
     for await (const page of readPages(source, Buffer.from(prefix))) {
-      const all = page.map(({ keyBytes, value }) => ({ key: keyBytes, value }))
-      const bytesOf = ({ key, value }: (typeof all)[number]) => key.length + value.length
-      for (const batch of splitIntoBatches(all, bytesOf)) await copy.write(batch)
+      const writes = page.map(({ keyBytes, value }) => ({ key: keyBytes, value }))
+      const bytesOf = ({ key, value }: (typeof writes)[number]) => key.length + value.length
+      for (const batch of splitIntoBatches(writes, bytesOf)) await copy.write(batch)
       next = page.revision + 1n
     }
   const watcher = source.watch({ prefix }, { startRevision: next })
@@ -94,47 +98,49 @@ async function mirror(source: Client, copy: Copy, { prefix, rev }: MirrorOptions
     // A transaction cannot modify a key twice, so each revision gets its own transaction.
     for (let i = 0, end = 0; i < changes.length; i = end) {
       while (changes[end]?.revision === changes[i]?.revision) end++
-      const all = changes.slice(i, end)
-      await copy.write(all.map(({ keyBytes, entry }) => ({ key: keyBytes, value: entry?.value })))
+      const writes = changes.slice(i, end)
+      await copy.write(
+        writes.map(({ keyBytes, entry }) => ({ key: keyBytes, value: entry?.value })),
+      )
     }
   }
 }
 
 /** A write to apply to the destination. An undefined value deletes the key. */
-interface Wanted {
+interface MirrorWrite {
   readonly key: Uint8Array
   readonly value: Uint8Array | undefined
 }
 
 /** Writes to the destination cluster and counts the operations. */
-class Copy {
+class Destination {
   total = 0
   readonly #client: Client
-  readonly #cut: number
+  readonly #sourcePrefixBytes: number
   readonly #prefix: Buffer
-  readonly #most: number
+  readonly #maxTxnOps: number
 
   constructor(client: Client, { prefix, destPrefix, maxTxnOps }: MirrorOptions) {
     if (!(maxTxnOps >= 1)) throw bad('--max-txn-ops must be at least 1')
     this.#client = client
-    this.#cut = Buffer.byteLength(prefix)
+    this.#sourcePrefixBytes = Buffer.byteLength(prefix)
     this.#prefix = Buffer.from(destPrefix === false ? '' : (destPrefix ?? prefix))
-    this.#most = maxTxnOps
+    this.#maxTxnOps = maxTxnOps
   }
 
-  async write(all: readonly Wanted[]): Promise<void> {
-    for (let i = 0; i < all.length; i += this.#most) {
-      const success = all.slice(i, i + this.#most).map((one) => this.#operation(one))
+  async write(writes: readonly MirrorWrite[]): Promise<void> {
+    for (let i = 0; i < writes.length; i += this.#maxTxnOps) {
+      const success = writes.slice(i, i + this.#maxTxnOps).map((entry) => this.#operation(entry))
       await this.#commit(success)
       this.total += success.length
     }
   }
 
-  #operation({ key, value }: Wanted): Input<RequestOp> {
-    const there = Buffer.concat([this.#prefix, key.subarray(this.#cut)])
+  #operation({ key, value }: MirrorWrite): Input<RequestOp> {
+    const destKey = Buffer.concat([this.#prefix, key.subarray(this.#sourcePrefixBytes)])
     return value === undefined
-      ? { request_delete_range: { key: there } }
-      : { request_put: { key: there, value } }
+      ? { request_delete_range: { key: destKey } }
+      : { request_put: { key: destKey, value } }
   }
 
   /** Retries even after an unknown outcome, which is safe because the mirror is the only writer. */
