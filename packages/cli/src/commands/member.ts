@@ -43,13 +43,13 @@ export function register(program: Command): void {
     const response = await (await connect(command)).call(MemberRemove, { ID })
     answer(command, MemberRemoveResponse, response, `Member ${idTo16(ID)} removed from`)
   })
-  byId(member, 'promote', 'Give a learner a vote.', async (command, ID) => {
+  byId(member, 'promote', 'Promote a learner to a voting member.', async (command, ID) => {
     const response = await (await connect(command)).call(MemberPromote, { ID })
     answer(command, MemberPromoteResponse, response, `Member ${idTo16(ID)} promoted in`)
   })
 }
 
-/** `done`: what has been done, up to the name of the cluster. */
+/** Prints the result of a membership change. `done` is the message up to the cluster ID. */
 function answer<T extends Answered>(
   command: Command,
   message: Message<T>,
@@ -67,7 +67,7 @@ function idTo16(id: bigint): string {
   return id.toString(16).padStart(16)
 }
 
-/** With --hex, ids are hexadecimal in JSON too. */
+/** With --hex, IDs are hexadecimal in JSON too. */
 function jsonResponse<T extends Answered>(
   command: Command,
   message: Message<T>,
@@ -95,8 +95,10 @@ function jsonResponse<T extends Answered>(
 function list(member: Command): void {
   const command = member
     .command('list')
-    .description('List the members: id, status, name, peer URLs, client URLs, is it a learner.')
-    .option('--consistency <l|s>', 'linearizable, or serializable: what one member knows', 'l')
+    .description(
+      'List all members. The columns are ID, status, name, peer URLs, client URLs and is learner.',
+    )
+    .option('--consistency <l|s>', 'linearizable (l) or serializable (s)', 'l')
     .action(async ({ consistency }: { readonly consistency: string }) => {
       const client = await connect(command)
       const response = await client.call(MemberList, { linearizable: consistency !== 's' })
@@ -131,23 +133,25 @@ function fieldsOfMember(member: Member, hex?: boolean): string {
   ].join('\n')
 }
 
-/** Servers take anything: a cluster whose members can't reach each other, too. */
+/** Validates peer URLs here, because servers accept even URLs that other members cannot reach. */
 function peerURLsOf(given: string | undefined): string[] {
-  if (!given) throw bad('member peer urls not provided: say --peer-urls')
+  if (!given) throw bad('member peer urls not provided: use --peer-urls')
   const urls = given.split(',').map((url) => url.trim())
   for (const url of urls)
     if (!/^(https?:\/\/[^/]+:\d+|unixs?:\/\/.+)$/.test(url))
-      throw new CommandError(`${url} is no peer URL: one is http://10.0.0.7:2380`)
+      throw new CommandError(
+        `invalid peer URL "${url}". Expected a URL such as http://10.0.0.7:2380`,
+      )
   return urls
 }
 
 function add(member: Command): void {
   const command = member
     .command('add')
-    .description('Add a member, and say how an etcd is started that becomes it.')
+    .description('Add a member to the cluster. Prints the ETCD_* variables to start it with.')
     .argument('<name>')
-    .option('--peer-urls <urls>', 'where the others reach it, with commas between')
-    .option('--learner', 'it has no vote until it is promoted')
+    .option('--peer-urls <urls>', 'comma-separated peer URLs of the new member')
+    .option('--learner', 'add the member as a non-voting learner')
     .action(async (name: string, options: { readonly peerUrls?: string; learner?: boolean }) => {
       const { learner, peerUrls = '' } = options
       const request = { peerURLs: peerURLsOf(peerUrls), isLearner: learner }
@@ -172,9 +176,9 @@ function add(member: Command): void {
 function update(member: Command): void {
   const command = member
     .command('update')
-    .description('Change the peer URLs of a member.')
-    .argument('<id>', '', idOf)
-    .option('--peer-urls <urls>', 'where the others reach it, with commas between')
+    .description('Update the peer URLs of a member.')
+    .argument('<id>', 'member ID in hexadecimal', idOf)
+    .option('--peer-urls <urls>', 'comma-separated new peer URLs')
     .action(async (ID: bigint, { peerUrls }: { readonly peerUrls?: string }) => {
       const request = { ID, peerURLs: peerURLsOf(peerUrls) }
       const response = await (await connect(command)).call(MemberUpdate, request)
@@ -192,7 +196,7 @@ function byId(
   const command = member
     .command(name)
     .description(description)
-    .argument('<id>', '', idOf)
+    .argument('<id>', 'member ID in hexadecimal', idOf)
     .action((id: bigint) => action(command, id))
   example(command, `quorate member ${name} 8e9e05c52164694d`)
 }

@@ -24,21 +24,26 @@ interface MigrateOptions extends InitialMembers {
   readonly fromUser?: string
 }
 
-/** Summing up ten million keys takes minutes. */
+/** The timeout for HashKV. Hashing ten million keys takes minutes. */
 const HASH_MS = 600_000
-/** A file ends with its SHA-256, which is no part of the database. */
+/** A snapshot file ends with a SHA-256 checksum, which is not part of the database. */
 const SUM_BYTES = 32
 const SECTOR_BYTES = 512
 
 export function register(program: Command): void {
   const command = initialMembersOptions(program.command('migrate'))
     .description(
-      prose(`Move what an etcd has to a new cluster of Quorate: keys with their history and revisions, leases,
-users, roles. Then the hashes of both sides are compared. What is written to the etcd meanwhile
-stays there, so stop its clients first; nothing in it is changed.`),
+      prose(`Migrate an etcd cluster to a new Quorate cluster.
+
+Copies keys with their history and revisions, leases, users and roles, then verifies the copy by
+comparing hashes. The source is not modified. Writes made during the migration are not copied, so
+stop etcd's clients first.`),
     )
-    .requiredOption('--from <etcd>', 'the URL of an etcd, or a file with its snapshot')
-    .option('--from-user <name[:password]>', 'its root, where auth is on: its users come along')
+    .requiredOption('--from <etcd>', 'URL of the source etcd, or path to a snapshot file')
+    .option(
+      '--from-user <name[:password]>',
+      'root credentials for the source, if it has authentication enabled',
+    )
     .action((options: MigrateOptions) =>
       withTemporaryDir((dir) => migrate(command, options, join(dir, 'snapshot.db'))),
     )
@@ -58,8 +63,8 @@ async function migrate(
   const file = source === undefined ? from : temporary
   if (source !== undefined) await save(source, from, file)
   const upload = uploadOf(file)
-  if (upload === undefined) throw new CommandError(`${from}: there is no such file`)
-  say(`Bringing ${sizeOf(upload.length)} to ${endpointsOf(globalsOf(command))[0]}`)
+  if (upload === undefined) throw new CommandError(`${from}: no such file`)
+  say(`Uploading ${sizeOf(upload.length)} to ${endpointsOf(globalsOf(command))[0]}`)
   const query = new URLSearchParams({
     ...(members && { members: members.join() }),
     ...(regions && { regions: regions.join() }),
@@ -69,20 +74,20 @@ async function migrate(
     throw new CommandError(error.message, error.exitCode, adviceOn(error, upload.length))
   })
   const { cluster = '', revision = '0' } = response as Readonly<Record<string, string>>
-  say(`Cluster ${cluster} begins at revision ${revision}. Comparing the hashes of all keys`)
-  // Its users are those that came along.
+  say(`Created cluster ${cluster} at revision ${revision}. Comparing hashes`)
+  // The new cluster has the users of the source.
   const globals = globalsOf(command)
   const own = fromUser === undefined ? globals : withUser(globals, fromUser)
   const target = await clientTo(endpointsOf(globals), own)
   const hash = await compare(source, file, target, BigInt(revision))
   show(command, {
     simple: () =>
-      `Cluster ${cluster} has all of ${from}: at revision ${revision} HashKV is ${hash} in both\n`,
+      `Migrated ${from} to cluster ${cluster}. HashKV at revision ${revision} is ${hash} on both sides.\n`,
     json: () => ({ cluster, revision: BigInt(revision), hash }),
   })
 }
 
-/** The flags for TLS count there, too. */
+/** Connects to the source. The global TLS flags apply to it too. */
 async function sourceAt(command: Command, url: string, user?: string): Promise<Client> {
   const { clusterName: _, ...globals } = withUser(globalsOf(command), user)
   return clientTo([url], globals)
@@ -104,7 +109,7 @@ async function save(source: Client, from: string, file: string): Promise<void> {
   } catch (error) {
     const { message } = error as Error
     const advice = hasReason(error, 'userEmpty', 'permissionDenied')
-      ? 'Auth is on there: say --from-user root:PASSWORD'
+      ? 'The source requires authentication. Use --from-user root:PASSWORD.'
       : undefined
     throw new CommandError(`${from}: ${message}`, EXIT.error, advice)
   } finally {
@@ -112,7 +117,7 @@ async function save(source: Client, from: string, file: string): Promise<void> {
   }
 }
 
-/** The hash of both sides. Throws where it is not the same. */
+/** Returns the hash of the key history. Throws if the source and the target differ. */
 async function compare(
   source: Client | undefined,
   file: string,
@@ -123,19 +128,19 @@ async function compare(
   const both = Promise.all([sum(target), source && sum(source)])
   const [{ hash: here, compact_revision: since }, other] = await both.catch((error: Error) => {
     throw new CommandError(
-      `All is there, but it could not be compared: ${error.message}`,
+      `The data was migrated but could not be verified: ${error.message}`,
       EXIT.error,
-      'Compare it yourself: quorate endpoint hashkv, on both sides.',
+      'Run "quorate endpoint hashkv" against both clusters and compare the results.',
     )
   })
-  // Of the revision that it has compacted last, an etcd says the hash from before.
+  // For its last compacted revision, etcd returns the hash from before that compaction.
   const isSame = other !== undefined && other.compact_revision === since
   const there = isSame ? other.hash : await hashOfFile(file)
   if (there === here) return here
   throw new CommandError(
-    `The keys are not the same: their hash is ${there} there, and ${here} in the new cluster`,
+    `Hash mismatch: ${there} in the source, ${here} in the new cluster`,
     EXIT.error,
-    'Was the etcd compacted in the meantime? Delete the new cluster, and try again.',
+    'The source may have been compacted during the migration. Delete the new cluster and try again.',
   )
 }
 
@@ -149,14 +154,14 @@ async function hashOfFile(path: string): Promise<number> {
   return await hashSnapshotKV(read, size % SECTOR_BYTES === SUM_BYTES ? size - SUM_BYTES : size)
 }
 
-/** Cloudflare takes no more in one request. */
+/** Cloudflare's limit on the size of a request body. */
 const UPLOAD_BYTES = 100_000_000
 
 function adviceOn(error: CommandError, bytes: number): string | undefined {
   if (error instanceof AdminError && error.reason === 'clusterExists')
-    return 'What is there is never replaced. Say how the new cluster is called: --cluster-name NAME'
+    return 'An existing cluster is never overwritten. Choose a new name with --cluster-name NAME.'
   if (bytes > UPLOAD_BYTES)
-    return 'Cloudflare takes 100 MB a request: put the file into the bucket, then: quorate restore KEY'
+    return 'Cloudflare limits requests to 100 MB. Upload the file to the backup bucket, then run: quorate restore KEY'
   return error.advice
 }
 

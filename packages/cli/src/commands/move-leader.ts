@@ -9,8 +9,8 @@ import { bad, idOf } from '../ranges.ts'
 export function register(program: Command): void {
   const command = program
     .command('move-leader')
-    .description('Have another member lead.')
-    .argument('<id>', 'the member that is to lead', idOf)
+    .description('Transfer leadership to another member.')
+    .argument('<id>', 'ID of the new leader, in hexadecimal', idOf)
     .action(async (targetID: bigint) => {
       const leader = (await leaderOf(command)) ?? (await leaderOf(command, true))
       if (leader === undefined)
@@ -23,7 +23,7 @@ export function register(program: Command): void {
   example(command, 'quorate move-leader 8e9e05c52164694d')
 }
 
-/** Only the leader can hand it on: the one of `--endpoints`, or of all the members have. */
+/** Finds the leader among `--endpoints`, or among all members. Only it can transfer leadership. */
 async function leaderOf(command: Command, cluster = false) {
   for (const { client } of await eachEndpoint(command, cluster)) {
     const { header, leader } = await client.call(Status, {})

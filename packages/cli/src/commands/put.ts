@@ -18,12 +18,13 @@ interface PutOptions {
 
 export function register(program: Command): void {
   const command = definePut(program.command('put'))
-    .description('Put a key. Without VALUE the value is what comes from stdin.')
+    .description('Set the value of a key. Reads the value from stdin if it is omitted.')
     .action(async (key: string, value: string | undefined, options: PutOptions) => {
-      if (options.ignoreValue && value !== undefined) throw bad('--ignore-value takes no value')
+      if (options.ignoreValue && value !== undefined)
+        throw bad('--ignore-value cannot be used with a value')
       const bytes = value ?? (options.ignoreValue ? '' : await readAll())
       if (value === undefined && bytes.length === 0 && !options.ignoreValue)
-        throw bad('put needs a value, or one from stdin')
+        throw bad('put requires a value, as an argument or on stdin')
       const client = await connect(command)
       const response = await client.call(Put, putRequest(key, bytes, options))
       const { hex } = globalsOf(command)
@@ -35,15 +36,15 @@ export function register(program: Command): void {
   example(command, 'quorate put foo bar', 'quorate put foo < file', 'quorate put foo -- -1')
 }
 
-/** What a line of `txn` takes too. */
+/** Adds the arguments and options of `put`. `txn` uses them too. */
 export function definePut(command: Command): Command {
   return command
     .argument('<key>')
-    .argument('[value]', 'one that begins with - stands behind --')
-    .option('--lease <id>', 'the lease with which the key ends', '0')
-    .option('--prev-kv', 'write what was there before')
-    .option('--ignore-value', 'keep the value, and change the lease')
-    .option('--ignore-lease', 'keep the lease, and change the value')
+    .argument('[value]', 'value to store; put -- before a value that starts with -')
+    .option('--lease <id>', 'lease ID (in hexadecimal) to attach to the key', '0')
+    .option('--prev-kv', 'print the previous key-value pair')
+    .option('--ignore-value', "keep the key's current value")
+    .option('--ignore-lease', "keep the key's current lease")
 }
 
 export function putRequest(

@@ -1,4 +1,4 @@
-/** The way out of a lost majority: docs/guides/operations.md says what it costs. */
+/** Recovery from a permanent loss of quorum. See docs/guides/operations.md for the risks. */
 import type { Command } from 'commander'
 import { adminRequest, clusterPath } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
@@ -14,7 +14,7 @@ interface RecoverOptions {
 
 interface Standing {
   readonly name: string
-  /** The last entry of its log, committed or not; null: it does not answer. */
+  /** The last entry of the member's log, committed or not. Null if the member is unreachable. */
   readonly last: LogEnd | null
 }
 
@@ -30,48 +30,54 @@ interface Recovered {
 }
 
 const RESPONSE_MS = 3000
-/** While members are lost, each may be asked in vain before one tells who is one. */
+/** Longer, because the request may time out on each lost member before it reaches a live one. */
 const LIST_MS = 15_000
 
 export function register(program: Command): void {
   const command = program
     .command('recover')
     .description(
-      prose(`Begin anew with the data of one member, when a majority of them is lost for good. As long as a
-majority lives, remove the dead ones instead. Without a name it takes the member that has most. What
-only the lost ones had is gone. You are asked before.`),
+      prose(`Recover a cluster that has permanently lost its quorum.
+
+Restarts the cluster from the data of one member, by default the one with the most up-to-date log.
+Writes that only the lost members had are lost. If the cluster still has a quorum, use "quorate
+member remove" instead. Prompts for confirmation.`),
     )
     .argument('[member]')
-    .option('-y, --yes', "don't ask")
-    .option('--force', 'though a majority answers')
+    .option('-y, --yes', 'skip the confirmation prompt')
+    .option('--force', 'recover even if the cluster still has a quorum')
     .action(async (wanted: string | undefined, { yes = false, force }: RecoverOptions) => {
       const standings = await standingsOf(command)
       const lines = standings.map(
         ({ name, last }) =>
-          `  ${name.padEnd(10)}${last === null ? 'does not answer' : `has the log up to ${last.index} of term ${last.term}`}\n`,
+          `  ${name.padEnd(10)}${last === null ? 'unreachable' : `last log index ${last.index}, term ${last.term}`}\n`,
       )
       warn(lines.join(''))
       const [best] = standings.toSorted((a, b) => compareLogs(b.last, a.last))
       const name = wanted ?? (best?.last == null ? undefined : best.name)
       if (name === undefined)
         throw new CommandError(
-          'No member says what it has.',
+          'No member reported the state of its log.',
           undefined,
-          'Say which one is to begin anew: quorate recover m2',
+          'Name the member to recover from, for example: quorate recover m2',
         )
       const chosen = standings.find((member) => member.name === name)
       const isBehind = best !== undefined && compareLogs(chosen?.last ?? null, best.last) < 0
-      const question = `${isBehind ? `${best.name} has more. ` : ''}Begin anew with ${name}, and give all others up?`
+      const question = `${isBehind ? `${best.name} has a more recent log. ` : ''}Recover from ${name} and remove all other members?`
       if (!yes && !(await isAgreed(question)))
-        throw new CommandError('Nothing is changed.', undefined, 'With --yes it is done unasked.')
+        throw new CommandError(
+          'Canceled. Nothing was changed.',
+          undefined,
+          'Use --yes to skip the confirmation prompt.',
+        )
       const path = `${clusterPath(command)}/members/${encodeURIComponent(name)}/recover`
       const response = (await adminRequest(command, path, {
         body: force ? { force } : {},
       })) as Recovered
       show(command, {
         simple: () =>
-          `${name} is the only member now, at revision ${response.revision}. Given up: ${response.lost_members.join(', ')}\n` +
-          `Next: quorate member add, until there are three again. Restart what keeps state by revision.\n`,
+          `${name} is now the only member, at revision ${response.revision}. Removed: ${response.lost_members.join(', ')}\n` +
+          `Next, run "quorate member add" until there are three members, and restart clients that track revisions.\n`,
         json: () => response,
       })
     })
@@ -79,8 +85,9 @@ only the lost ones had is gone. You are asked before.`),
 }
 
 /**
- * Positive: the first goes further, as Raft's elections judge it. The log that goes furthest has
- * each committed write that any of them has, though no member may know yet that it is committed.
+ * Returns a positive number if `a` is more up to date than `b`, by Raft's election rule. The most
+ * up-to-date log has every committed write that any of the logs has, even if no member knows yet
+ * that the write is committed.
  */
 function compareLogs(a: LogEnd | null, b: LogEnd | null): number {
   if (a === null || b === null) return Number(a !== null) - Number(b !== null)
@@ -88,8 +95,8 @@ function compareLogs(a: LogEnd | null, b: LogEnd | null): number {
 }
 
 /**
- * Empty where nobody says who the members are. Without a majority nobody can log in, nor ask for
- * the list of members. What is left are metrics, which each member has by itself.
+ * Returns the end of each member's log, or an empty list if the members are unknown. Login and
+ * MemberList need a quorum, so this reads the metrics, which each member serves on its own.
  */
 async function standingsOf(command: Command): Promise<Standing[]> {
   const metrics = (path: string, timeout: number) =>

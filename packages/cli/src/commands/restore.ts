@@ -17,23 +17,27 @@ interface RestoreOptions extends InitialMembers {
 export function register(program: Command): void {
   example(
     defineRestore(program.command('restore')),
-    'quorate --cluster-name again restore backup.db',
-    'quorate --cluster-name again restore default/20260101T030000Z-r5-i6-ac7d.db',
+    'quorate --cluster-name restored restore backup.db',
+    'quorate --cluster-name restored restore default/20260101T030000Z-r5-i6-ac7d.db',
   )
 }
 
-/** `quorate snapshot restore` is the same. */
+/** Shared with `quorate snapshot restore`. */
 export function defineRestore(command: Command): Command {
   return initialMembersOptions(command)
     .description(
-      prose(`Make a new cluster that begins with a backup: a file on this machine, or one of those that quorate
-backup --list names. What is there already is never replaced: say by --cluster-name how the new one
-is called.`),
+      prose(`Restore a backup into a new cluster.
+
+The backup is a local file or a key from "quorate backup --list". An existing cluster is never
+overwritten, so name the new one with --cluster-name.`),
     )
     .argument('<backup>')
-    .option('--bump-revision <n>', 'begin so many revisions later; takes --mark-compacted')
-    .option('--mark-compacted', 'with all before compacted, so that watchers read anew')
-    .option('--skip-hash-check', 'the file has no sum: it was copied from a data directory')
+    .option(
+      '--bump-revision <n>',
+      'increase the revision by this amount (requires --mark-compacted)',
+    )
+    .option('--mark-compacted', 'mark earlier revisions as compacted, so that watchers resync')
+    .option('--skip-hash-check', 'skip the checksum, for a file copied from a data directory')
     .action(async (backup: string, options: RestoreOptions) => {
       const { members, regions, bumpRevision, markCompacted, skipHashCheck } = options
       const upload = uploadOf(backup)
@@ -48,19 +52,19 @@ is called.`),
       const response = await requestRestore(command, query, upload)
       const { cluster, revision } = response as Readonly<Record<string, string>>
       show(command, {
-        simple: () => `Cluster ${cluster} begins at revision ${revision}\n`,
+        simple: () => `Restored cluster ${cluster} at revision ${revision}\n`,
         json: () => response,
       })
     })
 }
 
-/** Undefined: there is no such file. */
+/** Opens a local file for upload. Returns undefined if `path` is a backup key instead. */
 export function uploadOf(path: string): Upload | undefined {
   const found = statSync(path, { throwIfNoEntry: false })
   if (found === undefined) {
-    // The keys of backups begin with their cluster's name.
+    // A backup key starts with the name of its cluster.
     if (/^[a-z0-9-]+\/[^/]+\.db$/.test(path)) return undefined
-    throw new CommandError(`${path}: there is no such file`)
+    throw new CommandError(`${path}: no such file`)
   }
   let sent = 0
   const stream = new Transform({

@@ -27,7 +27,7 @@ import type { CallResponse, Parts } from '../output/show.ts'
 import { bad, type KeyRange, type RangeOptions, rangeOf, rangeOptions } from '../ranges.ts'
 
 export function register(program: Command): void {
-  const role = program.command('role').description('Roles, and which keys they may read and write.')
+  const role = program.command('role').description('Manage roles and their permissions.')
   add(role)
   remove(role)
   get(role)
@@ -51,7 +51,7 @@ function add(role: Command): void {
 function remove(role: Command): void {
   const command = role
     .command('delete')
-    .description('Delete a role. Users who have it lose it.')
+    .description('Delete a role and revoke it from all users.')
     .argument('<role>')
     .action(async (name: string) => {
       const response = await (await connect(command)).call(RoleDelete, { role: name })
@@ -63,7 +63,7 @@ function remove(role: Command): void {
 function get(role: Command): void {
   const command = role
     .command('get')
-    .description('Say which keys a role may read and write.')
+    .description('Show the permissions of a role.')
     .argument('<role>')
     .action(async (name: string) => {
       const response = await (await connect(command)).call(RoleGet, { role: name })
@@ -103,7 +103,7 @@ function permissionLines(name: string, all: readonly Permission[]): Parts {
   return ['KV Read:\n', ...linesWith('READ'), 'KV Write:\n', ...linesWith('WRITE')]
 }
 
-/** In bytes, since keys may be no text. */
+/** Returns bytes, because keys may be binary. */
 function rangeText(key: Uint8Array, end: Uint8Array): Uint8Array {
   if (end.length === 0) return key
   const [from, to] = [key, end].map((one) => Buffer.from(one).toString('latin1'))
@@ -131,7 +131,7 @@ function list(role: Command): void {
   example(command, 'quorate role list')
 }
 
-/** To a role the empty key is the zero byte. */
+/** Returns the range of a permission. The empty key is represented as a zero byte. */
 function permitted(key: string, end: string | undefined, options: RangeOptions): KeyRange {
   return rangeOf(
     key === '' ? '\0' : key,
@@ -144,11 +144,11 @@ function grant(role: Command): void {
   const command = rangeOptions(
     role
       .command('grant-permission')
-      .description('Let a role read or write a key, or a range of keys.')
+      .description('Grant a role access to a key or a range of keys.')
       .argument('<role>')
       .argument('<type>', 'read, write or readwrite')
       .argument('<key>')
-      .argument('[endkey]', 'the first key that is not meant'),
+      .argument('[endkey]', 'end of the range (exclusive)'),
   ).action(
     async (
       name: string,
@@ -173,10 +173,12 @@ function revoke(role: Command): void {
   const command = rangeOptions(
     role
       .command('revoke-permission')
-      .description('Take from a role what was granted: the same key, or the same range.')
+      .description(
+        'Revoke a permission from a role. The key or range must match the grant exactly.',
+      )
       .argument('<role>')
       .argument('<key>')
-      .argument('[endkey]', 'the first key that is not meant'),
+      .argument('[endkey]', 'end of the range (exclusive)'),
   ).action(async (name: string, key: string, end: string | undefined, options: RangeOptions) => {
     const range = permitted(key, end, options)
     const request = { role: name, ...range }

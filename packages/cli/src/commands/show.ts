@@ -19,14 +19,14 @@ interface ShowOptions {
 export function register(program: Command): void {
   const command = program
     .command('show')
-    .argument('<key>', 'a key, KEY@REVISION, or all that begin so where it ends with /')
+    .argument('<key>', 'KEY, KEY@REVISION, or a prefix that ends in /')
     .description(
-      `Show values as people read them: text as text, JSON indented, the rest as bytes.
+      `Show values in a readable format.
 
-With -w json the values are what they say, and not base64.`,
+JSON is formatted, and binary data is shown as a hex dump. With -w json, text is not base64-encoded.`,
     )
-    .option('--prefix', 'all keys that begin with KEY')
-    .option('--raw', 'the value alone and to the byte, for a file or a program')
+    .option('--prefix', 'show all keys with this prefix')
+    .option('--raw', 'print only the exact bytes of the value')
     .action(
       async (key: string, { raw = false, prefix = !raw && key.endsWith('/') }: ShowOptions) => {
         const entries = entriesOf(await connect(command), key, prefix)
@@ -53,14 +53,18 @@ With -w json the values are what they say, and not base64.`,
 }
 
 function notThere(key: string): CommandError {
-  return new CommandError(`${printable(key)} is not there`, 1, 'quorate ls shows what is.')
+  return new CommandError(`key not found: ${printable(key)}`, 1, 'Run "quorate ls" to list keys.')
 }
 
 async function writeRaw(key: string, entries: AsyncIterable<Entry>): Promise<void> {
   for await (const { value } of entries) {
     const isHarmless = printable(value, true) === Buffer.from(value).toString()
     if (process.stdout.isTTY && !isHarmless)
-      throw new CommandError('This is nothing for a terminal', 1, 'Say where it is to go: > FILE')
+      throw new CommandError(
+        'the value contains binary data or control characters',
+        1,
+        'Redirect the output to a file: > FILE',
+      )
     process.stdout.write(value)
     return
   }
@@ -79,7 +83,7 @@ function rowOf({ keyBytes, value, revision, version, lease }: Entry): object {
   return { key: nameOf(keyBytes), value: structureOf(value), revision, version, ...more }
 }
 
-/** Of a value that is no text. */
+/** The maximum number of bytes shown for a binary value. */
 const MOST_BYTES = 512
 
 function textOf({ keyBytes, value, revision, version, lease }: Entry, paint: Paint): string {

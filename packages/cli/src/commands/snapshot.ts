@@ -15,27 +15,25 @@ import { progress } from '../progress.ts'
 import { interruption } from '../signals.ts'
 import { defineRestore } from './restore.ts'
 
-/** A snapshot ends with the SHA-256 of all before, and a database is whole pages. */
+/** A snapshot is a database of whole pages, followed by its SHA-256 checksum. */
 const SUM_BYTES = 32
 const SECTOR_BYTES = 512
 
-/** A large state is measured before the first of it comes. */
+/** The server measures a large database before it sends the first chunk, which can take minutes. */
 const LONGEST_SILENCE_MS = 600_000
 
 export function register(program: Command): void {
-  const snapshot = program
-    .command('snapshot')
-    .description('Save all keys with their history in a file, look at one, and begin with one.')
+  const snapshot = program.command('snapshot').description('Save, inspect and restore snapshots.')
   save(snapshot)
   status(snapshot)
   const restore = defineRestore(snapshot.command('restore'))
-  example(restore, 'quorate --cluster-name again snapshot restore backup.db')
+  example(restore, 'quorate --cluster-name restored snapshot restore backup.db')
 }
 
 function save(snapshot: Command): void {
   const command = snapshot
     .command('save')
-    .description("Save a snapshot in a file, which is etcd's own: etcdutl takes it too.")
+    .description("Save a snapshot to a file. The file is in etcd's format and works with etcdutl.")
     .argument('<file>')
     .action(async (file: string) => {
       const client = await connect(command, { heartbeat: LONGEST_SILENCE_MS })
@@ -77,14 +75,14 @@ type Begin = (
   signal: AbortSignal,
 ) => Promise<{ close(): void }>
 
-/** Hands on what comes, and resolves when it is whole: its sum is right. */
+/** Passes each chunk of a snapshot to `write`. Resolves once the checksum is verified. */
 export function receive(
   begin: Begin,
   write: (blob: Uint8Array) => void,
 ): Promise<{ readonly version: string; readonly bytes: number }> {
   const signal = interruption()
   const hash = createHash('sha256')
-  /** What may be the sum is not in it. */
+  /** The trailing bytes, which are not hashed yet because they may be the checksum. */
   let last = Buffer.alloc(0)
   let [bytes, version, isWhole] = [0, '', false]
   const received = new Promise<{ version: string; bytes: number }>((resolve, reject) => {
@@ -95,7 +93,7 @@ export function receive(
       try {
         write(blob)
       } catch (error) {
-        // The client would take it for the end of the stream.
+        // If this were thrown, the client would treat it as the end of the stream.
         reject(error)
         return
       }
@@ -108,7 +106,7 @@ export function receive(
     const onEnd = (why: Error): void => {
       if (!isWhole) reject(why)
       else if (bytes % SECTOR_BYTES !== SUM_BYTES || !hash.digest().equals(last))
-        reject(new Error('the snapshot was changed on its way: its sum is another one'))
+        reject(new Error('snapshot checksum mismatch: the data was corrupted in transit'))
       else resolve({ version, bytes })
     }
     signal.addEventListener('abort', () => reject(new Error('interrupted')))
@@ -120,7 +118,7 @@ export function receive(
 function status(snapshot: Command): void {
   const command = snapshot
     .command('status')
-    .description('Say what is in a snapshot: hash, revision, keys, size, version of storage.')
+    .description('Show the hash, revision, key count, size and storage version of a snapshot.')
     .argument('<file>')
     .action(async (path: string) => {
       const found = await look(path)

@@ -12,13 +12,13 @@ import { inShort } from '../output/values.ts'
 export function register(program: Command): void {
   const command = program
     .command('tail')
-    .argument('[prefix]', 'what the keys begin with', '')
+    .argument('[prefix]', 'key prefix to follow', '')
     .description(
-      `Show changes as they come, a line each: when, at which revision, of which key.
+      `Follow changes to keys, one line per change.
 
-It goes on until you interrupt it.`,
+Prints the time, revision, key and value of each change until interrupted.`,
     )
-    .option('--diff', 'with the lines that each has changed')
+    .option('--diff', 'show a diff for each change')
     .action(async (prefix: string, { diff = false }: { readonly diff?: boolean }) => {
       const client = await connect(command)
       const watcher = client.watch({ prefix }, { previous: diff })
@@ -39,7 +39,7 @@ It goes on until you interrupt it.`,
 }
 
 function tellBegin(revision: bigint): void {
-  const text = `Everything behind revision ${revision}, until you press Ctrl-C:\n`
+  const text = `Watching for changes after revision ${revision}. Press Ctrl-C to stop.\n`
   process.stderr.write(paintFor(process.stderr)('dim', text))
 }
 
@@ -52,7 +52,7 @@ function lineOf({ type, keyBytes, revision, entry }: Change, time: Date, paint: 
   const clock = time.toTimeString().slice(0, 8)
   const key = printable(keyBytes)
   const before = `${clock}  ${revision}  ${key}  `
-  // A key that is new stands out.
+  // Highlight newly created keys.
   const style = type === 'delete' ? 'red' : entry?.version === 1 ? 'green' : 'cyan'
   const value =
     entry === null ? paint('red', 'deleted') : fitting(inShort(entry.value), before.length)

@@ -11,16 +11,16 @@ export function register(program: Command): void {
   const command = program
     .command('top')
     .description(
-      prose(`Show what the members do: who leads, who is behind, what is asked and how long it takes.
+      prose(`Show live member status, request rates and latency.
 
-LAG is in entries of the log, WAY the time to the member and back. On a terminal it goes on until
-you press q; elsewhere it is written once. Members that are asked stay awake. Of a deployment with a
-password only --user root sees how many calls there are.`),
+LAG is the number of log entries that a member is behind the leader. RTT is the round-trip time to
+the member. In a terminal, the display refreshes until you press q. Otherwise, it prints once.
+
+Polling keeps the members awake. If the deployment has a password, request metrics require --user
+root.`),
     )
     .addOption(
-      new Option('--interval <time>', 'between two looks')
-        .argParser(durationOf)
-        .default(2000, '2s'),
+      new Option('--interval <time>', 'refresh interval').argParser(durationOf).default(2000, '2s'),
     )
     .action(async ({ interval }: { readonly interval: number }) => {
       const look = await lookerAt(command)
@@ -35,7 +35,7 @@ password only --user root sees how many calls there are.`),
   example(command, 'quorate top', 'quorate top --interval 10s')
 }
 
-/** Another screen without a cursor, and back from there. */
+/** Escape sequences that enter and leave the alternate screen, with the cursor hidden. */
 const [ENTER, LEAVE] = ['\x1b[?1049h\x1b[?25l', '\x1b[?25h\x1b[?1049l']
 
 async function live(look: () => Promise<Look>, first: Look, interval: number): Promise<void> {
@@ -49,10 +49,10 @@ async function live(look: () => Promise<Look>, first: Look, interval: number): P
     const room = { columns: stdout.columns, rows: stdout.rows - 2 }
     const lines = drawn(now, before, room, paintFor(stdout))
     const last = paintFor(stdout)('dim', problem.slice(0, room.columns) || 'q: quit')
-    // What was there is written over, not wiped: nothing flickers.
+    // Overwrite the screen instead of clearing it, to avoid flicker.
     stdout.write(`\x1b[H${[...lines, '', last].join('\x1b[K\n')}\x1b[K\x1b[J`)
   }
-  // In raw mode Ctrl-C is a key.
+  // In raw mode, Ctrl-C arrives as input instead of as a signal.
   const onKey = (key: Buffer): void => {
     if (['q', '\x03', '\x04'].includes(key.toString())) quit.abort()
   }
@@ -74,7 +74,7 @@ async function live(look: () => Promise<Look>, first: Look, interval: number): P
       now = next
       problem = ''
     } catch (error) {
-      problem = `No answer: ${printable((error as Error).message)}`
+      problem = `Refresh failed: ${printable((error as Error).message)}`
     }
   }
 }

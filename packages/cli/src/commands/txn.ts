@@ -28,13 +28,15 @@ export function register(program: Command): void {
   const command = program
     .command('txn')
     .description(
-      prose(`Do several things at once, or others if a condition is not true.
+      prose(`Run several requests in one atomic transaction.
 
-It reads lines from stdin: conditions, what is done if all are true (put, get, del), and what is
-done else. An empty line ends each of the three. A condition is value("KEY") = "TEXT"; there are
-version, create, mod, value and lease, and =, !=, > and <.`),
+Reads three sections from stdin, each ending with an empty line: the comparisons, the requests (put,
+get, del) to run if all comparisons are true, and the requests to run otherwise.
+
+A comparison looks like value("KEY") = "TEXT". The targets are version, create, mod, value and
+lease. The operators are =, !=, > and <.`),
     )
-    .option('-i, --interactive', 'say what is asked for')
+    .option('-i, --interactive', 'prompt for each section')
     .action(async ({ interactive }: { readonly interactive?: boolean }) => {
       const ask = (what: string) => interactive && write(`${what}\n`)
       const lines = linesOfInput()[Symbol.asyncIterator]()
@@ -50,7 +52,7 @@ version, create, mod, value and lease, and =, !=, > and <.`),
       const { hex } = globalsOf(command)
       reply(command, TxnResponse, response, {
         simple: () => txnLines(response, hex),
-        // Go's struct of it has one more level.
+        // etcdctl's JSON wraps each response in another object.
         json: () => {
           const { responses, ...rest } = structOf(TxnResponse, response)
           const list = responses as readonly object[] | undefined
@@ -73,13 +75,15 @@ version, create, mod, value and lease, and =, !=, > and <.`),
   example(command, `printf 'mod("foo") > "0"\\n\\nput foo new\\n\\nget foo\\n\\n' | quorate txn`)
 }
 
-/** The lines up to an empty one. */
+/** Reads lines up to the next empty line. */
 async function paragraph(lines: AsyncIterator<string>): Promise<string[]> {
   const found: string[] = []
   for (;;) {
     const { done, value } = await lines.next()
     if (done)
-      throw badInput('stdin ended before the transaction did: each part ends with an empty line')
+      throw badInput(
+        'unexpected end of input: each of the three sections must end with an empty line',
+      )
     const line = value.trim()
     if (line === '') return found
     found.push(line)
@@ -93,13 +97,13 @@ function badInput(message: string): CommandError {
 const CONDITION = /^(\w+)\(("(?:[^"\\]|\\.)*")\)\s*(!?=|[<>])\s*("(?:[^"\\]|\\.)*")$/
 const RESULTS = { '=': 'EQUAL', '!=': 'NOT_EQUAL', '>': 'GREATER', '<': 'LESS' } as const
 
-/** `mod("foo") > "7"`. */
+/** Parses a comparison such as `mod("foo") > "7"`. */
 export function conditionOf(line: string): Input<Compare> {
   const [, target = '', key = '', sign, text = ''] = CONDITION.exec(line) ?? []
   const value = unquote(text)
   const number = () => {
     if (/^-?\d+$/.test(value)) return BigInt(value)
-    throw badInput(`${text} is no number in ${line}`)
+    throw badInput(`invalid number ${text} in ${line}`)
   }
   const compare = { key: Buffer.from(unquote(key)), result: RESULTS[sign as keyof typeof RESULTS] }
   switch (target) {
@@ -118,17 +122,17 @@ export function conditionOf(line: string): Input<Compare> {
     case 'lease':
       return { ...compare, target: 'LEASE', lease: idOf(value) }
     default:
-      throw badInput(`${line} is no condition: one is value("foo") = "bar"`)
+      throw badInput(`invalid comparison: ${line}. Example: value("foo") = "bar"`)
   }
 }
 
-/** `put foo bar`, with the flags of the command of that name. */
+/** Parses a request such as `put foo bar`, which takes the same flags as the command. */
 export function operationOf(line: string): Input<RequestOp> {
   let request: Input<RequestOp> | undefined
   const lines = new Command().exitOverride().configureOutput({ outputError: () => {} })
   const command = (name: string) => lines.command(name).copyInheritedSettings(lines)
   definePut(command('put')).action((key: string, value: string | undefined, options) => {
-    if (value === undefined && !options.ignoreValue) throw badInput(`${line} has no value`)
+    if (value === undefined && !options.ignoreValue) throw badInput(`missing value: ${line}`)
     request = { request_put: putRequest(key, value ?? '', options) }
   })
   defineGet(command('get')).action((key: string, end: string | undefined, options) => {
@@ -142,11 +146,11 @@ export function operationOf(line: string): Input<RequestOp> {
   } catch (error) {
     throw error instanceof CommandError ? error : badInput(`${line}: ${(error as Error).message}`)
   }
-  if (request === undefined) throw badInput(`${line} is none of put, get and del`)
+  if (request === undefined) throw badInput(`invalid request: ${line}. Expected put, get or del.`)
   return request
 }
 
-/** What is made of an answer, by what was asked for. */
+/** Calls the handler that matches the type of the response. */
 function answerOf<T>(
   { response_range, response_put, response_delete_range }: ResponseOp,
   by: {

@@ -26,7 +26,7 @@ import { bad } from '../ranges.ts'
 import { roleResponse } from './role.ts'
 
 export function register(program: Command): void {
-  const user = program.command('user').description('Users, their passwords and their roles.')
+  const user = program.command('user').description('Manage users, their passwords and their roles.')
   add(user)
   remove(user)
   get(user)
@@ -36,7 +36,7 @@ export function register(program: Command): void {
   revokeRole(user)
 }
 
-/** Asked for twice; or, without a terminal in between, the first word of stdin. */
+/** Prompts for a password twice, or reads the first word of stdin if not interactive. */
 async function newPassword(user: string, isInteractive: boolean): Promise<string> {
   if (!isInteractive) return /\S*/.exec((await readAll()).toString().trimStart())?.[0] ?? ''
   const password = await askSecret(`Password of ${user}: `)
@@ -56,13 +56,17 @@ interface AddOptions {
 function add(user: Command): void {
   const command = user
     .command('add')
-    .description('Add a user. The password is asked for if it is not given.')
+    .description('Add a user. Prompts for a password if none is given.')
     .argument('<name[:password]>')
-    .option('--no-interactive', 'read the password from stdin')
-    .option('--new-user-password <password>', 'the password')
-    .option('--no-password', 'there is none: the user comes with a certificate')
+    .option('--no-interactive', 'read the password from stdin instead of prompting')
+    .option('--new-user-password <password>', 'password for the new user')
+    .option(
+      '--no-password',
+      'create a user without a password, for client certificates or service bindings',
+    )
     .action(async (given: string, options: AddOptions) => {
-      // `--new-user-password "$PASSWORD"`, where nobody has set that, lets nobody in without one.
+      // Treat an empty value as missing, so that `--new-user-password "$UNSET"` does not create a
+      // user with an empty password.
       const said = options.newUserPassword || undefined
       const isWhole = !options.password || said !== undefined || !given.includes(':')
       const name = isWhole ? given : given.slice(0, given.indexOf(':'))
@@ -95,9 +99,9 @@ function remove(user: Command): void {
 function get(user: Command): void {
   const command = user
     .command('get')
-    .description('Say which roles a user has.')
+    .description('Show the roles of a user.')
     .argument('<user>')
-    .option('--detail', 'and which keys these may read and write')
+    .option('--detail', 'also show the permissions of each role')
     .action(async (name: string, { detail }: { readonly detail?: boolean }) => {
       const client = await connect(command)
       const response = await client.call(UserGet, { name })
@@ -135,7 +139,7 @@ function passwd(user: Command): void {
     .command('passwd')
     .description('Change the password of a user.')
     .argument('<user>')
-    .option('--no-interactive', 'read it from stdin')
+    .option('--no-interactive', 'read the password from stdin instead of prompting')
     .action(async (name: string, { interactive }: { readonly interactive: boolean }) => {
       const password = await newPassword(name, interactive)
       const response = await (await connect(command)).call(UserChangePassword, { name, password })
@@ -149,7 +153,7 @@ function passwd(user: Command): void {
 function grantRole(user: Command): void {
   const command = user
     .command('grant-role')
-    .description('Give a role to a user.')
+    .description('Grant a role to a user.')
     .argument('<user>')
     .argument('<role>')
     .action(async (name: string, role: string) => {
@@ -164,7 +168,7 @@ function grantRole(user: Command): void {
 function revokeRole(user: Command): void {
   const command = user
     .command('revoke-role')
-    .description('Take a role from a user.')
+    .description('Revoke a role from a user.')
     .argument('<user>')
     .argument('<role>')
     .action(async (name: string, role: string) => {
