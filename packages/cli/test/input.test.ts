@@ -1,6 +1,6 @@
 /** Lines from stdin: what `txn` and `watch -i` read. */
 import { expect, test } from 'vitest'
-import { conditionOf, operationOf } from '../src/commands/txn.ts'
+import { parseCompare, parseRequestOp } from '../src/commands/txn.ts'
 import { wordsOf } from '../src/input.ts'
 
 test('a line has words; those in quotes are one, and double quotes know escapes', () => {
@@ -23,22 +23,22 @@ test.each([
   ['m("a") = "3"', { target: 'MOD', result: 'EQUAL', mod_revision: 3n }],
   ['lease("a") = "1f"', { target: 'LEASE', result: 'EQUAL', lease: 31n }],
 ])('a condition: %s', (line, compare) => {
-  expect(conditionOf(line)).toEqual({ key: Buffer.from('a'), ...compare })
+  expect(parseCompare(line)).toEqual({ key: Buffer.from('a'), ...compare })
 })
 
 test.each(['a = b', 'size("a") = "1"', 'mod("a") = "b"', 'value("a") ~ "b"', 'value(a) = "b"'])(
   'no condition: %s',
-  (line) => expect(() => conditionOf(line)).toThrow(),
+  (line) => expect(() => parseCompare(line)).toThrow(),
 )
 
 test('an operation is a command with its flags', () => {
-  expect(operationOf('put a "b c" --lease 1f --prev-kv')).toMatchObject({
+  expect(parseRequestOp('put a "b c" --lease 1f --prev-kv')).toMatchObject({
     request_put: { key: Buffer.from('a'), value: Buffer.from('b c'), lease: 31n, prev_kv: true },
   })
-  expect(operationOf('get --prefix a')).toMatchObject({
+  expect(parseRequestOp('get --prefix a')).toMatchObject({
     request_range: { key: Buffer.from('a'), range_end: new Uint8Array([98]) },
   })
-  expect(operationOf('del a')).toEqual({ request_delete_range: { key: Buffer.from('a') } })
+  expect(parseRequestOp('del a')).toEqual({ request_delete_range: { key: Buffer.from('a') } })
   for (const line of ['put a', 'watch a', 'get', 'get a --nothing'])
-    expect(() => operationOf(line), line).toThrow(line)
+    expect(() => parseRequestOp(line), line).toThrow(line)
 })

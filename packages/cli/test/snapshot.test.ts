@@ -1,9 +1,9 @@
 /** What becomes of a snapshot on its way to a file. */
 import { expect, test } from 'vitest'
-import { receive } from '../src/commands/snapshot.ts'
+import { receiveSnapshot } from '../src/commands/snapshot.ts'
 
 test('where a disk is full, that is the reason', async () => {
-  const received = receive(
+  const received = receiveSnapshot(
     async ({ onMessage, onEnd }) => {
       onMessage({ blob: new Uint8Array(512), remaining_bytes: 0n, version: '3.7.0' })
       try {

@@ -26,7 +26,7 @@ import type { CallResponse } from '../output/show.ts'
 import { tableOf } from '../output/table.ts'
 import { bad, idOf } from '../ranges.ts'
 
-interface Answered {
+interface MemberResponse {
   readonly header?: ResponseHeader
   readonly member?: Member
   readonly members: readonly Member[]
@@ -41,16 +41,16 @@ export function register(program: Command): void {
   update(member)
   byId(member, 'remove', 'Remove a member from the cluster.', async (command, ID) => {
     const response = await (await connect(command)).call(MemberRemove, { ID })
-    answer(command, MemberRemoveResponse, response, `Member ${idTo16(ID)} removed from`)
+    printChange(command, MemberRemoveResponse, response, `Member ${paddedId(ID)} removed from`)
   })
   byId(member, 'promote', 'Promote a learner to a voting member.', async (command, ID) => {
     const response = await (await connect(command)).call(MemberPromote, { ID })
-    answer(command, MemberPromoteResponse, response, `Member ${idTo16(ID)} promoted in`)
+    printChange(command, MemberPromoteResponse, response, `Member ${paddedId(ID)} promoted in`)
   })
 }
 
 /** Prints the result of a membership change. `done` is the message up to the cluster ID. */
-function answer<T extends Answered>(
+function printChange<T extends MemberResponse>(
   command: Command,
   message: Message<T>,
   response: T,
@@ -58,17 +58,17 @@ function answer<T extends Answered>(
   more = '',
 ): void {
   reply(command, message, response, {
-    simple: () => `${done} cluster ${idTo16(response.header?.cluster_id ?? 0n)}\n${more}`,
+    simple: () => `${done} cluster ${paddedId(response.header?.cluster_id ?? 0n)}\n${more}`,
     ...jsonResponse(command, message, response),
   })
 }
 
-function idTo16(id: bigint): string {
+function paddedId(id: bigint): string {
   return id.toString(16).padStart(16)
 }
 
 /** With --hex, IDs are hexadecimal in JSON too. */
-function jsonResponse<T extends Answered>(
+function jsonResponse<T extends MemberResponse>(
   command: Command,
   message: Message<T>,
   response: T,
@@ -76,8 +76,8 @@ function jsonResponse<T extends Answered>(
   const struct = structOf(message, response)
   if (!globalsOf(command).hex)
     return { json: () => struct, rows: () => (struct.members ?? []) as readonly object[] }
-  const withId = (one: Member | undefined) =>
-    one && { ...one, ID: one.ID.toString(16), isLearner: one.isLearner || undefined }
+  const withId = (entry: Member | undefined) =>
+    entry && { ...entry, ID: entry.ID.toString(16), isLearner: entry.isLearner || undefined }
   const { header, member, members } = response
   const hexMembers = members.map(withId) as readonly object[]
   const json = {
@@ -110,7 +110,7 @@ function list(member: Command): void {
           tableOf(['ID', 'status', 'name', 'peer addrs', 'client addrs', 'is learner'], rows),
         fields: () => {
           const { hex } = globalsOf(command)
-          const members = response.members.map((one) => fieldsOfMember(one, hex))
+          const members = response.members.map((entry) => fieldsOfMember(entry, hex))
           return headerFields(response.header, hex) + members.join('')
         },
       })
@@ -134,9 +134,9 @@ function fieldsOfMember(member: Member, hex?: boolean): string {
 }
 
 /** Validates peer URLs here, because servers accept even URLs that other members cannot reach. */
-function peerURLsOf(given: string | undefined): string[] {
-  if (!given) throw bad('member peer urls not provided: use --peer-urls')
-  const urls = given.split(',').map((url) => url.trim())
+function parsePeerURLs(list: string | undefined): string[] {
+  if (!list) throw bad('member peer urls not provided: use --peer-urls')
+  const urls = list.split(',').map((url) => url.trim())
   for (const url of urls)
     if (!/^(https?:\/\/[^/]+:\d+|unixs?:\/\/.+)$/.test(url))
       throw new CommandError(
@@ -154,13 +154,13 @@ function add(member: Command): void {
     .option('--learner', 'add the member as a non-voting learner')
     .action(async (name: string, options: { readonly peerUrls?: string; learner?: boolean }) => {
       const { learner, peerUrls = '' } = options
-      const request = { peerURLs: peerURLsOf(peerUrls), isLearner: learner }
+      const request = { peerURLs: parsePeerURLs(peerUrls), isLearner: learner }
       const response = await (await connect(command)).call(MemberAdd, request)
       const id = response.member?.ID ?? 0n
-      const cluster = response.members.flatMap((one) =>
-        one.peerURLs.map((url) => `${one.ID === id ? name : one.name}=${url}`),
+      const cluster = response.members.flatMap((entry) =>
+        entry.peerURLs.map((url) => `${entry.ID === id ? name : entry.name}=${url}`),
       )
-      const how = [
+      const variables = [
         '',
         `ETCD_NAME=${shellQuoted(name)}`,
         `ETCD_INITIAL_CLUSTER=${shellQuoted(cluster.join())}`,
@@ -168,7 +168,13 @@ function add(member: Command): void {
         'ETCD_INITIAL_CLUSTER_STATE="existing"\n',
       ].join('\n')
       const as = response.member?.isLearner ? ' as learner' : ''
-      answer(command, MemberAddResponse, response, `Member ${idTo16(id)} added${as} to`, how)
+      printChange(
+        command,
+        MemberAddResponse,
+        response,
+        `Member ${paddedId(id)} added${as} to`,
+        variables,
+      )
     })
   example(command, 'quorate member add m4 --learner --peer-urls http://m4.weur:2380')
 }
@@ -180,9 +186,9 @@ function update(member: Command): void {
     .argument('<id>', 'member ID in hexadecimal', idOf)
     .option('--peer-urls <urls>', 'comma-separated new peer URLs')
     .action(async (ID: bigint, { peerUrls }: { readonly peerUrls?: string }) => {
-      const request = { ID, peerURLs: peerURLsOf(peerUrls) }
+      const request = { ID, peerURLs: parsePeerURLs(peerUrls) }
       const response = await (await connect(command)).call(MemberUpdate, request)
-      answer(command, MemberUpdateResponse, response, `Member ${idTo16(ID)} updated in`)
+      printChange(command, MemberUpdateResponse, response, `Member ${paddedId(ID)} updated in`)
     })
   example(command, 'quorate member update 8e9e05c52164694d --peer-urls http://m1.wnam:2380')
 }

@@ -16,8 +16,8 @@ import { sizeOf } from '../output/units.ts'
 import { hasReason } from '../reason.ts'
 import { withTemporaryDir } from '../temporary.ts'
 import { type InitialMembers, initialMembersOptions } from './clusters.ts'
-import { uploadOf } from './restore.ts'
-import { receive } from './snapshot.ts'
+import { openUpload } from './restore.ts'
+import { receiveSnapshot } from './snapshot.ts'
 
 interface MigrateOptions extends InitialMembers {
   readonly from: string
@@ -25,9 +25,9 @@ interface MigrateOptions extends InitialMembers {
 }
 
 /** The timeout for HashKV. Hashing ten million keys takes minutes. */
-const HASH_MS = 600_000
+const HASH_TIMEOUT_MS = 600_000
 /** A snapshot file ends with a SHA-256 checksum, which is not part of the database. */
-const SUM_BYTES = 32
+const CHECKSUM_BYTES = 32
 const SECTOR_BYTES = 512
 
 export function register(program: Command): void {
@@ -59,26 +59,28 @@ async function migrate(
   { from, fromUser, members, regions }: MigrateOptions,
   temporary: string,
 ): Promise<void> {
-  const source = /^https?:\/\//.test(from) ? await sourceAt(command, from, fromUser) : undefined
+  const source = /^https?:\/\//.test(from)
+    ? await connectToSource(command, from, fromUser)
+    : undefined
   const file = source === undefined ? from : temporary
   if (source !== undefined) await save(source, from, file)
-  const upload = uploadOf(file)
+  const upload = openUpload(file)
   if (upload === undefined) throw new CommandError(`${from}: no such file`)
-  say(`Uploading ${sizeOf(upload.length)} to ${endpointsOf(globalsOf(command))[0]}`)
+  log(`Uploading ${sizeOf(upload.length)} to ${endpointsOf(globalsOf(command))[0]}`)
   const query = new URLSearchParams({
     ...(members && { members: members.join() }),
     ...(regions && { regions: regions.join() }),
   })
   const restored = requestRestore(command, query, upload)
   const response = await restored.catch((error: CommandError) => {
-    throw new CommandError(error.message, error.exitCode, adviceOn(error, upload.length))
+    throw new CommandError(error.message, error.exitCode, adviceFor(error, upload.length))
   })
   const { cluster = '', revision = '0' } = response as Readonly<Record<string, string>>
-  say(`Created cluster ${cluster} at revision ${revision}. Comparing hashes`)
+  log(`Created cluster ${cluster} at revision ${revision}. Comparing hashes`)
   // The new cluster has the users of the source.
   const globals = globalsOf(command)
-  const own = fromUser === undefined ? globals : withUser(globals, fromUser)
-  const target = await clientTo(endpointsOf(globals), own)
+  const targetGlobals = fromUser === undefined ? globals : withUser(globals, fromUser)
+  const target = await clientTo(endpointsOf(globals), targetGlobals)
   const hash = await compare(source, file, target, BigInt(revision))
   show(command, {
     simple: () =>
@@ -88,7 +90,7 @@ async function migrate(
 }
 
 /** Connects to the source. The global TLS flags apply to it too. */
-async function sourceAt(command: Command, url: string, user?: string): Promise<Client> {
+async function connectToSource(command: Command, url: string, user?: string): Promise<Client> {
   const { clusterName: _, ...globals } = withUser(globalsOf(command), user)
   return clientTo([url], globals)
 }
@@ -99,10 +101,10 @@ function withUser(globals: Globals, user: string | undefined): Globals {
 }
 
 async function save(source: Client, from: string, file: string): Promise<void> {
-  say(`Taking a snapshot of ${from}`)
+  log(`Taking a snapshot of ${from}`)
   const target = openSync(file, 'w', 0o600)
   try {
-    await receive(
+    await receiveSnapshot(
       (listener, signal) => source.open(Snapshot, {}, signal, listener),
       (blob) => writeFileSync(target, blob),
     )
@@ -124,21 +126,22 @@ async function compare(
   target: Client,
   revision: bigint,
 ): Promise<number> {
-  const sum = (client: Client) => client.call(HashKV, { revision }, { timeout: HASH_MS })
-  const both = Promise.all([sum(target), source && sum(source)])
-  const [{ hash: here, compact_revision: since }, other] = await both.catch((error: Error) => {
-    throw new CommandError(
-      `The data was migrated but could not be verified: ${error.message}`,
-      EXIT.error,
-      'Run "quorate endpoint hashkv" against both clusters and compare the results.',
-    )
-  })
+  const hashKV = (client: Client) => client.call(HashKV, { revision }, { timeout: HASH_TIMEOUT_MS })
+  const both = Promise.all([hashKV(target), source && hashKV(source)])
+  const [{ hash: targetHash, compact_revision: compactRevision }, sourceResponse] =
+    await both.catch((error: Error) => {
+      throw new CommandError(
+        `The data was migrated but could not be verified: ${error.message}`,
+        EXIT.error,
+        'Run "quorate endpoint hashkv" against both clusters and compare the results.',
+      )
+    })
   // For its last compacted revision, etcd returns the hash from before that compaction.
-  const isSame = other !== undefined && other.compact_revision === since
-  const there = isSame ? other.hash : await hashOfFile(file)
-  if (there === here) return here
+  const isSame = sourceResponse !== undefined && sourceResponse.compact_revision === compactRevision
+  const sourceHash = isSame ? sourceResponse.hash : await hashOfFile(file)
+  if (sourceHash === targetHash) return targetHash
   throw new CommandError(
-    `Hash mismatch: ${there} in the source, ${here} in the new cluster`,
+    `Hash mismatch: ${sourceHash} in the source, ${targetHash} in the new cluster`,
     EXIT.error,
     'The source may have been compacted during the migration. Delete the new cluster and try again.',
   )
@@ -151,20 +154,23 @@ async function hashOfFile(path: string): Promise<number> {
     const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset)
     return buffer.subarray(0, bytesRead)
   }
-  return await hashSnapshotKV(read, size % SECTOR_BYTES === SUM_BYTES ? size - SUM_BYTES : size)
+  return await hashSnapshotKV(
+    read,
+    size % SECTOR_BYTES === CHECKSUM_BYTES ? size - CHECKSUM_BYTES : size,
+  )
 }
 
 /** Cloudflare's limit on the size of a request body. */
-const UPLOAD_BYTES = 100_000_000
+const MAX_UPLOAD_BYTES = 100_000_000
 
-function adviceOn(error: CommandError, bytes: number): string | undefined {
+function adviceFor(error: CommandError, bytes: number): string | undefined {
   if (error instanceof AdminError && error.reason === 'clusterExists')
     return 'An existing cluster is never overwritten. Choose a new name with --cluster-name NAME.'
-  if (bytes > UPLOAD_BYTES)
+  if (bytes > MAX_UPLOAD_BYTES)
     return 'Cloudflare limits requests to 100 MB. Upload the file to the backup bucket, then run: quorate restore KEY'
   return error.advice
 }
 
-function say(text: string): void {
+function log(text: string): void {
   warn(`${text}\n`)
 }

@@ -12,7 +12,7 @@ export function register(program: Command): void {
     .description('Transfer leadership to another member.')
     .argument('<id>', 'ID of the new leader, in hexadecimal', idOf)
     .action(async (targetID: bigint) => {
-      const leader = (await leaderOf(command)) ?? (await leaderOf(command, true))
+      const leader = (await findLeader(command)) ?? (await findLeader(command, true))
       if (leader === undefined)
         throw bad(`no leader endpoint given at [${globalsOf(command).endpoints.join(' ')}]`)
       const response = await leader.client.call(MoveLeader, { targetID })
@@ -24,7 +24,7 @@ export function register(program: Command): void {
 }
 
 /** Finds the leader among `--endpoints`, or among all members. Only it can transfer leadership. */
-async function leaderOf(command: Command, cluster = false) {
+async function findLeader(command: Command, cluster = false) {
   for (const { client } of await eachEndpoint(command, cluster)) {
     const { header, leader } = await client.call(Status, {})
     if (header?.member_id === leader) return { client, id: leader.toString(16) }

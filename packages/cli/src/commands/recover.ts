@@ -12,7 +12,7 @@ interface RecoverOptions {
   readonly force?: boolean
 }
 
-interface Standing {
+interface MemberLog {
   readonly name: string
   /** The last entry of the member's log, committed or not. Null if the member is unreachable. */
   readonly last: LogEnd | null
@@ -29,9 +29,9 @@ interface Recovered {
   readonly warning: string
 }
 
-const RESPONSE_MS = 3000
+const MEMBER_TIMEOUT_MS = 3000
 /** Longer, because the request may time out on each lost member before it reaches a live one. */
-const LIST_MS = 15_000
+const LIST_TIMEOUT_MS = 15_000
 
 export function register(program: Command): void {
   const command = program
@@ -46,22 +46,22 @@ member remove" instead. Prompts for confirmation.`),
     .argument('[member]')
     .option('-y, --yes', 'skip the confirmation prompt')
     .option('--force', 'recover even if the cluster still has a quorum')
-    .action(async (wanted: string | undefined, { yes = false, force }: RecoverOptions) => {
-      const standings = await standingsOf(command)
-      const lines = standings.map(
+    .action(async (requested: string | undefined, { yes = false, force }: RecoverOptions) => {
+      const logs = await fetchMemberLogs(command)
+      const lines = logs.map(
         ({ name, last }) =>
           `  ${name.padEnd(10)}${last === null ? 'unreachable' : `last log index ${last.index}, term ${last.term}`}\n`,
       )
       warn(lines.join(''))
-      const [best] = standings.toSorted((a, b) => compareLogs(b.last, a.last))
-      const name = wanted ?? (best?.last == null ? undefined : best.name)
+      const [best] = logs.toSorted((a, b) => compareLogs(b.last, a.last))
+      const name = requested ?? (best?.last == null ? undefined : best.name)
       if (name === undefined)
         throw new CommandError(
           'No member reported the state of its log.',
           undefined,
           'Name the member to recover from, for example: quorate recover m2',
         )
-      const chosen = standings.find((member) => member.name === name)
+      const chosen = logs.find((member) => member.name === name)
       const isBehind = best !== undefined && compareLogs(chosen?.last ?? null, best.last) < 0
       const question = `${isBehind ? `${best.name} has a more recent log. ` : ''}Recover from ${name} and remove all other members?`
       if (!yes && !(await isAgreed(question)))
@@ -98,20 +98,20 @@ function compareLogs(a: LogEnd | null, b: LogEnd | null): number {
  * Returns the end of each member's log, or an empty list if the members are unknown. Login and
  * MemberList need a quorum, so this reads the metrics, which each member serves on its own.
  */
-async function standingsOf(command: Command): Promise<Standing[]> {
+async function fetchMemberLogs(command: Command): Promise<MemberLog[]> {
   const metrics = (path: string, timeout: number) =>
     adminRequest(command, `${clusterPath(command)}${path}/metrics`, {
       method: 'GET',
       isText: true,
       timeout,
     }).catch(() => '') as Promise<string>
-  const all = await metrics('', LIST_MS)
+  const all = await metrics('', LIST_TIMEOUT_MS)
   const names = [...all.matchAll(/^quorate_member_region\{member="([^"]+)"/gm)]
   return Promise.all(
     names.map(async ([, name = '']) => {
-      const own = await metrics(`/members/${name}`, RESPONSE_MS)
+      const memberMetrics = await metrics(`/members/${name}`, MEMBER_TIMEOUT_MS)
       const [term, index] = ['term', 'index'].map(
-        (what) => new RegExp(`^quorate_log_last_${what} (\\d+)`, 'm').exec(own)?.[1],
+        (field) => new RegExp(`^quorate_log_last_${field} (\\d+)`, 'm').exec(memberMetrics)?.[1],
       )
       const last = term && index ? { term: Number(term), index: Number(index) } : null
       return { name, last }

@@ -40,7 +40,7 @@ overwritten, so name the new one with --cluster-name.`),
     .option('--skip-hash-check', 'skip the checksum, for a file copied from a data directory')
     .action(async (backup: string, options: RestoreOptions) => {
       const { members, regions, bumpRevision, markCompacted, skipHashCheck } = options
-      const upload = uploadOf(backup)
+      const upload = openUpload(backup)
       const query = new URLSearchParams({
         ...(upload === undefined && { from: backup }),
         ...(members && { members: members.join() }),
@@ -59,9 +59,9 @@ overwritten, so name the new one with --cluster-name.`),
 }
 
 /** Opens a local file for upload. Returns undefined if `path` is a backup key instead. */
-export function uploadOf(path: string): Upload | undefined {
-  const found = statSync(path, { throwIfNoEntry: false })
-  if (found === undefined) {
+export function openUpload(path: string): Upload | undefined {
+  const stats = statSync(path, { throwIfNoEntry: false })
+  if (stats === undefined) {
     // A backup key starts with the name of its cluster.
     if (/^[a-z0-9-]+\/[^/]+\.db$/.test(path)) return undefined
     throw new CommandError(`${path}: no such file`)
@@ -70,10 +70,10 @@ export function uploadOf(path: string): Upload | undefined {
   const stream = new Transform({
     transform(chunk: Buffer, _, done) {
       sent += chunk.length
-      progress(sent, found.size)
+      progress(sent, stats.size)
       done(null, chunk)
     },
   })
   pipeline(createReadStream(path), stream, () => {})
-  return { length: found.size, stream }
+  return { length: stats.size, stream }
 }

@@ -79,7 +79,7 @@ export function roleResponse(
 ): Pick<CallResponse, 'simple' | 'rows' | 'fields'> {
   return {
     simple: () => [`Role ${name}\n`, ...permissionLines(name, perm)],
-    rows: () => perm.map((one) => structOf(Permission, one)),
+    rows: () => perm.map((item) => structOf(Permission, item)),
     fields: () => {
       const keys = perm.map(({ permType, key, range_end }) =>
         [
@@ -93,11 +93,11 @@ export function roleResponse(
   }
 }
 
-function permissionLines(name: string, all: readonly Permission[]): Parts {
+function permissionLines(name: string, permissions: readonly Permission[]): Parts {
   const linesWith = (type: PermissionType): Parts =>
-    name === 'root' && all.length === 0
+    name === 'root' && permissions.length === 0
       ? ['\t[, <open ended>\n']
-      : all
+      : permissions
           .filter(({ permType }) => permType === type || permType === 'READWRITE')
           .flatMap(({ key, range_end }) => ['\t', rangeText(key, range_end), '\n'])
   return ['KV Read:\n', ...linesWith('READ'), 'KV Write:\n', ...linesWith('WRITE')]
@@ -106,7 +106,7 @@ function permissionLines(name: string, all: readonly Permission[]): Parts {
 /** Returns bytes, because keys may be binary. */
 function rangeText(key: Uint8Array, end: Uint8Array): Uint8Array {
   if (end.length === 0) return key
-  const [from, to] = [key, end].map((one) => Buffer.from(one).toString('latin1'))
+  const [from, to] = [key, end].map((item) => Buffer.from(item).toString('latin1'))
   const isPrefix = key.length > 0 && Buffer.from(endOfPrefix(key)).equals(end)
   const range = to === '\0' ? `[${from}, <open ended>` : `[${from}, ${to})`
   return Buffer.from(isPrefix ? `${range} (prefix ${from})` : range, 'latin1')
@@ -132,7 +132,7 @@ function list(role: Command): void {
 }
 
 /** Returns the range of a permission. The empty key is represented as a zero byte. */
-function permitted(key: string, end: string | undefined, options: RangeOptions): KeyRange {
+function permissionRange(key: string, end: string | undefined, options: RangeOptions): KeyRange {
   return rangeOf(
     key === '' ? '\0' : key,
     end,
@@ -157,9 +157,9 @@ function grant(role: Command): void {
       end: string | undefined,
       options: RangeOptions,
     ) => {
-      const permType = PermissionType.find((one) => one === type.toUpperCase())
+      const permType = PermissionType.find((item) => item === type.toUpperCase())
       if (permType === undefined) throw bad(`invalid permission type: ${type}`)
-      const perm = { permType, ...permitted(key, end, options) }
+      const perm = { permType, ...permissionRange(key, end, options) }
       const response = await (await connect(command)).call(RoleGrantPermission, { name, perm })
       reply(command, AuthRoleGrantPermissionResponse, response, {
         simple: () => `Role ${name} updated\n`,
@@ -180,7 +180,7 @@ function revoke(role: Command): void {
       .argument('<key>')
       .argument('[endkey]', 'end of the range (exclusive)'),
   ).action(async (name: string, key: string, end: string | undefined, options: RangeOptions) => {
-    const range = permitted(key, end, options)
+    const range = permissionRange(key, end, options)
     const request = { role: name, ...range }
     const response = await (await connect(command)).call(RoleRevokePermission, request)
     const last = Buffer.from(range.range_end ?? '').toString()

@@ -29,7 +29,7 @@ JSON is formatted, and binary data is shown as a hex dump. With -w json, text is
     .option('--raw', 'print only the exact bytes of the value')
     .action(
       async (key: string, { raw = false, prefix = !raw && key.endsWith('/') }: ShowOptions) => {
-        const entries = entriesOf(await connect(command), key, prefix)
+        const entries = readEntries(await connect(command), key, prefix)
         if (raw) return writeRaw(key, entries)
         const { writeOut } = globalsOf(command)
         const paint = paintFor(process.stdout)
@@ -37,10 +37,10 @@ JSON is formatted, and binary data is shown as a hex dump. With -w json, text is
         let count = 0
         for await (const entry of entries) {
           if (writeOut !== 'simple') rows.push(rowOf(entry))
-          else await print(`${count > 0 ? '\n' : ''}${textOf(entry, paint)}`)
+          else await print(`${count > 0 ? '\n' : ''}${formatEntry(entry, paint)}`)
           count++
         }
-        if (count === 0) throw notThere(key)
+        if (count === 0) throw keyNotFound(key)
         if (writeOut !== 'simple') show(command, { simple: () => '', json: () => rows })
       },
     )
@@ -52,14 +52,14 @@ JSON is formatted, and binary data is shown as a hex dump. With -w json, text is
   )
 }
 
-function notThere(key: string): CommandError {
+function keyNotFound(key: string): CommandError {
   return new CommandError(`key not found: ${printable(key)}`, 1, 'Run "quorate ls" to list keys.')
 }
 
 async function writeRaw(key: string, entries: AsyncIterable<Entry>): Promise<void> {
   for await (const { value } of entries) {
-    const isHarmless = printable(value, true) === Buffer.from(value).toString()
-    if (process.stdout.isTTY && !isHarmless)
+    const isPrintable = printable(value, true) === Buffer.from(value).toString()
+    if (process.stdout.isTTY && !isPrintable)
       throw new CommandError(
         'the value contains binary data or control characters',
         1,
@@ -68,10 +68,10 @@ async function writeRaw(key: string, entries: AsyncIterable<Entry>): Promise<voi
     process.stdout.write(value)
     return
   }
-  throw notThere(key)
+  throw keyNotFound(key)
 }
 
-async function* entriesOf(client: Client, text: string, prefix: boolean): AsyncGenerator<Entry> {
+async function* readEntries(client: Client, text: string, prefix: boolean): AsyncGenerator<Entry> {
   if (prefix) return yield* client.list({ prefix: text }, { pageSize: 250 })
   const { key, revision } = keyAt(text)
   const entry = await client.get(key, { revision })
@@ -84,18 +84,18 @@ function rowOf({ keyBytes, value, revision, version, lease }: Entry): object {
 }
 
 /** The maximum number of bytes shown for a binary value. */
-const MOST_BYTES = 512
+const MAX_DUMP_BYTES = 512
 
-function textOf({ keyBytes, value, revision, version, lease }: Entry, paint: Paint): string {
-  const facts = [
+function formatEntry({ keyBytes, value, revision, version, lease }: Entry, paint: Paint): string {
+  const details = [
     `revision ${revision}`,
     `version ${version}`,
     sizeOf(value.length),
     ...(lease > 0n ? [`lease ${lease.toString(16)}`] : []),
   ]
-  const isCut = value.length > MOST_BYTES && !isText(value)
-  const text = readable(isCut ? value.subarray(0, MOST_BYTES) : value, paint)
-  const head = `${paint('bold', printable(keyBytes))}  ${paint('dim', facts.join(', '))}`
-  const rest = isCut ? paint('dim', `… ${sizeOf(value.length - MOST_BYTES)} more\n`) : ''
+  const isTruncated = value.length > MAX_DUMP_BYTES && !isText(value)
+  const text = readable(isTruncated ? value.subarray(0, MAX_DUMP_BYTES) : value, paint)
+  const head = `${paint('bold', printable(keyBytes))}  ${paint('dim', details.join(', '))}`
+  const rest = isTruncated ? paint('dim', `… ${sizeOf(value.length - MAX_DUMP_BYTES)} more\n`) : ''
   return `${head}\n${text}${text === '' || text.endsWith('\n') ? '' : '\n'}${rest}`
 }

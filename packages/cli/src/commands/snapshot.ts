@@ -16,11 +16,11 @@ import { interruption } from '../signals.ts'
 import { defineRestore } from './restore.ts'
 
 /** A snapshot is a database of whole pages, followed by its SHA-256 checksum. */
-const SUM_BYTES = 32
+const CHECKSUM_BYTES = 32
 const SECTOR_BYTES = 512
 
 /** The server measures a large database before it sends the first chunk, which can take minutes. */
-const LONGEST_SILENCE_MS = 600_000
+const IDLE_TIMEOUT_MS = 600_000
 
 export function register(program: Command): void {
   const snapshot = program.command('snapshot').description('Save, inspect and restore snapshots.')
@@ -36,17 +36,17 @@ function save(snapshot: Command): void {
     .description("Save a snapshot to a file. The file is in etcd's format and works with etcdutl.")
     .argument('<file>')
     .action(async (file: string) => {
-      const client = await connect(command, { heartbeat: LONGEST_SILENCE_MS })
-      const place = placeOf(file, EXIT.unhealthy)
-      const part = `${place}.part`
-      const target = fileTo(part)
+      const client = await connect(command, { heartbeat: IDLE_TIMEOUT_MS })
+      const destination = placeOf(file, EXIT.unhealthy)
+      const part = `${destination}.part`
+      const target = createFile(part)
       try {
-        const { version, bytes } = await receive(
+        const { version, bytes } = await receiveSnapshot(
           (listener, signal) => client.open(Snapshot, {}, signal, listener),
           (blob) => writeFileSync(target, blob),
         )
         fsyncSync(target)
-        renameSync(part, place)
+        renameSync(part, destination)
         show(command, {
           simple: () =>
             `Snapshot saved at ${file}\n${version === '' ? '' : `Server version ${version}\n`}`,
@@ -62,7 +62,7 @@ function save(snapshot: Command): void {
   example(command, 'quorate snapshot save backup.db')
 }
 
-function fileTo(path: string): number {
+function createFile(path: string): number {
   try {
     return openSync(path, 'w', 0o600)
   } catch (error) {
@@ -70,24 +70,24 @@ function fileTo(path: string): number {
   }
 }
 
-type Begin = (
-  listener: { onMessage(message: SnapshotResponse): void; onEnd(why: Error): void },
+type OpenStream = (
+  listener: { onMessage(message: SnapshotResponse): void; onEnd(error: Error): void },
   signal: AbortSignal,
 ) => Promise<{ close(): void }>
 
 /** Passes each chunk of a snapshot to `write`. Resolves once the checksum is verified. */
-export function receive(
-  begin: Begin,
+export function receiveSnapshot(
+  openStream: OpenStream,
   write: (blob: Uint8Array) => void,
 ): Promise<{ readonly version: string; readonly bytes: number }> {
   const signal = interruption()
   const hash = createHash('sha256')
   /** The trailing bytes, which are not hashed yet because they may be the checksum. */
   let last = Buffer.alloc(0)
-  let [bytes, version, isWhole] = [0, '', false]
+  let [bytes, version, isComplete] = [0, '', false]
   const received = new Promise<{ version: string; bytes: number }>((resolve, reject) => {
     const onMessage = (message: SnapshotResponse): void => {
-      const { blob, remaining_bytes: left } = message
+      const { blob, remaining_bytes: remaining } = message
       version ||= message.version
       bytes += blob.length
       try {
@@ -98,19 +98,19 @@ export function receive(
         return
       }
       last = Buffer.concat([last, blob])
-      hash.update(last.subarray(0, Math.max(0, last.length - SUM_BYTES)))
-      last = last.subarray(Math.max(0, last.length - SUM_BYTES))
-      progress(bytes, bytes + Number(left))
-      isWhole = left === 0n
+      hash.update(last.subarray(0, Math.max(0, last.length - CHECKSUM_BYTES)))
+      last = last.subarray(Math.max(0, last.length - CHECKSUM_BYTES))
+      progress(bytes, bytes + Number(remaining))
+      isComplete = remaining === 0n
     }
-    const onEnd = (why: Error): void => {
-      if (!isWhole) reject(why)
-      else if (bytes % SECTOR_BYTES !== SUM_BYTES || !hash.digest().equals(last))
+    const onEnd = (error: Error): void => {
+      if (!isComplete) reject(error)
+      else if (bytes % SECTOR_BYTES !== CHECKSUM_BYTES || !hash.digest().equals(last))
         reject(new Error('snapshot checksum mismatch: the data was corrupted in transit'))
       else resolve({ version, bytes })
     }
     signal.addEventListener('abort', () => reject(new Error('interrupted')))
-    begin({ onMessage, onEnd }, signal).catch(reject)
+    openStream({ onMessage, onEnd }, signal).catch(reject)
   })
   return received.finally(() => progress(0, 0))
 }
@@ -121,8 +121,8 @@ function status(snapshot: Command): void {
     .description('Show the hash, revision, key count, size and storage version of a snapshot.')
     .argument('<file>')
     .action(async (path: string) => {
-      const found = await look(path)
-      const { hash, revision, totalKeys, totalSize, version } = found
+      const info = await readStatus(path)
+      const { hash, revision, totalKeys, totalSize, version } = info
       const row = [
         hash.toString(16),
         String(revision),
@@ -147,11 +147,11 @@ function status(snapshot: Command): void {
   example(command, 'quorate snapshot status backup.db -w table')
 }
 
-async function look(path: string) {
+async function readStatus(path: string) {
   try {
     await using file = await open(path)
     const { size } = await file.stat()
-    const totalSize = size % SECTOR_BYTES === SUM_BYTES ? size - SUM_BYTES : size
+    const totalSize = size % SECTOR_BYTES === CHECKSUM_BYTES ? size - CHECKSUM_BYTES : size
     const read = async (offset: number, length: number): Promise<Uint8Array> => {
       const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, offset)
       return buffer.subarray(0, bytesRead)

@@ -23,14 +23,14 @@ Prints the time, revision, key and value of each change until interrupted.`,
       const client = await connect(command)
       const watcher = client.watch({ prefix }, { previous: diff })
       const paint = paintFor(process.stdout)
-      if (process.stderr.isTTY) watcher.started.then(tellBegin, () => {})
+      if (process.stderr.isTTY) watcher.started.then(printStart, () => {})
       for await (const change of watcher) {
         const time = new Date()
         if (globalsOf(command).writeOut !== 'simple') {
           show(command, { simple: () => '', json: () => rowOf(change, time) })
           continue
         }
-        await print(`${lineOf(change, time, paint)}\n`)
+        await print(`${formatChange(change, time, paint)}\n`)
         const { previous, entry } = change
         if (diff) await print(`${differenceOf(previous?.value, entry?.value, paint)}\n`)
       }
@@ -38,7 +38,7 @@ Prints the time, revision, key and value of each change until interrupted.`,
   example(command, 'quorate tail flags/', 'quorate tail --diff', 'quorate tail -w jsonl | jq .')
 }
 
-function tellBegin(revision: bigint): void {
+function printStart(revision: bigint): void {
   const text = `Watching for changes after revision ${revision}. Press Ctrl-C to stop.\n`
   process.stderr.write(paintFor(process.stderr)('dim', text))
 }
@@ -48,7 +48,11 @@ function rowOf({ type, keyBytes, revision, entry }: Change, time: Date): object 
   return { time: time.toISOString(), type, key: nameOf(keyBytes), revision, value }
 }
 
-function lineOf({ type, keyBytes, revision, entry }: Change, time: Date, paint: Paint): string {
+function formatChange(
+  { type, keyBytes, revision, entry }: Change,
+  time: Date,
+  paint: Paint,
+): string {
   const clock = time.toTimeString().slice(0, 8)
   const key = printable(keyBytes)
   const before = `${clock}  ${revision}  ${key}  `

@@ -23,13 +23,13 @@ root.`),
       new Option('--interval <time>', 'refresh interval').argParser(durationOf).default(2000, '2s'),
     )
     .action(async ({ interval }: { readonly interval: number }) => {
-      const look = await lookerAt(command)
-      const first = await look()
+      const poll = await lookerAt(command)
+      const first = await poll()
       const isScreen = process.stdout.isTTY && process.stdin.isTTY && process.env.TERM !== 'dumb'
-      if (isScreen) return live(look, first, interval)
+      if (isScreen) return live(poll, first, interval)
       await pause(interval)
-      const room = { columns: Number.POSITIVE_INFINITY, rows: Number.POSITIVE_INFINITY }
-      const lines = drawn(await look(), first, room, paintFor(process.stdout))
+      const size = { columns: Number.POSITIVE_INFINITY, rows: Number.POSITIVE_INFINITY }
+      const lines = drawn(await poll(), first, size, paintFor(process.stdout))
       process.stdout.write(`${lines.join('\n')}\n`)
     })
   example(command, 'quorate top', 'quorate top --interval 10s')
@@ -38,17 +38,17 @@ root.`),
 /** Escape sequences that enter and leave the alternate screen, with the cursor hidden. */
 const [ENTER, LEAVE] = ['\x1b[?1049h\x1b[?25l', '\x1b[?25h\x1b[?1049l']
 
-async function live(look: () => Promise<Look>, first: Look, interval: number): Promise<void> {
+async function live(poll: () => Promise<Look>, first: Look, interval: number): Promise<void> {
   const { stdin, stdout } = process
   const signal = interruption()
   const quit = new AbortController()
-  const isOver = AbortSignal.any([signal, quit.signal])
+  const stopped = AbortSignal.any([signal, quit.signal])
   let [before, now]: [Look | undefined, Look] = [undefined, first]
   let problem = ''
   const draw = (): void => {
-    const room = { columns: stdout.columns, rows: stdout.rows - 2 }
-    const lines = drawn(now, before, room, paintFor(stdout))
-    const last = paintFor(stdout)('dim', problem.slice(0, room.columns) || 'q: quit')
+    const size = { columns: stdout.columns, rows: stdout.rows - 2 }
+    const lines = drawn(now, before, size, paintFor(stdout))
+    const last = paintFor(stdout)('dim', problem.slice(0, size.columns) || 'q: quit')
     // Overwrite the screen instead of clearing it, to avoid flicker.
     stdout.write(`\x1b[H${[...lines, '', last].join('\x1b[K\n')}\x1b[K\x1b[J`)
   }
@@ -56,20 +56,20 @@ async function live(look: () => Promise<Look>, first: Look, interval: number): P
   const onKey = (key: Buffer): void => {
     if (['q', '\x03', '\x04'].includes(key.toString())) quit.abort()
   }
-  const leave = (): void => {
+  const restoreScreen = (): void => {
     stdin.setRawMode(false)
     stdout.write(LEAVE)
   }
   stdin.setRawMode(true).on('data', onKey)
   stdout.write(ENTER)
-  process.once('exit', leave)
+  process.once('exit', restoreScreen)
   stdout.on('resize', draw)
-  while (!isOver.aborted) {
+  while (!stopped.aborted) {
     draw()
-    await pause(interval, undefined, { signal: isOver }).catch(() => {})
-    if (isOver.aborted) break
+    await pause(interval, undefined, { signal: stopped }).catch(() => {})
+    if (stopped.aborted) break
     try {
-      const next = await look()
+      const next = await poll()
       before = now
       now = next
       problem = ''

@@ -38,14 +38,14 @@ lease. The operators are =, !=, > and <.`),
     )
     .option('-i, --interactive', 'prompt for each section')
     .action(async ({ interactive }: { readonly interactive?: boolean }) => {
-      const ask = (what: string) => interactive && write(`${what}\n`)
+      const prompt = (what: string) => interactive && write(`${what}\n`)
       const lines = linesOfInput()[Symbol.asyncIterator]()
-      ask('compares:')
-      const compare = (await paragraph(lines)).map(conditionOf)
-      ask('success requests (get, put, del):')
-      const success = (await paragraph(lines)).map(operationOf)
-      ask('failure requests (get, put, del):')
-      const failure = (await paragraph(lines)).map(operationOf)
+      prompt('compares:')
+      const compare = (await readSection(lines)).map(parseCompare)
+      prompt('success requests (get, put, del):')
+      const success = (await readSection(lines)).map(parseRequestOp)
+      prompt('failure requests (get, put, del):')
+      const failure = (await readSection(lines)).map(parseRequestOp)
       await lines.return?.()
       const client = await connect(command)
       const response = await client.call(Txn, { compare, success, failure })
@@ -56,14 +56,14 @@ lease. The operators are =, !=, > and <.`),
         json: () => {
           const { responses, ...rest } = structOf(TxnResponse, response)
           const list = responses as readonly object[] | undefined
-          return { ...rest, responses: list?.map((one) => ({ Response: one })) }
+          return { ...rest, responses: list?.map((item) => ({ Response: item })) }
         },
-        rows: () => response.responses.map((one) => structOf(ResponseOp, one)),
+        rows: () => response.responses.map((item) => structOf(ResponseOp, item)),
         fields: () =>
           [
             `${headerFields(response.header, hex)}"Succeeded" : ${response.succeeded}\n`,
-            ...response.responses.map((one) =>
-              answerOf(one, {
+            ...response.responses.map((item) =>
+              matchResponse(item, {
                 range: (range) => rangeResponse(range, { hex }).fields?.() ?? '',
                 put: (put) => putFields(put, hex),
                 del: (del) => delFields(del, hex),
@@ -76,8 +76,8 @@ lease. The operators are =, !=, > and <.`),
 }
 
 /** Reads lines up to the next empty line. */
-async function paragraph(lines: AsyncIterator<string>): Promise<string[]> {
-  const found: string[] = []
+async function readSection(lines: AsyncIterator<string>): Promise<string[]> {
+  const section: string[] = []
   for (;;) {
     const { done, value } = await lines.next()
     if (done)
@@ -85,8 +85,8 @@ async function paragraph(lines: AsyncIterator<string>): Promise<string[]> {
         'unexpected end of input: each of the three sections must end with an empty line',
       )
     const line = value.trim()
-    if (line === '') return found
-    found.push(line)
+    if (line === '') return section
+    section.push(line)
   }
 }
 
@@ -98,7 +98,7 @@ const CONDITION = /^(\w+)\(("(?:[^"\\]|\\.)*")\)\s*(!?=|[<>])\s*("(?:[^"\\]|\\.)
 const RESULTS = { '=': 'EQUAL', '!=': 'NOT_EQUAL', '>': 'GREATER', '<': 'LESS' } as const
 
 /** Parses a comparison such as `mod("foo") > "7"`. */
-export function conditionOf(line: string): Input<Compare> {
+export function parseCompare(line: string): Input<Compare> {
   const [, target = '', key = '', sign, text = ''] = CONDITION.exec(line) ?? []
   const value = unquote(text)
   const number = () => {
@@ -127,7 +127,7 @@ export function conditionOf(line: string): Input<Compare> {
 }
 
 /** Parses a request such as `put foo bar`, which takes the same flags as the command. */
-export function operationOf(line: string): Input<RequestOp> {
+export function parseRequestOp(line: string): Input<RequestOp> {
   let request: Input<RequestOp> | undefined
   const lines = new Command().exitOverride().configureOutput({ outputError: () => {} })
   const command = (name: string) => lines.command(name).copyInheritedSettings(lines)
@@ -151,23 +151,23 @@ export function operationOf(line: string): Input<RequestOp> {
 }
 
 /** Calls the handler that matches the type of the response. */
-function answerOf<T>(
+function matchResponse<T>(
   { response_range, response_put, response_delete_range }: ResponseOp,
-  by: {
+  handlers: {
     readonly range: (response: RangeResponse) => T
     readonly put: (response: PutResponse) => T
     readonly del: (response: DeleteRangeResponse) => T
   },
 ): T {
-  if (response_put !== undefined) return by.put(response_put)
-  if (response_delete_range !== undefined) return by.del(response_delete_range)
-  return by.range(response_range as RangeResponse)
+  if (response_put !== undefined) return handlers.put(response_put)
+  if (response_delete_range !== undefined) return handlers.del(response_delete_range)
+  return handlers.range(response_range as RangeResponse)
 }
 
 function txnLines({ succeeded, responses }: TxnResponse, hex?: boolean): Parts {
-  const parts = responses.flatMap((one) => [
+  const parts = responses.flatMap((item) => [
     '\n',
-    ...answerOf<Parts>(one, {
+    ...matchResponse<Parts>(item, {
       range: ({ kvs }) => linesOf(kvs, { hex }),
       put: (put) => putLines(put, hex),
       del: (del) => delLines(del, hex),

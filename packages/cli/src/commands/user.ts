@@ -64,19 +64,19 @@ function add(user: Command): void {
       '--no-password',
       'create a user without a password, for client certificates or service bindings',
     )
-    .action(async (given: string, options: AddOptions) => {
+    .action(async (argument: string, options: AddOptions) => {
       // Treat an empty value as missing, so that `--new-user-password "$UNSET"` does not create a
       // user with an empty password.
-      const said = options.newUserPassword || undefined
-      const isWhole = !options.password || said !== undefined || !given.includes(':')
-      const name = isWhole ? given : given.slice(0, given.indexOf(':'))
+      const flagPassword = options.newUserPassword || undefined
+      const isNameOnly = !options.password || flagPassword !== undefined || !argument.includes(':')
+      const name = isNameOnly ? argument : argument.slice(0, argument.indexOf(':'))
       if (name === '') throw bad('empty user name is not allowed')
       const password = !options.password
         ? ''
-        : (said ??
-          (isWhole
+        : (flagPassword ??
+          (isNameOnly
             ? await newPassword(name, options.interactive)
-            : given.slice(given.indexOf(':') + 1)))
+            : argument.slice(argument.indexOf(':') + 1)))
       const request = { name, password, options: { no_password: !options.password } }
       const response = await (await connect(command)).call(UserAdd, request)
       reply(command, AuthUserAddResponse, response, { simple: () => `User ${name} created\n` })
