@@ -1,4 +1,4 @@
-/** From the global flags to a client. */
+/** Creates clients from the global flags. */
 import { readFileSync } from 'node:fs'
 import { type Client, type ConnectOptions, connect as connectTo } from '@quorate/client'
 import type { Command } from 'commander'
@@ -6,13 +6,13 @@ import { CommandError, EXIT, fileError } from './errors.ts'
 import { fetchWith, type TLS } from './fetch.ts'
 import { type Globals, globalsOf } from './globals.ts'
 
-/** The client that a command asks. It needs no closing. */
+/** Returns a client for a command. The client does not need to be closed. */
 export async function connect(command: Command, more?: Partial<ConnectOptions>): Promise<Client> {
   const globals = globalsOf(command)
   return clientTo(endpointsOf(globals), globals, more)
 }
 
-/** The same of some endpoints alone. */
+/** Returns a client for specific endpoints. */
 export async function clientTo(
   urls: readonly string[],
   globals: Globals,
@@ -30,7 +30,7 @@ export async function clientTo(
   })
 }
 
-/** As etcdctl's, an endpoint may have no scheme. With TLS flags that is https. */
+/** Returns the endpoints as URLs. As in etcdctl, the scheme is optional. TLS flags imply https. */
 export function endpointsOf(globals: Globals): readonly string[] {
   const { endpoints, cacert, cert, insecureSkipTlsVerify = false, insecureTransport } = globals
   const hasTLS = insecureSkipTlsVerify || insecureTransport === false
@@ -38,7 +38,11 @@ export function endpointsOf(globals: Globals): readonly string[] {
   return endpoints.map((one) => {
     const url = /^https?:\/\//.test(one) ? one : `${scheme}://${one}`
     if (URL.canParse(url)) return url
-    throw new CommandError(`${one} is no endpoint`, EXIT.badArguments, 'One is 127.0.0.1:2379.')
+    throw new CommandError(
+      `invalid endpoint "${one}"`,
+      EXIT.badArguments,
+      'Use host:port or a URL, such as 127.0.0.1:2379.',
+    )
   })
 }
 
@@ -60,7 +64,7 @@ function readFile(file: string): string {
   }
 }
 
-/** Who asks: a user, or whoever a token speaks for. */
+/** A username and password, or a token. */
 interface Login {
   readonly username?: string
   readonly password?: string | undefined

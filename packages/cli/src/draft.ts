@@ -1,4 +1,3 @@
-/** A value in somebody's editor. */
 import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,14 +6,16 @@ import { applyPatch, structuredPatch } from 'diff'
 import { CommandError } from './errors.ts'
 import { indented, inOneLine, isStructure } from './output/values.ts'
 
-/** Guards the file in which a value is edited. It stays until `remove`. */
+/** A temporary file in which the user edits a value. It exists until `remove` is called. */
 export class Draft {
   readonly file: string
-  /** What was written there for the editor. */
+  /** The initial content of the file. */
   #given: string
   readonly #isJSON: boolean
   readonly #isOneLine: boolean
-  /** Editors end the last line. Most values have no such end, and a flag must not get one. */
+  /**
+   * Whether the value ended with a newline. Editors add one, which would change a value like `on`.
+   */
   readonly #hasEnd: boolean
 
   constructor(key: string, value: Uint8Array | undefined) {
@@ -30,10 +31,10 @@ export class Draft {
     writeFileSync(this.file, this.#given, { mode: 0o600 })
   }
 
-  /** Resolves when the editor is closed. */
+  /** Opens the editor and resolves when it exits. */
   async open(): Promise<void> {
     const editor = process.env.VISUAL || process.env.EDITOR || 'vi'
-    // It is for the editor to decide what Ctrl-C means there.
+    // Let the editor handle Ctrl-C.
     const ignore = (): void => {}
     process.on('SIGINT', ignore)
     try {
@@ -43,7 +44,13 @@ export class Draft {
         child.on('exit', (code) =>
           code === 0
             ? resolve()
-            : reject(new CommandError(`${editor} has failed, and nothing is put`, 1, EDITOR)),
+            : reject(
+                new CommandError(
+                  `${editor} exited with an error. The key was not changed.`,
+                  1,
+                  EDITOR,
+                ),
+              ),
         )
       })
     } finally {
@@ -51,20 +58,20 @@ export class Draft {
     }
   }
 
-  /** The value that is written there now. */
+  /** The value that the file currently holds. */
   get value(): Uint8Array {
     const text = readFileSync(this.file, 'utf8')
     if (this.#isOneLine && isStructure(text)) return Buffer.from(inOneLine(text))
-    // To the byte, in whatever encoding the editor has written it.
+    // Preserve the exact bytes, whichever encoding the editor used.
     const bytes = readFileSync(this.file, 'latin1')
     return Buffer.from(this.#hasEnd ? bytes : bytes.replace(/\r?\n$/, ''), 'latin1')
   }
 
-  /** Why it is hardly meant to be put. */
+  /** The reason why the content should probably not be saved, if any. */
   get problem(): string | undefined {
     const text = readFileSync(this.file, 'utf8')
-    if (text.startsWith(THEIRS)) return 'Both versions are still in it'
-    return this.#isJSON && !isStructure(text) ? 'This is no JSON any more' : undefined
+    if (text.startsWith(THEIRS)) return 'The value still contains conflict markers'
+    return this.#isJSON && !isStructure(text) ? 'The value is no longer valid JSON' : undefined
   }
 
   get isChanged(): boolean {
@@ -72,8 +79,8 @@ export class Draft {
   }
 
   /**
-   * Puts what was changed here since `base` into what is there `now`. Where both have changed the
-   * same lines, both are written down, to be chosen from.
+   * Applies the user's changes since `base` to the current value. If they conflict, writes both
+   * versions with conflict markers.
    */
   merge(base: Uint8Array | undefined, now: Uint8Array | undefined): void {
     const [from, theirs] = [this.#textOf(base), this.#textOf(now)]
@@ -87,7 +94,7 @@ export class Draft {
     rmSync(dirname(this.file), { recursive: true, force: true })
   }
 
-  /** As an editor has it. */
+  /** Formats a value for the editor. */
   #textOf(value: Uint8Array | undefined): string {
     const text = Buffer.from(value ?? []).toString()
     const raw = this.#isOneLine && isStructure(text) ? indented(text, undefined, String) : text
@@ -95,5 +102,5 @@ export class Draft {
   }
 }
 
-const THEIRS = '<<<<<<< there now\n'
-const EDITOR = 'Say which editor you want: EDITOR=nano quorate edit KEY'
+const THEIRS = '<<<<<<< current\n'
+const EDITOR = 'To use another editor, run: EDITOR=nano quorate edit KEY'

@@ -1,4 +1,4 @@
-/** Commands that ask each endpoint for itself. */
+/** Helpers for commands that call each endpoint separately. */
 import type { Client } from '@quorate/client'
 import { MemberList } from '@quorate/client/rpc'
 import type { Command } from 'commander'
@@ -7,12 +7,14 @@ import { orExit } from './errors.ts'
 import { globalsOf } from './globals.ts'
 
 export interface Endpoint {
-  /** As it was given. */
+  /** The endpoint as the user wrote it. */
   readonly name: string
   readonly client: Client
 }
 
-/** Those of `--endpoints`; or, if `cluster` is true, those that the members say. */
+/**
+ * Returns a client for each of `--endpoints`, or for each member's client URL if `cluster` is true.
+ */
 export async function eachEndpoint(command: Command, cluster = false): Promise<Endpoint[]> {
   const globals = globalsOf(command)
   const names = cluster ? await clientURLs(command) : globals.endpoints

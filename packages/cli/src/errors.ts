@@ -3,23 +3,23 @@ import { lastFailure } from './fetch.ts'
 import { warn } from './output/terminal.ts'
 import { hasReason } from './reason.ts'
 
-/** As etcdctl's. */
+/** The same exit codes as etcdctl's. */
 export const EXIT = {
   success: 0,
   error: 1,
   badConnection: 2,
-  /** In what was read from stdin. */
+  /** Invalid input on stdin. */
   badInput: 3,
-  /** A flag has a value that it can't have. */
+  /** An unsupported value for a flag. */
   badFeature: 4,
   unhealthy: 5,
   badArguments: 128,
 } as const
 
-/** What a person has to know, as it is to be read. */
+/** An expected error. It is shown to the user without a stack trace. */
 export class CommandError extends Error {
   readonly exitCode: number
-  /** What to do about it. */
+  /** The suggested next step. */
   readonly advice: string | undefined
 
   constructor(message: string, exitCode: number = EXIT.error, advice?: string) {
@@ -30,23 +30,23 @@ export class CommandError extends Error {
 }
 
 /**
- * Throws where there were bytes that are no text: Node has put a sign in their place, with which it
- * would be another key. What it was is not said, since it may be a password.
+ * Throws if the input was not valid UTF-8. Node replaces invalid bytes with U+FFFD, which would
+ * silently change a key. The error omits the input, because it may be a password.
  */
 export function checkText(text: string, what: string, exitCode: number): void {
   if (!text.includes('\ufffd')) return
-  const advice = 'Values of any bytes come from stdin, and keys by quorate import.'
-  throw new CommandError(`${what} is not all text in UTF-8`, exitCode, advice)
+  const advice = 'Pass binary values on stdin, and use "quorate import" for binary keys.'
+  throw new CommandError(`${what} is not valid UTF-8`, exitCode, advice)
 }
 
-/** What Node says of a file, without its own names for it. */
+/** Converts a file system error to a CommandError, without Node's error code and syscall name. */
 export function fileError(path: string, error: unknown, exitCode: number = EXIT.error) {
   const { message } = error as Error
   const why = message.replace(/^E[A-Z]+: /, '').replace(/, \w+( '.*')?$/s, '')
   return new CommandError(`${path}: ${why}`, exitCode)
 }
 
-/** What comes of a call. If it fails, the command ends with this code, and says this before why. */
+/** Awaits a call. If it fails, throws a CommandError with this exit code and message prefix. */
 export async function orExit<T>(exitCode: number, call: Promise<T>, before = ''): Promise<T> {
   try {
     return await call
@@ -60,7 +60,7 @@ export async function orExit<T>(exitCode: number, call: Promise<T>, before = '')
   }
 }
 
-/** Says why a command has failed, and has the process end with its exit code. */
+/** Prints the error of a failed command and sets the exit code. Rethrows unexpected errors. */
 export function failed(thrown: unknown): void {
   // The client has rejected a value that came from the command line.
   const isInvalid = thrown instanceof TypeError && Object(thrown).code === 'INVALID_ARGUMENT'
@@ -76,34 +76,36 @@ function messageOf(error: Error): string {
   return isLate && lastFailure !== undefined ? `${error.message}: ${lastFailure}` : error.message
 }
 
-/** Who can't log in has no connection. */
+/** A failed login counts as a connection error. */
 function codeFor(error: QuorateError, otherwise: number): number {
   return hasReason(error, 'authFailed') ? EXIT.badConnection : otherwise
 }
 
 function adviceOn(error: QuorateError): string | undefined {
   if (hasReason(error, 'userEmpty'))
-    return 'The cluster wants to know who asks: say --user NAME:PASSWORD, or set QUORATE_USER.'
+    return 'The cluster requires authentication. Use --user NAME:PASSWORD or set QUORATE_USER.'
   if (error.code === 'PERMISSION_DENIED')
-    return 'quorate user get NAME has the roles of a user, quorate role get ROLE its keys.'
-  if (hasReason(error, 'noSpace')) return 'Compact, defrag, then: quorate alarm disarm'
-  if (hasReason(error, 'responseTooLarge')) return 'quorate get --stream reads page by page.'
+    return 'Check the permissions with "quorate user get NAME" and "quorate role get ROLE".'
+  if (hasReason(error, 'noSpace'))
+    return 'Run "quorate compaction", "quorate defrag" and "quorate alarm disarm".'
+  if (hasReason(error, 'responseTooLarge'))
+    return 'Use "quorate get --stream" to read the range in pages.'
   if (hasReason(error, 'compacted'))
-    return 'History begins at the last compaction: quorate history KEY shows what is left of it.'
+    return 'Run "quorate history KEY" to see which revisions are still available.'
   return error.reason === undefined ? adviceOnConnection(messageOf(error)) : undefined
 }
 
 /** Returns advice for an error of Node or OpenSSL, by its text. */
 function adviceOnConnection(message: string): string | undefined {
   if (/key values mismatch|no start line|DECODER/.test(message))
-    return 'Are the files of --cert and --key a certificate and its key?'
+    return 'Check that --cert and --key are a certificate and its matching private key.'
   if (/certificate required/.test(message))
-    return 'The server wants to see a certificate: say --cert FILE --key FILE.'
+    return 'The server requires a client certificate. Use --cert FILE --key FILE.'
   if (/certificate/.test(message))
-    return 'Say --cacert FILE, with the authority that has signed the certificate of the server.'
+    return "Use --cacert FILE with the CA that signed the server's certificate."
   if (/socket hang up|before secure TLS/.test(message))
-    return 'Is it http where --endpoints say https, or the other way round?'
+    return 'Check that the scheme in --endpoints (http or https) matches the server.'
   if (/ECONNREFUSED|ENOTFOUND/.test(message))
-    return 'Nothing answers there: is the cluster running, and are --endpoints right?'
+    return 'Check that the cluster is running and that --endpoints is correct.'
   return undefined
 }

@@ -1,14 +1,14 @@
-/** `--explain`: who has answered, and where the time went. To stderr, a line for each call. */
+/** `--explain`: prints the serving member and a latency breakdown for each request to stderr. */
 import { paintFor, printable } from './output/terminal.ts'
 
 type Fetch = (url: string, init: RequestInit) => Promise<Response>
 
-/** What a command has asked so far. */
+/** The number of requests and quorum round trips so far. */
 const asked = { calls: 0, waits: 0 }
-/** Undefined: nobody has been asked yet. */
+/** A description of the leader. Undefined until it has been looked up. */
 let leader: string | undefined
 
-/** `Server-Timing: edge;dur=1, member;dur=143;desc=m2, commit;dur=141`, by name. */
+/** Parses a header like `Server-Timing: edge;dur=1, member;dur=143;desc=m2, commit;dur=141`. */
 function timingOf(header: string | null) {
   const parts = (header ?? '').split(/,\s*/).map((part) => {
     const [name = '', ...rest] = part.split(';')
@@ -19,7 +19,7 @@ function timingOf(header: string | null) {
   return new Map(parts)
 }
 
-/** The same, telling of each call, and of all when the process ends. */
+/** Wraps `fetch` to print a line for each request, and a summary when the process exits. */
 export function explaining(fetch: Fetch): Fetch {
   if (process.listenerCount('exit', tellAll) === 0) process.on('exit', tellAll)
   return async (url, init) => {
@@ -33,12 +33,12 @@ export function explaining(fetch: Fetch): Fetch {
       const response = await fetch(url, init)
       const header = response.headers.get('server-timing')
       const took = performance.now() - began
-      const failure = response.ok ? '' : `, refused with ${response.status}`
+      const failure = response.ok ? '' : `, failed with HTTP ${response.status}`
       tell(header === null ? `at ${host}${failure}` : whereOf(timingOf(header), took) + failure)
       leader ??= await leaderOf(fetch, base, init)
       return response
     } catch (error) {
-      tell(`no answer from ${host}`)
+      tell(`no response from ${host}`)
       throw error
     }
   }
@@ -50,19 +50,17 @@ function tellOf(call: string, ms: number, what: string): void {
   process.stderr.write(`${paint('dim', `${call.padEnd(22)} ${took}`)}  ${printable(what)}\n`)
 }
 
-/** In whole milliseconds, of which the server leaves out what is less than one. */
+/** Formats the latency breakdown in whole milliseconds. The server omits phases under 1 ms. */
 function whereOf(timing: ReturnType<typeof timingOf>, took: number): string {
   const of = (name: string) => timing.get(name)?.ms ?? 0
   const waits = [
-    ['commit', 'the majority had it'],
-    ['readindex', 'the majority agreed that it leads'],
-    ['minrevision', 'it had that revision'],
-    ['apply', 'it was applied'],
+    ['commit', 'commit'],
+    ['readindex', 'read index'],
+    ['minrevision', 'revision wait'],
+    ['apply', 'apply'],
   ] as const
   asked.waits += Number(timing.has('commit')) + Number(timing.has('readindex'))
-  const waited = waits
-    .filter(([name]) => of(name) > 0)
-    .map(([name, why]) => `${of(name)} until ${why}`)
+  const waited = waits.filter(([name]) => of(name) > 0).map(([name, why]) => `${why} ${of(name)}`)
   const member = timing.get('member')
   const network = Math.max(0, Math.round(took - of('edge') - of('member')))
   const parts = [
@@ -73,7 +71,7 @@ function whereOf(timing: ReturnType<typeof timingOf>, took: number): string {
   return parts.join(' + ') + (waited.length > 0 ? ` (${waited.join(', ')})` : '')
 }
 
-/** Who leads, as the same caller may ask. */
+/** Looks up the leader with the same credentials as the original request. */
 async function leaderOf(fetch: Fetch, base: string, { headers }: RequestInit): Promise<string> {
   const ask = async (path: string) => {
     const signal = AbortSignal.timeout(2000)
@@ -88,7 +86,7 @@ async function leaderOf(fetch: Fetch, base: string, { headers }: RequestInit): P
       ask('cluster/member/list'),
     ])
     const name = members.find(({ ID }: { ID: string }) => ID === id)?.name
-    return name === undefined ? '' : `${name} leads in term ${raftTerm}`
+    return name === undefined ? '' : `leader ${name} in term ${raftTerm}`
   } catch {
     return ''
   }
@@ -98,7 +96,7 @@ function tellAll(): void {
   const { calls, waits } = asked
   if (calls === 0) return
   const many = (n: number, what: string) => `${n} ${what}${n === 1 ? '' : 's'}`
-  // An etcd does not say where its time goes.
-  const parts = [many(calls, 'call'), waits && `${many(waits, 'wait')} for a majority`, leader]
+  // etcd sends no timing header, so its round trips are unknown.
+  const parts = [many(calls, 'call'), waits && `${many(waits, 'quorum round trip')}`, leader]
   process.stderr.write(`${printable(parts.filter(Boolean).join(', '))}.\n`)
 }

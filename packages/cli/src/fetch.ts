@@ -1,6 +1,6 @@
 /**
- * What the client needs of `fetch`, on Node's own HTTP: it loads in a quarter of the time, shows
- * certificates, and lets an answer take as long as it takes.
+ * The subset of `fetch` that the client needs, built on node:http. Compared with Node's `fetch`, it
+ * loads in a quarter of the time, supports client certificates, and has no response timeout.
  */
 import type * as HTTP from 'node:http'
 import type * as HTTPS from 'node:https'
@@ -10,7 +10,8 @@ import { text } from 'node:stream/consumers'
 import { QuorateError } from '@quorate/client'
 import { warn } from './output/terminal.ts'
 
-// An import would load all that hangs on these, Node's own fetch too: 45 ms.
+// An import would also load everything that these modules export lazily, including Node's fetch,
+// which takes 45 ms.
 const require = createRequire(import.meta.url)
 
 export interface TLS {
@@ -32,7 +33,7 @@ export function fetchWith(tls: TLS): (url: string, init: RequestInit) => Promise
         if (!signal?.aborted) onFailure(error.message)
         reject(hopeless(error) ?? error)
       })
-      // What it says of a body that breaks off, the request says too.
+      // Errors of the body stream are also reported on the request.
       if (body instanceof Readable) pipeline(body, request, () => {})
       else request.end(body as string | undefined)
     })
@@ -60,23 +61,23 @@ function once<T>(make: () => T): () => T {
   }
 }
 
-/** Why the last request found nobody: a client whose time is up says no more than that. */
+/** The last connection error. The client's own timeout error does not include the cause. */
 export let lastFailure: string | undefined
 
-/** When somebody who has begun a command wonders, and how long that is a beginning. */
+/** The retry notice is shown only between these times after startup. */
 const [WONDER_MS, BEGINNING_MS] = [1000, 5000]
 let isTold = false
 
-/** The client tries again: whoever waits for that at a terminal hears so, once. */
+/** Records a connection error. In a terminal, prints one notice that the client is retrying. */
 function onFailure(message: string): void {
   lastFailure = message
   const age = performance.now()
   if (isTold || !process.stderr.isTTY || age < WONDER_MS || age > BEGINNING_MS) return
   isTold = true
-  warn(`${message}: trying again\n`)
+  warn(`${message}: retrying\n`)
 }
 
-/** What Node refuses to begin, it refuses at each try: with a key of another certificate, say. */
+/** Makes synchronous errors, such as a key that does not match its certificate, non-retryable. */
 function begun<T>(begin: () => T): T {
   try {
     return begin()
@@ -86,7 +87,9 @@ function begun<T>(begin: () => T): T {
   }
 }
 
-/** What another try does not help: the client would make them until its time is up. */
+/**
+ * Returns a non-retryable error for a TLS failure, which the client would retry until its timeout.
+ */
 function hopeless({ code = '', message }: NodeJS.ErrnoException): QuorateError | undefined {
   if (!/CERT|^ERR_(SSL|TLS)|UNABLE_TO_VERIFY/.test(code)) return undefined
   const [, alert] = /:SSL routines:[^:]*:([^:]+)/.exec(message) ?? []
@@ -94,10 +97,10 @@ function hopeless({ code = '', message }: NodeJS.ErrnoException): QuorateError |
   return new QuorateError('UNAVAILABLE', why, { retryable: false })
 }
 
-/** What is longer than any string may be, and would be at the next try. */
+/** Returns a non-retryable error if the response exceeds the maximum string length. */
 function tooLong(error: unknown): QuorateError | undefined {
   if (!(error instanceof RangeError)) return undefined
-  const message = 'the answer is too long to be read at once'
+  const message = 'the response is too large to read at once'
   return new QuorateError('RESOURCE_EXHAUSTED', message, {
     reason: 'responseTooLarge',
     retryable: false,
@@ -105,10 +108,10 @@ function tooLong(error: unknown): QuorateError | undefined {
   })
 }
 
-/** As much of a Response as the client reads. */
+/** Returns the subset of `Response` that the client uses. */
 function responseOf(message: HTTP.IncomingMessage): Response {
   const { statusCode: status = 500, headers } = message
-  // Whoever gives an answer up is not interested in how it ends.
+  // Ignore errors on a response that the caller has abandoned.
   message.on('error', () => {})
   return {
     status,

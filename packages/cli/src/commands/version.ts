@@ -6,7 +6,7 @@ import { show } from '../output/show.ts'
 export function register(program: Command): void {
   const command = program
     .command('version')
-    .description('Print the version of this program, and of the API that it speaks.')
+    .description('Print the CLI version and the etcd API version.')
     .action(() => {
       const { version } = manifest
       const api = '3.7'

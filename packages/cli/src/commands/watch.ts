@@ -21,7 +21,7 @@ interface WatchOptions {
   readonly progressNotify?: boolean
 }
 
-/** What is watched, and what is run for each change. */
+/** The range to watch, and the command to run for each event. */
 interface Order extends WatchOptions {
   readonly key: string
   readonly end: string | undefined
@@ -31,16 +31,13 @@ interface Order extends WatchOptions {
 export function register(program: Command): void {
   const command = defineWatch(program.command('watch'))
     .description(
-      prose(`Tell of every change of keys, until you interrupt this.
+      prose(`Stream changes to a key or a range of keys until interrupted.
 
-Behind -- stands a command that is run for each change. It finds the change in ETCD_WATCH_KEY,
-ETCD_WATCH_VALUE, ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION. ETCDCTL_WATCH_KEY and
-ETCDCTL_WATCH_RANGE_END stand for keys that are not given.`),
+A command after -- runs for each event, with ETCD_WATCH_KEY, ETCD_WATCH_VALUE, ETCD_WATCH_EVENT_TYPE
+and ETCD_WATCH_REVISION set. You can set ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END instead of
+passing the key and range end as arguments.`),
     )
-    .option(
-      '-i, --interactive',
-      'read lines from stdin: each is a watch, such as: watch foo --rev 2',
-    )
+    .option('-i, --interactive', 'read watch requests from stdin, such as: watch foo --rev 2')
     .action(
       async (
         words: readonly string[],
@@ -63,24 +60,25 @@ ETCDCTL_WATCH_RANGE_END stand for keys that are not given.`),
 
 function defineWatch(command: Command): Command {
   return command
-    .argument('[key...]', 'a key, or the first one and the one behind the last')
-    .option('--prefix', 'all keys that begin with KEY')
-    .option('--rev <revision>', 'begin with what was changed then', wholeNumber)
-    .option('--prev-kv', 'write what was there before, too')
-    .option('--progress-notify', 'say now and then up to which revision all is told')
+    .argument('[key...]', 'key to watch, and an optional range end (exclusive)')
+    .option('--prefix', 'watch all keys with this prefix')
+    .option('--rev <revision>', 'revision to start watching from', wholeNumber)
+    .option('--prev-kv', 'also print the previous key-value pair')
+    .option('--progress-notify', 'print periodic progress notifications')
 }
 
-/** `words`: without flags and the first `--`, which `raw` still has. */
+/** `words` are the positional arguments. `raw` also has the flags and the first `--`. */
 function orderOf(words: readonly string[], raw: readonly string[], options: WatchOptions): Order {
   const dashes = raw.indexOf('--')
   const run = dashes < 0 ? [] : raw.slice(dashes + 1)
-  if (dashes >= 0 && run.length === 0) throw bad('there is no command behind --')
+  if (dashes >= 0 && run.length === 0) throw bad('missing command after --')
   const given = words.slice(0, words.length - run.length)
   const { ETCDCTL_WATCH_KEY: variable, ETCDCTL_WATCH_RANGE_END: last } = process.env
-  if (variable && given.length > 0) throw bad('ETCDCTL_WATCH_KEY is set, and there is a key')
+  if (variable && given.length > 0)
+    throw bad('a key argument cannot be used while ETCDCTL_WATCH_KEY is set')
   const [key, end, ...more] = variable ? [variable, last || undefined] : given
   if (key === undefined || more.length > 0)
-    throw bad('watch needs a key, and one behind the last at most')
+    throw bad('watch requires a key and at most one range end')
   return { ...options, key, end, run }
 }
 
@@ -89,7 +87,7 @@ async function interactive(command: Command, client: Client): Promise<void> {
     const [name, ...words] = wordsOf(line)
     const refuse = (why: string) => warn(`Invalid command ${line} (${why})\n`)
     if (name !== 'watch') {
-      refuse('only watch is known here')
+      refuse('only watch is supported')
       continue
     }
     let order: Order | undefined
@@ -109,10 +107,10 @@ async function interactive(command: Command, client: Client): Promise<void> {
       process.exit()
     })
   }
-  throw new CommandError('stdin has ended', EXIT.badInput)
+  throw new CommandError('unexpected end of input', EXIT.badInput)
 }
 
-/** Resolves when the cluster tells no more, and has said why. */
+/** Prints events until the watch is canceled, then prints the reason. */
 async function follow(command: Command, client: Client, order: Order): Promise<void> {
   const { key, end, prefix, rev, prevKv, progressNotify, run } = order
   const range = rangeOf(key, end, prefix ? { prefix } : {})
@@ -122,7 +120,7 @@ async function follow(command: Command, client: Client, order: Order): Promise<v
     for await (const changes of watcher.batches()) {
       if (changes.changes.length > 0) tell(command, changes)
       else if (progressNotify) write(`progress notify: ${changes.revision}\n`)
-      // What the command writes comes behind it.
+      // Flush first, so that the command's output follows the event.
       await flushed()
       for (const change of run.length > 0 ? changes.changes : []) await runFor(change, changes, run)
     }

@@ -1,4 +1,4 @@
-/** What can be asked of a cluster. */
+/** The checks that `quorate doctor` runs against a cluster. */
 
 import type { Client } from '@quorate/client'
 import { Alarm, type Member, MemberList, Range, Status } from '@quorate/client/rpc'
@@ -12,9 +12,9 @@ import { hasReason } from '../reason.ts'
 import type { Deployment } from './bindings.ts'
 import { doubtful, type Finding, spreadOf, well, wrong } from './finding.ts'
 
-/** An answer's date is in whole seconds, and it was under way. */
+/** The tolerated clock skew. The Date header has whole seconds and is delayed by the network. */
 const SKEW_MS = 5000
-/** Entries of the log that a member may be behind while others write. */
+/** How many log entries a healthy member may lag behind under write load. */
 const LAG = 1000n
 const KEY = Buffer.from('quorate-doctor')
 
@@ -31,11 +31,11 @@ export async function clusterFindings(
     response = await fetch(`${url}/version`, { signal: signal() })
   } catch (error) {
     const isChosen = command.parent?.getOptionValueSource('endpoints') !== 'default'
-    // An app with its cluster inside has none here.
+    // An app with an embedded cluster has nothing at the default endpoint.
     const found = isChosen ? wrong : doubtful
     const finding = found(
-      `${url} can't be reached: ${(error as Error).message}`,
-      'Say where the cluster is by --endpoints, or start one: quorate dev',
+      `Cannot reach ${url}: ${(error as Error).message}`,
+      'Set --endpoints, or start a local cluster with: quorate dev',
     )
     return { globals, needsUser: undefined, findings: [finding] }
   }
@@ -59,12 +59,12 @@ export async function clusterFindings(
 }
 
 function versionFinding(url: string, own: string | null, version: string): Finding {
-  if (own === null) return well(`An etcd answers at ${url}`)
+  if (own === null) return well(`etcd is running at ${url}`)
   return own === version
-    ? well(`Quorate ${own} answers at ${url}`)
+    ? well(`Quorate ${own} is running at ${url}`)
     : doubtful(
-        `Quorate ${own} answers at ${url}, and this program is of ${version}`,
-        'They understand each other. Deploy the newer one, or install it here.',
+        `Quorate ${own} is running at ${url}, but this CLI is version ${version}`,
+        'The versions are compatible. To match them, upgrade the older one.',
       )
 }
 
@@ -72,16 +72,16 @@ function clockFindings(date: string | null): Finding[] {
   const skew = date === null ? Number.NaN : Date.now() - Date.parse(date)
   if (Number.isNaN(skew)) return []
   return Math.abs(skew) < SKEW_MS
-    ? [well("This machine's clock is that of the cluster")]
+    ? [well("This machine's clock is in sync with the cluster")]
     : [
         doubtful(
           `This machine's clock is ${Math.round(Math.abs(skew) / 1000)} s ${skew > 0 ? 'ahead of' : 'behind'} the cluster's`,
-          'Set it by NTP: certificates and tokens have their times.',
+          'Sync it with NTP. Certificates and tokens depend on the correct time.',
         ),
       ]
 }
 
-/** What a stranger gets, who says nothing of himself. */
+/** Checks what an unauthenticated client can do. `status` is the HTTP status of its read. */
 function doorFindings(
   url: string,
   status: number | undefined,
@@ -92,17 +92,17 @@ function doorFindings(
   const isHere = /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname)
   const isPlain = protocol === 'http:' && !isHere && (user ?? password) !== undefined
   const lock = isOurs
-    ? 'npx wrangler secret put QUORATE_ROOT_PASSWORD, then: quorate --user root clusters create default'
-    : 'quorate user add root, quorate user grant-role root root, quorate auth enable'
+    ? 'Run "npx wrangler secret put QUORATE_ROOT_PASSWORD", then "quorate --user root clusters create default".'
+    : 'Run "quorate user add root", "quorate user grant-role root root" and "quorate auth enable".'
   return [
-    ...(isPlain ? [wrong('Your password travels for all to read', 'Use https.')] : []),
+    ...(isPlain ? [wrong('Your password is sent unencrypted', 'Use https.')] : []),
     ...(status !== 200
       ? status === undefined || status >= 500
         ? []
-        : [well('Strangers are refused')]
+        : [well('Unauthenticated requests are rejected')]
       : isHere
-        ? [well('Who is on this machine gets in, and nobody else')]
-        : [wrong(`Whoever finds ${url} can read and write all of it`, lock)]),
+        ? [well('No authentication is required on this local endpoint')]
+        : [wrong(`Anyone who can reach ${url} can read and write all keys`, lock)]),
   ]
 }
 
@@ -113,38 +113,41 @@ async function healthFindings(command: Command): Promise<Finding[]> {
     await client.call(Range, { key: KEY })
   } catch (error) {
     const { message, code } = error as { readonly message: string; readonly code?: string }
-    // Whoever may not read this key was understood by a majority all the same.
+    // A permission error still proves that the cluster has a quorum.
     if (code !== 'PERMISSION_DENIED')
       return [
         wrong(
-          `It does not read: ${message}`,
+          `A test read failed: ${message}`,
           code === 'UNAUTHENTICATED' ||
             hasReason(error, 'userEmpty', 'authFailed', 'noPasswordUser')
-            ? 'Say who asks: --user NAME'
-            : 'If a majority of its members is lost for good: quorate recover',
+            ? 'Authenticate with --user NAME.'
+            : 'If a majority of the members is permanently lost, run: quorate recover',
         ),
       ]
   }
   return [
-    well(`A majority answers, in ${timeOf(Math.round(performance.now() - began))}`),
+    well(`The cluster has a quorum (read took ${timeOf(Math.round(performance.now() - began))})`),
     ...(await alarmFindings(client)),
   ]
 }
 
 const ALARMS: Readonly<Record<string, string>> = {
-  NOSPACE: 'Its database is full: quorate compaction, quorate defrag, quorate alarm disarm',
-  CORRUPT: 'Its members hold different data: remove and add the one that differs.',
+  NOSPACE:
+    'The database is full. Run "quorate compaction", "quorate defrag" and "quorate alarm disarm".',
+  CORRUPT: 'The members have different data. Remove the member that differs and add it again.',
 }
 
 async function alarmFindings(client: Client): Promise<Finding[]> {
-  // Who may not ask for alarms hears of none.
+  // Skip this check if the user may not list alarms.
   const { alarms } = await client.call(Alarm, { action: 'GET' }).catch(() => ({ alarms: [] }))
   return alarms.map(({ alarm, memberID }) =>
-    wrong(`Alarm ${alarm} of member ${memberID.toString(16)}`, ALARMS[alarm] ?? ''),
+    wrong(`Alarm ${alarm} is active on member ${memberID.toString(16)}`, ALARMS[alarm] ?? ''),
   )
 }
 
-/** `url`: of the Quorate that leads to each member by its name; null: each has a URL of its own. */
+/**
+ * `url` is the Quorate edge, which routes to members by name. If null, their client URLs are used.
+ */
 async function membersFindings(
   command: Command,
   globals: Globals,
@@ -173,8 +176,8 @@ async function membersFindings(
       if (one == null)
         return [
           wrong(
-            `${name} does not answer`,
-            `If it is lost for good: quorate member remove ${ID.toString(16)}, then quorate member add`,
+            `${name} is unreachable`,
+            `If it is permanently lost, run "quorate member remove ${ID.toString(16)}", then "quorate member add".`,
           ),
         ]
       return [
@@ -182,20 +185,25 @@ async function membersFindings(
           ? [
               doubtful(
                 `${name} is ${last - one.raftIndex} entries behind`,
-                'Look again in a minute.',
+                'Check again in a minute.',
               ),
             ]
           : []),
         ...(one.dbSizeQuota > 0n && one.dbSizeInUse * 10n > one.dbSizeQuota * 8n
-          ? [doubtful(`${name} has used 80% of its room`, 'quorate compaction, quorate defrag')]
+          ? [
+              doubtful(
+                `${name} has used over 80% of its storage quota`,
+                'Run "quorate compaction", then "quorate defrag".',
+              ),
+            ]
           : []),
       ]
     }),
     ...(versions.size > 1
       ? [
           doubtful(
-            `Its members are of versions ${[...versions].join(', ')}`,
-            'Is a deploy under way?',
+            `The members run different versions: ${[...versions].join(', ')}`,
+            'This is expected during a deployment. Otherwise, upgrade the older members.',
           ),
         ]
       : []),
@@ -203,7 +211,9 @@ async function membersFindings(
   ]
 }
 
-/** Of a member of Quorate: its peer URL is `http://<name>.<region>:2380`. Else empty. */
+/**
+ * Returns the region in a peer URL of the form `http://<name>.<region>:2380`, or an empty string.
+ */
 function regionOf({ name, peerURLs }: Member): string {
   const host = URL.canParse(peerURLs[0] ?? '') ? new URL(peerURLs[0] ?? '').hostname : ''
   const region = host.startsWith(`${name}.`) ? host.slice(name.length + 1) : ''

@@ -1,9 +1,9 @@
-/** What `quorate doctor` finds. */
+/** The result of a `quorate doctor` check. */
 export interface Finding {
-  /** `wrong` is what has to be changed, `doubtful` what one should know. */
+  /** `wrong` is an error that must be fixed, and `doubtful` is a warning. */
   readonly state: 'well' | 'doubtful' | 'wrong'
   readonly what: string
-  /** What to do about it. */
+  /** The suggested fix. */
   readonly advice?: string
 }
 
@@ -19,21 +19,31 @@ export function wrong(what: string, advice: string): Finding {
   return { state: 'wrong', what, advice }
 }
 
-/** What a set of voters can bear, and whether a region takes more than one with it. */
+/** Checks how many failures the voters tolerate, and whether any of them share a region. */
 export function spreadOf(regions: readonly string[]): Finding[] {
   const shared = regions.find((one, i) => one !== '' && regions.indexOf(one) !== i)
   const bears = Math.floor((regions.length - 1) / 2)
   if (regions.length === 1)
-    return [doubtful('There is one member: it bears no loss', 'Three in three regions bear one.')]
+    return [
+      doubtful(
+        'The cluster has one member and cannot tolerate a failure',
+        'Use three members in three regions to tolerate one failure.',
+      ),
+    ]
   return [
     ...(shared === undefined
       ? []
-      : [doubtful(`Several members are in ${shared}`, 'A region that is lost takes them all.')]),
+      : [
+          doubtful(
+            `Several members are in ${shared}`,
+            'An outage of that region affects all of them. Use a different region for each member.',
+          ),
+        ]),
     regions.length % 2 === 0
       ? doubtful(
-          `${regions.length} members bear the loss of ${bears}, like ${regions.length - 1}`,
-          'Have an odd number of them.',
+          `${regions.length} members tolerate no more failures (${bears}) than ${regions.length - 1} would`,
+          'Use an odd number of members.',
         )
-      : well(`${regions.length} members: any ${bears} may be lost`),
+      : well(`${regions.length} members: the cluster tolerates the loss of ${bears}`),
   ]
 }

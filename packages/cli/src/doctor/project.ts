@@ -1,4 +1,4 @@
-/** What can be seen in the folder of an app, or of a deployment of Quorate. */
+/** The checks that `quorate doctor` runs on the directory of an app or a Quorate deployment. */
 import { existsSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { AUTO_REGION, isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
@@ -12,7 +12,9 @@ import {
 import { bindingFindings, bindingsIn, type Deployment, userFindings } from './bindings.ts'
 import { doubtful, type Finding, spreadOf, well, wrong } from './finding.ts'
 
-/** From then on an object stays in memory for whatever it waits for (wrangler.toml). */
+/**
+ * From this compatibility date, pending I/O keeps a Durable Object in memory. See wrangler.toml.
+ */
 const LATE_DATE = '2026-10-01'
 
 /** With a `deployment`, the users of service bindings are checked against it. */
@@ -27,7 +29,7 @@ async function configFindings(dir: string, deployment?: Deployment): Promise<Fin
   try {
     config = findConfig(dir)
   } catch (error) {
-    return [wrong((error as Error).message, 'wrangler will say the same.')]
+    return [wrong((error as Error).message, 'Fix the file. wrangler cannot read it either.')]
   }
   const { data } = config
   const name = relative(dir, config.file)
@@ -43,9 +45,14 @@ async function configFindings(dir: string, deployment?: Deployment): Promise<Fin
   }
   if (isMember) found.push(...memberFindings(data))
   if (!isMember && bindings.length === 0)
-    found.push(doubtful('The Worker has no cluster', 'quorate init gives it one, or a binding.'))
+    found.push(
+      doubtful(
+        'the Worker does not use Quorate',
+        'Run "quorate init" to add an embedded cluster or a service binding.',
+      ),
+    )
   return found.length === 0
-    ? [well(`${name} is as it should be`)]
+    ? [well(`${name} is configured correctly`)]
     : found.map((one) => ({ ...one, what: `${name}: ${one.what}` }))
 }
 
@@ -61,8 +68,8 @@ function secretFindings(data: Config['data']): Finding[] {
   return [
     ...secrets.map((name) =>
       wrong(
-        `${name} stands in [vars], for all who can read the file`,
-        `Take another one, and remove this: npx wrangler secret put ${name}`,
+        `${name} is in [vars], where anyone who can read the file can see it`,
+        `Remove it and set a new value as a secret: npx wrangler secret put ${name}`,
       ),
     ),
     ...(vars.QUORATE_OPEN === 'true' ? [openFinding(data)] : []),
@@ -73,12 +80,12 @@ function openFinding(data: Config['data']): Finding {
   const hasDomain = data.route !== undefined || data.routes !== undefined
   return hasDomain && data.workers_dev === true
     ? wrong(
-        'QUORATE_OPEN lets everybody in at workers.dev, past the login of your own domain',
+        'QUORATE_OPEN allows anyone in through workers.dev, bypassing the access control on your domain',
         'Set workers_dev = false.',
       )
     : doubtful(
-        'QUORATE_OPEN lets everybody in who has the URL',
-        'Leave it so only behind a login of your own. Else: npx wrangler secret put QUORATE_ROOT_PASSWORD',
+        'QUORATE_OPEN gives full access to anyone who has the URL',
+        'Use it only behind your own access control. Otherwise, run: npx wrangler secret put QUORATE_ROOT_PASSWORD',
       )
 }
 
@@ -88,20 +95,23 @@ function memberFindings(data: Config['data']): Finding[] {
   const exported = (data.exports ?? {}) as Readonly<Record<string, { readonly storage?: string }>>
   if (!classes.includes('QuorateMember') && exported.QuorateMember?.storage !== 'sqlite')
     found.push(
-      wrong('nothing says that QuorateMember keeps SQLite', 'quorate init adds the migration.'),
+      wrong(
+        'QuorateMember is not declared as a SQLite-backed class',
+        'Run "quorate init" to add the migration.',
+      ),
     )
   if (String(data.compatibility_date ?? '') >= LATE_DATE)
     found.push(
       doubtful(
-        `compatibility_date is ${data.compatibility_date}: members stay in memory, and on the bill, for up to a quarter of an hour`,
-        'The last date before that is 2026-09-30.',
+        `compatibility_date is ${data.compatibility_date}, so idle members can stay in memory and be billed for up to 15 minutes`,
+        'Use 2026-09-30 or earlier to avoid this.',
       ),
     )
   if (lacksRequestSignal(data))
     found.push(
       doubtful(
-        'it does not hear that a caller has gone, who may still be given the lock that he waited for',
-        'quorate init adds the flag that tells it.',
+        'enable_request_signal is not set, so a caller that has disconnected can still acquire a lock',
+        'Run "quorate init" to add the compatibility flag.',
       ),
     )
   const { QUORATE_REGIONS: given, QUORATE_MEMBERS: names } = varsOf(data)
@@ -109,22 +119,35 @@ function memberFindings(data: Config['data']): Finding[] {
   const regions = given.split(',').map((one) => one.trim())
   const unknown = regions.find((one) => !isRegion(one) && one !== AUTO_REGION)
   if (unknown !== undefined)
-    found.push(wrong(`there is no region ${unknown}`, `There are ${REGIONS.join(', ')}.`))
+    found.push(wrong(`unknown region "${unknown}"`, `Valid regions: ${REGIONS.join(', ')}`))
   else if (typeof names === 'string' && names.split(',').length !== regions.length)
     found.push(
-      wrong('QUORATE_MEMBERS and QUORATE_REGIONS are not as many', 'Each member has a region.'),
+      wrong(
+        'QUORATE_MEMBERS and QUORATE_REGIONS have different lengths',
+        'List one region per member.',
+      ),
     )
   else found.push(...spreadOf(regions).filter(({ state }) => state !== 'well'))
   return found
 }
 
-/** Keys, values and hashes of passwords lie there. */
+/** Checks the permissions of the data directory, which holds keys, values and password hashes. */
 function dataFindings(dir: string): Finding[] {
   if (!existsSync(dir) || process.platform === 'win32') return []
   const { mode, uid } = statSync(dir)
   if (uid !== process.getuid?.())
-    return [wrong('.quorate/ belongs to another user', 'quorate dev can write there as that one.')]
+    return [
+      wrong(
+        '.quorate/ is owned by another user',
+        'Run "quorate dev" as that user, or change the owner.',
+      ),
+    ]
   return (mode & 0o077) === 0
-    ? [well('.quorate/ is for you alone')]
-    : [wrong('.quorate/ can be read by other users of this machine', 'chmod -R go= .quorate')]
+    ? [well('.quorate/ is accessible only to you')]
+    : [
+        wrong(
+          '.quorate/ is accessible to other users of this machine',
+          'Run: chmod -R go= .quorate',
+        ),
+      ]
 }

@@ -1,10 +1,10 @@
 /**
- * Keys as files in folders, `flags/dark` as `dark` in `flags`, whatever others have called them: a
- * name never leaves the folder that was meant, and no two keys share a file.
+ * Maps keys to files: `flags/dark` is the file `dark` in the directory `flags`. Keys are untrusted,
+ * so a path never escapes the target directory and no two keys share a file.
  *
- * What is no letter of ASCII, digit or harmless sign is written as in URLs, and so is a dot at the
- * beginning, lest a key become `..` or `.git`. A `%` at the end of a name says nothing: with it `a`
- * has a place beside `a/b`, and `a/` one in `a`.
+ * Everything except ASCII letters, digits and safe punctuation is percent-encoded. So is a leading
+ * dot, so that a key cannot become `..` or `.git`. A trailing `%` is ignored on import, which lets
+ * `a` coexist with `a/b` and gives `a/` a file inside `a`.
  */
 import {
   mkdirSync,
@@ -42,11 +42,15 @@ function keyIn(names: readonly string[]): Uint8Array {
   return Buffer.from(parts.join('/'), 'latin1')
 }
 
-/** Writes each key into a folder that is new or empty. */
+/** Writes one file per key. The directory must be new or empty. */
 export async function writeFolder(root: string, items: AsyncIterable<Item>): Promise<void> {
   mkdirSync(root, { recursive: true })
   if (readdirSync(root).length > 0)
-    throw new CommandError(`${root} is not empty`, 1, 'Choose another folder, or empty it first.')
+    throw new CommandError(
+      `${root} is not empty`,
+      1,
+      'Choose another directory, or empty it first.',
+    )
   const folders = new Map<string, string>()
   for await (const { key, value } of items) {
     const names = namesOf(key)
@@ -60,13 +64,20 @@ export async function writeFolder(root: string, items: AsyncIterable<Item>): Pro
       )
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException
-      const why = code === 'ENAMETOOLONG' ? 'its name is too long for a file' : message
-      throw new CommandError(`${printable(key)} can't be written: ${why}`, 1, 'JSON takes any key.')
+      const why = code === 'ENAMETOOLONG' ? 'the file name is too long' : message
+      throw new CommandError(
+        `cannot export ${printable(key)}: ${why}`,
+        1,
+        'Export to JSON, which supports any key.',
+      )
     }
   }
 }
 
-/** There may be a file of the name; or, where A is a, a folder that is another one. */
+/**
+ * Creates or finds a subdirectory. Its name may be taken by a file or, on a case-insensitive file
+ * system, by a different directory.
+ */
 function folderIn(parent: string, name: string): string {
   return firstFree(join(parent, name), (folder) => {
     if (!isFolder(folder)) mkdirSync(folder, { mode: 0o700 })
@@ -78,7 +89,9 @@ function isFolder(path: string): boolean {
   return found === true && basename(realpathSync.native(path)) === basename(path)
 }
 
-/** The path, or one that means the same, which `make` does not find taken. */
+/**
+ * Calls `create` with `path`, appending `%` until the name is free. Returns the path that it used.
+ */
 function firstFree(path: string, make: (path: string) => void): string {
   for (let free = path; ; free += '%')
     try {
@@ -89,7 +102,7 @@ function firstFree(path: string, make: (path: string) => void): string {
     }
 }
 
-/** What begins with a dot is not for the cluster, nor is what a link leads to. */
+/** Reads one key per file. Skips dotfiles and symbolic links. */
 export function readFolder(root: string): readonly Item[] {
   return readdirSync(root, { withFileTypes: true, recursive: true })
     .filter((entry) => entry.isFile())
@@ -98,7 +111,7 @@ export function readFolder(root: string): readonly Item[] {
     .filter(({ names }) => names.every((name) => !name.startsWith('.')))
     .map(({ file, names }) => ({
       key: keyIn(names),
-      // There may be more than has room in memory.
+      // Read lazily, because the files may not all fit in memory.
       get value() {
         return readFileSync(file)
       },
