@@ -3,7 +3,7 @@
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import type { Command } from 'commander'
-import { credentialsOf, endpointsOf, tlsOf } from './connect.ts'
+import { endpointUrls, resolveCredentials, tlsOptions } from './connect.ts'
 import { CommandError, EXIT } from './errors.ts'
 import { fetchWith } from './fetch.ts'
 import { type Globals, globalsOf } from './globals.ts'
@@ -66,10 +66,10 @@ export async function adminRequestWith(
     timeout = 0,
   }: AdminRequestOptions = {},
 ): Promise<unknown> {
-  const [url = ''] = endpointsOf(globals)
+  const [url = ''] = endpointUrls(globals)
   const authorization = await authorizationHeader(globals, useToken)
   const upload = body !== undefined && 'stream' in body ? body : undefined
-  const response = await fetchWith(tlsOf(globals))(`${url}${path}`, {
+  const response = await fetchWith(tlsOptions(globals))(`${url}${path}`, {
     method,
     headers: {
       ...(authorization !== undefined && { authorization }),
@@ -133,11 +133,11 @@ function clusterPathOf({ clusterName = 'default' }: Globals): string {
 }
 
 async function authorizationHeader(globals: Globals, useToken: boolean) {
-  const { username, password, token } = await credentialsOf(globals)
+  const { username, password, token } = await resolveCredentials(globals)
   if (token !== undefined || username === undefined) return token
   if (!useToken) return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`
-  const login = fetchWith(tlsOf(globals))
-  const [url = ''] = endpointsOf(globals)
+  const login = fetchWith(tlsOptions(globals))
+  const [url = ''] = endpointUrls(globals)
   const response = await login(`${url}${clusterPathOf(globals)}/v3/auth/authenticate`, {
     method: 'POST',
     body: JSON.stringify({ name: username, password }),

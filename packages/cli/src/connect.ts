@@ -7,46 +7,49 @@ import { fetchWith, type TLS } from './fetch.ts'
 import { type Globals, globalsOf } from './globals.ts'
 
 /** Returns a client for a command. The client does not need to be closed. */
-export async function connect(command: Command, more?: Partial<ConnectOptions>): Promise<Client> {
+export async function connect(
+  command: Command,
+  overrides?: Partial<ConnectOptions>,
+): Promise<Client> {
   const globals = globalsOf(command)
-  return clientTo(endpointsOf(globals), globals, more)
+  return clientTo(endpointUrls(globals), globals, overrides)
 }
 
 /** Returns a client for specific endpoints. */
 export async function clientTo(
   urls: readonly string[],
   globals: Globals,
-  more: Partial<ConnectOptions> = {},
+  overrides: Partial<ConnectOptions> = {},
 ): Promise<Client> {
-  const fetch = fetchWith(tlsOf(globals))
+  const fetch = fetchWith(tlsOptions(globals))
   return connectTo({
     urls,
     cluster: globals.clusterName,
     timeout: globals.commandTimeout,
     session: false,
-    fetch: globals.explain ? (await import('./explain.ts')).explaining(fetch) : fetch,
-    ...(await credentialsOf(globals)),
-    ...more,
+    fetch: globals.explain ? (await import('./explain.ts')).withExplain(fetch) : fetch,
+    ...(await resolveCredentials(globals)),
+    ...overrides,
   })
 }
 
 /** Returns the endpoints as URLs. As in etcdctl, the scheme is optional. TLS flags imply https. */
-export function endpointsOf(globals: Globals): readonly string[] {
+export function endpointUrls(globals: Globals): readonly string[] {
   const { endpoints, cacert, cert, insecureSkipTlsVerify = false, insecureTransport } = globals
   const hasTLS = insecureSkipTlsVerify || insecureTransport === false
   const scheme = cacert === undefined && cert === undefined && !hasTLS ? 'http' : 'https'
-  return endpoints.map((one) => {
-    const url = /^https?:\/\//.test(one) ? one : `${scheme}://${one}`
+  return endpoints.map((endpoint) => {
+    const url = /^https?:\/\//.test(endpoint) ? endpoint : `${scheme}://${endpoint}`
     if (URL.canParse(url)) return url
     throw new CommandError(
-      `invalid endpoint "${one}"`,
+      `invalid endpoint "${endpoint}"`,
       EXIT.badArguments,
       'Use host:port or a URL, such as 127.0.0.1:2379.',
     )
   })
 }
 
-export function tlsOf({ cacert, cert, key, insecureSkipTlsVerify = false }: Globals): TLS {
+export function tlsOptions({ cacert, cert, key, insecureSkipTlsVerify = false }: Globals): TLS {
   const read = (file: string | undefined) => file && readFile(file)
   return {
     ca: read(cacert),
@@ -65,18 +68,23 @@ function readFile(file: string): string {
 }
 
 /** A username and password, or a token. */
-interface Login {
+interface Credentials {
   readonly username?: string
   readonly password?: string | undefined
   readonly token?: string
 }
 
-export async function credentialsOf({ user, password, authJwtToken }: Globals): Promise<Login> {
+export async function resolveCredentials({
+  user,
+  password,
+  authJwtToken,
+}: Globals): Promise<Credentials> {
   if (authJwtToken !== undefined) return { token: authJwtToken }
   if (user === undefined) return {}
-  const [, name = user, own] = password === undefined ? (/^(.*?):(.*)$/s.exec(user) ?? []) : []
-  if (password !== undefined || own !== undefined)
-    return { username: name, password: password ?? own }
+  const [, name = user, inlinePassword] =
+    password === undefined ? (/^(.*?):(.*)$/s.exec(user) ?? []) : []
+  if (password !== undefined || inlinePassword !== undefined)
+    return { username: name, password: password ?? inlinePassword }
   const { askSecret } = await import('./prompt.ts')
   return { username: name, password: await askSecret('Password: ') }
 }

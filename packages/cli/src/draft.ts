@@ -7,28 +7,28 @@ import { CommandError } from './errors.ts'
 import { indented, inOneLine, isStructure } from './output/values.ts'
 
 /** A temporary file in which the user edits a value. It exists until `remove` is called. */
-export class Draft {
+export class EditBuffer {
   readonly file: string
   /** The initial content of the file. */
-  #given: string
+  #initial: string
   readonly #isJSON: boolean
   readonly #isOneLine: boolean
   /**
    * Whether the value ended with a newline. Editors add one, which would change a value like `on`.
    */
-  readonly #hasEnd: boolean
+  readonly #hasFinalNewline: boolean
 
   constructor(key: string, value: Uint8Array | undefined) {
     const text = Buffer.from(value ?? []).toString()
     this.#isJSON = isStructure(text)
     this.#isOneLine = this.#isJSON && inOneLine(text) === text
-    this.#hasEnd = text.endsWith('\n')
-    this.#given = this.#textOf(value)
+    this.#hasFinalNewline = text.endsWith('\n')
+    this.#initial = this.#format(value)
     const name = key.replace(/[^\w.-]+/g, '-').replace(/^[.-]+/, '')
     const suffix = this.#isJSON && !name.endsWith('.json') ? '.json' : ''
     const dir = mkdtempSync(join(tmpdir(), 'quorate-edit-'))
     this.file = join(dir, `${name.slice(-80) || 'value'}${suffix}`)
-    writeFileSync(this.file, this.#given, { mode: 0o600 })
+    writeFileSync(this.file, this.#initial, { mode: 0o600 })
   }
 
   /** Opens the editor and resolves when it exits. */
@@ -48,7 +48,7 @@ export class Draft {
                 new CommandError(
                   `${editor} exited with an error. The key was not changed.`,
                   1,
-                  EDITOR,
+                  EDITOR_ADVICE,
                 ),
               ),
         )
@@ -64,29 +64,29 @@ export class Draft {
     if (this.#isOneLine && isStructure(text)) return Buffer.from(inOneLine(text))
     // Preserve the exact bytes, whichever encoding the editor used.
     const bytes = readFileSync(this.file, 'latin1')
-    return Buffer.from(this.#hasEnd ? bytes : bytes.replace(/\r?\n$/, ''), 'latin1')
+    return Buffer.from(this.#hasFinalNewline ? bytes : bytes.replace(/\r?\n$/, ''), 'latin1')
   }
 
   /** The reason why the content should probably not be saved, if any. */
   get problem(): string | undefined {
     const text = readFileSync(this.file, 'utf8')
-    if (text.startsWith(THEIRS)) return 'The value still contains conflict markers'
+    if (text.startsWith(CONFLICT_MARKER)) return 'The value still contains conflict markers'
     return this.#isJSON && !isStructure(text) ? 'The value is no longer valid JSON' : undefined
   }
 
   get isChanged(): boolean {
-    return readFileSync(this.file, 'utf8') !== this.#given
+    return readFileSync(this.file, 'utf8') !== this.#initial
   }
 
   /**
    * Applies the user's changes since `base` to the current value. If they conflict, writes both
    * versions with conflict markers.
    */
-  merge(base: Uint8Array | undefined, now: Uint8Array | undefined): void {
-    const [from, theirs] = [this.#textOf(base), this.#textOf(now)]
+  merge(base: Uint8Array | undefined, current: Uint8Array | undefined): void {
+    const [from, theirs] = [this.#format(base), this.#format(current)]
     const mine = readFileSync(this.file, 'utf8')
     const patch = structuredPatch('', '', from, mine, '', '', { context: 1 })
-    const both = `${THEIRS}${theirs}=======\n${mine}>>>>>>> yours\n`
+    const both = `${CONFLICT_MARKER}${theirs}=======\n${mine}>>>>>>> yours\n`
     writeFileSync(this.file, applyPatch(theirs, patch) || both)
   }
 
@@ -95,12 +95,12 @@ export class Draft {
   }
 
   /** Formats a value for the editor. */
-  #textOf(value: Uint8Array | undefined): string {
+  #format(value: Uint8Array | undefined): string {
     const text = Buffer.from(value ?? []).toString()
     const raw = this.#isOneLine && isStructure(text) ? indented(text, undefined, String) : text
     return raw === '' || raw.endsWith('\n') ? raw : `${raw}\n`
   }
 }
 
-const THEIRS = '<<<<<<< current\n'
-const EDITOR = 'To use another editor, run: EDITOR=nano quorate edit KEY'
+const CONFLICT_MARKER = '<<<<<<< current\n'
+const EDITOR_ADVICE = 'To use another editor, run: EDITOR=nano quorate edit KEY'

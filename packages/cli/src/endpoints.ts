@@ -2,7 +2,7 @@
 import type { Client } from '@quorate/client'
 import { MemberList } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { clientTo, connect, endpointsOf } from './connect.ts'
+import { clientTo, connect, endpointUrls } from './connect.ts'
 import { orExit } from './errors.ts'
 import { globalsOf } from './globals.ts'
 
@@ -20,15 +20,15 @@ export async function eachEndpoint(command: Command, cluster = false): Promise<E
   const names = cluster ? await clientURLs(command) : globals.endpoints
   return Promise.all(
     names.map(async (name) => {
-      const own = { ...globals, endpoints: [name] }
-      return { name, client: await clientTo(endpointsOf(own), own) }
+      const endpointGlobals = { ...globals, endpoints: [name] }
+      return { name, client: await clientTo(endpointUrls(endpointGlobals), endpointGlobals) }
     }),
   )
 }
 
 async function clientURLs(command: Command): Promise<string[]> {
   const call = (await connect(command)).call(MemberList, {})
-  const before = 'failed to fetch endpoints from etcd cluster member list: '
-  const { members } = await orExit(1, call, before)
+  const prefix = 'failed to fetch endpoints from etcd cluster member list: '
+  const { members } = await orExit(1, call, prefix)
   return members.flatMap(({ clientURLs }) => clientURLs)
 }

@@ -42,46 +42,46 @@ export function checkText(text: string, what: string, exitCode: number): void {
 /** Converts a file system error to a CommandError, without Node's error code and syscall name. */
 export function fileError(path: string, error: unknown, exitCode: number = EXIT.error) {
   const { message } = error as Error
-  const why = message.replace(/^E[A-Z]+: /, '').replace(/, \w+( '.*')?$/s, '')
-  return new CommandError(`${path}: ${why}`, exitCode)
+  const reason = message.replace(/^E[A-Z]+: /, '').replace(/, \w+( '.*')?$/s, '')
+  return new CommandError(`${path}: ${reason}`, exitCode)
 }
 
 /** Awaits a call. If it fails, throws a CommandError with this exit code and message prefix. */
-export async function orExit<T>(exitCode: number, call: Promise<T>, before = ''): Promise<T> {
+export async function orExit<T>(exitCode: number, call: Promise<T>, prefix = ''): Promise<T> {
   try {
     return await call
   } catch (error) {
     if (!(error instanceof QuorateError)) throw error
     throw new CommandError(
-      `${before}${messageOf(error)}`,
+      `${prefix}${messageOf(error)}`,
       codeFor(error, exitCode),
-      adviceOn(error),
+      adviceFor(error),
     )
   }
 }
 
 /** Prints the error of a failed command and sets the exit code. Rethrows unexpected errors. */
-export function failed(thrown: unknown): void {
+export function reportError(thrown: unknown): void {
   // The client has rejected a value that came from the command line.
   const isInvalid = thrown instanceof TypeError && Object(thrown).code === 'INVALID_ARGUMENT'
   const error = isInvalid ? new CommandError(thrown.message, EXIT.badArguments) : thrown
   if (!(error instanceof CommandError || error instanceof QuorateError)) throw error
-  const advice = error instanceof CommandError ? error.advice : adviceOn(error)
+  const advice = error instanceof CommandError ? error.advice : adviceFor(error)
   warn(`Error: ${messageOf(error)}\n${advice === undefined ? '' : `${advice}\n`}`)
   process.exitCode = error instanceof CommandError ? error.exitCode : codeFor(error, EXIT.error)
 }
 
 function messageOf(error: Error): string {
-  const isLate = error instanceof QuorateError && error.code === 'DEADLINE_EXCEEDED'
-  return isLate && lastFailure !== undefined ? `${error.message}: ${lastFailure}` : error.message
+  const isTimeout = error instanceof QuorateError && error.code === 'DEADLINE_EXCEEDED'
+  return isTimeout && lastFailure !== undefined ? `${error.message}: ${lastFailure}` : error.message
 }
 
 /** A failed login counts as a connection error. */
-function codeFor(error: QuorateError, otherwise: number): number {
-  return hasReason(error, 'authFailed') ? EXIT.badConnection : otherwise
+function codeFor(error: QuorateError, fallback: number): number {
+  return hasReason(error, 'authFailed') ? EXIT.badConnection : fallback
 }
 
-function adviceOn(error: QuorateError): string | undefined {
+function adviceFor(error: QuorateError): string | undefined {
   if (hasReason(error, 'userEmpty'))
     return 'The cluster requires authentication. Use --user NAME:PASSWORD or set QUORATE_USER.'
   if (error.code === 'PERMISSION_DENIED')
@@ -92,11 +92,11 @@ function adviceOn(error: QuorateError): string | undefined {
     return 'Use "quorate get --stream" to read the range in pages.'
   if (hasReason(error, 'compacted'))
     return 'Run "quorate history KEY" to see which revisions are still available.'
-  return error.reason === undefined ? adviceOnConnection(messageOf(error)) : undefined
+  return error.reason === undefined ? connectionAdvice(messageOf(error)) : undefined
 }
 
 /** Returns advice for an error of Node or OpenSSL, by its text. */
-function adviceOnConnection(message: string): string | undefined {
+function connectionAdvice(message: string): string | undefined {
   if (/key values mismatch|no start line|DECODER/.test(message))
     return 'Check that --cert and --key are a certificate and its matching private key.'
   if (/certificate required/.test(message))

@@ -22,16 +22,16 @@ export interface TLS {
 }
 
 export function fetchWith(tls: TLS): (url: string, init: RequestInit) => Promise<Response> {
-  const openers = { http: once(openerTo), https: once(() => secureOpenerTo(tls)) }
+  const openers = { http: once(httpOpener), https: once(() => httpsOpener(tls)) }
   return (url, { method = 'GET', headers, body, signal }) =>
     new Promise((resolve, reject) => {
       const open = openers[url.startsWith('https:') ? 'https' : 'http']()
       const options = { method, headers: headers as HTTP.OutgoingHttpHeaders }
-      const request = begun(() => open(url, { ...options, ...(signal && { signal }) }))
-      request.on('response', (response) => resolve(responseOf(response)))
+      const request = startRequest(() => open(url, { ...options, ...(signal && { signal }) }))
+      request.on('response', (response) => resolve(toResponse(response)))
       request.on('error', (error) => {
         if (!signal?.aborted) onFailure(error.message)
-        reject(hopeless(error) ?? error)
+        reject(tlsError(error) ?? error)
       })
       // Errors of the body stream are also reported on the request.
       if (body instanceof Readable) pipeline(body, request, () => {})
@@ -41,23 +41,23 @@ export function fetchWith(tls: TLS): (url: string, init: RequestInit) => Promise
 
 type Open = (url: string, options: HTTP.RequestOptions) => HTTP.ClientRequest
 
-function openerTo(): Open {
+function httpOpener(): Open {
   const http: typeof HTTP = require('node:http')
   const agent = new http.Agent({ keepAlive: true })
   return (url, options) => http.request(url, { ...options, agent })
 }
 
-function secureOpenerTo(tls: TLS): Open {
+function httpsOpener(tls: TLS): Open {
   const https: typeof HTTPS = require('node:https')
   const agent = new https.Agent({ keepAlive: true, ...tls } as HTTPS.AgentOptions)
   return (url, options) => https.request(url, { ...options, agent })
 }
 
-function once<T>(make: () => T): () => T {
-  let made: T | undefined
+function once<T>(create: () => T): () => T {
+  let value: T | undefined
   return () => {
-    made ??= make()
-    return made
+    value ??= create()
+    return value
   }
 }
 
@@ -65,40 +65,40 @@ function once<T>(make: () => T): () => T {
 export let lastFailure: string | undefined
 
 /** The retry notice is shown only between these times after startup. */
-const [WONDER_MS, BEGINNING_MS] = [1000, 5000]
-let isTold = false
+const [NOTICE_FROM_MS, NOTICE_UNTIL_MS] = [1000, 5000]
+let hasWarned = false
 
 /** Records a connection error. In a terminal, prints one notice that the client is retrying. */
 function onFailure(message: string): void {
   lastFailure = message
   const age = performance.now()
-  if (isTold || !process.stderr.isTTY || age < WONDER_MS || age > BEGINNING_MS) return
-  isTold = true
+  if (hasWarned || !process.stderr.isTTY || age < NOTICE_FROM_MS || age > NOTICE_UNTIL_MS) return
+  hasWarned = true
   warn(`${message}: retrying\n`)
 }
 
 /** Makes synchronous errors, such as a key that does not match its certificate, non-retryable. */
-function begun<T>(begin: () => T): T {
+function startRequest<T>(start: () => T): T {
   try {
-    return begin()
+    return start()
   } catch (error) {
-    const why = (error as Error).message.replace(/^error:\w+:/, '')
-    throw new QuorateError('INVALID_ARGUMENT', why)
+    const reason = (error as Error).message.replace(/^error:\w+:/, '')
+    throw new QuorateError('INVALID_ARGUMENT', reason)
   }
 }
 
 /**
  * Returns a non-retryable error for a TLS failure, which the client would retry until its timeout.
  */
-function hopeless({ code = '', message }: NodeJS.ErrnoException): QuorateError | undefined {
+function tlsError({ code = '', message }: NodeJS.ErrnoException): QuorateError | undefined {
   if (!/CERT|^ERR_(SSL|TLS)|UNABLE_TO_VERIFY/.test(code)) return undefined
   const [, alert] = /:SSL routines:[^:]*:([^:]+)/.exec(message) ?? []
-  const why = alert ?? message.replace(/;.*/s, '')
-  return new QuorateError('UNAVAILABLE', why, { retryable: false })
+  const reason = alert ?? message.replace(/;.*/s, '')
+  return new QuorateError('UNAVAILABLE', reason, { retryable: false })
 }
 
 /** Returns a non-retryable error if the response exceeds the maximum string length. */
-function tooLong(error: unknown): QuorateError | undefined {
+function tooLargeError(error: unknown): QuorateError | undefined {
   if (!(error instanceof RangeError)) return undefined
   const message = 'the response is too large to read at once'
   return new QuorateError('RESOURCE_EXHAUSTED', message, {
@@ -109,7 +109,7 @@ function tooLong(error: unknown): QuorateError | undefined {
 }
 
 /** Returns the subset of `Response` that the client uses. */
-function responseOf(message: HTTP.IncomingMessage): Response {
+function toResponse(message: HTTP.IncomingMessage): Response {
   const { statusCode: status = 500, headers } = message
   // Ignore errors on a response that the caller has abandoned.
   message.on('error', () => {})
@@ -120,7 +120,7 @@ function responseOf(message: HTTP.IncomingMessage): Response {
       has: (name: string) => name in headers,
       get: (name: string) => headers[name] ?? null,
     },
-    text: () => text(message).catch((error) => Promise.reject(tooLong(error) ?? error)),
+    text: () => text(message).catch((error) => Promise.reject(tooLargeError(error) ?? error)),
     get body() {
       return Readable.toWeb(message)
     },

@@ -1,18 +1,18 @@
 /** `quorate`, from its arguments to its exit code. */
 import { inspect } from 'node:util'
-import { EXIT, failed, fileError } from './errors.ts'
+import { EXIT, fileError, reportError } from './errors.ts'
 import { warn } from './output/terminal.ts'
 import { run } from './program.ts'
 
 function unwritten(error: NodeJS.ErrnoException): never {
   // Whoever read this has seen enough: `quorate get --prefix '' | head`.
-  if (error.code !== 'EPIPE') failed(fileError('stdout', error))
+  if (error.code !== 'EPIPE') reportError(fileError('stdout', error))
   process.exit()
 }
 process.stdout.on('error', unwritten)
 
 await run(process.argv.slice(2))
-  .catch(failed)
+  .catch(reportError)
   .catch((error: unknown) => {
     // An unexpected error, such as one from JSON.parse, may quote the server's response.
     warn(`${inspect(error)}\n`)

@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { spreadOf } from '../src/doctor/finding.ts'
+import { faultToleranceFindings } from '../src/doctor/finding.ts'
 import { projectFindings } from '../src/doctor/project.ts'
 
 const SIGNAL = 'compatibility_flags = ["enable_request_signal"]\n'
@@ -74,7 +74,8 @@ test('data that others can read is theirs, too', async () => {
 })
 
 test('it says what a cluster can bear', () => {
-  const states = (...regions: readonly string[]) => spreadOf(regions).map(({ state }) => state)
+  const states = (...regions: readonly string[]) =>
+    faultToleranceFindings(regions).map(({ state }) => state)
   expect(states('weur')).toEqual(['doubtful'])
   expect(states('weur', 'oc', 'enam')).toEqual(['well'])
   expect(states('weur', 'oc', 'enam', 'apac')).toEqual(['doubtful'])

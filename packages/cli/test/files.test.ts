@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import fc from '../../../test/harness/fast-check.ts'
 import { temporaryDir } from '../../../test/harness/processes.ts'
 import { rounds } from '../../../test/harness/seed.ts'
-import { Draft } from '../src/draft.ts'
+import { EditBuffer } from '../src/draft.ts'
 import { readFolder, writeFolder } from '../src/files/folder.ts'
 import { readItems, writeItems } from '../src/files/index.ts'
 import type { Format, Item } from '../src/files/item.ts'
@@ -192,7 +192,7 @@ test('a file in another encoding is refused, and not half read', async () => {
 })
 
 test('what an editor has written is put to the byte', () => {
-  const draft = new Draft('a', Buffer.from('caf'))
+  const draft = new EditBuffer('a', Buffer.from('caf'))
   onTestFinished(() => draft.remove())
   writeFileSync(draft.file, 'caf\xe9\n', 'latin1')
   expect(Buffer.from(draft.value).toString('latin1')).toBe('caf\xe9')

@@ -1,7 +1,7 @@
 /** What people read: trees of keys, text of others. */
 import type { Client } from '@quorate/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { explaining } from '../src/explain.ts'
+import { withExplain } from '../src/explain.ts'
 import { differenceOf } from '../src/output/difference.ts'
 import { type Paint, printable } from '../src/output/terminal.ts'
 import { readable } from '../src/output/values.ts'
@@ -121,14 +121,14 @@ test('--explain tells who has answered, and what was waited for', async () => {
   onTestFinished(() => stderr.mockRestore())
   const timing = 'trace;desc=1f, edge;dur=1, member;dur=143;desc=m2, commit;dur=141'
   const headers = { 'server-timing': timing }
-  const ask = explaining(async () => new Response('{}', { status: 503, headers }))
+  const ask = withExplain(async () => new Response('{}', { status: 503, headers }))
   await ask('http://a:1/v3/kv/put', { body: '{}' })
   await ask('http://a:1/version', {})
   expect(said).toMatch(
     /^kv\/put +\d+ ms {2}network \d+ \+ edge 1 \+ m2 143 \(141 until .*\), refused with 503\n$/,
   )
   await expect(
-    explaining(() => Promise.reject(new Error('no')))('http://b:2/v3/kv/put', {}),
+    withExplain(() => Promise.reject(new Error('no')))('http://b:2/v3/kv/put', {}),
   ).rejects.toThrow('no')
   expect(said).toMatch(/no answer from b:2\n$/)
 })

@@ -10,7 +10,7 @@ import { settle } from '../../../test/harness/event-loop.ts'
 import manifest from '../package.json' with { type: 'json' }
 import { leafCommands, renderHelp } from '../scripts/docs.ts'
 import { getRequest } from '../src/commands/get.ts'
-import { endpointsOf } from '../src/connect.ts'
+import { endpointUrls } from '../src/connect.ts'
 import { durationOf, globalsOf } from '../src/globals.ts'
 import { wordsOf } from '../src/input.ts'
 import { programWith, run } from '../src/program.ts'
@@ -86,16 +86,16 @@ test('an endpoint may have no scheme, and the environment says what flags do not
     const program = await programWith('version')
     await program.parseAsync(['version', '-w', 'json'], { from: 'user' })
     const globals = globalsOf(program)
-    expect(endpointsOf(globals)).toEqual(['http://a:1', 'http://b:2'])
-    expect(endpointsOf({ ...globals, cacert: 'ca.pem' })).toEqual(['https://a:1', 'http://b:2'])
-    expect(endpointsOf({ ...globals, insecureTransport: false })[0]).toBe('https://a:1')
-    expect(endpointsOf({ ...globals, insecureSkipTlsVerify: true })[0]).toBe('https://a:1')
+    expect(endpointUrls(globals)).toEqual(['http://a:1', 'http://b:2'])
+    expect(endpointUrls({ ...globals, cacert: 'ca.pem' })).toEqual(['https://a:1', 'http://b:2'])
+    expect(endpointUrls({ ...globals, insecureTransport: false })[0]).toBe('https://a:1')
+    expect(endpointUrls({ ...globals, insecureSkipTlsVerify: true })[0]).toBe('https://a:1')
     expect(globals.writeOut).toBe('json')
     await program.parseAsync(['version', '--endpoints=c:3', '--endpoints', 'd:4,e:5'], {
       from: 'user',
     })
     expect(globalsOf(program).endpoints).toEqual(['c:3', 'd:4', 'e:5'])
-    expect(() => endpointsOf({ ...globals, endpoints: ['a b'] })).toThrow('a b is no endpoint')
+    expect(() => endpointUrls({ ...globals, endpoints: ['a b'] })).toThrow('a b is no endpoint')
   } finally {
     delete process.env.ETCDCTL_ENDPOINTS
     delete process.env.ETCDCTL_HEX

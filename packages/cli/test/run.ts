@@ -4,7 +4,7 @@ import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { Writable } from 'node:stream'
 import { onTestFinished, vi } from 'vitest'
-import { failed } from '../src/errors.ts'
+import { reportError } from '../src/errors.ts'
 import { run } from '../src/program.ts'
 
 interface Result {
@@ -17,7 +17,7 @@ interface Result {
 export async function quorate(args: readonly string[], { isTTY = false } = {}): Promise<Result> {
   const [out, err] = [capture('stdout', isTTY), capture('stderr', isTTY)]
   try {
-    await run(args).catch(failed)
+    await run(args).catch(reportError)
     return { out: out.text(), err: err.text(), code: Number(process.exitCode ?? 0) }
   } finally {
     process.exitCode = undefined

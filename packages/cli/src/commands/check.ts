@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client } from '@quorate/client'
 import { Compact, Defragment, DeleteRange, Put, Range, Status } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { connect, endpointsOf, tlsOf } from '../connect.ts'
+import { connect, endpointUrls, tlsOptions } from '../connect.ts'
 import { eachEndpoint } from '../endpoints.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { fetchWith } from '../fetch.ts'
@@ -247,8 +247,8 @@ async function memoryUsage(
   client: Client,
 ): Promise<{ readonly what: string; readonly bytes: number }> {
   const globals = globalsOf(command)
-  const [url = ''] = endpointsOf(globals)
-  const metrics = await fetchWith(tlsOf(globals))(`${url}/metrics`, {}).then(
+  const [url = ''] = endpointUrls(globals)
+  const metrics = await fetchWith(tlsOptions(globals))(`${url}/metrics`, {}).then(
     (response) => response.text(),
     () => '',
   )

@@ -6,7 +6,7 @@ import type { Command } from 'commander'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
 import { AdminError, adminRequestWith } from '../admin-api.ts'
-import { clientTo, endpointsOf } from '../connect.ts'
+import { clientTo, endpointUrls } from '../connect.ts'
 import { createAppUser } from '../deploy/app-user.ts'
 import {
   createArguments,
@@ -126,7 +126,7 @@ function buildPlan(command: Command, { name, regions, appUser }: DeployOptions):
     )
   const binding = serviceEntry(name, appUser === true ? undefined : appUser, cluster)
   // An endpoint from the environment may belong to another deployment.
-  const [endpoint = ''] = endpointsOf(globals)
+  const [endpoint = ''] = endpointUrls(globals)
   const { hostname } = new URL(endpoint)
   const isOwn =
     command.parent?.getOptionValueSource('endpoints') === 'cli' ||

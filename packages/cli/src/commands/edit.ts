@@ -1,7 +1,7 @@
 import { type Client, type Entry, op, QuorateError } from '@quorate/client'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
-import { Draft } from '../draft.ts'
+import { EditBuffer } from '../draft.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { differenceOf } from '../output/difference.ts'
@@ -28,7 +28,7 @@ overwrite or quit. Single-line JSON is formatted for editing and saved as a sing
           EXIT.badInput,
           BINARY_ADVICE,
         )
-      const draft = new Draft(key, entry?.value)
+      const draft = new EditBuffer(key, entry?.value)
       try {
         process.stdout.write(`${await edit(client, key, entry, draft)}\n`)
       } catch (error) {
@@ -49,7 +49,7 @@ async function edit(
   client: Client,
   key: string,
   entry: Entry | null,
-  draft: Draft,
+  draft: EditBuffer,
 ): Promise<string> {
   let base = entry
   for (let choice = 'e'; ; ) {

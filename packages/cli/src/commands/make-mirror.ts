@@ -3,7 +3,7 @@ import type { Client, QuorateError } from '@quorate/client'
 import { type Input, type RequestOp, Txn } from '@quorate/client/rpc'
 import { type Command, Option } from 'commander'
 import { readPages, splitIntoBatches } from '../bulk.ts'
-import { clientTo, connect, endpointsOf } from '../connect.ts'
+import { clientTo, connect, endpointUrls } from '../connect.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { write } from '../output/show.ts'
@@ -52,7 +52,7 @@ export function register(program: Command): void {
     .action(async (destination: string, options: MirrorOptions) => {
       const globals = destinationGlobals(destination, options, globalsOf(command))
       const source = await connect(command)
-      const urls = endpointsOf({ ...globals, insecureSkipTlsVerify: false })
+      const urls = endpointUrls({ ...globals, insecureSkipTlsVerify: false })
       const copy = new Destination(await clientTo(urls, globals), options)
       const reports = setInterval(() => write(`${copy.total}\n`), REPORT_MS)
       try {

@@ -6,7 +6,7 @@ import { HashKV, Snapshot } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { hashSnapshotKV } from '../../../../src/backup/hashkv.ts'
 import { AdminError, requestRestore } from '../admin-api.ts'
-import { clientTo, endpointsOf } from '../connect.ts'
+import { clientTo, endpointUrls } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
@@ -66,7 +66,7 @@ async function migrate(
   if (source !== undefined) await save(source, from, file)
   const upload = openUpload(file)
   if (upload === undefined) throw new CommandError(`${from}: no such file`)
-  log(`Uploading ${sizeOf(upload.length)} to ${endpointsOf(globalsOf(command))[0]}`)
+  log(`Uploading ${sizeOf(upload.length)} to ${endpointUrls(globalsOf(command))[0]}`)
   const query = new URLSearchParams({
     ...(members && { members: members.join() }),
     ...(regions && { regions: regions.join() }),
@@ -80,7 +80,7 @@ async function migrate(
   // The new cluster has the users of the source.
   const globals = globalsOf(command)
   const targetGlobals = fromUser === undefined ? globals : withUser(globals, fromUser)
-  const target = await clientTo(endpointsOf(globals), targetGlobals)
+  const target = await clientTo(endpointUrls(globals), targetGlobals)
   const hash = await compare(source, file, target, BigInt(revision))
   show(command, {
     simple: () =>

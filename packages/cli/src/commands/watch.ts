@@ -2,7 +2,7 @@ import type { Change, ChangeBatch, Client, QuorateError } from '@quorate/client'
 import { KeyValue } from '@quorate/client/rpc'
 import { Command } from 'commander'
 import { connect } from '../connect.ts'
-import { CommandError, EXIT, failed } from '../errors.ts'
+import { CommandError, EXIT, reportError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { linesOfInput, wordsOf } from '../input.ts'
@@ -22,7 +22,7 @@ interface WatchOptions {
 }
 
 /** The range to watch, and the command to run for each event. */
-interface Order extends WatchOptions {
+interface WatchSpec extends WatchOptions {
   readonly key: string
   readonly end: string | undefined
   readonly run: readonly string[]
@@ -46,7 +46,7 @@ passing the key and range end as arguments.`),
         const client = await connect(command)
         if (options.interactive) return interactive(command, client)
         const { rawArgs } = program as unknown as { readonly rawArgs: readonly string[] }
-        await follow(command, client, orderOf(words, rawArgs, options))
+        await follow(command, client, parseWatchSpec(words, rawArgs, options))
         throw new CommandError('watch is canceled by the server', EXIT.unhealthy)
       },
     )
@@ -68,15 +68,19 @@ function defineWatch(command: Command): Command {
 }
 
 /** `words` are the positional arguments. `raw` also has the flags and the first `--`. */
-function orderOf(words: readonly string[], raw: readonly string[], options: WatchOptions): Order {
+function parseWatchSpec(
+  words: readonly string[],
+  raw: readonly string[],
+  options: WatchOptions,
+): WatchSpec {
   const dashes = raw.indexOf('--')
   const run = dashes < 0 ? [] : raw.slice(dashes + 1)
   if (dashes >= 0 && run.length === 0) throw bad('missing command after --')
-  const given = words.slice(0, words.length - run.length)
+  const keys = words.slice(0, words.length - run.length)
   const { ETCDCTL_WATCH_KEY: variable, ETCDCTL_WATCH_RANGE_END: last } = process.env
-  if (variable && given.length > 0)
+  if (variable && keys.length > 0)
     throw bad('a key argument cannot be used while ETCDCTL_WATCH_KEY is set')
-  const [key, end, ...more] = variable ? [variable, last || undefined] : given
+  const [key, end, ...more] = variable ? [variable, last || undefined] : keys
   if (key === undefined || more.length > 0)
     throw bad('watch requires a key and at most one range end')
   return { ...options, key, end, run }
@@ -85,25 +89,25 @@ function orderOf(words: readonly string[], raw: readonly string[], options: Watc
 async function interactive(command: Command, client: Client): Promise<void> {
   for await (const line of linesOfInput()) {
     const [name, ...words] = wordsOf(line)
-    const refuse = (why: string) => warn(`Invalid command ${line} (${why})\n`)
+    const reject = (reason: string) => warn(`Invalid command ${line} (${reason})\n`)
     if (name !== 'watch') {
-      refuse('only watch is supported')
+      reject('only watch is supported')
       continue
     }
-    let order: Order | undefined
+    let spec: WatchSpec | undefined
     const parser = defineWatch(new Command('watch')).exitOverride()
     parser.configureOutput({ outputError: () => {} })
-    parser.action((given: readonly string[], options: WatchOptions) => {
-      order = orderOf(given, words, options)
+    parser.action((keys: readonly string[], options: WatchOptions) => {
+      spec = parseWatchSpec(keys, words, options)
     })
     try {
       parser.parse(words, { from: 'user' })
     } catch (error) {
-      refuse((error as Error).message)
+      reject((error as Error).message)
     }
-    if (order === undefined) continue
-    follow(command, client, order).catch((error) => {
-      failed(error)
+    if (spec === undefined) continue
+    follow(command, client, spec).catch((error) => {
+      reportError(error)
       process.exit()
     })
   }
@@ -111,14 +115,14 @@ async function interactive(command: Command, client: Client): Promise<void> {
 }
 
 /** Prints events until the watch is canceled, then prints the reason. */
-async function follow(command: Command, client: Client, order: Order): Promise<void> {
-  const { key, end, prefix, rev, prevKv, progressNotify, run } = order
+async function follow(command: Command, client: Client, spec: WatchSpec): Promise<void> {
+  const { key, end, prefix, rev, prevKv, progressNotify, run } = spec
   const range = rangeOf(key, end, prefix ? { prefix } : {})
   const from = range.range_end?.length ? { from: range.key, to: range.range_end } : range.key
   const watcher = client.watch(from, { startRevision: rev || undefined, previous: prevKv })
   try {
     for await (const changes of watcher.batches()) {
-      if (changes.changes.length > 0) tell(command, changes)
+      if (changes.changes.length > 0) printEvents(command, changes)
       else if (progressNotify) write(`progress notify: ${changes.revision}\n`)
       // Flush first, so that the command's output follows the event.
       await flushed()
@@ -144,11 +148,11 @@ async function runFor(
   if (code !== 0) throw new CommandError(`${command.join(' ')}: exit status ${code}`)
 }
 
-function tell(command: Command, { changes, header }: ChangeBatch): void {
+function printEvents(command: Command, { changes, header }: ChangeBatch): void {
   const { hex } = globalsOf(command)
   const events = changes.map(({ type, keyBytes, revision, entry, previous }) => ({
     type: type.toUpperCase(),
-    kv: entry === null ? { ...GONE, key: keyBytes, mod_revision: revision } : kvOf(entry),
+    kv: entry === null ? { ...TOMBSTONE, key: keyBytes, mod_revision: revision } : kvOf(entry),
     prev: previous === null ? undefined : kvOf(previous),
   }))
   const structs = () =>
@@ -180,4 +184,4 @@ function tell(command: Command, { changes, header }: ChangeBatch): void {
   })
 }
 
-const GONE = { create_revision: 0n, version: 0n, value: new Uint8Array(0), lease: 0n } as const
+const TOMBSTONE = { create_revision: 0n, version: 0n, value: new Uint8Array(0), lease: 0n } as const

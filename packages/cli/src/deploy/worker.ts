@@ -81,7 +81,9 @@ export async function deployedVersion(worker: Worker): Promise<Version | null> {
       `${UNCHANGED} Finish the gradual deployment first: wrangler versions deploy --name ${name}`,
     )
   const version = await versionOf(worker, id)
-  if (!version.bindings.some((one) => one.name === 'MEMBERS' && one.class_name === 'QuorateMember'))
+  if (
+    !version.bindings.some((item) => item.name === 'MEMBERS' && item.class_name === 'QuorateMember')
+  )
     throw new CommandError(
       `The Worker ${name} exists and is not a Quorate deployment: it has no MEMBERS binding.`,
       undefined,
@@ -162,7 +164,7 @@ function updateConfig({ name, folder }: Worker, { bindings, script, script_runti
   const metadata = limits || placement ? { limits, placement } : undefined
   // Secrets have no readable value. The API keeps them.
   const others = bindings.filter(
-    (one) => one.name !== 'MEMBERS' && !isVariable(one) && !one.type.startsWith('secret_'),
+    (item) => item.name !== 'MEMBERS' && !isVariable(item) && !item.type.startsWith('secret_'),
   )
   return {
     name,
@@ -174,7 +176,7 @@ function updateConfig({ name, folder }: Worker, { bindings, script, script_runti
     durable_objects: data.durable_objects,
     migrations: data.migrations,
     vars: Object.fromEntries(
-      bindings.filter(isVariable).map((one) => [one.name, one.text ?? one.json]),
+      bindings.filter(isVariable).map((item) => [item.name, item.text ?? item.json]),
     ),
     // `unsafe` passes these to the API as they are, whatever their type.
     unsafe: others.length > 0 || metadata ? { bindings: others, metadata } : undefined,
@@ -186,10 +188,10 @@ function isVariable({ type }: Binding): boolean {
 }
 
 /** Secrets are inherited from the latest upload, which may not be the deployed version. */
-function checkBindings(wanted: readonly Binding[], uploaded: readonly Binding[]): void {
-  const [before = [], after = []] = [wanted, uploaded].map((all) => all.map(({ name }) => name))
+function checkBindings(expected: readonly Binding[], uploaded: readonly Binding[]): void {
+  const [before = [], after = []] = [expected, uploaded].map((all) => all.map(({ name }) => name))
   const changed = [...before, ...after].filter(
-    (one) => before.includes(one) !== after.includes(one),
+    (item) => before.includes(item) !== after.includes(item),
   )
   if (changed.length > 0)
     throw new CommandError(

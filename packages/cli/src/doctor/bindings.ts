@@ -3,12 +3,12 @@
 import { QuorateError } from '@quorate/client'
 import { AuthStatus, RoleGet, UserGet } from '@quorate/client/rpc'
 import { DEFAULT_CLUSTER, isName } from '../../../../src/cluster/names.ts'
-import { clientTo, endpointsOf } from '../connect.ts'
+import { clientTo, endpointUrls } from '../connect.ts'
 import type { Globals } from '../globals.ts'
 import { APP_USER, ENTRYPOINT } from '../project/binding.ts'
 import { type Config, listAt } from '../project/config.ts'
 import { hasReason } from '../reason.ts'
-import { doubtful, type Finding, wrong } from './finding.ts'
+import { type Finding, failure, warning } from './finding.ts'
 
 const PROPS = ['user', 'cluster', 'prefix']
 
@@ -44,21 +44,26 @@ export function bindingsIn(data: Config['data']): Binding[] {
 export function bindingFindings({ title, entrypoint, props }: Binding): Finding[] {
   if (entrypoint !== ENTRYPOINT)
     return [
-      wrong(
+      failure(
         `${title} uses the public HTTP entry point of Quorate`,
         `Give it entrypoint = "${ENTRYPOINT}".`,
       ),
     ]
   const valid = `Valid props are the strings ${PROPS.join(', ')}.`
   if (typeof props !== 'object' || props === null || Array.isArray(props))
-    return [wrong(`the props of ${title} are not an object`, valid)]
+    return [failure(`the props of ${title} are not an object`, valid)]
   return Object.entries(props).flatMap(([name, value]) => {
-    if (!PROPS.includes(name)) return [wrong(`${title} has the unknown prop "${name}"`, valid)]
+    if (!PROPS.includes(name)) return [failure(`${title} has the unknown prop "${name}"`, valid)]
     if (typeof value !== 'string')
-      return [wrong(`props.${name} of ${title} is not a string`, valid)]
-    if (value === '') return [wrong(`props.${name} of ${title} is empty`, 'Set it or remove it.')]
+      return [failure(`props.${name} of ${title} is not a string`, valid)]
+    if (value === '') return [failure(`props.${name} of ${title} is empty`, 'Set it or remove it.')]
     return name === 'cluster' && !isName(value)
-      ? [wrong(`props.cluster of ${title} is not a cluster name`, 'Use 1 to 63 of a-z, 0-9 and -.')]
+      ? [
+          failure(
+            `props.cluster of ${title} is not a cluster name`,
+            'Use 1 to 63 of a-z, 0-9 and -.',
+          ),
+        ]
       : []
   })
 }
@@ -68,14 +73,14 @@ export async function userFindings(binding: Binding, deployment: Deployment): Pr
   const { title, service, props } = binding
   const { user, cluster = DEFAULT_CLUSTER } = props as { user?: string; cluster?: string }
   const { globals } = deployment
-  const urls = endpointsOf(globals)
+  const urls = endpointUrls(globals)
   const [, worker = service] = /\/\/([^.]+)\.[^.]+\.workers\.dev\b/.exec(urls[0] ?? '') ?? []
   const needsUser = worker === service ? deployment.needsUser : undefined
   if (!user) {
     const advice = `Add props.user = "${APP_USER}", the user that quorate deploy creates.`
     return needsUser
-      ? [wrong(`${title} has no props.user, so this deployment rejects all its calls`, advice)]
-      : [doubtful(`${title} has no props.user, which a deployment with a password needs`, advice)]
+      ? [failure(`${title} has no props.user, so this deployment rejects all its calls`, advice)]
+      : [warning(`${title} has no props.user, which a deployment with a password needs`, advice)]
   }
   if (needsUser === undefined) return []
   const client = await clientTo(urls, { ...globals, clusterName: cluster })
@@ -84,10 +89,10 @@ export async function userFindings(binding: Binding, deployment: Deployment): Pr
     if (!needsUser && !(await client.call(AuthStatus, {})).enabled) return []
     const { roles } = await client.call(UserGet, { name: user })
     if (roles.includes('root'))
-      return [doubtful(`${title} acts as ${user}, who is an administrator`, 'Use a non-root user.')]
+      return [warning(`${title} acts as ${user}, who is an administrator`, 'Use a non-root user.')]
     for (const role of roles) if ((await client.call(RoleGet, { role })).perm.length > 0) return []
     return [
-      wrong(
+      failure(
         `${title} acts as the user ${user}, who has no permissions`,
         'Grant some with quorate user grant-role and quorate role grant-permission.',
       ),
@@ -95,9 +100,9 @@ export async function userFindings(binding: Binding, deployment: Deployment): Pr
   } catch (error) {
     if (!(error instanceof QuorateError)) throw error
     if (hasReason(error, 'userNotFound'))
-      return [wrong(`${title} acts as the user ${user}, who does not exist`, `Run: ${create}`)]
+      return [failure(`${title} acts as the user ${user}, who does not exist`, `Run: ${create}`)]
     return [
-      doubtful(
+      warning(
         `cannot check the user ${user} of ${title}: ${error.message}`,
         `Check that the cluster ${cluster} exists, and run this with --user root.`,
       ),

@@ -4,18 +4,18 @@ import type { Client } from '@quorate/client'
 import { Alarm, type Member, MemberList, Range, Status } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { clusterPath } from '../admin-api.ts'
-import { clientTo, connect, endpointsOf, tlsOf } from '../connect.ts'
+import { clientTo, connect, endpointUrls, tlsOptions } from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { timeOf } from '../output/units.ts'
 import { hasReason } from '../reason.ts'
 import type { Deployment } from './bindings.ts'
-import { doubtful, type Finding, spreadOf, well, wrong } from './finding.ts'
+import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
 
 /** The tolerated clock skew. The Date header has whole seconds and is delayed by the network. */
-const SKEW_MS = 5000
+const MAX_SKEW_MS = 5000
 /** How many log entries a healthy member may lag behind under write load. */
-const LAG = 1000n
+const MAX_LAG = 1000n
 const KEY = Buffer.from('quorate-doctor')
 
 export async function clusterFindings(
@@ -23,47 +23,50 @@ export async function clusterFindings(
   version: string,
 ): Promise<Deployment & { readonly findings: Finding[] }> {
   const globals = globalsOf(command)
-  const [url = ''] = endpointsOf(globals)
-  const fetch = fetchWith(tlsOf(globals))
+  const [url = ''] = endpointUrls(globals)
+  const fetch = fetchWith(tlsOptions(globals))
   const signal = () => AbortSignal.timeout(globals.commandTimeout)
   let response: Response
   try {
     response = await fetch(`${url}/version`, { signal: signal() })
   } catch (error) {
-    const isChosen = command.parent?.getOptionValueSource('endpoints') !== 'default'
+    const isExplicit = command.parent?.getOptionValueSource('endpoints') !== 'default'
     // An app with an embedded cluster has nothing at the default endpoint.
-    const found = isChosen ? wrong : doubtful
-    const finding = found(
+    const report = isExplicit ? failure : warning
+    const finding = report(
       `Cannot reach ${url}: ${(error as Error).message}`,
       'Set --endpoints, or start a local cluster with: quorate dev',
     )
     return { globals, needsUser: undefined, findings: [finding] }
   }
   await response.text()
-  const own = response.headers.get('quorate-version')
-  const door = await fetch(`${url}${own ? clusterPath(command) : ''}/v3/kv/range`, {
-    method: 'POST',
-    body: JSON.stringify({ key: KEY.toString('base64') }),
-    signal: signal(),
-  }).catch(() => null)
-  await door?.text()
+  const serverVersion = response.headers.get('quorate-version')
+  const anonymousRead = await fetch(
+    `${url}${serverVersion ? clusterPath(command) : ''}/v3/kv/range`,
+    {
+      method: 'POST',
+      body: JSON.stringify({ key: KEY.toString('base64') }),
+      signal: signal(),
+    },
+  ).catch(() => null)
+  await anonymousRead?.text()
   const findings = [
-    versionFinding(url, own, version),
+    versionFinding(url, serverVersion, version),
     ...clockFindings(response.headers.get('date')),
-    ...doorFindings(url, door?.status, own !== null, globals),
+    ...authFindings(url, anonymousRead?.status, serverVersion !== null, globals),
     ...(await healthFindings(command)),
-    ...(await membersFindings(command, globals, own === null ? null : url)),
+    ...(await membersFindings(command, globals, serverVersion === null ? null : url)),
   ]
-  const isKnown = own !== null && door !== null && door.status < 500
-  return { globals, needsUser: isKnown ? !door.ok : undefined, findings }
+  const isKnown = serverVersion !== null && anonymousRead !== null && anonymousRead.status < 500
+  return { globals, needsUser: isKnown ? !anonymousRead.ok : undefined, findings }
 }
 
-function versionFinding(url: string, own: string | null, version: string): Finding {
-  if (own === null) return well(`etcd is running at ${url}`)
-  return own === version
-    ? well(`Quorate ${own} is running at ${url}`)
-    : doubtful(
-        `Quorate ${own} is running at ${url}, but this CLI is version ${version}`,
+function versionFinding(url: string, serverVersion: string | null, version: string): Finding {
+  if (serverVersion === null) return passed(`etcd is running at ${url}`)
+  return serverVersion === version
+    ? passed(`Quorate ${serverVersion} is running at ${url}`)
+    : warning(
+        `Quorate ${serverVersion} is running at ${url}, but this CLI is version ${version}`,
         'The versions are compatible. To match them, upgrade the older one.',
       )
 }
@@ -71,10 +74,10 @@ function versionFinding(url: string, own: string | null, version: string): Findi
 function clockFindings(date: string | null): Finding[] {
   const skew = date === null ? Number.NaN : Date.now() - Date.parse(date)
   if (Number.isNaN(skew)) return []
-  return Math.abs(skew) < SKEW_MS
-    ? [well("This machine's clock is in sync with the cluster")]
+  return Math.abs(skew) < MAX_SKEW_MS
+    ? [passed("This machine's clock is in sync with the cluster")]
     : [
-        doubtful(
+        warning(
           `This machine's clock is ${Math.round(Math.abs(skew) / 1000)} s ${skew > 0 ? 'ahead of' : 'behind'} the cluster's`,
           'Sync it with NTP. Certificates and tokens depend on the correct time.',
         ),
@@ -82,33 +85,33 @@ function clockFindings(date: string | null): Finding[] {
 }
 
 /** Checks what an unauthenticated client can do. `status` is the HTTP status of its read. */
-function doorFindings(
+function authFindings(
   url: string,
   status: number | undefined,
-  isOurs: boolean,
+  isQuorate: boolean,
   { user, password }: Globals,
 ): Finding[] {
   const { protocol, hostname } = new URL(url)
-  const isHere = /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname)
-  const isPlain = protocol === 'http:' && !isHere && (user ?? password) !== undefined
-  const lock = isOurs
+  const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname)
+  const isUnencrypted = protocol === 'http:' && !isLocal && (user ?? password) !== undefined
+  const advice = isQuorate
     ? 'Run "npx wrangler secret put QUORATE_ROOT_PASSWORD", then "quorate --user root clusters create default".'
     : 'Run "quorate user add root", "quorate user grant-role root root" and "quorate auth enable".'
   return [
-    ...(isPlain ? [wrong('Your password is sent unencrypted', 'Use https.')] : []),
+    ...(isUnencrypted ? [failure('Your password is sent unencrypted', 'Use https.')] : []),
     ...(status !== 200
       ? status === undefined || status >= 500
         ? []
-        : [well('Unauthenticated requests are rejected')]
-      : isHere
-        ? [well('No authentication is required on this local endpoint')]
-        : [wrong(`Anyone who can reach ${url} can read and write all keys`, lock)]),
+        : [passed('Unauthenticated requests are rejected')]
+      : isLocal
+        ? [passed('No authentication is required on this local endpoint')]
+        : [failure(`Anyone who can reach ${url} can read and write all keys`, advice)]),
   ]
 }
 
 async function healthFindings(command: Command): Promise<Finding[]> {
   const client = await connect(command)
-  const began = performance.now()
+  const startedAt = performance.now()
   try {
     await client.call(Range, { key: KEY })
   } catch (error) {
@@ -116,7 +119,7 @@ async function healthFindings(command: Command): Promise<Finding[]> {
     // A permission error still proves that the cluster has a quorum.
     if (code !== 'PERMISSION_DENIED')
       return [
-        wrong(
+        failure(
           `A test read failed: ${message}`,
           code === 'UNAUTHENTICATED' ||
             hasReason(error, 'userEmpty', 'authFailed', 'noPasswordUser')
@@ -126,12 +129,14 @@ async function healthFindings(command: Command): Promise<Finding[]> {
       ]
   }
   return [
-    well(`The cluster has a quorum (read took ${timeOf(Math.round(performance.now() - began))})`),
+    passed(
+      `The cluster has a quorum (read took ${timeOf(Math.round(performance.now() - startedAt))})`,
+    ),
     ...(await alarmFindings(client)),
   ]
 }
 
-const ALARMS: Readonly<Record<string, string>> = {
+const ALARM_ADVICE: Readonly<Record<string, string>> = {
   NOSPACE:
     'The database is full. Run "quorate compaction", "quorate defrag" and "quorate alarm disarm".',
   CORRUPT: 'The members have different data. Remove the member that differs and add it again.',
@@ -141,7 +146,10 @@ async function alarmFindings(client: Client): Promise<Finding[]> {
   // Skip this check if the user may not list alarms.
   const { alarms } = await client.call(Alarm, { action: 'GET' }).catch(() => ({ alarms: [] }))
   return alarms.map(({ alarm, memberID }) =>
-    wrong(`Alarm ${alarm} is active on member ${memberID.toString(16)}`, ALARMS[alarm] ?? ''),
+    failure(
+      `Alarm ${alarm} is active on member ${memberID.toString(16)}`,
+      ALARM_ADVICE[alarm] ?? '',
+    ),
   )
 }
 
@@ -158,40 +166,40 @@ async function membersFindings(
     .call(MemberList, { linearizable: false })
     .catch(() => ({ members: [] }))
   const { clusterName: _, ...plain } = globals
-  const standings = await Promise.all(
+  const statuses = await Promise.all(
     members.map(async ({ name, clientURLs }) => {
       const urls = url === null ? clientURLs : [`${url}${clusterPath(command)}/members/${name}`]
       return (await clientTo(urls, plain)).call(Status, {}).catch(() => null)
     }),
   )
-  const last = standings.reduce(
-    (most, one) => (one && one.raftIndex > most ? one.raftIndex : most),
+  const last = statuses.reduce(
+    (max, status) => (status && status.raftIndex > max ? status.raftIndex : max),
     0n,
   )
-  const versions = new Set(standings.flatMap((one) => (one ? [one.version] : [])))
+  const versions = new Set(statuses.flatMap((status) => (status ? [status.version] : [])))
   const voters = members.filter(({ isLearner }) => !isLearner)
   return [
     ...members.flatMap(({ name, ID }, i): Finding[] => {
-      const one = standings[i]
-      if (one == null)
+      const status = statuses[i]
+      if (status == null)
         return [
-          wrong(
+          failure(
             `${name} is unreachable`,
             `If it is permanently lost, run "quorate member remove ${ID.toString(16)}", then "quorate member add".`,
           ),
         ]
       return [
-        ...(last - one.raftIndex > LAG
+        ...(last - status.raftIndex > MAX_LAG
           ? [
-              doubtful(
-                `${name} is ${last - one.raftIndex} entries behind`,
+              warning(
+                `${name} is ${last - status.raftIndex} entries behind`,
                 'Check again in a minute.',
               ),
             ]
           : []),
-        ...(one.dbSizeQuota > 0n && one.dbSizeInUse * 10n > one.dbSizeQuota * 8n
+        ...(status.dbSizeQuota > 0n && status.dbSizeInUse * 10n > status.dbSizeQuota * 8n
           ? [
-              doubtful(
+              warning(
                 `${name} has used over 80% of its storage quota`,
                 'Run "quorate compaction", then "quorate defrag".',
               ),
@@ -201,13 +209,13 @@ async function membersFindings(
     }),
     ...(versions.size > 1
       ? [
-          doubtful(
+          warning(
             `The members run different versions: ${[...versions].join(', ')}`,
             'This is expected during a deployment. Otherwise, upgrade the older members.',
           ),
         ]
       : []),
-    ...(voters.length === 0 ? [] : spreadOf(voters.map(regionOf))),
+    ...(voters.length === 0 ? [] : faultToleranceFindings(voters.map(regionOf))),
   ]
 }
 

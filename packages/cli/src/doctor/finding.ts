@@ -7,25 +7,25 @@ export interface Finding {
   readonly advice?: string
 }
 
-export function well(what: string): Finding {
+export function passed(what: string): Finding {
   return { state: 'well', what }
 }
 
-export function doubtful(what: string, advice: string): Finding {
+export function warning(what: string, advice: string): Finding {
   return { state: 'doubtful', what, advice }
 }
 
-export function wrong(what: string, advice: string): Finding {
+export function failure(what: string, advice: string): Finding {
   return { state: 'wrong', what, advice }
 }
 
 /** Checks how many failures the voters tolerate, and whether any of them share a region. */
-export function spreadOf(regions: readonly string[]): Finding[] {
-  const shared = regions.find((one, i) => one !== '' && regions.indexOf(one) !== i)
-  const bears = Math.floor((regions.length - 1) / 2)
+export function faultToleranceFindings(regions: readonly string[]): Finding[] {
+  const shared = regions.find((region, i) => region !== '' && regions.indexOf(region) !== i)
+  const tolerated = Math.floor((regions.length - 1) / 2)
   if (regions.length === 1)
     return [
-      doubtful(
+      warning(
         'The cluster has one member and cannot tolerate a failure',
         'Use three members in three regions to tolerate one failure.',
       ),
@@ -34,16 +34,16 @@ export function spreadOf(regions: readonly string[]): Finding[] {
     ...(shared === undefined
       ? []
       : [
-          doubtful(
+          warning(
             `Several members are in ${shared}`,
             'An outage of that region affects all of them. Use a different region for each member.',
           ),
         ]),
     regions.length % 2 === 0
-      ? doubtful(
-          `${regions.length} members tolerate no more failures (${bears}) than ${regions.length - 1} would`,
+      ? warning(
+          `${regions.length} members tolerate no more failures (${tolerated}) than ${regions.length - 1} would`,
           'Use an odd number of members.',
         )
-      : well(`${regions.length} members: the cluster tolerates the loss of ${bears}`),
+      : passed(`${regions.length} members: the cluster tolerates the loss of ${tolerated}`),
   ]
 }

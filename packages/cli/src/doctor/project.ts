@@ -10,12 +10,12 @@ import {
   listAt,
 } from '../project/config.ts'
 import { bindingFindings, bindingsIn, type Deployment, userFindings } from './bindings.ts'
-import { doubtful, type Finding, spreadOf, well, wrong } from './finding.ts'
+import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
 
 /**
  * From this compatibility date, pending I/O keeps a Durable Object in memory. See wrangler.toml.
  */
-const LATE_DATE = '2026-10-01'
+const KEEP_ALIVE_DATE = '2026-10-01'
 
 /** With a `deployment`, the users of service bindings are checked against it. */
 export async function projectFindings(dir: string, deployment?: Deployment): Promise<Finding[]> {
@@ -29,31 +29,32 @@ async function configFindings(dir: string, deployment?: Deployment): Promise<Fin
   try {
     config = findConfig(dir)
   } catch (error) {
-    return [wrong((error as Error).message, 'Fix the file. wrangler cannot read it either.')]
+    return [failure((error as Error).message, 'Fix the file. wrangler cannot read it either.')]
   }
   const { data } = config
   const name = relative(dir, config.file)
   const isMember = listAt(data, ['durable_objects', 'bindings']).some(
     ({ class_name: className }) => className === 'QuorateMember',
   )
-  const found = secretFindings(data)
+  const findings = secretFindings(data)
   const bindings = bindingsIn(data)
   for (const binding of bindings) {
     const errors = bindingFindings(binding)
-    found.push(...errors)
-    if (errors.length === 0 && deployment) found.push(...(await userFindings(binding, deployment)))
+    findings.push(...errors)
+    if (errors.length === 0 && deployment)
+      findings.push(...(await userFindings(binding, deployment)))
   }
-  if (isMember) found.push(...memberFindings(data))
+  if (isMember) findings.push(...memberFindings(data))
   if (!isMember && bindings.length === 0)
-    found.push(
-      doubtful(
+    findings.push(
+      warning(
         'the Worker does not use Quorate',
         'Run "quorate init" to add an embedded cluster or a service binding.',
       ),
     )
-  return found.length === 0
-    ? [well(`${name} is configured correctly`)]
-    : found.map((one) => ({ ...one, what: `${name}: ${one.what}` }))
+  return findings.length === 0
+    ? [passed(`${name} is configured correctly`)]
+    : findings.map((item) => ({ ...item, what: `${name}: ${item.what}` }))
 }
 
 function varsOf(data: Config['data']): Readonly<Record<string, unknown>> {
@@ -67,7 +68,7 @@ function secretFindings(data: Config['data']): Finding[] {
   )
   return [
     ...secrets.map((name) =>
-      wrong(
+      failure(
         `${name} is in [vars], where anyone who can read the file can see it`,
         `Remove it and set a new value as a secret: npx wrangler secret put ${name}`,
       ),
@@ -79,56 +80,56 @@ function secretFindings(data: Config['data']): Finding[] {
 function openFinding(data: Config['data']): Finding {
   const hasDomain = data.route !== undefined || data.routes !== undefined
   return hasDomain && data.workers_dev === true
-    ? wrong(
+    ? failure(
         'QUORATE_OPEN allows anyone in through workers.dev, bypassing the access control on your domain',
         'Set workers_dev = false.',
       )
-    : doubtful(
+    : warning(
         'QUORATE_OPEN gives full access to anyone who has the URL',
         'Use it only behind your own access control. Otherwise, run: npx wrangler secret put QUORATE_ROOT_PASSWORD',
       )
 }
 
 function memberFindings(data: Config['data']): Finding[] {
-  const found: Finding[] = []
-  const classes = listAt(data, ['migrations']).flatMap((one) => one.new_sqlite_classes ?? [])
+  const findings: Finding[] = []
+  const classes = listAt(data, ['migrations']).flatMap((item) => item.new_sqlite_classes ?? [])
   const exported = (data.exports ?? {}) as Readonly<Record<string, { readonly storage?: string }>>
   if (!classes.includes('QuorateMember') && exported.QuorateMember?.storage !== 'sqlite')
-    found.push(
-      wrong(
+    findings.push(
+      failure(
         'QuorateMember is not declared as a SQLite-backed class',
         'Run "quorate init" to add the migration.',
       ),
     )
-  if (String(data.compatibility_date ?? '') >= LATE_DATE)
-    found.push(
-      doubtful(
+  if (String(data.compatibility_date ?? '') >= KEEP_ALIVE_DATE)
+    findings.push(
+      warning(
         `compatibility_date is ${data.compatibility_date}, so idle members can stay in memory and be billed for up to 15 minutes`,
         'Use 2026-09-30 or earlier to avoid this.',
       ),
     )
   if (lacksRequestSignal(data))
-    found.push(
-      doubtful(
+    findings.push(
+      warning(
         'enable_request_signal is not set, so a caller that has disconnected can still acquire a lock',
         'Run "quorate init" to add the compatibility flag.',
       ),
     )
-  const { QUORATE_REGIONS: given, QUORATE_MEMBERS: names } = varsOf(data)
-  if (typeof given !== 'string' || given === '') return found
-  const regions = given.split(',').map((one) => one.trim())
-  const unknown = regions.find((one) => !isRegion(one) && one !== AUTO_REGION)
+  const { QUORATE_REGIONS: regionList, QUORATE_MEMBERS: names } = varsOf(data)
+  if (typeof regionList !== 'string' || regionList === '') return findings
+  const regions = regionList.split(',').map((item) => item.trim())
+  const unknown = regions.find((item) => !isRegion(item) && item !== AUTO_REGION)
   if (unknown !== undefined)
-    found.push(wrong(`unknown region "${unknown}"`, `Valid regions: ${REGIONS.join(', ')}`))
+    findings.push(failure(`unknown region "${unknown}"`, `Valid regions: ${REGIONS.join(', ')}`))
   else if (typeof names === 'string' && names.split(',').length !== regions.length)
-    found.push(
-      wrong(
+    findings.push(
+      failure(
         'QUORATE_MEMBERS and QUORATE_REGIONS have different lengths',
         'List one region per member.',
       ),
     )
-  else found.push(...spreadOf(regions).filter(({ state }) => state !== 'well'))
-  return found
+  else findings.push(...faultToleranceFindings(regions).filter(({ state }) => state !== 'well'))
+  return findings
 }
 
 /** Checks the permissions of the data directory, which holds keys, values and password hashes. */
@@ -137,15 +138,15 @@ function dataFindings(dir: string): Finding[] {
   const { mode, uid } = statSync(dir)
   if (uid !== process.getuid?.())
     return [
-      wrong(
+      failure(
         '.quorate/ is owned by another user',
         'Run "quorate dev" as that user, or change the owner.',
       ),
     ]
   return (mode & 0o077) === 0
-    ? [well('.quorate/ is accessible only to you')]
+    ? [passed('.quorate/ is accessible only to you')]
     : [
-        wrong(
+        failure(
           '.quorate/ is accessible to other users of this machine',
           'Run: chmod -R go= .quorate',
         ),

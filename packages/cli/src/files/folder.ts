@@ -19,7 +19,7 @@ import { CommandError } from '../errors.ts'
 import { printable } from '../output/terminal.ts'
 import type { Item } from './item.ts'
 
-function namesOf(key: Uint8Array): string[] {
+function keyToPath(key: Uint8Array): string[] {
   const text = Buffer.from(key).toString('latin1')
   return text.split('/').map((part) => {
     const name = part.replace(/^\.|\.$|[^\w.@+=,-]/g, (char) => {
@@ -30,7 +30,7 @@ function namesOf(key: Uint8Array): string[] {
   })
 }
 
-function keyIn(names: readonly string[]): Uint8Array {
+function pathToKey(names: readonly string[]): Uint8Array {
   const parts = names.map((name) =>
     Buffer.from(name)
       .toString('latin1')
@@ -53,20 +53,20 @@ export async function writeFolder(root: string, items: AsyncIterable<Item>): Pro
     )
   const folders = new Map<string, string>()
   for await (const { key, value } of items) {
-    const names = namesOf(key)
+    const names = keyToPath(key)
     const name = names.pop() ?? '%'
     try {
       const within = names.join('/')
-      const folder = folders.get(within) ?? names.reduce(folderIn, root)
+      const folder = folders.get(within) ?? names.reduce(ensureFolder, root)
       folders.set(within, folder)
       firstFree(join(folder, name), (file) =>
         writeFileSync(file, value, { flag: 'wx', mode: 0o600 }),
       )
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException
-      const why = code === 'ENAMETOOLONG' ? 'the file name is too long' : message
+      const reason = code === 'ENAMETOOLONG' ? 'the file name is too long' : message
       throw new CommandError(
-        `cannot export ${printable(key)}: ${why}`,
+        `cannot export ${printable(key)}: ${reason}`,
         1,
         'Export to JSON, which supports any key.',
       )
@@ -78,24 +78,24 @@ export async function writeFolder(root: string, items: AsyncIterable<Item>): Pro
  * Creates or finds a subdirectory. Its name may be taken by a file or, on a case-insensitive file
  * system, by a different directory.
  */
-function folderIn(parent: string, name: string): string {
+function ensureFolder(parent: string, name: string): string {
   return firstFree(join(parent, name), (folder) => {
     if (!isFolder(folder)) mkdirSync(folder, { mode: 0o700 })
   })
 }
 
 function isFolder(path: string): boolean {
-  const found = statSync(path, { throwIfNoEntry: false })?.isDirectory()
-  return found === true && basename(realpathSync.native(path)) === basename(path)
+  const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory()
+  return isDirectory === true && basename(realpathSync.native(path)) === basename(path)
 }
 
 /**
  * Calls `create` with `path`, appending `%` until the name is free. Returns the path that it used.
  */
-function firstFree(path: string, make: (path: string) => void): string {
+function firstFree(path: string, create: (path: string) => void): string {
   for (let free = path; ; free += '%')
     try {
-      make(free)
+      create(free)
       return free
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
@@ -110,7 +110,7 @@ export function readFolder(root: string): readonly Item[] {
     .map((file) => ({ file, names: relative(root, file).split(sep) }))
     .filter(({ names }) => names.every((name) => !name.startsWith('.')))
     .map(({ file, names }) => ({
-      key: keyIn(names),
+      key: pathToKey(names),
       // Read lazily, because the files may not all fit in memory.
       get value() {
         return readFileSync(file)

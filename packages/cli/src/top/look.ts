@@ -2,7 +2,7 @@
 import type { Client } from '@quorate/client'
 import { Alarm, LeaseLeases, MemberList, Status, type StatusResponse } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { clientTo, connect, credentialsOf, endpointsOf, tlsOf } from '../connect.ts'
+import { clientTo, connect, endpointUrls, resolveCredentials, tlsOptions } from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
 import { globalsOf } from '../globals.ts'
 import { type Metrics, metricsOf } from './metrics.ts'
@@ -35,11 +35,11 @@ const LEASES_MS = 10_000
 export async function lookerAt(command: Command): Promise<() => Promise<Look>> {
   const globals = globalsOf(command)
   const client = await connect(command)
-  const fetch = fetchWith(tlsOf(globals))
-  const { username, password } = await credentialsOf(globals)
+  const fetch = fetchWith(tlsOptions(globals))
+  const { username, password } = await resolveCredentials(globals)
   const authorization = `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`
   const init = username === undefined ? {} : { headers: { authorization } }
-  const [url = ''] = endpointsOf(globals)
+  const [url = ''] = endpointUrls(globals)
   const version = await fetch(`${url}/version`, {}).catch(() => undefined)
   const isQuorate = version?.headers.has('quorate-version') ?? false
   const { clusterName = 'default' } = globals
