@@ -1,7 +1,7 @@
 import { type Client, type Entry, op, QuorateError } from '@quorate/client'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
-import { EditBuffer } from '../draft.ts'
+import { EditBuffer } from '../edit-buffer.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { differenceOf } from '../output/difference.ts'
