@@ -1,4 +1,4 @@
-/** What every command takes: etcdctl's global flags and environment variables, and ours. */
+/** The global flags and their environment variables: etcdctl's, plus Quorate's own. */
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { CommandError, EXIT } from './errors.ts'
 import { FORMATS, type Format } from './output/format.ts'
@@ -11,25 +11,25 @@ export interface Globals {
   readonly authJwtToken?: string
   readonly writeOut: Format
   readonly hex?: boolean
-  /** Milliseconds. */
+  /** In milliseconds. */
   readonly commandTimeout: number
   readonly cacert?: string
   readonly cert?: string
   readonly key?: string
   readonly insecureSkipTlsVerify?: boolean
-  /** False: what has no scheme is https. */
+  /** If false, endpoints without a scheme use https. */
   readonly insecureTransport?: boolean
   readonly explain?: boolean
 }
 
-/** etcdctl's, for its connections: scripts may say them. */
+/** etcdctl flags that are accepted and ignored, so that existing scripts keep working. */
 const IGNORED = [
   ...['--dial-timeout <time>', '--keepalive-time <time>', '--keepalive-timeout <time>'],
   ...['--max-request-bytes <n>', '--max-recv-bytes <n>'],
   '--debug',
 ] as const
 
-/** `--insecure-transport=false` is the second of them. */
+/** `--insecure-transport=false` is rewritten to `--no-insecure-transport`. */
 const SECURE = [
   ...['--insecure-transport', '--no-insecure-transport'],
   ...['--insecure-discovery', '--no-insecure-discovery'],
@@ -39,29 +39,29 @@ const DEFAULT_ENDPOINTS: readonly string[] = ['127.0.0.1:2379']
 
 export function addGlobals(program: Command): Command {
   const options = [
-    new Option('--endpoints <urls>', 'where the cluster answers; several are separated by commas')
+    new Option('--endpoints <urls>', 'comma-separated cluster URLs')
       .argParser((text, before: readonly string[]) => [
         ...(before === DEFAULT_ENDPOINTS ? [] : before),
         ...text.split(',').map((one) => one.trim()),
       ])
       .default(DEFAULT_ENDPOINTS, DEFAULT_ENDPOINTS.join()),
-    new Option('--cluster-name <name>', 'one of the clusters of a deployment of Quorate'),
-    new Option('--user <name[:password]>', 'who asks'),
-    new Option('--password <password>', 'the password, where --user does not have it'),
-    new Option('--auth-jwt-token <token>', 'a token instead of a user'),
+    new Option('--cluster-name <name>', 'name of the cluster, if the deployment has several'),
+    new Option('--user <name[:password]>', 'username[:password] for authentication'),
+    new Option('--password <password>', 'password for authentication, if not in --user'),
+    new Option('--auth-jwt-token <token>', 'JWT to authenticate with instead of --user'),
     formatOption(),
-    new Option('--hex', 'write bytes and ids as hexadecimal numbers'),
-    new Option('--command-timeout <time>', 'how long a command waits for its answer')
+    new Option('--hex', 'print byte strings and IDs in hexadecimal'),
+    new Option('--command-timeout <time>', 'timeout for each request')
       .argParser(durationOf)
       .default(5000, '5s'),
-    new Option('--cacert <file>', 'the authorities that may vouch for the server'),
-    new Option('--cert <file>', 'the certificate that the client shows'),
-    new Option('--key <file>', 'the key of that certificate'),
-    new Option('--insecure-skip-tls-verify', "don't check the server's certificate"),
-    new Option('-d, --discovery-srv <domain>', 'find the endpoints in the SRV records of a domain'),
-    new Option('--discovery-srv-name <name>', 'of the service, where a domain has several'),
+    new Option('--cacert <file>', "CA bundle to verify the server's certificate"),
+    new Option('--cert <file>', 'TLS client certificate'),
+    new Option('--key <file>', 'TLS client key'),
+    new Option('--insecure-skip-tls-verify', "skip verification of the server's certificate"),
+    new Option('-d, --discovery-srv <domain>', 'domain to query for SRV records of endpoints'),
+    new Option('--discovery-srv-name <name>', 'service name to query in DNS discovery'),
     ...[...IGNORED, ...SECURE].map((flags) => new Option(flags).hideHelp()),
-    new Option('--explain', 'say on stderr who has answered, and where the time went'),
+    new Option('--explain', 'print a latency breakdown of each request to stderr'),
   ]
   for (const option of options) {
     const variable = variableOf(option)
@@ -73,20 +73,23 @@ export function addGlobals(program: Command): Command {
 }
 
 function formatOption(): Option {
-  const option = new Option('-w, --write-out <format>', 'how answers are written')
+  const option = new Option('-w, --write-out <format>', 'output format')
   const { parseArg } = option.choices(FORMATS).default('simple')
-  // To etcdctl `-w=json` is `-w json`.
+  // etcdctl accepts `-w=json` as well as `-w json`.
   return option.argParser((text, before) => parseArg?.(text.replace(/^=/, ''), before))
 }
 
-/** `QUORATE_ENDPOINTS`; or etcdctl's, where that alone is set. An empty one is not. */
+/**
+ * Returns the environment variable for an option, such as `QUORATE_ENDPOINTS`, or the `ETCDCTL_`
+ * one if only that is set. An empty variable counts as unset.
+ */
 function variableOf(option: Option): string {
   const name = option.name().replace(/^no-/, '').toUpperCase().replaceAll('-', '_')
   const [own, etcdctl] = [`QUORATE_${name}`, `ETCDCTL_${name}`]
   return !process.env[own] && process.env[etcdctl] ? etcdctl : own
 }
 
-/** Go's words for yes and no, which flags and variables of etcdctl may have; else undefined. */
+/** Parses a boolean as Go does. Returns undefined if the text is not a boolean. */
 export function isYes(text: string): boolean | undefined {
   if (/^(1|t|true)$/i.test(text)) return true
   return /^(0|f|false)$/i.test(text) ? false : undefined
@@ -94,15 +97,15 @@ export function isYes(text: string): boolean | undefined {
 
 const UNITS = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 } as const
 
-/** Milliseconds, of `1m30s` as Go writes it. */
+/** Parses a Go duration such as `1m30s` into milliseconds. */
 export function durationOf(text: string): number {
   const parts = [...text.matchAll(/([\d.]+)(ms|[hms])/g)]
   if (text === '' || parts.map(([part]) => part).join('') !== text)
-    throw new InvalidArgumentError('It is a time such as 500ms, 5s or 1m30s.')
+    throw new InvalidArgumentError('Expected a duration such as 500ms, 5s or 1m30s.')
   return parts.reduce((sum, [, n, unit]) => sum + Number(n) * UNITS[unit as keyof typeof UNITS], 0)
 }
 
-/** Puts the endpoints that `--discovery-srv` finds in the place of `--endpoints`. */
+/** Replaces `--endpoints` with the endpoints that `--discovery-srv` finds. */
 export async function discover(program: Command): Promise<void> {
   const { discoverySrv: domain, discoverySrvName: name, insecureDiscovery } = program.opts()
   if (domain === undefined) return
@@ -119,7 +122,7 @@ export async function discover(program: Command): Promise<void> {
   const endpoints = found.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))
   if (endpoints.length === 0)
     throw new CommandError(
-      `${domain} has no SRV records of ${services.join(' or ')}`,
+      `no SRV records for ${services.join(' or ')} found in ${domain}`,
       EXIT.badArguments,
     )
   program.setOptionValue('endpoints', endpoints)

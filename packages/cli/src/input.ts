@@ -1,14 +1,14 @@
-/** What is read from stdin: values, and lines that are commands. */
+/** Reads values and command lines from stdin. */
 import { createInterface } from 'node:readline'
 import { buffer } from 'node:stream/consumers'
 import { CommandError, checkText, EXIT } from './errors.ts'
 
-/** All of it, as bytes. */
+/** Reads all of stdin. */
 export function readAll(): Promise<Buffer> {
   return buffer(process.stdin)
 }
 
-/** Its lines, one after the other, without their ends. */
+/** Yields the lines of stdin without their line endings. */
 export async function* linesOfInput(): AsyncIterable<string> {
   for await (const line of createInterface({ input: process.stdin })) {
     checkText(line, 'a line of stdin', EXIT.badInput)
@@ -18,7 +18,9 @@ export async function* linesOfInput(): AsyncIterable<string> {
 
 const WORDS = /"(?:[^"\\]|\\.)*"|'[^']*'|[^'"\s]\S*/g
 
-/** The words of a line; those in quotes are one, and in double quotes Go's escapes count. */
+/**
+ * Splits a line into words. Quotes group words, and double quotes support Go's escape sequences.
+ */
 export function wordsOf(line: string): string[] {
   return (line.match(WORDS) ?? []).map((word) => {
     if (word.startsWith("'")) return word.slice(1, -1)
@@ -30,7 +32,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   ...{ a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v', '\\': '\\', '"': '"' },
 }
 
-/** The text of a string in Go's double quotes. */
+/** Decodes a double-quoted Go string. */
 export function unquote(quoted: string): string {
   return quoted
     .slice(1, -1)
@@ -42,7 +44,7 @@ export function unquote(quoted: string): string {
         const isByte = byte !== undefined && code > 0x7f
         const text = Number.isNaN(code) ? ESCAPES[char] : String.fromCodePoint(code)
         if (text !== undefined && !isByte) return text
-        throw new CommandError(`${whole} can't be read in ${quoted}`, EXIT.badInput)
+        throw new CommandError(`unsupported escape sequence ${whole} in ${quoted}`, EXIT.badInput)
       },
     )
 }

@@ -1,11 +1,11 @@
-/** `quorate`, from its arguments to its exit code. */
+/** The entry point of the `quorate` command. */
 import { inspect } from 'node:util'
 import { EXIT, fileError, reportError } from './errors.ts'
 import { warn } from './output/terminal.ts'
 import { run } from './program.ts'
 
 function unwritten(error: NodeJS.ErrnoException): never {
-  // Whoever read this has seen enough: `quorate get --prefix '' | head`.
+  // EPIPE only means that the reader has exited, as in `quorate get --prefix '' | head`.
   if (error.code !== 'EPIPE') reportError(fileError('stdout', error))
   process.exit()
 }
@@ -18,7 +18,7 @@ await run(process.argv.slice(2))
     warn(`${inspect(error)}\n`)
     process.exitCode = EXIT.error
   })
-// A watch or a lease that is still open is of no interest any more.
+// Exit once stdout is flushed, even if a watch or a lease is still open.
 process.stdout.write('', () => {
   const { errored } = process.stdout
   if (errored) unwritten(errored)

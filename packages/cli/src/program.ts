@@ -1,15 +1,15 @@
 /**
- * The command line. To add a command `thing`:
+ * Defines and runs the CLI. To add a command `thing`:
  *
- * 1. Write `commands/thing.ts`, which exports `register(program)`: it defines the command with
- *    commander's methods, ends its help with `example(…)`, and gives it an action.
- * 2. Name it in `COMMANDS` below, under its heading in the help. Its file is loaded only when the
- *    command is called, so it imports at its top what it needs.
- * 3. `npm run docs` writes its help into docs/reference/cli.md.
+ * 1. Create `commands/thing.ts` and export `register(program)`. It defines the command with
+ *    commander, adds examples with `example(…)`, and sets the action.
+ * 2. Add it to `COMMANDS` below, under its help heading. The file is loaded only when the command
+ *    runs, so it can use top-level imports freely.
+ * 3. Run `npm run docs` to add its help to docs/reference/cli.md.
  *
- * An action gets its client from `connect(command)` (connect.ts) and says what came of it by
- * `show(command, answer)` (output/show.ts), which knows `--write-out`. What goes wrong it throws: a
- * `CommandError` where a person has to do something, whatever the client throws as it is.
+ * An action gets a client from `connect(command)` (connect.ts) and prints its result with
+ * `show(command, output)` (output/show.ts), which handles `--write-out`. It throws a `CommandError`
+ * for problems that the user must fix, and lets client errors propagate.
  */
 import { Command, CommanderError, type Option } from 'commander'
 import manifest from '../package.json' with { type: 'json' }
@@ -91,9 +91,9 @@ You can also set global options with environment variables, such as
 QUORATE_ENDPOINTS or ETCDCTL_ENDPOINTS.
 Run "quorate help <command>" for a command's options and examples.`
 
-/** Runs a command; resolves when it is done. Throws what went wrong. */
+/** Runs the command in `argv`. Rejects if the command fails. */
 export async function run(given: readonly string[]): Promise<void> {
-  // Its flags are written as Go has them, and some are called as ours.
+  // `etcd` takes Go-style flags, some of which have the same names as our global flags.
   if (given[0] === 'etcd') return (await import('./commands/etcd.ts')).runEtcd(given.slice(1))
   for (const arg of given) checkText(arg, 'an argument', EXIT.badArguments)
   try {
@@ -109,12 +109,12 @@ export async function run(given: readonly string[]): Promise<void> {
     else await program.parseAsync(args, { from: 'user' })
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
-    // It has said so itself. A help that was asked for is no error.
+    // Commander has already printed the message. Exit code 0 means that help was requested.
     process.exitCode = error.exitCode === 0 ? EXIT.success : exitCodeOf(error)
   }
 }
 
-/** As in etcdctl, the beginning of a name is enough where no other begins so: `mem li`. */
+/** Resolves an exact name or an unambiguous prefix. As in etcdctl, `mem li` means `member list`. */
 function theOne(names: readonly string[], begin: string): string | undefined {
   const found = names.filter((name) => name.startsWith(begin))
   return found.length === 1 ? found[0] : found.find((name) => name === begin)
@@ -126,7 +126,7 @@ function fullName(word: string | undefined): string | undefined {
   return word === undefined ? undefined : (theOne(NAMES, word) ?? word)
 }
 
-/** Makes known what is called by the beginning of its name alone. */
+/** Registers the abbreviations in `words` as aliases of their commands. */
 function takeShortNames(program: Command, words: readonly string[]): void {
   let { commands } = program
   let names: readonly string[] = NAMES
@@ -140,11 +140,13 @@ function takeShortNames(program: Command, words: readonly string[]): void {
   }
 }
 
-/** The program with this command, or with all where there is none of the name. */
+/**
+ * Builds the program with only the named command, or with all commands if there is no such command.
+ */
 export async function programWith(name?: string): Promise<Command> {
   const program = addGlobals(new Command('quorate'))
     .description('Run, deploy and query Quorate, an etcd-compatible key-value store.')
-    .version(manifest.version, '--version', 'print the version of this program')
+    .version(manifest.version, '--version', 'print the CLI version')
     .addHelpCommand(
       new Command('help')
         .argument('[command]')
@@ -153,7 +155,7 @@ export async function programWith(name?: string): Promise<Command> {
     )
     .exitOverride()
     .hook('preAction', discover)
-    // A sentence each; the help of the command itself says more.
+    // List only the first sentence of each description. The command's own help has the rest.
     .configureHelp({
       optionDescription,
       subcommandTerm: (command) => command.name(),
@@ -169,7 +171,7 @@ export async function programWith(name?: string): Promise<Command> {
   return program.commands.length === 0 && name !== undefined ? programWith() : program
 }
 
-/** Without the variable that each global flag has: the help says that once. */
+/** Describes an option without its environment variable, which the help footer explains once. */
 function optionDescription({ description, argChoices, defaultValue, ...option }: Option): string {
   const value = option.defaultValueDescription ?? defaultValue
   const isPlain = value === undefined || value === '' || typeof value === 'boolean'
@@ -177,12 +179,14 @@ function optionDescription({ description, argChoices, defaultValue, ...option }:
   return `${description}${choices}${isPlain ? '' : ` (default: ${value})`}`
 }
 
-/** etcdctl's flags may be written `--prefix=true` and `--interactive=false`; commander's not. */
+/**
+ * Rewrites `--prefix=true` and `--interactive=false`, which etcdctl accepts but commander does not.
+ */
 function withPlainFlags(program: Command, argv: readonly string[]): string[] {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length
   const options = allOf(program).flatMap((command) => command.options)
   const known = new Set(options.map(({ long }) => long))
-  // `--password=true` is a password.
+  // Leave options that take a value alone: in `--password=true`, `true` is the password.
   const valued = new Set(options.flatMap((one) => (one.required || one.optional ? one.long : [])))
   const args = argv.slice(0, end).flatMap((arg) => {
     const [, name, value = ''] = /^--([\w-]+)=(\w+)$/.exec(arg) ?? []

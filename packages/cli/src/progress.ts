@@ -1,11 +1,11 @@
-/** How far long work is, for whoever waits at a terminal. */
+/** A progress line for long operations, shown only in a terminal. */
 import { sizeOf } from './output/units.ts'
 
 let began: number | undefined
 let before = 0
 let last = ''
 
-/** `0, 0`: it is over, and its line goes. `size`: how much it is in all. */
+/** Updates the progress line. `progress(0, 0)` clears it. `size` is the label for the total. */
 export function progress(done: number, all: number, size = sizeOf(all)): void {
   if (!process.stderr.isTTY) return
   if (all === 0) {
@@ -13,7 +13,7 @@ export function progress(done: number, all: number, size = sizeOf(all)): void {
     began = undefined
     return
   }
-  // It has a second part, which begins anew.
+  // Progress went backward, so a new phase has started.
   if (done < before) began = undefined
   before = done
   began ??= performance.now()

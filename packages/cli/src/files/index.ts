@@ -1,4 +1,4 @@
-/** Where keys are exported to and imported from. */
+/** Reads and writes the files of `quorate import` and `quorate export`. */
 import { isUtf8 } from 'node:buffer'
 import { createWriteStream, readFileSync, renameSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
@@ -16,7 +16,9 @@ const FORMATS = ['json', 'yaml', 'env', 'folder'] as const
 type Name = (typeof FORMATS)[number]
 
 export const formatOption = (): Option =>
-  new Option('--format <format>', 'what FILE is, if its name does not say it').choices(FORMATS)
+  new Option('--format <format>', 'file format, if it cannot be inferred from the name').choices(
+    FORMATS,
+  )
 
 function formatOf(file: string | undefined, given: Name | undefined): Name {
   if (given !== undefined) return given
@@ -28,9 +30,9 @@ function formatOf(file: string | undefined, given: Name | undefined): Name {
   if (/\.json$/i.test(name)) return 'json'
   if (/^\.env(\.|$)|\.env$/i.test(name)) return 'env'
   throw new CommandError(
-    `${file}: is it JSON, YAML, .env or a folder?`,
+    `cannot infer the format of ${file}`,
     EXIT.badArguments,
-    `Say --format ${FORMATS.join('|')}, or end the name with / for a folder.`,
+    `Use --format ${FORMATS.join('|')}, or end the path with / for a directory.`,
   )
 }
 
@@ -38,7 +40,7 @@ async function textFormat(name: Exclude<Name, 'folder'>): Promise<Format> {
   return (await import('./text.ts'))[name]
 }
 
-/** Without a file: to stdout. A file is there whole or not at all. */
+/** Writes to stdout if `file` is undefined. A file is replaced atomically. */
 export async function writeItems(
   items: AsyncIterable<Item>,
   file: string | undefined,
@@ -46,7 +48,8 @@ export async function writeItems(
 ): Promise<void> {
   const name = formatOf(file, given)
   if (file === undefined) {
-    if (name === 'folder') throw new CommandError('A folder needs a name', EXIT.badArguments)
+    if (name === 'folder')
+      throw new CommandError('--format folder requires --output', EXIT.badArguments)
     for await (const chunk of (await textFormat(name)).write(items))
       await print(process.stdout.isTTY ? printable(chunk, true) : chunk)
     return
@@ -68,7 +71,7 @@ async function writeFile(file: string, text: AsyncIterable<string>): Promise<voi
   })
 }
 
-/** `-`: from stdin. */
+/** Reads from stdin if `file` is `-`. */
 export async function readItems(file: string, given: Name | undefined): Promise<readonly Item[]> {
   const isInput = file === '-'
   try {
@@ -76,14 +79,14 @@ export async function readItems(file: string, given: Name | undefined): Promise<
     const name = formatOf(isInput ? undefined : file, given)
     if (name === 'folder') return (await import('./folder.ts')).readFolder(file)
     const bytes = isInput ? await readAll() : readFileSync(file)
-    if (!isUtf8(bytes)) throw unreadable(`${file} is not all text in UTF-8`)
+    if (!isUtf8(bytes)) throw unreadable(`${file} is not valid UTF-8`)
     return (await textFormat(name)).read(bytes.toString().replace(/^\ufeff/, ''))
   } catch (error) {
     throw said(file, error)
   }
 }
 
-/** What the system says of a file, in words. */
+/** Converts file system errors to CommandErrors, and returns other errors unchanged. */
 function said(file: string, error: unknown): unknown {
   const isOfSystem = (error as NodeJS.ErrnoException).syscall !== undefined
   return isOfSystem ? fileError(file, error, EXIT.badInput) : error

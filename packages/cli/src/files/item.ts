@@ -2,27 +2,27 @@ import { isUtf8 } from 'node:buffer'
 import { CommandError, EXIT } from '../errors.ts'
 import { printable } from '../output/terminal.ts'
 
-/** A key with its value, as a file holds it: without the prefix that it has in the cluster. */
+/** A key-value pair in a file. The key does not include the import or export prefix. */
 export interface Item {
   readonly key: Uint8Array
   readonly value: Uint8Array
 }
 
-/** A way to write keys as text. */
+/** A text file format for keys. */
 export interface Format {
-  /** In pieces, so that no file needs to be in memory. */
+  /** Yields chunks, so that the whole file is never in memory. */
   readonly write: (items: AsyncIterable<Item>) => AsyncIterable<string>
   readonly read: (text: string) => readonly Item[]
 }
 
 export const unreadable = (why: string): CommandError => new CommandError(why, EXIT.badInput)
 
-/** Text that is no text says so, in JSON and in YAML. */
+/** Marks base64-encoded binary data in JSON and YAML. */
 const MARK = '$base64'
 
 export function nameOf(key: Uint8Array): string {
   const text = Buffer.from(key).toString()
-  // A file may not begin with a byte order mark: it would be none of the key's any more.
+  // Encode a leading byte order mark, which would be stripped at the start of a file.
   if (isUtf8(key) && !text.startsWith(`${MARK}:`) && !text.startsWith('\ufeff')) return text
   return `${MARK}:${Buffer.from(key).toString('base64')}`
 }
@@ -31,16 +31,16 @@ export function keyOf(name: string): Uint8Array {
   return name.startsWith(`${MARK}:`) ? decoded(name.slice(MARK.length + 1)) : Buffer.from(name)
 }
 
-/** Node takes any text for base64, and leaves out what it can't read. */
+/** Decodes strictly, because Node silently skips invalid base64 characters. */
 function decoded(base64: string): Uint8Array {
   const bytes = Buffer.from(base64, 'base64')
   if (bytes.toString('base64') === base64) return bytes
-  throw unreadable(`${printable(base64.slice(0, 40))} is no base64`)
+  throw unreadable(`invalid base64: ${printable(base64.slice(0, 40))}`)
 }
 
 /**
- * A value as JSON and YAML have it: text, an object that says its bytes, or what the text itself
- * says in JSON, if that comes back to the byte.
+ * Returns a value as it is written in JSON and YAML: a `$base64` object if it is binary, the parsed
+ * JSON if that round-trips exactly, or else a string.
  */
 export function structureOf(value: Uint8Array): unknown {
   if (!isUtf8(value)) return { [MARK]: Buffer.from(value).toString('base64') }
@@ -55,7 +55,7 @@ export function structureOf(value: Uint8Array): unknown {
   }
 }
 
-/** The value of which a file says this: objects and lists are stored as JSON in one line. */
+/** The inverse of `encodeValue`. Objects and arrays are stored as single-line JSON. */
 export function bytesOf(structure: unknown): Uint8Array {
   if (typeof structure === 'string') return Buffer.from(structure)
   if (structure instanceof Uint8Array) return structure
@@ -69,9 +69,9 @@ function bytesIn(structure: unknown): Uint8Array | undefined {
   return decoded(text)
 }
 
-/** JSON.parse has rounded it already: better no import than another number. */
+/** Rejects numbers that JSON.parse has rounded, instead of importing a different number. */
 function exact(_name: string, value: unknown): unknown {
   if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER)
-    throw unreadable(`A number near ${value} is too great to be read exactly: put it in quotes`)
+    throw unreadable(`a number near ${value} is too large to read exactly. Put it in quotes.`)
   return value
 }

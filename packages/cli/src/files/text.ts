@@ -1,4 +1,4 @@
-/** Keys in one file of text. */
+/** The JSON, YAML and .env formats. */
 import { parseEnv } from 'node:util'
 import { type Document, isMap, isNode, isScalar, parseDocument, Scalar, stringify } from 'yaml'
 import { printable } from '../output/terminal.ts'
@@ -8,7 +8,7 @@ export const json: Format = {
   async *write(items) {
     let before = '{\n'
     for await (const { key, value } of items) {
-      // In strings a line end is \n, so these are between them.
+      // Newlines inside strings are escaped, so this indents only between tokens.
       const text = JSON.stringify(structureOf(value), null, 2).replaceAll('\n', '\n  ')
       yield `${before}  ${JSON.stringify(nameOf(key))}: ${text}`
       before = ',\n'
@@ -18,7 +18,7 @@ export const json: Format = {
   read(text) {
     const all = parsed(text)
     if (typeof all !== 'object' || all === null || Array.isArray(all))
-      throw unreadable('The file has no JSON object in it, such as {"flags/dark":"on"}')
+      throw unreadable('the file must contain a JSON object, such as {"flags/dark":"on"}')
     return Object.entries(all).map(([name, value]) => ({ key: keyOf(name), value: bytesOf(value) }))
   },
 }
@@ -27,11 +27,11 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch (error) {
-    throw unreadable(`This is no JSON: ${printable((error as Error).message)}`)
+    throw unreadable(`invalid JSON: ${printable((error as Error).message)}`)
   }
 }
 
-/** Long lines stay whole, and what was no text to older readers (`off`) is quoted for them. */
+/** Never wrap long lines, and quote strings that YAML 1.1 would read as other types (`off`). */
 const STYLE = { lineWidth: 0, compat: 'yaml-1.1' } as const
 
 export const yaml: Format = {
@@ -44,30 +44,32 @@ export const yaml: Format = {
     if (isEmpty) yield '{}\n'
   },
   read(text) {
-    // The parser would compare each key with all before it.
+    // The parser's own duplicate check is quadratic.
     const document = parseDocument(text, { uniqueKeys: false })
     const { contents, errors, warnings } = document
     const [problem] = [...errors, ...warnings]
-    if (problem !== undefined)
-      throw unreadable(`This is no YAML: ${printable(problem.message, true)}`)
-    if (!isMap(contents)) throw unreadable('The file has no map in it, such as flags/dark: on')
+    if (problem !== undefined) throw unreadable(`invalid YAML: ${printable(problem.message, true)}`)
+    if (!isMap(contents))
+      throw unreadable('the file must contain a YAML mapping, such as flags/dark: on')
     const names = new Set<string>()
     return contents.items.map(({ key, value }) => {
       const name = String(meant(key, document))
-      if (names.size === names.add(name).size) throw unreadable(`${printable(name)} is there twice`)
+      if (names.size === names.add(name).size) throw unreadable(`duplicate key: ${printable(name)}`)
       return { key: keyOf(name), value: bytesOf(meant(value, document)) }
     })
   },
 }
 
-/** As it stands there: 1.10 is no 1.1, and yes is no true. Only !!binary is bytes. */
+/**
+ * Keeps plain scalars as written, so `1.10` and `yes` stay strings. Only !!binary becomes bytes.
+ */
 function meant(node: unknown, document: Document.Parsed): unknown {
   if (!isScalar(node)) return isNode(node) ? node.toJS(document) : ''
   const isPlain = node.type === Scalar.PLAIN && !(node.value instanceof Uint8Array)
   return isPlain ? (node.source ?? '') : node.value
 }
 
-/** What no program reads from an environment has no place in such a file. */
+/** Supports only keys and values that can be environment variables. */
 export const env: Format = {
   async *write(items) {
     for await (const item of items) yield lineOf(item)
@@ -94,7 +96,7 @@ function lineOf({ key, value }: Item): string {
   const [name, text] = [Buffer.from(key).toString(), Buffer.from(value).toString()]
   if (!/^[A-Za-z_]\w*$/.test(name))
     throw unreadable(
-      `${printable(name)} is no name of a variable: export a longer PREFIX, or to another format`,
+      `${printable(name)} is not a valid variable name. Export a longer prefix, or use another format.`,
     )
   if (
     RUNS_CODE.test(name) ||
@@ -102,7 +104,7 @@ function lineOf({ key, value }: Item): string {
     (EXPANDED.test(name) && /[$`/]/.test(text))
   )
     throw unreadable(
-      `${name} can't be written in .env: setting it could run code in a shell that sources the file. Rename the key, or export to JSON or YAML.`,
+      `${name} cannot be exported to .env: setting it could run code in a shell that sources the file. Rename the key, or export to JSON or YAML.`,
     )
   // Shells and dotenv parsers share no escape syntax, so only values that need none are written.
   const quote = /^[\w./:@%+,-]*$/.test(text) ? '' : text.includes("'") ? '"' : "'"
@@ -111,6 +113,6 @@ function lineOf({ key, value }: Item): string {
   const isLiteral = !/\0|\\$/.test(text) && (quote !== '"' || !/["$`\\]/.test(text))
   if (isLiteral && Buffer.from(parseEnv(line)[name] ?? '').equals(value)) return line
   throw unreadable(
-    `The value of ${name} can't be written in .env so that shells and dotenv parsers both read it literally. Export to JSON or YAML.`,
+    `The value of ${name} cannot be exported to .env so that shells and dotenv parsers both read it literally. Export to JSON or YAML.`,
   )
 }

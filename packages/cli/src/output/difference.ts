@@ -2,10 +2,10 @@ import { type StructuredPatchHunk, structuredPatch } from 'diff'
 import type { Paint } from './terminal.ts'
 import { readable } from './values.ts'
 
-/** Milliseconds after which two texts are taken for different in all. */
+/** After this many milliseconds, the diff gives up and shows every line as changed. */
 const TIMEOUT = 2000
 
-/** The lines in which two values differ, as diff -u tells; '' where they are the same. */
+/** Returns a unified diff of two values, or an empty string if they are equal. */
 export function differenceOf(
   before: Uint8Array | undefined,
   after: Uint8Array | undefined,
@@ -13,14 +13,15 @@ export function differenceOf(
 ): string {
   if (before !== undefined && after !== undefined && Buffer.compare(before, after) === 0) return ''
   const [old = '', young = ''] = [before, after].map((value) => value && readable(value))
-  if (old === young) return paint('dim', 'They differ in nothing that can be seen here.\n')
-  // Most values end without a line end. That is worth a word only where the other one has it.
+  if (old === young)
+    return paint('dim', 'The values differ only in formatting or invisible characters.\n')
+  // Most values have no final newline. Report that only if the other value has one.
   const end = old.endsWith('\n') || young.endsWith('\n') ? '' : '\n'
   const [from, to] = [old, young].map((text) => text && text + end) as [string, string]
   return hunksOf(from, to, paint)
 }
 
-/** Of two texts that a terminal may have. */
+/** Returns the diff hunks of two texts that are already escaped for the terminal. */
 export function hunksOf(from: string, to: string, paint: Paint): string {
   const patch = structuredPatch('', '', from, to, '', '', { context: 3, timeout: TIMEOUT })
   const hunks = patch?.hunks ?? [whole(from, to)]

@@ -1,4 +1,4 @@
-/** Keys with their values, in each of the formats. */
+/** Formats key-value pairs for each output format. */
 import type { Entry } from '@quorate/client'
 import type { KeyValue, ResponseHeader } from '@quorate/client/rpc'
 import { quoted } from './fields.ts'
@@ -9,7 +9,7 @@ export interface EntryStyle {
   readonly valueOnly?: boolean | undefined
 }
 
-/** A line for the key and one for the value. */
+/** Returns one line for each key and one for each value. */
 export function linesOf(kvs: readonly KeyValue[], { hex, valueOnly }: EntryStyle): Parts {
   const bytes = (one: Uint8Array) => (hex ? escapedBytes(one) : one)
   return kvs.flatMap(({ key, value }) =>
@@ -21,7 +21,7 @@ function escapedBytes(bytes: Uint8Array): string {
   return Array.from(bytes, (byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('')
 }
 
-/** `prefix`: `Prev` for what was there before. */
+/** `prefix` is `Prev` for a previous key-value pair. */
 export function kvFields(kv: KeyValue, hex = false, prefix = ''): string {
   const lease = hex ? kv.lease.toString(16).padStart(16, '0') : kv.lease
   return [
@@ -40,13 +40,13 @@ export function headerFields(header: ResponseHeader | undefined, hex = false): s
   return [
     `"ClusterID" : ${id(cluster_id)}\n`,
     `"MemberID" : ${id(member_id)}\n`,
-    // It is of interest only with keys, and left out of other answers.
+    // Only responses about keys have a revision.
     revision > 0n ? `"Revision" : ${revision}\n` : '',
     `"RaftTerm" : ${raft_term}\n`,
   ].join('')
 }
 
-/** An entry as etcd has it. */
+/** Converts a client entry to etcd's KeyValue. */
 export function kvOf(entry: Entry): KeyValue {
   return {
     key: entry.keyBytes,

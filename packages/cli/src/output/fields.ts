@@ -1,7 +1,7 @@
-/** `"Name" : value`, a line each: what `-w fields` prints. */
+/** The `-w fields` format: one `"Name" : value` line per field. */
 import { isUtf8 } from 'node:buffer'
 
-/** Text as Go quotes it: whatever does not print is escaped. */
+/** Quotes text as Go does, escaping unprintable characters. */
 export function quoted(text: string | Uint8Array): string {
   const chars = Array.from(charsOf(Buffer.from(text)), (char) => {
     if (typeof char === 'number') return `\\x${hex(char, 2)}`
@@ -15,7 +15,7 @@ export function quoted(text: string | Uint8Array): string {
   return `"${chars.join('')}"`
 }
 
-/** The characters of UTF-8, and each byte that is in none. */
+/** Yields each UTF-8 character as a string, and each invalid byte as a number. */
 function* charsOf(bytes: Uint8Array): Generator<string | number> {
   if (isUtf8(bytes)) return yield* Buffer.from(bytes).toString()
   for (let at = 0; at < bytes.length; ) {
@@ -37,7 +37,7 @@ function hex(code: number, digits: number): string {
   return code.toString(16).padStart(digits, '0')
 }
 
-/** All that an object has, what is in it too. Each of a list ends with an empty line. */
+/** Formats all fields of an object recursively. Each object in a list ends with an empty line. */
 export function fieldsOf(value: unknown, name = ''): string {
   if (value === undefined) return ''
   if (Array.isArray(value))

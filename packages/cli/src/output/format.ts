@@ -1,3 +1,3 @@
-/** What `--write-out` may say: the simple one is for people, the others are for programs. */
+/** The values of `--write-out`. `simple` is for people, and the others are for scripts. */
 export const FORMATS = ['simple', 'json', 'jsonl', 'fields', 'table'] as const
 export type Format = (typeof FORMATS)[number]

@@ -1,11 +1,11 @@
-/** JSON to the byte as Go writes it, and etcdctl with it. */
+/** Serializes JSON byte for byte like Go, and therefore like etcdctl. */
 import type { Message } from '@quorate/client/rpc'
 
-/** Go escapes these, so that JSON may stand in HTML and in scripts. */
+/** Go escapes these characters so that JSON can be embedded in HTML and scripts. */
 const ESCAPED = /[<>&\u2028\u2029]/g
 const escaped = (char: string) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
 
-/** Bytes become base64, and bigints numbers. What is undefined is left out. */
+/** Encodes bytes as base64 and bigints as numbers. Omits undefined properties. */
 export function jsonOf(value: unknown): string {
   if (typeof value === 'bigint') return value.toString()
   if (value instanceof Uint8Array) return `"${Buffer.from(value).toString('base64')}"`
@@ -17,8 +17,8 @@ export function jsonOf(value: unknown): string {
 }
 
 /**
- * One of etcd's messages as Go's struct of it: what is zero, false or empty is left out, and enums
- * are their numbers.
+ * Converts an etcd message to the shape of its Go struct: zero values are omitted, and enums become
+ * numbers.
  */
 export function structOf<T extends object>(message: Message<T>, value: T): Record<string, unknown> {
   const struct: Record<string, unknown> = {}

@@ -1,4 +1,4 @@
-/** Answers that are one of etcd's messages. */
+/** Prints responses that are etcd messages. */
 import type { Message, ResponseHeader } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { globalsOf } from '../globals.ts'
@@ -10,7 +10,7 @@ interface Headed {
   readonly header?: ResponseHeader
 }
 
-/** As `show`. The message is the JSON and its header the fields, unless `answer` has others. */
+/** Like `show`, with defaults: the message for `-w json`, and its header for `-w fields`. */
 export function reply<T extends Headed>(
   command: Command,
   message: Message<T>,

@@ -1,4 +1,4 @@
-/** The one way to stdout. */
+/** Writes the result of a command to stdout. */
 import type { Command } from 'commander'
 import { type Globals, globalsOf } from '../globals.ts'
 import { fieldsOf } from './fields.ts'
@@ -6,7 +6,7 @@ import { jsonOf } from './json.ts'
 import { tableOf } from './table.ts'
 import { printable } from './terminal.ts'
 
-/** Text with its line ends, and bytes of keys and values. */
+/** Output text, including line endings and the raw bytes of keys and values. */
 export type Text = string | Parts | Styled
 export type Parts = readonly (string | Uint8Array)[]
 
@@ -15,17 +15,17 @@ interface Styled {
   readonly styled: string
 }
 
-/** What came of a command, for people and for programs. */
+/** The result of a command, with a renderer for each output format. */
 export interface CallResponse {
   /** `-w simple`. */
   readonly simple: () => Text
-  /** `-w json`: one value, with bytes and bigints in it as they are. */
+  /** `-w json`: a single value, which may contain bytes and bigints. */
   readonly json: () => unknown
-  /** What there may be several of: a line each in `-w jsonl`, a row each in `-w table`. */
+  /** The items of a list: one line each in `-w jsonl`, and one row each in `-w table`. */
   readonly rows?: () => readonly object[]
-  /** `-w fields`, where it is not made of the JSON. */
+  /** `-w fields`. By default, it is derived from `json`. */
   readonly fields?: () => string
-  /** `-w table`, where it is not made of the rows. */
+  /** `-w table`. By default, it is derived from `rows`. */
   readonly table?: () => string
 }
 
@@ -64,7 +64,7 @@ function textOf(response: CallResponse, { writeOut }: Globals): Text {
   }
 }
 
-/** A column for each name that a row has. */
+/** Renders a table with a column for each property that occurs in any row. */
 function tableOfRows(rows: readonly object[]): string {
   if (rows.length === 0) return ''
   const names = [...new Set(rows.flatMap((row) => Object.keys(row)))]

@@ -1,8 +1,8 @@
 import { printable } from './terminal.ts'
 
-/** A table as etcdctl draws it: `table(['id', 'name'], [['1', 'ann']])`. */
+/** Renders a table in etcdctl's style: `renderTable(['id', 'name'], [['1', 'ann']])`. */
 export function tableOf(head: readonly string[], raw: readonly (readonly string[])[]): string {
-  // Names of members and of users are what others have written there.
+  // Cells such as member and user names are untrusted.
   const rows = raw.map((row) => row.map((cell) => printable(cell)))
   const names = head.map((name) => name.replaceAll('_', ' ').toUpperCase())
   const widths = names.map((name, i) =>
@@ -27,7 +27,7 @@ export function tableOf(head: readonly string[], raw: readonly (readonly string[
   ].join('')
 }
 
-/** In columns of a terminal, near enough: an accent of its own has none. */
+/** Returns the approximate width in terminal columns. Combining accents are composed first. */
 function widthOf(text: string): number {
   return [...text.normalize('NFC')].length
 }

@@ -1,24 +1,29 @@
-/** Text for people at a terminal. Keys and values are what others have written there. */
+/** Terminal output: colors, and escaping for untrusted keys and values. */
 import { isUtf8 } from 'node:buffer'
 import { once } from 'node:events'
 
-/** Those that can be read on a dark ground as well as on a light one. */
+/** Styles that are readable on both dark and light backgrounds. */
 const STYLES = { bold: 1, dim: 2, red: 31, green: 32, magenta: 35, cyan: 36 } as const
 export type Paint = (style: keyof typeof STYLES, text: string) => string
 
-/** Colours, where the stream is a terminal that has them and nobody has said NO_COLOR. */
+/**
+ * Returns a function that colors text, if the stream is a color terminal and NO_COLOR is not set.
+ */
 export function paintFor(stream: NodeJS.WriteStream): Paint {
   const isPlain = !stream.isTTY || !stream.hasColors()
   return (style, text) => (isPlain || text === '' ? text : `\x1b[${STYLES[style]}m${text}\x1b[0m`)
 }
 
-/** Ends of lines and tabs, which are escaped unless a text may have several lines. */
+/** Newlines and tabs, which are escaped unless multi-line text is allowed. */
 const LAYOUT = /[\t\n]/
-/** What could move the cursor, or turn words around. Scripts and emoji need the two joiners. */
+/**
+ * Characters that could move the cursor or reorder text. The two joiners are exempt because some
+ * scripts and emoji need them.
+ */
 const UNSEEN = /(?![\u200c\u200d])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
 const SHORT: Readonly<Record<string, string>> = { '\t': '\\t', '\n': '\\n', '\r': '\\r' }
 
-/** The text with escapes for all that a terminal would obey instead of showing it. */
+/** Escapes all characters that a terminal would interpret instead of displaying. */
 export function printable(text: string | Uint8Array, hasLines = false): string {
   if (typeof text !== 'string' && !isUtf8(text))
     return Buffer.from(text)
@@ -40,18 +45,18 @@ export function warn(text: string): void {
   process.stderr.write(printable(text, true))
 }
 
-/** Writes to stdout, and waits where its reader is slow: there may be much more to come. */
+/** Writes to stdout and waits if the reader is slow (backpressure). */
 export async function print(text: string): Promise<void> {
   if (!process.stdout.write(text)) await once(process.stdout, 'drain')
 }
 
-/** Resolves when all that was written to stdout has left: a pipe takes no more than is read. */
+/** Resolves when stdout is flushed. A pipe accepts data only as fast as it is read. */
 export async function flushed(): Promise<void> {
   const { stdout } = process
   if (stdout.writableLength > 0) await new Promise((resolve) => stdout.write('', resolve))
 }
 
-/** As much of a line as has room on the terminal, `taken` columns of which are needed for more. */
+/** Truncates a line to the terminal's width, minus `reserved` columns. */
 export function fitting(line: string, taken = 0): string {
   const { columns = Number.POSITIVE_INFINITY } = process.stdout
   const room = columns - taken
@@ -66,6 +71,6 @@ export function fitting(line: string, taken = 0): string {
   return line
 }
 
-/** What takes two columns: emoji, and the scripts of East Asia. */
+/** Characters that are two columns wide: emoji and East Asian scripts. */
 const WIDE =
   /\p{Emoji_Presentation}|[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6\u{20000}-\u{3fffd}]/u

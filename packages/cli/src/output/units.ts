@@ -1,6 +1,6 @@
-/** Times and sizes, as etcdctl writes them. */
+/** Formats durations and sizes as etcdctl does. */
 
-/** `34.927487ms`. */
+/** Formats a duration, such as `34.927487ms`. */
 export function timeOf(ms: number): string {
   const [value, unit] = ms < 1 ? [ms * 1000, 'µs'] : ms < 1000 ? [ms, 'ms'] : [ms / 1000, 's']
   return `${Number(value.toFixed(6))}${unit}`
@@ -8,7 +8,7 @@ export function timeOf(ms: number): string {
 
 const SIZES = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const
 
-/** `8.6 GB`. */
+/** Formats a size, such as `8.6 GB`. */
 export function sizeOf(bytes: bigint | number): string {
   const all = Number(bytes)
   if (all < 10) return `${all} B`
@@ -17,7 +17,7 @@ export function sizeOf(bytes: bigint | number): string {
   return `${value < 10 ? value.toFixed(1) : toEven(value)} ${SIZES[power]}`
 }
 
-/** Go rounds a half to the even number. */
+/** Rounds half to even, as Go does. */
 function toEven(value: number): number {
   return value % 1 === 0.5 ? 2 * Math.round(value / 2) : Math.round(value)
 }

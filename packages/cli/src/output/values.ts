@@ -1,39 +1,39 @@
-/** Values as people read them: text as text, JSON indented, the rest as bytes. */
+/** Formats values for display: text as is, JSON indented, and binary data as a hex dump. */
 import { isUtf8 } from 'node:buffer'
 import { type Paint, printable } from './terminal.ts'
 import { sizeOf } from './units.ts'
 
-/** What `file` takes for a sign of something that is no text. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
+/** The control characters that `file` treats as a sign of binary data. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: matching them is the purpose.
 const NO_TEXT = /[\x00-\x06\x0e-\x1a\x1c-\x1f\x7f]/
 
 export function isText(value: Uint8Array): boolean {
   return isUtf8(value) && !NO_TEXT.test(Buffer.from(value).toString())
 }
 
-/** In one line. */
+/** Formats a value on a single line. */
 export function inShort(value: Uint8Array): string {
-  return isText(value) ? printable(value) : `(${sizeOf(value.length)}, no text)`
+  return isText(value) ? printable(value) : `(${sizeOf(value.length)}, binary)`
 }
 
 const plain: Paint = (_, text) => text
 
-/** In lines, each with its end, but for the last one of a text that has none. */
+/** Formats a value on multiple lines. No final newline is added to text that has none. */
 export function readable(value: Uint8Array, paint = plain): string {
   if (!isText(value)) return dump(value, paint)
   const text = Buffer.from(value).toString()
   return isStructure(text) ? indented(text, paint) : printable(text, true)
 }
 
-/** The strings, numbers and signs of JSON, as they stand there. */
+/** Matches JSON tokens: strings, punctuation, numbers and literals. */
 const WORDS = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g
 
-/** JSON in one line, as `JSON.stringify` writes it. */
+/** Removes the whitespace between JSON tokens. */
 export function inOneLine(json: string): string {
   return (json.match(WORDS) ?? []).join('')
 }
 
-/** JSON that has something to indent. */
+/** Reports whether the text is a JSON object or array. */
 export function isStructure(text: string): boolean {
   if (!/^\s*[[{]/.test(text)) return false
   try {
@@ -45,8 +45,8 @@ export function isStructure(text: string): boolean {
 }
 
 /**
- * JSON with a line for each of its values. Its words stay as they are: to read and write it anew
- * would round its great numbers and lose what stands there twice.
+ * Indents JSON without changing its tokens. Parsing and serializing it would round large numbers
+ * and drop duplicate keys.
  */
 export function indented(json: string, paint = plain, shown = printable): string {
   const words: readonly string[] = json.match(WORDS) ?? []
@@ -72,7 +72,7 @@ export function indented(json: string, paint = plain, shown = printable): string
   return parts.join('')
 }
 
-/** Sixteen bytes a line: where they are, as numbers, and as what of them is text. */
+/** Returns a hex dump with 16 bytes per line: offset, hexadecimal and ASCII. */
 function dump(value: Uint8Array, paint: Paint): string {
   const lines = Array.from({ length: Math.ceil(value.length / 16) }, (_, i) => {
     const bytes = Buffer.from(value.subarray(i * 16, i * 16 + 16))

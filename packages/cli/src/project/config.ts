@@ -1,4 +1,4 @@
-/** The configuration of an app's Worker, and how to add to it and leave the rest as it is. */
+/** Reads an app's wrangler configuration, and adds to it without changing the rest of the file. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -9,8 +9,8 @@ import { CommandError } from '../errors.ts'
 type Table = Readonly<Record<string, unknown>>
 
 /**
- * One more entry of a list, `{ path: ['migrations'], entry: { tag: 'v1' } }`, or a table. An entry
- * that is a text belongs in a list that stands above all tables.
+ * A list entry to append, such as `{ path: ['migrations'], entry: { tag: 'v1' } }`, or a table to
+ * add. A string entry goes in a top-level list.
  */
 export interface Addition {
   readonly path: readonly string[]
@@ -24,7 +24,7 @@ export interface Config {
   readonly data: Table
 }
 
-/** In the order in which wrangler looks for them. */
+/** In wrangler's order of precedence. */
 const NAMES = ['wrangler.json', 'wrangler.jsonc', 'wrangler.toml']
 
 /** Returns the path of wrangler's configuration in this directory, if there is one. */
@@ -33,16 +33,16 @@ export function configFile(dir: string, given?: string): string | undefined {
   return names.map((name) => join(dir, name)).find((path) => existsSync(path))
 }
 
-/** What wrangler would read in this directory. */
+/** Reads the configuration that wrangler would use in this directory. Throws if there is none. */
 export function findConfig(dir: string, given?: string): Config {
   const file = configFile(dir, given)
   if (file === undefined)
     throw new CommandError(
       given === undefined
-        ? 'There is no wrangler.toml or wrangler.jsonc here.'
+        ? 'No wrangler.jsonc or wrangler.toml found in this directory.'
         : `${given}: no such file`,
       undefined,
-      'Go to the folder of your Worker, or make one: npm create cloudflare@latest',
+      "Run this in your Worker's directory, or create a Worker with: npm create cloudflare@latest",
     )
   const text = readFileSync(file, 'utf8')
   return { file, text, data: dataOf(file, text) }
@@ -53,26 +53,26 @@ function dataOf(file: string, text: string): Table {
     const errors: object[] = []
     const data = parseJSON(text, errors as never, { allowTrailingComma: true })
     if (errors.length > 0 || typeof data !== 'object' || data === null)
-      throw new CommandError(`${file} is no JSON that wrangler could read`)
+      throw new CommandError(`${file} is not valid JSON`)
     return data
   }
   try {
-    // Plain objects, which can be compared with ours.
+    // Convert to plain objects, so that deep equality checks work.
     return structuredClone(parseTOML(text))
   } catch (error) {
     throw new CommandError(`${file}: ${(error as Error).message}`)
   }
 }
 
-/** The list that lies there; empty where there is none. */
+/** Returns the list at `path`, or an empty list if there is none. */
 export function listAt(data: Table, path: readonly string[]): readonly Table[] {
   const found = path.reduce<unknown>((at, name) => (at as Table | undefined)?.[name], data)
   return Array.isArray(found) ? found : []
 }
 
 /**
- * Whether nothing tells the Worker that a caller has gone: a flag does, and from that date on the
- * runtime does by itself. Where the flag is off on purpose, it is not lacking.
+ * Reports whether the Worker needs the `enable_request_signal` flag to detect disconnected callers.
+ * It is the default from the date below. An explicit flag, on or off, is respected.
  */
 export function lacksRequestSignal(data: Table): boolean {
   const { compatibility_flags: flags, compatibility_date: date } = data
@@ -80,7 +80,10 @@ export function lacksRequestSignal(data: Table): boolean {
   return !isSaid && String(date ?? '') < '2026-11-17'
 }
 
-/** The text with this in it. Comments and all else stay, and what it says is what it said. */
+/**
+ * Returns the file's text with the additions. Comments, formatting and other settings are
+ * preserved.
+ */
 export function textWith({ file, text }: Config, additions: readonly Addition[]): string {
   const add = file.endsWith('.toml') ? inTOML : inJSON
   return additions.reduce((before, addition) => {
@@ -88,9 +91,9 @@ export function textWith({ file, text }: Config, additions: readonly Addition[])
     const after = add(before, addition).find((one) => isDeepStrictEqual(tryData(file, one), wanted))
     if (after === undefined)
       throw new CommandError(
-        `${file}: ${addition.path.join('.')} is written in a way that can't be added to here`,
+        `${file}: cannot update ${addition.path.join('.')} automatically`,
         undefined,
-        `Add this to it yourself, then say it again:\n${blockOf(addition)}`,
+        `Add the following by hand, then run the command again:\n${blockOf(addition)}`,
       )
     return after
   }, text)
@@ -136,7 +139,10 @@ function inJSON(text: string, { path, entry, isTable }: Addition): string[] {
   return [applyEdits(text, edits)]
 }
 
-/** Several ways, of which only those are right that say the right thing when they are read. */
+/**
+ * Returns candidate edits. The caller parses each one and picks the first with the intended
+ * content.
+ */
 function inTOML(text: string, addition: Addition): string[] {
   const block = blockOf(addition)
   const wholes =
@@ -160,12 +166,12 @@ function inTOML(text: string, addition: Addition): string[] {
   ]
 }
 
-/** Where the list may end that begins there: one bracket of these is its own. */
+/** Returns the positions of the brackets that might close the list that starts at `from`. */
 function closings(text: string, from: number): number[] {
   return [...text.slice(from).matchAll(/\]/g)].slice(0, 50).map(({ index }) => from + index)
 }
 
-/** As TOML. */
+/** Formats an addition as TOML. */
 function blockOf(addition: Addition): string {
   const { path, isTable, entry } = addition
   const name = path.join('.')
