@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { applyPatch, structuredPatch } from 'diff'
 import { CommandError } from './errors.ts'
-import { indented, inOneLine, isStructure } from './output/values.ts'
+import { indentJson, isJsonContainer, minifyJson } from './output/values.ts'
 
 /** A temporary file in which the user edits a value. It exists until `remove` is called. */
 export class EditBuffer {
@@ -20,8 +20,8 @@ export class EditBuffer {
 
   constructor(key: string, value: Uint8Array | undefined) {
     const text = Buffer.from(value ?? []).toString()
-    this.#isJSON = isStructure(text)
-    this.#isOneLine = this.#isJSON && inOneLine(text) === text
+    this.#isJSON = isJsonContainer(text)
+    this.#isOneLine = this.#isJSON && minifyJson(text) === text
     this.#hasFinalNewline = text.endsWith('\n')
     this.#initial = this.#format(value)
     const name = key.replace(/[^\w.-]+/g, '-').replace(/^[.-]+/, '')
@@ -61,7 +61,7 @@ export class EditBuffer {
   /** The value that the file currently holds. */
   get value(): Uint8Array {
     const text = readFileSync(this.file, 'utf8')
-    if (this.#isOneLine && isStructure(text)) return Buffer.from(inOneLine(text))
+    if (this.#isOneLine && isJsonContainer(text)) return Buffer.from(minifyJson(text))
     // Preserve the exact bytes, whichever encoding the editor used.
     const bytes = readFileSync(this.file, 'latin1')
     return Buffer.from(this.#hasFinalNewline ? bytes : bytes.replace(/\r?\n$/, ''), 'latin1')
@@ -71,7 +71,7 @@ export class EditBuffer {
   get problem(): string | undefined {
     const text = readFileSync(this.file, 'utf8')
     if (text.startsWith(CONFLICT_MARKER)) return 'The value still contains conflict markers'
-    return this.#isJSON && !isStructure(text) ? 'The value is no longer valid JSON' : undefined
+    return this.#isJSON && !isJsonContainer(text) ? 'The value is no longer valid JSON' : undefined
   }
 
   get isChanged(): boolean {
@@ -97,7 +97,8 @@ export class EditBuffer {
   /** Formats a value for the editor. */
   #format(value: Uint8Array | undefined): string {
     const text = Buffer.from(value ?? []).toString()
-    const raw = this.#isOneLine && isStructure(text) ? indented(text, undefined, String) : text
+    const raw =
+      this.#isOneLine && isJsonContainer(text) ? indentJson(text, undefined, String) : text
     return raw === '' || raw.endsWith('\n') ? raw : `${raw}\n`
   }
 }

@@ -42,7 +42,7 @@ export function addGlobals(program: Command): Command {
     new Option('--endpoints <urls>', 'comma-separated cluster URLs')
       .argParser((text, before: readonly string[]) => [
         ...(before === DEFAULT_ENDPOINTS ? [] : before),
-        ...text.split(',').map((one) => one.trim()),
+        ...text.split(',').map((item) => item.trim()),
       ])
       .default(DEFAULT_ENDPOINTS, DEFAULT_ENDPOINTS.join()),
     new Option('--cluster-name <name>', 'name of the cluster, if the deployment has several'),
@@ -52,7 +52,7 @@ export function addGlobals(program: Command): Command {
     formatOption(),
     new Option('--hex', 'print byte strings and IDs in hexadecimal'),
     new Option('--command-timeout <time>', 'timeout for each request')
-      .argParser(durationOf)
+      .argParser(parseDuration)
       .default(5000, '5s'),
     new Option('--cacert <file>', "CA bundle to verify the server's certificate"),
     new Option('--cert <file>', 'TLS client certificate'),
@@ -64,10 +64,10 @@ export function addGlobals(program: Command): Command {
     new Option('--explain', 'print a latency breakdown of each request to stderr'),
   ]
   for (const option of options) {
-    const variable = variableOf(option)
+    const variable = envVariable(option)
     const value = process.env[variable] ?? ''
-    const isSaid = option.required ? value !== '' : isYes(value) === !option.negate
-    program.addOption(isSaid ? option.env(variable) : option)
+    const isSet = option.required ? value !== '' : parseBoolean(value) === !option.negate
+    program.addOption(isSet ? option.env(variable) : option)
   }
   return program
 }
@@ -83,14 +83,14 @@ function formatOption(): Option {
  * Returns the environment variable for an option, such as `QUORATE_ENDPOINTS`, or the `ETCDCTL_`
  * one if only that is set. An empty variable counts as unset.
  */
-function variableOf(option: Option): string {
+function envVariable(option: Option): string {
   const name = option.name().replace(/^no-/, '').toUpperCase().replaceAll('-', '_')
-  const [own, etcdctl] = [`QUORATE_${name}`, `ETCDCTL_${name}`]
-  return !process.env[own] && process.env[etcdctl] ? etcdctl : own
+  const [quorate, etcdctl] = [`QUORATE_${name}`, `ETCDCTL_${name}`]
+  return !process.env[quorate] && process.env[etcdctl] ? etcdctl : quorate
 }
 
 /** Parses a boolean as Go does. Returns undefined if the text is not a boolean. */
-export function isYes(text: string): boolean | undefined {
+export function parseBoolean(text: string): boolean | undefined {
   if (/^(1|t|true)$/i.test(text)) return true
   return /^(0|f|false)$/i.test(text) ? false : undefined
 }
@@ -98,7 +98,7 @@ export function isYes(text: string): boolean | undefined {
 const UNITS = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 } as const
 
 /** Parses a Go duration such as `1m30s` into milliseconds. */
-export function durationOf(text: string): number {
+export function parseDuration(text: string): number {
   const parts = [...text.matchAll(/([\d.]+)(ms|[hms])/g)]
   if (text === '' || parts.map(([part]) => part).join('') !== text)
     throw new InvalidArgumentError('Expected a duration such as 500ms, 5s or 1m30s.')
@@ -116,10 +116,10 @@ export async function discover(program: Command): Promise<void> {
       const scheme = service.endsWith('ssl') ? 'https' : 'http'
       const label = name === undefined ? service : `${service}-${name}`
       const records = await resolveSrv(`_${label}._tcp.${domain}`)
-      return records.map((one) => `${scheme}://${one.name}:${one.port}`)
+      return records.map((item) => `${scheme}://${item.name}:${item.port}`)
     }),
   )
-  const endpoints = found.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))
+  const endpoints = found.flatMap((item) => (item.status === 'fulfilled' ? item.value : []))
   if (endpoints.length === 0)
     throw new CommandError(
       `no SRV records for ${services.join(' or ')} found in ${domain}`,

@@ -9,7 +9,7 @@ export function readAll(): Promise<Buffer> {
 }
 
 /** Yields the lines of stdin without their line endings. */
-export async function* linesOfInput(): AsyncIterable<string> {
+export async function* stdinLines(): AsyncIterable<string> {
   for await (const line of createInterface({ input: process.stdin })) {
     checkText(line, 'a line of stdin', EXIT.badInput)
     yield line
@@ -21,7 +21,7 @@ const WORDS = /"(?:[^"\\]|\\.)*"|'[^']*'|[^'"\s]\S*/g
 /**
  * Splits a line into words. Quotes group words, and double quotes support Go's escape sequences.
  */
-export function wordsOf(line: string): string[] {
+export function splitWords(line: string): string[] {
   return (line.match(WORDS) ?? []).map((word) => {
     if (word.startsWith("'")) return word.slice(1, -1)
     return word.startsWith('"') ? unquote(word) : word

@@ -4,12 +4,12 @@ import { EXIT, fileError, reportError } from './errors.ts'
 import { warn } from './output/terminal.ts'
 import { run } from './program.ts'
 
-function unwritten(error: NodeJS.ErrnoException): never {
+function onStdoutError(error: NodeJS.ErrnoException): never {
   // EPIPE only means that the reader has exited, as in `quorate get --prefix '' | head`.
   if (error.code !== 'EPIPE') reportError(fileError('stdout', error))
   process.exit()
 }
-process.stdout.on('error', unwritten)
+process.stdout.on('error', onStdoutError)
 
 await run(process.argv.slice(2))
   .catch(reportError)
@@ -21,6 +21,6 @@ await run(process.argv.slice(2))
 // Exit once stdout is flushed, even if a watch or a lease is still open.
 process.stdout.write('', () => {
   const { errored } = process.stdout
-  if (errored) unwritten(errored)
+  if (errored) onStdoutError(errored)
   process.exit()
 })

@@ -14,7 +14,7 @@
 import { Command, CommanderError, type Option } from 'commander'
 import manifest from '../package.json' with { type: 'json' }
 import { checkText, EXIT } from './errors.ts'
-import { addGlobals, discover, isYes } from './globals.ts'
+import { addGlobals, discover, parseBoolean } from './globals.ts'
 import { overview } from './overview.ts'
 
 /** `loadAll` returns the program with every command, which shell completion needs. */
@@ -92,19 +92,19 @@ QUORATE_ENDPOINTS or ETCDCTL_ENDPOINTS.
 Run "quorate help <command>" for a command's options and examples.`
 
 /** Runs the command in `argv`. Rejects if the command fails. */
-export async function run(given: readonly string[]): Promise<void> {
+export async function run(argv: readonly string[]): Promise<void> {
   // `etcd` takes Go-style flags, some of which have the same names as our global flags.
-  if (given[0] === 'etcd') return (await import('./commands/etcd.ts')).runEtcd(given.slice(1))
-  for (const arg of given) checkText(arg, 'an argument', EXIT.badArguments)
+  if (argv[0] === 'etcd') return (await import('./commands/etcd.ts')).runEtcd(argv.slice(1))
+  for (const arg of argv) checkText(arg, 'an argument', EXIT.badArguments)
   try {
     // `help lease grant` is `lease grant --help`.
-    const said = given[0] === 'help' && given.length > 1 ? [...given.slice(1), '--help'] : given
-    const { operands } = addGlobals(new Command().exitOverride()).parseOptions([...said])
+    const words = argv[0] === 'help' && argv.length > 1 ? [...argv.slice(1), '--help'] : argv
+    const { operands } = addGlobals(new Command().exitOverride()).parseOptions([...words])
     const program = await programWith(fullName(operands[0]))
-    takeShortNames(program, operands)
-    if (said.includes('--all')) program.addHelpText('after', FULL_HELP_FOOTER)
+    addAbbreviations(program, operands)
+    if (words.includes('--all')) program.addHelpText('after', FULL_HELP_FOOTER)
     else program.helpInformation = () => overview(program.description(), GROUPS)
-    const args = withPlainFlags(program, said)
+    const args = withPlainFlags(program, words)
     if (args.length === 0) program.outputHelp()
     else await program.parseAsync(args, { from: 'user' })
   } catch (error) {
@@ -115,23 +115,23 @@ export async function run(given: readonly string[]): Promise<void> {
 }
 
 /** Resolves an exact name or an unambiguous prefix. As in etcdctl, `mem li` means `member list`. */
-function theOne(names: readonly string[], begin: string): string | undefined {
-  const found = names.filter((name) => name.startsWith(begin))
-  return found.length === 1 ? found[0] : found.find((name) => name === begin)
+function resolvePrefix(names: readonly string[], prefix: string): string | undefined {
+  const matches = names.filter((name) => name.startsWith(prefix))
+  return matches.length === 1 ? matches[0] : matches.find((name) => name === prefix)
 }
 
 const NAMES = ['help', ...GROUPS.flatMap(([, names]) => names)]
 
 function fullName(word: string | undefined): string | undefined {
-  return word === undefined ? undefined : (theOne(NAMES, word) ?? word)
+  return word === undefined ? undefined : (resolvePrefix(NAMES, word) ?? word)
 }
 
 /** Registers the abbreviations in `words` as aliases of their commands. */
-function takeShortNames(program: Command, words: readonly string[]): void {
+function addAbbreviations(program: Command, words: readonly string[]): void {
   let { commands } = program
   let names: readonly string[] = NAMES
   for (const word of words) {
-    const name = theOne(names, word)
+    const name = resolvePrefix(names, word)
     const next = commands.find((command) => command.name() === name)
     if (next === undefined) return
     if (name !== word) next.alias(word)
@@ -162,7 +162,9 @@ export async function programWith(name?: string): Promise<Command> {
       subcommandDescription: (command) => command.description().split(/(?<=\.)\s/, 1)[0] ?? '',
     })
   for (const [heading, group] of Object.entries(COMMANDS)) {
-    const files = Object.entries(group).filter(([own]) => name === undefined || own === name)
+    const files = Object.entries(group).filter(
+      ([commandName]) => name === undefined || commandName === name,
+    )
     for (const { register } of await Promise.all(files.map(([, load]) => load()))) {
       program.commandsGroup(heading)
       register(program, () => programWith())
@@ -184,14 +186,16 @@ function optionDescription({ description, argChoices, defaultValue, ...option }:
  */
 function withPlainFlags(program: Command, argv: readonly string[]): string[] {
   const end = argv.includes('--') ? argv.indexOf('--') : argv.length
-  const options = allOf(program).flatMap((command) => command.options)
+  const options = allCommands(program).flatMap((command) => command.options)
   const known = new Set(options.map(({ long }) => long))
   // Leave options that take a value alone: in `--password=true`, `true` is the password.
-  const valued = new Set(options.flatMap((one) => (one.required || one.optional ? one.long : [])))
+  const valued = new Set(
+    options.flatMap((option) => (option.required || option.optional ? option.long : [])),
+  )
   const args = argv.slice(0, end).flatMap((arg) => {
     const [, name, value = ''] = /^--([\w-]+)=(\w+)$/.exec(arg) ?? []
     const [yes, no] = [`--${name}`, `--no-${name}`]
-    const isOn = isYes(value)
+    const isOn = parseBoolean(value)
     if (isOn === undefined || valued.has(yes) || (!known.has(yes) && !known.has(no))) return [arg]
     const flag = isOn ? yes : no
     return known.has(flag) ? [flag] : []
@@ -199,8 +203,8 @@ function withPlainFlags(program: Command, argv: readonly string[]): string[] {
   return [...args, ...argv.slice(end)]
 }
 
-function allOf(command: Command): Command[] {
-  return [command, ...command.commands.flatMap(allOf)]
+function allCommands(command: Command): Command[] {
+  return [command, ...command.commands.flatMap(allCommands)]
 }
 
 function exitCodeOf({ code, message }: CommanderError): number {

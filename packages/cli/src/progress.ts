@@ -1,27 +1,27 @@
 /** A progress line for long operations, shown only in a terminal. */
-import { sizeOf } from './output/units.ts'
+import { formatSize } from './output/units.ts'
 
-let began: number | undefined
-let before = 0
-let last = ''
+let startedAt: number | undefined
+let lastDone = 0
+let lastLine = ''
 
 /** Updates the progress line. `progress(0, 0)` clears it. `size` is the label for the total. */
-export function progress(done: number, all: number, size = sizeOf(all)): void {
+export function progress(done: number, total: number, size = formatSize(total)): void {
   if (!process.stderr.isTTY) return
-  if (all === 0) {
-    if (began !== undefined) process.stderr.write('\r\x1b[K')
-    began = undefined
+  if (total === 0) {
+    if (startedAt !== undefined) process.stderr.write('\r\x1b[K')
+    startedAt = undefined
     return
   }
   // Progress went backward, so a new phase has started.
-  if (done < before) began = undefined
-  before = done
-  began ??= performance.now()
-  const seconds = (performance.now() - began) / 1000
-  const left = Math.ceil((seconds / done) * (all - done))
-  const percent = Math.floor((100 * done) / all)
+  if (done < lastDone) startedAt = undefined
+  lastDone = done
+  startedAt ??= performance.now()
+  const seconds = (performance.now() - startedAt) / 1000
+  const left = Math.ceil((seconds / done) * (total - done))
+  const percent = Math.floor((100 * done) / total)
   const share = size === '' ? `${percent}%` : `${percent}% of ${size}`
   const line = `\r${share}, ${Number.isFinite(left) ? left : '?'} s left\x1b[K`
-  if (line !== last) process.stderr.write(line)
-  last = line
+  if (line !== lastLine) process.stderr.write(line)
+  lastLine = line
 }

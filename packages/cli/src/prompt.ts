@@ -2,7 +2,7 @@
 import { createInterface, type Interface } from 'node:readline/promises'
 import { Writable } from 'node:stream'
 import { CommandError, EXIT } from './errors.ts'
-import { linesOfInput } from './input.ts'
+import { stdinLines } from './input.ts'
 import { printable } from './output/terminal.ts'
 
 /** A line that nobody sees; without a terminal the next one of stdin. */
@@ -29,7 +29,7 @@ async function unseenLine(): Promise<string | undefined> {
 let given: AsyncIterator<string> | undefined
 
 async function nextLine(): Promise<string | undefined> {
-  given ??= linesOfInput()[Symbol.asyncIterator]()
+  given ??= stdinLines()[Symbol.asyncIterator]()
   const { done, value } = await given.next()
   return done ? undefined : value
 }

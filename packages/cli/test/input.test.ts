@@ -1,10 +1,10 @@
 /** Lines from stdin: what `txn` and `watch -i` read. */
 import { expect, test } from 'vitest'
 import { parseCompare, parseRequestOp } from '../src/commands/txn.ts'
-import { wordsOf } from '../src/input.ts'
+import { splitWords } from '../src/input.ts'
 
 test('a line has words; those in quotes are one, and double quotes know escapes', () => {
-  expect(wordsOf(`put "a b" 'c "d"' e\\n "\\x41\\u00e9\\n\\101" ""`)).toEqual([
+  expect(splitWords(`put "a b" 'c "d"' e\\n "\\x41\\u00e9\\n\\101" ""`)).toEqual([
     'put',
     'a b',
     'c "d"',
@@ -12,7 +12,7 @@ test('a line has words; those in quotes are one, and double quotes know escapes'
     'Aé\nA',
     '',
   ])
-  expect(() => wordsOf('"\\xff"')).toThrow('\\xff')
+  expect(() => splitWords('"\\xff"')).toThrow('\\xff')
 })
 
 test.each([

@@ -2,9 +2,9 @@
 import type { Client } from '@quorate/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { withExplain } from '../src/explain.ts'
-import { differenceOf } from '../src/output/difference.ts'
+import { diffValues } from '../src/output/difference.ts'
 import { type Paint, printable } from '../src/output/terminal.ts'
-import { readable } from '../src/output/values.ts'
+import { formatValue } from '../src/output/values.ts'
 import { treeOf } from '../src/tree.ts'
 import { keyAt } from '../src/versions.ts'
 
@@ -78,7 +78,7 @@ test('what a tree does not show is counted, not read', async () => {
 
 test('JSON is indented as it stands there, text is text, and the rest is shown as bytes', () => {
   const json = '{"id":12345678901234567890,"a":[1,{}],"a":"x\\n\u202e"}'
-  expect(readable(Buffer.from(json))).toBe(`{
+  expect(formatValue(Buffer.from(json))).toBe(`{
   "id": 12345678901234567890,
   "a": [
     1,
@@ -86,8 +86,8 @@ test('JSON is indented as it stands there, text is text, and the rest is shown a
   ],
   "a": "x\\n\\u{202e}"
 }`)
-  expect(readable(Buffer.from('[half\n\x1b[2J'))).toBe('[half\n\\x1b[2J')
-  expect(readable(Buffer.from('\0{"a":1}234567890é'))).toBe(
+  expect(formatValue(Buffer.from('[half\n\x1b[2J'))).toBe('[half\n\\x1b[2J')
+  expect(formatValue(Buffer.from('\0{"a":1}234567890é'))).toBe(
     `00000000  00 7b 22 61 22 3a 31 7d 32 33 34 35 36 37 38 39  .{"a":1}23456789
 00000010  30 c3 a9                                         0..\n`,
   )
@@ -95,7 +95,7 @@ test('JSON is indented as it stands there, text is text, and the rest is shown a
 
 test('a difference has the lines in which values differ, and the end of a line where it is one', () => {
   const between = (one: string | undefined, other: string | undefined) =>
-    differenceOf(bytesOf(one), bytesOf(other), plain)
+    diffValues(bytesOf(one), bytesOf(other), plain)
   expect(between('{"a":1,"b":2}', '{"a":1,"b":3}')).toBe(
     '@@ -1,4 +1,4 @@\n {\n   "a": 1,\n-  "b": 2\n+  "b": 3\n }\n',
   )

@@ -2,26 +2,26 @@
 import { RangeResponse, TxnResponse } from '@quorate/client/rpc'
 import { expect, test, vi } from 'vitest'
 import { roleResponse } from '../src/commands/role.ts'
-import { fieldsOf, quoted } from '../src/output/fields.ts'
-import { jsonOf, structOf } from '../src/output/json.ts'
+import { formatFields, quoted } from '../src/output/fields.ts'
+import { toGoJson, toGoStruct } from '../src/output/json.ts'
 import { write } from '../src/output/show.ts'
-import { tableOf } from '../src/output/table.ts'
-import { sizeOf, timeOf } from '../src/output/units.ts'
+import { renderTable } from '../src/output/table.ts'
+import { formatDuration, formatSize } from '../src/output/units.ts'
 import { programWith } from '../src/program.ts'
 
 test('JSON is as Go writes it: whole numbers, base64, and nothing that HTML would read', () => {
   const value = { id: 2n ** 63n, key: Buffer.from('a'), text: '<&>\u2028é', left: undefined }
-  expect(jsonOf([value, null])).toBe(
+  expect(toGoJson([value, null])).toBe(
     '[{"id":9223372036854775808,"key":"YQ==","text":"\\u003c\\u0026\\u003e\\u2028é"},null]',
   )
 })
 
 test('a message is its struct: what is zero is left out, and enums are numbers', () => {
   const header = { cluster_id: 1n, member_id: 0n, revision: 7n, raft_term: 0n }
-  expect(jsonOf(structOf(RangeResponse, { header, kvs: [], more: false, count: 0n }))).toBe(
+  expect(toGoJson(toGoStruct(RangeResponse, { header, kvs: [], more: false, count: 0n }))).toBe(
     '{"header":{"cluster_id":1,"revision":7}}',
   )
-  expect(jsonOf(structOf(TxnResponse, { succeeded: true, responses: [{}] }))).toBe(
+  expect(toGoJson(toGoStruct(TxnResponse, { succeeded: true, responses: [{}] }))).toBe(
     '{"succeeded":true,"responses":[{}]}',
   )
 })
@@ -30,7 +30,7 @@ test('fields are quoted as Go does', () => {
   expect(quoted('a"\\\n\x00\x7fé\u2028\u{1f600}')).toBe('"a\\"\\\\\\n\\x00\\x7fé\\u2028\u{1f600}"')
   const bytes = Buffer.from('a\xff\xe2\x82\xf0\x9f\x98\x80\xed\xa0\x80\xef\xbf\xbd\xc3', 'latin1')
   expect(quoted(bytes)).toBe('"a\\xff\\xe2\\x82\u{1f600}\\xed\\xa0\\x80\ufffd\\xc3"')
-  expect(fieldsOf({ a: 1n, list: [{ b: 'x' }], names: ['y'] })).toBe(
+  expect(formatFields({ a: 1n, list: [{ b: 'x' }], names: ['y'] })).toBe(
     '"a" : 1\n"b" : "x"\n\n"names" : "y"\n',
   )
 })
@@ -47,7 +47,7 @@ test('a role shows the bytes of its keys', async () => {
 })
 
 test('a table has its names in the middle and its values on the right', () => {
-  expect(tableOf(['id', 'is_leader'], [['é1', 'true']])).toBe(
+  expect(renderTable(['id', 'is_leader'], [['é1', 'true']])).toBe(
     [
       '┌────┬───────────┐',
       '│ ID │ IS LEADER │',
@@ -59,9 +59,9 @@ test('a table has its names in the middle and its values on the right', () => {
 })
 
 test('sizes and times are rounded as Go does', () => {
-  const sizes = [9, 999, 1500, 20_480, 21_500, 8_589_934_592].map(sizeOf)
+  const sizes = [9, 999, 1500, 20_480, 21_500, 8_589_934_592].map(formatSize)
   expect(sizes).toEqual(['9 B', '999 B', '1.5 kB', '20 kB', '22 kB', '8.6 GB'])
-  expect([0.5, 34.927487, 1500].map(timeOf)).toEqual(['500µs', '34.927487ms', '1.5s'])
+  expect([0.5, 34.927487, 1500].map(formatDuration)).toEqual(['500µs', '34.927487ms', '1.5s'])
 })
 
 test('a value can not command a terminal, and is itself everywhere else', () => {

@@ -11,8 +11,8 @@ import manifest from '../package.json' with { type: 'json' }
 import { leafCommands, renderHelp } from '../scripts/docs.ts'
 import { getRequest } from '../src/commands/get.ts'
 import { endpointUrls } from '../src/connect.ts'
-import { durationOf, globalsOf } from '../src/globals.ts'
-import { wordsOf } from '../src/input.ts'
+import { globalsOf, parseDuration } from '../src/globals.ts'
+import { splitWords } from '../src/input.ts'
 import { programWith, run } from '../src/program.ts'
 import { runCommand } from '../src/spawn.ts'
 import { quorate, replaceStream, serve } from './run.ts'
@@ -69,14 +69,16 @@ async function parser(): Promise<(line: string) => Promise<string>> {
   }
   return async (line) => {
     name = ''
-    await program.parseAsync(wordsOf(line), { from: 'user' })
+    await program.parseAsync(splitWords(line), { from: 'user' })
     return name
   }
 }
 
 test('times are written as Go writes them', () => {
-  expect(['500ms', '5s', '1m30s', '1.5h'].map(durationOf)).toEqual([500, 5000, 90_000, 5_400_000])
-  for (const text of ['', '5', '5 s', 'soon']) expect(() => durationOf(text)).toThrow(/1m30s/)
+  expect(['500ms', '5s', '1m30s', '1.5h'].map(parseDuration)).toEqual([
+    500, 5000, 90_000, 5_400_000,
+  ])
+  for (const text of ['', '5', '5 s', 'soon']) expect(() => parseDuration(text)).toThrow(/1m30s/)
 })
 
 test('an endpoint may have no scheme, and the environment says what flags do not', async () => {

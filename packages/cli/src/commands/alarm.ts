@@ -4,7 +4,7 @@ import { connect } from '../connect.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { headerFields } from '../output/entries.ts'
-import { structOf } from '../output/json.ts'
+import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 
 export function register(program: Command): void {
@@ -28,7 +28,7 @@ function define(
       reply(command, AlarmResponse, response, {
         simple: () =>
           alarms.map((entry) => `memberID:${entry.memberID} alarm:${entry.alarm}\n`).join(''),
-        rows: () => alarms.map((entry) => structOf(AlarmMember, entry)),
+        rows: () => alarms.map((entry) => toGoStruct(AlarmMember, entry)),
         fields: () => {
           const { hex } = globalsOf(command)
           const entries = alarms.map(

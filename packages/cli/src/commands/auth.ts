@@ -12,8 +12,8 @@ import {
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { example } from '../help.ts'
-import { fieldsOf } from '../output/fields.ts'
-import { structOf } from '../output/json.ts'
+import { formatFields } from '../output/fields.ts'
+import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 import { hasReason } from '../reason.ts'
 
@@ -63,7 +63,7 @@ function status(auth: Command): void {
       const { enabled, authRevision } = response
       reply(command, AuthStatusResponse, response, {
         simple: () => `Authentication Status: ${enabled}\nAuthRevision: ${authRevision}\n`,
-        fields: () => fieldsOf(structOf(AuthStatusResponse, response)),
+        fields: () => formatFields(toGoStruct(AuthStatusResponse, response)),
       })
     })
   example(command, 'quorate auth status')

@@ -3,7 +3,7 @@ import { adminRequest } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
-import { tableOf } from '../output/table.ts'
+import { renderTable } from '../output/table.ts'
 import { isAgreed } from '../prompt.ts'
 
 interface Cluster {
@@ -55,7 +55,7 @@ function list(clusters: Command): void {
         json: () => response,
         rows: () => all,
         table: () =>
-          tableOf(
+          renderTable(
             ['name', 'state', 'members'],
             all.map((cluster) => [cluster.name, cluster.state, formatMembers(cluster)]),
           ),

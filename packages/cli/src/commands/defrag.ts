@@ -5,7 +5,7 @@ import { EXIT } from '../errors.ts'
 import { example } from '../help.ts'
 import { show } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
-import { timeOf } from '../output/units.ts'
+import { formatDuration } from '../output/units.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -19,7 +19,7 @@ export function register(program: Command): void {
           () => undefined,
           ({ message }: Error) => message,
         )
-        const took = timeOf(performance.now() - startedAt)
+        const took = formatDuration(performance.now() - startedAt)
         if (error !== undefined) {
           process.exitCode = EXIT.error
           warn(`Failed to defragment etcd member[${name}]. took ${took}. (${error})\n`)

@@ -10,9 +10,9 @@ import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
-import { headerFields, kvFields, linesOf } from '../output/entries.ts'
+import { headerFields, kvFields, kvLines } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
-import { structOf } from '../output/json.ts'
+import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 import type { Parts } from '../output/show.ts'
 import { type RangeOptions, rangeOf, rangeOptions } from '../ranges.ts'
@@ -43,7 +43,7 @@ export function register(program: Command): void {
         simple: () => delLines(response, hex),
         fields: () => delFields(response, hex),
         ...(options.prevKv && {
-          rows: () => response.prev_kvs.map((kv) => structOf(KeyValue, kv)),
+          rows: () => response.prev_kvs.map((kv) => toGoStruct(KeyValue, kv)),
         }),
       })
     })
@@ -68,7 +68,7 @@ export function delRequest(
 }
 
 export function delLines({ deleted, prev_kvs }: DeleteRangeResponse, hex?: boolean): Parts {
-  return [`${deleted}\n`, ...linesOf(prev_kvs, { hex })]
+  return [`${deleted}\n`, ...kvLines(prev_kvs, { hex })]
 }
 
 export function delFields({ header, deleted, prev_kvs }: DeleteRangeResponse, hex?: boolean) {

@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import { example } from '../help.ts'
-import { differenceOf } from '../output/difference.ts'
+import { diffValues } from '../output/difference.ts'
 import { show } from '../output/show.ts'
 import { type Paint, paintFor, printable } from '../output/terminal.ts'
 import { asking, keyAt, versionsOf } from '../versions.ts'
@@ -67,7 +67,7 @@ async function loadSide(client: Client, name: string): Promise<Side> {
 }
 
 function renderDiff(before: Side, after: Side, paint: Paint): string {
-  const difference = differenceOf(before.entry?.value, after.entry?.value, paint)
+  const difference = diffValues(before.entry?.value, after.entry?.value, paint)
   const head = ({ name, entry }: Side) =>
     paint('bold', printable(name)) + (entry === null ? ' (not found)' : '')
   return difference === ''

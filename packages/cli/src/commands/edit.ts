@@ -4,7 +4,7 @@ import { connect } from '../connect.ts'
 import { EditBuffer } from '../edit-buffer.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { example, prose } from '../help.ts'
-import { differenceOf } from '../output/difference.ts'
+import { diffValues } from '../output/difference.ts'
 import { paintFor, printable } from '../output/terminal.ts'
 import { isText } from '../output/values.ts'
 import { choose } from '../prompt.ts'
@@ -104,6 +104,6 @@ async function putUnlessChanged(
 function printConflict(key: string, base: Entry | null, current: Entry | null): void {
   const action = current === null ? 'deleted' : 'changed'
   process.stderr.write(
-    `Another client ${action} ${printable(key)} while you were editing:\n${differenceOf(base?.value, current?.value, paintFor(process.stderr))}`,
+    `Another client ${action} ${printable(key)} while you were editing:\n${diffValues(base?.value, current?.value, paintFor(process.stderr))}`,
   )
 }

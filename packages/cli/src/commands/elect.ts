@@ -5,7 +5,7 @@ import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
-import { kvOf } from '../output/entries.ts'
+import { toKeyValue } from '../output/entries.ts'
 import { show } from '../output/show.ts'
 import { bad } from '../ranges.ts'
 import { abortionOf, interruption } from '../signals.ts'
@@ -62,7 +62,7 @@ async function observe(
   const { header } = await client.call(Range, { key: Buffer.from(name) }, { signal })
   for await (const leader of client.election(name).observe({ signal })) {
     if (leader === null || header === undefined) continue
-    const kv = kvOf(leader)
+    const kv = toKeyValue(leader)
     const key = Buffer.concat([Buffer.from(name), kv.key])
     const current = { ...header, revision: client.revision }
     print({ header: current, kvs: [{ ...kv, key }], more: false, count: 0n })

@@ -7,11 +7,11 @@ import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { headerFields } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
-import { structOf } from '../output/json.ts'
+import { toGoStruct } from '../output/json.ts'
 import { show } from '../output/show.ts'
-import { tableOf } from '../output/table.ts'
+import { renderTable } from '../output/table.ts'
 import { warn } from '../output/terminal.ts'
-import { sizeOf, timeOf } from '../output/units.ts'
+import { formatDuration, formatSize } from '../output/units.ts'
 import { wholeNumber } from '../ranges.ts'
 
 interface ClusterOption {
@@ -57,7 +57,7 @@ function health(endpoint: Command): void {
             .map(healthLine)
             .join(''),
         json: () => results,
-        table: () => tableOf(['endpoint', 'health', 'took', 'error'], cells),
+        table: () => renderTable(['endpoint', 'health', 'took', 'error'], cells),
         fields: () =>
           cells
             .map(([name = '', isHealthy, took, error]) =>
@@ -95,7 +95,7 @@ async function checkHealth({ name, client }: Endpoint): Promise<Health> {
     ({ code, message }: QuorateError) => (code === 'PERMISSION_DENIED' ? undefined : message),
   )
   const readError = await read
-  const took = timeOf(performance.now() - startedAt)
+  const took = formatDuration(performance.now() - startedAt)
   const error = readError ?? (await checkAlarms(client))
   return { endpoint: name, health: error === undefined, took, error }
 }
@@ -159,9 +159,9 @@ function status(endpoint: Command): void {
           json: () =>
             responses.map(([name, response]) => ({
               Endpoint: name,
-              Status: structOf(StatusResponse, response),
+              Status: toGoStruct(StatusResponse, response),
             })),
-          table: () => tableOf(STATUS_COLUMNS, rows),
+          table: () => renderTable(STATUS_COLUMNS, rows),
           fields: () =>
             responses.map(([name, response]) => statusFields(name, response, hex)).join(''),
         })
@@ -177,7 +177,7 @@ function statusRow(name: string, status: StatusResponse): string[] {
   const free = dbSize === 0n ? 0n : 100n - (dbSizeInUse * 100n) / dbSize
   return [
     ...[name, id.toString(16), status.version, status.storageVersion],
-    ...[sizeOf(dbSize), sizeOf(dbSizeInUse), `${free}%`, sizeOf(status.dbSizeQuota)],
+    ...[formatSize(dbSize), formatSize(dbSizeInUse), `${free}%`, formatSize(status.dbSizeQuota)],
     ...[status.leader === id, status.isLearner, status.raftTerm, status.raftIndex].map(String),
     ...[String(status.raftAppliedIndex), status.errors.join(', ')],
     ...[downgradeInfo?.targetVersion ?? '', String(downgradeInfo?.enabled ?? false)],
@@ -226,9 +226,9 @@ function hashKV(endpoint: Command): void {
             json: () =>
               responses.map(([name, response]) => ({
                 Endpoint: name,
-                HashKV: structOf(HashKVResponse, response),
+                HashKV: toGoStruct(HashKVResponse, response),
               })),
-            table: () => tableOf(['endpoint', 'hash', 'hash revision'], rows),
+            table: () => renderTable(['endpoint', 'hash', 'hash revision'], rows),
             fields: () =>
               responses
                 .map(([name, { header, hash, hash_revision }]) =>

@@ -12,9 +12,9 @@ import { connect } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
-import { type EntryStyle, headerFields, kvFields, linesOf } from '../output/entries.ts'
-import { structOf } from '../output/json.ts'
-import { type CallResponse, show } from '../output/show.ts'
+import { type EntryStyle, headerFields, kvFields, kvLines } from '../output/entries.ts'
+import { toGoStruct } from '../output/json.ts'
+import { type CommandOutput, show } from '../output/show.ts'
 import { flushed } from '../output/terminal.ts'
 import { bad, type RangeOptions, rangeOf, rangeOptions, wholeNumber } from '../ranges.ts'
 
@@ -165,12 +165,12 @@ async function showPages(
 /** Appending this to a key gives the next possible key. */
 const ZERO = new Uint8Array(1)
 
-export function rangeResponse(response: RangeResponse, style: EntryStyle): CallResponse {
+export function rangeResponse(response: RangeResponse, style: EntryStyle): CommandOutput {
   const { header, kvs, more, count } = response
   return {
-    simple: () => linesOf(kvs, style),
-    json: () => structOf(RangeResponse, response),
-    rows: () => kvs.map((kv) => structOf(KeyValue, kv)),
+    simple: () => kvLines(kvs, style),
+    json: () => toGoStruct(RangeResponse, response),
+    rows: () => kvs.map((kv) => toGoStruct(KeyValue, kv)),
     fields: () =>
       [
         headerFields(header, style.hex),

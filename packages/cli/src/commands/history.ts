@@ -3,10 +3,10 @@ import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
-import { differenceOf } from '../output/difference.ts'
+import { diffValues } from '../output/difference.ts'
 import { show } from '../output/show.ts'
-import { fitting, type Paint, paintFor, print, printable } from '../output/terminal.ts'
-import { inShort } from '../output/values.ts'
+import { type Paint, paintFor, print, printable, truncate } from '../output/terminal.ts'
+import { summarizeValue } from '../output/values.ts'
 import { wholeNumber } from '../ranges.ts'
 import { asking, type Version, versionsOf } from '../versions.ts'
 
@@ -66,7 +66,7 @@ async function printHistory(
       newer.type !== 'compacted' &&
       older?.type !== 'compacted'
     )
-      await print(`${differenceOf(bytesOf(older), bytesOf(newer), paint)}\n`)
+      await print(`${diffValues(bytesOf(older), bytesOf(newer), paint)}\n`)
     newer = older
   }
   for await (const version of versions) {
@@ -89,5 +89,5 @@ function formatVersion(version: Version, paint: Paint): string {
   if (version.type === 'deleted') return `${revision} ${paint('red', 'deleted')}\n`
   const { value, lease } = version.entry
   const suffix = lease > 0n ? ` (lease ${lease.toString(16)})` : ''
-  return `${revision} ${fitting(inShort(value), 9 + suffix.length)}${paint('dim', suffix)}\n`
+  return `${revision} ${truncate(summarizeValue(value), 9 + suffix.length)}${paint('dim', suffix)}\n`
 }

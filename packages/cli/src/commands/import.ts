@@ -5,9 +5,9 @@ import { connect } from '../connect.ts'
 import { formatOption, readItems } from '../files/index.ts'
 import type { Item } from '../files/item.ts'
 import { example, prose } from '../help.ts'
-import { differenceOf } from '../output/difference.ts'
-import { fitting, type Paint, paintFor, print, printable } from '../output/terminal.ts'
-import { inShort } from '../output/values.ts'
+import { diffValues } from '../output/difference.ts'
+import { type Paint, paintFor, print, printable, truncate } from '../output/terminal.ts'
+import { summarizeValue } from '../output/values.ts'
 import { progress } from '../progress.ts'
 import { bad } from '../ranges.ts'
 import { hasReason, type Reason } from '../reason.ts'
@@ -175,9 +175,9 @@ class Import {
     const style = ({ '+': 'green', '-': 'red' } as const)[sign] ?? 'cyan'
     const name = `${sign} ${printable(key)}`
     const isNew = before === undefined && after !== undefined
-    const value = isNew ? `  ${fitting(inShort(after), name.length + 2)}` : ''
+    const value = isNew ? `  ${truncate(summarizeValue(after), name.length + 2)}` : ''
     await print(`${this.#paint(style, name)}${value}\n`)
-    if (before !== undefined) await print(differenceOf(before, after, this.#paint))
+    if (before !== undefined) await print(diffValues(before, after, this.#paint))
   }
 }
 

@@ -9,11 +9,11 @@ import { paintFor, warn } from '../output/terminal.ts'
 import { APP_USER, serviceEntry } from '../project/binding.ts'
 import {
   type Addition,
+  applyAdditions,
   type Config,
   findConfig,
   lacksRequestSignal,
   listAt,
-  textWith,
 } from '../project/config.ts'
 import { applyAll, differenceOf, type Edit } from '../project/edit.ts'
 import { hasExport, withExport } from '../project/module.ts'
@@ -115,7 +115,7 @@ function environmentsNote({ data }: Config): string {
 
 function configEdits(config: Config, additions: readonly Addition[]): Edit[] {
   const { file, text: before } = config
-  return additions.length === 0 ? [] : [{ file, before, after: textWith(config, additions) }]
+  return additions.length === 0 ? [] : [{ file, before, after: applyAdditions(config, additions) }]
 }
 
 /** Returns the edits that add a service binding. `appUser` is the value of `--app-user`. */

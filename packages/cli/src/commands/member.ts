@@ -20,10 +20,10 @@ import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { headerFields } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
-import { structOf } from '../output/json.ts'
+import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
-import type { CallResponse } from '../output/show.ts'
-import { tableOf } from '../output/table.ts'
+import type { CommandOutput } from '../output/show.ts'
+import { renderTable } from '../output/table.ts'
 import { bad, idOf } from '../ranges.ts'
 
 interface MemberResponse {
@@ -72,8 +72,8 @@ function jsonResponse<T extends MemberResponse>(
   command: Command,
   message: Message<T>,
   response: T,
-): Pick<CallResponse, 'json' | 'rows'> {
-  const struct = structOf(message, response)
+): Pick<CommandOutput, 'json' | 'rows'> {
+  const struct = toGoStruct(message, response)
   if (!globalsOf(command).hex)
     return { json: () => struct, rows: () => (struct.members ?? []) as readonly object[] }
   const withId = (entry: Member | undefined) =>
@@ -107,7 +107,7 @@ function list(member: Command): void {
         simple: () => rows.map((row) => `${row.join(', ')}\n`).join(''),
         ...jsonResponse(command, MemberListResponse, response),
         table: () =>
-          tableOf(['ID', 'status', 'name', 'peer addrs', 'client addrs', 'is learner'], rows),
+          renderTable(['ID', 'status', 'name', 'peer addrs', 'client addrs', 'is learner'], rows),
         fields: () => {
           const { hex } = globalsOf(command)
           const members = response.members.map((entry) => fieldsOfMember(entry, hex))

@@ -12,7 +12,7 @@ import { type Globals, globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
-import { sizeOf } from '../output/units.ts'
+import { formatSize } from '../output/units.ts'
 import { hasReason } from '../reason.ts'
 import { withTemporaryDir } from '../temporary.ts'
 import { type InitialMembers, initialMembersOptions } from './clusters.ts'
@@ -66,7 +66,7 @@ async function migrate(
   if (source !== undefined) await save(source, from, file)
   const upload = openUpload(file)
   if (upload === undefined) throw new CommandError(`${from}: no such file`)
-  log(`Uploading ${sizeOf(upload.length)} to ${endpointUrls(globalsOf(command))[0]}`)
+  log(`Uploading ${formatSize(upload.length)} to ${endpointUrls(globalsOf(command))[0]}`)
   const query = new URLSearchParams({
     ...(members && { members: members.join() }),
     ...(regions && { regions: regions.join() }),

@@ -4,7 +4,7 @@ import { connect } from '../connect.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { readAll } from '../input.ts'
-import { headerFields, kvFields, linesOf } from '../output/entries.ts'
+import { headerFields, kvFields, kvLines } from '../output/entries.ts'
 import { reply } from '../output/message.ts'
 import type { Parts } from '../output/show.ts'
 import { bad, idOf } from '../ranges.ts'
@@ -63,7 +63,7 @@ export function putRequest(
 }
 
 export function putLines({ prev_kv }: PutResponse, hex?: boolean): Parts {
-  return ['OK\n', ...linesOf(prev_kv === undefined ? [] : [prev_kv], { hex })]
+  return ['OK\n', ...kvLines(prev_kv === undefined ? [] : [prev_kv], { hex })]
 }
 
 export function putFields({ header, prev_kv }: PutResponse, hex?: boolean): string {

@@ -21,9 +21,9 @@ import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { headerFields } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
-import { structOf } from '../output/json.ts'
+import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
-import type { CallResponse, Parts } from '../output/show.ts'
+import type { CommandOutput, Parts } from '../output/show.ts'
 import { bad, type KeyRange, type RangeOptions, rangeOf, rangeOptions } from '../ranges.ts'
 
 export function register(program: Command): void {
@@ -76,10 +76,10 @@ export function roleResponse(
   command: Command,
   name: string,
   { header, perm }: AuthRoleGetResponse,
-): Pick<CallResponse, 'simple' | 'rows' | 'fields'> {
+): Pick<CommandOutput, 'simple' | 'rows' | 'fields'> {
   return {
     simple: () => [`Role ${name}\n`, ...permissionLines(name, perm)],
-    rows: () => perm.map((item) => structOf(Permission, item)),
+    rows: () => perm.map((item) => toGoStruct(Permission, item)),
     fields: () => {
       const keys = perm.map(({ permType, key, range_end }) =>
         [

@@ -2,13 +2,13 @@ import type { Client, Entry } from '@quorate/client'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
-import { nameOf, structureOf } from '../files/item.ts'
+import { encodeKey, encodeValue } from '../files/item.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { show } from '../output/show.ts'
 import { type Paint, paintFor, print, printable } from '../output/terminal.ts'
-import { sizeOf } from '../output/units.ts'
-import { isText, readable } from '../output/values.ts'
+import { formatSize } from '../output/units.ts'
+import { formatValue, isText } from '../output/values.ts'
 import { keyAt } from '../versions.ts'
 
 interface ShowOptions {
@@ -80,7 +80,7 @@ async function* readEntries(client: Client, text: string, prefix: boolean): Asyn
 
 function rowOf({ keyBytes, value, revision, version, lease }: Entry): object {
   const more = lease > 0n && { lease: lease.toString(16) }
-  return { key: nameOf(keyBytes), value: structureOf(value), revision, version, ...more }
+  return { key: encodeKey(keyBytes), value: encodeValue(value), revision, version, ...more }
 }
 
 /** The maximum number of bytes shown for a binary value. */
@@ -90,12 +90,14 @@ function formatEntry({ keyBytes, value, revision, version, lease }: Entry, paint
   const details = [
     `revision ${revision}`,
     `version ${version}`,
-    sizeOf(value.length),
+    formatSize(value.length),
     ...(lease > 0n ? [`lease ${lease.toString(16)}`] : []),
   ]
   const isTruncated = value.length > MAX_DUMP_BYTES && !isText(value)
-  const text = readable(isTruncated ? value.subarray(0, MAX_DUMP_BYTES) : value, paint)
+  const text = formatValue(isTruncated ? value.subarray(0, MAX_DUMP_BYTES) : value, paint)
   const head = `${paint('bold', printable(keyBytes))}  ${paint('dim', details.join(', '))}`
-  const rest = isTruncated ? paint('dim', `… ${sizeOf(value.length - MAX_DUMP_BYTES)} more\n`) : ''
+  const rest = isTruncated
+    ? paint('dim', `… ${formatSize(value.length - MAX_DUMP_BYTES)} more\n`)
+    : ''
   return `${head}\n${text}${text === '' || text.endsWith('\n') ? '' : '\n'}${rest}`
 }

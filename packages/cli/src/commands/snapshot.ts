@@ -6,11 +6,11 @@ import type { Command } from 'commander'
 import { readSnapshotStatus } from '../../../../src/backup/status.ts'
 import { connect } from '../connect.ts'
 import { CommandError, EXIT, fileError } from '../errors.ts'
-import { placeOf } from '../files/place.ts'
+import { resolveOutputFile } from '../files/place.ts'
 import { example } from '../help.ts'
 import { show } from '../output/show.ts'
-import { tableOf } from '../output/table.ts'
-import { sizeOf } from '../output/units.ts'
+import { renderTable } from '../output/table.ts'
+import { formatSize } from '../output/units.ts'
 import { progress } from '../progress.ts'
 import { interruption } from '../signals.ts'
 import { defineRestore } from './restore.ts'
@@ -37,7 +37,7 @@ function save(snapshot: Command): void {
     .argument('<file>')
     .action(async (file: string) => {
       const client = await connect(command, { heartbeat: IDLE_TIMEOUT_MS })
-      const destination = placeOf(file, EXIT.unhealthy)
+      const destination = resolveOutputFile(file, EXIT.unhealthy)
       const part = `${destination}.part`
       const target = createFile(part)
       try {
@@ -127,13 +127,14 @@ function status(snapshot: Command): void {
         hash.toString(16),
         String(revision),
         String(totalKeys),
-        sizeOf(totalSize),
+        formatSize(totalSize),
         version,
       ]
       show(command, {
         simple: () => `${row.join(', ')}\n`,
         json: () => ({ hash, revision, totalKey: totalKeys, totalSize, version }),
-        table: () => tableOf(['hash', 'revision', 'total keys', 'total size', 'version'], [row]),
+        table: () =>
+          renderTable(['hash', 'revision', 'total keys', 'total size', 'version'], [row]),
         fields: () =>
           [
             `"Hash" : ${hash}`,

@@ -1,13 +1,13 @@
 import type { Change } from '@quorate/client'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
-import { nameOf, structureOf } from '../files/item.ts'
+import { encodeKey, encodeValue } from '../files/item.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
-import { differenceOf } from '../output/difference.ts'
+import { diffValues } from '../output/difference.ts'
 import { show } from '../output/show.ts'
-import { fitting, type Paint, paintFor, print, printable } from '../output/terminal.ts'
-import { inShort } from '../output/values.ts'
+import { type Paint, paintFor, print, printable, truncate } from '../output/terminal.ts'
+import { summarizeValue } from '../output/values.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -32,7 +32,7 @@ Prints the time, revision, key and value of each change until interrupted.`,
         }
         await print(`${formatChange(change, time, paint)}\n`)
         const { previous, entry } = change
-        if (diff) await print(`${differenceOf(previous?.value, entry?.value, paint)}\n`)
+        if (diff) await print(`${diffValues(previous?.value, entry?.value, paint)}\n`)
       }
     })
   example(command, 'quorate tail flags/', 'quorate tail --diff', 'quorate tail -w jsonl | jq .')
@@ -44,8 +44,8 @@ function printStart(revision: bigint): void {
 }
 
 function rowOf({ type, keyBytes, revision, entry }: Change, time: Date): object {
-  const value = entry === null ? undefined : structureOf(entry.value)
-  return { time: time.toISOString(), type, key: nameOf(keyBytes), revision, value }
+  const value = entry === null ? undefined : encodeValue(entry.value)
+  return { time: time.toISOString(), type, key: encodeKey(keyBytes), revision, value }
 }
 
 function formatChange(
@@ -59,6 +59,6 @@ function formatChange(
   // Highlight newly created keys.
   const style = type === 'delete' ? 'red' : entry?.version === 1 ? 'green' : 'cyan'
   const value =
-    entry === null ? paint('red', 'deleted') : fitting(inShort(entry.value), before.length)
+    entry === null ? paint('red', 'deleted') : truncate(summarizeValue(entry.value), before.length)
   return `${paint('dim', clock)}  ${paint('magenta', `${revision}`)}  ${paint(style, key)}  ${value}`
 }

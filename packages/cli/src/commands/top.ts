@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
-import { durationOf } from '../globals.ts'
+import { parseDuration } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { paintFor, printable } from '../output/terminal.ts'
 import { interruption } from '../signals.ts'
@@ -20,7 +20,9 @@ Polling keeps the members awake. If the deployment has a password, request metri
 root.`),
     )
     .addOption(
-      new Option('--interval <time>', 'refresh interval').argParser(durationOf).default(2000, '2s'),
+      new Option('--interval <time>', 'refresh interval')
+        .argParser(parseDuration)
+        .default(2000, '2s'),
     )
     .action(async ({ interval }: { readonly interval: number }) => {
       const poll = await lookerAt(command)

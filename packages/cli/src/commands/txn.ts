@@ -14,9 +14,9 @@ import { connect } from '../connect.ts'
 import { CommandError, EXIT } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
-import { linesOfInput, unquote, wordsOf } from '../input.ts'
-import { headerFields, linesOf } from '../output/entries.ts'
-import { structOf } from '../output/json.ts'
+import { splitWords, stdinLines, unquote } from '../input.ts'
+import { headerFields, kvLines } from '../output/entries.ts'
+import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 import { type Parts, write } from '../output/show.ts'
 import { idOf } from '../ranges.ts'
@@ -39,7 +39,7 @@ lease. The operators are =, !=, > and <.`),
     .option('-i, --interactive', 'prompt for each section')
     .action(async ({ interactive }: { readonly interactive?: boolean }) => {
       const prompt = (what: string) => interactive && write(`${what}\n`)
-      const lines = linesOfInput()[Symbol.asyncIterator]()
+      const lines = stdinLines()[Symbol.asyncIterator]()
       prompt('compares:')
       const compare = (await readSection(lines)).map(parseCompare)
       prompt('success requests (get, put, del):')
@@ -54,11 +54,11 @@ lease. The operators are =, !=, > and <.`),
         simple: () => txnLines(response, hex),
         // etcdctl's JSON wraps each response in another object.
         json: () => {
-          const { responses, ...rest } = structOf(TxnResponse, response)
+          const { responses, ...rest } = toGoStruct(TxnResponse, response)
           const list = responses as readonly object[] | undefined
           return { ...rest, responses: list?.map((item) => ({ Response: item })) }
         },
-        rows: () => response.responses.map((item) => structOf(ResponseOp, item)),
+        rows: () => response.responses.map((item) => toGoStruct(ResponseOp, item)),
         fields: () =>
           [
             `${headerFields(response.header, hex)}"Succeeded" : ${response.succeeded}\n`,
@@ -142,7 +142,7 @@ export function parseRequestOp(line: string): Input<RequestOp> {
     request = { request_delete_range: delRequest(key, end, options) }
   })
   try {
-    lines.parse(wordsOf(line), { from: 'user' })
+    lines.parse(splitWords(line), { from: 'user' })
   } catch (error) {
     throw error instanceof CommandError ? error : badInput(`${line}: ${(error as Error).message}`)
   }
@@ -168,7 +168,7 @@ function txnLines({ succeeded, responses }: TxnResponse, hex?: boolean): Parts {
   const parts = responses.flatMap((item) => [
     '\n',
     ...matchResponse<Parts>(item, {
-      range: ({ kvs }) => linesOf(kvs, { hex }),
+      range: ({ kvs }) => kvLines(kvs, { hex }),
       put: (put) => putLines(put, hex),
       del: (del) => delLines(del, hex),
     }),

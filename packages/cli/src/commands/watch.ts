@@ -5,10 +5,10 @@ import { connect } from '../connect.ts'
 import { CommandError, EXIT, reportError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
-import { linesOfInput, wordsOf } from '../input.ts'
-import { headerFields, kvFields, kvOf, linesOf } from '../output/entries.ts'
+import { splitWords, stdinLines } from '../input.ts'
+import { headerFields, kvFields, kvLines, toKeyValue } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
-import { structOf } from '../output/json.ts'
+import { toGoStruct } from '../output/json.ts'
 import { show, write } from '../output/show.ts'
 import { flushed, warn } from '../output/terminal.ts'
 import { bad, rangeOf, wholeNumber } from '../ranges.ts'
@@ -87,8 +87,8 @@ function parseWatchSpec(
 }
 
 async function interactive(command: Command, client: Client): Promise<void> {
-  for await (const line of linesOfInput()) {
-    const [name, ...words] = wordsOf(line)
+  for await (const line of stdinLines()) {
+    const [name, ...words] = splitWords(line)
     const reject = (reason: string) => warn(`Invalid command ${line} (${reason})\n`)
     if (name !== 'watch') {
       reject('only watch is supported')
@@ -152,21 +152,22 @@ function printEvents(command: Command, { changes, header }: ChangeBatch): void {
   const { hex } = globalsOf(command)
   const events = changes.map(({ type, keyBytes, revision, entry, previous }) => ({
     type: type.toUpperCase(),
-    kv: entry === null ? { ...TOMBSTONE, key: keyBytes, mod_revision: revision } : kvOf(entry),
-    prev: previous === null ? undefined : kvOf(previous),
+    kv:
+      entry === null ? { ...TOMBSTONE, key: keyBytes, mod_revision: revision } : toKeyValue(entry),
+    prev: previous === null ? undefined : toKeyValue(previous),
   }))
   const structs = () =>
     events.map(({ type, kv, prev }) => ({
       type: type === 'PUT' ? undefined : 1,
-      kv: structOf(KeyValue, kv),
-      prev_kv: prev && structOf(KeyValue, prev),
+      kv: toGoStruct(KeyValue, kv),
+      prev_kv: prev && toGoStruct(KeyValue, prev),
     }))
   const end = { CompactRevision: 0, Canceled: false, Created: false, CancelReason: '' }
   show(command, {
     simple: () =>
       events.flatMap(({ type, kv, prev }) => [
         `${type}\n`,
-        ...linesOf(prev === undefined ? [kv] : [prev, kv], { hex }),
+        ...kvLines(prev === undefined ? [kv] : [prev, kv], { hex }),
       ]),
     json: () => ({ Header: header, Events: structs(), ...end }),
     rows: structs,

@@ -7,7 +7,7 @@ import { clusterPath } from '../admin-api.ts'
 import { clientTo, connect, endpointUrls, tlsOptions } from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
 import { type Globals, globalsOf } from '../globals.ts'
-import { timeOf } from '../output/units.ts'
+import { formatDuration } from '../output/units.ts'
 import { hasReason } from '../reason.ts'
 import type { Deployment } from './bindings.ts'
 import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
@@ -130,7 +130,7 @@ async function healthFindings(command: Command): Promise<Finding[]> {
   }
   return [
     passed(
-      `The cluster has a quorum (read took ${timeOf(Math.round(performance.now() - startedAt))})`,
+      `The cluster has a quorum (read took ${formatDuration(Math.round(performance.now() - startedAt))})`,
     ),
     ...(await alarmFindings(client)),
   ]

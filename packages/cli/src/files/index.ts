@@ -9,8 +9,8 @@ import { CommandError, EXIT, fileError } from '../errors.ts'
 import { readAll } from '../input.ts'
 import { print, printable } from '../output/terminal.ts'
 import { removing } from '../temporary.ts'
-import { type Format, type Item, unreadable } from './item.ts'
-import { placeOf } from './place.ts'
+import { type Format, type Item, inputError } from './item.ts'
+import { resolveOutputFile } from './place.ts'
 
 const FORMATS = ['json', 'yaml', 'env', 'folder'] as const
 type Name = (typeof FORMATS)[number]
@@ -20,8 +20,8 @@ export const formatOption = (): Option =>
     FORMATS,
   )
 
-function formatOf(file: string | undefined, given: Name | undefined): Name {
-  if (given !== undefined) return given
+function detectFormat(file: string | undefined, explicit: Name | undefined): Name {
+  if (explicit !== undefined) return explicit
   if (file === undefined) return 'json'
   const name = basename(file)
   if (file.endsWith('/') || statSync(file, { throwIfNoEntry: false })?.isDirectory())
@@ -44,9 +44,9 @@ async function textFormat(name: Exclude<Name, 'folder'>): Promise<Format> {
 export async function writeItems(
   items: AsyncIterable<Item>,
   file: string | undefined,
-  given: Name | undefined,
+  explicit: Name | undefined,
 ): Promise<void> {
-  const name = formatOf(file, given)
+  const name = detectFormat(file, explicit)
   if (file === undefined) {
     if (name === 'folder')
       throw new CommandError('--format folder requires --output', EXIT.badArguments)
@@ -58,36 +58,39 @@ export async function writeItems(
     if (name === 'folder') await (await import('./folder.ts')).writeFolder(file, items)
     else await writeFile(file, (await textFormat(name)).write(items))
   } catch (error) {
-    throw said(file, error)
+    throw toCommandError(file, error)
   }
 }
 
 async function writeFile(file: string, text: AsyncIterable<string>): Promise<void> {
-  const place = placeOf(file)
-  const part = `${place}.${process.pid}`
+  const destination = resolveOutputFile(file)
+  const part = `${destination}.${process.pid}`
   await removing(part, async () => {
     await pipeline(Readable.from(text), createWriteStream(part, { mode: 0o600 }))
-    renameSync(part, place)
+    renameSync(part, destination)
   })
 }
 
 /** Reads from stdin if `file` is `-`. */
-export async function readItems(file: string, given: Name | undefined): Promise<readonly Item[]> {
+export async function readItems(
+  file: string,
+  explicit: Name | undefined,
+): Promise<readonly Item[]> {
   const isInput = file === '-'
   try {
     if (!isInput) statSync(file)
-    const name = formatOf(isInput ? undefined : file, given)
+    const name = detectFormat(isInput ? undefined : file, explicit)
     if (name === 'folder') return (await import('./folder.ts')).readFolder(file)
     const bytes = isInput ? await readAll() : readFileSync(file)
-    if (!isUtf8(bytes)) throw unreadable(`${file} is not valid UTF-8`)
+    if (!isUtf8(bytes)) throw inputError(`${file} is not valid UTF-8`)
     return (await textFormat(name)).read(bytes.toString().replace(/^\ufeff/, ''))
   } catch (error) {
-    throw said(file, error)
+    throw toCommandError(file, error)
   }
 }
 
 /** Converts file system errors to CommandErrors, and returns other errors unchanged. */
-function said(file: string, error: unknown): unknown {
-  const isOfSystem = (error as NodeJS.ErrnoException).syscall !== undefined
-  return isOfSystem ? fileError(file, error, EXIT.badInput) : error
+function toCommandError(file: string, error: unknown): unknown {
+  const isSystemError = (error as NodeJS.ErrnoException).syscall !== undefined
+  return isSystemError ? fileError(file, error, EXIT.badInput) : error
 }

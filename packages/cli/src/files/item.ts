@@ -15,40 +15,44 @@ export interface Format {
   readonly read: (text: string) => readonly Item[]
 }
 
-export const unreadable = (why: string): CommandError => new CommandError(why, EXIT.badInput)
+export const inputError = (message: string): CommandError =>
+  new CommandError(message, EXIT.badInput)
 
 /** Marks base64-encoded binary data in JSON and YAML. */
-const MARK = '$base64'
+const BASE64_TAG = '$base64'
 
-export function nameOf(key: Uint8Array): string {
+export function encodeKey(key: Uint8Array): string {
   const text = Buffer.from(key).toString()
   // Encode a leading byte order mark, which would be stripped at the start of a file.
-  if (isUtf8(key) && !text.startsWith(`${MARK}:`) && !text.startsWith('\ufeff')) return text
-  return `${MARK}:${Buffer.from(key).toString('base64')}`
+  if (isUtf8(key) && !text.startsWith(`${BASE64_TAG}:`) && !text.startsWith('\ufeff')) return text
+  return `${BASE64_TAG}:${Buffer.from(key).toString('base64')}`
 }
 
-export function keyOf(name: string): Uint8Array {
-  return name.startsWith(`${MARK}:`) ? decoded(name.slice(MARK.length + 1)) : Buffer.from(name)
+export function decodeKey(name: string): Uint8Array {
+  return name.startsWith(`${BASE64_TAG}:`)
+    ? decodeBase64(name.slice(BASE64_TAG.length + 1))
+    : Buffer.from(name)
 }
 
 /** Decodes strictly, because Node silently skips invalid base64 characters. */
-function decoded(base64: string): Uint8Array {
+function decodeBase64(base64: string): Uint8Array {
   const bytes = Buffer.from(base64, 'base64')
   if (bytes.toString('base64') === base64) return bytes
-  throw unreadable(`invalid base64: ${printable(base64.slice(0, 40))}`)
+  throw inputError(`invalid base64: ${printable(base64.slice(0, 40))}`)
 }
 
 /**
  * Returns a value as it is written in JSON and YAML: a `$base64` object if it is binary, the parsed
  * JSON if that round-trips exactly, or else a string.
  */
-export function structureOf(value: Uint8Array): unknown {
-  if (!isUtf8(value)) return { [MARK]: Buffer.from(value).toString('base64') }
+export function encodeValue(value: Uint8Array): unknown {
+  if (!isUtf8(value)) return { [BASE64_TAG]: Buffer.from(value).toString('base64') }
   const text = Buffer.from(value).toString()
   if (!/^[[{]/.test(text)) return text
   try {
     const structure: unknown = JSON.parse(text)
-    const isExact = JSON.stringify(structure, exact) === text && bytesIn(structure) === undefined
+    const isExact =
+      JSON.stringify(structure, rejectUnsafeNumber) === text && taggedBytes(structure) === undefined
     return isExact ? structure : text
   } catch {
     return text
@@ -56,22 +60,22 @@ export function structureOf(value: Uint8Array): unknown {
 }
 
 /** The inverse of `encodeValue`. Objects and arrays are stored as single-line JSON. */
-export function bytesOf(structure: unknown): Uint8Array {
+export function decodeValue(structure: unknown): Uint8Array {
   if (typeof structure === 'string') return Buffer.from(structure)
   if (structure instanceof Uint8Array) return structure
-  return Buffer.from(bytesIn(structure) ?? JSON.stringify(structure, exact))
+  return Buffer.from(taggedBytes(structure) ?? JSON.stringify(structure, rejectUnsafeNumber))
 }
 
-function bytesIn(structure: unknown): Uint8Array | undefined {
+function taggedBytes(structure: unknown): Uint8Array | undefined {
   if (typeof structure !== 'object' || structure === null) return undefined
   const [[name, text] = [], ...more] = Object.entries(structure)
-  if (name !== MARK || more.length > 0 || typeof text !== 'string') return undefined
-  return decoded(text)
+  if (name !== BASE64_TAG || more.length > 0 || typeof text !== 'string') return undefined
+  return decodeBase64(text)
 }
 
 /** Rejects numbers that JSON.parse has rounded, instead of importing a different number. */
-function exact(_name: string, value: unknown): unknown {
+function rejectUnsafeNumber(_name: string, value: unknown): unknown {
   if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER)
-    throw unreadable(`a number near ${value} is too large to read exactly. Put it in quotes.`)
+    throw inputError(`a number near ${value} is too large to read exactly. Put it in quotes.`)
   return value
 }

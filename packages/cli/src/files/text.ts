@@ -2,32 +2,43 @@
 import { parseEnv } from 'node:util'
 import { type Document, isMap, isNode, isScalar, parseDocument, Scalar, stringify } from 'yaml'
 import { printable } from '../output/terminal.ts'
-import { bytesOf, type Format, type Item, keyOf, nameOf, structureOf, unreadable } from './item.ts'
+import {
+  decodeKey,
+  decodeValue,
+  encodeKey,
+  encodeValue,
+  type Format,
+  type Item,
+  inputError,
+} from './item.ts'
 
 export const json: Format = {
   async *write(items) {
     let before = '{\n'
     for await (const { key, value } of items) {
       // Newlines inside strings are escaped, so this indents only between tokens.
-      const text = JSON.stringify(structureOf(value), null, 2).replaceAll('\n', '\n  ')
-      yield `${before}  ${JSON.stringify(nameOf(key))}: ${text}`
+      const text = JSON.stringify(encodeValue(value), null, 2).replaceAll('\n', '\n  ')
+      yield `${before}  ${JSON.stringify(encodeKey(key))}: ${text}`
       before = ',\n'
     }
     yield before === '{\n' ? '{}\n' : '\n}\n'
   },
   read(text) {
-    const all = parsed(text)
+    const all = parseJson(text)
     if (typeof all !== 'object' || all === null || Array.isArray(all))
-      throw unreadable('the file must contain a JSON object, such as {"flags/dark":"on"}')
-    return Object.entries(all).map(([name, value]) => ({ key: keyOf(name), value: bytesOf(value) }))
+      throw inputError('the file must contain a JSON object, such as {"flags/dark":"on"}')
+    return Object.entries(all).map(([name, value]) => ({
+      key: decodeKey(name),
+      value: decodeValue(value),
+    }))
   },
 }
 
-function parsed(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch (error) {
-    throw unreadable(`invalid JSON: ${printable((error as Error).message)}`)
+    throw inputError(`invalid JSON: ${printable((error as Error).message)}`)
   }
 }
 
@@ -39,7 +50,7 @@ export const yaml: Format = {
     let isEmpty = true
     for await (const { key, value } of items) {
       isEmpty = false
-      yield stringify({ [nameOf(key)]: structureOf(value) }, STYLE)
+      yield stringify({ [encodeKey(key)]: encodeValue(value) }, STYLE)
     }
     if (isEmpty) yield '{}\n'
   },
@@ -48,14 +59,14 @@ export const yaml: Format = {
     const document = parseDocument(text, { uniqueKeys: false })
     const { contents, errors, warnings } = document
     const [problem] = [...errors, ...warnings]
-    if (problem !== undefined) throw unreadable(`invalid YAML: ${printable(problem.message, true)}`)
+    if (problem !== undefined) throw inputError(`invalid YAML: ${printable(problem.message, true)}`)
     if (!isMap(contents))
-      throw unreadable('the file must contain a YAML mapping, such as flags/dark: on')
+      throw inputError('the file must contain a YAML mapping, such as flags/dark: on')
     const names = new Set<string>()
     return contents.items.map(({ key, value }) => {
-      const name = String(meant(key, document))
-      if (names.size === names.add(name).size) throw unreadable(`duplicate key: ${printable(name)}`)
-      return { key: keyOf(name), value: bytesOf(meant(value, document)) }
+      const name = String(nodeValue(key, document))
+      if (names.size === names.add(name).size) throw inputError(`duplicate key: ${printable(name)}`)
+      return { key: decodeKey(name), value: decodeValue(nodeValue(value, document)) }
     })
   },
 }
@@ -63,7 +74,7 @@ export const yaml: Format = {
 /**
  * Keeps plain scalars as written, so `1.10` and `yes` stay strings. Only !!binary becomes bytes.
  */
-function meant(node: unknown, document: Document.Parsed): unknown {
+function nodeValue(node: unknown, document: Document.Parsed): unknown {
   if (!isScalar(node)) return isNode(node) ? node.toJS(document) : ''
   const isPlain = node.type === Scalar.PLAIN && !(node.value instanceof Uint8Array)
   return isPlain ? (node.source ?? '') : node.value
@@ -72,7 +83,7 @@ function meant(node: unknown, document: Document.Parsed): unknown {
 /** Supports only keys and values that can be environment variables. */
 export const env: Format = {
   async *write(items) {
-    for await (const item of items) yield lineOf(item)
+    for await (const item of items) yield envLine(item)
   },
   read(text) {
     return Object.entries(parseEnv(text)).map(([name, value]) => ({
@@ -92,10 +103,10 @@ const ARITHMETIC =
 const EXPANDED = /^(ENV|[RS]?PROMPT[2-4]?|prompt|RPS[12]|PROMPT_EOL_MARK)$/
 
 /** Returns a line that a shell and a dotenv parser both read as exactly this value. */
-function lineOf({ key, value }: Item): string {
+function envLine({ key, value }: Item): string {
   const [name, text] = [Buffer.from(key).toString(), Buffer.from(value).toString()]
   if (!/^[A-Za-z_]\w*$/.test(name))
-    throw unreadable(
+    throw inputError(
       `${printable(name)} is not a valid variable name. Export a longer prefix, or use another format.`,
     )
   if (
@@ -103,7 +114,7 @@ function lineOf({ key, value }: Item): string {
     (ARITHMETIC.test(name) && !/^\d*$/.test(text)) ||
     (EXPANDED.test(name) && /[$`/]/.test(text))
   )
-    throw unreadable(
+    throw inputError(
       `${name} cannot be exported to .env: setting it could run code in a shell that sources the file. Rename the key, or export to JSON or YAML.`,
     )
   // Shells and dotenv parsers share no escape syntax, so only values that need none are written.
@@ -112,7 +123,7 @@ function lineOf({ key, value }: Item): string {
   // After a final backslash, the dotenv package misses the closing quote and misreads later lines.
   const isLiteral = !/\0|\\$/.test(text) && (quote !== '"' || !/["$`\\]/.test(text))
   if (isLiteral && Buffer.from(parseEnv(line)[name] ?? '').equals(value)) return line
-  throw unreadable(
+  throw inputError(
     `The value of ${name} cannot be exported to .env so that shells and dotenv parsers both read it literally. Export to JSON or YAML.`,
   )
 }

@@ -10,8 +10,8 @@ export interface EntryStyle {
 }
 
 /** Returns one line for each key and one for each value. */
-export function linesOf(kvs: readonly KeyValue[], { hex, valueOnly }: EntryStyle): Parts {
-  const bytes = (one: Uint8Array) => (hex ? escapedBytes(one) : one)
+export function kvLines(kvs: readonly KeyValue[], { hex, valueOnly }: EntryStyle): Parts {
+  const bytes = (value: Uint8Array) => (hex ? escapedBytes(value) : value)
   return kvs.flatMap(({ key, value }) =>
     valueOnly ? [bytes(value), '\n'] : [bytes(key), '\n', bytes(value), '\n'],
   )
@@ -36,7 +36,7 @@ export function kvFields(kv: KeyValue, hex = false, prefix = ''): string {
 
 export function headerFields(header: ResponseHeader | undefined, hex = false): string {
   const { cluster_id = 0n, member_id = 0n, revision = 0n, raft_term = 0n } = header ?? {}
-  const id = (one: bigint) => (hex ? one.toString(16) : one)
+  const id = (value: bigint) => (hex ? value.toString(16) : value)
   return [
     `"ClusterID" : ${id(cluster_id)}\n`,
     `"MemberID" : ${id(member_id)}\n`,
@@ -47,7 +47,7 @@ export function headerFields(header: ResponseHeader | undefined, hex = false): s
 }
 
 /** Converts a client entry to etcd's KeyValue. */
-export function kvOf(entry: Entry): KeyValue {
+export function toKeyValue(entry: Entry): KeyValue {
   return {
     key: entry.keyBytes,
     value: entry.value,

@@ -5,7 +5,7 @@ import { isUtf8 } from 'node:buffer'
 export function quoted(text: string | Uint8Array): string {
   const chars = Array.from(charsOf(Buffer.from(text)), (char) => {
     if (typeof char === 'number') return `\\x${hex(char, 2)}`
-    const short = SHORT[char]
+    const short = ESCAPES[char]
     if (short !== undefined) return short
     const code = char.codePointAt(0) ?? 0
     if (code < 0x80) return code < 0x20 || code === 0x7f ? `\\x${hex(code, 2)}` : char
@@ -28,7 +28,7 @@ function* charsOf(bytes: Uint8Array): Generator<string | number> {
   }
 }
 
-const SHORT: Readonly<Record<string, string>> = {
+const ESCAPES: Readonly<Record<string, string>> = {
   ...{ '"': '\\"', '\\': '\\\\', '\x07': '\\a', '\b': '\\b', '\f': '\\f' },
   ...{ '\n': '\\n', '\r': '\\r', '\t': '\\t', '\v': '\\v' },
 }
@@ -38,13 +38,15 @@ function hex(code: number, digits: number): string {
 }
 
 /** Formats all fields of an object recursively. Each object in a list ends with an empty line. */
-export function fieldsOf(value: unknown, name = ''): string {
+export function formatFields(value: unknown, name = ''): string {
   if (value === undefined) return ''
   if (Array.isArray(value))
-    return value.map((one) => (isObject(one) ? `${fieldsOf(one)}\n` : fieldsOf(one, name))).join('')
+    return value
+      .map((item) => (isObject(item) ? `${formatFields(item)}\n` : formatFields(item, name)))
+      .join('')
   if (isObject(value))
     return Object.entries(value)
-      .map(([own, one]) => fieldsOf(one, own))
+      .map(([field, item]) => formatFields(item, field))
       .join('')
   const text =
     typeof value === 'string' || value instanceof Uint8Array ? quoted(value) : String(value)

@@ -3,23 +3,23 @@ import type { Message, ResponseHeader } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { globalsOf } from '../globals.ts'
 import { headerFields } from './entries.ts'
-import { structOf } from './json.ts'
-import { type CallResponse, show } from './show.ts'
+import { toGoStruct } from './json.ts'
+import { type CommandOutput, show } from './show.ts'
 
-interface Headed {
+interface WithHeader {
   readonly header?: ResponseHeader
 }
 
 /** Like `show`, with defaults: the message for `-w json`, and its header for `-w fields`. */
-export function reply<T extends Headed>(
+export function reply<T extends WithHeader>(
   command: Command,
   message: Message<T>,
   response: T,
-  answer: Partial<CallResponse> & Pick<CallResponse, 'simple'>,
+  overrides: Partial<CommandOutput> & Pick<CommandOutput, 'simple'>,
 ): void {
   show(command, {
-    json: () => structOf(message, response),
+    json: () => toGoStruct(message, response),
     fields: () => headerFields(response.header, globalsOf(command).hex),
-    ...answer,
+    ...overrides,
   })
 }

@@ -1,9 +1,9 @@
 /** Writes the result of a command to stdout. */
 import type { Command } from 'commander'
 import { type Globals, globalsOf } from '../globals.ts'
-import { fieldsOf } from './fields.ts'
-import { jsonOf } from './json.ts'
-import { tableOf } from './table.ts'
+import { formatFields } from './fields.ts'
+import { toGoJson } from './json.ts'
+import { renderTable } from './table.ts'
 import { printable } from './terminal.ts'
 
 /** Output text, including line endings and the raw bytes of keys and values. */
@@ -16,7 +16,7 @@ interface Styled {
 }
 
 /** The result of a command, with a renderer for each output format. */
-export interface CallResponse {
+export interface CommandOutput {
   /** `-w simple`. */
   readonly simple: () => Text
   /** `-w json`: a single value, which may contain bytes and bigints. */
@@ -29,8 +29,8 @@ export interface CallResponse {
   readonly table?: () => string
 }
 
-export function show(command: Command, response: CallResponse): void {
-  write(textOf(response, globalsOf(command)))
+export function show(command: Command, output: CommandOutput): void {
+  write(render(output, globalsOf(command)))
 }
 
 /**
@@ -46,21 +46,21 @@ export function write(text: Text): void {
   if (bytes.length > 0) process.stdout.write(bytes)
 }
 
-function textOf(response: CallResponse, { writeOut }: Globals): Text {
-  const { simple, json, rows = () => [json()].flat() as object[] } = response
+function render(output: CommandOutput, { writeOut }: Globals): Text {
+  const { simple, json, rows = () => [json()].flat() as object[] } = output
   switch (writeOut) {
     case 'simple':
       return simple()
     case 'json':
-      return `${jsonOf(json())}\n`
+      return `${toGoJson(json())}\n`
     case 'jsonl':
       return rows()
-        .map((row) => `${jsonOf(row)}\n`)
+        .map((row) => `${toGoJson(row)}\n`)
         .join('')
     case 'fields':
-      return response.fields?.() ?? fieldsOf(json())
+      return output.fields?.() ?? formatFields(json())
     case 'table':
-      return response.table?.() ?? tableOfRows(rows())
+      return output.table?.() ?? tableOfRows(rows())
   }
 }
 
@@ -71,11 +71,11 @@ function tableOfRows(rows: readonly object[]): string {
   const cells = rows.map((row) =>
     names.map((name) => cellOf((row as Readonly<Record<string, unknown>>)[name])),
   )
-  return tableOf(names, cells)
+  return renderTable(names, cells)
 }
 
 function cellOf(value: unknown): string {
   if (value === undefined) return ''
   if (value instanceof Uint8Array) return printable(value)
-  return typeof value === 'object' ? jsonOf(value) : String(value)
+  return typeof value === 'object' ? toGoJson(value) : String(value)
 }

@@ -1,7 +1,7 @@
 import { printable } from './terminal.ts'
 
 /** Renders a table in etcdctl's style: `renderTable(['id', 'name'], [['1', 'ann']])`. */
-export function tableOf(head: readonly string[], raw: readonly (readonly string[])[]): string {
+export function renderTable(head: readonly string[], raw: readonly (readonly string[])[]): string {
   // Cells such as member and user names are untrusted.
   const rows = raw.map((row) => row.map((cell) => printable(cell)))
   const names = head.map((name) => name.replaceAll('_', ' ').toUpperCase())

@@ -20,8 +20,8 @@ const LAYOUT = /[\t\n]/
  * Characters that could move the cursor or reorder text. The two joiners are exempt because some
  * scripts and emoji need them.
  */
-const UNSEEN = /(?![\u200c\u200d])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
-const SHORT: Readonly<Record<string, string>> = { '\t': '\\t', '\n': '\\n', '\r': '\\r' }
+const CONTROL = /(?![\u200c\u200d])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
+const ESCAPES: Readonly<Record<string, string>> = { '\t': '\\t', '\n': '\\n', '\r': '\\r' }
 
 /** Escapes all characters that a terminal would interpret instead of displaying. */
 export function printable(text: string | Uint8Array, hasLines = false): string {
@@ -31,13 +31,13 @@ export function printable(text: string | Uint8Array, hasLines = false): string {
       .replace(/[^ -~]/g, escaped)
   return Buffer.from(text)
     .toString()
-    .replace(UNSEEN, (char) => (hasLines && LAYOUT.test(char) ? char : escaped(char)))
+    .replace(CONTROL, (char) => (hasLines && LAYOUT.test(char) ? char : escaped(char)))
 }
 
 function escaped(char: string): string {
   const code = char.codePointAt(0) ?? 0
   const digits = code.toString(16)
-  return SHORT[char] ?? (code < 0x100 ? `\\x${digits.padStart(2, '0')}` : `\\u{${digits}}`)
+  return ESCAPES[char] ?? (code < 0x100 ? `\\x${digits.padStart(2, '0')}` : `\\u{${digits}}`)
 }
 
 /** Writes a message to stderr with control characters escaped: it may quote the server. */
@@ -57,15 +57,15 @@ export async function flushed(): Promise<void> {
 }
 
 /** Truncates a line to the terminal's width, minus `reserved` columns. */
-export function fitting(line: string, taken = 0): string {
+export function truncate(line: string, reserved = 0): string {
   const { columns = Number.POSITIVE_INFINITY } = process.stdout
-  const room = columns - taken
-  if (line.length * 2 < room) return line
+  const available = columns - reserved
+  if (line.length * 2 < available) return line
   let [width, end, cut] = [0, 0, 0]
   for (const { segment } of new Intl.Segmenter().segment(line)) {
     width += WIDE.test(segment) ? 2 : 1
-    if (width > room) return `${line.slice(0, cut)}…`
-    if (width < room) cut = end + segment.length
+    if (width > available) return `${line.slice(0, cut)}…`
+    if (width < available) cut = end + segment.length
     end += segment.length
   }
   return line

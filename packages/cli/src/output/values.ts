@@ -1,40 +1,40 @@
 /** Formats values for display: text as is, JSON indented, and binary data as a hex dump. */
 import { isUtf8 } from 'node:buffer'
 import { type Paint, printable } from './terminal.ts'
-import { sizeOf } from './units.ts'
+import { formatSize } from './units.ts'
 
 /** The control characters that `file` treats as a sign of binary data. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: matching them is the purpose.
-const NO_TEXT = /[\x00-\x06\x0e-\x1a\x1c-\x1f\x7f]/
+const BINARY = /[\x00-\x06\x0e-\x1a\x1c-\x1f\x7f]/
 
 export function isText(value: Uint8Array): boolean {
-  return isUtf8(value) && !NO_TEXT.test(Buffer.from(value).toString())
+  return isUtf8(value) && !BINARY.test(Buffer.from(value).toString())
 }
 
 /** Formats a value on a single line. */
-export function inShort(value: Uint8Array): string {
-  return isText(value) ? printable(value) : `(${sizeOf(value.length)}, binary)`
+export function summarizeValue(value: Uint8Array): string {
+  return isText(value) ? printable(value) : `(${formatSize(value.length)}, binary)`
 }
 
 const plain: Paint = (_, text) => text
 
 /** Formats a value on multiple lines. No final newline is added to text that has none. */
-export function readable(value: Uint8Array, paint = plain): string {
+export function formatValue(value: Uint8Array, paint = plain): string {
   if (!isText(value)) return dump(value, paint)
   const text = Buffer.from(value).toString()
-  return isStructure(text) ? indented(text, paint) : printable(text, true)
+  return isJsonContainer(text) ? indentJson(text, paint) : printable(text, true)
 }
 
 /** Matches JSON tokens: strings, punctuation, numbers and literals. */
-const WORDS = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g
+const TOKENS = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g
 
 /** Removes the whitespace between JSON tokens. */
-export function inOneLine(json: string): string {
-  return (json.match(WORDS) ?? []).join('')
+export function minifyJson(json: string): string {
+  return (json.match(TOKENS) ?? []).join('')
 }
 
 /** Reports whether the text is a JSON object or array. */
-export function isStructure(text: string): boolean {
+export function isJsonContainer(text: string): boolean {
   if (!/^\s*[[{]/.test(text)) return false
   try {
     JSON.parse(text)
@@ -48,26 +48,26 @@ export function isStructure(text: string): boolean {
  * Indents JSON without changing its tokens. Parsing and serializing it would round large numbers
  * and drop duplicate keys.
  */
-export function indented(json: string, paint = plain, shown = printable): string {
-  const words: readonly string[] = json.match(WORDS) ?? []
+export function indentJson(json: string, paint = plain, shown = printable): string {
+  const tokens: readonly string[] = json.match(TOKENS) ?? []
   let depth = 0
   const line = () => `\n${'  '.repeat(depth)}`
-  const parts = words.map((word, i) => {
-    const next = words[i + 1] ?? ''
-    if (word === ':') return ': '
-    if (word === ',') return `,${line()}`
-    if (/^[{[]$/.test(word)) {
-      if (/^[}\]]$/.test(next)) return word
+  const parts = tokens.map((token, i) => {
+    const next = tokens[i + 1] ?? ''
+    if (token === ':') return ': '
+    if (token === ',') return `,${line()}`
+    if (/^[{[]$/.test(token)) {
+      if (/^[}\]]$/.test(next)) return token
       depth++
-      return word + line()
+      return token + line()
     }
-    if (/^[}\]]$/.test(word)) {
-      if (/^[{[]$/.test(words[i - 1] ?? '')) return word
+    if (/^[}\]]$/.test(token)) {
+      if (/^[{[]$/.test(tokens[i - 1] ?? '')) return token
       depth--
-      return line() + word
+      return line() + token
     }
-    const style = next === ':' ? 'cyan' : word.startsWith('"') ? 'green' : 'magenta'
-    return paint(style, shown(word))
+    const style = next === ':' ? 'cyan' : token.startsWith('"') ? 'green' : 'magenta'
+    return paint(style, shown(token))
   })
   return parts.join('')
 }

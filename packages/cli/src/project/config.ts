@@ -28,27 +28,27 @@ export interface Config {
 const NAMES = ['wrangler.json', 'wrangler.jsonc', 'wrangler.toml']
 
 /** Returns the path of wrangler's configuration in this directory, if there is one. */
-export function configFile(dir: string, given?: string): string | undefined {
-  const names = given === undefined ? NAMES : [given]
+export function configFile(dir: string, explicit?: string): string | undefined {
+  const names = explicit === undefined ? NAMES : [explicit]
   return names.map((name) => join(dir, name)).find((path) => existsSync(path))
 }
 
 /** Reads the configuration that wrangler would use in this directory. Throws if there is none. */
-export function findConfig(dir: string, given?: string): Config {
-  const file = configFile(dir, given)
+export function findConfig(dir: string, explicit?: string): Config {
+  const file = configFile(dir, explicit)
   if (file === undefined)
     throw new CommandError(
-      given === undefined
+      explicit === undefined
         ? 'No wrangler.jsonc or wrangler.toml found in this directory.'
-        : `${given}: no such file`,
+        : `${explicit}: no such file`,
       undefined,
       "Run this in your Worker's directory, or create a Worker with: npm create cloudflare@latest",
     )
   const text = readFileSync(file, 'utf8')
-  return { file, text, data: dataOf(file, text) }
+  return { file, text, data: parseConfig(file, text) }
 }
 
-function dataOf(file: string, text: string): Table {
+function parseConfig(file: string, text: string): Table {
   if (!file.endsWith('.toml')) {
     const errors: object[] = []
     const data = parseJSON(text, errors as never, { allowTrailingComma: true })
@@ -76,24 +76,26 @@ export function listAt(data: Table, path: readonly string[]): readonly Table[] {
  */
 export function lacksRequestSignal(data: Table): boolean {
   const { compatibility_flags: flags, compatibility_date: date } = data
-  const isSaid = Array.isArray(flags) && flags.some((flag) => /^\w+_request_signal$/.test(flag))
-  return !isSaid && String(date ?? '') < '2026-11-17'
+  const isSet = Array.isArray(flags) && flags.some((flag) => /^\w+_request_signal$/.test(flag))
+  return !isSet && String(date ?? '') < '2026-11-17'
 }
 
 /**
  * Returns the file's text with the additions. Comments, formatting and other settings are
  * preserved.
  */
-export function textWith({ file, text }: Config, additions: readonly Addition[]): string {
-  const add = file.endsWith('.toml') ? inTOML : inJSON
+export function applyAdditions({ file, text }: Config, additions: readonly Addition[]): string {
+  const add = file.endsWith('.toml') ? addToTOML : addToJSON
   return additions.reduce((before, addition) => {
-    const wanted = withEntry(dataOf(file, before), addition)
-    const after = add(before, addition).find((one) => isDeepStrictEqual(tryData(file, one), wanted))
+    const expected = withEntry(parseConfig(file, before), addition)
+    const after = add(before, addition).find((candidate) =>
+      isDeepStrictEqual(tryParseConfig(file, candidate), expected),
+    )
     if (after === undefined)
       throw new CommandError(
         `${file}: cannot update ${addition.path.join('.')} automatically`,
         undefined,
-        `Add the following by hand, then run the command again:\n${blockOf(addition)}`,
+        `Add the following by hand, then run the command again:\n${tomlBlock(addition)}`,
       )
     return after
   }, text)
@@ -105,16 +107,16 @@ export function snippetFor(
   addition: Addition,
 ): { readonly file: string; readonly text: string } {
   const file = NAMES.find((name) => existsSync(join(dir, name))) ?? 'wrangler.jsonc'
-  if (file.endsWith('.toml')) return { file, text: blockOf(addition) }
+  if (file.endsWith('.toml')) return { file, text: tomlBlock(addition) }
   return {
     file,
     text: `"${addition.path.join('.')}": ${JSON.stringify([addition.entry], null, 2)}`,
   }
 }
 
-function tryData(file: string, text: string): Table | undefined {
+function tryParseConfig(file: string, text: string): Table | undefined {
   try {
-    return dataOf(file, text)
+    return parseConfig(file, text)
   } catch {
     return undefined
   }
@@ -130,7 +132,7 @@ function withEntry(data: Table, { path, entry, isTable = false }: Addition): Tab
   return data
 }
 
-function inJSON(text: string, { path, entry, isTable }: Addition): string[] {
+function addToJSON(text: string, { path, entry, isTable }: Addition): string[] {
   const insertSpaces = !/^\t/m.test(text)
   const tabSize = /^( +)"/m.exec(text)?.[1]?.length ?? 2
   const edits = modify(text, isTable ? [...path] : [...path, -1], entry, {
@@ -143,19 +145,19 @@ function inJSON(text: string, { path, entry, isTable }: Addition): string[] {
  * Returns candidate edits. The caller parses each one and picks the first with the intended
  * content.
  */
-function inTOML(text: string, addition: Addition): string[] {
-  const block = blockOf(addition)
-  const wholes =
+function addToTOML(text: string, addition: Addition): string[] {
+  const block = tomlBlock(addition)
+  const asBlock =
     typeof addition.entry === 'string'
       ? [text.replace(/^compatibility_date\b.*\n/m, (line) => line + block), block + text]
       : [`${text}${text === '' || text.endsWith('\n') ? '' : '\n'}\n${block}`]
   const name = addition.path.at(-1)
-  const entry = textOf(addition)
+  const entry = tomlValue(addition)
   const lists = [...text.matchAll(new RegExp(`\\b${name}\\s*=\\s*\\[`, 'g'))]
   return [
-    ...wholes,
+    ...asBlock,
     ...lists.flatMap(({ index, 0: { length } }) =>
-      closings(text, index + length).flatMap((end) => {
+      closingBrackets(text, index + length).flatMap((end) => {
         const before = text.slice(0, end).trimEnd()
         const space = text.slice(before.length, end)
         const comma = /[[,]$/.test(before) ? '' : ','
@@ -167,25 +169,25 @@ function inTOML(text: string, addition: Addition): string[] {
 }
 
 /** Returns the positions of the brackets that might close the list that starts at `from`. */
-function closings(text: string, from: number): number[] {
+function closingBrackets(text: string, from: number): number[] {
   return [...text.slice(from).matchAll(/\]/g)].slice(0, 50).map(({ index }) => from + index)
 }
 
 /** Formats an addition as TOML. */
-function blockOf(addition: Addition): string {
+function tomlBlock(addition: Addition): string {
   const { path, isTable, entry } = addition
   const name = path.join('.')
-  if (typeof entry === 'string') return `${name} = [${textOf(addition)}]\n`
-  return `${isTable ? `[${name}]` : `[[${name}]]`}\n${pairsOf(entry).join('\n')}\n`
+  if (typeof entry === 'string') return `${name} = [${tomlValue(addition)}]\n`
+  return `${isTable ? `[${name}]` : `[[${name}]]`}\n${tomlPairs(entry).join('\n')}\n`
 }
 
-function textOf({ entry }: Addition): string {
-  return typeof entry === 'string' ? JSON.stringify(entry) : `{ ${pairsOf(entry).join(', ')} }`
+function tomlValue({ entry }: Addition): string {
+  return typeof entry === 'string' ? JSON.stringify(entry) : `{ ${tomlPairs(entry).join(', ')} }`
 }
 
-function pairsOf(entry: object): string[] {
+function tomlPairs(entry: object): string[] {
   return Object.entries(entry).map(([name, value]) => {
     const isTable = typeof value === 'object' && !Array.isArray(value)
-    return `${name} = ${isTable ? `{ ${pairsOf(value).join(', ')} }` : JSON.stringify(value)}`
+    return `${name} = ${isTable ? `{ ${tomlPairs(value).join(', ')} }` : JSON.stringify(value)}`
   })
 }

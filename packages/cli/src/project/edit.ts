@@ -2,7 +2,7 @@
 import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { CommandError } from '../errors.ts'
-import { hunksOf } from '../output/difference.ts'
+import { diffTexts } from '../output/difference.ts'
 import { type Paint, printable } from '../output/terminal.ts'
 
 export interface Edit {
@@ -15,7 +15,7 @@ export interface Edit {
 export function differenceOf({ file, before, after }: Edit, paint: Paint): string {
   const name = relative('', file)
   const head = [`--- ${name}`, `+++ ${name}`].map((line) => `${paint('bold', line)}\n`)
-  return head.join('') + hunksOf(printable(before, true), printable(after, true), paint)
+  return head.join('') + diffTexts(printable(before, true), printable(after, true), paint)
 }
 
 /** If one can't be written, those before it are as they were. */

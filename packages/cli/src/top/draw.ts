@@ -1,6 +1,6 @@
 import type { Paint } from '../output/terminal.ts'
 import { printable } from '../output/terminal.ts'
-import { sizeOf } from '../output/units.ts'
+import { formatSize } from '../output/units.ts'
 import type { Look, MemberLook } from './look.ts'
 import { callsBetween, callsIn, type Histogram, quantile, sumOf, valueIn } from './metrics.ts'
 
@@ -29,7 +29,7 @@ function headOf({ members, leases, alarms }: Look, columns: number, paint: Paint
   const { header, dbSize = 0n, raftTerm } = leader?.status ?? {}
   const parts = [
     leader === undefined ? 'nobody leads' : `${leader.name} leads in term ${raftTerm}`,
-    ...(header ? [`revision ${header.revision}`, sizeOf(dbSize)] : []),
+    ...(header ? [`revision ${header.revision}`, formatSize(dbSize)] : []),
     ...(leases === undefined ? [] : [`${leases} leases`]),
   ]
   const alarm = alarms.length > 0 ? [paint('red', `Alarms: ${printable(alarms.join(', '))}`)] : []
@@ -71,7 +71,7 @@ function membersTable(
       ...speedOf(all, metrics && seconds),
       way === undefined ? '-' : millisecondsOf(way / 1000),
       String(valueIn(metrics, 'etcd_debugging_mvcc_watcher_total') ?? '-'),
-      sizeOf(status.dbSize),
+      formatSize(status.dbSize),
     ]
   })
   return [
