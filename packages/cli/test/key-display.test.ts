@@ -2,7 +2,7 @@
 import type { Client } from '@quorate/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { withExplain } from '../src/explain.ts'
-import { diffValues } from '../src/output/difference.ts'
+import { diffValues } from '../src/output/diff.ts'
 import { type Paint, printable } from '../src/output/terminal.ts'
 import { formatValue } from '../src/output/values.ts'
 import { treeOf } from '../src/tree.ts'

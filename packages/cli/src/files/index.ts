@@ -10,7 +10,7 @@ import { readAll } from '../input.ts'
 import { print, printable } from '../output/terminal.ts'
 import { removing } from '../temporary.ts'
 import { type Format, type Item, inputError } from './item.ts'
-import { resolveOutputFile } from './place.ts'
+import { resolveOutputFile } from './output-file.ts'
 
 const FORMATS = ['json', 'yaml', 'env', 'folder'] as const
 type Name = (typeof FORMATS)[number]

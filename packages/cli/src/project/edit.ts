@@ -2,7 +2,7 @@
 import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { CommandError } from '../errors.ts'
-import { diffTexts } from '../output/difference.ts'
+import { diffTexts } from '../output/diff.ts'
 import { type Paint, printable } from '../output/terminal.ts'
 
 export interface Edit {
