@@ -1,11 +1,11 @@
-/** Questions to whoever sits at the terminal. */
+/** Interactive prompts. */
 import { createInterface, type Interface } from 'node:readline/promises'
 import { Writable } from 'node:stream'
 import { CommandError, EXIT } from './errors.ts'
 import { stdinLines } from './input.ts'
 import { printable } from './output/terminal.ts'
 
-/** A line that nobody sees; without a terminal the next one of stdin. */
+/** Reads a line without echoing it. Without a terminal, reads the next line of stdin. */
 export async function askSecret(question: string): Promise<string> {
   process.stderr.write(question)
   const secret = await (process.stdin.isTTY ? unseenLine() : nextLine())
@@ -25,7 +25,7 @@ async function unseenLine(): Promise<string | undefined> {
   }
 }
 
-/** One reader for all questions: it has read on by the time it gives a line. */
+/** Shared by all prompts, because a reader buffers input beyond the line that it returns. */
 let given: AsyncIterator<string> | undefined
 
 async function nextLine(): Promise<string | undefined> {
@@ -34,12 +34,12 @@ async function nextLine(): Promise<string | undefined> {
   return done ? undefined : value
 }
 
-/** Whether somebody at a terminal says yes. Without one, nobody does. */
+/** Asks a yes/no question. Returns false if there is no terminal. */
 export async function isAgreed(question: string): Promise<boolean> {
   return /^y(es)?$/i.test((await ask(`${printable(question, true)} [y/N] `)) ?? '')
 }
 
-/** Which of these letters somebody at a terminal says; the last one where nobody says any. */
+/** Asks the user to pick one of `letters`. Returns the last letter if there is no input. */
 export async function choose(question: string, letters: string): Promise<string> {
   for (;;) {
     const response = await ask(`${question} [${[...letters].join('/')}] `)
@@ -49,7 +49,7 @@ export async function choose(question: string, letters: string): Promise<string>
   }
 }
 
-/** Undefined: there is no terminal, or whoever sits there has left. */
+/** Returns undefined if there is no terminal or the user closes the input. */
 async function ask(question: string): Promise<string | undefined> {
   const { stdin: input, stderr: output } = process
   if (!input.isTTY) return undefined
@@ -62,7 +62,7 @@ async function ask(question: string): Promise<string | undefined> {
   }
 }
 
-/** Resolves where the input ends, or somebody says Ctrl-C: a question waits on then. */
+/** Resolves on end of input or Ctrl-C, when a pending `question()` would never settle. */
 function goneFrom(lines: Interface): Promise<undefined> {
   return new Promise((resolve) => lines.once('close', () => resolve(undefined)))
 }

@@ -1,4 +1,4 @@
-/** Which keys a command means: one, up to another, all with a prefix, all from one on. */
+/** Parses key ranges (a key, a range, a prefix, or from a key onward) and other arguments. */
 import { endOfPrefix } from '@quorate/client/rpc'
 import { type Command, InvalidArgumentError } from 'commander'
 import { CommandError, EXIT } from './errors.ts'
@@ -15,8 +15,8 @@ export interface KeyRange {
 
 export function rangeOptions(command: Command): Command {
   return command
-    .option('--prefix', 'all keys that begin with KEY')
-    .option('--from-key', 'all keys from KEY on')
+    .option('--prefix', 'match all keys with this prefix')
+    .option('--from-key', 'match all keys greater than or equal to the key')
 }
 
 export function rangeOf(
@@ -24,13 +24,13 @@ export function rangeOf(
   end: string | undefined,
   { prefix = false, fromKey = false }: RangeOptions,
 ): KeyRange {
-  if (prefix && fromKey) throw bad('--prefix and --from-key: choose one')
+  if (prefix && fromKey) throw bad('--prefix and --from-key cannot be used together')
   if (end !== undefined && (prefix || fromKey))
-    throw bad('with --prefix or --from-key there is one key, and no end')
+    throw bad('a range end cannot be used with --prefix or --from-key')
   const bytes = Buffer.from(key)
   if (end !== undefined) return { key: bytes, range_end: Buffer.from(end) }
   if (!prefix && !fromKey) return { key: bytes }
-  // To etcd an empty key is none; the first one of all is a zero byte.
+  // etcd rejects an empty key. The smallest key is a zero byte.
   const from = bytes.length === 0 ? ZERO : bytes
   return { key: from, range_end: prefix && bytes.length > 0 ? endOfPrefix(bytes) : ZERO }
 }
@@ -41,14 +41,14 @@ export function bad(message: string): CommandError {
   return new CommandError(message, EXIT.badArguments)
 }
 
-/** Of an option: a revision, a number of keys. */
+/** Parses an integer option, such as a revision or a limit. */
 export function wholeNumber(text: string): bigint {
-  if (!/^-?\d+$/.test(text)) throw new InvalidArgumentError('It is a whole number.')
+  if (!/^-?\d+$/.test(text)) throw new InvalidArgumentError('Expected an integer.')
   return BigInt(text)
 }
 
-/** A lease or a member, as they are shown: a hexadecimal number. */
+/** Parses a hexadecimal lease or member ID. */
 export function idOf(text: string): bigint {
-  if (!/^[\da-f]+$/i.test(text)) throw bad(`${text} is no id: they are hexadecimal numbers`)
+  if (!/^[\da-f]+$/i.test(text)) throw bad(`invalid ID "${text}": expected a hexadecimal number`)
   return BigInt(`0x${text}`)
 }

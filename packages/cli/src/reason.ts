@@ -3,7 +3,10 @@ import type { Reason } from '../../../src/errors.ts'
 
 export type { Reason }
 
-/** A part of etcd's text, by reason. Commands also work with etcd, which sends no reasons. */
+/**
+ * A fragment of etcd's error text for each reason. Commands also work with etcd, which sends no
+ * reasons.
+ */
 export const ETCD_TEXTS: Readonly<Partial<Record<Reason, string>>> = {
   authFailed: 'invalid user ID or password',
   compacted: 'revision has been compacted',

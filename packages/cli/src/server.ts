@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import { CommandError } from './errors.ts'
 
-/** Resolves when the server has nothing left to do. Usually it ends the process itself. */
+/** Resolves when the server is idle. Usually the server exits the process itself. */
 export async function runServer(
   command: 'clusterCommand' | 'memberCommand',
   args: readonly string[],
@@ -12,9 +12,9 @@ export async function runServer(
     createRequire(import.meta.url).resolve('workerd')
   } catch {
     throw new CommandError(
-      'workerd is not here, which runs the members',
+      'workerd, the runtime for the members, is not installed',
       undefined,
-      'It was left out when this was installed: npm install --save-dev workerd',
+      'Install it with: npm install --save-dev workerd',
     )
   }
   const server = await import('@quorate/server')

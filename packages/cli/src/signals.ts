@@ -1,8 +1,6 @@
-/** Ctrl-C, where a command has something to finish first. */
+/** Signal handling for commands that must clean up before they exit. */
 
-/**
- * Aborted by the first SIGINT or SIGTERM. Who does not want to wait for the rest says it again.
- */
+/** Returns a signal that aborts on the first SIGINT or SIGTERM. A second one exits immediately. */
 export function interruption(): AbortSignal {
   const controller = new AbortController()
   const onSignal = (): void => {
@@ -13,7 +11,7 @@ export function interruption(): AbortSignal {
   return controller.signal
 }
 
-/** Has SIGINT and SIGTERM end nothing here while this goes on, however often they come. */
+/** Ignores SIGINT and SIGTERM until the promise settles. */
 export async function undisturbed<T>(running: Promise<T>): Promise<T> {
   const ignore = (): void => {}
   process.on('SIGINT', ignore).on('SIGTERM', ignore)

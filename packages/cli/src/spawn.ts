@@ -1,11 +1,11 @@
-/** Commands that a command runs. */
+/** Runs the user's commands for `lock` and `watch`. */
 import { spawn } from 'node:child_process'
 import { constants } from 'node:os'
 import { CommandError } from './errors.ts'
 
 /**
- * Runs it with this in its environment, and resolves with its exit code. It gets SIGTERM when `end`
- * is aborted.
+ * Runs a command with extra environment variables and returns its exit code. Sends it SIGTERM when
+ * `end` is aborted.
  */
 export async function runCommand(
   [program = '', ...args]: readonly string[],

@@ -1,17 +1,17 @@
-/** Files that are of use to one command only, whatever ends it. */
+/** Temporary files that are removed however the command ends. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-/** The directory is this user's alone, and gone afterwards. */
+/** Calls `use` with a private temporary directory, and removes it afterward. */
 export function withTemporaryDir<T>(use: (dir: string) => Promise<T>): Promise<T> {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-'))
   return removing(dir, () => use(dir))
 }
 
-/** What the path names is gone afterwards, also where a signal ends all. */
+/** Calls `use` and then removes `path`, even if a signal terminates the process. */
 export async function removing<T>(path: string, use: () => Promise<T>): Promise<T> {
   const remove = () => rmSync(path, { recursive: true, force: true })
   const onSignal = () => {

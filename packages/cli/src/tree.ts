@@ -1,29 +1,29 @@
-/** Keys as a tree of folders, however many there are: what is not shown is counted, not read. */
+/** Walks keys as a tree of folders. Keys that are not shown are counted but not fetched. */
 import type { Client, Entry } from '@quorate/client'
 import { endOfPrefix } from '@quorate/client/rpc'
 
 export interface TreeOptions {
   readonly separator: string
-  /** Levels that are shown. */
+  /** The number of levels to show. */
   readonly depth: number
-  /** So much is shown of each folder within the one that was asked for. */
+  /** The maximum number of entries per subfolder. */
   readonly limit: number
   readonly revision: bigint | undefined
 }
 
-/** A key, or a folder: all keys that begin so. */
+/** A key, or a folder of all keys that share a prefix. */
 export interface Branch {
-  /** The whole key, or what all keys of the folder begin with. */
+  /** The full key, or the folder's prefix. */
   readonly key: Uint8Array
-  /** What of it is new at this level. */
+  /** The part of `key` after the parent folder. */
   readonly name: Uint8Array
-  /** How many keys are in the folder; undefined: it is a key. */
+  /** The number of keys in the folder. Undefined for a key. */
   readonly count?: number
-  /** For each level above and this one: whether it ends here. */
+  /** For each level down to this one, whether the entry is the last in its folder. */
   readonly lasts: readonly boolean[]
 }
 
-/** What a folder has beyond the limit. */
+/** The number of keys in a folder beyond the limit. */
 export interface Rest {
   readonly rest: number
   readonly lasts: readonly boolean[]
@@ -31,9 +31,9 @@ export interface Rest {
 
 const PAGE = 1000
 
-/** Guards where a walk through the keys of a range stands. It holds one page of them. */
+/** A position in a range of keys. Holds one page at a time. */
 class Cursor {
-  /** How many keys are still to come. */
+  /** The number of remaining keys. */
   left = 0
   readonly #client: Client
   readonly #end: Uint8Array
@@ -47,11 +47,11 @@ class Cursor {
     this.#revision = revision
   }
 
-  /** Goes to the first key from `from` on. */
+  /** Moves to the first key at or after `from`. */
   async seek(from: Uint8Array): Promise<void> {
     const options = { limit: PAGE, keysOnly: true, revision: this.#revision }
     const page = await this.#client.getAll({ from, to: this.#end }, options)
-    // All that follows is of the same revision.
+    // Read all later pages at the same revision.
     this.#revision ??= page.revision
     this.#page = page
     this.#at = 0
@@ -70,7 +70,7 @@ class Cursor {
       await this.seek(Buffer.concat([key, Buffer.alloc(1)]))
   }
 
-  /** Of the keys to come, those that begin so; the next one does. */
+  /** Counts the remaining keys with this prefix. The current key must have the prefix. */
   async count(prefix: Uint8Array): Promise<number> {
     const behind = this.#page.findIndex((one, i) => i > this.#at && !beginsWith(one, prefix))
     if (behind >= 0) return behind - this.#at
@@ -78,7 +78,7 @@ class Cursor {
     return this.#client.count({ prefix }, { revision: this.#revision })
   }
 
-  /** Goes behind the `count` keys that begin so. */
+  /** Skips the `count` keys with this prefix. */
   async skip(prefix: Uint8Array, count: number): Promise<void> {
     this.#at += count
     this.left -= count
@@ -90,7 +90,7 @@ function beginsWith({ keyBytes }: Entry, prefix: Uint8Array): boolean {
   return Buffer.compare(keyBytes.subarray(0, prefix.length), prefix) === 0
 }
 
-/** What is below `prefix`, from the last separator in it on; and how many keys that are. */
+/** Returns the number of keys under `prefix` and their tree, rooted at its last separator. */
 export async function treeOf(
   client: Client,
   prefix: Uint8Array,
@@ -127,7 +127,10 @@ async function* within(
   }
 }
 
-/** Separators that a name begins with are part of it: of /registry/pods the first is /registry/. */
+/**
+ * Finds the end of the next path segment. Leading separators belong to the segment, so the first
+ * segment of /registry/pods is /registry/.
+ */
 function nameOf(key: Uint8Array, from: number, separator: string) {
   const text = Buffer.from(key).toString('latin1')
   const mark = Buffer.from(separator).toString('latin1')

@@ -1,4 +1,4 @@
-/** What a key was before: as far back as the cluster has not compacted it. */
+/** Reads the history of a key, back to the last compaction. */
 
 import type { Client, ConnectOptions, Entry, QuorateError } from '@quorate/client'
 import { hasReason } from './reason.ts'
@@ -6,10 +6,13 @@ import { hasReason } from './reason.ts'
 export type Version =
   | { readonly type: 'put'; readonly revision: bigint; readonly entry: Entry }
   | { readonly type: 'deleted'; readonly revision: bigint }
-  /** What was before this revision, nobody knows any more. */
+  /** The history before this revision has been compacted. */
   | { readonly type: 'compacted'; readonly revision: bigint }
 
-/** `flags/dark@17` is a key as it was at revision 17, `flags/dark` and `flags/dark@` as it is. */
+/**
+ * Parses `flags/dark@17` into a key and a revision. `flags/dark` and `flags/dark@` have no
+ * revision.
+ */
 export function keyAt(text: string): { readonly key: string; readonly revision?: bigint } {
   const [, key, revision] = /^(.*)@(\d*)$/s.exec(text) ?? []
   return key === undefined
@@ -17,7 +20,7 @@ export function keyAt(text: string): { readonly key: string; readonly revision?:
     : { key, ...(revision && { revision: BigInt(revision) }) }
 }
 
-/** One version after the other, the newest first, each asked for when it is wanted. */
+/** Yields the versions of a key, newest first, fetching each on demand. */
 export async function* versionsOf(client: Client, key: string): AsyncGenerator<Version> {
   let at: bigint | undefined
   let past: Deletions | undefined
@@ -49,13 +52,13 @@ function isCompacted(error: unknown): error is QuorateError {
   return hasReason(error, 'compacted')
 }
 
-/** When a key was deleted. Nobody knows of what was before `since`. */
+/** The revisions at which a key was deleted. History before `since` is compacted. */
 interface Deletions {
   readonly deletions: readonly bigint[]
   readonly since: bigint
 }
 
-/** A look at a key as it was does not tell when it went. History does, and a watch reads that. */
+/** Finds deletions with a watch, because a historical read does not show when a key was deleted. */
 async function deletionsOf(
   client: Client,
   key: string,
@@ -63,7 +66,7 @@ async function deletionsOf(
   since = 1n,
 ): Promise<Deletions> {
   const watcher = client.watch(key, { startRevision: since, only: 'delete' })
-  // Where no WebSocket opens nobody can be asked whether that was all, and silence has to say it.
+  // Without a WebSocket there are no progress requests, so treat silence as the end of the history.
   const silence = setTimeout(() => watcher.close(), 3000)
   const deletions: bigint[] = []
   try {
@@ -84,8 +87,8 @@ async function deletionsOf(
 const PROGRESS = '{"progress_request":{}}'
 
 /**
- * What `versionsOf` needs of its client: WebSockets that ask up to which revision all is told. An
- * etcd does not answer while it is still telling of the past, so they ask again and again.
+ * Returns the client options that `keyHistory` needs: WebSockets that request watch progress. They
+ * repeat the request, because etcd ignores it while a watch is catching up.
  */
 export function asking(): Pick<ConnectOptions, 'WebSocket'> {
   if (globalThis.WebSocket === undefined) return {}

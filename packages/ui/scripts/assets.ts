@@ -1,6 +1,6 @@
 /**
- * Makes the files of the dashboard, and of them `dist/assets.js`: a module with all of them as
- * text, which a Worker can have in its bundle.
+ * Builds the dashboard into `dist/assets.js`, a module that holds every file as text so that a
+ * Worker can bundle it.
  */
 import { globSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -19,7 +19,7 @@ export interface Asset {
 
 const TYPES = { js: 'text/javascript; charset=utf-8', css: 'text/css; charset=utf-8' } as const
 
-/** By the name that each file has in a page: what it is made of. */
+/** Maps each entry point to its output name. */
 const PAGES = {
   'main.tsx': 'app',
   'style.css': 'style',
@@ -34,7 +34,7 @@ function bundle(files: Readonly<Record<string, string>>, names: Readonly<Record<
       in: `packages/ui/src/${file}`,
       out,
     })),
-    // The name tells the content, so a browser may keep it for ever.
+    // The name includes a content hash, so browsers can cache the file forever.
     entryNames: '[name]-[hash]',
     outdir: 'dist',
     write: false,
@@ -53,12 +53,15 @@ function bundle(files: Readonly<Record<string, string>>, names: Readonly<Record<
   })
 }
 
-/** By path: the dashboard at `/ui`, the HTTP API at `/docs`, and what these pages load. */
+/**
+ * Returns the assets by path: the dashboard at `/ui`, the API reference at `/docs`, and their
+ * files.
+ */
 function makeAssets(): Record<string, Asset> {
-  // What few ever need comes when it is wanted, so it is a file by itself.
+  // Few users need protobuf descriptors, so that code is a separate file that loads on demand.
   const later = bundle({ 'keys/descriptors.ts': 'descriptors' }, {})
   const [descriptors] = later.outputFiles
-  if (descriptors === undefined) throw new Error('esbuild has made nothing')
+  if (descriptors === undefined) throw new Error('esbuild produced no output')
   const now = bundle(PAGES, { DESCRIPTORS: `./${basename(descriptors.path)}` })
   const assets: Record<string, Asset> = {}
   const pages = new Map(
@@ -70,7 +73,7 @@ function makeAssets(): Record<string, Asset> {
   for (const { path, text } of [...now.outputFiles, ...later.outputFiles]) {
     const name = path.slice(path.lastIndexOf('/') + 1)
     const [, stem, extension] = /^(\w+)-.*\.(js|css)$/.exec(name) ?? []
-    if (extension === undefined) throw new Error(`esbuild has made ${name}`)
+    if (extension === undefined) throw new Error(`esbuild produced an unexpected file: ${name}`)
     assets[`/ui/${name}`] = { type: TYPES[extension as keyof typeof TYPES], body: text }
     for (const [path, page] of pages)
       pages.set(path, page.replace(`ui/${stem}.${extension}`, `ui/${name}`))
@@ -84,14 +87,14 @@ function makeAssets(): Record<string, Asset> {
 }
 
 const built = join(own, 'dist/assets.js')
-/** What the files are made of, as far as it changes. */
+/** The build inputs that are checked for changes. */
 const SOURCES = [
   'packages/{ui,client}/{src,scripts}/**',
   OPENAPI,
   'node_modules/.package-lock.json',
 ]
 
-/** Makes them only if something has changed since they were made. */
+/** Rebuilds the assets if any input has changed. */
 export function updateAssets(): void {
   const timeOf = (path: string) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
   const since = timeOf(built)
@@ -99,7 +102,7 @@ export function updateAssets(): void {
   if (sources.some((path) => timeOf(join(root, path)) >= since)) buildAssets()
 }
 
-/** Whole or not at all: another build may be running, and what it makes be in use. */
+/** Writes the module atomically, because another build may be running or using the output. */
 export function buildAssets(): Record<string, Asset> {
   const assets = makeAssets()
   const partial = `${built}.${process.pid}`

@@ -1,4 +1,4 @@
-/** Changes of files: shown before they are made, and made all or not at all. */
+/** File edits that are previewed first and then applied all or nothing. */
 import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { CommandError } from '../errors.ts'
@@ -11,30 +11,30 @@ export interface Edit {
   readonly after: string
 }
 
-/** As `diff -u` and git say it. */
+/** Formats an edit as a unified diff. */
 export function differenceOf({ file, before, after }: Edit, paint: Paint): string {
   const name = relative('', file)
   const head = [`--- ${name}`, `+++ ${name}`].map((line) => `${paint('bold', line)}\n`)
   return head.join('') + diffTexts(printable(before, true), printable(after, true), paint)
 }
 
-/** If one can't be written, those before it are as they were. */
+/** Applies all edits. If one fails, rolls back the earlier ones. */
 export function applyAll(edits: readonly Edit[]): void {
   const done: Edit[] = []
   try {
     for (const edit of edits) {
       if (readFileSync(edit.file, 'utf8') !== edit.before)
-        throw new Error(`${relative('', edit.file)} was changed meanwhile`)
+        throw new Error(`${relative('', edit.file)} was modified by another process`)
       replace(edit.file, edit.after)
       done.push(edit)
     }
   } catch (error) {
     for (const { file, before } of done) replace(file, before)
-    throw new CommandError(`Nothing is changed: ${(error as Error).message}`)
+    throw new CommandError(`Nothing was changed: ${(error as Error).message}`)
   }
 }
 
-/** Whole or not at all. */
+/** Replaces a file atomically. */
 function replace(file: string, text: string): void {
   const part = `${file}.${process.pid}`
   try {

@@ -1,6 +1,6 @@
-/** The main module of an app's Worker. */
+/** Inspects and edits the main module of an app's Worker. */
 
-/** Whether the module has an export of this name, by its own hand or another's. */
+/** Reports whether the module exports or re-exports this name. */
 export function hasExport(source: string, name: string): boolean {
   const code = source.replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, '')
   return new RegExp(
@@ -8,13 +8,13 @@ export function hasExport(source: string, name: string): boolean {
   ).test(code)
 }
 
-/** What may stand above and between the imports at the top of a module, and they themselves. */
+/** Matches one item at the top of a module: whitespace, a comment, a directive or an import. */
 const HEAD =
   /^(?:\s+|\/\/.*|\/\*[\s\S]*?\*\/|['"]use \w+['"];?|import\b(?!\s*\()[^'"]*(['"])[^'"\n]*\1(?:\s*with\s*\{[^}]*\})?[^\S\n]*;?)/
 
 /**
- * The module with `export { name } from 'from'` below its first imports, written as they are: with
- * their quotes, and with a semicolon if they have one.
+ * Inserts `export { name } from 'from'` after the leading imports, in their quote and semicolon
+ * style.
  */
 export function withExport(source: string, name: string, from: string): string {
   let [at, end, last] = [0, 0, '']
@@ -24,7 +24,7 @@ export function withExport(source: string, name: string, from: string): string {
     at += part.length
     if (part.startsWith('import')) [end, last] = [at, part]
   }
-  // What is said of the import stays beside it.
+  // Keep a trailing comment on the same line as its import.
   end += /^[^\S\n]*\/\/.*/.exec(source.slice(end))?.[0].length ?? 0
   const quote = last.includes('"') ? '"' : "'"
   const line = `export { ${name} } from ${quote}${from}${quote}${last.endsWith(';') ? ';' : ''}`

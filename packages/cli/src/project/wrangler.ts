@@ -1,4 +1,4 @@
-/** wrangler, as the project or the machine has it. */
+/** Runs wrangler from PATH or from the project's node_modules. */
 import { spawn } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
@@ -68,7 +68,7 @@ async function spawnWrangler(
   const child = spawn('wrangler', [...args], {
     cwd: folder,
     env: { ...process.env, PATH, WRANGLER_OUTPUT_FILE_PATH: outputFile },
-    // What it says is for people, and stdout is for what comes of the command.
+    // Send wrangler's output to stderr, because stdout is reserved for the command's result.
     stdio: [input === undefined ? 'inherit' : 'pipe', capture ? 'pipe' : 2, 'inherit'],
     shell: process.platform === 'win32',
   })
@@ -82,9 +82,9 @@ async function spawnWrangler(
   const code = await exited.catch(({ code, message }: NodeJS.ErrnoException) => {
     const isMissing = code === 'ENOENT'
     throw new CommandError(
-      isMissing ? 'wrangler is not here' : message,
+      isMissing ? 'wrangler is not installed' : message,
       undefined,
-      isMissing ? 'Install it: npm install --save-dev wrangler' : undefined,
+      isMissing ? 'Install it with: npm install --save-dev wrangler' : undefined,
     )
   })
   return { code, stdout: await said }

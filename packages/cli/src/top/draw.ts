@@ -9,7 +9,7 @@ interface Room {
   readonly rows: number
 }
 
-/** A look, and what has happened since the one before it, in lines that fit. */
+/** Renders a sample, with rates since the previous one, as lines that fit the screen. */
 export function drawn(look: Look, before: Look | undefined, room: Room, paint: Paint): string[] {
   const seconds = (look.at - (before?.at ?? look.at)) / 1000
   const calls = look.members.map((member) => {
@@ -28,7 +28,7 @@ function headOf({ members, leases, alarms }: Look, columns: number, paint: Paint
   const leader = leaderOf(members)
   const { header, dbSize = 0n, raftTerm } = leader?.status ?? {}
   const parts = [
-    leader === undefined ? 'nobody leads' : `${leader.name} leads in term ${raftTerm}`,
+    leader === undefined ? 'no leader' : `leader ${leader.name}, term ${raftTerm}`,
     ...(header ? [`revision ${header.revision}`, formatSize(dbSize)] : []),
     ...(leases === undefined ? [] : [`${leases} leases`]),
   ]
@@ -37,7 +37,9 @@ function headOf({ members, leases, alarms }: Look, columns: number, paint: Paint
   return [paint(style, printable(parts.join(', ')).slice(0, columns)), ...alarm]
 }
 
-/** The member that others say leads, or that says so itself. */
+/**
+ * Returns the leader according to the member with the highest term, if that leader is reachable.
+ */
 function leaderOf(members: readonly MemberLook[]): MemberLook | undefined {
   const newest = members
     .flatMap(({ status }) => (status === undefined ? [] : [status]))
@@ -61,9 +63,9 @@ function membersTable(
   const rows = members.map((member, i) => {
     const { name, status, metrics, way } = member
     const [region = '-', lead] = [regions.get(name), leader?.status]
-    if (status === undefined) return [name, region, 'no answer']
+    if (status === undefined) return [name, region, 'unreachable']
     const role = member === leader ? 'leader' : status.isLearner ? 'learner' : 'follower'
-    // They were not asked in the same moment.
+    // The lag can be negative, because the members are not polled at the same instant.
     const lag = lead ? lead.raftAppliedIndex - status.raftAppliedIndex : 0n
     const all = sumOf(calls[i]?.values() ?? [])
     return [
@@ -75,12 +77,12 @@ function membersTable(
     ]
   })
   return [
-    ['MEMBER', 'REGION', 'ROLE', 'LAG', 'CALLS/S', 'P50', 'P99', 'WAY', 'WATCHES', 'SIZE'],
+    ['MEMBER', 'REGION', 'ROLE', 'LAG', 'CALLS/S', 'P50', 'P99', 'RTT', 'WATCHES', 'SIZE'],
     ...rows,
   ]
 }
 
-/** What the members are asked for, the most frequent first. */
+/** Returns a row for each request type, most frequent first. */
 function callsTable(calls: readonly ReadonlyMap<string, Histogram>[], seconds: number): Row[] {
   const types = new Set(calls.flatMap((one) => [...one.keys()]))
   const all = [...types].map((type) => {
@@ -108,7 +110,7 @@ function millisecondsOf(seconds: number): string {
   return ms < 10 ? `${ms.toFixed(1)} ms` : `${Math.round(ms)} ms`
 }
 
-/** Without the last columns where there is no room for them. Numbers stand on the right. */
+/** Lays out a table with right-aligned numbers. Drops trailing columns that do not fit. */
 function table([head = [], ...rows]: readonly Row[], columns: number, paint: Paint): string[] {
   const cells = [head, ...rows].map((row) => row.map((cell) => printable(cell)))
   const widths = head.map((_, i) => Math.max(...cells.map((row) => row[i]?.length ?? 0)))
@@ -123,6 +125,6 @@ function table([head = [], ...rows]: readonly Row[], columns: number, paint: Pai
       .map((cell, i) => (isText(i) ? cell.padEnd(widths[i] ?? 0) : cell.padStart(widths[i] ?? 0)))
       .join('  ')
       .trimEnd()
-    return y === 0 ? paint('dim', line) : row[2] === 'no answer' ? paint('red', line) : line
+    return y === 0 ? paint('dim', line) : row[2] === 'unreachable' ? paint('red', line) : line
   })
 }

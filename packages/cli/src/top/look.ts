@@ -1,4 +1,4 @@
-/** One look at a cluster: what each of its members says of itself. */
+/** Polls the status and metrics of every member for `quorate top`. */
 import type { Client } from '@quorate/client'
 import { Alarm, LeaseLeases, MemberList, Status, type StatusResponse } from '@quorate/client/rpc'
 import type { Command } from 'commander'
@@ -10,28 +10,28 @@ import { type Metrics, metricsOf } from './metrics.ts'
 export interface MemberLook {
   readonly name: string
   readonly id: bigint
-  /** Undefined: it does not answer. */
+  /** Undefined if the member is unreachable. */
   readonly status: StatusResponse | undefined
-  /** Undefined: it does not tell whoever asks. */
+  /** Undefined if the user may not read metrics. */
   readonly metrics: Metrics | undefined
-  /** Milliseconds there and back, without those at the member. */
+  /** The round-trip time in milliseconds, excluding the time spent in the member. */
   readonly way: number | undefined
 }
 
 export interface Look {
-  /** Milliseconds, of no certain clock. */
+  /** A monotonic timestamp in milliseconds. */
   readonly at: number
   readonly members: readonly MemberLook[]
   readonly leases: number | undefined
   readonly alarms: readonly string[]
 }
 
-/** Milliseconds. Who does not answer by then is shown as such. */
+/** A member that does not respond within this time is shown as unreachable. */
 const TIMEOUT = 2000
-/** Milliseconds between two counts of leases. */
+/** The interval between lease counts, in milliseconds. */
 const LEASES_MS = 10_000
 
-/** What looks at the cluster that the flags name, again and again. */
+/** Returns a function that takes a sample of the cluster selected by the global flags. */
 export async function lookerAt(command: Command): Promise<() => Promise<Look>> {
   const globals = globalsOf(command)
   const client = await connect(command)
@@ -64,7 +64,7 @@ export async function lookerAt(command: Command): Promise<() => Promise<Look>> {
     return { name, id, status, metrics: scrape?.metrics, way: scrape?.way }
   }
 
-  // There may be a great many of them, and each is in the answer.
+  // Count leases less often, because the response lists every lease.
   const leases = { askAt: 0, count: undefined as number | undefined }
   const countLeases = async (): Promise<void> => {
     if (performance.now() < leases.askAt) return

@@ -1,4 +1,4 @@
-/** What a member counts, as Prometheus reads it, and what it has counted since. */
+/** Parses Prometheus metrics and computes the differences between scrapes. */
 
 interface Sample {
   readonly labels: Readonly<Record<string, string>>
@@ -24,14 +24,14 @@ export function valueIn(metrics: Metrics | undefined, name: string): number | un
   return metrics?.get(name)?.[0]?.value
 }
 
-/** How long calls took: how many at most as long as each bound, in seconds. */
+/** A cumulative latency histogram: maps each upper bound, in seconds, to a request count. */
 export type Histogram = ReadonlyMap<number, number>
 
 const DURATION = 'etcd_server_request_duration_seconds_bucket'
-/** What this program itself asks, again and again. */
+/** The requests that `top` itself sends, which are not counted. */
 const OWN = /^(Status|MemberList|LeaseLeases|Alarm)$/
 
-/** Calls between two looks at a member, by their name. */
+/** Returns a histogram for each request type, covering the time between two scrapes. */
 export function callsBetween(before: Metrics | undefined, after: Metrics): Map<string, Histogram> {
   const count = (metrics: Metrics | undefined) => {
     const byType = new Map<string, Map<number, number>>()
@@ -40,7 +40,7 @@ export function callsBetween(before: Metrics | undefined, after: Metrics): Map<s
       if (OWN.test(type)) continue
       const bounds = byType.get(type) ?? new Map<number, number>()
       const bound = le === '+Inf' ? Number.POSITIVE_INFINITY : Number(le)
-      // Calls that failed are counted apart.
+      // Failed requests are a separate series, so add the series up.
       byType.set(type, bounds.set(bound, (bounds.get(bound) ?? 0) + value))
     }
     return byType
@@ -48,7 +48,7 @@ export function callsBetween(before: Metrics | undefined, after: Metrics): Map<s
   const [old, young] = [count(before), count(after)]
   for (const [type, bounds] of young) {
     const past = old.get(type)
-    // A member that has begun anew counts from zero again.
+    // Counters reset when a member restarts.
     const isAnew = callsIn(past) > callsIn(bounds)
     if (past && !isAnew) for (const [le, n] of bounds) bounds.set(le, n - (past.get(le) ?? 0))
   }
@@ -65,7 +65,7 @@ export function callsIn(histogram: Histogram | undefined): number {
   return histogram?.get(Number.POSITIVE_INFINITY) ?? 0
 }
 
-/** Seconds within which this share of the calls was answered, as near as the bounds tell. */
+/** Estimates a latency quantile in seconds by interpolating within its bucket. */
 export function quantile(histogram: Histogram, share: number): number | undefined {
   const rank = callsIn(histogram) * share
   if (rank === 0) return undefined

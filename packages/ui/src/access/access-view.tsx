@@ -1,4 +1,4 @@
-/** Who may do what. */
+/** The Access tab: users, roles and permissions. */
 
 import { AuthDisable, AuthEnable } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
@@ -27,7 +27,7 @@ export function AccessView({ session }: { readonly session: Session }) {
   if (failed !== null || access === null)
     return (
       <div class="page">
-        {failed === null ? <p class="hint">Reading…</p> : <Failure>{failed.why}</Failure>}
+        {failed === null ? <p class="hint">Loading…</p> : <Failure>{failed.why}</Failure>}
       </div>
     )
   const part = { session, access, onDone: read }
@@ -40,7 +40,7 @@ export function AccessView({ session }: { readonly session: Session }) {
   )
 }
 
-/** Whether anybody is asked who they are. */
+/** Shows whether authentication is enabled, and lets root toggle it. */
 function Switch({ session, access: { isEnabled, users } }: PartProps) {
   const [isAsking, setAsking] = useState(false)
   const hasRoot = users.some(({ name, roles }) => name === 'root' && roles.includes('root'))
@@ -54,29 +54,31 @@ function Switch({ session, access: { isEnabled, users } }: PartProps) {
       <div class="bar">
         <p>
           {isEnabled
-            ? 'Auth is on: who calls has to log in, and may do what is granted here.'
-            : 'Auth is off: whoever reaches the cluster may do everything, whatever stands here.'}
-          {!isEnabled && !hasRoot && ' To switch it on, add a user root with the role root first.'}
+            ? 'Authentication is enabled. Clients must log in and have only the permissions granted below.'
+            : 'Authentication is disabled. Anyone who can reach the cluster has full access, regardless of the permissions below.'}
+          {!isEnabled &&
+            !hasRoot &&
+            ' To enable it, first add a user named root with the root role.'}
         </p>
         <span class="space" />
         {(isEnabled || hasRoot) && (
           <button type="button" onClick={() => setAsking(true)}>
-            Switch auth {isEnabled ? 'off' : 'on'}
+            {isEnabled ? 'Disable' : 'Enable'} authentication
           </button>
         )}
       </div>
       {isAsking && (
         <Question
-          title={`Switch auth ${isEnabled ? 'off' : 'on'}?`}
-          action={isEnabled ? 'Switch off' : 'Switch on'}
+          title={`${isEnabled ? 'Disable' : 'Enable'} authentication?`}
+          action={isEnabled ? 'Disable' : 'Enable'}
           isDangerous={isEnabled}
           onResponse={turn}
           onClose={() => setAsking(false)}
         >
           <p>
             {isEnabled
-              ? 'From then on whoever reaches the cluster may read and change everything. Users and roles stay for when it is switched on again.'
-              : 'From then on every call needs a login: programs without one are refused at once. You log in here as root, so be sure that you know its password.'}
+              ? 'Anyone who can reach the cluster will be able to read and change everything. Users and roles are kept in case you enable it again.'
+              : 'Every request will require a login, and clients without credentials will be rejected immediately. Make sure that you know the root password, because you will need it to log in here.'}
           </p>
         </Question>
       )}

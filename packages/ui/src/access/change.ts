@@ -1,4 +1,4 @@
-/** Changes of users and roles, as the calls that they take. */
+/** Saves changes to users and roles as a series of auth calls. */
 import type { Client } from '@quorate/client'
 import {
   RoleAdd,
@@ -12,7 +12,10 @@ import {
 import { endOf, type Raw, rawOf, toBytes } from '../keys/raw.ts'
 import type { Grant, Role, User } from './read.ts'
 
-/** Makes or changes a user. An empty password: a new user has none, another keeps its own. */
+/**
+ * Creates or updates a user. If `password` is empty, a new user gets no password and an existing
+ * user keeps the current one.
+ */
 export async function saveUser(
   client: Client,
   before: User | null,
@@ -23,7 +26,7 @@ export async function saveUser(
     await client.call(UserAdd, { name, password, options: { no_password: password === '' } })
   else if (password !== '') await client.call(UserChangePassword, { name, password })
   const had = before?.roles ?? []
-  // Granted first: who loses one role for another is not without any meanwhile.
+  // Grant before revoking, so that a user who switches roles is never left without one.
   for (const role of roles.filter((one) => !had.includes(one)))
     await client.call(UserGrantRole, { user: name, role })
   for (const role of had.filter((one) => !roles.includes(one)))
@@ -54,14 +57,14 @@ export function isSameRange(a: Pick<Grant, 'key' | 'end'>, b: Pick<Grant, 'key' 
 }
 
 export const RANGES = {
-  prefix: 'Keys that begin with',
-  key: 'The key',
-  between: 'Keys from',
+  prefix: 'Key prefix',
+  key: 'Single key',
+  between: 'Key range',
   all: 'All keys',
 } as const
 export type RangeKind = keyof typeof RANGES
 
-/** A range as etcd writes it; null: more has to be said of it. */
+/** Returns the range in etcd's representation, or null if the input is incomplete. */
 export function rangeOf(
   kind: RangeKind,
   from: string,

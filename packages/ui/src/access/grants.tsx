@@ -5,11 +5,11 @@ export interface GrantsProps {
   readonly roles: readonly Role[]
 }
 
-/** What roles of these names open. */
+/** Lists the combined permissions of the named roles. */
 export function Grants({ names, roles }: GrantsProps) {
-  if (names.includes('root')) return <>everything</>
+  if (names.includes('root')) return <>full access</>
   const grants = grantsOf(names, roles)
-  if (grants.length === 0) return <>nothing</>
+  if (grants.length === 0) return <>no access</>
   return (
     <>
       {grants.map((grant) => (

@@ -1,4 +1,4 @@
-/** Users, roles and the keys that these open, as far as whoever asks may know them. */
+/** Loads the users, roles and permissions that the current user may see. */
 import {
   AuthStatus,
   type Permission,
@@ -13,12 +13,12 @@ import { type Session, spanOf } from '../session.ts'
 export interface PartProps {
   readonly session: Session
   readonly access: Access
-  /** Reads all of it again. */
+  /** Reloads users and roles. */
   readonly onDone: () => void
 }
 
 export interface Grant {
-  /** The range as etcd has it, which is how it is revoked. */
+  /** The range exactly as etcd stores it, which is needed to revoke it. */
   readonly key: Raw
   readonly end: Raw
   readonly reads: boolean
@@ -41,10 +41,10 @@ export interface Access {
   readonly roles: readonly Role[]
 }
 
-/** All of them to root, else the user's own. */
+/** Returns all users and roles for root, and only the user's own otherwise. */
 export async function readAccess({ client, user, isRoot }: Session): Promise<Access> {
   const own = isRoot ? null : user
-  // Who is not root has had to log in.
+  // A non-root session exists only if authentication is enabled.
   const isEnabled = !isRoot || (await client.call(AuthStatus, {})).enabled
   const names = own === null ? (await client.call(UserList, {})).users : [own]
   const users = await Promise.all(
@@ -68,20 +68,20 @@ function grantOf({ permType, key, range_end }: Permission): Grant {
   return { key: toRaw(key), end: toRaw(range_end), reads, writes }
 }
 
-/** A range in words. */
+/** Describes a key range for display. */
 export function describe({ key, end }: Pick<Grant, 'key' | 'end'>): string {
   const { from, to } = spanOf(key, end)
   if (to === `${from}\0`) return show(from)
   if (from === '' && to === null) return 'all keys'
   if (to === endOf(from)) return `${show(from)}…`
-  return to === null ? `from ${show(from)} on` : `from ${show(from)} up to ${show(to)}`
+  return to === null ? `${show(from)} and later` : `from ${show(from)} up to ${show(to)}`
 }
 
 export function rightsText({ reads, writes }: Pick<Grant, 'reads' | 'writes'>): string {
-  return reads && writes ? 'read and write' : reads ? 'read' : writes ? 'write' : 'nothing'
+  return reads && writes ? 'read and write' : reads ? 'read' : writes ? 'write' : 'no access'
 }
 
-/** What roles open, each range once. */
+/** Returns the combined permissions of the named roles, with one entry per range. */
 export function grantsOf(names: readonly string[], roles: readonly Role[]): readonly Grant[] {
   const found = new Map<string, Grant>()
   for (const { name, grants } of roles)
@@ -98,7 +98,7 @@ export function grantsOf(names: readonly string[], roles: readonly Role[]): read
   return [...found.values()].sort((a, b) => (a.key < b.key ? -1 : 1))
 }
 
-/** What a user may do with a key. */
+/** Returns a user's permissions for a key. */
 export function rightsOf(user: User, roles: readonly Role[], key: Raw) {
   if (user.roles.includes('root')) return { reads: true, writes: true }
   const grants = grantsOf(user.roles, roles).filter((grant) => {

@@ -1,4 +1,4 @@
-/** Roles, and the keys that they open. */
+/** The roles table and the role editor. */
 import { RoleDelete } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import { Question } from '../parts/dialog.tsx'
@@ -30,11 +30,11 @@ export function Roles(props: PartProps) {
       <Table
         items={roles}
         keyOf={({ name }) => name}
-        empty="There are no roles."
+        empty="No roles yet."
         columns={[
           { title: 'Name', cell: ({ name }) => name },
-          { title: 'Keys', cell: ({ name }) => <Grants names={[name]} roles={roles} /> },
-          { title: 'Users', cell: ({ name }) => holders(name).join(', ') || 'nobody' },
+          { title: 'Permissions', cell: ({ name }) => <Grants names={[name]} roles={roles} /> },
+          { title: 'Users', cell: ({ name }) => holders(name).join(', ') || 'none' },
         ]}
         tasks={session.isRoot ? changesOf('role', setTask) : null}
       />
@@ -43,7 +43,7 @@ export function Roles(props: PartProps) {
       )}
       {task !== null && task !== 'new' && task.kind === 'delete' && (
         <Question
-          title={`Delete the role ${task.item.name}?`}
+          title={`Delete role ${task.item.name}?`}
           action="Delete"
           isDangerous
           onResponse={async () => {
@@ -54,8 +54,8 @@ export function Roles(props: PartProps) {
         >
           <p>
             {holders(task.item.name).length === 0
-              ? 'Nobody has it.'
-              : `${holders(task.item.name).join(', ')} may no longer do what only this role allows.`}
+              ? 'No users have this role.'
+              : `${holders(task.item.name).join(', ')} will lose the permissions that only this role grants.`}
           </p>
         </Question>
       )}
@@ -92,7 +92,7 @@ function Rights({ label, rights, onChange }: RightsProps) {
 }
 
 interface RoleFormProps extends PartProps {
-  /** Null: a new one. */
+  /** Null when adding a role. */
   readonly before: Role | null
   readonly onClose: () => void
 }
@@ -105,14 +105,14 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
   const [draft, setDraft] = useState(NOTHING)
   const { kind, from, to, reads, writes } = draft
   const range = rangeOf(kind, from, to)
-  /** With what is being written, so that nobody has to add the last one first. */
+  /** Includes the permission being typed, so that the user can save without adding it first. */
   const all =
     range === null
       ? grants
       : [...grants.filter((one) => !isSameRange(one, range)), { ...range, reads, writes }]
   return (
     <Question
-      title={before === null ? 'Add a role' : `Role ${before.name}`}
+      title={before === null ? 'Add role' : `Edit role ${before.name}`}
       action={before === null ? 'Add' : 'Save'}
       isReady={name !== '' && (range !== null || from === '')}
       onResponse={async () => {
@@ -134,7 +134,7 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
         <div key={`${grant.key} ${grant.end}`} class="grant">
           <span class="mono break">{describe(grant)}</span>
           <Rights
-            label={`Rights in ${describe(grant)}`}
+            label={`Access to ${describe(grant)}`}
             rights={grant}
             onChange={(rights) => setGrants(grants.with(i, { ...grant, ...rights }))}
           />
@@ -149,9 +149,9 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
         </div>
       ))}
       <fieldset class="draft">
-        <legend>Grant</legend>
+        <legend>New permission</legend>
         <select
-          aria-label="Which keys"
+          aria-label="Range type"
           value={kind}
           onChange={(event) => setDraft({ ...draft, kind: event.currentTarget.value as RangeKind })}
         >
@@ -174,15 +174,15 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
         {kind === 'between' && (
           <input
             class="mono"
-            aria-label="Up to, without it"
-            placeholder="up to, without it"
+            aria-label="Range end (exclusive)"
+            placeholder="range end (exclusive)"
             spellcheck={false}
             value={to}
             onInput={(event) => setDraft({ ...draft, to: event.currentTarget.value })}
           />
         )}
         <Rights
-          label="Rights"
+          label="Access level"
           rights={draft}
           onChange={(rights) => setDraft({ ...draft, ...rights })}
         />
@@ -194,7 +194,7 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
             setDraft(NOTHING)
           }}
         >
-          One more
+          Add another
         </button>
       </fieldset>
     </Question>

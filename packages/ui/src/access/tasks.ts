@@ -1,9 +1,9 @@
-/** What root can do with users and roles alike. */
+/** The row actions shared by the users and roles tables. */
 import type { RowTask } from '../parts/table.tsx'
 
 export type Task<T> = 'new' | { readonly kind: 'edit' | 'delete'; readonly item: T }
 
-/** The buttons of a row. The role root is as it is. */
+/** Returns the actions for a row. The root role cannot be edited. */
 export function changesOf<T extends { readonly name: string }>(
   noun: 'user' | 'role',
   onChoose: (task: Task<T>) => void,

@@ -1,4 +1,4 @@
-/** Users, and what each may do. */
+/** The users table and the user editor. */
 import { UserDelete } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import { rawOf } from '../keys/raw.ts'
@@ -24,8 +24,8 @@ export function Users(props: PartProps) {
         <span class="space" />
         <input
           type="search"
-          aria-label="Who may touch the key"
-          placeholder="Who may touch the key…"
+          aria-label="Check access to a key"
+          placeholder="Check access to a key…"
           spellcheck={false}
           value={wanted}
           onInput={(event) => setWanted(event.currentTarget.value)}
@@ -39,12 +39,12 @@ export function Users(props: PartProps) {
       <Table
         items={users}
         keyOf={({ name }) => name}
-        empty="There are no users."
+        empty="No users yet."
         columns={[
           { title: 'Name', cell: ({ name }) => name },
           { title: 'Roles', cell: (user) => user.roles.join(', ') || 'none' },
           {
-            title: wanted === '' ? 'May do' : `May do with ${wanted}`,
+            title: wanted === '' ? 'Permissions' : `Access to ${wanted}`,
             cell: (user) =>
               wanted === '' ? (
                 <Grants names={user.roles} roles={roles} />
@@ -53,7 +53,7 @@ export function Users(props: PartProps) {
               ),
           },
         ]}
-        isFaint={(user) => wanted !== '' && rightsText(rightsToWanted(user)) === 'nothing'}
+        isFaint={(user) => wanted !== '' && rightsText(rightsToWanted(user)) === 'no access'}
         tasks={session.isRoot ? changesOf('user', setTask) : null}
       />
       {task !== null && (task === 'new' || task.kind === 'edit') && (
@@ -61,7 +61,7 @@ export function Users(props: PartProps) {
       )}
       {task !== null && task !== 'new' && task.kind === 'delete' && (
         <Question
-          title={`Delete the user ${task.item.name}?`}
+          title={`Delete user ${task.item.name}?`}
           action="Delete"
           isDangerous
           onResponse={async () => {
@@ -70,7 +70,10 @@ export function Users(props: PartProps) {
           }}
           onClose={close}
         >
-          <p>Whoever is logged in as {task.item.name} is refused from then on. Its roles stay.</p>
+          <p>
+            Clients logged in as {task.item.name} will lose access. The user's roles are not
+            deleted.
+          </p>
         </Question>
       )}
     </section>
@@ -78,7 +81,7 @@ export function Users(props: PartProps) {
 }
 
 interface UserFormProps extends PartProps {
-  /** Null: a new one. */
+  /** Null when adding a user. */
   readonly before: User | null
   readonly onClose: () => void
 }
@@ -87,15 +90,15 @@ function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
   const [name, setName] = useState(before?.name ?? '')
   const [password, setPassword] = useState('')
   const [chosen, setChosen] = useState<readonly string[]>(before?.roles ?? [])
-  // The role root is there without having been made.
+  // The root role can be granted even if it was never created.
   const all = [...new Set(['root', ...access.roles.map((role) => role.name), ...chosen])]
   return (
     <Question
-      title={before === null ? 'Add a user' : `User ${before.name}`}
+      title={before === null ? 'Add user' : `Edit user ${before.name}`}
       action={before === null ? 'Add' : 'Save'}
       isReady={name !== ''}
       onResponse={async () => {
-        // Where it fails half way, what has been done is shown.
+        // Reload even after a failure, because some of the changes may have been applied.
         await saveUser(session.client, before, { name, roles: chosen }, password).finally(onDone)
       }}
       onClose={onClose}
@@ -113,8 +116,8 @@ function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
       )}
       <label>
         {before === null
-          ? 'Password (without one only a certificate lets it in)'
-          : 'New password (empty: stays as it is)'}
+          ? 'Password (leave empty to disable password login)'
+          : 'New password (leave empty to keep the current one)'}
         <input
           type="password"
           autocomplete="new-password"
@@ -142,7 +145,7 @@ function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
         ))}
       </fieldset>
       <div>
-        <p class="hint">May then do</p>
+        <p class="hint">Effective permissions</p>
         <Grants names={chosen} roles={access.roles} />
       </div>
     </Question>
