@@ -6,43 +6,43 @@ import { stdinLines } from './input.ts'
 import { printable } from './output/terminal.ts'
 
 /** Reads a line without echoing it. Without a terminal, reads the next line of stdin. */
-export async function askSecret(question: string): Promise<string> {
+export async function promptSecret(question: string): Promise<string> {
   process.stderr.write(question)
-  const secret = await (process.stdin.isTTY ? unseenLine() : nextLine())
+  const secret = await (process.stdin.isTTY ? readHiddenLine() : nextLine())
   process.stderr.write('\n')
   if (secret === undefined) throw new CommandError('no password was given', EXIT.badArguments)
   return secret
 }
 
-async function unseenLine(): Promise<string | undefined> {
+async function readHiddenLine(): Promise<string | undefined> {
   const output = new Writable({ write: (_chunk, _encoding, done) => done() })
   const lines = createInterface({ input: process.stdin, output, terminal: true })
-  const gone = goneFrom(lines)
+  const closed = whenClosed(lines)
   try {
-    return await Promise.race([lines.question(''), gone])
+    return await Promise.race([lines.question(''), closed])
   } finally {
     lines.close()
   }
 }
 
 /** Shared by all prompts, because a reader buffers input beyond the line that it returns. */
-let given: AsyncIterator<string> | undefined
+let reader: AsyncIterator<string> | undefined
 
 async function nextLine(): Promise<string | undefined> {
-  given ??= stdinLines()[Symbol.asyncIterator]()
-  const { done, value } = await given.next()
+  reader ??= stdinLines()[Symbol.asyncIterator]()
+  const { done, value } = await reader.next()
   return done ? undefined : value
 }
 
 /** Asks a yes/no question. Returns false if there is no terminal. */
-export async function isAgreed(question: string): Promise<boolean> {
-  return /^y(es)?$/i.test((await ask(`${printable(question, true)} [y/N] `)) ?? '')
+export async function confirm(question: string): Promise<boolean> {
+  return /^y(es)?$/i.test((await prompt(`${printable(question, true)} [y/N] `)) ?? '')
 }
 
 /** Asks the user to pick one of `letters`. Returns the last letter if there is no input. */
 export async function choose(question: string, letters: string): Promise<string> {
   for (;;) {
-    const response = await ask(`${question} [${[...letters].join('/')}] `)
+    const response = await prompt(`${question} [${[...letters].join('/')}] `)
     if (response === undefined) return letters.slice(-1)
     const letter = response.slice(0, 1).toLowerCase()
     if (letter !== '' && letters.includes(letter)) return letter
@@ -50,19 +50,19 @@ export async function choose(question: string, letters: string): Promise<string>
 }
 
 /** Returns undefined if there is no terminal or the user closes the input. */
-async function ask(question: string): Promise<string | undefined> {
+async function prompt(question: string): Promise<string | undefined> {
   const { stdin: input, stderr: output } = process
   if (!input.isTTY) return undefined
   const lines = createInterface({ input, output })
-  const gone = goneFrom(lines)
+  const closed = whenClosed(lines)
   try {
-    return await Promise.race([lines.question(question).then((line) => line.trim()), gone])
+    return await Promise.race([lines.question(question).then((line) => line.trim()), closed])
   } finally {
     lines.close()
   }
 }
 
 /** Resolves on end of input or Ctrl-C, when a pending `question()` would never settle. */
-function goneFrom(lines: Interface): Promise<undefined> {
+function whenClosed(lines: Interface): Promise<undefined> {
   return new Promise((resolve) => lines.once('close', () => resolve(undefined)))
 }

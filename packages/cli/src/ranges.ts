@@ -19,14 +19,14 @@ export function rangeOptions(command: Command): Command {
     .option('--from-key', 'match all keys greater than or equal to the key')
 }
 
-export function rangeOf(
+export function parseKeyRange(
   key: string,
   end: string | undefined,
   { prefix = false, fromKey = false }: RangeOptions,
 ): KeyRange {
-  if (prefix && fromKey) throw bad('--prefix and --from-key cannot be used together')
+  if (prefix && fromKey) throw usageError('--prefix and --from-key cannot be used together')
   if (end !== undefined && (prefix || fromKey))
-    throw bad('a range end cannot be used with --prefix or --from-key')
+    throw usageError('a range end cannot be used with --prefix or --from-key')
   const bytes = Buffer.from(key)
   if (end !== undefined) return { key: bytes, range_end: Buffer.from(end) }
   if (!prefix && !fromKey) return { key: bytes }
@@ -37,18 +37,19 @@ export function rangeOf(
 
 const ZERO = Buffer.from([0])
 
-export function bad(message: string): CommandError {
+export function usageError(message: string): CommandError {
   return new CommandError(message, EXIT.badArguments)
 }
 
 /** Parses an integer option, such as a revision or a limit. */
-export function wholeNumber(text: string): bigint {
+export function parseInteger(text: string): bigint {
   if (!/^-?\d+$/.test(text)) throw new InvalidArgumentError('Expected an integer.')
   return BigInt(text)
 }
 
 /** Parses a hexadecimal lease or member ID. */
-export function idOf(text: string): bigint {
-  if (!/^[\da-f]+$/i.test(text)) throw bad(`invalid ID "${text}": expected a hexadecimal number`)
+export function parseHexId(text: string): bigint {
+  if (!/^[\da-f]+$/i.test(text))
+    throw usageError(`invalid ID "${text}": expected a hexadecimal number`)
   return BigInt(`0x${text}`)
 }

@@ -1,7 +1,7 @@
 /** Signal handling for commands that must clean up before they exit. */
 
 /** Returns a signal that aborts on the first SIGINT or SIGTERM. A second one exits immediately. */
-export function interruption(): AbortSignal {
+export function interruptSignal(): AbortSignal {
   const controller = new AbortController()
   const onSignal = (): void => {
     process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
@@ -12,7 +12,7 @@ export function interruption(): AbortSignal {
 }
 
 /** Ignores SIGINT and SIGTERM until the promise settles. */
-export async function undisturbed<T>(running: Promise<T>): Promise<T> {
+export async function ignoringSignals<T>(running: Promise<T>): Promise<T> {
   const ignore = (): void => {}
   process.on('SIGINT', ignore).on('SIGTERM', ignore)
   try {
@@ -23,7 +23,7 @@ export async function undisturbed<T>(running: Promise<T>): Promise<T> {
 }
 
 /** Resolves when the signal is aborted. */
-export function abortionOf(signal: AbortSignal): Promise<void> {
+export function whenAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve()
     else signal.addEventListener('abort', () => resolve(), { once: true })

@@ -8,11 +8,11 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** Calls `use` with a private temporary directory, and removes it afterward. */
 export function withTemporaryDir<T>(use: (dir: string) => Promise<T>): Promise<T> {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-'))
-  return removing(dir, () => use(dir))
+  return withCleanup(dir, () => use(dir))
 }
 
 /** Calls `use` and then removes `path`, even if a signal terminates the process. */
-export async function removing<T>(path: string, use: () => Promise<T>): Promise<T> {
+export async function withCleanup<T>(path: string, use: () => Promise<T>): Promise<T> {
   const remove = () => rmSync(path, { recursive: true, force: true })
   const onSignal = () => {
     remove()

@@ -29,12 +29,12 @@ export interface Rest {
   readonly lasts: readonly boolean[]
 }
 
-const PAGE = 1000
+const PAGE_SIZE = 1000
 
 /** A position in a range of keys. Holds one page at a time. */
 class Cursor {
   /** The number of remaining keys. */
-  left = 0
+  remaining = 0
   readonly #client: Client
   readonly #end: Uint8Array
   #revision: bigint | undefined
@@ -49,13 +49,13 @@ class Cursor {
 
   /** Moves to the first key at or after `from`. */
   async seek(from: Uint8Array): Promise<void> {
-    const options = { limit: PAGE, keysOnly: true, revision: this.#revision }
+    const options = { limit: PAGE_SIZE, keysOnly: true, revision: this.#revision }
     const page = await this.#client.getAll({ from, to: this.#end }, options)
     // Read all later pages at the same revision.
     this.#revision ??= page.revision
     this.#page = page
     this.#at = 0
-    this.left = page.count
+    this.remaining = page.count
   }
 
   get key(): Uint8Array {
@@ -65,33 +65,33 @@ class Cursor {
   async next(): Promise<void> {
     const { key } = this
     this.#at++
-    this.left--
-    if (this.#at === this.#page.length && this.left > 0)
+    this.remaining--
+    if (this.#at === this.#page.length && this.remaining > 0)
       await this.seek(Buffer.concat([key, Buffer.alloc(1)]))
   }
 
   /** Counts the remaining keys with this prefix. The current key must have the prefix. */
   async count(prefix: Uint8Array): Promise<number> {
-    const behind = this.#page.findIndex((one, i) => i > this.#at && !beginsWith(one, prefix))
-    if (behind >= 0) return behind - this.#at
-    if (this.#page.length - this.#at === this.left) return this.left
+    const end = this.#page.findIndex((one, i) => i > this.#at && !hasPrefix(one, prefix))
+    if (end >= 0) return end - this.#at
+    if (this.#page.length - this.#at === this.remaining) return this.remaining
     return this.#client.count({ prefix }, { revision: this.#revision })
   }
 
   /** Skips the `count` keys with this prefix. */
   async skip(prefix: Uint8Array, count: number): Promise<void> {
     this.#at += count
-    this.left -= count
-    if (this.#at >= this.#page.length && this.left > 0) await this.seek(endOfPrefix(prefix))
+    this.remaining -= count
+    if (this.#at >= this.#page.length && this.remaining > 0) await this.seek(endOfPrefix(prefix))
   }
 }
 
-function beginsWith({ keyBytes }: Entry, prefix: Uint8Array): boolean {
+function hasPrefix({ keyBytes }: Entry, prefix: Uint8Array): boolean {
   return Buffer.compare(keyBytes.subarray(0, prefix.length), prefix) === 0
 }
 
 /** Returns the number of keys under `prefix` and their tree, rooted at its last separator. */
-export async function treeOf(
+export async function readTree(
   client: Client,
   prefix: Uint8Array,
   options: TreeOptions,
@@ -99,31 +99,34 @@ export async function treeOf(
   const cursor = new Cursor(client, endOfPrefix(prefix), options.revision)
   await cursor.seek(prefix.length === 0 ? new Uint8Array(1) : prefix)
   const folder = prefix.subarray(0, Buffer.from(prefix).lastIndexOf(options.separator) + 1)
-  return { count: cursor.left, branches: within(cursor, folder, cursor.left, options, []) }
+  return {
+    count: cursor.remaining,
+    branches: walkFolder(cursor, folder, cursor.remaining, options, []),
+  }
 }
 
-async function* within(
+async function* walkFolder(
   cursor: Cursor,
   folder: Uint8Array,
   count: number,
   options: TreeOptions,
   above: readonly boolean[],
 ): AsyncGenerator<Branch | Rest> {
-  for (let left = count, shown = 0; left > 0; shown++) {
+  for (let remaining = count, shown = 0; remaining > 0; shown++) {
     if (shown === options.limit && above.length > 0) {
-      yield { rest: left, lasts: [...above, true] }
-      return cursor.skip(folder, left)
+      yield { rest: remaining, lasts: [...above, true] }
+      return cursor.skip(folder, remaining)
     }
     const { key } = cursor
-    const { end, isFolder } = nameOf(key, folder.length, options.separator)
-    const [own, name] = [key.subarray(0, end), key.subarray(folder.length, end)]
-    const inside = isFolder ? await cursor.count(own) : 1
-    left -= inside
-    const lasts = [...above, left === 0]
-    yield { key: own, name, lasts, ...(isFolder && { count: inside }) }
+    const { end, isFolder } = nextSegment(key, folder.length, options.separator)
+    const [path, name] = [key.subarray(0, end), key.subarray(folder.length, end)]
+    const size = isFolder ? await cursor.count(path) : 1
+    remaining -= size
+    const lasts = [...above, remaining === 0]
+    yield { key: path, name, lasts, ...(isFolder && { count: size }) }
     if (!isFolder) await cursor.next()
-    else if (lasts.length < options.depth) yield* within(cursor, own, inside, options, lasts)
-    else await cursor.skip(own, inside)
+    else if (lasts.length < options.depth) yield* walkFolder(cursor, path, size, options, lasts)
+    else await cursor.skip(path, size)
   }
 }
 
@@ -131,7 +134,7 @@ async function* within(
  * Finds the end of the next path segment. Leading separators belong to the segment, so the first
  * segment of /registry/pods is /registry/.
  */
-function nameOf(key: Uint8Array, from: number, separator: string) {
+function nextSegment(key: Uint8Array, from: number, separator: string) {
   const text = Buffer.from(key).toString('latin1')
   const mark = Buffer.from(separator).toString('latin1')
   let start = from

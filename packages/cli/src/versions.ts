@@ -13,7 +13,10 @@ export type Version =
  * Parses `flags/dark@17` into a key and a revision. `flags/dark` and `flags/dark@` have no
  * revision.
  */
-export function keyAt(text: string): { readonly key: string; readonly revision?: bigint } {
+export function parseKeyAtRevision(text: string): {
+  readonly key: string
+  readonly revision?: bigint
+} {
   const [, key, revision] = /^(.*)@(\d*)$/s.exec(text) ?? []
   return key === undefined
     ? { key: text }
@@ -21,15 +24,15 @@ export function keyAt(text: string): { readonly key: string; readonly revision?:
 }
 
 /** Yields the versions of a key, newest first, fetching each on demand. */
-export async function* versionsOf(client: Client, key: string): AsyncGenerator<Version> {
+export async function* keyHistory(client: Client, key: string): AsyncGenerator<Version> {
   let at: bigint | undefined
   let past: Deletions | undefined
   for (;;) {
     const entry = await getAt(client, key, at)
     if (entry === 'compacted') return yield { type: 'compacted', revision: (at ?? 0n) + 1n }
     const now = at ?? client.revision
-    if (entry === null) past ??= await deletionsOf(client, key, now)
-    const revision = entry?.revision ?? past?.deletions.findLast((one) => one <= now)
+    if (entry === null) past ??= await findDeletions(client, key, now)
+    const revision = entry?.revision ?? past?.deletions.findLast((deletedAt) => deletedAt <= now)
     if (revision !== undefined)
       yield entry === null ? { type: 'deleted', revision } : { type: 'put', revision, entry }
     else if (past !== undefined && past.since > 1n)
@@ -59,7 +62,7 @@ interface Deletions {
 }
 
 /** Finds deletions with a watch, because a historical read does not show when a key was deleted. */
-async function deletionsOf(
+async function findDeletions(
   client: Client,
   key: string,
   until: bigint,
@@ -77,7 +80,7 @@ async function deletionsOf(
     }
   } catch (error) {
     if (!isCompacted(error) || error.compactRevision === undefined) throw error
-    return deletionsOf(client, key, until, error.compactRevision)
+    return findDeletions(client, key, until, error.compactRevision)
   } finally {
     clearTimeout(silence)
   }
@@ -90,14 +93,14 @@ const PROGRESS = '{"progress_request":{}}'
  * Returns the client options that `keyHistory` needs: WebSockets that request watch progress. They
  * repeat the request, because etcd ignores it while a watch is catching up.
  */
-export function asking(): Pick<ConnectOptions, 'WebSocket'> {
+export function progressPolling(): Pick<ConnectOptions, 'WebSocket'> {
   if (globalThis.WebSocket === undefined) return {}
-  class Asking extends WebSocket {
+  class ProgressWebSocket extends WebSocket {
     constructor(url: string, protocols: string[]) {
       super(url, protocols)
       const timer = setInterval(() => this.readyState === 1 && this.send(PROGRESS), 100)
       this.addEventListener('close', () => clearInterval(timer))
     }
   }
-  return { WebSocket: Asking }
+  return { WebSocket: ProgressWebSocket }
 }

@@ -5,8 +5,8 @@ import { withExplain } from '../src/explain.ts'
 import { diffValues } from '../src/output/diff.ts'
 import { type Paint, printable } from '../src/output/terminal.ts'
 import { formatValue } from '../src/output/values.ts'
-import { treeOf } from '../src/tree.ts'
-import { keyAt } from '../src/versions.ts'
+import { readTree } from '../src/tree.ts'
+import { parseKeyAtRevision } from '../src/versions.ts'
 
 const plain: Paint = (_, text) => text
 const bytesOf = (text?: string) => (text === undefined ? undefined : Buffer.from(text))
@@ -42,7 +42,7 @@ function clientOf(keys: readonly string[]) {
 
 async function drawn(client: Client, prefix: string, depth: number, limit = 10): Promise<string[]> {
   const options = { separator: '/', depth, limit, revision: undefined }
-  const { count, branches } = await treeOf(client, Buffer.from(prefix), options)
+  const { count, branches } = await readTree(client, Buffer.from(prefix), options)
   const lines = [`${count}`]
   for await (const branch of branches) {
     const indent = branch.lasts.map((isLast) => (isLast ? '└' : '│')).join('')
@@ -106,10 +106,10 @@ test('a difference has the lines in which values differ, and the end of a line w
 })
 
 test('a key may have a revision behind it, and an @ of its own', () => {
-  expect(keyAt('a')).toEqual({ key: 'a' })
-  expect(keyAt('a@17')).toEqual({ key: 'a', revision: 17n })
-  expect(keyAt('ann@example.com')).toEqual({ key: 'ann@example.com' })
-  expect(keyAt('room@12@')).toEqual({ key: 'room@12' })
+  expect(parseKeyAtRevision('a')).toEqual({ key: 'a' })
+  expect(parseKeyAtRevision('a@17')).toEqual({ key: 'a', revision: 17n })
+  expect(parseKeyAtRevision('ann@example.com')).toEqual({ key: 'ann@example.com' })
+  expect(parseKeyAtRevision('room@12@')).toEqual({ key: 'room@12' })
 })
 
 test('--explain tells who has answered, and what was waited for', async () => {

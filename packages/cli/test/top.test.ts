@@ -1,14 +1,14 @@
 /** What `quorate top` makes of what members count. */
 import { expect, test } from 'vitest'
-import { drawn } from '../src/top/draw.ts'
-import type { Look, MemberLook } from '../src/top/look.ts'
-import { callsBetween, callsIn, metricsOf, quantile } from '../src/top/metrics.ts'
+import { renderTop } from '../src/top/draw.ts'
+import type { ClusterSample, MemberSample } from '../src/top/look.ts'
+import { callCount, callsBetween, parseMetrics, quantile } from '../src/top/metrics.ts'
 
 /** A member that has answered so many puts, nine of ten within a millisecond. */
 function counted(puts: number) {
   const line = (le: string, n: number, success = 'true') =>
     `etcd_server_request_duration_seconds_bucket{type="Put",success="${success}",le="${le}"} ${n}`
-  return metricsOf(
+  return parseMetrics(
     [
       '# HELP x y {',
       ...[line('0.001', puts * 0.9), line('0.002', puts), line('+Inf', puts)],
@@ -21,8 +21,8 @@ function counted(puts: number) {
 test('calls are counted since the last look, and from zero where a member has begun anew', () => {
   const since = (before: number, after: number) =>
     callsBetween(counted(before), counted(after)).get('Put') ?? new Map()
-  expect(callsIn(since(100, 150))).toBe(50)
-  expect(callsIn(since(100, 30))).toBe(30)
+  expect(callCount(since(100, 150))).toBe(50)
+  expect(callCount(since(100, 30))).toBe(30)
   expect(quantile(since(0, 100), 0.45)).toBeCloseTo(0.0005)
   expect(quantile(since(0, 100), 0.95)).toBeCloseTo(0.0015)
   expect(quantile(since(100, 100), 0.5)).toBeUndefined()
@@ -31,8 +31,15 @@ test('calls are counted since the last look, and from zero where a member has be
 test('members are a table as wide as the terminal, and who does not answer is in it', () => {
   const status = { leader: 1n, raftTerm: 3n, raftIndex: 9n, raftAppliedIndex: 9n, dbSize: 1000n }
   const member = (id: bigint, rest: object) =>
-    ({ id, name: `m${id}`, way: 2, status: undefined, metrics: undefined, ...rest }) as MemberLook
-  const look = (at: number, puts: number): Look => ({
+    ({
+      id,
+      name: `m${id}`,
+      rttMs: 2,
+      status: undefined,
+      metrics: undefined,
+      ...rest,
+    }) as MemberSample
+  const look = (at: number, puts: number): ClusterSample => ({
     ...{ at, leases: 2, alarms: ['NOSPACE'] },
     members: [
       member(1n, { status, metrics: counted(puts) }),
@@ -41,7 +48,7 @@ test('members are a table as wide as the terminal, and who does not answer is in
     ],
   })
   const draw = (columns: number) =>
-    drawn(look(2000, 150), look(1000, 100), { columns, rows: 20 }, (_, text) => text)
+    renderTop(look(2000, 150), look(1000, 100), { columns, rows: 20 }, (_, text) => text)
   expect(draw(80)).toEqual([
     'm1 leads in term 3, 2 leases',
     'Alarms: NOSPACE',

@@ -9,7 +9,7 @@ import { buildSync } from 'esbuild'
 import { licenses } from '../../../scripts/licenses.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
-const own = join(root, 'packages/ui')
+const packageDir = join(root, 'packages/ui')
 const OPENAPI = 'docs/openapi.json'
 
 export interface Asset {
@@ -57,20 +57,20 @@ function bundle(files: Readonly<Record<string, string>>, names: Readonly<Record<
  * Returns the assets by path: the dashboard at `/ui`, the API reference at `/docs`, and their
  * files.
  */
-function makeAssets(): Record<string, Asset> {
+function createAssets(): Record<string, Asset> {
   // Few users need protobuf descriptors, so that code is a separate file that loads on demand.
-  const later = bundle({ 'keys/descriptors.ts': 'descriptors' }, {})
-  const [descriptors] = later.outputFiles
+  const lazy = bundle({ 'keys/descriptors.ts': 'descriptors' }, {})
+  const [descriptors] = lazy.outputFiles
   if (descriptors === undefined) throw new Error('esbuild produced no output')
-  const now = bundle(PAGES, { DESCRIPTORS: `./${basename(descriptors.path)}` })
+  const eager = bundle(PAGES, { DESCRIPTORS: `./${basename(descriptors.path)}` })
   const assets: Record<string, Asset> = {}
   const pages = new Map(
     [
       ['/ui', 'src/index.html'],
       ['/docs', 'src/reference/index.html'],
-    ].map(([path = '', file = '']) => [path, readFileSync(join(own, file), 'utf8')]),
+    ].map(([path = '', file = '']) => [path, readFileSync(join(packageDir, file), 'utf8')]),
   )
-  for (const { path, text } of [...now.outputFiles, ...later.outputFiles]) {
+  for (const { path, text } of [...eager.outputFiles, ...lazy.outputFiles]) {
     const name = path.slice(path.lastIndexOf('/') + 1)
     const [, stem, extension] = /^(\w+)-.*\.(js|css)$/.exec(name) ?? []
     if (extension === undefined) throw new Error(`esbuild produced an unexpected file: ${name}`)
@@ -79,14 +79,14 @@ function makeAssets(): Record<string, Asset> {
       pages.set(path, page.replace(`ui/${stem}.${extension}`, `ui/${name}`))
   }
   for (const [path, body] of pages) assets[path] = { type: 'text/html; charset=utf-8', body }
-  const legal = licenses(Object.keys({ ...now.metafile.inputs, ...later.metafile.inputs }))
+  const legal = licenses(Object.keys({ ...eager.metafile.inputs, ...lazy.metafile.inputs }))
   assets['/ui/licenses.txt'] = { type: 'text/plain; charset=utf-8', body: legal }
   const openapi = JSON.stringify(JSON.parse(readFileSync(join(root, OPENAPI), 'utf8')))
   assets['/openapi.json'] = { type: 'application/json', body: openapi }
   return assets
 }
 
-const built = join(own, 'dist/assets.js')
+const built = join(packageDir, 'dist/assets.js')
 /** The build inputs that are checked for changes. */
 const SOURCES = [
   'packages/{ui,client}/{src,scripts}/**',
@@ -104,9 +104,9 @@ export function updateAssets(): void {
 
 /** Writes the module atomically, because another build may be running or using the output. */
 export function buildAssets(): Record<string, Asset> {
-  const assets = makeAssets()
+  const assets = createAssets()
   const partial = `${built}.${process.pid}`
-  mkdirSync(join(own, 'dist'), { recursive: true })
+  mkdirSync(join(packageDir, 'dist'), { recursive: true })
   writeFileSync(partial, `export const assets = ${JSON.stringify(assets)}\n`)
   renameSync(partial, built)
   return assets

@@ -11,8 +11,8 @@ import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { write } from '../output/show.ts'
 import { progress } from '../progress.ts'
-import { rangeOf } from '../ranges.ts'
-import { interruption } from '../signals.ts'
+import { parseKeyRange } from '../ranges.ts'
+import { interruptSignal } from '../signals.ts'
 
 interface CheckOptions {
   readonly load: string
@@ -77,7 +77,7 @@ function selectLoad<T>(loads: Readonly<Record<string, T>>, name: string): T {
 /** Throws if the prefix is in use, because the check deletes all keys under it afterward. */
 async function checkEmpty(client: Client, prefix: string): Promise<void> {
   const { kvs } = await client.call(Range, {
-    ...rangeOf(prefix, undefined, { prefix: true }),
+    ...parseKeyRange(prefix, undefined, { prefix: true }),
     limit: 1n,
   })
   if (kvs.length > 0)
@@ -90,7 +90,7 @@ async function checkEmpty(client: Client, prefix: string): Promise<void> {
 
 async function cleanUp(command: Command, client: Client, options: CheckOptions): Promise<void> {
   const { prefix, autoCompact, autoDefrag } = options
-  const range = rangeOf(prefix, undefined, { prefix: true })
+  const range = parseKeyRange(prefix, undefined, { prefix: true })
   const { header } = await client.call(DeleteRange, range, { timeout: 30_000 })
   if (autoCompact) {
     await client.call(Compact, { revision: header?.revision, physical: true }, { timeout: 30_000 })
@@ -148,7 +148,7 @@ function perf(check: Command): void {
     const { limit, clients } = selectLoad(PERF_LOADS, options.load)
     const client = await connect(command, SHARED_SESSION)
     await checkEmpty(client, options.prefix)
-    const signal = interruption()
+    const signal = interruptSignal()
     const startedAt = performance.now()
     let sent = 0
     // Writes follow a fixed schedule. Missed slots are skipped instead of being sent in a burst.
@@ -213,7 +213,7 @@ function datascale(check: Command): void {
     const { limit, clients } = selectLoad(SCALE_LOADS, options.load)
     const client = await connect(command, SHARED_SESSION)
     await checkEmpty(client, options.prefix)
-    const signal = interruption()
+    const signal = interruptSignal()
     const before = await memoryUsage(command, client)
     write(
       `Start data scale check for work load [${limit} key-value pairs, 1024 bytes per key-value, ${clients} concurrent clients].\n`,

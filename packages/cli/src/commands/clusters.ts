@@ -4,7 +4,7 @@ import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { renderTable } from '../output/table.ts'
-import { isAgreed } from '../prompt.ts'
+import { confirm } from '../prompt.ts'
 
 interface Cluster {
   readonly name: string
@@ -95,7 +95,7 @@ function remove(clusters: Command): void {
     .argument('<name>')
     .option('-y, --yes', 'skip the confirmation prompt')
     .action(async (name: string, { yes = false }: { readonly yes?: boolean }) => {
-      if (!yes && !(await isAgreed(`Permanently delete cluster ${name} and all its keys?`)))
+      if (!yes && !(await confirm(`Permanently delete cluster ${name} and all its keys?`)))
         throw new CommandError(
           'Canceled. Nothing was deleted.',
           undefined,

@@ -3,13 +3,13 @@ import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { example } from '../help.ts'
 import { show } from '../output/show.ts'
-import { wholeNumber } from '../ranges.ts'
+import { parseInteger } from '../ranges.ts'
 
 export function register(program: Command): void {
   const command = program
     .command('compaction')
     .description('Discard key history older than a revision.')
-    .argument('<revision>', '', wholeNumber)
+    .argument('<revision>', '', parseInteger)
     .option('--physical', 'wait until the old revisions are removed from storage')
     .action(async (revision: bigint, { physical }: { readonly physical?: boolean }) => {
       await (await connect(command)).call(Compact, { revision, physical })

@@ -15,7 +15,7 @@ import { quoted } from '../output/fields.ts'
 import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 import type { Parts } from '../output/show.ts'
-import { type RangeOptions, rangeOf, rangeOptions } from '../ranges.ts'
+import { parseKeyRange, type RangeOptions, rangeOptions } from '../ranges.ts'
 
 interface DelOptions extends RangeOptions {
   readonly prevKv?: boolean
@@ -64,7 +64,7 @@ export function delRequest(
   end: string | undefined,
   options: DelOptions,
 ): Input<DeleteRangeRequest> {
-  return { ...rangeOf(key, end, options), prev_kv: options.prevKv }
+  return { ...parseKeyRange(key, end, options), prev_kv: options.prevKv }
 }
 
 export function delLines({ deleted, prev_kvs }: DeleteRangeResponse, hex?: boolean): Parts {

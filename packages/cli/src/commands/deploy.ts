@@ -26,7 +26,7 @@ import { warn } from '../output/terminal.ts'
 import { APP_USER, serviceEntry } from '../project/binding.ts'
 import { snippetFor } from '../project/config.ts'
 import { runWrangler } from '../project/wrangler.ts'
-import { bad } from '../ranges.ts'
+import { usageError } from '../ranges.ts'
 
 interface DeployOptions {
   readonly regions?: readonly string[]
@@ -116,12 +116,12 @@ function buildPlan(command: Command, { name, regions, appUser }: DeployOptions):
   const password = globals.password ?? /^root:(.*)$/s.exec(globals.user ?? '')?.[1]
   const unknown = regions?.find((item) => !isRegion(item))
   if (unknown !== undefined)
-    throw bad(`unknown region "${unknown}". Valid regions: ${REGIONS.join(', ')}`)
+    throw usageError(`unknown region "${unknown}". Valid regions: ${REGIONS.join(', ')}`)
   if (!/^\w[\w-]*$/.test(name))
-    throw bad(`invalid Worker name "${name}". Use letters, digits, "_" and "-".`)
+    throw usageError(`invalid Worker name "${name}". Use letters, digits, "_" and "-".`)
   // wrangler trims the end of a secret.
   if (password !== undefined && (password.length < MIN_ROOT_PASSWORD_CHARS || /\s$/.test(password)))
-    throw bad(
+    throw usageError(
       `the password needs at least ${MIN_ROOT_PASSWORD_CHARS} characters and must not end with whitespace`,
     )
   const binding = serviceEntry(name, appUser === true ? undefined : appUser, cluster)
@@ -176,7 +176,9 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<De
   const { url, password, wantsUser } = plan
   const canSetUp = url !== undefined && password !== undefined
   if (wantsUser && !canSetUp)
-    throw bad('--app-user needs --endpoints and --password, because the Worker already exists')
+    throw usageError(
+      '--app-user needs --endpoints and --password, because the Worker already exists',
+    )
   const variables = changedVariables(deployed, plan)
   warn('Updating the code. Bindings, crons and routes are kept, even if wrangler warns below.\n')
   await updateWorker(worker, deployed, variables)
@@ -204,7 +206,7 @@ function changedVariables(deployed: Version, { cluster, regions }: Plan): Record
   const members = deployed.bindings.find(({ name }) => name === 'QUORATE_MEMBERS')?.text
   const count = members?.split(',').length ?? DEFAULT_REGIONS.length
   if (count !== regions.length)
-    throw bad(
+    throw usageError(
       `--regions lists ${regions.length} regions, but the deployment has ${count} initial members. Use quorate member add and quorate member remove to resize a cluster.`,
     )
   return { QUORATE_REGIONS: regions.join() }

@@ -6,7 +6,7 @@ import { example } from '../help.ts'
 import { diffValues } from '../output/diff.ts'
 import { show } from '../output/show.ts'
 import { type Paint, paintFor, printable } from '../output/terminal.ts'
-import { asking, keyAt, versionsOf } from '../versions.ts'
+import { keyHistory, parseKeyAtRevision, progressPolling } from '../versions.ts'
 
 /** One side of a diff: a key at some revision, and its label. */
 interface Side {
@@ -25,7 +25,7 @@ export function register(program: Command): void {
 JSON is formatted first. Without a revision, a key is compared with its previous version.`,
     )
     .action(async (target: string, other: string | undefined) => {
-      const client = await connect(command, asking())
+      const client = await connect(command, progressPolling())
       const [before, after] = await loadSides(client, target, other)
       if (before.entry === null && after.entry === null)
         throw new CommandError(`key not found: ${printable(target)}`, 1, HISTORY_ADVICE)
@@ -46,11 +46,11 @@ JSON is formatted first. Without a revision, a key is compared with its previous
 const HISTORY_ADVICE = 'Run "quorate history KEY" to list the revisions of a key.'
 
 async function loadSides(client: Client, target: string, other?: string): Promise<[Side, Side]> {
-  const first = keyAt(target)
+  const first = parseKeyAtRevision(target)
   if (other !== undefined || first.revision !== undefined)
     return Promise.all([loadSide(client, target), loadSide(client, other ?? `${first.key}@`)])
   const sides: Side[] = []
-  for await (const version of versionsOf(client, first.key)) {
+  for await (const version of keyHistory(client, first.key)) {
     if (version.type === 'compacted') break
     const entry = version.type === 'put' ? version.entry : null
     sides.unshift({ name: `${first.key}@${version.revision}`, entry })
@@ -62,7 +62,7 @@ async function loadSides(client: Client, target: string, other?: string): Promis
 }
 
 async function loadSide(client: Client, name: string): Promise<Side> {
-  const { key, revision } = keyAt(name)
+  const { key, revision } = parseKeyAtRevision(name)
   return { name, entry: await client.get(key, { revision }) }
 }
 

@@ -7,8 +7,8 @@ import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { toKeyValue } from '../output/entries.ts'
 import { show } from '../output/show.ts'
-import { bad } from '../ranges.ts'
-import { abortionOf, interruption } from '../signals.ts'
+import { usageError } from '../ranges.ts'
+import { interruptSignal, whenAborted } from '../signals.ts'
 import { rangeResponse } from './get.ts'
 
 export function register(program: Command): void {
@@ -28,7 +28,7 @@ export function register(program: Command): void {
       ) => {
         const { listen = false } = options
         if (listen === (proposal !== undefined))
-          throw bad('elect requires either a proposal or --listen, but not both')
+          throw usageError('elect requires either a proposal or --listen, but not both')
         const client = await connect(command)
         const print = (response: RangeResponse) =>
           show(command, rangeResponse(response, globalsOf(command)))
@@ -45,11 +45,11 @@ async function campaign(
   proposal: string,
   print: (response: RangeResponse) => void,
 ): Promise<void> {
-  const signal = interruption()
+  const signal = interruptSignal()
   await using leadership = await client.election(name).campaign(proposal, { signal, ttl: 60 })
   const key = `${name}/${leadership.lease.id.toString(16)}`
   print(await client.call(Range, { key: Buffer.from(key) }))
-  await Promise.race([abortionOf(signal), abortionOf(leadership.lost)])
+  await Promise.race([whenAborted(signal), whenAborted(leadership.lost)])
   if (!signal.aborted) throw new CommandError('elect: session expired')
 }
 
@@ -58,7 +58,7 @@ async function observe(
   name: string,
   print: (response: RangeResponse) => void,
 ): Promise<void> {
-  const signal = interruption()
+  const signal = interruptSignal()
   const { header } = await client.call(Range, { key: Buffer.from(name) }, { signal })
   for await (const leader of client.election(name).observe({ signal })) {
     if (leader === null || header === undefined) continue

@@ -12,7 +12,7 @@ import { show } from '../output/show.ts'
 import { renderTable } from '../output/table.ts'
 import { warn } from '../output/terminal.ts'
 import { formatDuration, formatSize } from '../output/units.ts'
-import { wholeNumber } from '../ranges.ts'
+import { parseInteger } from '../ranges.ts'
 
 interface ClusterOption {
   readonly cluster?: boolean
@@ -208,7 +208,7 @@ function hashKV(endpoint: Command): void {
     'hashkv',
     'Print a hash of the key history of each endpoint. Hashes at the same revision should match.',
   )
-    .option('--rev <revision>', 'hash up to this revision (default: latest)', wholeNumber)
+    .option('--rev <revision>', 'hash up to this revision (default: latest)', parseInteger)
     .action(async ({ cluster, rev }: ClusterOption & { readonly rev?: bigint }) => {
       const endpoints = await eachEndpoint(command, cluster)
       await callEach(

@@ -6,7 +6,7 @@ import { formatOption, writeItems } from '../files/index.ts'
 import type { Item } from '../files/item.ts'
 import { example, prose } from '../help.ts'
 import { progress } from '../progress.ts'
-import { wholeNumber } from '../ranges.ts'
+import { parseInteger } from '../ranges.ts'
 
 interface ExportOptions {
   readonly output?: string
@@ -35,7 +35,7 @@ BASH_ENV), or if a value cannot be quoted for both shells and dotenv parsers.`),
     )
     .addOption(formatOption())
     .option('--leased', 'include keys that have a lease')
-    .option('--rev <revision>', 'export keys as of this revision', wholeNumber)
+    .option('--rev <revision>', 'export keys as of this revision', parseInteger)
     .action(async (prefix: string, options: ExportOptions) => {
       const { output: file, format } = options
       const counts = { keys: 0, leased: 0 }

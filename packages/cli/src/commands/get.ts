@@ -16,7 +16,13 @@ import { type EntryStyle, headerFields, kvFields, kvLines } from '../output/entr
 import { toGoStruct } from '../output/json.ts'
 import { type CommandOutput, show } from '../output/show.ts'
 import { flushed } from '../output/terminal.ts'
-import { bad, type RangeOptions, rangeOf, rangeOptions, wholeNumber } from '../ranges.ts'
+import {
+  parseInteger,
+  parseKeyRange,
+  type RangeOptions,
+  rangeOptions,
+  usageError,
+} from '../ranges.ts'
 
 interface GetOptions extends RangeOptions {
   readonly consistency: string
@@ -44,9 +50,9 @@ export function register(program: Command): void {
       const request = getRequest(key, end, options)
       const { writeOut, hex } = globalsOf(command)
       if (options.countOnly && writeOut === 'simple')
-        throw bad('--count-only requires another output format, such as -w fields')
+        throw usageError('--count-only requires another output format, such as -w fields')
       if (options.printValueOnly && writeOut !== 'simple')
-        throw bad('--print-value-only requires -w simple')
+        throw usageError('--print-value-only requires -w simple')
       const client = await connect(command)
       const style = { hex, valueOnly: options.printValueOnly }
       if (options.stream) await showPages(command, client, request, style)
@@ -70,15 +76,15 @@ export function defineGet(command: Command): Command {
     )
     .option('--order <order>', 'sort order: ASCEND or DESCEND')
     .option('--sort-by <column>', 'sort by KEY, VERSION, CREATE, MODIFY or VALUE')
-    .option('--limit <n>', 'maximum number of results', wholeNumber)
-    .option('--rev <revision>', 'read at this revision', wholeNumber)
+    .option('--limit <n>', 'maximum number of results', parseInteger)
+    .option('--rev <revision>', 'read at this revision', parseInteger)
     .option('--keys-only', 'get only the keys')
     .option('--count-only', 'get only the number of keys')
     .option('--print-value-only', 'print only the values')
-    .option('--min-create-rev <revision>', 'minimum create revision', wholeNumber)
-    .option('--max-create-rev <revision>', 'maximum create revision', wholeNumber)
-    .option('--min-mod-rev <revision>', 'minimum modification revision', wholeNumber)
-    .option('--max-mod-rev <revision>', 'maximum modification revision', wholeNumber)
+    .option('--min-create-rev <revision>', 'minimum create revision', parseInteger)
+    .option('--max-create-rev <revision>', 'maximum create revision', parseInteger)
+    .option('--min-mod-rev <revision>', 'minimum modification revision', parseInteger)
+    .option('--max-mod-rev <revision>', 'maximum modification revision', parseInteger)
     .option('--stream', 'fetch and print results page by page, for large ranges')
 }
 
@@ -92,8 +98,9 @@ export function getRequest(
   options: GetOptions,
 ): Input<RangeRequest> {
   const { consistency, order = '', sortBy = 'KEY', keysOnly, countOnly } = options
-  if (keysOnly && countOnly) throw bad('--keys-only and --count-only cannot be used together')
-  const range = rangeOf(key, end, options)
+  if (keysOnly && countOnly)
+    throw usageError('--keys-only and --count-only cannot be used together')
+  const range = parseKeyRange(key, end, options)
   const sort_target = TARGETS[sortBy.toUpperCase()]
   const sort_order = order.toUpperCase()
   if (sort_target === undefined) throw unknownValue('--sort-by', sortBy)

@@ -7,8 +7,8 @@ import { diffValues } from '../output/diff.ts'
 import { show } from '../output/show.ts'
 import { type Paint, paintFor, print, printable, truncate } from '../output/terminal.ts'
 import { summarizeValue } from '../output/values.ts'
-import { wholeNumber } from '../ranges.ts'
-import { asking, type Version, versionsOf } from '../versions.ts'
+import { parseInteger } from '../ranges.ts'
+import { keyHistory, progressPolling, type Version } from '../versions.ts'
 
 interface HistoryOptions {
   readonly limit?: bigint
@@ -24,11 +24,11 @@ export function register(program: Command): void {
 
 History goes back to the last compaction. Use "quorate show KEY@REVISION" to read a full value.`,
     )
-    .option('--limit <n>', 'maximum number of versions, or 0 for all (default: 20)', wholeNumber)
+    .option('--limit <n>', 'maximum number of versions, or 0 for all (default: 20)', parseInteger)
     .option('--diff', 'show a diff for each version')
     .action(async (key: string, options: HistoryOptions) => {
       const { limit = 20n, diff = false } = options
-      const versions = versionsOf(await connect(command, asking()), key)
+      const versions = keyHistory(await connect(command, progressPolling()), key)
       if (globalsOf(command).writeOut === 'simple')
         return printHistory(key, versions, Number(limit), diff)
       const rows: object[] = []

@@ -9,7 +9,7 @@ import { diffValues } from '../output/diff.ts'
 import { type Paint, paintFor, print, printable, truncate } from '../output/terminal.ts'
 import { summarizeValue } from '../output/values.ts'
 import { progress } from '../progress.ts'
-import { bad } from '../ranges.ts'
+import { usageError } from '../ranges.ts'
 import { hasReason, type Reason } from '../reason.ts'
 
 interface ImportOptions {
@@ -33,7 +33,7 @@ transactions, so it is not atomic. If it is interrupted, run it again.`),
     .option('--delete', 'delete keys under the prefix that are not in the file and have no lease')
     .option('--dry-run', 'show the changes without applying them')
     .action(async (file: string, prefix: string, options: ImportOptions) => {
-      if (options.delete && prefix === '') throw bad('--delete requires a prefix')
+      if (options.delete && prefix === '') throw usageError('--delete requires a prefix')
       const items = await readItems(file, options.format)
       const importer = new Import(await connect(command), options.dryRun ?? false)
       const keyed = new Map(

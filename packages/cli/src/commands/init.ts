@@ -15,10 +15,10 @@ import {
   lacksRequestSignal,
   listAt,
 } from '../project/config.ts'
-import { applyAll, differenceOf, type Edit } from '../project/edit.ts'
+import { applyAll, diffEdit, type Edit } from '../project/edit.ts'
 import { hasExport, withExport } from '../project/module.ts'
-import { isAgreed } from '../prompt.ts'
-import { bad } from '../ranges.ts'
+import { confirm } from '../prompt.ts'
+import { usageError } from '../ranges.ts'
 
 interface InitOptions {
   readonly config?: string
@@ -49,7 +49,7 @@ shown for confirmation first.`),
     .option('-c, --config <file>', 'path to the wrangler configuration file')
     .option('-y, --yes', 'skip the confirmation prompt')
     .action(async ({ service, appUser, config: file, yes = false }: InitOptions) => {
-      if (appUser !== undefined && !service) throw bad('--app-user requires --service')
+      if (appUser !== undefined && !service) throw usageError('--app-user requires --service')
       const config = findConfig(process.cwd(), file)
       const { clusterName } = globalsOf(command)
       const name = service === true ? 'quorate' : service
@@ -59,8 +59,8 @@ shown for confirmation first.`),
       const changed = edits.map((edit) => relative('', edit.file))
       if (edits.length > 0) {
         const paint = paintFor(process.stderr)
-        process.stderr.write(`${edits.map((edit) => differenceOf(edit, paint)).join('\n')}\n`)
-        if (!yes && !(await isAgreed('Apply these changes?')))
+        process.stderr.write(`${edits.map((edit) => diffEdit(edit, paint)).join('\n')}\n`)
+        if (!yes && !(await confirm('Apply these changes?')))
           throw new CommandError(
             'Canceled. Nothing was changed.',
             undefined,

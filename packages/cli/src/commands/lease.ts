@@ -17,7 +17,7 @@ import { headerFields } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
 import { reply } from '../output/message.ts'
 import { show, write } from '../output/show.ts'
-import { idOf, wholeNumber } from '../ranges.ts'
+import { parseHexId, parseInteger } from '../ranges.ts'
 
 export function register(program: Command): void {
   const lease = program.command('lease').description('Grant, revoke, inspect and renew leases.')
@@ -46,7 +46,7 @@ function grant(lease: Command): void {
   const command = lease
     .command('grant')
     .description('Create a lease. Keys attached to it are deleted when it expires.')
-    .argument('<ttl>', 'time to live in seconds', wholeNumber)
+    .argument('<ttl>', 'time to live in seconds', parseInteger)
     .action(async (ttl: bigint) => {
       const client = await connect(command)
       const call = client.call(LeaseGrant, { TTL: ttl })
@@ -67,7 +67,7 @@ function revoke(lease: Command): void {
   const command = lease
     .command('revoke')
     .description('Revoke a lease and delete its keys.')
-    .argument('<id>', 'lease ID in hexadecimal', idOf)
+    .argument('<id>', 'lease ID in hexadecimal', parseHexId)
     .action(async (ID: bigint) => {
       const call = (await connect(command)).call(LeaseRevoke, { ID })
       const response = await orExit(EXIT.error, call, 'failed to revoke lease: ')
@@ -82,7 +82,7 @@ function timeToLive(lease: Command): void {
   const command = lease
     .command('timetolive')
     .description('Show the remaining TTL of a lease.')
-    .argument('<id>', 'lease ID in hexadecimal', idOf)
+    .argument('<id>', 'lease ID in hexadecimal', parseHexId)
     .option('--keys', 'list the keys attached to the lease')
     .action(async (id: bigint, options: { readonly keys?: boolean }) => {
       const client = await connect(command)
@@ -145,7 +145,7 @@ function keepAlive(lease: Command): void {
   const command = lease
     .command('keep-alive')
     .description('Renew a lease until interrupted.')
-    .argument('<id>', 'lease ID in hexadecimal', idOf)
+    .argument('<id>', 'lease ID in hexadecimal', parseHexId)
     .option('--once', 'renew the lease once and exit')
     .action(async (ID: bigint, { once }: { readonly once?: boolean }) => {
       const client = await connect(command)

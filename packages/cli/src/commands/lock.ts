@@ -5,8 +5,8 @@ import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
-import { wholeNumber } from '../ranges.ts'
-import { abortionOf, interruption, undisturbed } from '../signals.ts'
+import { parseInteger } from '../ranges.ts'
+import { ignoringSignals, interruptSignal, whenAborted } from '../signals.ts'
 import { runCommand } from '../spawn.ts'
 import { rangeResponse } from './get.ts'
 
@@ -28,12 +28,12 @@ is lost because the cluster is unreachable for too long, the command is sent SIG
     .option(
       '--ttl <seconds>',
       'release the lock this long after the process dies',
-      wholeNumber,
+      parseInteger,
       10n,
     )
     .action(async (name: string, args: readonly string[], options: { readonly ttl: bigint }) => {
       const ttl = Math.max(1, Number(options.ttl))
-      const signal = interruption()
+      const signal = interruptSignal()
       const client = await connect(command)
       const lock = await client.lock(name, { ttl, signal })
       const key = `${name}/${lock.lease.id.toString(16)}`
@@ -41,7 +41,7 @@ is lost because the cluster is unreachable for too long, the command is sent SIG
         if (args.length > 0) {
           const environment = { ETCD_LOCK_KEY: key, ETCD_LOCK_REV: String(client.revision) }
           // Ignore signals, because exiting now would leave the command running without the lock.
-          const code = await undisturbed(runCommand(args, environment, lock.lost))
+          const code = await ignoringSignals(runCommand(args, environment, lock.lost))
           if (lock.lost.aborted)
             throw new CommandError('the lock was lost, so the command was sent SIGTERM')
           if (code !== 0) throw new CommandError(`exit status ${code}`, code)
@@ -49,7 +49,7 @@ is lost because the cluster is unreachable for too long, the command is sent SIG
         }
         const response = await client.call(Range, { key: Buffer.from(key) })
         show(command, rangeResponse(response, globalsOf(command)))
-        await Promise.race([abortionOf(signal), abortionOf(lock.lost)])
+        await Promise.race([whenAborted(signal), whenAborted(lock.lost)])
         if (!signal.aborted) throw new CommandError('session expired')
       } finally {
         await lock[Symbol.asyncDispose]()

@@ -4,8 +4,8 @@ import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { show } from '../output/show.ts'
 import { type Paint, paintFor, print, printable } from '../output/terminal.ts'
-import { bad, wholeNumber } from '../ranges.ts'
-import { type Branch, type Rest, treeOf } from '../tree.ts'
+import { parseInteger, usageError } from '../ranges.ts'
+import { type Branch, type Rest, readTree } from '../tree.ts'
 
 interface LsOptions {
   readonly depth?: bigint
@@ -26,14 +26,14 @@ export function register(program: Command): void {
 
 Keys that are not displayed are counted but not fetched, so this is fast for large key spaces.`,
     )
-    .option('--depth <n>', 'number of levels to show (default: 2)', wholeNumber)
+    .option('--depth <n>', 'number of levels to show (default: 2)', parseInteger)
     .option(
       '--limit <n>',
       `maximum entries per subfolder, or 0 for all (default: ${LIMIT})`,
-      wholeNumber,
+      parseInteger,
     )
     .option('--separator <text>', 'folder separator in keys', '/')
-    .option('--rev <revision>', 'list keys as of this revision', wholeNumber)
+    .option('--rev <revision>', 'list keys as of this revision', parseInteger)
     .action((prefix: string, options: LsOptions) => list(command, prefix, options))
   example(
     command,
@@ -46,9 +46,9 @@ Keys that are not displayed are counted but not fetched, so this is fast for lar
 async function list(command: Command, prefix: string, options: LsOptions): Promise<void> {
   const { writeOut } = globalsOf(command)
   const { separator, rev, depth = 2n, limit = writeOut === 'simple' ? LIMIT : 0n } = options
-  if (separator === '') throw bad('--separator must not be empty')
-  if (depth < 1n) throw bad('--depth must be at least 1')
-  const { count, branches } = await treeOf(await connect(command), Buffer.from(prefix), {
+  if (separator === '') throw usageError('--separator must not be empty')
+  if (depth < 1n) throw usageError('--depth must be at least 1')
+  const { count, branches } = await readTree(await connect(command), Buffer.from(prefix), {
     separator,
     depth: Number(depth),
     limit: Number(limit) || Number.POSITIVE_INFINITY,

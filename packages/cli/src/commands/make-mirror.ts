@@ -8,7 +8,7 @@ import { type Globals, globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
-import { bad, wholeNumber } from '../ranges.ts'
+import { parseInteger, usageError } from '../ranges.ts'
 
 interface MirrorOptions {
   readonly prefix: string
@@ -38,7 +38,7 @@ export function register(program: Command): void {
       'URL of the destination cluster; append /clusters/NAME for a named cluster',
     )
     .option('--prefix <prefix>', 'mirror only keys with this prefix', '')
-    .option('--rev <revision>', 'skip the initial copy and start at this revision', wholeNumber)
+    .option('--rev <revision>', 'skip the initial copy and start at this revision', parseInteger)
     .option('--max-txn-ops <n>', 'maximum number of operations per transaction', Number, 128)
     .option('--dest-prefix <prefix>', 'replace --prefix with this prefix in the destination')
     .option('--no-dest-prefix', 'strip --prefix from keys in the destination')
@@ -121,7 +121,7 @@ class Destination {
   readonly #maxTxnOps: number
 
   constructor(client: Client, { prefix, destPrefix, maxTxnOps }: MirrorOptions) {
-    if (!(maxTxnOps >= 1)) throw bad('--max-txn-ops must be at least 1')
+    if (!(maxTxnOps >= 1)) throw usageError('--max-txn-ops must be at least 1')
     this.#client = client
     this.#sourcePrefixBytes = Buffer.byteLength(prefix)
     this.#prefix = Buffer.from(destPrefix === false ? '' : (destPrefix ?? prefix))

@@ -24,7 +24,7 @@ import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 import type { CommandOutput } from '../output/show.ts'
 import { renderTable } from '../output/table.ts'
-import { bad, idOf } from '../ranges.ts'
+import { parseHexId, usageError } from '../ranges.ts'
 
 interface MemberResponse {
   readonly header?: ResponseHeader
@@ -135,7 +135,7 @@ function fieldsOfMember(member: Member, hex?: boolean): string {
 
 /** Validates peer URLs here, because servers accept even URLs that other members cannot reach. */
 function parsePeerURLs(list: string | undefined): string[] {
-  if (!list) throw bad('member peer urls not provided: use --peer-urls')
+  if (!list) throw usageError('member peer urls not provided: use --peer-urls')
   const urls = list.split(',').map((url) => url.trim())
   for (const url of urls)
     if (!/^(https?:\/\/[^/]+:\d+|unixs?:\/\/.+)$/.test(url))
@@ -183,7 +183,7 @@ function update(member: Command): void {
   const command = member
     .command('update')
     .description('Update the peer URLs of a member.')
-    .argument('<id>', 'member ID in hexadecimal', idOf)
+    .argument('<id>', 'member ID in hexadecimal', parseHexId)
     .option('--peer-urls <urls>', 'comma-separated new peer URLs')
     .action(async (ID: bigint, { peerUrls }: { readonly peerUrls?: string }) => {
       const request = { ID, peerURLs: parsePeerURLs(peerUrls) }
@@ -202,7 +202,7 @@ function byId(
   const command = member
     .command(name)
     .description(description)
-    .argument('<id>', 'member ID in hexadecimal', idOf)
+    .argument('<id>', 'member ID in hexadecimal', parseHexId)
     .action((id: bigint) => action(command, id))
   example(command, `quorate member ${name} 8e9e05c52164694d`)
 }

@@ -4,17 +4,17 @@ import { eachEndpoint } from '../endpoints.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { reply } from '../output/message.ts'
-import { bad, idOf } from '../ranges.ts'
+import { parseHexId, usageError } from '../ranges.ts'
 
 export function register(program: Command): void {
   const command = program
     .command('move-leader')
     .description('Transfer leadership to another member.')
-    .argument('<id>', 'ID of the new leader, in hexadecimal', idOf)
+    .argument('<id>', 'ID of the new leader, in hexadecimal', parseHexId)
     .action(async (targetID: bigint) => {
       const leader = (await findLeader(command)) ?? (await findLeader(command, true))
       if (leader === undefined)
-        throw bad(`no leader endpoint given at [${globalsOf(command).endpoints.join(' ')}]`)
+        throw usageError(`no leader endpoint given at [${globalsOf(command).endpoints.join(' ')}]`)
       const response = await leader.client.call(MoveLeader, { targetID })
       reply(command, MoveLeaderResponse, response, {
         simple: () => `Leadership transferred from ${leader.id} to ${targetID.toString(16)}\n`,

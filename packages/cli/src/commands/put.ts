@@ -7,7 +7,7 @@ import { readAll } from '../input.ts'
 import { headerFields, kvFields, kvLines } from '../output/entries.ts'
 import { reply } from '../output/message.ts'
 import type { Parts } from '../output/show.ts'
-import { bad, idOf } from '../ranges.ts'
+import { parseHexId, usageError } from '../ranges.ts'
 
 interface PutOptions {
   readonly lease: string
@@ -21,10 +21,10 @@ export function register(program: Command): void {
     .description('Set the value of a key. Reads the value from stdin if it is omitted.')
     .action(async (key: string, value: string | undefined, options: PutOptions) => {
       if (options.ignoreValue && value !== undefined)
-        throw bad('--ignore-value cannot be used with a value')
+        throw usageError('--ignore-value cannot be used with a value')
       const bytes = value ?? (options.ignoreValue ? '' : await readAll())
       if (value === undefined && bytes.length === 0 && !options.ignoreValue)
-        throw bad('put requires a value, as an argument or on stdin')
+        throw usageError('put requires a value, as an argument or on stdin')
       const client = await connect(command)
       const response = await client.call(Put, putRequest(key, bytes, options))
       const { hex } = globalsOf(command)
@@ -55,7 +55,7 @@ export function putRequest(
   return {
     key: Buffer.from(key),
     value: Buffer.from(value),
-    lease: idOf(lease),
+    lease: parseHexId(lease),
     prev_kv: prevKv,
     ignore_value: ignoreValue,
     ignore_lease: ignoreLease,

@@ -5,7 +5,7 @@ import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
-import { isAgreed } from '../prompt.ts'
+import { confirm } from '../prompt.ts'
 
 interface RecoverOptions {
   readonly yes?: boolean
@@ -64,7 +64,7 @@ member remove" instead. Prompts for confirmation.`),
       const chosen = logs.find((member) => member.name === name)
       const isBehind = best !== undefined && compareLogs(chosen?.last ?? null, best.last) < 0
       const question = `${isBehind ? `${best.name} has a more recent log. ` : ''}Recover from ${name} and remove all other members?`
-      if (!yes && !(await isAgreed(question)))
+      if (!yes && !(await confirm(question)))
         throw new CommandError(
           'Canceled. Nothing was changed.',
           undefined,

@@ -24,7 +24,13 @@ import { quoted } from '../output/fields.ts'
 import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 import type { CommandOutput, Parts } from '../output/show.ts'
-import { bad, type KeyRange, type RangeOptions, rangeOf, rangeOptions } from '../ranges.ts'
+import {
+  type KeyRange,
+  parseKeyRange,
+  type RangeOptions,
+  rangeOptions,
+  usageError,
+} from '../ranges.ts'
 
 export function register(program: Command): void {
   const role = program.command('role').description('Manage roles and their permissions.')
@@ -133,7 +139,7 @@ function list(role: Command): void {
 
 /** Returns the range of a permission. The empty key is represented as a zero byte. */
 function permissionRange(key: string, end: string | undefined, options: RangeOptions): KeyRange {
-  return rangeOf(
+  return parseKeyRange(
     key === '' ? '\0' : key,
     end,
     key === '' && options.prefix ? { fromKey: true } : options,
@@ -158,7 +164,7 @@ function grant(role: Command): void {
       options: RangeOptions,
     ) => {
       const permType = PermissionType.find((item) => item === type.toUpperCase())
-      if (permType === undefined) throw bad(`invalid permission type: ${type}`)
+      if (permType === undefined) throw usageError(`invalid permission type: ${type}`)
       const perm = { permType, ...permissionRange(key, end, options) }
       const response = await (await connect(command)).call(RoleGrantPermission, { name, perm })
       reply(command, AuthRoleGrantPermissionResponse, response, {

@@ -9,7 +9,7 @@ import { show } from '../output/show.ts'
 import { type Paint, paintFor, print, printable } from '../output/terminal.ts'
 import { formatSize } from '../output/units.ts'
 import { formatValue, isText } from '../output/values.ts'
-import { keyAt } from '../versions.ts'
+import { parseKeyAtRevision } from '../versions.ts'
 
 interface ShowOptions {
   readonly prefix?: boolean
@@ -73,7 +73,7 @@ async function writeRaw(key: string, entries: AsyncIterable<Entry>): Promise<voi
 
 async function* readEntries(client: Client, text: string, prefix: boolean): AsyncGenerator<Entry> {
   if (prefix) return yield* client.list({ prefix: text }, { pageSize: 250 })
-  const { key, revision } = keyAt(text)
+  const { key, revision } = parseKeyAtRevision(text)
   const entry = await client.get(key, { revision })
   if (entry !== null) yield entry
 }

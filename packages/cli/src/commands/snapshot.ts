@@ -12,7 +12,7 @@ import { show } from '../output/show.ts'
 import { renderTable } from '../output/table.ts'
 import { formatSize } from '../output/units.ts'
 import { progress } from '../progress.ts'
-import { interruption } from '../signals.ts'
+import { interruptSignal } from '../signals.ts'
 import { defineRestore } from './restore.ts'
 
 /** A snapshot is a database of whole pages, followed by its SHA-256 checksum. */
@@ -80,7 +80,7 @@ export function receiveSnapshot(
   openStream: OpenStream,
   write: (blob: Uint8Array) => void,
 ): Promise<{ readonly version: string; readonly bytes: number }> {
-  const signal = interruption()
+  const signal = interruptSignal()
   const hash = createHash('sha256')
   /** The trailing bytes, which are not hashed yet because they may be the checksum. */
   let last = Buffer.alloc(0)

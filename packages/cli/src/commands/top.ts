@@ -3,9 +3,9 @@ import { type Command, Option } from 'commander'
 import { parseDuration } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { paintFor, printable } from '../output/terminal.ts'
-import { interruption } from '../signals.ts'
-import { drawn } from '../top/draw.ts'
-import { type Look, lookerAt } from '../top/look.ts'
+import { interruptSignal } from '../signals.ts'
+import { renderTop } from '../top/draw.ts'
+import { type ClusterSample, createSampler } from '../top/look.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -25,13 +25,13 @@ root.`),
         .default(2000, '2s'),
     )
     .action(async ({ interval }: { readonly interval: number }) => {
-      const poll = await lookerAt(command)
+      const poll = await createSampler(command)
       const first = await poll()
       const isScreen = process.stdout.isTTY && process.stdin.isTTY && process.env.TERM !== 'dumb'
       if (isScreen) return live(poll, first, interval)
       await pause(interval)
       const size = { columns: Number.POSITIVE_INFINITY, rows: Number.POSITIVE_INFINITY }
-      const lines = drawn(await poll(), first, size, paintFor(process.stdout))
+      const lines = renderTop(await poll(), first, size, paintFor(process.stdout))
       process.stdout.write(`${lines.join('\n')}\n`)
     })
   example(command, 'quorate top', 'quorate top --interval 10s')
@@ -40,16 +40,20 @@ root.`),
 /** Escape sequences that enter and leave the alternate screen, with the cursor hidden. */
 const [ENTER, LEAVE] = ['\x1b[?1049h\x1b[?25l', '\x1b[?25h\x1b[?1049l']
 
-async function live(poll: () => Promise<Look>, first: Look, interval: number): Promise<void> {
+async function live(
+  poll: () => Promise<ClusterSample>,
+  first: ClusterSample,
+  interval: number,
+): Promise<void> {
   const { stdin, stdout } = process
-  const signal = interruption()
+  const signal = interruptSignal()
   const quit = new AbortController()
   const stopped = AbortSignal.any([signal, quit.signal])
-  let [before, now]: [Look | undefined, Look] = [undefined, first]
+  let [before, now]: [ClusterSample | undefined, ClusterSample] = [undefined, first]
   let problem = ''
   const draw = (): void => {
     const size = { columns: stdout.columns, rows: stdout.rows - 2 }
-    const lines = drawn(now, before, size, paintFor(stdout))
+    const lines = renderTop(now, before, size, paintFor(stdout))
     const last = paintFor(stdout)('dim', problem.slice(0, size.columns) || 'q: quit')
     // Overwrite the screen instead of clearing it, to avoid flicker.
     stdout.write(`\x1b[H${[...lines, '', last].join('\x1b[K\n')}\x1b[K\x1b[J`)

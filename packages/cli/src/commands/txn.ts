@@ -19,7 +19,7 @@ import { headerFields, kvLines } from '../output/entries.ts'
 import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 import { type Parts, write } from '../output/show.ts'
-import { idOf } from '../ranges.ts'
+import { parseHexId } from '../ranges.ts'
 import { defineDel, delFields, delLines, delRequest } from './del.ts'
 import { defineGet, getRequest, rangeResponse } from './get.ts'
 import { definePut, putFields, putLines, putRequest } from './put.ts'
@@ -120,7 +120,7 @@ export function parseCompare(line: string): Input<Compare> {
     case 'value':
       return { ...compare, target: 'VALUE', value: Buffer.from(value) }
     case 'lease':
-      return { ...compare, target: 'LEASE', lease: idOf(value) }
+      return { ...compare, target: 'LEASE', lease: parseHexId(value) }
     default:
       throw badInput(`invalid comparison: ${line}. Example: value("foo") = "bar"`)
   }

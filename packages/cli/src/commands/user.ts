@@ -21,8 +21,8 @@ import { example } from '../help.ts'
 import { readAll } from '../input.ts'
 import { reply } from '../output/message.ts'
 import { write } from '../output/show.ts'
-import { askSecret } from '../prompt.ts'
-import { bad } from '../ranges.ts'
+import { promptSecret } from '../prompt.ts'
+import { usageError } from '../ranges.ts'
 import { roleResponse } from './role.ts'
 
 export function register(program: Command): void {
@@ -39,11 +39,11 @@ export function register(program: Command): void {
 /** Prompts for a password twice, or reads the first word of stdin if not interactive. */
 async function newPassword(user: string, isInteractive: boolean): Promise<string> {
   if (!isInteractive) return /\S*/.exec((await readAll()).toString().trimStart())?.[0] ?? ''
-  const password = await askSecret(`Password of ${user}: `)
-  if (password === '') throw bad('empty password')
-  if ((await askSecret(`Type password of ${user} again for confirmation: `)) === password)
+  const password = await promptSecret(`Password of ${user}: `)
+  if (password === '') throw usageError('empty password')
+  if ((await promptSecret(`Type password of ${user} again for confirmation: `)) === password)
     return password
-  throw bad('given passwords are different')
+  throw usageError('given passwords are different')
 }
 
 interface AddOptions {
@@ -70,7 +70,7 @@ function add(user: Command): void {
       const flagPassword = options.newUserPassword || undefined
       const isNameOnly = !options.password || flagPassword !== undefined || !argument.includes(':')
       const name = isNameOnly ? argument : argument.slice(0, argument.indexOf(':'))
-      if (name === '') throw bad('empty user name is not allowed')
+      if (name === '') throw usageError('empty user name is not allowed')
       const password = !options.password
         ? ''
         : (flagPassword ??

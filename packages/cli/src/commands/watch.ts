@@ -11,7 +11,7 @@ import { quoted } from '../output/fields.ts'
 import { toGoStruct } from '../output/json.ts'
 import { show, write } from '../output/show.ts'
 import { flushed, warn } from '../output/terminal.ts'
-import { bad, rangeOf, wholeNumber } from '../ranges.ts'
+import { parseInteger, parseKeyRange, usageError } from '../ranges.ts'
 import { runCommand } from '../spawn.ts'
 
 interface WatchOptions {
@@ -62,7 +62,7 @@ function defineWatch(command: Command): Command {
   return command
     .argument('[key...]', 'key to watch, and an optional range end (exclusive)')
     .option('--prefix', 'watch all keys with this prefix')
-    .option('--rev <revision>', 'revision to start watching from', wholeNumber)
+    .option('--rev <revision>', 'revision to start watching from', parseInteger)
     .option('--prev-kv', 'also print the previous key-value pair')
     .option('--progress-notify', 'print periodic progress notifications')
 }
@@ -75,14 +75,14 @@ function parseWatchSpec(
 ): WatchSpec {
   const dashes = raw.indexOf('--')
   const run = dashes < 0 ? [] : raw.slice(dashes + 1)
-  if (dashes >= 0 && run.length === 0) throw bad('missing command after --')
+  if (dashes >= 0 && run.length === 0) throw usageError('missing command after --')
   const keys = words.slice(0, words.length - run.length)
   const { ETCDCTL_WATCH_KEY: variable, ETCDCTL_WATCH_RANGE_END: last } = process.env
   if (variable && keys.length > 0)
-    throw bad('a key argument cannot be used while ETCDCTL_WATCH_KEY is set')
+    throw usageError('a key argument cannot be used while ETCDCTL_WATCH_KEY is set')
   const [key, end, ...more] = variable ? [variable, last || undefined] : keys
   if (key === undefined || more.length > 0)
-    throw bad('watch requires a key and at most one range end')
+    throw usageError('watch requires a key and at most one range end')
   return { ...options, key, end, run }
 }
 
@@ -117,7 +117,7 @@ async function interactive(command: Command, client: Client): Promise<void> {
 /** Prints events until the watch is canceled, then prints the reason. */
 async function follow(command: Command, client: Client, spec: WatchSpec): Promise<void> {
   const { key, end, prefix, rev, prevKv, progressNotify, run } = spec
-  const range = rangeOf(key, end, prefix ? { prefix } : {})
+  const range = parseKeyRange(key, end, prefix ? { prefix } : {})
   const from = range.range_end?.length ? { from: range.key, to: range.range_end } : range.key
   const watcher = client.watch(from, { startRevision: rev || undefined, previous: prevKv })
   try {

@@ -8,7 +8,7 @@ import { Option } from 'commander'
 import { CommandError, EXIT, fileError } from '../errors.ts'
 import { readAll } from '../input.ts'
 import { print, printable } from '../output/terminal.ts'
-import { removing } from '../temporary.ts'
+import { withCleanup } from '../temporary.ts'
 import { type Format, type Item, inputError } from './item.ts'
 import { resolveOutputFile } from './output-file.ts'
 
@@ -65,7 +65,7 @@ export async function writeItems(
 async function writeFile(file: string, text: AsyncIterable<string>): Promise<void> {
   const destination = resolveOutputFile(file)
   const part = `${destination}.${process.pid}`
-  await removing(part, async () => {
+  await withCleanup(part, async () => {
     await pipeline(Readable.from(text), createWriteStream(part, { mode: 0o600 }))
     renameSync(part, destination)
   })

@@ -1,6 +1,6 @@
 /** The service binding from an app's Worker to a Quorate deployment. */
 import { DEFAULT_CLUSTER, isName } from '../../../../src/cluster/names.ts'
-import { bad } from '../ranges.ts'
+import { usageError } from '../ranges.ts'
 
 export const ENTRYPOINT = 'QuorateBinding'
 /** The user that `quorate deploy` creates and `quorate init --service` binds as. */
@@ -9,9 +9,11 @@ export const APP_USER = 'app'
 /** The entry for the `services` list. Throws if the user or cluster name is not valid. */
 export function serviceEntry(service: string, user = APP_USER, cluster = DEFAULT_CLUSTER) {
   if (user === 'root' || !/^\w[\w.-]*$/.test(user))
-    throw bad(`invalid --app-user "${user}". Use letters, digits, "_", "." and "-", and not root.`)
+    throw usageError(
+      `invalid --app-user "${user}". Use letters, digits, "_", "." and "-", and not root.`,
+    )
   if (!isName(cluster))
-    throw bad(`invalid --cluster-name "${cluster}". Use 1 to 63 of a-z, 0-9 and "-".`)
+    throw usageError(`invalid --cluster-name "${cluster}". Use 1 to 63 of a-z, 0-9 and "-".`)
   const props = { user, ...(cluster !== DEFAULT_CLUSTER && { cluster }) }
   return { binding: 'QUORATE', service, entrypoint: ENTRYPOINT, props }
 }

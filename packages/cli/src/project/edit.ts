@@ -12,7 +12,7 @@ export interface Edit {
 }
 
 /** Formats an edit as a unified diff. */
-export function differenceOf({ file, before, after }: Edit, paint: Paint): string {
+export function diffEdit({ file, before, after }: Edit, paint: Paint): string {
   const name = relative('', file)
   const head = [`--- ${name}`, `+++ ${name}`].map((line) => `${paint('bold', line)}\n`)
   return head.join('') + diffTexts(printable(before, true), printable(after, true), paint)

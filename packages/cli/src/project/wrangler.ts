@@ -63,8 +63,8 @@ async function spawnWrangler(
   outputFile: string,
   { input, capture = false }: Run,
 ): Promise<{ readonly code: number | null; readonly stdout: string }> {
-  const own = join(resolve('node_modules'), '.bin')
-  const PATH = [process.env.PATH, own].join(delimiter)
+  const localBin = join(resolve('node_modules'), '.bin')
+  const PATH = [process.env.PATH, localBin].join(delimiter)
   const child = spawn('wrangler', [...args], {
     cwd: folder,
     env: { ...process.env, PATH, WRANGLER_OUTPUT_FILE_PATH: outputFile },
@@ -78,7 +78,7 @@ async function spawnWrangler(
   })
   child.stdin?.on('error', () => {})
   child.stdin?.end(input)
-  const said = child.stdout === null ? '' : text(child.stdout)
+  const output = child.stdout === null ? '' : text(child.stdout)
   const code = await exited.catch(({ code, message }: NodeJS.ErrnoException) => {
     const isMissing = code === 'ENOENT'
     throw new CommandError(
@@ -87,5 +87,5 @@ async function spawnWrangler(
       isMissing ? 'Install it with: npm install --save-dev wrangler' : undefined,
     )
   })
-  return { code, stdout: await said }
+  return { code, stdout: await output }
 }

@@ -1,31 +1,51 @@
 import type { Paint } from '../output/terminal.ts'
 import { printable } from '../output/terminal.ts'
 import { formatSize } from '../output/units.ts'
-import type { Look, MemberLook } from './look.ts'
-import { callsBetween, callsIn, type Histogram, quantile, sumOf, valueIn } from './metrics.ts'
+import type { ClusterSample, MemberSample } from './look.ts'
+import {
+  callCount,
+  callsBetween,
+  type Histogram,
+  metricValue,
+  quantile,
+  sumHistograms,
+} from './metrics.ts'
 
-interface Room {
+interface ScreenSize {
   readonly columns: number
   readonly rows: number
 }
 
 /** Renders a sample, with rates since the previous one, as lines that fit the screen. */
-export function drawn(look: Look, before: Look | undefined, room: Room, paint: Paint): string[] {
-  const seconds = (look.at - (before?.at ?? look.at)) / 1000
-  const calls = look.members.map((member) => {
+export function renderTop(
+  sample: ClusterSample,
+  before: ClusterSample | undefined,
+  size: ScreenSize,
+  paint: Paint,
+): string[] {
+  const seconds = (sample.at - (before?.at ?? sample.at)) / 1000
+  const calls = sample.members.map((member) => {
     const past = before?.members.find(({ id }) => id === member.id)?.metrics
     const known = past !== undefined && member.metrics !== undefined
     return known ? callsBetween(past, member.metrics) : new Map<string, Histogram>()
   })
-  const members = membersTable(look, calls, seconds)
-  const lines = [...headOf(look, room.columns, paint), '', ...table(members, room.columns, paint)]
+  const members = membersTable(sample, calls, seconds)
+  const lines = [
+    ...renderHeader(sample, size.columns, paint),
+    '',
+    ...table(members, size.columns, paint),
+  ]
   const byType = callsTable(calls, seconds)
-  if (byType.length > 1) lines.push('', ...table(byType, room.columns, paint))
-  return lines.slice(0, room.rows)
+  if (byType.length > 1) lines.push('', ...table(byType, size.columns, paint))
+  return lines.slice(0, size.rows)
 }
 
-function headOf({ members, leases, alarms }: Look, columns: number, paint: Paint): string[] {
-  const leader = leaderOf(members)
+function renderHeader(
+  { members, leases, alarms }: ClusterSample,
+  columns: number,
+  paint: Paint,
+): string[] {
+  const leader = findLeader(members)
   const { header, dbSize = 0n, raftTerm } = leader?.status ?? {}
   const parts = [
     leader === undefined ? 'no leader' : `leader ${leader.name}, term ${raftTerm}`,
@@ -40,7 +60,7 @@ function headOf({ members, leases, alarms }: Look, columns: number, paint: Paint
 /**
  * Returns the leader according to the member with the highest term, if that leader is reachable.
  */
-function leaderOf(members: readonly MemberLook[]): MemberLook | undefined {
+function findLeader(members: readonly MemberSample[]): MemberSample | undefined {
   const newest = members
     .flatMap(({ status }) => (status === undefined ? [] : [status]))
     .sort((one, other) => Number(other.raftTerm - one.raftTerm))[0]
@@ -50,29 +70,29 @@ function leaderOf(members: readonly MemberLook[]): MemberLook | undefined {
 type Row = readonly string[]
 
 function membersTable(
-  { members }: Look,
+  { members }: ClusterSample,
   calls: readonly ReadonlyMap<string, Histogram>[],
   seconds: number,
 ): Row[] {
-  const leader = leaderOf(members)
+  const leader = findLeader(members)
   const regions = new Map(
     members
       .flatMap(({ metrics }) => metrics?.get('quorate_member_region') ?? [])
       .map(({ labels }) => [labels.member, labels.region ?? '']),
   )
   const rows = members.map((member, i) => {
-    const { name, status, metrics, way } = member
+    const { name, status, metrics, rttMs } = member
     const [region = '-', lead] = [regions.get(name), leader?.status]
     if (status === undefined) return [name, region, 'unreachable']
     const role = member === leader ? 'leader' : status.isLearner ? 'learner' : 'follower'
     // The lag can be negative, because the members are not polled at the same instant.
     const lag = lead ? lead.raftAppliedIndex - status.raftAppliedIndex : 0n
-    const all = sumOf(calls[i]?.values() ?? [])
+    const all = sumHistograms(calls[i]?.values() ?? [])
     return [
       ...[name, region, role, String(lag > 0n ? lag : 0n)],
-      ...speedOf(all, metrics && seconds),
-      way === undefined ? '-' : millisecondsOf(way / 1000),
-      String(valueIn(metrics, 'etcd_debugging_mvcc_watcher_total') ?? '-'),
+      ...rateAndLatency(all, metrics && seconds),
+      rttMs === undefined ? '-' : formatLatency(rttMs / 1000),
+      String(metricValue(metrics, 'etcd_debugging_mvcc_watcher_total') ?? '-'),
       formatSize(status.dbSize),
     ]
   })
@@ -86,26 +106,26 @@ function membersTable(
 function callsTable(calls: readonly ReadonlyMap<string, Histogram>[], seconds: number): Row[] {
   const types = new Set(calls.flatMap((one) => [...one.keys()]))
   const all = [...types].map((type) => {
-    const histogram = sumOf(calls.flatMap((one) => one.get(type) ?? []))
-    return { type, histogram, calls: callsIn(histogram) }
+    const histogram = sumHistograms(calls.flatMap((one) => one.get(type) ?? []))
+    return { type, histogram, calls: callCount(histogram) }
   })
   const rows = all
     .filter((one) => one.calls > 0)
     .sort((one, other) => other.calls - one.calls)
-    .map(({ type, histogram }) => [type, ...speedOf(histogram, seconds)])
+    .map(({ type, histogram }) => [type, ...rateAndLatency(histogram, seconds)])
   return [['CALL', 'CALLS/S', 'P50', 'P99'], ...rows]
 }
 
-function speedOf(histogram: Histogram, seconds: number | undefined): Row {
+function rateAndLatency(histogram: Histogram, seconds: number | undefined): Row {
   if (!seconds) return ['-', '-', '-']
-  const times = [0.5, 0.99].map((share) => quantile(histogram, share))
+  const times = [0.5, 0.99].map((fraction) => quantile(histogram, fraction))
   return [
-    (callsIn(histogram) / seconds).toFixed(1),
-    ...times.map((time) => (time === undefined ? '-' : millisecondsOf(time))),
+    (callCount(histogram) / seconds).toFixed(1),
+    ...times.map((time) => (time === undefined ? '-' : formatLatency(time))),
   ]
 }
 
-function millisecondsOf(seconds: number): string {
+function formatLatency(seconds: number): string {
   const ms = seconds * 1000
   return ms < 10 ? `${ms.toFixed(1)} ms` : `${Math.round(ms)} ms`
 }

@@ -5,9 +5,9 @@ import type { Command } from 'commander'
 import { clientTo, connect, endpointUrls, resolveCredentials, tlsOptions } from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
 import { globalsOf } from '../globals.ts'
-import { type Metrics, metricsOf } from './metrics.ts'
+import { type Metrics, parseMetrics } from './metrics.ts'
 
-export interface MemberLook {
+export interface MemberSample {
   readonly name: string
   readonly id: bigint
   /** Undefined if the member is unreachable. */
@@ -15,24 +15,24 @@ export interface MemberLook {
   /** Undefined if the user may not read metrics. */
   readonly metrics: Metrics | undefined
   /** The round-trip time in milliseconds, excluding the time spent in the member. */
-  readonly way: number | undefined
+  readonly rttMs: number | undefined
 }
 
-export interface Look {
+export interface ClusterSample {
   /** A monotonic timestamp in milliseconds. */
   readonly at: number
-  readonly members: readonly MemberLook[]
+  readonly members: readonly MemberSample[]
   readonly leases: number | undefined
   readonly alarms: readonly string[]
 }
 
 /** A member that does not respond within this time is shown as unreachable. */
-const TIMEOUT = 2000
+const TIMEOUT_MS = 2000
 /** The interval between lease counts, in milliseconds. */
-const LEASES_MS = 10_000
+const LEASE_INTERVAL_MS = 10_000
 
 /** Returns a function that takes a sample of the cluster selected by the global flags. */
-export async function lookerAt(command: Command): Promise<() => Promise<Look>> {
+export async function createSampler(command: Command): Promise<() => Promise<ClusterSample>> {
   const globals = globalsOf(command)
   const client = await connect(command)
   const fetch = fetchWith(tlsOptions(globals))
@@ -45,47 +45,55 @@ export async function lookerAt(command: Command): Promise<() => Promise<Look>> {
   const { clusterName = 'default' } = globals
   const clients = new Map<string, Promise<Client>>()
 
-  const lookAt = async (name: string, id: bigint, urls: readonly string[]): Promise<MemberLook> => {
+  const sampleMember = async (
+    name: string,
+    id: bigint,
+    urls: readonly string[],
+  ): Promise<MemberSample> => {
     const root = isQuorate ? `${url}/clusters/${clusterName}/members/${name}` : (urls[0] ?? url)
-    const own = clients.get(root) ?? clientTo([root], globals, { cluster: undefined })
-    clients.set(root, own)
-    const began = performance.now()
+    const memberClient = clients.get(root) ?? clientTo([root], globals, { cluster: undefined })
+    clients.set(root, memberClient)
+    const startedAt = performance.now()
     const [status, scrape] = await Promise.all([
-      own.then((one) => one.call(Status, {}, { timeout: TIMEOUT })).catch(() => undefined),
-      fetch(`${root}/metrics`, { ...init, signal: AbortSignal.timeout(TIMEOUT) })
+      memberClient
+        .then((one) => one.call(Status, {}, { timeout: TIMEOUT_MS }))
+        .catch(() => undefined),
+      fetch(`${root}/metrics`, { ...init, signal: AbortSignal.timeout(TIMEOUT_MS) })
         .then(async (response) => {
-          const [, there = 0] =
+          const [, memberMs = 0] =
             /member;dur=(\d+)/.exec(response.headers.get('server-timing') ?? '') ?? []
-          const way = performance.now() - began - Number(there)
-          return { way, metrics: response.ok ? metricsOf(await response.text()) : undefined }
+          const way = performance.now() - startedAt - Number(memberMs)
+          return { way, metrics: response.ok ? parseMetrics(await response.text()) : undefined }
         })
         .catch(() => undefined),
     ])
-    return { name, id, status, metrics: scrape?.metrics, way: scrape?.way }
+    return { name, id, status, metrics: scrape?.metrics, rttMs: scrape?.way }
   }
 
   // Count leases less often, because the response lists every lease.
   const leases = { askAt: 0, count: undefined as number | undefined }
   const countLeases = async (): Promise<void> => {
     if (performance.now() < leases.askAt) return
-    leases.askAt = performance.now() + LEASES_MS
-    const response = await client.call(LeaseLeases, {}, { timeout: TIMEOUT }).catch(() => undefined)
+    leases.askAt = performance.now() + LEASE_INTERVAL_MS
+    const response = await client
+      .call(LeaseLeases, {}, { timeout: TIMEOUT_MS })
+      .catch(() => undefined)
     leases.count = response?.leases.length
   }
 
   return async () => {
     const { members } = await client.call(MemberList, {})
-    const [looks, alarms] = await Promise.all([
-      Promise.all(members.map(({ ID, name, clientURLs }) => lookAt(name, ID, clientURLs))),
+    const [samples, alarms] = await Promise.all([
+      Promise.all(members.map(({ ID, name, clientURLs }) => sampleMember(name, ID, clientURLs))),
       client
-        .call(Alarm, { action: 'GET' }, { timeout: TIMEOUT })
+        .call(Alarm, { action: 'GET' }, { timeout: TIMEOUT_MS })
         .then((response) => response.alarms)
         .catch(() => []),
       countLeases(),
     ])
     return {
       at: performance.now(),
-      members: looks.sort((one, other) => (one.name < other.name ? -1 : 1)),
+      members: samples.sort((one, other) => (one.name < other.name ? -1 : 1)),
       leases: leases.count,
       alarms: [...new Set(alarms.map(({ alarm }) => alarm))],
     }

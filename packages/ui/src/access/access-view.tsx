@@ -33,7 +33,7 @@ export function AccessView({ session }: { readonly session: Session }) {
   const part = { session, access, onDone: read }
   return (
     <div class="page">
-      {session.isRoot && <Switch {...part} />}
+      {session.isRoot && <AuthToggle {...part} />}
       <Users {...part} />
       <Roles {...part} />
     </div>
@@ -41,10 +41,10 @@ export function AccessView({ session }: { readonly session: Session }) {
 }
 
 /** Shows whether authentication is enabled, and lets root toggle it. */
-function Switch({ session, access: { isEnabled, users } }: PartProps) {
-  const [isAsking, setAsking] = useState(false)
+function AuthToggle({ session, access: { isEnabled, users } }: PartProps) {
+  const [isConfirming, setConfirming] = useState(false)
   const hasRoot = users.some(({ name, roles }) => name === 'root' && roles.includes('root'))
-  const turn = async () => {
+  const toggle = async () => {
     await session.client.call(isEnabled ? AuthDisable : AuthEnable, {})
     logOut(session)
     location.reload()
@@ -62,18 +62,18 @@ function Switch({ session, access: { isEnabled, users } }: PartProps) {
         </p>
         <span class="space" />
         {(isEnabled || hasRoot) && (
-          <button type="button" onClick={() => setAsking(true)}>
+          <button type="button" onClick={() => setConfirming(true)}>
             {isEnabled ? 'Disable' : 'Enable'} authentication
           </button>
         )}
       </div>
-      {isAsking && (
+      {isConfirming && (
         <Question
           title={`${isEnabled ? 'Disable' : 'Enable'} authentication?`}
           action={isEnabled ? 'Disable' : 'Enable'}
           isDangerous={isEnabled}
-          onResponse={turn}
-          onClose={() => setAsking(false)}
+          onResponse={toggle}
+          onClose={() => setConfirming(false)}
         >
           <p>
             {isEnabled

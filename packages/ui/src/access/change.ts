@@ -25,26 +25,28 @@ export async function saveUser(
   if (before === null)
     await client.call(UserAdd, { name, password, options: { no_password: password === '' } })
   else if (password !== '') await client.call(UserChangePassword, { name, password })
-  const had = before?.roles ?? []
+  const previous = before?.roles ?? []
   // Grant before revoking, so that a user who switches roles is never left without one.
-  for (const role of roles.filter((one) => !had.includes(one)))
+  for (const role of roles.filter((item) => !previous.includes(item)))
     await client.call(UserGrantRole, { user: name, role })
-  for (const role of had.filter((one) => !roles.includes(one)))
+  for (const role of previous.filter((item) => !roles.includes(item)))
     await client.call(UserRevokeRole, { name, role })
 }
 
 export async function saveRole(client: Client, before: Role | null, after: Role): Promise<void> {
   const { name, grants } = after
   if (before === null) await client.call(RoleAdd, { name })
-  const had = before?.grants ?? []
+  const previous = before?.grants ?? []
   for (const grant of grants) {
-    const old = had.find((one) => isSameRange(one, grant))
+    const old = previous.find((item) => isSameRange(item, grant))
     if (old?.reads === grant.reads && old.writes === grant.writes) continue
     const permType = grant.reads ? (grant.writes ? 'READWRITE' : 'READ') : 'WRITE'
     const [key, range_end] = [toBytes(grant.key), toBytes(grant.end)]
     await client.call(RoleGrantPermission, { name, perm: { permType, key, range_end } })
   }
-  for (const { key, end } of had.filter((one) => !grants.some((grant) => isSameRange(one, grant))))
+  for (const { key, end } of previous.filter(
+    (item) => !grants.some((grant) => isSameRange(item, grant)),
+  ))
     await client.call(RoleRevokePermission, {
       role: name,
       key: toBytes(key),
@@ -65,7 +67,7 @@ export const RANGES = {
 export type RangeKind = keyof typeof RANGES
 
 /** Returns the range in etcd's representation, or null if the input is incomplete. */
-export function rangeOf(
+export function permissionRange(
   kind: RangeKind,
   from: string,
   to: string,

@@ -1,4 +1,4 @@
-import { describe, grantsOf, type Role, rightsText } from './read.ts'
+import { describeRange, grantsOf, type Role, rightsText } from './read.ts'
 
 export interface GrantsProps {
   readonly names: readonly string[]
@@ -14,7 +14,7 @@ export function Grants({ names, roles }: GrantsProps) {
     <>
       {grants.map((grant) => (
         <div key={`${grant.key} ${grant.end}`}>
-          <span class="mono">{describe(grant)}</span>
+          <span class="mono">{describeRange(grant)}</span>
           <span class="hint"> {rightsText(grant)}</span>
         </div>
       ))}

@@ -43,14 +43,14 @@ export interface Access {
 
 /** Returns all users and roles for root, and only the user's own otherwise. */
 export async function readAccess({ client, user, isRoot }: Session): Promise<Access> {
-  const own = isRoot ? null : user
+  const ownUser = isRoot ? null : user
   // A non-root session exists only if authentication is enabled.
   const isEnabled = !isRoot || (await client.call(AuthStatus, {})).enabled
-  const names = own === null ? (await client.call(UserList, {})).users : [own]
+  const names = ownUser === null ? (await client.call(UserList, {})).users : [ownUser]
   const users = await Promise.all(
     names.map(async (name) => ({ name, ...(await client.call(UserGet, { name })) })),
   )
-  const roles = own === null ? (await client.call(RoleList, {})).roles : (users[0]?.roles ?? [])
+  const roles = ownUser === null ? (await client.call(RoleList, {})).roles : (users[0]?.roles ?? [])
   return {
     isEnabled,
     users,
@@ -69,7 +69,7 @@ function grantOf({ permType, key, range_end }: Permission): Grant {
 }
 
 /** Describes a key range for display. */
-export function describe({ key, end }: Pick<Grant, 'key' | 'end'>): string {
+export function describeRange({ key, end }: Pick<Grant, 'key' | 'end'>): string {
   const { from, to } = spanOf(key, end)
   if (to === `${from}\0`) return show(from)
   if (from === '' && to === null) return 'all keys'
@@ -83,19 +83,19 @@ export function rightsText({ reads, writes }: Pick<Grant, 'reads' | 'writes'>): 
 
 /** Returns the combined permissions of the named roles, with one entry per range. */
 export function grantsOf(names: readonly string[], roles: readonly Role[]): readonly Grant[] {
-  const found = new Map<string, Grant>()
+  const result = new Map<string, Grant>()
   for (const { name, grants } of roles)
     if (names.includes(name))
       for (const grant of grants) {
-        const place = JSON.stringify([grant.key, grant.end])
-        const { reads = false, writes = false } = found.get(place) ?? {}
-        found.set(place, {
+        const rangeKey = JSON.stringify([grant.key, grant.end])
+        const { reads = false, writes = false } = result.get(rangeKey) ?? {}
+        result.set(rangeKey, {
           ...grant,
           reads: reads || grant.reads,
           writes: writes || grant.writes,
         })
       }
-  return [...found.values()].sort((a, b) => (a.key < b.key ? -1 : 1))
+  return [...result.values()].sort((a, b) => (a.key < b.key ? -1 : 1))
 }
 
 /** Returns a user's permissions for a key. */
@@ -105,5 +105,8 @@ export function rightsOf(user: User, roles: readonly Role[], key: Raw) {
     const { from, to } = spanOf(grant.key, grant.end)
     return key >= from && (to === null || key < to)
   })
-  return { reads: grants.some((one) => one.reads), writes: grants.some((one) => one.writes) }
+  return {
+    reads: grants.some((grant) => grant.reads),
+    writes: grants.some((grant) => grant.writes),
+  }
 }

@@ -3,11 +3,11 @@ import { RoleDelete } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import { Question } from '../parts/dialog.tsx'
 import { Table } from '../parts/table.tsx'
-import { isSameRange, RANGES, type RangeKind, rangeOf, saveRole } from './change.ts'
+import { isSameRange, permissionRange, RANGES, type RangeKind, saveRole } from './change.ts'
 import { Grants } from './grants.tsx'
 import type { PartProps } from './read.ts'
-import { describe, type Grant, type Role, rightsText } from './read.ts'
-import { changesOf, type Task } from './tasks.ts'
+import { describeRange, type Grant, type Role, rightsText } from './read.ts'
+import { rowActions, type Task } from './tasks.ts'
 
 export function Roles(props: PartProps) {
   const { session, access } = props
@@ -36,7 +36,7 @@ export function Roles(props: PartProps) {
           { title: 'Permissions', cell: ({ name }) => <Grants names={[name]} roles={roles} /> },
           { title: 'Users', cell: ({ name }) => holders(name).join(', ') || 'none' },
         ]}
-        tasks={session.isRoot ? changesOf('role', setTask) : null}
+        tasks={session.isRoot ? rowActions('role', setTask) : null}
       />
       {task !== null && (task === 'new' || task.kind === 'edit') && (
         <RoleForm {...props} before={task === 'new' ? null : task.item} onClose={close} />
@@ -84,8 +84,8 @@ function Rights({ label, rights, onChange }: RightsProps) {
         onChange(RIGHTS[selectedIndex] ?? RIGHTS[0])
       }
     >
-      {RIGHTS.map((one) => (
-        <option key={rightsText(one)}>{rightsText(one)}</option>
+      {RIGHTS.map((item) => (
+        <option key={rightsText(item)}>{rightsText(item)}</option>
       ))}
     </select>
   )
@@ -97,19 +97,19 @@ interface RoleFormProps extends PartProps {
   readonly onClose: () => void
 }
 
-const NOTHING = { kind: 'prefix' as RangeKind, from: '', to: '', reads: true, writes: false }
+const EMPTY_DRAFT = { kind: 'prefix' as RangeKind, from: '', to: '', reads: true, writes: false }
 
 function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
   const [name, setName] = useState(before?.name ?? '')
   const [grants, setGrants] = useState<readonly Grant[]>(before?.grants ?? [])
-  const [draft, setDraft] = useState(NOTHING)
+  const [draft, setDraft] = useState(EMPTY_DRAFT)
   const { kind, from, to, reads, writes } = draft
-  const range = rangeOf(kind, from, to)
+  const range = permissionRange(kind, from, to)
   /** Includes the permission being typed, so that the user can save without adding it first. */
   const all =
     range === null
       ? grants
-      : [...grants.filter((one) => !isSameRange(one, range)), { ...range, reads, writes }]
+      : [...grants.filter((item) => !isSameRange(item, range)), { ...range, reads, writes }]
   return (
     <Question
       title={before === null ? 'Add role' : `Edit role ${before.name}`}
@@ -132,16 +132,16 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
       )}
       {grants.map((grant, i) => (
         <div key={`${grant.key} ${grant.end}`} class="grant">
-          <span class="mono break">{describe(grant)}</span>
+          <span class="mono break">{describeRange(grant)}</span>
           <Rights
-            label={`Access to ${describe(grant)}`}
+            label={`Access to ${describeRange(grant)}`}
             rights={grant}
             onChange={(rights) => setGrants(grants.with(i, { ...grant, ...rights }))}
           />
           <button
             type="button"
             class="danger"
-            aria-label={`Revoke ${describe(grant)}`}
+            aria-label={`Revoke ${describeRange(grant)}`}
             onClick={() => setGrants(grants.toSpliced(i, 1))}
           >
             Revoke
@@ -191,7 +191,7 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
           disabled={range === null}
           onClick={() => {
             setGrants(all)
-            setDraft(NOTHING)
+            setDraft(EMPTY_DRAFT)
           }}
         >
           Add another

@@ -4,7 +4,7 @@ import type { RowTask } from '../parts/table.tsx'
 export type Task<T> = 'new' | { readonly kind: 'edit' | 'delete'; readonly item: T }
 
 /** Returns the actions for a row. The root role cannot be edited. */
-export function changesOf<T extends { readonly name: string }>(
+export function rowActions<T extends { readonly name: string }>(
   noun: 'user' | 'role',
   onChoose: (task: Task<T>) => void,
 ): (item: T) => readonly RowTask[] {

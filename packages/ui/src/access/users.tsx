@@ -8,15 +8,15 @@ import { saveUser } from './change.ts'
 import { Grants } from './grants.tsx'
 import type { PartProps } from './read.ts'
 import { rightsOf, rightsText, type User } from './read.ts'
-import { changesOf, type Task } from './tasks.ts'
+import { rowActions, type Task } from './tasks.ts'
 
 export function Users(props: PartProps) {
   const { session, access } = props
   const { users, roles } = access
-  const [wanted, setWanted] = useState('')
+  const [query, setQuery] = useState('')
   const [task, setTask] = useState<Task<User> | null>(null)
   const close = () => setTask(null)
-  const rightsToWanted = (user: User) => rightsOf(user, roles, rawOf(wanted))
+  const rightsForQuery = (user: User) => rightsOf(user, roles, rawOf(query))
   return (
     <section>
       <header class="bar">
@@ -27,8 +27,8 @@ export function Users(props: PartProps) {
           aria-label="Check access to a key"
           placeholder="Check access to a key…"
           spellcheck={false}
-          value={wanted}
-          onInput={(event) => setWanted(event.currentTarget.value)}
+          value={query}
+          onInput={(event) => setQuery(event.currentTarget.value)}
         />
         {session.isRoot && (
           <button type="button" onClick={() => setTask('new')}>
@@ -44,17 +44,17 @@ export function Users(props: PartProps) {
           { title: 'Name', cell: ({ name }) => name },
           { title: 'Roles', cell: (user) => user.roles.join(', ') || 'none' },
           {
-            title: wanted === '' ? 'Permissions' : `Access to ${wanted}`,
+            title: query === '' ? 'Permissions' : `Access to ${query}`,
             cell: (user) =>
-              wanted === '' ? (
+              query === '' ? (
                 <Grants names={user.roles} roles={roles} />
               ) : (
-                rightsText(rightsToWanted(user))
+                rightsText(rightsForQuery(user))
               ),
           },
         ]}
-        isFaint={(user) => wanted !== '' && rightsText(rightsToWanted(user)) === 'no access'}
-        tasks={session.isRoot ? changesOf('user', setTask) : null}
+        isFaint={(user) => query !== '' && rightsText(rightsForQuery(user)) === 'no access'}
+        tasks={session.isRoot ? rowActions('user', setTask) : null}
       />
       {task !== null && (task === 'new' || task.kind === 'edit') && (
         <UserForm {...props} before={task === 'new' ? null : task.item} onClose={close} />
@@ -89,9 +89,9 @@ interface UserFormProps extends PartProps {
 function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
   const [name, setName] = useState(before?.name ?? '')
   const [password, setPassword] = useState('')
-  const [chosen, setChosen] = useState<readonly string[]>(before?.roles ?? [])
+  const [selected, setSelected] = useState<readonly string[]>(before?.roles ?? [])
   // The root role can be granted even if it was never created.
-  const all = [...new Set(['root', ...access.roles.map((role) => role.name), ...chosen])]
+  const all = [...new Set(['root', ...access.roles.map((role) => role.name), ...selected])]
   return (
     <Question
       title={before === null ? 'Add user' : `Edit user ${before.name}`}
@@ -99,7 +99,7 @@ function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
       isReady={name !== ''}
       onResponse={async () => {
         // Reload even after a failure, because some of the changes may have been applied.
-        await saveUser(session.client, before, { name, roles: chosen }, password).finally(onDone)
+        await saveUser(session.client, before, { name, roles: selected }, password).finally(onDone)
       }}
       onClose={onClose}
     >
@@ -131,12 +131,12 @@ function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
           <label key={role} class="check">
             <input
               type="checkbox"
-              checked={chosen.includes(role)}
+              checked={selected.includes(role)}
               onChange={(event) =>
-                setChosen(
+                setSelected(
                   event.currentTarget.checked
-                    ? [...chosen, role]
-                    : chosen.filter((one) => one !== role),
+                    ? [...selected, role]
+                    : selected.filter((item) => item !== role),
                 )
               }
             />
@@ -146,7 +146,7 @@ function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
       </fieldset>
       <div>
         <p class="hint">Effective permissions</p>
-        <Grants names={chosen} roles={access.roles} />
+        <Grants names={selected} roles={access.roles} />
       </div>
     </Question>
   )
