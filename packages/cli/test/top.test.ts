@@ -1,8 +1,8 @@
 /** What `quorate top` makes of what members count. */
 import { expect, test } from 'vitest'
 import { renderTop } from '../src/top/draw.ts'
-import type { ClusterSample, MemberSample } from '../src/top/look.ts'
 import { callCount, callsBetween, parseMetrics, quantile } from '../src/top/metrics.ts'
+import type { ClusterSample, MemberSample } from '../src/top/sample.ts'
 
 /** A member that has answered so many puts, nine of ten within a millisecond. */
 function counted(puts: number) {

@@ -5,7 +5,7 @@ import { example, prose } from '../help.ts'
 import { paintFor, printable } from '../output/terminal.ts'
 import { interruptSignal } from '../signals.ts'
 import { renderTop } from '../top/draw.ts'
-import { type ClusterSample, createSampler } from '../top/look.ts'
+import { type ClusterSample, createSampler } from '../top/sample.ts'
 
 export function register(program: Command): void {
   const command = program

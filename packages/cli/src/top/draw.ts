@@ -1,7 +1,6 @@
 import type { Paint } from '../output/terminal.ts'
 import { printable } from '../output/terminal.ts'
 import { formatSize } from '../output/units.ts'
-import type { ClusterSample, MemberSample } from './look.ts'
 import {
   callCount,
   callsBetween,
@@ -10,6 +9,7 @@ import {
   quantile,
   sumHistograms,
 } from './metrics.ts'
+import type { ClusterSample, MemberSample } from './sample.ts'
 
 interface ScreenSize {
   readonly columns: number
