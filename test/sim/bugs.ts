@@ -1,15 +1,17 @@
 /**
- * Bugs to plant, one at a time, each to be found within a stated number of seeds. Not here: nonces
- * that restart with each term or boot. An answer carries its leader's term, a member never leads
- * one term in two lives, and the core drops what is of an older term before it looks at the nonce:
- * test/raft/reads.test.ts holds that second line alone.
+ * Bugs that are planted one at a time. The simulator must find each within a given number of seeds.
+ *
+ * Read nonces that reset with each term or restart are not listed, because a second defense hides
+ * that bug: a response carries its leader's term, a member never leads the same term in two
+ * incarnations, and Raft drops messages from older terms before it checks the nonce.
+ * test/raft/reads.test.ts covers that defense.
  */
 import type { Mutation } from './mutate.ts'
 
 export interface Bug {
   readonly name: string
   readonly mutations: readonly Mutation[]
-  /** Seeds within which it must be found. */
+  /** The number of seeds within which the bug must be found. */
   readonly within: number
 }
 
@@ -17,14 +19,19 @@ function bug(name: string, within: number, file: string, find: string, replace: 
   return { name, within, mutations: [{ file, find, replace }] }
 }
 
-/** What a caller names goes into the log as it is. */
+/**
+ * Writes the caller's idempotency key to the log without binding it to the caller or the request.
+ */
 const UNBOUND: Mutation = {
   file: 'member/api/dispatch.ts',
   find: 'if (!call.named) return call',
   replace: 'if (call) return call',
 }
 
-/** Lets denied writes into the log. The check before proposing hides most bugs of the one at apply. */
+/**
+ * Lets denied writes reach the log. The check before proposing would hide most bugs in the check at
+ * apply time.
+ */
 const NO_EARLY_DENIAL: Mutation = {
   file: 'member/api/dispatch.ts',
   find: 'const denial = this.#denialOf(call, id, who, request)',
@@ -33,7 +40,7 @@ const NO_EARLY_DENIAL: Mutation = {
 
 export const BUGS: readonly Bug[] = [
   bug(
-    'commit an old term’s entry by counting',
+    'commit an entry from an earlier term by counting replicas',
     400,
     'raft/log.ts',
     'if (index <= this.committed || this.term(index) !== at) return false',
@@ -61,7 +68,7 @@ export const BUGS: readonly Bug[] = [
     "    if (last % 16 !== 7) this.#sql.run(\n      'INSERT OR REPLACE INTO log VALUES(?, ?, ?, ?, ?)',\n      slot",
   ),
   {
-    name: 'an acknowledgement that is sent before its entries are written',
+    name: 'acknowledge entries before persisting them',
     within: 20,
     mutations: [
       {
@@ -114,28 +121,28 @@ export const BUGS: readonly Bug[] = [
     ],
   },
   bug(
-    'reuse a ReadIndex nonce at the asker',
+    'reuse a ReadIndex nonce at the requesting member',
     200,
     'member/proposal/pending-reads.ts',
     '    this.#waiting = round.reads.concat(this.#waiting)\n',
     '    this.#waiting = round.reads.concat(this.#waiting)\n    this.#sequence--\n',
   ),
   bug(
-    'serve reads before an entry of the own term is committed',
+    'serve reads before an entry of the current term is committed',
     1500,
     'raft/reads.ts',
     'r.log.term(r.log.committed) === r.term',
     'r.log.term(r.log.committed) <= r.term',
   ),
   bug(
-    'write down as committed whatever a row brings',
+    'persist the last appended index as the commit index',
     100,
     'member/replica/consensus.ts',
     'higher(commit, ready.committable ?? commit)',
     'ready.entries.at(-1)?.index ?? commit',
   ),
   bug(
-    'answer a put before it is applied',
+    'respond to a put before it is applied',
     20,
     'member/api/dispatch.ts',
     '    const request = this.#timed(decodeWrite(method, body))\n',
@@ -148,7 +155,7 @@ export const BUGS: readonly Bug[] = [
 `,
   ),
   bug(
-    'apply a second try again',
+    'apply a retry again',
     100,
     'member/apply/applier.ts',
     '? null : this.#store.recent(id)',
@@ -162,7 +169,7 @@ export const BUGS: readonly Bug[] = [
     '    this.appliedIndex = Math.max(1, row.idx - 1)\n',
   ),
   {
-    name: 'let a wiped member take part again',
+    name: 'let a wiped member rejoin',
     within: 200,
     mutations: [
       {
@@ -181,42 +188,42 @@ export const BUGS: readonly Bug[] = [
     'remove(x, scan.ended ? live : live.slice(1), i)',
   ),
   bug(
-    'forget at a restart that a sliced write was under way',
+    'lose an in-progress sliced write on restart',
     250,
     'mvcc/write/batch.ts',
     '      writeJob(sql, job)\n',
     '      if (job.index % 2 === 0) writeJob(sql, job)\n',
   ),
   bug(
-    'lose request ids in a snapshot',
+    'lose request IDs in a snapshot',
     400,
     'mvcc/snapshot/export.ts',
     'revisionBefore(first), entries, keys)',
     'revisionBefore(first), entries.map((e) => ({ ...e, requestId: NOTHING })), keys)',
   ),
   bug(
-    'resume a snapshot a row too far on',
+    'skip a row when resuming a snapshot',
     100,
     'mvcc/snapshot/export.ts',
     '      row: row.key,\n',
     '      row: { ...row.key, rev: (row.key.rev + 1) as Revision },\n',
   ),
   bug(
-    'write the applied index in another transaction than the data',
+    'write the applied index and the data in separate transactions',
     200,
     'mvcc/write/batch.ts',
     'const flushes = store.wroteRows || store.unwrittenMuch',
     'const flushes = (store.wroteRows && store.appliedIndex % 8 !== 3) || store.unwrittenMuch',
   ),
   bug(
-    'ignore the minimal revision of a read',
+    'ignore the minimum revision of a read',
     50,
     'member/api/reads.ts',
     'if (store.revision >= minRevision) {',
     'if (store.revision >= 0) {',
   ),
   bug(
-    'end leases by what their grants say, whoever kept them alive before',
+    'expire leases without regard to keepalives at the previous leader',
     200,
     'lease/lessor.ts',
     'return Math.max(lease.due + this.#slack, this.#options.start + lease.ttl * 1000)',
@@ -230,7 +237,7 @@ export const BUGS: readonly Bug[] = [
     '    if (requests.length > 0) this.#confirmed.push(...requests)\n    else host.reads.add({',
   ),
   bug(
-    'append without comparing the entry before',
+    'append without checking the previous entry',
     200,
     'raft/log.ts',
     'if (!this.matches(prev)) return null',
@@ -244,7 +251,7 @@ export const BUGS: readonly Bug[] = [
     "return this.#pending.size > 1 ? 'write' : null",
   ),
   {
-    name: 'tick on while asleep',
+    name: 'keep ticking while asleep',
     within: 20,
     mutations: [
       {
@@ -260,98 +267,98 @@ export const BUGS: readonly Bug[] = [
     ],
   },
   bug(
-    'wait for the end of a stream that nobody answers',
+    'never time out a silent peer stream',
     300,
     'member/peer/channel.ts',
     'if (this.#isWithin(STREAM_SILENCE_MS, this.#unheardSince)) return stream',
     'if (now > 0) return stream',
   ),
   bug(
-    'keep a stream while asleep',
+    'keep a stream open while asleep',
     20,
     'member/sleep/sleeper.ts',
     '    this.#mustLetGo = true\n',
     '',
   ),
   bug(
-    'forget a watcher’s last revision between behind and synced',
+    'skip a revision when a watcher becomes synced',
     20,
     'mvcc/watch/watch-hub.ts',
     'if (watcher.next > store.revision) this.#sync(watcher)',
     'if (watcher.next >= store.revision) this.#sync(watcher)',
   ),
   bug(
-    'leave synced watchers out where a batch does not tell its events',
+    'skip synced watchers when a batch does not include its events',
     50,
     'mvcc/watch/watch-hub.ts',
     'if (batch.first !== this.#syncedRevision + 1 || batch.events === null) this.#fallBehind()',
     'if (batch.events === null) {\n    } else if (batch.first !== this.#syncedRevision + 1) this.#fallBehind()',
   ),
   bug(
-    'go on behind the revision at which a client took no more',
+    'skip the revision at which a watcher stalled',
     20,
     'mvcc/watch/watch-hub.ts',
     'this.#stall(watcher, modRevision)',
     'this.#stall(watcher, following(modRevision))',
   ),
   bug(
-    'put half a revision into a response',
+    'split a revision across responses',
     20,
     'mvcc/watch/watch-hub.ts',
     'modRevision !== before.last && isLarge(before)',
     'isLarge(before)',
   ),
   bug(
-    'have a watcher share a scan from the middle of a revision on',
+    'let a watcher join a shared scan in the middle of a revision',
     150,
     'mvcc/watch/watch-hub.ts',
     'watcher.next < scan.unread',
     'watcher.next < scan.at',
   ),
   bug(
-    'attach what a stream was sent first, and not what it is sent later',
+    'never update the sent revision in a stream’s attachment',
     20,
     'member/watch/stream.ts',
     '    this.#sent = this.#owner.hub.syncedRevision\n',
     '    if (this.#sent === 0) this.#sent = this.#owner.hub.syncedRevision\n',
   ),
   bug(
-    'forget the place of a watch that is behind',
+    'lose the position of an unsynced watch',
     50,
     'member/watch/stream.ts',
     "this.record.set({ spec, gone: state === 'gone', next })",
     "this.record.set({ spec, gone: state === 'gone', next: 0 })",
   ),
   bug(
-    'forget a watch that does not fit the attachment',
+    'lose a watch that does not fit in the attachment',
     150,
     'member/watch/stream-record.ts',
     '      this.#appendRows(tail)\n',
     '',
   ),
   bug(
-    'answer a progress request while a watch is behind',
+    'respond to a progress request while a watch is unsynced',
     50,
     'member/watch/stream.ts',
     '      if (!this.#isSynced(watcher)) return\n',
     '',
   ),
   bug(
-    'wake without looking at the sockets',
+    'wake without restoring watches from the sockets',
     20,
     'member/replica/turn-order.ts',
     '  replica.watches.wake()\n',
     '',
   ),
   bug(
-    'arm the alarm once and never again',
+    'set the alarm only once',
     20,
     'member/turn/deadlines.ts',
     '    this.#armed = null\n    for',
     '    for',
   ),
   bug(
-    'tell of an event before it',
+    'report the wrong previous value in an event',
     50,
     'mvcc/watch/watcher.ts',
     'return this.#store.before(key, modRevision, this.event.before)',
@@ -365,91 +372,91 @@ export const BUGS: readonly Bug[] = [
     'chunk.message.auth.splice(0, 0)\n',
   ),
   bug(
-    'compare no hashes',
+    'skip the hash comparison',
     10,
     'member/background/hash-verdict.ts',
     'else groups.set(hash, [...(groups.get(hash) ?? []), id])',
     'else groups.set(0, [...(groups.get(0) ?? []), id])',
   ),
   bug(
-    'answer with the hash of an earlier look',
+    'return the hash from an earlier corruption check',
     20,
     'member/background/corruption-check.ts',
     'this.#run?.revision !== at ||',
     'this.#run === null ||',
   ),
   bug(
-    'forget with the memory that hashes are to be compared',
+    'lose the scheduled corruption check on restart',
     50,
     'member/background/corruption-check.ts',
     "if (due > 0) host.deadlines.set('corruption', due)",
     "if (due < 0) host.deadlines.set('corruption', due)",
   ),
   bug(
-    'show the staged auth and forget what was in memory',
+    'keep stale auth in memory after installing a snapshot',
     40,
     'mvcc/state/store-state.ts',
     '    this.auth.reload()\n',
     '',
   ),
   bug(
-    'count a newcomer before it has its state',
+    'make a new member a voter before it has the state',
     200,
     'member/storage/conf-entry.ts',
     'return singleChange(\n        ConfChangeType.AddLearner,',
     'return singleChange(\n        change.member.learner ? ConfChangeType.AddLearner : ConfChangeType.AddNode,',
   ),
   bug(
-    'a newcomer is silent until its own log holds its record',
+    'keep a new member from voting until its log has its own record',
     300,
     'raft/step.ts',
     'if (vote && (m.incarnation ?? 0n) !== (r.config.incarnation ?? 0n)) return null',
     'if (vote && r.config.mayCampaign?.() === false) return null',
   ),
   bug(
-    'go on counting who was removed',
+    'keep a removed member in the quorum',
     40,
     'raft/changer.ts',
     '  draft.incoming.delete(id)\n  draft.learners',
     '  draft.learners',
   ),
   bug(
-    'apply a change and write it with a later one',
+    'persist only every other membership change',
     60,
     'member/apply/roster.ts',
     '    saveMembership(this.#sql, membership, conf)\n',
     '    if (membership.version % 2 === 0) saveMembership(this.#sql, membership, conf)\n',
   ),
   bug(
-    'leave the members out of a snapshot',
+    'leave the membership out of a snapshot',
     60,
     'member/peer/catch-up.ts',
     '    roster.set(membership, snapshot.conf)\n',
     '',
   ),
   bug(
-    'check a change on those who follow alone',
+    'validate membership changes only on followers',
     60,
     'member/apply/roster.ts',
     'const error = before === null ? checkChange(this.#membership, change, index) : null',
     'const error = before === null && raft.status().role !== 2 ? checkChange(this.#membership, change, index) : null',
   ),
   bug(
-    'forget that one was removed',
+    'do not persist a member’s removal',
     60,
     'member/bootstrap/removed-member.ts',
     'why: RemovalReason,\n): void {',
     "why: RemovalReason,\n): void {\n  if (why !== 'deleted' && why.index !== undefined) return",
   ),
   bug(
-    'acknowledge a change that was refused',
+    'acknowledge a rejected membership change',
     60,
     'member/membership/conf-changes.ts',
     'for (const one of this.#take(id)) one.done(refusalOf(reason), false)',
     'for (const one of this.#take(id)) one.done(reason < 0 ? refusalOf(reason) : null, false)',
   ),
   {
-    name: 'answer a second try from another’s entry, whoever asks and for what',
+    name: 'deduplicate by idempotency key alone, across callers and requests',
     within: 10,
     mutations: [
       UNBOUND,
@@ -462,7 +469,7 @@ export const BUGS: readonly Bug[] = [
     ],
   },
   {
-    name: 'apply what waits under an id at this member, not what the log says',
+    name: 'apply the locally pending request instead of the logged one',
     within: 10,
     mutations: [
       UNBOUND,
@@ -476,7 +483,7 @@ export const BUGS: readonly Bug[] = [
     ],
   },
   {
-    name: 'let a second try through without asking for permission',
+    name: 'skip the permission check for a retry',
     within: 600,
     mutations: [
       NO_EARLY_DENIAL,
@@ -488,77 +495,77 @@ export const BUGS: readonly Bug[] = [
     ],
   },
   bug(
-    'note a refusal under its id that says nothing against the write',
+    'record a stale auth revision as the result of a request ID',
     100,
     'member/apply/applier.ts',
     'may === AuthResult.OldRevision ? null : id',
     'id',
   ),
   bug(
-    'bind a request id to what is asked, not to who asks',
+    'bind a request ID to the request but not the caller',
     20,
     'member/api/request-id.ts',
     '[idOfWrite(call), who, method, content,',
     '[idOfWrite(call), method, content,',
   ),
   bug(
-    'bind a request id to who asks, not to what',
+    'bind a request ID to the caller but not the request',
     20,
     'member/api/request-id.ts',
     '[idOfWrite(call), who, method, content,',
     '[idOfWrite(call), who, method,',
   ),
   bug(
-    'bind request ids at one member only',
+    'bind request IDs on only one member',
     20,
     'member/api/dispatch.ts',
     'if (!call.named) return call',
     "if (!call.named || this.#replica.nameOf(this.#replica.identity.id) !== 'm1') return call",
   ),
   bug(
-    'bind a request id to the member that is asked',
+    'bind a request ID to the member that receives it',
     20,
     'member/api/dispatch.ts',
     'this.#replica.access.nameIn(call)',
     '[this.#replica.access.nameIn(call), this.#replica.identity.id].join()',
   ),
   bug(
-    'let compaction take what a backup is of',
+    'compact the revision that a backup is reading',
     50,
     'mvcc/snapshot/backup.ts',
     '    store.pins.add(this.#pin)\n',
     '',
   ),
   bug(
-    'step over the version that a revision saw',
+    'skip the version that is visible at a revision',
     100,
     'mvcc/tables/versions.ts',
     'from = jump === null || seen(jump) ? prev : jump',
     'from = jump ?? prev',
   ),
   bug(
-    'compact a version that the compacted revision still sees',
+    'compact a version that is visible at the compacted revision',
     50,
     'mvcc/compaction/superseded.ts',
     '      if (rev > this.#upTo) break\n',
     '',
   ),
   bug(
-    'leave a change out between two pieces of a backup',
+    'skip a change between two chunks of a backup',
     60,
     'mvcc/snapshot/backup.ts',
     'let { main, sub } = from',
     'let { main, sub } = { ...from, sub: from.sub < 0 ? -1 : from.sub + 1 }',
   ),
   bug(
-    'forget a lease that ends while a backup is read',
+    'omit a lease that ends during a backup',
     150,
     'mvcc/snapshot/backup.ts',
     '    this.#revoked.push(lease)\n',
     '',
   ),
   bug(
-    'show a lease in a backup that is older',
+    'include a lease that is newer than the backup',
     60,
     'mvcc/snapshot/backup.ts',
     'last, this.header.index, BACKUP_PAGE_LEASES)',
@@ -572,14 +579,14 @@ export const BUGS: readonly Bug[] = [
     '!record.deleted',
   ),
   bug(
-    'read auth for a backup when it is asked for',
+    'read the current auth state instead of the backup’s',
     150,
     'mvcc/snapshot/backup.ts',
     'const row = this.#auth[auth] as AuthRow',
     'const row = (readRows(this.#store.sql).filter(isLasting)[auth] ?? this.#auth[auth]) as AuthRow',
   ),
   bug(
-    'go on with a backup of another state after a restart',
+    'resume a backup from a different state after a restart',
     200,
     'member/api/snapshot.ts',
     'const same = store.appliedIndex === header.index && ',
@@ -607,7 +614,7 @@ export const BUGS: readonly Bug[] = [
     '    this.#auth.splice(0, 0, row).length = 0\n    this.#auth.pop()\n',
   ),
   bug(
-    'be a member from the first piece of a restore on',
+    'initialize a member at the first chunk of a restore',
     60,
     'member/bootstrap/bootstrap.ts',
     '    return this.#staging.step(body)\n',
@@ -619,14 +626,14 @@ export const BUGS: readonly Bug[] = [
 `,
   ),
   bug(
-    'have a say in a restored cluster without its state',
+    'let a member of a restored cluster vote before it has the state',
     60,
     'member/bootstrap/founding.ts',
     'if (identity.incarnation !== 0n || (identity.restored && !identity.creator)) store.awaitSnapshot()',
     'if (identity.incarnation !== 0n) store.awaitSnapshot()',
   ),
   {
-    name: 'go on with what another restore left',
+    name: 'reuse the staged data of another restore',
     within: 200,
     mutations: [
       {
@@ -643,14 +650,14 @@ export const BUGS: readonly Bug[] = [
     ],
   },
   bug(
-    'begin a restore anew when its first step comes late',
+    'restart a restore when its first step arrives late',
     150,
     'member/bootstrap/restore-staging.ts',
     'if (this.#is(id)) return false\n      others = [',
     'if (!this.#is(id) && this.#id.length > 0) others = [',
   ),
   bug(
-    'keep what nobody goes on to restore',
+    'never clean up an abandoned restore',
     150,
     'member/bootstrap/restore-staging.ts',
     '    else this.remove(() => {})\n',
@@ -704,84 +711,84 @@ export const BUGS: readonly Bug[] = [
     'unknown: false',
   ),
   bug(
-    'read at the leader’s commit index, though followers know of later ones',
+    'read at the leader’s commit index although followers may be ahead',
     1500,
     'raft/reads.ts',
     'return r.config.oneRound ? r.log.lastIndex : r.log.committed',
     'return r.log.committed',
   ),
   bug(
-    'count a learner’s copy for a voter’s',
+    'count a learner toward the commit quorum',
     100,
     'raft/one-round.ts',
     'id === to || id === r.id ? last : progress.get(id)?.match',
     'id === to || id === r.id || progress.get(to)?.isLearner ? last : progress.get(id)?.match',
   ),
   bug(
-    'take an entry for committed that a follower alone has',
+    'treat an entry as committed without checking the quorum',
     50,
     'raft/one-round.ts',
     'id === to || id === r.id ? last : progress.get(id)?.match',
     'last',
   ),
   bug(
-    'drop the state where a full snapshot begins',
+    'drop the current state when a full snapshot starts',
     60,
     'mvcc/store/active-state.ts',
     'if (header.fromRevision === 0 && !this.state.restoring) {',
     'if (header.fromRevision < 0) {',
   ),
   bug(
-    'back up what a member has that is behind',
+    'take a backup from a stale member',
     300,
     'member/api/dispatch.ts',
     'if (isLinearizable(body)) this',
     'if (!isLinearizable(body)) this',
   ),
   bug(
-    'keep one backup less than is asked for',
+    'retain one backup fewer than configured',
     300,
     'worker/owner/backups.ts',
     'all.slice(0, Math.max(0, all.length - keep))',
     'all.slice(0, Math.max(0, all.length - keep + 1))',
   ),
   bug(
-    'leave a table of a cluster that is deleted',
+    'leave a table behind when deleting a cluster',
     60,
     'member/bootstrap/removed-member.ts',
     'for (const table of tables) sql.run(',
     'for (const table of tables.slice(1)) sql.run(',
   ),
   bug(
-    'take members for told of a deletion that could not be reached',
+    'mark unreachable members of a deleted cluster as wiped',
     300,
     'cluster/list.ts',
     'wiped.includes(o.object) ? { ...o, wiped: true } : o',
     '({ ...o, wiped: true })',
   ),
   bug(
-    'make members where their first caller is',
+    'create members without a location hint',
     60,
     'member/bootstrap/founding.ts',
     "const address = { object: founder.object ?? '', region: founder.region ?? '' }",
     "const address = { object: founder.object ?? '', region: '' }",
   ),
   bug(
-    'begin anew and tell nobody who is left behind',
+    'force a new cluster without notifying the former members',
     150,
     'member/bootstrap/force-new-cluster.ts',
     'const former = withUnnotified(identity, others)',
     'const former = withUnnotified(identity, [])',
   ),
   bug(
-    'do a second try again where the first is forgotten',
+    'apply a retry after its deduplication record has expired',
     100,
     'member/apply/applier.ts',
     'if (!goesOn && since > 0 && !this.#store.remembers(since)) {',
     'if (!goesOn && since < 0) {',
   ),
   bug(
-    'take a second try for as young as its arrival',
+    'ignore the age of a retry',
     100,
     'member/api/dispatch.ts',
     '(call.ageMs ?? 0) + this.#transitMs(call)',
@@ -795,21 +802,21 @@ export const BUGS: readonly Bug[] = [
     '(call.ageMs ?? 0)',
   ),
   bug(
-    'write where there is no room',
+    'accept puts during a NOSPACE alarm',
     100,
     'member/apply/flags.ts',
     'put: { corrupt: true, noSpace: true }',
     'put: { corrupt: true, noSpace: false }',
   ),
   bug(
-    'forget an alarm with the memory',
+    'lose an alarm on restart',
     200,
     'member/apply/flags.ts',
     "    saveFlags(this.#sql, this.toWire())\n    this.#logLine('warn', event, fields)",
     "    if (this.#alarms.length === 0) saveFlags(this.#sql, this.toWire())\n    this.#logLine('warn', event, fields)",
   ),
   bug(
-    'introduce a newcomer once, whatever becomes of its storage',
+    'introduce a new member only once, even if it loses its storage',
     150,
     'member/membership/joining.ts',
     '    const end = (): void => {\n      this.#introducing.delete(id)\n    }',
@@ -820,6 +827,6 @@ export const BUGS: readonly Bug[] = [
 export function bugNamed(name: string): Bug {
   const found = BUGS.find((b) => b.name === name)
   if (found === undefined)
-    throw new Error(`no bug is named ${name}; there are: ${BUGS.map((b) => b.name).join(', ')}`)
+    throw new Error(`unknown bug "${name}". Valid bugs: ${BUGS.map((b) => b.name).join(', ')}`)
   return found
 }

@@ -1,7 +1,4 @@
-/**
- * Breaks things on purpose. Each seed draws which kinds of trouble it knows and how often they
- * come.
- */
+/** The simulator's nemesis. Each seed selects a set of fault kinds and their frequency. */
 
 import type { FaultCounts } from '../harness/faults.ts'
 import type { Loop } from '../harness/loop.ts'
@@ -18,20 +15,20 @@ export interface ChaosWorld {
   readonly nodes: readonly SimNode[]
   readonly clients: Pick<ClientWorld, 'loss'>
   readonly checker: StepChecker
-  /** By how many milliseconds clocks jump; none: they are right. */
+  /** The possible sizes of clock jumps in milliseconds. If empty, there are no clock faults. */
   readonly clockJumps: readonly number[]
 }
 
 type Trouble = () => void
 
-/** Guards what is broken at the moment, so that it can be healed. */
+/** Injects faults and heals them. */
 export class Chaos {
   private readonly world: ChaosWorld
   private readonly prng: Prng
   private readonly troubles: Trouble[]
   private readonly meanMs: number
   private readonly stormy: FaultRates
-  /** Virtual seconds that its troubles need. */
+  /** The virtual time that the selected faults need, in seconds. */
   readonly takesTime: number = 0
   private active = false
   private mayWipe = false
@@ -65,13 +62,12 @@ export class Chaos {
       () => this.evictBehind(),
       () => this.cutSockets(),
     ]
-    // A swarm of different mixes finds more than one mix of everything.
+    // Swarm testing: many different subsets of faults find more bugs than all faults at once.
     this.troubles = prng.chance(0.15) ? all : all.filter(() => prng.chance(0.45))
     this.meanMs = prng.pick([300, 1000, 3000])
     let rate = prng.pick([0, 0.002, 0.01, 0.05])
     if (prng.chance(0.1)) {
-      // An old answer that still finds the leader it was meant for takes seconds in which nothing
-      // else cuts in.
+      // A stale response needs several seconds without other faults to reach its deposed leader.
       this.troubles = [() => this.hearsLate()]
       this.meanMs = 5000
       this.takesTime = 16
@@ -96,12 +92,12 @@ export class Chaos {
     this.plan()
   }
 
-  /** From now on storage may be wiped: the cluster is made, and has the same members to the end. */
+  /** Allows storage wipes. Call once the cluster is bootstrapped and its membership is final. */
   allowWipe(): void {
     this.mayWipe = true
   }
 
-  /** Everything works again; only what was wiped stays wiped. */
+  /** Ends all faults. Wiped storage stays wiped. */
   heal(): void {
     this.active = false
     const { net, nodes, clients } = this.world
@@ -164,7 +160,7 @@ export class Chaos {
     this.world.faults.hit('everyone crashed')
   }
 
-  /** Waits for long work to be under way somewhere, and kills it there. */
+  /** Waits until a member is doing sliced work, then crashes it. */
   private crashMidWork(): void {
     const { loop, nodes } = this.world
     let patience = 1500
@@ -179,7 +175,7 @@ export class Chaos {
     look()
   }
 
-  /** Down until its peers have forgotten what it lacks. */
+  /** Keeps a member down until its peers have truncated the entries that it needs. */
   private longAway(): void {
     const node = this.node()
     this.kill(node, 'crash')
@@ -195,7 +191,7 @@ export class Chaos {
     this.kill(this.node(), 'eviction')
   }
 
-  /** Waits for a watch to be behind somewhere, and takes that member's memory. */
+  /** Waits until a member has an unsynced watch, then evicts it. */
   private evictBehind(): void {
     const { loop, nodes, faults } = this.world
     let patience = 400
@@ -247,7 +243,7 @@ export class Chaos {
     this.block([[a.object, b.object]], this.prng.exponential(4000))
   }
 
-  /** One member hears, or is heard by, nobody. */
+  /** Blocks either all inbound or all outbound traffic of one member. */
   private isolate(): void {
     const one = this.node()
     const inwards = this.prng.chance(0.5)
@@ -261,7 +257,7 @@ export class Chaos {
     )
   }
 
-  /** What goes one way waits longer and longer. */
+  /** Adds growing latency to one direction of a link. */
   private jam(): void {
     const [a, b] = this.prng.shuffle(this.world.nodes)
     if (a === undefined || b === undefined) return
@@ -273,8 +269,8 @@ export class Chaos {
   }
 
   /**
-   * One member, mostly the leader, hears all others later and later, and in the midst of that is
-   * heard by nobody: they elect another, and what they said to it before still comes in.
+   * Adds growing latency to the inbound links of one member, usually the leader, then blocks its
+   * outbound links. The others elect a new leader while their earlier messages are still arriving.
    */
   private hearsLate(): void {
     const { net, loop, nodes } = this.world
@@ -335,7 +331,7 @@ export class Chaos {
     })
   }
 
-  /** Clients that watch lose their connections. */
+  /** Breaks the connections of watch clients. */
   private cutSockets(): void {
     for (const node of this.world.nodes) {
       for (const socket of [...node.sockets]) {

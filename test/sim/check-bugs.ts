@@ -23,13 +23,15 @@ function problemsOf({ file, find, replace }: Mutation): string[] {
   const matches = source.split(find).length - 1
   if (matches !== 1) return [`src/${file} must contain this once, not ${matches} times: ${find}`]
   if (replace === find) return [`the replacement changes nothing: ${find}`]
-  return staleNames(replace, source).map((name) => `the replacement uses ${name}, which is gone`)
+  return staleNames(replace, source).map(
+    (name) => `the replacement uses ${name}, which no longer exists`,
+  )
 }
 
 /**
- * Names in a replacement that the source no longer has. Such a name would crash the member, and the
- * simulator would report the crash as the planted bug. A variable must occur in its file, and a
- * property anywhere in src/.
+ * Returns the names in a replacement that no longer exist in the source. Such a name would crash
+ * the member, and the simulator would report the crash as the planted bug. A variable must occur in
+ * its file, and a property anywhere in src/.
  */
 function staleNames(replace: string, source: string): string[] {
   const code = replace.replace(/'[^']*'/g, "''")
@@ -49,14 +51,14 @@ const names = BUGS.map(({ name }) => name)
 const RECORD = 'run npm run sim -- --bugs --record'
 const problems = [
   ...BUGS.flatMap(({ name, mutations }) =>
-    (mutations.length === 0 ? ['it changes nothing'] : mutations.flatMap(problemsOf)).map(
+    (mutations.length === 0 ? ['no mutations'] : mutations.flatMap(problemsOf)).map(
       (problem) => `${name}: ${problem}`,
     ),
   ),
   ...names.filter((name) => !(name in recorded)).map((name) => `${name}: no seed; ${RECORD}`),
   ...Object.keys(recorded)
     .filter((name) => !names.includes(name))
-    .map((name) => `${name}: found.json has a seed for a bug that is gone; ${RECORD}`),
+    .map((name) => `${name}: found.json has a seed for a bug that no longer exists; ${RECORD}`),
 ]
 for (const problem of problems) console.error(problem)
 if (problems.length > 0) process.exitCode = 1

@@ -1,11 +1,10 @@
-/** Which alarms the log has raised, and what they refuse: as etcd's appliers do. */
+/** A model of the active alarms and the requests that they block, as in etcd's appliers. */
 import { Errors } from '../../../src/errors.ts'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import type { KvOp, ModelOp } from '../model.ts'
 import type { AuthChange } from './auth-model.ts'
 
-/** Guards the alarms that are raised. */
 export class AlarmModel {
   private readonly raised = new Map<string, number>()
 
@@ -16,7 +15,7 @@ export class AlarmModel {
     else if (action === AlarmAction.Deactivate) this.raised.delete(key)
   }
 
-  /** Why the request may not be carried out; null: it may. */
+  /** Returns the error message if an alarm blocks the request, or null. */
   refuses(request: ModelOp | AuthChange): string | null {
     if (this.raised.size === 0 || request.kind === 'auth') return null
     const alarms = [...this.raised.values()]
@@ -25,7 +24,7 @@ export class AlarmModel {
   }
 }
 
-/** Whether it may make the database larger. */
+/** Reports whether the request can grow the database. */
 function adds(request: ModelOp): boolean {
   if (request.kind !== 'txn') return request.kind === 'put' || request.kind === 'grant'
   return [...request.success, ...request.failure].some((op: KvOp) => adds(op))

@@ -1,7 +1,4 @@
-/**
- * Users, roles and permissions as etcd's documentation has them, as far as a run changes them and
- * asks for them.
- */
+/** A model of etcd's users, roles and permissions, limited to the operations that a run uses. */
 
 import { quorate } from '../../../src/proto/generated/member.js'
 import { etcd } from '../../proto/generated/etcd.js'
@@ -20,32 +17,31 @@ export const OLD_REVISION = 'etcdserver: revision of auth store is old'
 interface Permission {
   readonly key: string
   readonly end: string
-  /** READ, WRITE, or 2: both. */
+  /** READ, WRITE, or 2 for both. */
   readonly type: number
 }
 
-/** Who asked, as an entry of the log has it. */
+/** The identity that a log entry records for its caller. */
 export interface Asker {
-  /** Empty: nobody. */
+  /** Empty for an unauthenticated caller. */
   readonly user: string
-  /** Of auth, when it was asked. */
+  /** The auth revision at the time of the request. */
   readonly revision: number
 }
 
-/** A change of who may do what: a method of etcd's, and its message. */
+/** An auth change: an etcd method and its request message. */
 export interface AuthChange {
   readonly kind: 'auth'
   readonly method: number
-  /** As hex. */
+  /** Hex-encoded. */
   readonly body: string
 }
 
-/** Guards who there is. */
 export class AuthModel {
   enabled = false
-  /** A new cluster's is 1; every change that is made adds one. */
+  /** Starts at 1 and increases with every successful change. */
   revision = 1
-  /** Names of roles, by user. */
+  /** Role names by user. */
   readonly users = new Map<string, Set<string>>()
   readonly roles = new Map<string, Permission[]>()
 
@@ -53,7 +49,7 @@ export class AuthModel {
     return Object.assign(new AuthModel(), structuredClone({ ...this }))
   }
 
-  /** Carries out what an entry asks, if it may be; else says why not. */
+  /** Applies the change if the caller is authorized. Otherwise returns the error message. */
   apply(who: Asker, { method, body }: AuthChange): string | null {
     const why = this.refuses(who, { kind: 'auth', method, body })
     if (why === null && this.changes(method, Buffer.from(body, 'hex'))) this.revision++
@@ -61,8 +57,8 @@ export class AuthModel {
   }
 
   /**
-   * Why somebody may not do this, by what there is now; null: he may. Leases of a run that others
-   * than root revoke have no keys.
+   * Returns the error message if the caller may not make the request now, or null. Revokes need no
+   * check, because non-root users in a run revoke only leases without keys.
    */
   refuses(who: Asker, request: ModelOp | AuthChange): string | null {
     if (!this.enabled) return null
@@ -94,7 +90,7 @@ export class AuthModel {
           (op.prevKv ? this.permitted(who, op.key, op.end, READ) : null)
         )
       case 'txn': {
-        // Both branches, whichever will be taken.
+        // Check both branches, regardless of which one runs.
         for (const { key } of op.compare) {
           const why = this.permitted(who, key, '', READ)
           if (why !== null) return why
@@ -133,7 +129,7 @@ export class AuthModel {
       : DENIED
   }
 
-  /** False: refused, or there is nothing to change. */
+  /** Applies a change. Returns false if it is invalid or has no effect. */
   private changes(method: quorate.member.Method, body: Uint8Array): boolean {
     const { users, roles } = this
     switch (method) {
@@ -194,19 +190,19 @@ export class AuthModel {
       case Method.AUTH_TOKEN_USE:
         return false
       default:
-        throw new Error(`method ${method} is not one that a run asks for`)
+        throw new Error(`the auth model does not support method ${method}`)
     }
   }
 }
 
-/** What members and the edge ask by themselves. */
+/** Methods that members and the edge call without a user. */
 const NEEDS_NOBODY: readonly number[] = [
   Method.AUTHENTICATE,
   Method.AUTH_TOKEN_USE,
   Method.AUTH_BOOTSTRAP,
 ]
 
-/** Whether permissions, all together, hold a range. */
+/** Reports whether the union of the permissions covers the range. */
 function covers(permissions: readonly Permission[], key: string, end: string): boolean {
   const last = endOf(key, end)
   let at: string | null = key
@@ -218,7 +214,7 @@ function covers(permissions: readonly Permission[], key: string, end: string): b
   return at === null || (last !== null && at >= last)
 }
 
-/** The first key behind a range; null: there is none. */
+/** Returns the exclusive end of a range, or null if it is unbounded. */
 function endOf(key: string, end: string): string | null {
   return end === '' ? `${key}\0` : end === '\0' ? null : end
 }

@@ -1,13 +1,13 @@
 /**
- * A witness for a history that comes without a log: known writes in the order of their revisions,
- * writes of unknown outcome tried in the holes. For small histories only (the table of bad ones).
+ * Infers a witness for a history that has no log. Known writes are ordered by revision, and writes
+ * with unknown outcomes are tried in the gaps. Suitable only for the small histories in tests.
  */
 import { Violation, violated } from '../../harness/faults.ts'
 import { type Op, show } from '../history.ts'
 import { isWrite, type KvResponse } from '../model.ts'
 import { checkLinear, type Verdict, type Witnessed } from './linear.ts'
 
-/** Did this answer come from a write that made a revision? */
+/** Reports whether the response is from a write that created a revision. */
 function wrote(response: Op['response']): boolean {
   if (response === null) return false
   if (response.kind === 'put') return true
@@ -35,7 +35,7 @@ export function checkWithoutLog(ops: readonly Op[]): Verdict {
   }
   still.sort((a, b) => a.revision - b.revision || a.invoked - b.invoked)
   let failure: unknown = new Violation(
-    'no order of the writes of unknown outcome explains the history',
+    'no order of the writes with unknown outcomes explains the history',
   )
 
   const attempt = (revision: number, order: Op[], left: readonly Op[]): Verdict | null => {

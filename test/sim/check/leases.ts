@@ -1,29 +1,28 @@
 /**
- * Does any lease end before its time, and is none kept alive that has ended? The log says what
- * ended, the clients what they were promised.
+ * Checks that no lease expires early, and that no keepalive succeeds after a lease has ended. The
+ * log shows when leases ended, and the history shows which TTLs the clients were granted.
  */
 import { violated } from '../../harness/faults.ts'
 import type { Witnessed } from './linear.ts'
 
-/** A grant or keepalive that was answered with a TTL. */
+/** A grant or keepalive that returned a TTL. */
 export interface Renewal {
   readonly id: string
-  /** Seconds. */
+  /** In seconds. */
   readonly ttl: number
-  /**
-   * When the try that was answered left the client (a grant: the first try), in virtual
-   * milliseconds.
-   */
+  /** When the successful attempt was sent, or a grant's first attempt, in virtual milliseconds. */
   readonly sent: number
-  /** Position of that in the order of everything that clients see. */
+  /** The position of that send in the global order of client events. */
   readonly order: number
 }
 
 /**
- * `committedAt`: virtual milliseconds, by log index. Each of the `jumps` of a clock forwards may
- * end a lease so much earlier. `revoked`: position at which a client heard that its revoke was
- * done, by request id; one that nobody has heard of yet may still be overtaken by a keepalive.
- * Answers how many ended.
+ * Checks all leases and returns how many expired.
+ *
+ * - `committedAt`: the commit time of each log index, in virtual milliseconds.
+ * - `jumps`: forward clock jumps, each of which may expire a lease early by its size.
+ * - `revoked`: the position at which each revoke was acknowledged, by request ID. Until then, a
+ *   keepalive may still be ordered before the revoke.
  */
 export function checkLeases(
   renewals: readonly Renewal[],
@@ -47,7 +46,7 @@ export function checkLeases(
       const allowed = jumps.reduce((sum, j) => (j.at >= sent && j.at <= at ? sum + j.ms : sum), 0)
       if (own && at < sent + ttl * 1000 - allowed)
         violated(
-          `lease ${request.id} ended at ${at}, ${at - sent} ms after it was promised ${ttl} s`,
+          `lease ${request.id} expired at ${at}, only ${at - sent} ms after it was renewed for ${ttl} s`,
         )
     }
     if (own) ended++

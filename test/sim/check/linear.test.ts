@@ -53,7 +53,7 @@ function put(
   )
 }
 
-/** A put whose outcome nobody heard. */
+/** A put with an unknown outcome. */
 function lostPut(at: number, key: string, value: string): Op {
   return op([at, 0], { kind: 'put', key, value, lease: '0', prevKv: false }, 0, null)
 }
@@ -93,7 +93,7 @@ function get(
   return op(at, range(key), revision, found === null ? kvs() : kvs(found), more)
 }
 
-/** Both keys or none. */
+/** A transaction that writes both keys atomically. */
 function pair(value: string): TxnOp {
   const one = (key: string) => ({ kind: 'put', key, value, lease: '0', prevKv: false }) as const
   return { kind: 'txn', compare: [], success: [one('x'), one('y')], failure: [] }
@@ -121,24 +121,27 @@ const paired = {
 
 const good: readonly (readonly [string, () => Op[]])[] = [
   [
-    'a write and a read after it',
+    'a write followed by a read',
     () => [put([1, 2], 'x', 'a', 2), get([3, 4], 'x', 2, kv('x', 'a', 2))],
   ],
   [
-    'a read at the same time as a write sees it or not',
+    'reads concurrent with a write see the old value, then the new one',
     () => [
       put([1, 6], 'x', 'a', 2),
       get([2, 3], 'x', 1, null),
       get([4, 5], 'x', 2, kv('x', 'a', 2)),
     ],
   ],
-  ['a lost write that nobody ever sees', () => [lostPut(1, 'x', 'a'), get([2, 3], 'x', 1, null)]],
   [
-    'a lost write that took effect',
+    'a write with an unknown outcome that is never observed',
+    () => [lostPut(1, 'x', 'a'), get([2, 3], 'x', 1, null)],
+  ],
+  [
+    'a write with an unknown outcome that took effect',
     () => [lostPut(1, 'x', 'a'), get([2, 3], 'x', 1, null), get([4, 5], 'x', 2, kv('x', 'a', 2))],
   ],
   [
-    'a stale read that asked for no more',
+    'a stale serializable read',
     () => [
       put([1, 2], 'x', 'a', 2),
       get([3, 4], 'x', 1, null, { serializable: true, member: 'b' }),
@@ -153,7 +156,7 @@ const good: readonly (readonly [string, () => Op[]])[] = [
     ],
   ],
   [
-    'a second try that answers at the first one’s revision',
+    'a retry that returns the revision of the first attempt',
     () => [
       put([1, 9], 'x', 'a', 2, { tries: 2 }),
       put([3, 4], 'y', 'b', 3),
@@ -161,7 +164,7 @@ const good: readonly (readonly [string, () => Op[]])[] = [
     ],
   ],
   [
-    'a swap that wins and one that loses',
+    'two concurrent swaps, of which one succeeds',
     () => [
       put([1, 2], 'x', 'a', 2),
       op([3, 6], swap('a', 'b'), 3, swapped),
@@ -173,7 +176,7 @@ const good: readonly (readonly [string, () => Op[]])[] = [
 const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
   ['a stale read', () => [put([1, 2], 'x', 'a', 2), get([3, 4], 'x', 1, null)], /stale/],
   [
-    'a stale read of what another client has read',
+    'a read that is older than an earlier read',
     () => [
       put([1, 20], 'x', 'a', 2),
       get([2, 3], 'x', 2, kv('x', 'a', 2)),
@@ -187,7 +190,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     /wrong read/,
   ],
   [
-    'a lost write, its revision given again',
+    'a lost write whose revision is reused',
     () => [put([1, 2], 'x', 'a', 2), put([3, 4], 'y', 'b', 2)],
     /two writes at one revision/,
   ],
@@ -201,7 +204,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     /no order|newest/,
   ],
   [
-    'a lost write applied twice',
+    'a write with an unknown outcome applied twice',
     () => [
       lostPut(1, 'x', 'a'),
       get([2, 3], 'x', 2, kv('x', 'a', 2)),
@@ -221,26 +224,26 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     /future/,
   ],
   [
-    'a lost write seen before it was asked',
+    'a write with an unknown outcome observed before it was invoked',
     () => [get([1, 2], 'x', 2, kv('x', 'a', 2)), lostPut(3, 'x', 'a')],
     /future/,
   ],
   [
-    'a revision going backwards on one member',
+    'a revision that goes backward on one member',
     () => [
       put([1, 2], 'x', 'a', 2),
       get([3, 4], 'x', 2, kv('x', 'a', 2), { serializable: true, member: 'b' }),
       get([5, 6], 'x', 1, null, { serializable: true, member: 'b' }),
     ],
-    /going backwards/,
+    /went backward/,
   ],
   [
-    'a read below the asked minimal revision',
+    'a read below the requested minimum revision',
     () => [
       put([1, 2], 'x', 'a', 2),
       get([3, 4], 'x', 1, null, { serializable: true, minRevision: 2, member: 'b' }),
     ],
-    /minimal revision/,
+    /minimum revision/,
   ],
   [
     'a serializable read that mixes revisions',
@@ -255,36 +258,36 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     /wrong read/,
   ],
   [
-    'a txn of which half is seen',
+    'a partially visible transaction',
     () => [op([1, 2], pair('a'), 2, paired), op([3, 4], range('x', 'z'), 2, kvs(kv('x', 'a', 2)))],
     /wrong read/,
   ],
   [
-    'two swaps that both win',
+    'two swaps that both succeed',
     () => [
       put([1, 2], 'x', 'a', 2),
       op([3, 6], swap('a', 'b'), 3, swapped),
       op([4, 7], swap('a', 'c'), 4, swapped),
     ],
-    /wrong answer|wrong revision/,
+    /wrong response|wrong revision/,
   ],
   [
-    'a swap that loses against the value it named',
+    'a swap that fails although its comparison holds',
     () => [put([1, 2], 'x', 'a', 2), op([3, 4], swap('a', 'b'), 2, notSwapped)],
-    /wrong answer|wrong revision/,
+    /wrong response|wrong revision/,
   ],
   [
-    'a delete that counts a key that is not there',
+    'a delete that counts a missing key',
     () => [put([1, 2], 'x', 'a', 2), del([3, 4], 'y', 1, 3)],
-    /wrong answer|wrong revision/,
+    /wrong response|wrong revision/,
   ],
   [
-    'a delete that leaves its key',
+    'a delete that does not remove its key',
     () => [put([1, 2], 'x', 'a', 2), del([3, 4], 'x', 1, 3), get([5, 6], 'x', 3, kv('x', 'a', 2))],
     /wrong read/,
   ],
   [
-    'a write ordered before one that had returned',
+    'a write ordered before an earlier, completed write',
     () => [put([1, 2], 'x', 'a', 3), put([3, 4], 'x', 'b', 2)],
     /real-time|stale/,
   ],
@@ -306,10 +309,10 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
         prev: null,
       }),
     ],
-    /wrong answer|wrong revision/,
+    /wrong response|wrong revision/,
   ],
   [
-    'a refused write that took effect',
+    'a rejected write that took effect',
     () => [
       op([1, 2], { kind: 'put', key: 'x', value: 'a', lease: '0', prevKv: false }, 0, {
         kind: 'refused',
@@ -320,7 +323,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     /no order|newest/,
   ],
   [
-    'a revision refused as future that had been seen',
+    'a future revision error for a revision that was already observed',
     () => [
       put([1, 2], 'x', 'a', 2),
       op([3, 4], range('x', '', 2), 0, { kind: 'refused', why: FUTURE }),
@@ -328,7 +331,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     /future revision/,
   ],
   [
-    'a revision refused as compacted that nobody compacted',
+    'a compacted error without a compaction',
     () => [
       put([1, 2], 'x', 'a', 2),
       op([3, 4], range('x', '', 1), 0, { kind: 'refused', why: COMPACTED }),
@@ -336,7 +339,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     /compacted/,
   ],
   [
-    'a read of what was compacted before',
+    'a successful read of a compacted revision',
     () => [
       put([1, 2], 'x', 'a', 2),
       put([3, 4], 'x', 'b', 3),
@@ -347,7 +350,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
   ],
 ]
 
-describe('a history is accepted:', () => {
+describe('the linearizability checker accepts', () => {
   for (const [name, ops] of good) {
     test(name, () => {
       checkWithoutLog(ops())
@@ -356,21 +359,21 @@ describe('a history is accepted:', () => {
   }
 })
 
-describe('a history is rejected:', () => {
+describe('the linearizability checker rejects', () => {
   for (const [name, ops, why] of bad)
     test(name, () => expect(() => checkWithoutLog(ops())).toThrow(why))
 })
 
-/** The second judge sees values only. */
+/** The violations that the register checker can detect from values alone. */
 const badRegisters = [
   'a stale read',
   'a lost write',
   'a read of a value never written',
   'a read from the future',
-  'two swaps that both win',
+  'two swaps that both succeed',
 ]
 
-describe('the second judge rejects', () => {
+describe('the register checker rejects', () => {
   for (const [name, ops] of bad) {
     if (badRegisters.includes(name))
       test(name, () => expect(() => checkRegisters(ops(), ['x', 'y'])).toThrow(/not linearizable/))
