@@ -824,7 +824,7 @@ export const BUGS: readonly Bug[] = [
   ),
 ]
 
-export function bugNamed(name: string): Bug {
+export function findBug(name: string): Bug {
   const found = BUGS.find((b) => b.name === name)
   if (found === undefined)
     throw new Error(`unknown bug "${name}". Valid bugs: ${BUGS.map((b) => b.name).join(', ')}`)

@@ -19,17 +19,17 @@ export interface ChaosWorld {
   readonly clockJumps: readonly number[]
 }
 
-type Trouble = () => void
+type InjectFault = () => void
 
 /** Injects faults and heals them. */
 export class Chaos {
   private readonly world: ChaosWorld
   private readonly prng: Prng
-  private readonly troubles: Trouble[]
+  private readonly injectors: InjectFault[]
   private readonly meanMs: number
-  private readonly stormy: FaultRates
+  private readonly faultRates: FaultRates
   /** The virtual time that the selected faults need, in seconds. */
-  readonly takesTime: number = 0
+  readonly minSeconds: number = 0
   private active = false
   private mayWipe = false
   private wipesLeft: number
@@ -38,7 +38,7 @@ export class Chaos {
     this.world = world
     this.prng = prng
     this.wipesLeft = prng.chance(0.25) ? (world.nodes.length - 1) >> 1 : 0
-    const all: Trouble[] = [
+    const all: InjectFault[] = [
       () => this.crash(),
       () => this.crash(),
       () => this.crashLeader(),
@@ -46,34 +46,34 @@ export class Chaos {
       () => this.throwInTurn(),
       () => this.evict(),
       () => this.partition(),
-      () => this.oneWay(),
+      () => this.partitionOneWay(),
       () => this.isolate(),
-      () => this.jam(),
-      () => this.hearsLate(),
+      () => this.congestLink(),
+      () => this.delayInbound(),
       () => this.slowMember(),
       () => this.slowDisk(),
       () => this.clockJump(),
-      () => this.clockStand(),
+      () => this.freezeClock(),
       () => this.cutStreams(),
       () => this.crashAll(),
       () => this.crashMidWork(),
       () => this.crashMidWork(),
-      () => this.longAway(),
-      () => this.evictBehind(),
+      () => this.longOutage(),
+      () => this.evictUnsynced(),
       () => this.cutSockets(),
     ]
     // Swarm testing: many different subsets of faults find more bugs than all faults at once.
-    this.troubles = prng.chance(0.15) ? all : all.filter(() => prng.chance(0.45))
+    this.injectors = prng.chance(0.15) ? all : all.filter(() => prng.chance(0.45))
     this.meanMs = prng.pick([300, 1000, 3000])
     let rate = prng.pick([0, 0.002, 0.01, 0.05])
     if (prng.chance(0.1)) {
       // A stale response needs several seconds without other faults to reach its deposed leader.
-      this.troubles = [() => this.hearsLate()]
+      this.injectors = [() => this.delayInbound()]
       this.meanMs = 5000
-      this.takesTime = 16
+      this.minSeconds = 16
       rate = 0
     }
-    this.stormy = {
+    this.faultRates = {
       drop: prng.chance(0.5) ? rate : 0,
       duplicate: prng.chance(0.5) ? rate * 2 : 0,
       delay: prng.chance(0.5) ? rate * 4 : 0,
@@ -87,9 +87,9 @@ export class Chaos {
 
   start(): void {
     this.active = true
-    Object.assign(this.world.net.faultRates, this.stormy)
+    Object.assign(this.world.net.faultRates, this.faultRates)
     this.world.clients.loss = this.prng.pick([0, 0, 0.01, 0.05])
-    this.plan()
+    this.scheduleNext()
   }
 
   /** Allows storage wipes. Call once the cluster is bootstrapped and its membership is final. */
@@ -105,46 +105,46 @@ export class Chaos {
     net.blocked.clear()
     net.congested.clear()
     clients.loss = 0
-    for (const node of nodes) {
-      node.downUntil = 0
-      node.serviceTimeMs = 0.05
-      node.diskMs = 2
-      node.clockFrozen = null
-      node.disk.throwIn = 0
-      node.scheduleAlarm()
+    for (const randomNode of nodes) {
+      randomNode.downUntil = 0
+      randomNode.serviceTimeMs = 0.05
+      randomNode.diskMs = 2
+      randomNode.clockFrozen = null
+      randomNode.disk.throwIn = 0
+      randomNode.scheduleAlarm()
     }
   }
 
-  private plan(): void {
+  private scheduleNext(): void {
     this.world.loop.after(this.prng.exponential(this.meanMs), () => {
       if (!this.active) return
       if (this.mayWipe && this.wipesLeft > 0 && this.prng.chance(0.1)) this.wipe()
-      else if (this.troubles.length > 0) this.prng.pick(this.troubles)()
-      this.plan()
+      else if (this.injectors.length > 0) this.prng.pick(this.injectors)()
+      this.scheduleNext()
     })
   }
 
-  private node(): SimNode {
+  private randomNode(): SimNode {
     return this.prng.pick(this.world.nodes.filter((n) => n.usable))
   }
 
-  private kill(node: SimNode, death: TerminationCause): void {
+  private kill(randomNode: SimNode, cause: TerminationCause): void {
     const { faults, loop } = this.world
-    if (!node.alive) return
-    const work = node.incarnation?.member?.inspect().longWork ?? null
+    if (!randomNode.alive) return
+    const work = randomNode.incarnation?.member?.inspect().longWork ?? null
     if (work !== null)
       faults.hit(work.includes('snapshot') ? 'snapshot cut by a crash' : 'long work cut by a crash')
-    if (node.incarnation?.member?.inspect().role === 2) faults.hit('leader crashed')
-    faults.hit(death === 'eviction' ? 'eviction' : death === 'wipe' ? 'storage wiped' : 'crash')
-    if (node.alive && node.timers === 0) faults.hit('killed asleep')
-    node.terminate(death)
-    if (death !== 'eviction')
-      node.downUntil = loop.now + (this.prng.chance(0.4) ? 0 : this.prng.exponential(1500))
-    node.scheduleAlarm()
+    if (randomNode.incarnation?.member?.inspect().role === 2) faults.hit('leader crashed')
+    faults.hit(cause === 'eviction' ? 'eviction' : cause === 'wipe' ? 'storage wiped' : 'crash')
+    if (randomNode.alive && randomNode.timers === 0) faults.hit('killed asleep')
+    randomNode.terminate(cause)
+    if (cause !== 'eviction')
+      randomNode.downUntil = loop.now + (this.prng.chance(0.4) ? 0 : this.prng.exponential(1500))
+    randomNode.scheduleAlarm()
   }
 
   private crash(): void {
-    this.kill(this.node(), 'crash')
+    this.kill(this.randomNode(), 'crash')
   }
 
   private crashLeader(): void {
@@ -156,64 +156,64 @@ export class Chaos {
 
   private crashAll(): void {
     if (!this.prng.chance(0.3)) return
-    for (const node of this.world.nodes) this.kill(node, 'crash')
+    for (const randomNode of this.world.nodes) this.kill(randomNode, 'crash')
     this.world.faults.hit('everyone crashed')
   }
 
   /** Waits until a member is doing sliced work, then crashes it. */
   private crashMidWork(): void {
     const { loop, nodes } = this.world
-    let patience = 1500
-    const look = () => {
-      if (!this.active || patience-- === 0) return
+    let pollsLeft = 1500
+    const poll = () => {
+      if (!this.active || pollsLeft-- === 0) return
       const busy = nodes.find(
         (n) => n.alive && !n.wiped && n.incarnation?.member?.inspect().longWork,
       )
       if (busy !== undefined) this.kill(busy, 'crash')
-      else loop.after(10, look)
+      else loop.after(10, poll)
     }
-    look()
+    poll()
   }
 
   /** Keeps a member down until its peers have truncated the entries that it needs. */
-  private longAway(): void {
-    const node = this.node()
-    this.kill(node, 'crash')
-    node.downUntil = this.world.loop.now + this.prng.between(3000, 12_000)
-    node.scheduleAlarm()
+  private longOutage(): void {
+    const randomNode = this.randomNode()
+    this.kill(randomNode, 'crash')
+    randomNode.downUntil = this.world.loop.now + this.prng.between(3000, 12_000)
+    randomNode.scheduleAlarm()
   }
 
   private throwInTurn(): void {
-    this.node().disk.throwIn = this.prng.between(1, 25)
+    this.randomNode().disk.throwIn = this.prng.between(1, 25)
   }
 
   private evict(): void {
-    this.kill(this.node(), 'eviction')
+    this.kill(this.randomNode(), 'eviction')
   }
 
   /** Waits until a member has an unsynced watch, then evicts it. */
-  private evictBehind(): void {
+  private evictUnsynced(): void {
     const { loop, nodes, faults } = this.world
-    let patience = 400
-    const look = () => {
-      if (!this.active || patience-- === 0) return
+    let pollsLeft = 400
+    const poll = () => {
+      if (!this.active || pollsLeft-- === 0) return
       const behind = nodes.find(
         (n) => n.sockets.size > 0 && n.incarnation?.member?.inspect().watchesSynced === false,
       )
       if (behind !== undefined) {
         faults.hit('eviction with a watch behind')
         this.kill(behind, 'eviction')
-      } else loop.after(10, look)
+      } else loop.after(10, poll)
     }
-    look()
+    poll()
   }
 
   private wipe(): void {
     const { nodes, checker } = this.world
-    const seasoned = nodes.filter((n) => !n.wiped && n.alive && checker.last(n).applied > 5)
-    if (seasoned.length !== nodes.filter((n) => !n.wiped).length) return
+    const eligible = nodes.filter((n) => !n.wiped && n.alive && checker.last(n).applied > 5)
+    if (eligible.length !== nodes.filter((n) => !n.wiped).length) return
     this.wipesLeft--
-    this.kill(this.prng.pick(seasoned), 'wipe')
+    this.kill(this.prng.pick(eligible), 'wipe')
   }
 
   private block(pairs: readonly (readonly [string, string])[], ms: number): void {
@@ -236,7 +236,7 @@ export class Chaos {
     this.block(pairs, this.prng.exponential(4000))
   }
 
-  private oneWay(): void {
+  private partitionOneWay(): void {
     const [a, b] = this.prng.shuffle(this.world.nodes)
     if (a === undefined || b === undefined) return
     this.world.faults.hit('one-way partition')
@@ -245,20 +245,20 @@ export class Chaos {
 
   /** Blocks either all inbound or all outbound traffic of one member. */
   private isolate(): void {
-    const one = this.node()
-    const inwards = this.prng.chance(0.5)
-    const others = this.world.nodes.filter((n) => n !== one)
+    const target = this.randomNode()
+    const inbound = this.prng.chance(0.5)
+    const others = this.world.nodes.filter((n) => n !== target)
     this.world.faults.hit('one-way partition')
     this.block(
       others.map((n): readonly [string, string] =>
-        inwards ? [n.object, one.object] : [one.object, n.object],
+        inbound ? [n.object, target.object] : [target.object, n.object],
       ),
       this.prng.exponential(4000),
     )
   }
 
   /** Adds growing latency to one direction of a link. */
-  private jam(): void {
+  private congestLink(): void {
     const [a, b] = this.prng.shuffle(this.world.nodes)
     if (a === undefined || b === undefined) return
     this.world.net.congest(
@@ -272,14 +272,14 @@ export class Chaos {
    * Adds growing latency to the inbound links of one member, usually the leader, then blocks its
    * outbound links. The others elect a new leader while their earlier messages are still arriving.
    */
-  private hearsLate(): void {
+  private delayInbound(): void {
     const { net, loop, nodes } = this.world
     const leader = nodes.find((n) => n.alive && n.incarnation?.member?.inspect().role === 2)
-    const one = leader !== undefined && this.prng.chance(0.9) ? leader : this.node()
-    const others = nodes.filter((n) => n !== one)
+    const target = leader !== undefined && this.prng.chance(0.9) ? leader : this.randomNode()
+    const others = nodes.filter((n) => n !== target)
     const ms = this.prng.between(500, 2000)
     net.congest(
-      others.map((n) => `${n.object}>${one.object}`),
+      others.map((n) => `${n.object}>${target.object}`),
       this.prng.pick([3, 6]),
       ms * 3,
     )
@@ -287,54 +287,54 @@ export class Chaos {
       if (!this.active) return
       this.world.faults.hit('one-way partition')
       this.block(
-        others.map((n): readonly [string, string] => [one.object, n.object]),
+        others.map((n): readonly [string, string] => [target.object, n.object]),
         this.prng.between(3000, 6000),
       )
     })
   }
 
   private slowMember(): void {
-    const node = this.node()
-    node.serviceTimeMs = this.prng.pick([2, 10, 60])
+    const randomNode = this.randomNode()
+    randomNode.serviceTimeMs = this.prng.pick([2, 10, 60])
     this.world.faults.hit('slow member')
     this.world.loop.after(this.prng.exponential(3000), () => {
-      node.serviceTimeMs = 0.05
+      randomNode.serviceTimeMs = 0.05
     })
   }
 
   private slowDisk(): void {
-    const node = this.node()
-    node.diskMs = this.prng.pick([20, 100, 600])
+    const randomNode = this.randomNode()
+    randomNode.diskMs = this.prng.pick([20, 100, 600])
     this.world.faults.hit('slow disk')
     this.world.loop.after(this.prng.exponential(3000), () => {
-      node.diskMs = 2
+      randomNode.diskMs = 2
     })
   }
 
   private clockJump(): void {
     const { clockJumps } = this.world
     if (clockJumps.length === 0) return
-    const node = this.node()
+    const randomNode = this.randomNode()
     const ms = this.prng.pick(clockJumps)
     const forwards = this.prng.chance(0.5)
-    node.jump(forwards ? ms : -ms)
+    randomNode.jump(forwards ? ms : -ms)
     this.world.faults.hit(forwards ? 'clock jump forwards' : 'clock jump backwards')
   }
 
-  private clockStand(): void {
+  private freezeClock(): void {
     if (this.world.clockJumps.length === 0) return
-    const node = this.node()
-    node.clockFrozen = node.now()
+    const randomNode = this.randomNode()
+    randomNode.clockFrozen = randomNode.now()
     this.world.faults.hit('clock stand-still')
     this.world.loop.after(this.prng.exponential(3000), () => {
-      node.clockFrozen = null
+      randomNode.clockFrozen = null
     })
   }
 
   /** Breaks the connections of watch clients. */
   private cutSockets(): void {
-    for (const node of this.world.nodes) {
-      for (const socket of [...node.sockets]) {
+    for (const randomNode of this.world.nodes) {
+      for (const socket of [...randomNode.sockets]) {
         if (!this.prng.chance(0.5)) continue
         this.world.faults.hit('socket of watches cut')
         socket.breakConnection()

@@ -16,7 +16,7 @@ const PROPERTIES = new Set(
   ),
 )
 
-function problemsOf({ file, find, replace }: Mutation): string[] {
+function checkMutation({ file, find, replace }: Mutation): string[] {
   const url = new URL(file, SRC)
   if (!existsSync(url)) return [`src/${file} does not exist`]
   const source = readFileSync(url, 'utf8')
@@ -51,7 +51,7 @@ const names = BUGS.map(({ name }) => name)
 const RECORD = 'run npm run sim -- --bugs --record'
 const problems = [
   ...BUGS.flatMap(({ name, mutations }) =>
-    (mutations.length === 0 ? ['no mutations'] : mutations.flatMap(problemsOf)).map(
+    (mutations.length === 0 ? ['no mutations'] : mutations.flatMap(checkMutation)).map(
       (problem) => `${name}: ${problem}`,
     ),
   ),

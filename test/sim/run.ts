@@ -9,7 +9,7 @@
 import { enableCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
 import '../../scripts/proto/test-codec.ts'
-import { BUGS, bugNamed } from './bugs.ts'
+import { BUGS, findBug } from './bugs.ts'
 import type { Figures } from './figures.ts'
 import { runJobs } from './jobs.ts'
 import { mutateSource } from './mutate.ts'
@@ -42,7 +42,7 @@ const from = BigInt(values.from)
 const every = Number(values.every)
 
 async function runHere(): Promise<Figures> {
-  const bug = values.bug === undefined ? null : bugNamed(values.bug)
+  const bug = values.bug === undefined ? null : findBug(values.bug)
   const mutated = mutateSource(
     bug?.mutations ?? [],
     values.toy === undefined ? {} : { 'mvcc/index.ts': values.toy },
@@ -65,7 +65,7 @@ async function runHere(): Promise<Figures> {
 
 if (values.bugs) {
   const { huntBugs } = await import('./hunt.ts')
-  const bugs = values.bug === undefined ? BUGS : [bugNamed(values.bug)]
+  const bugs = values.bug === undefined ? BUGS : [findBug(values.bug)]
   const { record, toy } = values
   const found = await huntBugs(bugs, { seconds: values.seconds, record, jobs, toy })
   process.exitCode = found ? 0 : 1

@@ -241,7 +241,7 @@ class World {
     const prng = new Prng(this.options.seed, 'lifetime')
     const short = prng.pick(LIFETIMES)
     const drawn = prng.chance(0.1) ? LONG_LIFE : short
-    return Math.max(drawn, this.chaos.takesTime, this.memberChanges?.takesTime ?? 0)
+    return Math.max(drawn, this.chaos.minSeconds, this.memberChanges?.takesTime ?? 0)
   }
 
   async live(): Promise<void> {

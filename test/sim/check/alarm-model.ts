@@ -16,16 +16,16 @@ export class AlarmModel {
   }
 
   /** Returns the error message if an alarm blocks the request, or null. */
-  refuses(request: ModelOp | AuthChange): string | null {
+  errorFor(request: ModelOp | AuthChange): string | null {
     if (this.raised.size === 0 || request.kind === 'auth') return null
     const alarms = [...this.raised.values()]
     if (alarms.includes(AlarmType.Corrupt)) return Errors.corrupt().message
-    return alarms.includes(AlarmType.NoSpace) && adds(request) ? Errors.noSpace().message : null
+    return alarms.includes(AlarmType.NoSpace) && mayGrow(request) ? Errors.noSpace().message : null
   }
 }
 
 /** Reports whether the request can grow the database. */
-function adds(request: ModelOp): boolean {
+function mayGrow(request: ModelOp): boolean {
   if (request.kind !== 'txn') return request.kind === 'put' || request.kind === 'grant'
-  return [...request.success, ...request.failure].some((op: KvOp) => adds(op))
+  return [...request.success, ...request.failure].some((op: KvOp) => mayGrow(op))
 }

@@ -22,7 +22,7 @@ interface Permission {
 }
 
 /** The identity that a log entry records for its caller. */
-export interface Asker {
+export interface LoggedCaller {
   /** Empty for an unauthenticated caller. */
   readonly user: string
   /** The auth revision at the time of the request. */
@@ -50,78 +50,79 @@ export class AuthModel {
   }
 
   /** Applies the change if the caller is authorized. Otherwise returns the error message. */
-  apply(who: Asker, { method, body }: AuthChange): string | null {
-    const why = this.refuses(who, { kind: 'auth', method, body })
-    if (why === null && this.changes(method, Buffer.from(body, 'hex'))) this.revision++
-    return why
+  apply(caller: LoggedCaller, { method, body }: AuthChange): string | null {
+    const error = this.errorFor(caller, { kind: 'auth', method, body })
+    if (error === null && this.mutate(method, Buffer.from(body, 'hex'))) this.revision++
+    return error
   }
 
   /**
    * Returns the error message if the caller may not make the request now, or null. Revokes need no
    * check, because non-root users in a run revoke only leases without keys.
    */
-  refuses(who: Asker, request: ModelOp | AuthChange): string | null {
+  errorFor(caller: LoggedCaller, request: ModelOp | AuthChange): string | null {
     if (!this.enabled) return null
     switch (request.kind) {
       case 'auth':
-        return NEEDS_NOBODY.includes(request.method) ? null : this.admin(who)
+        return INTERNAL_METHODS.includes(request.method) ? null : this.checkAdmin(caller)
       case 'put':
       case 'delete':
       case 'txn':
       case 'range':
-        return this.op(who, request)
+        return this.checkOp(caller, request)
       default:
         return null
     }
   }
 
-  private op(who: Asker, op: KvOp): string | null {
-    switch (op.kind) {
+  private checkOp(caller: LoggedCaller, checkOp: KvOp): string | null {
+    switch (checkOp.kind) {
       case 'range':
-        return this.permitted(who, op.key, op.end, READ)
+        return this.checkRange(caller, checkOp.key, checkOp.end, READ)
       case 'put':
         return (
-          this.permitted(who, op.key, '', WRITE) ??
-          (op.prevKv ? this.permitted(who, op.key, '', READ) : null)
+          this.checkRange(caller, checkOp.key, '', WRITE) ??
+          (checkOp.prevKv ? this.checkRange(caller, checkOp.key, '', READ) : null)
         )
       case 'delete':
         return (
-          this.permitted(who, op.key, op.end, WRITE) ??
-          (op.prevKv ? this.permitted(who, op.key, op.end, READ) : null)
+          this.checkRange(caller, checkOp.key, checkOp.end, WRITE) ??
+          (checkOp.prevKv ? this.checkRange(caller, checkOp.key, checkOp.end, READ) : null)
         )
       case 'txn': {
         // Check both branches, regardless of which one runs.
-        for (const { key } of op.compare) {
-          const why = this.permitted(who, key, '', READ)
-          if (why !== null) return why
+        for (const { key } of checkOp.compare) {
+          const error = this.checkRange(caller, key, '', READ)
+          if (error !== null) return error
         }
         return (
-          [...op.success, ...op.failure].map((o) => this.op(who, o)).find((why) => why !== null) ??
-          null
+          [...checkOp.success, ...checkOp.failure]
+            .map((o) => this.checkOp(caller, o))
+            .find((error) => error !== null) ?? null
         )
       }
     }
   }
 
-  private admin({ user }: Asker): string | null {
+  private checkAdmin({ user }: LoggedCaller): string | null {
     if (user === '') return NO_NAME
     const roles = this.users.get(user)
     return roles === undefined ? NO_USER : roles.has(ROOT) ? null : DENIED
   }
 
-  private permitted(
-    { user, revision }: Asker,
+  private checkRange(
+    { user, revision }: LoggedCaller,
     key: string,
     end: string,
     type: number,
   ): string | null {
     if (revision === 0) return NO_NAME
     if (revision < this.revision) return OLD_REVISION
-    const held = this.users.get(user)
-    if (held?.has(ROOT)) return null
-    const all = [...(held ?? [])].flatMap((role) => this.roles.get(role) ?? [])
+    const userRoles = this.users.get(user)
+    if (userRoles?.has(ROOT)) return null
+    const permissions = [...(userRoles ?? [])].flatMap((role) => this.roles.get(role) ?? [])
     return covers(
-      all.filter((p) => p.type === type || p.type === 2),
+      permissions.filter((p) => p.type === type || p.type === 2),
       key,
       end,
     )
@@ -130,7 +131,7 @@ export class AuthModel {
   }
 
   /** Applies a change. Returns false if it is invalid or has no effect. */
-  private changes(method: quorate.member.Method, body: Uint8Array): boolean {
+  private mutate(method: quorate.member.Method, body: Uint8Array): boolean {
     const { users, roles } = this
     switch (method) {
       case Method.USER_ADD: {
@@ -145,23 +146,32 @@ export class AuthModel {
       }
       case Method.ROLE_DELETE: {
         const { role } = etcd.AuthRoleDeleteRequest.decode(body)
-        for (const held of users.values()) if (roles.has(role)) held.delete(role)
+        for (const userRoles of users.values()) if (roles.has(role)) userRoles.delete(role)
         return roles.delete(role)
       }
       case Method.USER_GRANT_ROLE: {
         const { user, role } = etcd.AuthUserGrantRoleRequest.decode(body)
-        const held = users.get(user)
-        return held !== undefined && roles.has(role) && !held.has(role) && held.add(role) === held
+        const userRoles = users.get(user)
+        return (
+          userRoles !== undefined &&
+          roles.has(role) &&
+          !userRoles.has(role) &&
+          userRoles.add(role) === userRoles
+        )
       }
       case Method.ROLE_GRANT_PERMISSION: {
         const { name, perm } = etcd.AuthRoleGrantPermissionRequest.decode(body)
         const permissions = roles.get(name)
         if (permissions === undefined) return false
-        const given = { key: text(perm?.key), end: text(perm?.rangeEnd), type: perm?.permType ?? 0 }
-        const others = permissions.filter((p) => p.key !== given.key || p.end !== given.end)
+        const granted = {
+          key: text(perm?.key),
+          end: text(perm?.rangeEnd),
+          type: perm?.permType ?? 0,
+        }
+        const others = permissions.filter((p) => p.key !== granted.key || p.end !== granted.end)
         roles.set(
           name,
-          [...others, given].sort((a, b) => (a.key < b.key ? -1 : 1)),
+          [...others, granted].sort((a, b) => (a.key < b.key ? -1 : 1)),
         )
         return true
       }
@@ -174,9 +184,11 @@ export class AuthModel {
       case Method.ROLE_REVOKE_PERMISSION: {
         const { role, key, rangeEnd } = etcd.AuthRoleRevokePermissionRequest.decode(body)
         const permissions = roles.get(role)
-        const left = permissions?.filter((p) => p.key !== text(key) || p.end !== text(rangeEnd))
-        if (left === undefined || left.length === permissions?.length) return false
-        return roles.set(role, left) === roles
+        const remaining = permissions?.filter(
+          (p) => p.key !== text(key) || p.end !== text(rangeEnd),
+        )
+        if (remaining === undefined || remaining.length === permissions?.length) return false
+        return roles.set(role, remaining) === roles
       }
       case Method.USER_CHANGE_PASSWORD:
         return users.has(etcd.AuthUserChangePasswordRequest.decode(body).name)
@@ -196,7 +208,7 @@ export class AuthModel {
 }
 
 /** Methods that members and the edge call without a user. */
-const NEEDS_NOBODY: readonly number[] = [
+const INTERNAL_METHODS: readonly number[] = [
   Method.AUTHENTICATE,
   Method.AUTH_TOKEN_USE,
   Method.AUTH_BOOTSTRAP,

@@ -17,45 +17,45 @@ function wrote(response: Op['response']): boolean {
 }
 
 export function checkWithoutLog(ops: readonly Op[]): Verdict {
-  const madeBy = new Map<number, Op>()
-  const still: Op[] = []
+  const writerOf = new Map<number, Op>()
+  const noOps: Op[] = []
   const unknown: Op[] = []
   let newest = 1
   for (const op of ops) {
     if (op.outcome === 'ok') newest = Math.max(newest, op.revision)
     if (!isWrite(op.request)) continue
     if (op.outcome === 'unknown') unknown.push(op)
-    else if (!wrote(op.response)) still.push(op)
+    else if (!wrote(op.response)) noOps.push(op)
     else {
-      const other = madeBy.get(op.revision)
+      const other = writerOf.get(op.revision)
       if (other !== undefined)
         violated(`two writes at one revision\n  ${show(other)}\n  ${show(op)}`)
-      madeBy.set(op.revision, op)
+      writerOf.set(op.revision, op)
     }
   }
-  still.sort((a, b) => a.revision - b.revision || a.invoked - b.invoked)
+  noOps.sort((a, b) => a.revision - b.revision || a.invoked - b.invoked)
   let failure: unknown = new Violation(
     'no order of the writes with unknown outcomes explains the history',
   )
 
-  const attempt = (revision: number, order: Op[], left: readonly Op[]): Verdict | null => {
+  const attempt = (revision: number, order: Op[], remaining: readonly Op[]): Verdict | null => {
     if (revision > newest) {
       try {
-        return checkLinear(ops, order.map(witnessed))
+        return checkLinear(ops, order.map(toWitnessed))
       } catch (error) {
         failure = error
         return null
       }
     }
-    const quiet = still.filter((op) => op.revision === revision)
-    const known = madeBy.get(revision)
+    const noOpsHere = noOps.filter((op) => op.revision === revision)
+    const known = writerOf.get(revision)
     if (known !== undefined || revision === 1)
-      return attempt(revision + 1, [...order, ...(known ? [known] : []), ...quiet], left)
-    for (const op of left) {
+      return attempt(revision + 1, [...order, ...(known ? [known] : []), ...noOpsHere], remaining)
+    for (const op of remaining) {
       const found = attempt(
         revision + 1,
-        [...order, op, ...quiet],
-        left.filter((o) => o !== op),
+        [...order, op, ...noOpsHere],
+        remaining.filter((o) => o !== op),
       )
       if (found !== null) return found
     }
@@ -66,6 +66,6 @@ export function checkWithoutLog(ops: readonly Op[]): Verdict {
   return verdict
 }
 
-function witnessed(op: Op): Witnessed {
+function toWitnessed(op: Op): Witnessed {
   return { requestId: op.requestId, request: op.request, own: false, index: 0, refused: null }
 }

@@ -39,9 +39,9 @@ export function checkLeases(
     if (request.kind === 'grant') leases.add(request.id)
     if (request.kind !== 'revoke' || !leases.delete(request.id)) continue
     const at = committedAt.get(index) ?? 0
-    const heard = revoked.get(requestId) ?? Number.POSITIVE_INFINITY
+    const acknowledged = revoked.get(requestId) ?? Number.POSITIVE_INFINITY
     for (const { ttl, sent, order } of byId.get(request.id) ?? []) {
-      if (own ? sent > at : order > heard)
+      if (own ? sent > at : order > acknowledged)
         violated(`lease ${request.id} was kept alive at ${sent}, revoked at ${at}`)
       const allowed = jumps.reduce((sum, j) => (j.at >= sent && j.at <= at ? sum + j.ms : sum), 0)
       if (own && at < sent + ttl * 1000 - allowed)

@@ -12,7 +12,7 @@ function op(
   request: ModelOp,
   revision: number,
   response: ModelResponse | null,
-  more: Partial<Op> = {},
+  overrides: Partial<Op> = {},
 ): Op {
   const unknown = response === null
   return {
@@ -29,7 +29,7 @@ function op(
     bare: false,
     tries: 1,
     member: 'a',
-    ...more,
+    ...overrides,
   }
 }
 
@@ -42,19 +42,19 @@ function put(
   key: string,
   value: string,
   revision: number,
-  more: Partial<Op> = {},
+  overrides: Partial<Op> = {},
 ): Op {
   return op(
     at,
     { kind: 'put', key, value, lease: '0', prevKv: false },
     revision,
     { kind: 'put', prev: null },
-    more,
+    overrides,
   )
 }
 
 /** A put with an unknown outcome. */
-function lostPut(at: number, key: string, value: string): Op {
+function unknownPut(at: number, key: string, value: string): Op {
   return op([at, 0], { kind: 'put', key, value, lease: '0', prevKv: false }, 0, null)
 }
 
@@ -88,15 +88,15 @@ function get(
   key: string,
   revision: number,
   found: Kv | null,
-  more: Partial<Op> = {},
+  overrides: Partial<Op> = {},
 ): Op {
-  return op(at, range(key), revision, found === null ? kvs() : kvs(found), more)
+  return op(at, range(key), revision, found === null ? kvs() : kvs(found), overrides)
 }
 
 /** A transaction that writes both keys atomically. */
 function pair(value: string): TxnOp {
-  const one = (key: string) => ({ kind: 'put', key, value, lease: '0', prevKv: false }) as const
-  return { kind: 'txn', compare: [], success: [one('x'), one('y')], failure: [] }
+  const putKey = (key: string) => ({ kind: 'put', key, value, lease: '0', prevKv: false }) as const
+  return { kind: 'txn', compare: [], success: [putKey('x'), putKey('y')], failure: [] }
 }
 
 function swap(from: string, to: string): TxnOp {
@@ -134,11 +134,15 @@ const good: readonly (readonly [string, () => Op[]])[] = [
   ],
   [
     'a write with an unknown outcome that is never observed',
-    () => [lostPut(1, 'x', 'a'), get([2, 3], 'x', 1, null)],
+    () => [unknownPut(1, 'x', 'a'), get([2, 3], 'x', 1, null)],
   ],
   [
     'a write with an unknown outcome that took effect',
-    () => [lostPut(1, 'x', 'a'), get([2, 3], 'x', 1, null), get([4, 5], 'x', 2, kv('x', 'a', 2))],
+    () => [
+      unknownPut(1, 'x', 'a'),
+      get([2, 3], 'x', 1, null),
+      get([4, 5], 'x', 2, kv('x', 'a', 2)),
+    ],
   ],
   [
     'a stale serializable read',
@@ -206,7 +210,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
   [
     'a write with an unknown outcome applied twice',
     () => [
-      lostPut(1, 'x', 'a'),
+      unknownPut(1, 'x', 'a'),
       get([2, 3], 'x', 2, kv('x', 'a', 2)),
       put([4, 5], 'x', 'b', 3),
       get([6, 7], 'x', 4, kv('x', 'a', 4, 3, 2)),
@@ -225,7 +229,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
   ],
   [
     'a write with an unknown outcome observed before it was invoked',
-    () => [get([1, 2], 'x', 2, kv('x', 'a', 2)), lostPut(3, 'x', 'a')],
+    () => [get([1, 2], 'x', 2, kv('x', 'a', 2)), unknownPut(3, 'x', 'a')],
     /future/,
   ],
   [
@@ -360,8 +364,8 @@ describe('the linearizability checker accepts', () => {
 })
 
 describe('the linearizability checker rejects', () => {
-  for (const [name, ops, why] of bad)
-    test(name, () => expect(() => checkWithoutLog(ops())).toThrow(why))
+  for (const [name, ops, pattern] of bad)
+    test(name, () => expect(() => checkWithoutLog(ops())).toThrow(pattern))
 })
 
 /** The violations that the register checker can detect from values alone. */

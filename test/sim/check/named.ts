@@ -126,7 +126,7 @@ function wasDenied(op: NamedOp, { authStates }: Replayed): boolean {
   const from = authStates.findLastIndex(({ index }) => index <= op.appliedAnywhere)
   return authStates.slice(from).some(({ index, auth }) => {
     const who = { user: op.user, revision: op.user === '' ? 0 : auth.revision }
-    return index <= op.committed && auth.refuses(who, op.request) === op.why
+    return index <= op.committed && auth.errorFor(who, op.request) === op.why
   })
 }
 

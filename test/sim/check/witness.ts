@@ -10,7 +10,7 @@ import { ENABLE_AUTH } from '../auth.ts'
 import { decodeRequest, num } from '../codec.ts'
 import type { ModelOp } from '../model.ts'
 import { AlarmModel } from './alarm-model.ts'
-import { type Asker, type AuthChange, AuthModel, OLD_REVISION } from './auth-model.ts'
+import { type AuthChange, AuthModel, type LoggedCaller, OLD_REVISION } from './auth-model.ts'
 import type { Witnessed } from './linear.ts'
 import type { Committed } from './steps.ts'
 
@@ -30,7 +30,7 @@ const SECURING_TEXTS = new Set(
 export interface Logged {
   readonly index: number
   readonly requestId: string
-  readonly who: Asker
+  readonly who: LoggedCaller
   readonly request: ModelOp | AuthChange
   /** The member's own: the end of a lease. */
   readonly own: boolean
@@ -90,10 +90,10 @@ export function replay(committed: readonly Committed[], upTo: number): Replayed 
     if (late) continue
     const next = !counted.has(requestId)
     const own = num(wire.granted) !== 0
-    let refused = next ? alarms.refuses(request) : null
+    let refused = next ? alarms.errorFor(request) : null
     if (!own && refused === null)
       refused =
-        request.kind === 'auth' && next ? auth.apply(who, request) : auth.refuses(who, request)
+        request.kind === 'auth' && next ? auth.apply(who, request) : auth.errorFor(who, request)
     if (auth.revision !== authStates.at(-1)?.auth.revision)
       authStates.push({ index, auth: auth.copy() })
     const first = next && refused !== OLD_REVISION
