@@ -1,8 +1,9 @@
 /**
- * Is a history linearizable, each write applied at most once? The revision in every answer's header
- * leaves one order of the writes to try: the order of the log. The log is only a witness. All that
- * counts is judged against the history: each answer must be what the model answers there, and the
- * order must respect real time.
+ * Checks that a history is linearizable and that each write is applied at most once.
+ *
+ * The revisions in the response headers allow only one order of writes: the order of the log. The
+ * log serves only as a witness. Every response in the history must match the model's response at
+ * that position, and the order must respect real time.
  */
 import { violated } from '../../harness/faults.ts'
 import { type Op, show } from '../history.ts'
@@ -17,14 +18,14 @@ import {
 } from '../model.ts'
 import { same } from './same.ts'
 
-/** A write as the log holds it, first tries only, in order. */
+/** A write in the log. Retries are excluded. */
 export interface Witnessed {
   readonly requestId: string
   readonly request: ModelOp
-  /** The member's own: the end of a lease. */
+  /** Whether the member proposed the write itself, to expire a lease. */
   readonly own: boolean
   readonly index: number
-  /** Why who asked might not; null: he might. */
+  /** The error message if auth or an alarm blocked the write, or null. */
   readonly refused: string | null
 }
 
@@ -45,7 +46,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
   for (const op of ops) if (op.requestId !== '') byId.set(op.requestId, op)
   const model = new Model()
   const placed = new Set<Op>()
-  /** The write that made a revision. */
+  /** The write that created each revision. */
   const madeBy = new Map<number, Op>()
   const compactions: Compacted[] = []
   let latestInvoked = -1
@@ -58,11 +59,11 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
     const op = byId.get(requestId)
     if (op === undefined)
       violated(
-        `the log holds a write that nobody asked for: ${requestId} ${JSON.stringify(request).slice(0, 200)}`,
+        `the log contains a write that no client requested: ${requestId} ${JSON.stringify(request).slice(0, 200)}`,
       )
     if (!same(op.request, request))
       violated(
-        `the log holds another request than was asked\n  ${show(op)}\n  log: ${JSON.stringify(request)}`,
+        `the logged request differs from the client's request\n  ${show(op)}\n  log: ${JSON.stringify(request)}`,
       )
     if (placed.has(op)) violated(`applied twice\n  ${show(op)}`)
     placed.add(op)
@@ -74,7 +75,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
       compactions.push({ op, revision: op.request.revision })
     if (op.returned < latestInvoked && latest !== null) {
       violated(
-        `out of real-time order: the first of these returned before the second was asked, yet comes after it\n  ${show(op)}\n  ${show(latest)}`,
+        `real-time order violated: the first operation returned before the second was invoked, but is ordered after it\n  ${show(op)}\n  ${show(latest)}`,
       )
     }
     if (op.invoked > latestInvoked) {
@@ -82,7 +83,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
       latest = op
     }
     if (op.outcome === 'unknown') unknownApplied++
-    // A later try may have been refused for another reason.
+    // A retry may have been rejected for a different reason.
     else if (refused === null || op.outcome === 'ok')
       known.push({ op, expected, revision: model.revision })
   }
@@ -96,8 +97,8 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
     if (placed.has(op)) continue
     checked++
     if (op.outcome === 'refused') checkRejection(op, bounds, compactions)
-    else if (isWrite(op.request)) violated(`acknowledged and not in the log\n  ${show(op)}`)
-    // What it says of the lease, check/leases.ts judges.
+    else if (isWrite(op.request)) violated(`acknowledged write is not in the log\n  ${show(op)}`)
+    // check/leases.ts checks keepalives.
     else if (op.request.kind !== 'keepalive') checkRead(op, model, bounds)
   }
   const unknown = ops.filter((op) => op.outcome === 'unknown' && isWrite(op.request)).length
@@ -114,57 +115,60 @@ function checkWrite(
   if (heard === null) return
   if (expected.kind === 'refused' || op.outcome === 'refused') {
     if (!same(heard, expected))
-      violated(`a wrong answer\n  ${show(op)}\n    right ${JSON.stringify(expected).slice(0, 600)}`)
+      violated(
+        `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`,
+      )
     return
   }
   if (op.revision !== revision)
-    violated(`answered at a wrong revision, right is ${revision}\n  ${show(op)}`)
-  // A second try (the client's, or the member's own) gets the header alone once the history is
-  // compacted.
+    violated(`wrong revision in the response, expected ${revision}\n  ${show(op)}`)
+  // After compaction, a retry by the client or the member returns only the header.
   if (op.bare && compacted.some((c) => c.revision >= op.revision && c.op.invoked < op.returned))
     return
   if (!same(heard, expected))
-    violated(`a wrong answer\n  ${show(op)}\n    right ${JSON.stringify(expected).slice(0, 600)}`)
+    violated(
+      `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`,
+    )
 }
 
 function checkRead(op: Op, model: Model, bounds: Bounds): void {
   const { request } = op
   if (op.revision > model.revision)
     violated(
-      `read at revision ${op.revision}; the newest there ever was is ${model.revision}\n  ${show(op)}`,
+      `read at revision ${op.revision}, but the newest revision is ${model.revision}\n  ${show(op)}`,
     )
   let expected: KvResponse
   if (request.kind === 'txn') expected = model.readTxn(request, op.revision)
   else if (request.kind === 'range') {
     const at = request.revision > 0 ? request.revision : op.revision
-    if (at > op.revision) violated(`read a revision that is above the header's\n  ${show(op)}`)
+    if (at > op.revision) violated(`read a revision above the one in the header\n  ${show(op)}`)
     if (!op.serializable && request.revision > 0 && at < bounds.compactedBefore(op)) {
       violated(`read a revision after its compaction was acknowledged\n  ${show(op)}`)
     }
     expected = model.range(request, at)
   } else throw new Error('not a read')
   if (!same(op.response, expected))
-    violated(`a wrong read\n  ${show(op)}\n    right ${JSON.stringify(expected).slice(0, 600)}`)
+    violated(`wrong read\n  ${show(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`)
 }
 
-/** Everything about the revision in the header, but what was read there. */
+/** Checks the revision in the header against real time and the requested minimum. */
 function checkBounds(op: Op, bounds: Bounds, madeBy: Map<number, Op>): void {
   if (op.outcome !== 'ok') return
   const made = madeBy.get(op.revision)
   if (made !== undefined && made.invoked > op.returned)
-    violated(`an answer from the future\n  ${show(op)}\n  ${show(made)}`)
+    violated(`response from the future\n  ${show(op)}\n  ${show(made)}`)
   const least =
     isWrite(op.request) || !op.serializable
       ? bounds.revisionBefore(op)
       : bounds.memberRevisionBefore(op)
-  // A retried write answers at the revision of its first application, which may have been passed
-  // since by others.
+  // A retried write returns its original revision, which other writes may have passed since.
   if (op.revision < least && !(isWrite(op.request) && op.tries > 1)) {
     violated(
-      `${op.serializable ? 'revision of a member going backwards' : 'a stale answer'}: at least ${least} had been seen\n  ${show(op)}`,
+      `${op.serializable ? "a member's revision went backward" : 'stale response'}: revision ${least} had already been observed\n  ${show(op)}`,
     )
   }
-  if (op.revision < op.minRevision) violated(`below the asked minimal revision\n  ${show(op)}`)
+  if (op.revision < op.minRevision)
+    violated(`response is below the requested minimum revision\n  ${show(op)}`)
 }
 
 function checkRejection(op: Op, bounds: Bounds, compactions: readonly Compacted[]): void {
@@ -174,21 +178,20 @@ function checkRejection(op: Op, bounds: Bounds, compactions: readonly Compacted[
   if (response.why === FUTURE) {
     const least = op.serializable ? bounds.memberRevisionBefore(op) : bounds.revisionBefore(op)
     if (asked <= least)
-      violated(`refused as a future revision, yet ${least} had been seen\n  ${show(op)}`)
+      violated(
+        `rejected as a future revision, but revision ${least} had already been observed\n  ${show(op)}`,
+      )
   }
   if (response.why === COMPACTED) {
     const passed = (revision: number) =>
       request.kind === 'compact' ? revision >= asked : revision > asked
     if (!compactions.some((c) => passed(c.revision) && c.op.invoked < op.returned)) {
-      violated(`refused as compacted, yet nobody had compacted that far\n  ${show(op)}`)
+      violated(`rejected as compacted, but no compaction had reached that revision\n  ${show(op)}`)
     }
   }
 }
 
-/**
- * What had been seen before an op was asked: by binary search over answers in the order of their
- * return.
- */
+/** Finds the highest revisions that clients had observed before an operation was invoked. */
 class Bounds {
   private readonly all: Steps
   private readonly compacted: Steps

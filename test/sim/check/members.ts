@@ -1,13 +1,13 @@
 /**
- * Who is in the cluster must be the same for all who have applied as much, change one at a time,
- * and never bring back who was removed.
+ * Checks that members at the same applied index agree on the membership, that it changes one member
+ * at a time, and that a removed member never returns.
  */
 
 import { violated } from '../../harness/faults.ts'
 import type { SimNode } from '../../harness/node.ts'
 import type { Inspection } from '../../harness/sim-member.ts'
 
-/** A membership that was in force. */
+/** A membership that was in effect at some point. */
 export interface Known {
   readonly version: number
   readonly text: string
@@ -25,34 +25,35 @@ interface Checked {
 const CONF_CHANGE = 1
 const LEADER = 2
 
-/** Guards every membership that was in force, by the entry that made it. */
+/** Records every membership by the index of the entry that created it. */
 export class MemberChecker {
-  /** Ascending by version. */
+  /** Sorted by ascending version. */
   readonly #known: Known[] = []
   readonly #removedMember = new Set<SimNode>()
-  /** What each showed when it was last checked: most events change none of it. */
+  /**
+   * Each node's state at its last check. Most events change nothing, so the check can be skipped.
+   */
   readonly #checked = new WeakMap<SimNode, Checked>()
 
   get newest(): Known | null {
     return this.#known.at(-1) ?? null
   }
 
-  /** A blank object: it may never have been one, or have been removed. */
+  /** Checks an uninitialized object, which either was never a member or has been removed. */
   uninitialized(node: SimNode, seen: Inspection): void {
     if (seen.removedMember) {
       node.removed = true
       if (node.disk.durable === node.disk.issued) this.#removedMember.add(node)
     } else if (this.#removedMember.has(node))
-      violated(`${node.object} was removed and has forgotten it`)
+      violated(`${node.object} lost the record of its removal`)
   }
 
   check(node: SimNode, seen: Inspection): void {
-    if (this.#removedMember.has(node)) violated(`${node.object} was removed and takes part again`)
+    if (this.#removedMember.has(node)) violated(`${node.object} rejoined after it was removed`)
     node.removed = false
     const { version, ids } = seen.membership
     if (seen.restoring) return
-    // A cluster that is being made may be lost with its creator's memory, and be made anew with
-    // other ids.
+    // If the creator restarts during bootstrap, the cluster may be lost and recreated with new IDs.
     if (version === 0 && node.disk.durable < node.disk.issued) return
     const { conf, applied, membership } = seen
     const last = this.#checked.get(node)
@@ -67,45 +68,46 @@ export class MemberChecker {
     const parts = [...seen.conf.voters, ...seen.conf.learners].sort((a, b) => (a < b ? -1 : 1))
     if (parts.join() !== ids.join())
       violated(
-        `${node.object}: Raft counts ${parts.map(hex)} and the members are ${[...ids].map(hex)}`,
+        `${node.object}: the Raft configuration is ${parts.map(hex)}, but the members are ${[...ids].map(hex)}`,
       )
     const at = this.#known.find((k) => k.version === version)
     if (at === undefined) this.#learn(node, seen)
     else if (at.text !== seen.membership.text || at.conf.voters.join() !== seen.conf.voters.join())
       violated(
-        `${node.object} and another disagree about the members of entry ${version}: ${seen.membership.text} and ${at.text}`,
+        `${node.object} disagrees with another member about the membership at entry ${version}: ${seen.membership.text} and ${at.text}`,
       )
-    // By what it has applied it must hold the newest of them.
+    // The node must have the newest membership at or below its applied index.
     const due = this.#known.findLast((k) => k.version <= seen.applied)
     if (due !== undefined && due.version !== version)
       violated(
-        `${node.object} has applied ${seen.applied} entries and holds the members of ${version}, not of ${due.version}`,
+        `${node.object} applied ${seen.applied} entries but has membership ${version}, expected ${due.version}`,
       )
   }
 
   #learn(node: SimNode, seen: Inspection): void {
     const { version, ids, text } = seen.membership
     if (version > seen.applied)
-      violated(`${node.object} applied ${seen.applied} entries and holds the members of ${version}`)
+      violated(`${node.object} applied only ${seen.applied} entries but has membership ${version}`)
     const { voters, votersOutgoing, learners } = seen.conf
     this.#known.push({ version, text, ids, conf: { voters, votersOutgoing, learners } })
-    // Several may be applied in one event, of which only the last is seen then: what lies between
-    // is seen elsewhere, later.
+    // One event may apply several changes and expose only the last. The others may be observed
+    // later on another member.
     this.#known.sort((a, b) => a.version - b.version)
     const was = new Set<bigint>()
     let before: Known | undefined
     for (const known of this.#known) {
       for (const id of known.ids)
         if (was.has(id) && before?.ids.includes(id) !== true)
-          violated(`member ${hex(id)} was removed and is back`)
+          violated(`removed member ${hex(id)} is back in the membership`)
       for (const id of known.ids) was.add(id)
       before = known
     }
   }
 
   /**
-   * Configurations by which an entry may have been counted between two events of a member.
-   * `byLeader`: its leader has counted, and may have applied one change less.
+   * Returns the configurations under which an entry may have been committed between two events of a
+   * member. `byLeader` means that another member committed it as leader, and may have been one
+   * change behind.
    */
   between(from: number, to: number, byLeader: boolean): Inspection['conf'][] {
     const before = byLeader ? this.#known.findLast((k) => k.version < from)?.version : undefined
@@ -114,13 +116,13 @@ export class MemberChecker {
       .map((k) => k.conf)
   }
 
-  /** A leader appends a change: it has applied every one before. */
+  /** Checks that a leader appends a membership change only after applying all earlier ones. */
   appended(node: SimNode, seen: Inspection, index: number, type: number): void {
     if (type !== CONF_CHANGE || seen.role !== LEADER || seen.termOf(index) !== seen.term) return
     for (let i = index - 1; i > seen.applied && i >= seen.firstIndex; i--)
       if (seen.entryAt(i)?.type === CONF_CHANGE)
         violated(
-          `${node.object} proposed a change of members at ${index} while the one at ${i} was not applied`,
+          `${node.object} proposed a membership change at ${index} before applying the change at ${i}`,
         )
   }
 }

@@ -1,7 +1,7 @@
 /**
- * A named request is one caller's: the same of the same caller, under the same name, is applied
- * once; whatever else comes under that name is a request of its own. So nothing that one asks
- * changes what another is told, and no answer holds what its caller may not read.
+ * Checks idempotency keys. A request is applied once per combination of caller, key and content,
+ * and any other request with the same key is independent. One caller must therefore never affect
+ * the response to another, or receive data that it may not read.
  */
 import { violated } from '../../harness/faults.ts'
 import type { Op } from '../history.ts'
@@ -16,18 +16,15 @@ const PERMISSIONS = [DENIED, NO_NAME, NO_USER, OLD_REVISION]
 const TELLING = [COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS]
 const BEFORE_THE_LOG: readonly string[] = ['grant', 'revoke', 'compact']
 
-/**
- * All calls of one caller for the same thing under one name, and the log's entries for it, in
- * order.
- */
+/** All calls with the same caller, key and content, and their log entries in order. */
 interface Group {
   readonly ops: NamedOp[]
   readonly entries: Logged[]
-  /** What the first entry made. */
+  /** The result of the first entry. */
   made: { readonly response: ModelResponse; readonly revision: number } | null
 }
 
-/** What each write of keys would answer, by the model. */
+/** Replays the log on the model and returns the expected response to each key-value write. */
 function responsesOf({ logged }: Replayed): {
   readonly responses: Map<Logged, Group['made']>
   readonly model: Model
@@ -43,14 +40,14 @@ function responsesOf({ logged }: Replayed): {
   return { responses, model }
 }
 
-/** `others`: ids of requests that nobody named. */
+/** `others` holds the IDs of the requests that had no idempotency key. */
 function groupsOf(
   ops: readonly NamedOp[],
   replayed: Replayed,
   secured: boolean,
   others: ReadonlySet<string>,
 ): Map<string, Group> {
-  // Where auth is off nobody says who asks.
+  // With auth off, all callers have the same identity.
   const keyOf = (user: string, request: unknown) => JSON.stringify([secured ? user : '', request])
   const groups = new Map<string, Group>()
   for (const op of ops) {
@@ -59,14 +56,14 @@ function groupsOf(
     group.ops.push(op)
     groups.set(key, group)
   }
-  // A leader that ends a lease asks for what a caller may ask for too, under an id of its own.
+  // A leader expires a lease with the same request that a caller might send, but with its own ID.
   for (const entry of replayed.logged)
     if (!entry.own && !others.has(entry.requestId))
       groups.get(keyOf(entry.who.user, entry.request))?.entries.push(entry)
   return groups
 }
 
-/** Judges them all; answers what they wrote, for whoever judges the whole. */
+/** Checks all calls, and returns their writes for the linearizability checker. */
 export function checkNamed(
   ops: readonly NamedOp[],
   replayed: Replayed,
@@ -94,34 +91,36 @@ export function checkNamed(
 function judge(op: NamedOp, { entries, made }: Group, model: Model, replayed: Replayed): void {
   const first = entries.find((e) => e.first)
   const { outcome, heard, why } = op
-  // The entry that it was answered by: not one that its member had applied before.
+  // The response must come from an entry that the member applied during the call.
   const mine = entries.filter((e) => e.index > op.floor && e.index <= op.committed)
   if (outcome === 'ok') {
-    if (first === undefined) violated(`acknowledged and not in the log\n  ${show(op)}`)
+    if (first === undefined) violated(`acknowledged write is not in the log\n  ${show(op)}`)
     if (first.refused !== null)
-      violated(`acknowledged and not done, since ${first.refused}\n  ${show(op)}`)
+      violated(`acknowledged write was rejected with "${first.refused}"\n  ${show(op)}`)
     if (!mine.some((e) => e.refused === null))
-      violated(`acknowledged to one who might not ask it: ${told(entries)}\n  ${show(op)}`)
+      violated(`acknowledged a write by an unauthorized caller: ${told(entries)}\n  ${show(op)}`)
     if (made === null || heard === null) return
     if (heard.revision !== made.revision)
-      violated(`answered at a wrong revision, right is ${made.revision}\n  ${show(op)}`)
+      violated(`wrong revision in the response, expected ${made.revision}\n  ${show(op)}`)
     const bare = heard.bare && model.compacted >= made.revision
     if (!bare && !same(heard.response, made.response))
       violated(
-        `a wrong answer\n  ${show(op)}\n    right ${JSON.stringify(made.response).slice(0, 600)}`,
+        `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(made.response).slice(0, 600)}`,
       )
   } else if (outcome === 'refused' && TELLING.includes(why)) {
     if (made === null || !same(made.response, { kind: 'refused', why }))
-      violated(`refused without a reason\n  ${show(op)}`)
+      violated(`rejected a write that the model does not reject with this error\n  ${show(op)}`)
   } else if (outcome === 'refused' && PERMISSIONS.includes(why)) {
-    // What is no business of keys is refused by the member that is asked, before the log.
+    // The receiving member authorizes these requests itself, before they reach the log.
     if (BEFORE_THE_LOG.includes(op.request.kind)) return
     if (first?.refused !== why && !mine.some((e) => e.refused === why) && !wasDenied(op, replayed))
-      violated(`refused to one who might ask it: ${told(entries)}\n  ${show(op)}`)
+      violated(`denied an authorized caller: ${told(entries)}\n  ${show(op)}`)
   }
 }
 
-/** Whether auth denied the request at some moment during the call. Then it needs no log entry. */
+/**
+ * Reports whether auth denied the request at any time during the call. If so, it needs no entry.
+ */
 function wasDenied(op: NamedOp, { authStates }: Replayed): boolean {
   const from = authStates.findLastIndex(({ index }) => index <= op.appliedAnywhere)
   return authStates.slice(from).some(({ index, auth }) => {
@@ -130,7 +129,10 @@ function wasDenied(op: NamedOp, { authStates }: Replayed): boolean {
   })
 }
 
-/** A write that is in the log, as check/linear.ts knows it: whether it is right, is judged here. */
+/**
+ * Converts a logged write for check/linear.ts. Its outcome is marked as unknown, because this
+ * module checks the response.
+ */
 function unheard(
   { requestId }: Logged,
   request: Exclude<NamedOp['request'], AuthChange>,
@@ -153,11 +155,11 @@ function unheard(
   }
 }
 
-/** A token is given to whom it was made for. */
+/** Checks that each login returned a token for the user who logged in. */
 export function checkLogins(logins: readonly Login[], committed: readonly Committed[]): void {
   for (const { user, token } of logins) {
     const owner = ownerOf(token, (index) => committed[index]?.data)
-    if (owner !== user) violated(`${user} was given a token of ${owner ?? 'nobody'}: ${token}`)
+    if (owner !== user) violated(`${user} received a token for ${owner ?? 'no user'}: ${token}`)
   }
 }
 
@@ -173,7 +175,7 @@ function show({
   committed,
 }: NamedOp): string {
   const asked = JSON.stringify(request)
-  return `${user || 'nobody'} names ${name} at ${member} (applied ${floor}, then ${committed}): ${outcome} ${why}\n    asked ${asked}\n    heard ${JSON.stringify(heard)?.slice(0, 600)}`
+  return `${user || 'anonymous'} with key ${name} at ${member} (applied ${floor}, then ${committed}): ${outcome} ${why}\n    request ${asked}\n    response ${JSON.stringify(heard)?.slice(0, 600)}`
 }
 
 function told(entries: readonly Logged[]): string {

@@ -1,22 +1,22 @@
 /**
- * The second judge: the search of Wing and Gong with Lowe's memory, over each key taken as a
- * register. It knows nothing of revisions or of the log. A history that is linearizable as a whole
- * is so for each key; an op over many keys counts at each as what it did there.
+ * A second, independent linearizability checker that treats each key as a register. It uses Wing
+ * and Gong's search with Lowe's memoization, and ignores revisions and the log. A linearizable
+ * history is also linearizable for each key, so a multi-key operation is projected onto each key.
  */
 import { violated } from '../../harness/faults.ts'
 import { type Op, show } from '../history.ts'
 import type { KvOp, KvResponse } from '../model.ts'
 
-/** A register holds a value or null for "no such key". */
+/** A register's value, or null if the key does not exist. */
 export type Value = string | null
 
 export interface RegisterOp {
   readonly invoked: number
-  /** Infinity: it may take effect at any time after, or never. */
+  /** Infinity if the operation may take effect at any later time, or never. */
   readonly returned: number
   /**
-   * What may happen: seen = the value that must be there (undefined = any); set = what is there
-   * then (undefined = the same).
+   * The possible effects. `seen` is the required current value, and `set` is the new value. If
+   * undefined, they mean any value and no change.
    */
   readonly choices: readonly { readonly seen?: Value; readonly set?: Value }[]
   readonly label: () => string
@@ -32,10 +32,7 @@ interface Event {
   match: Event | null
 }
 
-/**
- * Is there an order of these ops, each at one moment between its call and its return, that a
- * register can show?
- */
+/** Searches for a valid order in which each operation takes effect between invoke and return. */
 export function linearizable(ops: readonly RegisterOp[], maxSteps = 200_000): Judgement {
   const head = link(ops)
   const seen = new Set<string>()
@@ -73,7 +70,7 @@ export function linearizable(ops: readonly RegisterOp[], maxSteps = 200_000): Ju
       }
       continue
     }
-    // A return that nothing may pass, or the end: the last choice was wrong.
+    // Reached the return of an unordered operation, or the end of the list, so backtrack.
     const last = stack.pop()
     if (last === undefined) return 'no'
     state = last.state
@@ -134,7 +131,7 @@ function covers(key: string, end: string, at: string): boolean {
 
 type Choice = { seen?: Value; set?: Value }
 
-/** What an op did at one key; null if nothing that can be said. */
+/** Projects an operation onto one key. Returns null if it does not constrain the key. */
 export function project(op: Op, key: string): RegisterOp | null {
   if (op.outcome === 'refused') return null
   const choices = op.outcome === 'unknown' ? possible(op, key) : certain(op, key)
@@ -159,7 +156,7 @@ function certain(op: Op, key: string): Choice[] | null {
   return [one]
 }
 
-/** Follows a request through its answer; false if it has nothing to do with the key. */
+/** Records a request's effect on the key in `into`. Returns false if the key is not involved. */
 function follow(request: KvOp, answer: KvResponse, key: string, into: Choice): boolean {
   if (request.kind === 'put' && request.key === key) {
     into.set = request.value
@@ -212,7 +209,7 @@ function follow(request: KvOp, answer: KvResponse, key: string, into: Choice): b
   return false
 }
 
-/** Everything an op of unknown outcome may have done to the key. */
+/** Returns every effect that an operation with an unknown outcome may have had on the key. */
 function possible(op: Op, key: string): Choice[] | null {
   const { request } = op
   if (request.kind === 'revoke') return [{ set: null }]
@@ -225,7 +222,7 @@ function possible(op: Op, key: string): Choice[] | null {
   return op.outcome === 'unknown' ? choices : [{}, ...choices]
 }
 
-/** What the key may hold after a request; undefined = what it held before. */
+/** Returns the values that the key may have after a request. Undefined means unchanged. */
 function effects(request: KvOp, key: string): (Value | undefined)[] {
   if (request.kind === 'put') return [request.key === key ? request.value : undefined]
   if (request.kind === 'delete') return [covers(request.key, request.end, key) ? null : undefined]
@@ -241,7 +238,7 @@ function effects(request: KvOp, key: string): (Value | undefined)[] {
   return [...new Set(ends)]
 }
 
-/** Judges each of these keys; returns how many searches gave up. */
+/** Checks each key, and returns the number of searches that hit the step limit. */
 export function checkRegisters(ops: readonly Op[], keys: readonly string[]): number {
   let undecided = 0
   for (const key of keys) {

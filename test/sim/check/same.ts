@@ -1,4 +1,4 @@
-/** Deep equality of plain data. */
+/** Reports whether two plain values are deeply equal. */
 export function same(a: unknown, b: unknown): boolean {
   if (a === b) return true
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false

@@ -1,6 +1,6 @@
 /**
- * What a snapshot is to hold, by the models and the log alone, and whether a file of etcd's format
- * holds just that.
+ * Derives the expected contents of a snapshot from the log and the models, and checks an etcd
+ * snapshot file against them.
  */
 
 import {
@@ -20,17 +20,17 @@ import { replay, witnessOf } from './witness.ts'
 
 /** The file ends with its SHA-256. */
 const SUM_BYTES = 32
-/** Shorter ones may have ended meanwhile. */
+/** Leases with a shorter TTL, in seconds, may have expired since a restore. */
 export const LONG_TTL = 60
 
-/** All that a cluster holds. */
+/** The complete state of a cluster at a log index. */
 export interface State {
   readonly index: number
   readonly model: Model
   readonly auth: AuthModel
 }
 
-/** The state that the log makes up to an entry. */
+/** Returns the state after applying the log up to `index`. */
 export function stateAt(committed: readonly Committed[], index: number): State {
   const model = new Model()
   const replayed = replay(committed, index)
@@ -38,7 +38,7 @@ export function stateAt(committed: readonly Committed[], index: number): State {
   return { index, model, auth: replayed.auth }
 }
 
-/** A file's entries, as text, bucket by bucket. */
+/** A snapshot file's entries as text, by bucket. */
 type Lines = Readonly<
   Record<'versions' | 'leases' | 'users' | 'roles' | 'marks', readonly string[]>
 >
@@ -57,8 +57,8 @@ function versionLine(
 }
 
 /**
- * Above the compacted revision everything; up to it what is seen from it, and deletes at that very
- * revision.
+ * Lists the versions that survive compaction: those above the compacted revision, those visible at
+ * it, and deletes at exactly that revision.
  */
 function versionLines({ changes, compacted }: Model): string[] {
   const seen = new Map<string, number>()
@@ -149,9 +149,9 @@ async function fileLines(file: Uint8Array, restored: number): Promise<Lines> {
 }
 
 /**
- * The file holds that state and nothing else. `restored`: it is of a cluster that began with the
- * state at this revision; what was written since, and leases that end by themselves, are passed
- * over. 0: it is of the cluster itself.
+ * Checks that the file contains exactly the given state. If the file comes from a restored cluster,
+ * `restored` is the revision of the restore, and later writes and short leases are ignored.
+ * Otherwise `restored` is 0.
  */
 export async function checkFile(
   what: string,
@@ -166,7 +166,7 @@ export async function checkFile(
     for (let i = 0; i < Math.max(right.length, found.length); i++)
       if (right[i] !== found[i])
         violated(
-          `${what}: ${found.length} ${bucket} of ${right.length}; the first that is wrong, ${i}: ${short(found[i])}, right is ${short(right[i])}`,
+          `${what}: got ${found.length} ${bucket}, expected ${right.length}; first mismatch at ${i}: got ${short(found[i])}, expected ${short(right[i])}`,
         )
   }
 }

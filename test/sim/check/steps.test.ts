@@ -1,6 +1,6 @@
 /**
- * The one way in which a leader may commit an older term's entry: it was told of that very entry by
- * one that has left the group.
+ * Tests the one case in which a leader may commit an entry from an earlier term: a removed member
+ * has reported that exact entry as committed.
  */
 import { expect, test } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
@@ -13,7 +13,7 @@ const LEADER = 2
 const OLD_TERM = 5
 const NOTHING = new Uint8Array(0)
 
-/** A member of three, with all of its log durable. */
+/** Creates one member of a group of three, with a fully durable log. */
 function newNode(id: bigint): { readonly node: SimNode; show(commit: number, role: number): void } {
   const disk = { issued: 0, durable: 0 }
   let seen: Inspection
@@ -65,34 +65,37 @@ function newNode(id: bigint): { readonly node: SimNode; show(commit: number, rol
 }
 
 test.each([
-  ['of that entry', 'm1', 3, OLD_TERM, true],
-  ['of nothing', '', 0, 0, false],
-  ['of the entry before', 'm1', 2, OLD_TERM, false],
-  ['of the entry behind', 'm1', 4, OLD_TERM, false],
-  ['of another of its place', 'm1', 3, OLD_TERM - 1, false],
-  ['of it, but another was', 'm2', 3, OLD_TERM, false],
-])('a leader that was told %s: may it commit an older term’s?', (_, told, index, term, may) => {
-  const checker = new StepChecker()
-  const nodes = [1n, 2n, 3n].map(newNode)
-  for (const { node, show } of nodes) {
-    show(1, FOLLOWER)
-    checker.afterEvent(node)
-    checker.afterDurable(node)
-  }
-  const [leader] = nodes
-  const left = { ...newNode(4n).node, removed: true } as SimNode
-  if (leader === undefined) return
-  leader.show(1, LEADER)
-  checker.afterEvent(leader.node)
-  if (told !== '')
-    checker.leaves(
-      left,
-      told,
-      quorate.member.PeerResponse.encode({ removedMember: { index, term } }).finish(),
-      'answer',
-    )
-  leader.show(3, LEADER)
-  const commit = () => checker.afterEvent(leader.node)
-  if (may) expect(commit).not.toThrow()
-  else expect(commit).toThrow(/committed entry 3 of term 5 by counting/)
-})
+  ['that entry', 'm1', 3, OLD_TERM, true],
+  ['no entry', '', 0, 0, false],
+  ['the previous entry', 'm1', 2, OLD_TERM, false],
+  ['the next entry', 'm1', 4, OLD_TERM, false],
+  ['a different entry at that index', 'm1', 3, OLD_TERM - 1, false],
+  ['that entry to another member', 'm2', 3, OLD_TERM, false],
+])(
+  'checks the commit of an earlier term’s entry after a removed member reports %s',
+  (_, told, index, term, may) => {
+    const checker = new StepChecker()
+    const nodes = [1n, 2n, 3n].map(newNode)
+    for (const { node, show } of nodes) {
+      show(1, FOLLOWER)
+      checker.afterEvent(node)
+      checker.afterDurable(node)
+    }
+    const [leader] = nodes
+    const left = { ...newNode(4n).node, removed: true } as SimNode
+    if (leader === undefined) return
+    leader.show(1, LEADER)
+    checker.afterEvent(leader.node)
+    if (told !== '')
+      checker.leaves(
+        left,
+        told,
+        quorate.member.PeerResponse.encode({ removedMember: { index, term } }).finish(),
+        'answer',
+      )
+    leader.show(3, LEADER)
+    const commit = () => checker.afterEvent(leader.node)
+    if (may) expect(commit).not.toThrow()
+    else expect(commit).toThrow(/committed entry 3 of term 5 by counting/)
+  },
+)

@@ -1,4 +1,4 @@
-/** What must hold after every event of every member. */
+/** Invariants that are checked after every event on every member. */
 import { quorate } from '../../../src/proto/generated/member.js'
 import { violated } from '../../harness/faults.ts'
 import type { SimNode } from '../../harness/node.ts'
@@ -9,29 +9,29 @@ import { type Known, MemberChecker } from './members.ts'
 const LEADER = 2
 const Type = { AppResp: 4, Vote: 5, VoteResp: 6, PreVote: 17, PreVoteResp: 18 } as const
 
-/** A committed entry as the first member to commit it showed it: it never changes again. */
+/** A committed entry, as observed on the first member that committed it. It must never change. */
 export interface Committed {
   readonly index: number
   readonly term: number
   readonly type: number
   readonly data: Uint8Array
   readonly hash: number
-  /** Term of the member that was first to know it committed. */
+  /** The term of the first member that saw the entry committed. */
   readonly byTerm: number
 }
 
-/** A member as its storage would tell it. */
+/** A member's persistent Raft state. */
 interface Stored {
   term: number
   vote: bigint
   commit: number
   applied: number
-  /** What entries up to here did is in tables; later ones are applied again in a new life. */
+  /** The effects of entries up to this index are in tables. Later ones are reapplied on restart. */
   written: number
   lastIndex: number
 }
 
-/** One event's changes, until they are durable. */
+/** The changes made by one event, tracked until they are durable. */
 interface Change {
   readonly firstTurn: number
   readonly lastTurn: number
@@ -53,48 +53,48 @@ function committedEntry(index: number, { term, type, data }: Shown, byTerm: numb
 type Conf = Inspection['conf']
 
 interface Watched {
-  /** Life of the node that `now` is of. */
+  /** The incarnation that `now` describes. */
   incarnation: number
-  /** After its last event; a full snapshot comes in beside it. */
+  /** Whether the member had a state after its last event. A full snapshot is staged next to it. */
   hasState: boolean
-  /** As in memory, with the term of every index; holes where a snapshot jumped. */
+  /**
+   * The in-memory state, and the term of each index. `terms` has holes where a snapshot skipped.
+   */
   now: Stored
   terms: number[]
   /**
-   * As safe on disk; early = counted from the first turn of an event (for acknowledgements), late =
-   * from its last (for restarts).
+   * The durable state. `early` includes an event once its first turn is durable, and is used to
+   * check acknowledgments. `late` waits for its last turn, and is used to check restarts.
    */
   early: Stored
   earlyTerms: number[]
-  /** Last index of the longest log that was durable, by the term it was in then. */
+  /** The highest durable last index in each term. */
   longest: Map<number, number>
   late: Stored
   lateTerms: number[]
   pendingEarly: Change[]
   pendingLate: Change[]
   issued: number
-  /** A crash fell between two turns of one event: what is found then is either's. */
+  /** Whether a crash fell between two turns of one event, so that either state may be recovered. */
   partial: boolean
   leading: number
   id: bigint
   checkedCommit: number
-  /** Entries its log showed that it had not committed then. */
+  /** Entries that were observed in the member's log before it committed them. */
   shown: Map<number, Shown>
-  /** Committed with its own copy, which is not durable yet: by one that is alone, or a follower. */
+  /** Entries committed by a sole voter or a follower whose own copy is not yet durable. */
   unconfirmed: { readonly entry: Committed; readonly confs: readonly Conf[] }[]
-  /** The members it held after its last event. */
+  /** The membership after the last event. */
   members: { readonly version: number; readonly conf: Conf | null }
   /**
-   * It was alone, up to this turn: what it committed is so once that is durable, and may be lost
-   * before with nobody to remember it.
+   * The last turn in which the member was the sole voter. Until that turn is durable, its commits
+   * can be lost without a trace.
    */
   aloneUntil: number
-  /**
-   * The highest commit index it ever showed, and the highest that goes with a log that is durable.
-   */
+  /** The highest commit index ever observed, and the highest one with a durable log. */
   maxCommit: number
   durableCommit: number
-  /** What it acknowledged after it was removed: its log and the leader's were the same up there. */
+  /** The last entry acknowledged after removal. The log matched the leader's up to that entry. */
   lastWord: { readonly term: number; readonly index: number }
 }
 
@@ -103,7 +103,7 @@ const NOTHING: Stored = { term: 0, vote: 0n, commit: 0, applied: 0, written: 0, 
 export class StepChecker {
   readonly committed: Committed[] = []
   lastCommit = 0
-  /** The format in which the log begins; 0: nobody has made the cluster. */
+  /** The format at the start of the log, or 0 before bootstrap. */
   firstFormat = 0
   private readonly watched = new Map<SimNode, Watched>()
   private readonly byId = new Map<bigint, SimNode>()
@@ -112,18 +112,18 @@ export class StepChecker {
   private readonly entries = new Map<string, { readonly hash: number; readonly before: number }>()
   private readonly hashes = new Map<number, { readonly hash: number; readonly by: string }>()
   private readonly members = new MemberChecker()
-  /** Who was told of which entry, by one that has left the group, that it is committed. */
+  /** Entries that a removed member reported as committed, keyed by recipient, index and term. */
   private readonly told = new Set<string>()
   hashesCompared = 0
-  /** From now on one member's data is wrong on purpose. */
+  /** Set once a member's data has been corrupted on purpose. */
   rotten = false
-  /** A member has its state until another is whole. */
+  /** Whether a member must keep its state until a full snapshot has been received. */
   roomForTwo = true
-  /** From now on nobody is judged. */
+  /** Disables all further checks. */
   over = false
   elections = 0
 
-  /** The members as far as anybody has applied. */
+  /** The newest membership that any member has applied. */
   get newest(): Known | null {
     return this.members.newest
   }
@@ -136,12 +136,12 @@ export class StepChecker {
     return this.of(node).now
   }
 
-  /** As it will find it, whatever becomes of its memory. */
+  /** Returns the state that the member is guaranteed to recover after a restart. */
   safely(node: SimNode): Readonly<Stored> {
     return this.of(node).late
   }
 
-  /** It has lost its storage, and nothing that it ever said counts. */
+  /** Discards the record of a member that lost its storage. */
   forget(node: SimNode): void {
     this.watched.delete(node)
   }
@@ -154,29 +154,29 @@ export class StepChecker {
     w.leading = 0
     if (node.wiped) {
       if (!seen.uninitialized)
-        violated(`${node.object} lost its storage and does not say that it is blank`)
+        violated(`${node.object} lost its storage but does not report that it is uninitialized`)
       return
     }
     if (seen.uninitialized) this.members.uninitialized(node, seen)
     if (seen.uninitialized || w.partial) return
     const { late } = w
-    const found = `found term ${seen.term} vote ${seen.vote} last ${seen.lastIndex} applied ${seen.applied}`
-    const wrote = `had written term ${late.term} vote ${late.vote} last ${late.lastIndex} applied ${late.written}`
+    const found = `recovered term ${seen.term} vote ${seen.vote} last ${seen.lastIndex} applied ${seen.applied}`
+    const wrote = `persisted term ${late.term} vote ${late.vote} last ${late.lastIndex} applied ${late.written}`
     if (seen.term < late.term)
-      violated(`${node.object}: the term went back by a restart: ${found}, ${wrote}`)
+      violated(`${node.object}: the term decreased across a restart: ${found}, ${wrote}`)
     if (seen.term === late.term && late.vote !== 0n && seen.vote !== late.vote) {
-      violated(`${node.object}: the vote changed by a restart: ${found}, ${wrote}`)
+      violated(`${node.object}: the vote changed across a restart: ${found}, ${wrote}`)
     }
     if (seen.lastIndex < late.lastIndex)
-      violated(`${node.object}: the log became shorter by a restart: ${found}, ${wrote}`)
+      violated(`${node.object}: the log shrank across a restart: ${found}, ${wrote}`)
     if (
       late.lastIndex >= seen.firstIndex &&
       seen.termOf(late.lastIndex) !== w.lateTerms[late.lastIndex]
     ) {
-      violated(`${node.object}: the log changed by a restart: ${found}, ${wrote}`)
+      violated(`${node.object}: the log changed across a restart: ${found}, ${wrote}`)
     }
     if (seen.applied < late.written && !seen.restoring)
-      violated(`${node.object}: the applied index went back by a restart: ${found}, ${wrote}`)
+      violated(`${node.object}: the applied index decreased across a restart: ${found}, ${wrote}`)
   }
 
   afterEvent(node: SimNode): void {
@@ -187,15 +187,14 @@ export class StepChecker {
       this.members.uninitialized(node, seen)
       return
     }
-    if (node.wiped)
-      violated(`${node.object} lost its storage and takes part again under its old name`)
+    if (node.wiped) violated(`${node.object} lost its storage and rejoined under its old name`)
     if (this.firstFormat !== 0 && seen.firstFormat !== this.firstFormat) {
-      const both = `format ${seen.firstFormat}, for others in ${this.firstFormat}`
-      violated(`for ${node.object} the log begins in ${both}`)
+      const both = `format ${seen.firstFormat}, but in format ${this.firstFormat} on other members`
+      violated(`${node.object}: the log starts in ${both}`)
     }
     this.firstFormat = seen.firstFormat
     const w = this.of(node)
-    // A member that was not durable when it died is created again under another id.
+    // A member that crashed before its first durable write is recreated with a new ID.
     if (w.id === 0n || (w.id !== seen.id && w.late.term === 0)) {
       w.id = seen.id
       this.byId.set(seen.id, node)
@@ -213,16 +212,16 @@ export class StepChecker {
     const byCounting = led && seen.commit > w.now.commit && seen.termOf(seen.commit) !== seen.term
     if (byCounting && !this.told.has(`${node.object} ${seen.commit} ${seen.termOf(seen.commit)}`)) {
       violated(
-        `${node.object} leads term ${seen.term} and committed entry ${seen.commit} of term ${seen.termOf(seen.commit)} by counting`,
+        `${node.object}, the leader of term ${seen.term}, committed entry ${seen.commit} of term ${seen.termOf(seen.commit)} by counting replicas`,
       )
     }
     this.commits(node, w, seen)
     if (sure) this.confirm(node, w)
     if (seen.applied > seen.commit)
-      violated(`${node.object}: applied ${seen.applied} beyond commit ${seen.commit}`)
+      violated(`${node.object}: applied index ${seen.applied} exceeds commit index ${seen.commit}`)
     if (sure && seen.applied !== w.now.applied && isHashed(seen.applied)) this.hash(node, seen)
     if (this.roomForTwo && w.incarnation === node.incarnationCount && w.hasState && seen.restoring)
-      violated(`${node.object} gave up the state it had before it has another`)
+      violated(`${node.object} dropped its state before the snapshot was complete`)
     w.hasState = !seen.restoring
     w.incarnation = node.incarnationCount
     w.now = stored(seen, w.now)
@@ -252,7 +251,7 @@ export class StepChecker {
   afterDeath(node: SimNode): void {
     const w = this.of(node)
     const kept = node.disk.durable
-    settle(w, kept) // what a wiped member had acknowledged counts as it did then
+    settle(w, kept) // A wiped member's earlier acknowledgments still count.
     w.partial = w.pendingLate.some((c) => c.firstTurn <= kept && kept < c.lastTurn)
     w.pendingEarly = []
     w.pendingLate = []
@@ -262,7 +261,7 @@ export class StepChecker {
     w.early = w.late
     w.earlyTerms = [...w.lateTerms]
     w.checkedCommit = 0
-    // What it had written of that stays, for it needed nobody else; the rest nobody knows of.
+    // Durable entries stay committed, since they needed no other member. The rest are lost.
     for (const { entry } of w.unconfirmed.splice(0)) {
       if (w.lateTerms[entry.index] !== entry.term || this.committed[entry.index] !== undefined)
         continue
@@ -273,7 +272,7 @@ export class StepChecker {
     w.maxCommit = w.durableCommit
   }
 
-  /** What leaves a member must stand on what is durable. */
+  /** Checks that an outgoing message depends only on durable state. */
   leaves(from: SimNode, to: string, body: Uint8Array, kind: 'request' | 'answer' | 'stream'): void {
     const batch =
       kind === 'answer'
@@ -284,7 +283,7 @@ export class StepChecker {
     const w = this.of(from)
     if (this.over) return
     if (from.removed) {
-      // It shows nothing any more. What it took in the event that removed it counts all the same.
+      // A removed member cannot be inspected, but entries that it accepted in its last event count.
       for (const m of batch.messages)
         if (m.type === Type.AppResp && !m.reject)
           w.lastWord = { term: num(m.term), index: Math.max(num(m.index), w.lastWord.index) }
@@ -295,24 +294,23 @@ export class StepChecker {
       const granted = !m.reject && (type === Type.VoteResp || type === Type.PreVoteResp)
       if (from.wiped && (granted || (type === Type.AppResp && !m.reject))) {
         violated(
-          `${from.object} is blank and ${type === Type.AppResp ? 'acknowledges entries' : 'votes'}`,
+          `${from.object} ${type === Type.AppResp ? 'acknowledged entries' : 'voted'} while uninitialized`,
         )
       }
       const term = num(m.term)
       if (type !== Type.PreVote && type !== Type.PreVoteResp && term > w.early.term) {
         violated(
-          `${from.object} speaks in term ${term} while only term ${w.early.term} is durable (message type ${type})`,
+          `${from.object} sent a message in term ${term} while only term ${w.early.term} is durable (message type ${type})`,
         )
       }
       if (type === Type.VoteResp && granted) this.vote(from, term, BigInt(String(m.to ?? 0)))
       if (type === Type.Vote) this.vote(from, term, BigInt(String(m.from ?? 0)))
-      // What waited to be sent while its term ended and its log became another is as good as a
-      // message that was late.
+      // A message that was queued while the term and log changed is equivalent to a delayed one.
       const since = [...w.longest].filter(([t]) => t >= term).map(([, last]) => last)
       const durable = term < w.early.term ? Math.max(...since) : w.early.lastIndex
       if (type === Type.AppResp && !m.reject && num(m.index) > durable) {
         violated(
-          `${from.object} acknowledges entry ${num(m.index)} of term ${term} while its log is durable up to ${durable}`,
+          `${from.object} acknowledged entry ${num(m.index)} of term ${term} while its log is durable only up to ${durable}`,
         )
       }
     }
@@ -362,30 +360,30 @@ export class StepChecker {
   private terms(node: SimNode, w: Watched, seen: Inspection): void {
     const { now } = w
     if (seen.term < now.term)
-      violated(`${node.object}: the term went back from ${now.term} to ${seen.term}`)
+      violated(`${node.object}: the term decreased from ${now.term} to ${seen.term}`)
     if (seen.term === now.term && now.vote !== 0n && seen.vote !== now.vote) {
       violated(
-        `${node.object}: the vote of term ${seen.term} changed from ${now.vote} to ${seen.vote}`,
+        `${node.object}: the vote in term ${seen.term} changed from ${now.vote} to ${seen.vote}`,
       )
     }
     if (seen.commit < now.commit && w.incarnation === node.incarnationCount)
-      violated(`${node.object}: the commit went back from ${now.commit} to ${seen.commit}`)
+      violated(`${node.object}: the commit index decreased from ${now.commit} to ${seen.commit}`)
     if (seen.applied < now.applied && !seen.restoring)
-      violated(`${node.object}: the applied index went back from ${now.applied} to ${seen.applied}`)
+      violated(`${node.object}: the applied index decreased from ${now.applied} to ${seen.applied}`)
   }
 
-  /** Brings our copy of the log up to date; answers the lowest index that changed. */
+  /** Updates the checker's copy of the log, and returns the lowest index that changed. */
   private log(node: SimNode, w: Watched, seen: Inspection): number {
     const had = w.terms.length - 1
     const { lastIndex, firstIndex } = seen
     let from = lastIndex + 1
-    // Entries may be appended, committed and overwritten within one event, by who is alone.
+    // A sole voter may append, commit and overwrite entries within one event.
     while (from - 1 >= firstIndex || (from - 1 > had && seen.appended(from - 1) !== null)) {
       const i = from - 1
       const t = seen.termOf(i) ?? seen.appended(i)?.term ?? null
       if (t === null)
         violated(
-          `${node.object}: entry ${i} is within the log [${firstIndex}, ${lastIndex}] and has no term`,
+          `${node.object}: entry ${i} is within the log [${firstIndex}, ${lastIndex}] but has no term`,
         )
       if (i <= had && w.terms[i] === t) break
       from = i
@@ -394,14 +392,12 @@ export class StepChecker {
     if (from > lastIndex && lastIndex === had) return from
     if (w.leading === seen.term && seen.role === LEADER && from <= had) {
       violated(
-        `${node.object} leads term ${seen.term} and changed its own log at ${from} (it ended at ${had})`,
+        `${node.object}, the leader of term ${seen.term}, overwrote its own log at ${from} (last index ${had})`,
       )
     }
     const replaced = Math.min(w.maxCommit, had)
     if (from <= replaced && from >= firstIndex)
-      violated(
-        `${node.object}: committed entry ${from} was replaced (commit had been ${w.maxCommit})`,
-      )
+      violated(`${node.object}: committed entry ${from} was replaced (commit index ${w.maxCommit})`)
     w.terms.length = Math.min(w.terms.length, from)
     for (let i = from; i <= lastIndex; i++) {
       const term = seen.termOf(i) ?? seen.appended(i)?.term ?? null
@@ -412,13 +408,13 @@ export class StepChecker {
     return from
   }
 
-  /** Log matching: index and term name one entry and, by induction, all before it. */
+  /** Log Matching: an index and term identify one entry and, by induction, all earlier entries. */
   private entry(node: SimNode, w: Watched, seen: Inspection, index: number, term: number): void {
     const entry = seen.entryAt(index)
     if (entry === null) return
     w.shown.set(index, { term, type: entry.type, data: entry.data.slice() })
     this.members.appended(node, seen, index, entry.type)
-    if (seen.conf.voters.length === 1) return // it may forget the entry and make another
+    if (seen.conf.voters.length === 1) return // A sole voter may lose and replace the entry.
     const before = seen.termOf(index - 1) ?? -1
     const hash = hashOf(entry.data) ^ entry.type
     const key = `${index} ${term}`
@@ -427,7 +423,9 @@ export class StepChecker {
     else if (known.hash !== hash)
       violated(`${node.object}: entry ${index} of term ${term} differs from another member's`)
     else if (before !== known.before && before !== -1 && known.before !== -1) {
-      violated(`${node.object}: logs that hold entry ${index} of term ${term} differ before it`)
+      violated(
+        `${node.object}: two logs contain entry ${index} of term ${term} but differ before it`,
+      )
     }
   }
 
@@ -442,7 +440,7 @@ export class StepChecker {
     if (issued === w.issued) {
       if (changed) {
         violated(
-          `${node.object}: term, vote or log changed and nothing was written: term ${w.now.term} → ${next.term}, ` +
+          `${node.object}: the term, vote or log changed without a write: term ${w.now.term} → ${next.term}, ` +
             `vote ${w.now.vote} → ${next.vote}, last ${w.now.lastIndex} → ${next.lastIndex}`,
         )
       }
@@ -462,8 +460,7 @@ export class StepChecker {
   }
 
   private leader(node: SimNode, w: Watched, seen: Inspection): void {
-    // Who is alone elects itself in one turn, and may lose that with its cluster, to be made anew
-    // under another id.
+    // A sole voter elects itself in one turn. If that turn is lost, it is recreated with a new ID.
     if (seen.conf.voters.length === 1 && node.disk.durable < node.disk.issued) return
     const known = this.leaders.get(seen.term)
     if (known !== undefined && known !== seen.id)
@@ -472,13 +469,13 @@ export class StepChecker {
     w.leading = seen.term
     if (known === undefined) this.elections++
     this.leaders.set(seen.term, seen.id)
-    // Leader completeness: all that was committed in earlier terms is in its log.
+    // Leader Completeness: the leader's log contains every entry committed in earlier terms.
     for (let i = this.lastCommit; i >= seen.firstIndex; i--) {
       const entry = this.committed[i]
       if (entry === undefined || entry.byTerm >= seen.term) continue
       if (i > seen.lastIndex || seen.termOf(i) !== entry.term) {
         violated(
-          `${node.object} leads term ${seen.term} without entry ${i} of term ${entry.term}, committed in term ${entry.byTerm}`,
+          `${node.object}, the leader of term ${seen.term}, lacks entry ${i} of term ${entry.term}, committed in term ${entry.byTerm}`,
         )
       }
       break
@@ -488,12 +485,12 @@ export class StepChecker {
   private commits(node: SimNode, w: Watched, seen: Inspection): void {
     if (seen.commit <= w.checkedCommit) return
     if (seen.commit > seen.lastIndex)
-      violated(`${node.object}: commit ${seen.commit} beyond its log's end ${seen.lastIndex}`)
-    // Who is alone may commit an entry and overwrite it within one event. Where others vote one of
-    // them shows it.
+      violated(`${node.object}: commit index ${seen.commit} exceeds last index ${seen.lastIndex}`)
+    // A sole voter may commit and overwrite an entry within one event. With more voters, the entry
+    // is observed on one of them.
     const alone = seen.conf.voters.length === 1
-    // A change may have come into force in this very event, before or behind the entry.
-    // And the leader, which has counted, may have applied changes that still wait here.
+    // A membership change may have taken effect in this event, before or after the entry. The
+    // leader that committed the entry may also have applied changes that are still pending here.
     const leads = seen.role === LEADER
     const [from, to] = [w.members.version, leads ? seen.membership.version : seen.commit]
     const confs = [seen.conf, ...this.members.between(from, to, !leads)]
@@ -511,11 +508,13 @@ export class StepChecker {
       if (term === null) violated(`${node.object}: committed entry ${i} is not in its log`)
       if (known !== undefined) {
         if (known.term !== term)
-          violated(`${node.object}: committed entry ${i} has term ${term}, elsewhere ${known.term}`)
+          violated(
+            `${node.object}: committed entry ${i} has term ${term}, but term ${known.term} on another member`,
+          )
         continue
       }
       const entry = seen.entryAt(i)
-      if (entry === null) violated(`${node.object}: committed entry ${i} can't be read`)
+      if (entry === null) violated(`${node.object}: committed entry ${i} cannot be read`)
       w.unconfirmed.push({ entry: committedEntry(i, { term, ...entry }, seen.term), confs })
     }
     for (const i of w.shown.keys()) if (i <= seen.commit) w.shown.delete(i)
@@ -534,7 +533,7 @@ export class StepChecker {
       if (known !== undefined) {
         if (known.term !== term)
           violated(
-            `${node.object}: committed entry ${index} has term ${term}, elsewhere ${known.term}`,
+            `${node.object}: committed entry ${index} has term ${term}, but term ${known.term} on another member`,
           )
         continue
       }
@@ -544,17 +543,17 @@ export class StepChecker {
     }
   }
 
-  /** Committed means: durable on a quorum of each half of the configuration. */
+  /** A committed entry must be durable on a quorum of each half of a joint configuration. */
   private quorum(node: SimNode, confs: readonly Conf[], index: number, term: number): void {
-    if (this.lastCommit === 0 && index === 1) return // the first membership is given, not voted on
+    if (this.lastCommit === 0 && index === 1) return // The first entry needs no quorum.
     const missing = confs.map((conf) => this.missing(conf, index, term))
     if (missing.every((text) => text !== null))
       violated(
-        `${node.object}: entry ${index} of term ${term} is committed, durable on ${missing.join(', or ')} voters`,
+        `${node.object}: entry ${index} of term ${term} is committed but durable on only ${missing.join(', or ')} voters`,
       )
   }
 
-  /** Null: durable on a quorum of each half; else on how many of how many. */
+  /** Returns null if the entry is durable on a quorum of each half, and "N of M" otherwise. */
   private missing(conf: Conf, index: number, term: number): string | null {
     for (const half of [conf.voters, conf.votersOutgoing]) {
       if (half.length === 0) continue
@@ -583,7 +582,7 @@ export class StepChecker {
     this.hashesCompared++
     if (known.hash !== hash)
       violated(
-        `${node.object} and ${known.by} applied ${seen.applied} entries and hold different data`,
+        `${node.object} and ${known.by} applied ${seen.applied} entries but have different data`,
       )
   }
 
@@ -613,14 +612,16 @@ function patch(terms: number[], c: Change): void {
   terms.length = c.stored.lastIndex + 1
 }
 
-/** While a full snapshot comes in, what was applied before counts. */
+/** While a full snapshot is being received, the previous applied index still holds. */
 function stored(seen: Inspection, before: Stored): Stored {
   const { term, vote, commit, lastIndex } = seen
   const { applied, written } = seen.restoring ? before : seen
   return { term, vote, commit, applied, written, lastIndex }
 }
 
-/** Every eighth entry, and rarer as the log grows: a hash goes through all of the history. */
+/**
+ * Hashes every eighth entry, and fewer as the log grows, because a hash scans the whole history.
+ */
 function isHashed(applied: number): boolean {
   return applied % Math.max(8, 2 ** (Math.floor(Math.log2(applied)) - 3)) === 0
 }
