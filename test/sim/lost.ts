@@ -66,7 +66,7 @@ export function loseSender(world: LostWorld): void {
   if (!receives()) return
   faults.hit('sender lost for ever')
   // From here on one member says alone what is committed.
-  checker.over = true
+  checker.disabled = true
   for (const node of others) leave(node)
   const had = seen(receiver)?.revision ?? 0
   const again = recover(clients, receiver)

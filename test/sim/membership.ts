@@ -142,7 +142,11 @@ export class MemberChanges {
     if (node === undefined && looks > 0)
       world.loop.after(LOOK_MS, () => this.wipeNewcomer(id, looks - 1))
     // Who can hold two states is without one at the beginning only.
-    if (node?.incarnation?.member?.inspect().restoring !== true || !checker.roomForTwo) return
+    if (
+      node?.incarnation?.member?.inspect().restoring !== true ||
+      !checker.keepsStateDuringSnapshot
+    )
+      return
     world.faults.hit('newcomer wiped')
     node.terminate('wipe')
     node.wiped = false

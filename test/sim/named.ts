@@ -186,7 +186,7 @@ export class NamedCalls {
     if (this.stopped || nodes.length === 0) return
     const node = prng.pick(nodes)
     const { incarnationCount: lives } = node
-    const { written } = checker.safely(node)
+    const { written } = checker.durableState(node)
     const op: NamedOp = {
       name,
       user,

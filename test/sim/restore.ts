@@ -105,7 +105,7 @@ export class Restoring {
     this.goneAt = prng.chance(0.5) ? prng.between(2, 30) : 0
     this.net = new Network(loop, new Prng(seed, 'restore network'), faults, trace)
     this.net.latencyMs = prng.pick([1, 5, 40])
-    this.net.tap = { onSend: (from, to, body, kind) => checker.leaves(from, to, body, kind) }
+    this.net.tap = { onSend: (from, to, body, kind) => checker.onSend(from, to, body, kind) }
     const initialMembers = prng.pick([1, 3, 3])
     for (let i = 1; i <= initialMembers; i++) this.uninitialized(`again/m${i}`)
     this.clients = {

@@ -16,7 +16,7 @@ import { Backups, type RecordedSnapshot } from './backups.ts'
 import { Chaos } from './chaos.ts'
 import { checkLeases } from './check/leases.ts'
 import { checkLinear } from './check/linear.ts'
-import { checkLogins, checkNamed } from './check/named.ts'
+import { checkIdempotency, checkLogins } from './check/named.ts'
 import { checkRegisters } from './check/register.ts'
 import { LONG_TTL, type State, stateAt } from './check/state.ts'
 import { StepChecker } from './check/steps.ts'
@@ -153,7 +153,7 @@ class World {
     this.limits = limits
     options.applyLimits(limits)
     this.checker = new StepChecker()
-    this.checker.roomForTwo = limits.twoStatesBytes > 0
+    this.checker.keepsStateDuringSnapshot = limits.twoStatesBytes > 0
     const { checker, net } = this
     const shape = new Prng(seed, 'members')
     const changes = shape.chance(0.5)
@@ -185,7 +185,7 @@ class World {
     const initialMembers = changes && !replaces ? shape.between(1, options.nodes) : options.nodes
     for (let i = 1; i <= initialMembers; i++) make(`default/m${i}`)
     net.spawn = make
-    net.tap = { onSend: (from, to, body, kind) => checker.leaves(from, to, body, kind) }
+    net.tap = { onSend: (from, to, body, kind) => checker.onSend(from, to, body, kind) }
     this.clientWorld = {
       loop,
       prng: new Prng(seed, 'clients'),
@@ -295,7 +295,7 @@ class World {
     this.sleep()
     const model = this.judge()
     if (this.limits.corruptCheckMs > 0) this.rot()
-    else if (this.checker.roomForTwo) this.lose(model)
+    else if (this.checker.keepsStateDuringSnapshot) this.lose(model)
   }
 
   private lose(model: Model): void {
@@ -637,7 +637,7 @@ class World {
     const { loop, prng, healthy, checker } = this
     if (healthy.length < 2) return
     const victim = prng.pick(healthy)
-    checker.rotten = true
+    checker.corrupted = true
     this.faults.hit('silent corruption')
     const { disk } = victim
     loop.run(loop.now + 11_000)
@@ -703,7 +703,7 @@ class World {
     const witness = witnessOf(replayed)
     // The end of a lease is asked by nobody, and may come any time after its grant.
     const ends = witness
-      .filter((w) => w.own)
+      .filter((w) => w.internal)
       .map(({ requestId, request }): Op => {
         const granted = history.find(
           (op) => op.request.kind === 'grant' && 'id' in request && op.request.id === request.id,
@@ -711,7 +711,7 @@ class World {
         return { ...NOBODY, request, requestId, invoked: granted?.invoked ?? 0 }
       })
     const unnamed = new Set(history.map((op) => op.requestId))
-    const named = checkNamed(this.named.ops, replayed, this.clientWorld.secured, unnamed)
+    const named = checkIdempotency(this.named.ops, replayed, this.clientWorld.secured, unnamed)
     checkLogins(this.named.logins, checker.committed)
     const { model } = checkLinear([...history, ...ends, ...named], witness)
     this.watched = checkWatches(this.watching.told, model)

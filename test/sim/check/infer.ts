@@ -5,7 +5,7 @@
 import { Violation, violated } from '../../harness/faults.ts'
 import { type Op, show } from '../history.ts'
 import { isWrite, type KvResponse } from '../model.ts'
-import { checkLinear, type Verdict, type Witnessed } from './linear.ts'
+import { checkLinear, type Verdict, type WitnessedWrite } from './linear.ts'
 
 /** Reports whether the response is from a write that created a revision. */
 function wrote(response: Op['response']): boolean {
@@ -66,6 +66,6 @@ export function checkWithoutLog(ops: readonly Op[]): Verdict {
   return verdict
 }
 
-function toWitnessed(op: Op): Witnessed {
-  return { requestId: op.requestId, request: op.request, own: false, index: 0, refused: null }
+function toWitnessed(op: Op): WitnessedWrite {
+  return { requestId: op.requestId, request: op.request, internal: false, index: 0, error: null }
 }

@@ -3,7 +3,7 @@
  * log shows when leases ended, and the history shows which TTLs the clients were granted.
  */
 import { violated } from '../../harness/faults.ts'
-import type { Witnessed } from './linear.ts'
+import type { WitnessedWrite } from './linear.ts'
 
 /** A grant or keepalive that returned a TTL. */
 export interface Renewal {
@@ -26,7 +26,7 @@ export interface Renewal {
  */
 export function checkLeases(
   renewals: readonly Renewal[],
-  witness: readonly Witnessed[],
+  witness: readonly WitnessedWrite[],
   committedAt: ReadonlyMap<number, number>,
   jumps: readonly { readonly at: number; readonly ms: number }[],
   revoked: ReadonlyMap<string, number>,
@@ -34,7 +34,7 @@ export function checkLeases(
   const byId = Map.groupBy(renewals, (r) => r.id)
   const leases = new Set<string>()
   let ended = 0
-  for (const { request, requestId, own, index, refused } of witness) {
+  for (const { request, requestId, internal: own, index, error: refused } of witness) {
     if (refused !== null) continue
     if (request.kind === 'grant') leases.add(request.id)
     if (request.kind !== 'revoke' || !leases.delete(request.id)) continue

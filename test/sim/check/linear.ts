@@ -16,24 +16,24 @@ import {
   type ModelOp,
   type ModelResponse,
 } from '../model.ts'
-import { same } from './same.ts'
+import { deepEqual } from './same.ts'
 
 /** A write in the log. Retries are excluded. */
-export interface Witnessed {
+export interface WitnessedWrite {
   readonly requestId: string
   readonly request: ModelOp
   /** Whether the member proposed the write itself, to expire a lease. */
-  readonly own: boolean
+  readonly internal: boolean
   readonly index: number
   /** The error message if auth or an alarm blocked the write, or null. */
-  readonly refused: string | null
+  readonly error: string | null
 }
 
 export interface Verdict {
   readonly model: Model
   readonly checked: number
   readonly unknownApplied: number
-  readonly unknownNot: number
+  readonly unknownNotApplied: number
 }
 
 interface Compacted {
@@ -41,13 +41,13 @@ interface Compacted {
   readonly revision: number
 }
 
-export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): Verdict {
+export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite[]): Verdict {
   const byId = new Map<string, Op>()
   for (const op of ops) if (op.requestId !== '') byId.set(op.requestId, op)
   const model = new Model()
-  const placed = new Set<Op>()
+  const ordered = new Set<Op>()
   /** The write that created each revision. */
-  const madeBy = new Map<number, Op>()
+  const writerOf = new Map<number, Op>()
   const compactions: Compacted[] = []
   let latestInvoked = -1
   let latest: Op | null = null
@@ -55,22 +55,22 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
   const known: { readonly op: Op; readonly expected: ModelResponse; readonly revision: number }[] =
     []
 
-  for (const { requestId, request, refused } of witness) {
+  for (const { requestId, request, error: refused } of witness) {
     const op = byId.get(requestId)
     if (op === undefined)
       violated(
         `the log contains a write that no client requested: ${requestId} ${JSON.stringify(request).slice(0, 200)}`,
       )
-    if (!same(op.request, request))
+    if (!deepEqual(op.request, request))
       violated(
         `the logged request differs from the client's request\n  ${show(op)}\n  log: ${JSON.stringify(request)}`,
       )
-    if (placed.has(op)) violated(`applied twice\n  ${show(op)}`)
-    placed.add(op)
+    if (ordered.has(op)) violated(`applied twice\n  ${show(op)}`)
+    ordered.add(op)
     const before = model.revision
     const expected: ModelResponse =
       refused === null ? model.apply(op.request) : { kind: 'refused', why: refused }
-    if (model.revision !== before) madeBy.set(model.revision, op)
+    if (model.revision !== before) writerOf.set(model.revision, op)
     if (op.request.kind === 'compact' && expected.kind === 'compact')
       compactions.push({ op, revision: op.request.revision })
     if (op.returned < latestInvoked && latest !== null) {
@@ -90,11 +90,11 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
   for (const { op, expected, revision } of known) checkWrite(op, expected, revision, compactions)
 
   const bounds = new Bounds(ops)
-  let checked = placed.size
+  let checked = ordered.size
   for (const op of ops) {
     if (op.outcome === 'unknown') continue
-    checkBounds(op, bounds, madeBy)
-    if (placed.has(op)) continue
+    checkBounds(op, bounds, writerOf)
+    if (ordered.has(op)) continue
     checked++
     if (op.outcome === 'refused') checkRejection(op, bounds, compactions)
     else if (isWrite(op.request)) violated(`acknowledged write is not in the log\n  ${show(op)}`)
@@ -102,7 +102,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly Witnessed[]): 
     else if (op.request.kind !== 'keepalive') checkRead(op, model, bounds)
   }
   const unknown = ops.filter((op) => op.outcome === 'unknown' && isWrite(op.request)).length
-  return { model, checked, unknownApplied, unknownNot: unknown - unknownApplied }
+  return { model, checked, unknownApplied, unknownNotApplied: unknown - unknownApplied }
 }
 
 function checkWrite(
@@ -111,10 +111,10 @@ function checkWrite(
   revision: number,
   compacted: readonly Compacted[],
 ): void {
-  const heard = op.response
-  if (heard === null) return
+  const actual = op.response
+  if (actual === null) return
   if (expected.kind === 'refused' || op.outcome === 'refused') {
-    if (!same(heard, expected))
+    if (!deepEqual(actual, expected))
       violated(
         `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`,
       )
@@ -125,7 +125,7 @@ function checkWrite(
   // After compaction, a retry by the client or the member returns only the header.
   if (op.bare && compacted.some((c) => c.revision >= op.revision && c.op.invoked < op.returned))
     return
-  if (!same(heard, expected))
+  if (!deepEqual(actual, expected))
     violated(
       `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`,
     )
@@ -147,24 +147,24 @@ function checkRead(op: Op, model: Model, bounds: Bounds): void {
     }
     expected = model.range(request, at)
   } else throw new Error('not a read')
-  if (!same(op.response, expected))
+  if (!deepEqual(op.response, expected))
     violated(`wrong read\n  ${show(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`)
 }
 
 /** Checks the revision in the header against real time and the requested minimum. */
-function checkBounds(op: Op, bounds: Bounds, madeBy: Map<number, Op>): void {
+function checkBounds(op: Op, bounds: Bounds, writerOf: Map<number, Op>): void {
   if (op.outcome !== 'ok') return
-  const made = madeBy.get(op.revision)
-  if (made !== undefined && made.invoked > op.returned)
-    violated(`response from the future\n  ${show(op)}\n  ${show(made)}`)
-  const least =
+  const writer = writerOf.get(op.revision)
+  if (writer !== undefined && writer.invoked > op.returned)
+    violated(`response from the future\n  ${show(op)}\n  ${show(writer)}`)
+  const minimum =
     isWrite(op.request) || !op.serializable
       ? bounds.revisionBefore(op)
       : bounds.memberRevisionBefore(op)
   // A retried write returns its original revision, which other writes may have passed since.
-  if (op.revision < least && !(isWrite(op.request) && op.tries > 1)) {
+  if (op.revision < minimum && !(isWrite(op.request) && op.tries > 1)) {
     violated(
-      `${op.serializable ? "a member's revision went backward" : 'stale response'}: revision ${least} had already been observed\n  ${show(op)}`,
+      `${op.serializable ? "a member's revision went backward" : 'stale response'}: revision ${minimum} had already been observed\n  ${show(op)}`,
     )
   }
   if (op.revision < op.minRevision)
@@ -174,17 +174,17 @@ function checkBounds(op: Op, bounds: Bounds, madeBy: Map<number, Op>): void {
 function checkRejection(op: Op, bounds: Bounds, compactions: readonly Compacted[]): void {
   const { request, response } = op
   if (response?.kind !== 'refused') return
-  const asked = request.kind === 'range' || request.kind === 'compact' ? request.revision : 0
+  const requested = request.kind === 'range' || request.kind === 'compact' ? request.revision : 0
   if (response.why === FUTURE) {
-    const least = op.serializable ? bounds.memberRevisionBefore(op) : bounds.revisionBefore(op)
-    if (asked <= least)
+    const minimum = op.serializable ? bounds.memberRevisionBefore(op) : bounds.revisionBefore(op)
+    if (requested <= minimum)
       violated(
-        `rejected as a future revision, but revision ${least} had already been observed\n  ${show(op)}`,
+        `rejected as a future revision, but revision ${minimum} had already been observed\n  ${show(op)}`,
       )
   }
   if (response.why === COMPACTED) {
     const passed = (revision: number) =>
-      request.kind === 'compact' ? revision >= asked : revision > asked
+      request.kind === 'compact' ? revision >= requested : revision > requested
     if (!compactions.some((c) => passed(c.revision) && c.op.invoked < op.returned)) {
       violated(`rejected as compacted, but no compaction had reached that revision\n  ${show(op)}`)
     }
@@ -193,20 +193,20 @@ function checkRejection(op: Op, bounds: Bounds, compactions: readonly Compacted[
 
 /** Finds the highest revisions that clients had observed before an operation was invoked. */
 class Bounds {
-  private readonly all: Steps
-  private readonly compacted: Steps
-  private readonly perMember = new Map<string, Steps>()
+  private readonly all: RunningMax
+  private readonly compacted: RunningMax
+  private readonly perMember = new Map<string, RunningMax>()
 
   constructor(ops: readonly Op[]) {
     const ok = ops.filter((op) => op.outcome === 'ok').sort((a, b) => a.returned - b.returned)
-    this.all = new Steps(ok, (op) => op.revision)
-    this.compacted = new Steps(ok, (op) =>
+    this.all = new RunningMax(ok, (op) => op.revision)
+    this.compacted = new RunningMax(ok, (op) =>
       op.request.kind === 'compact' ? op.request.revision : 0,
     )
     for (const member of new Set(ok.map((op) => op.member))) {
       this.perMember.set(
         member,
-        new Steps(
+        new RunningMax(
           ok.filter((op) => op.member === member),
           (op) => op.revision,
         ),
@@ -227,7 +227,7 @@ class Bounds {
   }
 }
 
-class Steps {
+class RunningMax {
   private readonly at: number[] = []
   private readonly max: number[] = []
 

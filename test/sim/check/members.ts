@@ -8,7 +8,7 @@ import type { SimNode } from '../../harness/node.ts'
 import type { Inspection } from '../../harness/sim-member.ts'
 
 /** A membership that was in effect at some point. */
-export interface Known {
+export interface KnownMembership {
   readonly version: number
   readonly text: string
   readonly ids: readonly bigint[]
@@ -28,28 +28,27 @@ const LEADER = 2
 /** Records every membership by the index of the entry that created it. */
 export class MemberChecker {
   /** Sorted by ascending version. */
-  readonly #known: Known[] = []
-  readonly #removedMember = new Set<SimNode>()
+  readonly #known: KnownMembership[] = []
+  readonly #removed = new Set<SimNode>()
   /**
    * Each node's state at its last check. Most events change nothing, so the check can be skipped.
    */
   readonly #checked = new WeakMap<SimNode, Checked>()
 
-  get newest(): Known | null {
+  get newest(): KnownMembership | null {
     return this.#known.at(-1) ?? null
   }
 
   /** Checks an uninitialized object, which either was never a member or has been removed. */
-  uninitialized(node: SimNode, seen: Inspection): void {
+  checkUninitialized(node: SimNode, seen: Inspection): void {
     if (seen.removedMember) {
       node.removed = true
-      if (node.disk.durable === node.disk.issued) this.#removedMember.add(node)
-    } else if (this.#removedMember.has(node))
-      violated(`${node.object} lost the record of its removal`)
+      if (node.disk.durable === node.disk.issued) this.#removed.add(node)
+    } else if (this.#removed.has(node)) violated(`${node.object} lost the record of its removal`)
   }
 
   check(node: SimNode, seen: Inspection): void {
-    if (this.#removedMember.has(node)) violated(`${node.object} rejoined after it was removed`)
+    if (this.#removed.has(node)) violated(`${node.object} rejoined after it was removed`)
     node.removed = false
     const { version, ids } = seen.membership
     if (seen.restoring) return
@@ -65,26 +64,29 @@ export class MemberChecker {
     )
       return
     this.#checked.set(node, { membership, conf, applied, known: this.#known.length })
-    const parts = [...seen.conf.voters, ...seen.conf.learners].sort((a, b) => (a < b ? -1 : 1))
-    if (parts.join() !== ids.join())
+    const confIds = [...seen.conf.voters, ...seen.conf.learners].sort((a, b) => (a < b ? -1 : 1))
+    if (confIds.join() !== ids.join())
       violated(
-        `${node.object}: the Raft configuration is ${parts.map(hex)}, but the members are ${[...ids].map(hex)}`,
+        `${node.object}: the Raft configuration is ${confIds.map(hex)}, but the members are ${[...ids].map(hex)}`,
       )
-    const at = this.#known.find((k) => k.version === version)
-    if (at === undefined) this.#learn(node, seen)
-    else if (at.text !== seen.membership.text || at.conf.voters.join() !== seen.conf.voters.join())
+    const known = this.#known.find((k) => k.version === version)
+    if (known === undefined) this.#record(node, seen)
+    else if (
+      known.text !== seen.membership.text ||
+      known.conf.voters.join() !== seen.conf.voters.join()
+    )
       violated(
-        `${node.object} disagrees with another member about the membership at entry ${version}: ${seen.membership.text} and ${at.text}`,
+        `${node.object} disagrees with another member about the membership at entry ${version}: ${seen.membership.text} and ${known.text}`,
       )
     // The node must have the newest membership at or below its applied index.
-    const due = this.#known.findLast((k) => k.version <= seen.applied)
-    if (due !== undefined && due.version !== version)
+    const expected = this.#known.findLast((k) => k.version <= seen.applied)
+    if (expected !== undefined && expected.version !== version)
       violated(
-        `${node.object} applied ${seen.applied} entries but has membership ${version}, expected ${due.version}`,
+        `${node.object} applied ${seen.applied} entries but has membership ${version}, expected ${expected.version}`,
       )
   }
 
-  #learn(node: SimNode, seen: Inspection): void {
+  #record(node: SimNode, seen: Inspection): void {
     const { version, ids, text } = seen.membership
     if (version > seen.applied)
       violated(`${node.object} applied only ${seen.applied} entries but has membership ${version}`)
@@ -93,13 +95,13 @@ export class MemberChecker {
     // One event may apply several changes and expose only the last. The others may be observed
     // later on another member.
     this.#known.sort((a, b) => a.version - b.version)
-    const was = new Set<bigint>()
-    let before: Known | undefined
+    const everMember = new Set<bigint>()
+    let before: KnownMembership | undefined
     for (const known of this.#known) {
       for (const id of known.ids)
-        if (was.has(id) && before?.ids.includes(id) !== true)
+        if (everMember.has(id) && before?.ids.includes(id) !== true)
           violated(`removed member ${hex(id)} is back in the membership`)
-      for (const id of known.ids) was.add(id)
+      for (const id of known.ids) everMember.add(id)
       before = known
     }
   }
@@ -109,7 +111,7 @@ export class MemberChecker {
    * member. `byLeader` means that another member committed it as leader, and may have been one
    * change behind.
    */
-  between(from: number, to: number, byLeader: boolean): Inspection['conf'][] {
+  confsBetween(from: number, to: number, byLeader: boolean): Inspection['conf'][] {
     const before = byLeader ? this.#known.findLast((k) => k.version < from)?.version : undefined
     return this.#known
       .filter((k) => k.version >= (before ?? from) && k.version <= to)
@@ -117,7 +119,7 @@ export class MemberChecker {
   }
 
   /** Checks that a leader appends a membership change only after applying all earlier ones. */
-  appended(node: SimNode, seen: Inspection, index: number, type: number): void {
+  checkAppend(node: SimNode, seen: Inspection, index: number, type: number): void {
     if (type !== CONF_CHANGE || seen.role !== LEADER || seen.termOf(index) !== seen.term) return
     for (let i = index - 1; i > seen.applied && i >= seen.firstIndex; i--)
       if (seen.entryAt(i)?.type === CONF_CHANGE)

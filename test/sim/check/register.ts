@@ -22,7 +22,7 @@ export interface RegisterOp {
   readonly label: () => string
 }
 
-export type Judgement = 'yes' | 'no' | 'undecided'
+export type SearchResult = 'yes' | 'no' | 'undecided'
 
 interface Event {
   readonly op: number
@@ -33,7 +33,7 @@ interface Event {
 }
 
 /** Searches for a valid order in which each operation takes effect between invoke and return. */
-export function linearizable(ops: readonly RegisterOp[], maxSteps = 200_000): Judgement {
+export function linearizable(ops: readonly RegisterOp[], maxSteps = 200_000): SearchResult {
   const head = link(ops)
   const seen = new Set<string>()
   const stack: { event: Event; choice: number; state: Value }[] = []
@@ -46,8 +46,8 @@ export function linearizable(ops: readonly RegisterOp[], maxSteps = 200_000): Ju
     if (steps > maxSteps) return 'undecided'
     if (event?.call) {
       const op = ops[event.op] as RegisterOp
-      let taken = -1
-      for (let c = from; c < op.choices.length && taken < 0; c++) {
+      let chosen = -1
+      for (let c = from; c < op.choices.length && chosen < 0; c++) {
         const choice = op.choices[c] as RegisterOp['choices'][number]
         if (choice.seen !== undefined && choice.seen !== state) continue
         const after: Value = choice.set === undefined ? state : choice.set
@@ -56,13 +56,13 @@ export function linearizable(ops: readonly RegisterOp[], maxSteps = 200_000): Ju
         if (seen.has(key)) flip(done, event.op)
         else {
           seen.add(key)
-          taken = c
+          chosen = c
           stack.push({ event, choice: c, state })
           state = after
         }
       }
       from = 0
-      if (taken < 0) event = event.next
+      if (chosen < 0) event = event.next
       else {
         if (op.returned !== Number.POSITIVE_INFINITY) open--
         lift(event)
@@ -134,7 +134,7 @@ type Choice = { seen?: Value; set?: Value }
 /** Projects an operation onto one key. Returns null if it does not constrain the key. */
 export function project(op: Op, key: string): RegisterOp | null {
   if (op.outcome === 'refused') return null
-  const choices = op.outcome === 'unknown' ? possible(op, key) : certain(op, key)
+  const choices = op.outcome === 'unknown' ? possibleEffects(op, key) : knownEffects(op, key)
   if (choices === null) return null
   return {
     invoked: op.invoked,
@@ -144,29 +144,29 @@ export function project(op: Op, key: string): RegisterOp | null {
   }
 }
 
-function certain(op: Op, key: string): Choice[] | null {
+function knownEffects(op: Op, key: string): Choice[] | null {
   const { request, response } = op
   if (response === null || op.serializable) return null
   if (request.kind === 'revoke') return [{}, { set: null }]
   if (request.kind === 'compact' || request.kind === 'grant' || request.kind === 'keepalive')
     return null
-  if (op.bare && op.tries > 1 && request.kind !== 'put') return possible(op, key)
-  const one: Choice = {}
-  if (!follow(request, response as KvResponse, key, one)) return null
-  return [one]
+  if (op.bare && op.tries > 1 && request.kind !== 'put') return possibleEffects(op, key)
+  const choice: Choice = {}
+  if (!recordEffect(request, response as KvResponse, key, choice)) return null
+  return [choice]
 }
 
 /** Records a request's effect on the key in `into`. Returns false if the key is not involved. */
-function follow(request: KvOp, answer: KvResponse, key: string, into: Choice): boolean {
+function recordEffect(request: KvOp, result: KvResponse, key: string, into: Choice): boolean {
   if (request.kind === 'put' && request.key === key) {
     into.set = request.value
     return true
   }
   if (request.kind === 'delete' && covers(request.key, request.end, key)) {
     if (
-      answer.kind === 'delete' &&
+      result.kind === 'delete' &&
       request.end === '' &&
-      answer.deleted === 0 &&
+      result.deleted === 0 &&
       into.set === undefined &&
       into.seen === undefined
     )
@@ -176,7 +176,7 @@ function follow(request: KvOp, answer: KvResponse, key: string, into: Choice): b
   }
   if (
     request.kind === 'range' &&
-    answer.kind === 'range' &&
+    result.kind === 'range' &&
     covers(request.key, request.end, key)
   ) {
     if (
@@ -187,22 +187,22 @@ function follow(request: KvOp, answer: KvResponse, key: string, into: Choice): b
       into.set !== undefined
     )
       return false
-    into.seen = answer.kvs.find((kv) => kv.key === key)?.value ?? null
+    into.seen = result.kvs.find((kv) => kv.key === key)?.value ?? null
     return true
   }
-  if (request.kind === 'txn' && answer.kind === 'txn') {
+  if (request.kind === 'txn' && result.kind === 'txn') {
     let touched = false
-    if (answer.succeeded) {
+    if (result.succeeded) {
       for (const c of request.compare) {
         if (c.key !== key || c.target !== 'value' || c.result !== 'equal') continue
         into.seen = c.operand
         touched = true
       }
     }
-    const branch = answer.succeeded ? request.success : request.failure
+    const branch = result.succeeded ? request.success : request.failure
     branch.forEach((o, i) => {
-      const response = answer.responses[i]
-      if (response !== undefined && follow(o, response, key, into)) touched = true
+      const response = result.responses[i]
+      if (response !== undefined && recordEffect(o, response, key, into)) touched = true
     })
     return touched
   }
@@ -210,7 +210,7 @@ function follow(request: KvOp, answer: KvResponse, key: string, into: Choice): b
 }
 
 /** Returns every effect that an operation with an unknown outcome may have had on the key. */
-function possible(op: Op, key: string): Choice[] | null {
+function possibleEffects(op: Op, key: string): Choice[] | null {
   const { request } = op
   if (request.kind === 'revoke') return [{ set: null }]
   const { kind } = request
@@ -243,8 +243,8 @@ export function checkRegisters(ops: readonly Op[], keys: readonly string[]): num
   let undecided = 0
   for (const key of keys) {
     const projected = ops.map((op) => project(op, key)).filter((p) => p !== null)
-    const judgement = linearizable(projected)
-    if (judgement === 'no') {
+    const result = linearizable(projected)
+    if (result === 'no') {
       if (process.env.SIM_DEBUG)
         for (const p of projected)
           console.log(p.invoked, p.returned, JSON.stringify(p.choices), p.label())
@@ -252,7 +252,7 @@ export function checkRegisters(ops: readonly Op[], keys: readonly string[]): num
         `the history of key ${JSON.stringify(key)} is not linearizable (${projected.length} ops)`,
       )
     }
-    if (judgement === 'undecided') undecided++
+    if (result === 'undecided') undecided++
   }
   return undecided
 }

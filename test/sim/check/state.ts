@@ -19,7 +19,7 @@ import type { Committed } from './steps.ts'
 import { replay, witnessOf } from './witness.ts'
 
 /** The file ends with its SHA-256. */
-const SUM_BYTES = 32
+const CHECKSUM_BYTES = 32
 /** Leases with a shorter TTL, in seconds, may have expired since a restore. */
 export const LONG_TTL = 60
 
@@ -34,7 +34,8 @@ export interface State {
 export function stateAt(committed: readonly Committed[], index: number): State {
   const model = new Model()
   const replayed = replay(committed, index)
-  for (const { request, refused } of witnessOf(replayed)) if (refused === null) model.apply(request)
+  for (const { request, error: refused } of witnessOf(replayed))
+    if (refused === null) model.apply(request)
   return { index, model, auth: replayed.auth }
 }
 
@@ -49,11 +50,11 @@ function versionLine(
   key: string,
   kv: Omit<Kv, 'key' | 'mod'> | null,
 ): string {
-  const what =
+  const content =
     kv === null
       ? 'deleted'
       : `${kv.create} ${kv.version} lease ${kv.lease} ${JSON.stringify(kv.value)}`
-  return `${main}_${sub} ${JSON.stringify(key)} ${what}`
+  return `${main}_${sub} ${JSON.stringify(key)} ${content}`
 }
 
 /**
@@ -61,9 +62,9 @@ function versionLine(
  * it, and deletes at exactly that revision.
  */
 function versionLines({ changes, compacted }: Model): string[] {
-  const seen = new Map<string, number>()
+  const visible = new Map<string, number>()
   changes.forEach((change, i) => {
-    if (change.revision <= compacted) seen.set(change.key, i)
+    if (change.revision <= compacted) visible.set(change.key, i)
   })
   const lines: string[] = []
   let [main, sub] = [0, 0]
@@ -71,13 +72,13 @@ function versionLines({ changes, compacted }: Model): string[] {
     sub = revision === main ? sub + 1 : 0
     main = revision
     const kept =
-      revision > compacted || (seen.get(key) === i && (kv !== null || revision === compacted))
+      revision > compacted || (visible.get(key) === i && (kv !== null || revision === compacted))
     if (kept) lines.push(versionLine(main, sub, key, kv))
   })
   return lines
 }
 
-function linesOf({ index, model, auth }: State, restored: boolean): Lines {
+function expectedLines({ index, model, auth }: State, restored: boolean): Lines {
   const leases = [...model.leases].sort(([a], [b]) => Number(a) - Number(b))
   const marks = [`auth ${auth.revision}`, `compacted ${model.compacted}`]
   return {
@@ -96,7 +97,7 @@ function linesOf({ index, model, auth }: State, restored: boolean): Lines {
 async function fileLines(file: Uint8Array, restored: number): Promise<Lines> {
   const reader = await Reader.open(
     async (offset, length) => file.subarray(offset, offset + length),
-    file.length - SUM_BYTES,
+    file.length - CHECKSUM_BYTES,
   )
   const decoder = new TextDecoder()
   const lines = {
@@ -154,23 +155,23 @@ async function fileLines(file: Uint8Array, restored: number): Promise<Lines> {
  * Otherwise `restored` is 0.
  */
 export async function checkFile(
-  what: string,
+  label: string,
   file: Uint8Array,
   state: State,
   restored = 0,
 ): Promise<void> {
-  const want = linesOf(state, restored > 0)
+  const want = expectedLines(state, restored > 0)
   const have = await fileLines(file, restored)
   for (const bucket of ['marks', 'versions', 'leases', 'users', 'roles'] as const) {
-    const [right, found] = [want[bucket], have[bucket]]
-    for (let i = 0; i < Math.max(right.length, found.length); i++)
-      if (right[i] !== found[i])
+    const [expected, actual] = [want[bucket], have[bucket]]
+    for (let i = 0; i < Math.max(expected.length, actual.length); i++)
+      if (expected[i] !== actual[i])
         violated(
-          `${what}: got ${found.length} ${bucket}, expected ${right.length}; first mismatch at ${i}: got ${short(found[i])}, expected ${short(right[i])}`,
+          `${label}: got ${actual.length} ${bucket}, expected ${expected.length}; first mismatch at ${i}: got ${truncate(actual[i])}, expected ${truncate(expected[i])}`,
         )
   }
 }
 
-function short(line: string | undefined): string {
+function truncate(line: string | undefined): string {
   return line === undefined ? 'nothing' : line.slice(0, 120)
 }

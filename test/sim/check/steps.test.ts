@@ -11,7 +11,7 @@ import { StepChecker } from './steps.ts'
 const FOLLOWER = 0
 const LEADER = 2
 const OLD_TERM = 5
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** Creates one member of a group of three, with a fully durable log. */
 function newNode(id: bigint): { readonly node: SimNode; show(commit: number, role: number): void } {
@@ -49,7 +49,7 @@ function newNode(id: bigint): { readonly node: SimNode; show(commit: number, rol
       membership: { version: 1, ids: [1n, 2n, 3n], text: 'three' },
       removedMember: false,
       termOf: (i) => (i === 0 ? 0 : OLD_TERM),
-      entryAt: () => ({ type: 0, data: NOTHING }),
+      entryAt: () => ({ type: 0, data: EMPTY }),
       appended: () => null,
       hashKV: () => null,
       flush: () => {},
@@ -73,7 +73,7 @@ test.each([
   ['that entry to another member', 'm2', 3, OLD_TERM, false],
 ])(
   'checks the commit of an earlier term’s entry after a removed member reports %s',
-  (_, told, index, term, may) => {
+  (_, recipient, index, term, isAllowed) => {
     const checker = new StepChecker()
     const nodes = [1n, 2n, 3n].map(newNode)
     for (const { node, show } of nodes) {
@@ -82,20 +82,20 @@ test.each([
       checker.afterDurable(node)
     }
     const [leader] = nodes
-    const left = { ...newNode(4n).node, removed: true } as SimNode
+    const removed = { ...newNode(4n).node, removed: true } as SimNode
     if (leader === undefined) return
     leader.show(1, LEADER)
     checker.afterEvent(leader.node)
-    if (told !== '')
-      checker.leaves(
-        left,
-        told,
+    if (recipient !== '')
+      checker.onSend(
+        removed,
+        recipient,
         quorate.member.PeerResponse.encode({ removedMember: { index, term } }).finish(),
         'answer',
       )
     leader.show(3, LEADER)
     const commit = () => checker.afterEvent(leader.node)
-    if (may) expect(commit).not.toThrow()
+    if (isAllowed) expect(commit).not.toThrow()
     else expect(commit).toThrow(/committed entry 3 of term 5 by counting/)
   },
 )

@@ -4,7 +4,7 @@ import { violated } from '../../harness/faults.ts'
 import type { SimNode } from '../../harness/node.ts'
 import type { Inspection } from '../../harness/sim-member.ts'
 import { num } from '../codec.ts'
-import { type Known, MemberChecker } from './members.ts'
+import { type KnownMembership, MemberChecker } from './members.ts'
 
 const LEADER = 2
 const Type = { AppResp: 4, Vote: 5, VoteResp: 6, PreVote: 17, PreVoteResp: 18 } as const
@@ -40,19 +40,23 @@ interface Change {
   readonly terms: readonly number[]
 }
 
-interface Shown {
+interface ObservedEntry {
   readonly term: number
   readonly type: number
   readonly data: Uint8Array
 }
 
-function committedEntry(index: number, { term, type, data }: Shown, byTerm: number): Committed {
+function committedEntry(
+  index: number,
+  { term, type, data }: ObservedEntry,
+  byTerm: number,
+): Committed {
   return { index, term, type, data: data.slice(), hash: hashOf(data), byTerm }
 }
 
 type Conf = Inspection['conf']
 
-interface Watched {
+interface TrackedNode {
   /** The incarnation that `now` describes. */
   incarnation: number
   /** Whether the member had a state after its last event. A full snapshot is staged next to it. */
@@ -81,7 +85,7 @@ interface Watched {
   id: bigint
   checkedCommit: number
   /** Entries that were observed in the member's log before it committed them. */
-  shown: Map<number, Shown>
+  observed: Map<number, ObservedEntry>
   /** Entries committed by a sole voter or a follower whose own copy is not yet durable. */
   unconfirmed: { readonly entry: Committed; readonly confs: readonly Conf[] }[]
   /** The membership after the last event. */
@@ -90,41 +94,44 @@ interface Watched {
    * The last turn in which the member was the sole voter. Until that turn is durable, its commits
    * can be lost without a trace.
    */
-  aloneUntil: number
+  soleVoterUntil: number
   /** The highest commit index ever observed, and the highest one with a durable log. */
   maxCommit: number
   durableCommit: number
   /** The last entry acknowledged after removal. The log matched the leader's up to that entry. */
-  lastWord: { readonly term: number; readonly index: number }
+  lastAck: { readonly term: number; readonly index: number }
 }
 
-const NOTHING: Stored = { term: 0, vote: 0n, commit: 0, applied: 0, written: 0, lastIndex: 0 }
+const EMPTY_STATE: Stored = { term: 0, vote: 0n, commit: 0, applied: 0, written: 0, lastIndex: 0 }
 
 export class StepChecker {
   readonly committed: Committed[] = []
   lastCommit = 0
   /** The format at the start of the log, or 0 before bootstrap. */
   firstFormat = 0
-  private readonly watched = new Map<SimNode, Watched>()
+  private readonly tracked = new Map<SimNode, TrackedNode>()
   private readonly byId = new Map<bigint, SimNode>()
   private readonly leaders = new Map<number, bigint>()
   private readonly votes = new Map<string, bigint>()
-  private readonly entries = new Map<string, { readonly hash: number; readonly before: number }>()
-  private readonly hashes = new Map<number, { readonly hash: number; readonly by: string }>()
+  private readonly entries = new Map<
+    string,
+    { readonly checkHash: number; readonly before: number }
+  >()
+  private readonly hashes = new Map<number, { readonly checkHash: number; readonly by: string }>()
   private readonly members = new MemberChecker()
   /** Entries that a removed member reported as committed, keyed by recipient, index and term. */
-  private readonly told = new Set<string>()
+  private readonly reportedCommitted = new Set<string>()
   hashesCompared = 0
   /** Set once a member's data has been corrupted on purpose. */
-  rotten = false
+  corrupted = false
   /** Whether a member must keep its state until a full snapshot has been received. */
-  roomForTwo = true
+  keepsStateDuringSnapshot = true
   /** Disables all further checks. */
-  over = false
+  disabled = false
   elections = 0
 
   /** The newest membership that any member has applied. */
-  get newest(): Known | null {
+  get newest(): KnownMembership | null {
     return this.members.newest
   }
 
@@ -133,23 +140,23 @@ export class StepChecker {
   }
 
   last(node: SimNode): Readonly<Stored> {
-    return this.of(node).now
+    return this.track(node).now
   }
 
   /** Returns the state that the member is guaranteed to recover after a restart. */
-  safely(node: SimNode): Readonly<Stored> {
-    return this.of(node).late
+  durableState(node: SimNode): Readonly<Stored> {
+    return this.track(node).late
   }
 
   /** Discards the record of a member that lost its storage. */
   forget(node: SimNode): void {
-    this.watched.delete(node)
+    this.tracked.delete(node)
   }
 
   afterBoot(node: SimNode): void {
     const member = node.incarnation?.member
-    if (member === null || member === undefined || this.over) return
-    const w = this.of(node)
+    if (member === null || member === undefined || this.disabled) return
+    const w = this.track(node)
     const seen = member.inspect()
     w.leading = 0
     if (node.wiped) {
@@ -157,90 +164,102 @@ export class StepChecker {
         violated(`${node.object} lost its storage but does not report that it is uninitialized`)
       return
     }
-    if (seen.uninitialized) this.members.uninitialized(node, seen)
+    if (seen.uninitialized) this.members.checkUninitialized(node, seen)
     if (seen.uninitialized || w.partial) return
     const { late } = w
-    const found = `recovered term ${seen.term} vote ${seen.vote} last ${seen.lastIndex} applied ${seen.applied}`
-    const wrote = `persisted term ${late.term} vote ${late.vote} last ${late.lastIndex} applied ${late.written}`
+    const recovered = `recovered term ${seen.term} vote ${seen.vote} last ${seen.lastIndex} applied ${seen.applied}`
+    const persisted = `persisted term ${late.term} vote ${late.vote} last ${late.lastIndex} applied ${late.written}`
     if (seen.term < late.term)
-      violated(`${node.object}: the term decreased across a restart: ${found}, ${wrote}`)
+      violated(`${node.object}: the term decreased across a restart: ${recovered}, ${persisted}`)
     if (seen.term === late.term && late.vote !== 0n && seen.vote !== late.vote) {
-      violated(`${node.object}: the vote changed across a restart: ${found}, ${wrote}`)
+      violated(`${node.object}: the vote changed across a restart: ${recovered}, ${persisted}`)
     }
     if (seen.lastIndex < late.lastIndex)
-      violated(`${node.object}: the log shrank across a restart: ${found}, ${wrote}`)
+      violated(`${node.object}: the log shrank across a restart: ${recovered}, ${persisted}`)
     if (
       late.lastIndex >= seen.firstIndex &&
       seen.termOf(late.lastIndex) !== w.lateTerms[late.lastIndex]
     ) {
-      violated(`${node.object}: the log changed across a restart: ${found}, ${wrote}`)
+      violated(`${node.object}: the log changed across a restart: ${recovered}, ${persisted}`)
     }
     if (seen.applied < late.written && !seen.restoring)
-      violated(`${node.object}: the applied index decreased across a restart: ${found}, ${wrote}`)
+      violated(
+        `${node.object}: the applied index decreased across a restart: ${recovered}, ${persisted}`,
+      )
   }
 
   afterEvent(node: SimNode): void {
     const member = node.incarnation?.member
-    if (member === null || member === undefined || this.over) return
+    if (member === null || member === undefined || this.disabled) return
     const seen = member.inspect()
     if (seen.uninitialized) {
-      this.members.uninitialized(node, seen)
+      this.members.checkUninitialized(node, seen)
       return
     }
     if (node.wiped) violated(`${node.object} lost its storage and rejoined under its old name`)
     if (this.firstFormat !== 0 && seen.firstFormat !== this.firstFormat) {
-      const both = `format ${seen.firstFormat}, but in format ${this.firstFormat} on other members`
-      violated(`${node.object}: the log starts in ${both}`)
+      const formats = `format ${seen.firstFormat}, but in format ${this.firstFormat} on other members`
+      violated(`${node.object}: the log starts in ${formats}`)
     }
     this.firstFormat = seen.firstFormat
-    const w = this.of(node)
+    const w = this.track(node)
     // A member that crashed before its first durable write is recreated with a new ID.
     if (w.id === 0n || (w.id !== seen.id && w.late.term === 0)) {
       w.id = seen.id
       this.byId.set(seen.id, node)
     }
     if (seen.conf.voters.length === 1 || w.members.conf?.voters.length === 1)
-      w.aloneUntil = node.disk.issued
-    const sure = node.disk.durable >= w.aloneUntil
-    if (sure) this.members.check(node, seen)
-    this.terms(node, w, seen)
-    const from = this.log(node, w, seen)
-    this.remember(node, w, seen, from)
-    const led = seen.role === LEADER && w.leading === seen.term
-    if (seen.role === LEADER) this.leader(node, w, seen)
+      w.soleVoterUntil = node.disk.issued
+    const isSettled = node.disk.durable >= w.soleVoterUntil
+    if (isSettled) this.members.check(node, seen)
+    this.checkMonotonic(node, w, seen)
+    const from = this.syncLog(node, w, seen)
+    this.recordChange(node, w, seen, from)
+    const wasLeader = seen.role === LEADER && w.leading === seen.term
+    if (seen.role === LEADER) this.checkLeader(node, w, seen)
     else w.leading = 0
-    const byCounting = led && seen.commit > w.now.commit && seen.termOf(seen.commit) !== seen.term
-    if (byCounting && !this.told.has(`${node.object} ${seen.commit} ${seen.termOf(seen.commit)}`)) {
+    const byCounting =
+      wasLeader && seen.commit > w.now.commit && seen.termOf(seen.commit) !== seen.term
+    if (
+      byCounting &&
+      !this.reportedCommitted.has(`${node.object} ${seen.commit} ${seen.termOf(seen.commit)}`)
+    ) {
       violated(
         `${node.object}, the leader of term ${seen.term}, committed entry ${seen.commit} of term ${seen.termOf(seen.commit)} by counting replicas`,
       )
     }
-    this.commits(node, w, seen)
-    if (sure) this.confirm(node, w)
+    this.checkCommits(node, w, seen)
+    if (isSettled) this.confirm(node, w)
     if (seen.applied > seen.commit)
       violated(`${node.object}: applied index ${seen.applied} exceeds commit index ${seen.commit}`)
-    if (sure && seen.applied !== w.now.applied && isHashed(seen.applied)) this.hash(node, seen)
-    if (this.roomForTwo && w.incarnation === node.incarnationCount && w.hasState && seen.restoring)
+    if (isSettled && seen.applied !== w.now.applied && isHashed(seen.applied))
+      this.checkHash(node, seen)
+    if (
+      this.keepsStateDuringSnapshot &&
+      w.incarnation === node.incarnationCount &&
+      w.hasState &&
+      seen.restoring
+    )
       violated(`${node.object} dropped its state before the snapshot was complete`)
     w.hasState = !seen.restoring
     w.incarnation = node.incarnationCount
     w.now = stored(seen, w.now)
-    if (sure) w.members = { version: seen.membership.version, conf: seen.conf }
+    if (isSettled) w.members = { version: seen.membership.version, conf: seen.conf }
     w.maxCommit = Math.max(w.maxCommit, seen.commit)
   }
 
   afterDurable(node: SimNode): void {
-    const w = this.of(node)
+    const w = this.track(node)
     const { durable, issued } = node.disk
     settle(w, durable)
-    const alone = w.aloneUntil > 0 || node.removed
-    if ((!alone && w.unconfirmed.length === 0) || node.running) return
+    const isSoleVoter = w.soleVoterUntil > 0 || node.removed
+    if ((!isSoleVoter && w.unconfirmed.length === 0) || node.running) return
     const seen = node.incarnation?.member?.inspect()
-    if (seen === undefined || node.wiped || this.over) return
-    if (!alone) this.confirm(node, w)
-    if (!alone || durable < issued) return
+    if (seen === undefined || node.wiped || this.disabled) return
+    if (!isSoleVoter) this.confirm(node, w)
+    if (!isSoleVoter || durable < issued) return
     if (seen.uninitialized) {
-      this.members.uninitialized(node, seen)
+      this.members.checkUninitialized(node, seen)
       return
     }
     this.members.check(node, seen)
@@ -249,7 +268,7 @@ export class StepChecker {
   }
 
   afterDeath(node: SimNode): void {
-    const w = this.of(node)
+    const w = this.track(node)
     const kept = node.disk.durable
     settle(w, kept) // A wiped member's earlier acknowledgments still count.
     w.partial = w.pendingLate.some((c) => c.firstTurn <= kept && kept < c.lastTurn)
@@ -262,31 +281,35 @@ export class StepChecker {
     w.earlyTerms = [...w.lateTerms]
     w.checkedCommit = 0
     // Durable entries stay committed, since they needed no other member. The rest are lost.
-    for (const { entry } of w.unconfirmed.splice(0)) {
-      if (w.lateTerms[entry.index] !== entry.term || this.committed[entry.index] !== undefined)
+    for (const { entry: checkEntry } of w.unconfirmed.splice(0)) {
+      if (
+        w.lateTerms[checkEntry.index] !== checkEntry.term ||
+        this.committed[checkEntry.index] !== undefined
+      )
         continue
-      this.committed[entry.index] = entry
-      this.lastCommit = Math.max(this.lastCommit, entry.index)
+      this.committed[checkEntry.index] = checkEntry
+      this.lastCommit = Math.max(this.lastCommit, checkEntry.index)
     }
-    w.aloneUntil = 0
+    w.soleVoterUntil = 0
     w.maxCommit = w.durableCommit
   }
 
   /** Checks that an outgoing message depends only on durable state. */
-  leaves(from: SimNode, to: string, body: Uint8Array, kind: 'request' | 'answer' | 'stream'): void {
+  onSend(from: SimNode, to: string, body: Uint8Array, kind: 'request' | 'answer' | 'stream'): void {
     const batch =
       kind === 'answer'
         ? quorate.member.PeerResponse.decode(body)
         : quorate.member.PeerBatch.decode(body)
     const removedMember = 'removedMember' in batch ? batch.removedMember : null
-    if (removedMember) this.told.add(`${to} ${num(removedMember.index)} ${num(removedMember.term)}`)
-    const w = this.of(from)
-    if (this.over) return
+    if (removedMember)
+      this.reportedCommitted.add(`${to} ${num(removedMember.index)} ${num(removedMember.term)}`)
+    const w = this.track(from)
+    if (this.disabled) return
     if (from.removed) {
       // A removed member cannot be inspected, but entries that it accepted in its last event count.
       for (const m of batch.messages)
         if (m.type === Type.AppResp && !m.reject)
-          w.lastWord = { term: num(m.term), index: Math.max(num(m.index), w.lastWord.index) }
+          w.lastAck = { term: num(m.term), index: Math.max(num(m.index), w.lastAck.index) }
       return
     }
     for (const m of batch.messages) {
@@ -303,8 +326,8 @@ export class StepChecker {
           `${from.object} sent a message in term ${term} while only term ${w.early.term} is durable (message type ${type})`,
         )
       }
-      if (type === Type.VoteResp && granted) this.vote(from, term, BigInt(String(m.to ?? 0)))
-      if (type === Type.Vote) this.vote(from, term, BigInt(String(m.from ?? 0)))
+      if (type === Type.VoteResp && granted) this.checkVote(from, term, BigInt(String(m.to ?? 0)))
+      if (type === Type.Vote) this.checkVote(from, term, BigInt(String(m.from ?? 0)))
       // A message that was queued while the term and log changed is equivalent to a delayed one.
       const since = [...w.longest].filter(([t]) => t >= term).map(([, last]) => last)
       const durable = term < w.early.term ? Math.max(...since) : w.early.lastIndex
@@ -316,7 +339,7 @@ export class StepChecker {
     }
   }
 
-  private vote(from: SimNode, term: number, to: bigint): void {
+  private checkVote(from: SimNode, term: number, to: bigint): void {
     const key = `${from.object} ${term}`
     const before = this.votes.get(key)
     if (before !== undefined && before !== to)
@@ -324,18 +347,18 @@ export class StepChecker {
     this.votes.set(key, to)
   }
 
-  private of(node: SimNode): Watched {
-    let w = this.watched.get(node)
+  private track(node: SimNode): TrackedNode {
+    let w = this.tracked.get(node)
     if (w === undefined) {
       w = {
         incarnation: 0,
         hasState: false,
-        now: NOTHING,
+        now: EMPTY_STATE,
         terms: [0],
-        early: NOTHING,
+        early: EMPTY_STATE,
         earlyTerms: [0],
         longest: new Map(),
-        late: NOTHING,
+        late: EMPTY_STATE,
         lateTerms: [0],
         pendingEarly: [],
         pendingLate: [],
@@ -344,20 +367,20 @@ export class StepChecker {
         leading: 0,
         id: 0n,
         checkedCommit: 0,
-        shown: new Map(),
+        observed: new Map(),
         unconfirmed: [],
         members: { version: 0, conf: null },
-        aloneUntil: 0,
+        soleVoterUntil: 0,
         maxCommit: 0,
         durableCommit: 0,
-        lastWord: { term: 0, index: 0 },
+        lastAck: { term: 0, index: 0 },
       }
-      this.watched.set(node, w)
+      this.tracked.set(node, w)
     }
     return w
   }
 
-  private terms(node: SimNode, w: Watched, seen: Inspection): void {
+  private checkMonotonic(node: SimNode, w: TrackedNode, seen: Inspection): void {
     const { now } = w
     if (seen.term < now.term)
       violated(`${node.object}: the term decreased from ${now.term} to ${seen.term}`)
@@ -373,29 +396,32 @@ export class StepChecker {
   }
 
   /** Updates the checker's copy of the log, and returns the lowest index that changed. */
-  private log(node: SimNode, w: Watched, seen: Inspection): number {
-    const had = w.terms.length - 1
+  private syncLog(node: SimNode, w: TrackedNode, seen: Inspection): number {
+    const previousLast = w.terms.length - 1
     const { lastIndex, firstIndex } = seen
     let from = lastIndex + 1
     // A sole voter may append, commit and overwrite entries within one event.
-    while (from - 1 >= firstIndex || (from - 1 > had && seen.appended(from - 1) !== null)) {
+    while (
+      from - 1 >= firstIndex ||
+      (from - 1 > previousLast && seen.appended(from - 1) !== null)
+    ) {
       const i = from - 1
       const t = seen.termOf(i) ?? seen.appended(i)?.term ?? null
       if (t === null)
         violated(
           `${node.object}: entry ${i} is within the log [${firstIndex}, ${lastIndex}] but has no term`,
         )
-      if (i <= had && w.terms[i] === t) break
+      if (i <= previousLast && w.terms[i] === t) break
       from = i
     }
-    if (lastIndex < had) from = Math.min(from, lastIndex + 1)
-    if (from > lastIndex && lastIndex === had) return from
-    if (w.leading === seen.term && seen.role === LEADER && from <= had) {
+    if (lastIndex < previousLast) from = Math.min(from, lastIndex + 1)
+    if (from > lastIndex && lastIndex === previousLast) return from
+    if (w.leading === seen.term && seen.role === LEADER && from <= previousLast) {
       violated(
-        `${node.object}, the leader of term ${seen.term}, overwrote its own log at ${from} (last index ${had})`,
+        `${node.object}, the leader of term ${seen.term}, overwrote its own log at ${from} (last index ${previousLast})`,
       )
     }
-    const replaced = Math.min(w.maxCommit, had)
+    const replaced = Math.min(w.maxCommit, previousLast)
     if (from <= replaced && from >= firstIndex)
       violated(`${node.object}: committed entry ${from} was replaced (commit index ${w.maxCommit})`)
     w.terms.length = Math.min(w.terms.length, from)
@@ -403,24 +429,30 @@ export class StepChecker {
       const term = seen.termOf(i) ?? seen.appended(i)?.term ?? null
       if (term === null) violated(`${node.object}: no term at ${i}`)
       w.terms[i] = term
-      this.entry(node, w, seen, i, term)
+      this.checkEntry(node, w, seen, i, term)
     }
     return from
   }
 
   /** Log Matching: an index and term identify one entry and, by induction, all earlier entries. */
-  private entry(node: SimNode, w: Watched, seen: Inspection, index: number, term: number): void {
-    const entry = seen.entryAt(index)
-    if (entry === null) return
-    w.shown.set(index, { term, type: entry.type, data: entry.data.slice() })
-    this.members.appended(node, seen, index, entry.type)
+  private checkEntry(
+    node: SimNode,
+    w: TrackedNode,
+    seen: Inspection,
+    index: number,
+    term: number,
+  ): void {
+    const checkEntry = seen.entryAt(index)
+    if (checkEntry === null) return
+    w.observed.set(index, { term, type: checkEntry.type, data: checkEntry.data.slice() })
+    this.members.checkAppend(node, seen, index, checkEntry.type)
     if (seen.conf.voters.length === 1) return // A sole voter may lose and replace the entry.
     const before = seen.termOf(index - 1) ?? -1
-    const hash = hashOf(entry.data) ^ entry.type
+    const checkHash = hashOf(checkEntry.data) ^ checkEntry.type
     const key = `${index} ${term}`
     const known = this.entries.get(key)
-    if (known === undefined) this.entries.set(key, { hash, before })
-    else if (known.hash !== hash)
+    if (known === undefined) this.entries.set(key, { checkHash, before })
+    else if (known.checkHash !== checkHash)
       violated(`${node.object}: entry ${index} of term ${term} differs from another member's`)
     else if (before !== known.before && before !== -1 && known.before !== -1) {
       violated(
@@ -429,7 +461,7 @@ export class StepChecker {
     }
   }
 
-  private remember(node: SimNode, w: Watched, seen: Inspection, from: number): void {
+  private recordChange(node: SimNode, w: TrackedNode, seen: Inspection, from: number): void {
     const { issued } = node.disk
     const next = stored(seen, w.now)
     const changed =
@@ -459,7 +491,7 @@ export class StepChecker {
     settle(w, node.disk.durable)
   }
 
-  private leader(node: SimNode, w: Watched, seen: Inspection): void {
+  private checkLeader(node: SimNode, w: TrackedNode, seen: Inspection): void {
     // A sole voter elects itself in one turn. If that turn is lost, it is recreated with a new ID.
     if (seen.conf.voters.length === 1 && node.disk.durable < node.disk.issued) return
     const known = this.leaders.get(seen.term)
@@ -471,37 +503,37 @@ export class StepChecker {
     this.leaders.set(seen.term, seen.id)
     // Leader Completeness: the leader's log contains every entry committed in earlier terms.
     for (let i = this.lastCommit; i >= seen.firstIndex; i--) {
-      const entry = this.committed[i]
-      if (entry === undefined || entry.byTerm >= seen.term) continue
-      if (i > seen.lastIndex || seen.termOf(i) !== entry.term) {
+      const checkEntry = this.committed[i]
+      if (checkEntry === undefined || checkEntry.byTerm >= seen.term) continue
+      if (i > seen.lastIndex || seen.termOf(i) !== checkEntry.term) {
         violated(
-          `${node.object}, the leader of term ${seen.term}, lacks entry ${i} of term ${entry.term}, committed in term ${entry.byTerm}`,
+          `${node.object}, the leader of term ${seen.term}, lacks entry ${i} of term ${checkEntry.term}, committed in term ${checkEntry.byTerm}`,
         )
       }
       break
     }
   }
 
-  private commits(node: SimNode, w: Watched, seen: Inspection): void {
+  private checkCommits(node: SimNode, w: TrackedNode, seen: Inspection): void {
     if (seen.commit <= w.checkedCommit) return
     if (seen.commit > seen.lastIndex)
       violated(`${node.object}: commit index ${seen.commit} exceeds last index ${seen.lastIndex}`)
     // A sole voter may commit and overwrite an entry within one event. With more voters, the entry
     // is observed on one of them.
-    const alone = seen.conf.voters.length === 1
+    const isSoleVoter = seen.conf.voters.length === 1
     // A membership change may have taken effect in this event, before or after the entry. The
     // leader that committed the entry may also have applied changes that are still pending here.
-    const leads = seen.role === LEADER
-    const [from, to] = [w.members.version, leads ? seen.membership.version : seen.commit]
-    const confs = [seen.conf, ...this.members.between(from, to, !leads)]
+    const isLeader = seen.role === LEADER
+    const [from, to] = [w.members.version, isLeader ? seen.membership.version : seen.commit]
+    const confs = [seen.conf, ...this.members.confsBetween(from, to, !isLeader)]
     if (w.members.conf !== null) confs.push(w.members.conf)
     for (let i = w.checkedCommit + 1; i <= seen.commit; i++) {
       const known = this.committed[i]
       if (i < seen.firstIndex) {
-        const entry =
-          alone && known === undefined ? (seen.appended(i) ?? w.shown.get(i)) : undefined
-        if (entry !== undefined)
-          w.unconfirmed.push({ entry: committedEntry(i, entry, seen.term), confs })
+        const checkEntry =
+          isSoleVoter && known === undefined ? (seen.appended(i) ?? w.observed.get(i)) : undefined
+        if (checkEntry !== undefined)
+          w.unconfirmed.push({ entry: committedEntry(i, checkEntry, seen.term), confs })
         continue
       }
       const term = seen.termOf(i)
@@ -513,18 +545,18 @@ export class StepChecker {
           )
         continue
       }
-      const entry = seen.entryAt(i)
-      if (entry === null) violated(`${node.object}: committed entry ${i} cannot be read`)
-      w.unconfirmed.push({ entry: committedEntry(i, { term, ...entry }, seen.term), confs })
+      const checkEntry = seen.entryAt(i)
+      if (checkEntry === null) violated(`${node.object}: committed entry ${i} cannot be read`)
+      w.unconfirmed.push({ entry: committedEntry(i, { term, ...checkEntry }, seen.term), confs })
     }
-    for (const i of w.shown.keys()) if (i <= seen.commit) w.shown.delete(i)
+    for (const i of w.observed.keys()) if (i <= seen.commit) w.observed.delete(i)
     w.checkedCommit = seen.commit
   }
 
-  private confirm(node: SimNode, w: Watched): void {
+  private confirm(node: SimNode, w: TrackedNode): void {
     for (const commit of w.unconfirmed.splice(0)) {
-      const { entry, confs } = commit
-      const { index, term } = entry
+      const { entry: checkEntry, confs } = commit
+      const { index, term } = checkEntry
       if (w.earlyTerms[index] !== term) {
         w.unconfirmed.push(commit)
         continue
@@ -537,50 +569,50 @@ export class StepChecker {
           )
         continue
       }
-      this.quorum(node, confs, index, term)
-      this.committed[index] = entry
+      this.checkQuorum(node, confs, index, term)
+      this.committed[index] = checkEntry
       this.lastCommit = Math.max(this.lastCommit, index)
     }
   }
 
   /** A committed entry must be durable on a quorum of each half of a joint configuration. */
-  private quorum(node: SimNode, confs: readonly Conf[], index: number, term: number): void {
+  private checkQuorum(node: SimNode, confs: readonly Conf[], index: number, term: number): void {
     if (this.lastCommit === 0 && index === 1) return // The first entry needs no quorum.
-    const missing = confs.map((conf) => this.missing(conf, index, term))
-    if (missing.every((text) => text !== null))
+    const quorumShortfall = confs.map((conf) => this.quorumShortfall(conf, index, term))
+    if (quorumShortfall.every((text) => text !== null))
       violated(
-        `${node.object}: entry ${index} of term ${term} is committed but durable on only ${missing.join(', or ')} voters`,
+        `${node.object}: entry ${index} of term ${term} is committed but durable on only ${quorumShortfall.join(', or ')} voters`,
       )
   }
 
   /** Returns null if the entry is durable on a quorum of each half, and "N of M" otherwise. */
-  private missing(conf: Conf, index: number, term: number): string | null {
+  private quorumShortfall(conf: Conf, index: number, term: number): string | null {
     for (const half of [conf.voters, conf.votersOutgoing]) {
       if (half.length === 0) continue
-      let have = 0
+      let copies = 0
       for (const id of half) {
         const voter = this.byId.get(id)
-        const w = voter === undefined ? undefined : this.watched.get(voter)
+        const w = voter === undefined ? undefined : this.tracked.get(voter)
         if (w === undefined) continue
-        const { lastWord } = w
-        if (w.earlyTerms[index] === term || (index <= lastWord.index && term <= lastWord.term))
-          have++
+        const { lastAck } = w
+        if (w.earlyTerms[index] === term || (index <= lastAck.index && term <= lastAck.term))
+          copies++
       }
-      if (have * 2 <= half.length) return `${have} of ${half.length}`
+      if (copies * 2 <= half.length) return `${copies} of ${half.length}`
     }
     return null
   }
 
-  private hash(node: SimNode, seen: Inspection): void {
-    const hash = this.rotten ? null : seen.hashKV()
-    if (hash === null) return
+  private checkHash(node: SimNode, seen: Inspection): void {
+    const checkHash = this.corrupted ? null : seen.hashKV()
+    if (checkHash === null) return
     const known = this.hashes.get(seen.applied)
     if (known === undefined) {
-      this.hashes.set(seen.applied, { hash, by: node.object })
+      this.hashes.set(seen.applied, { checkHash, by: node.object })
       return
     }
     this.hashesCompared++
-    if (known.hash !== hash)
+    if (known.checkHash !== checkHash)
       violated(
         `${node.object} and ${known.by} applied ${seen.applied} entries but have different data`,
       )
@@ -591,7 +623,7 @@ export class StepChecker {
   }
 }
 
-function settle(w: Watched, durable: number): void {
+function settle(w: TrackedNode, durable: number): void {
   while (w.pendingEarly.length > 0 && (w.pendingEarly[0] as Change).firstTurn <= durable) {
     const c = w.pendingEarly.shift() as Change
     w.early = c.stored

@@ -5,7 +5,7 @@
 import { violated } from '../../harness/faults.ts'
 import type { Model } from '../model.ts'
 import type { Told, ToldEvent, WatchSpec } from '../watcher.ts'
-import { same } from './same.ts'
+import { deepEqual } from './same.ts'
 
 /** Answers how many events were compared. */
 export function checkWatches(all: readonly Told[], model: Model): number {
@@ -35,7 +35,7 @@ function checkOne(told: Told, model: Model): void {
         told,
         `it was not told of ${change.key} at ${change.revision}, but of ${event?.key} at ${event?.revision}`,
       )
-    if (!same(event.kv, change.kv))
+    if (!deepEqual(event.kv, change.kv))
       wrong(told, `told ${JSON.stringify(event.kv)}, and the log has ${JSON.stringify(change.kv)}`)
     checkPrevious(told, event, model)
   }
@@ -47,7 +47,7 @@ function checkOne(told: Told, model: Model): void {
 /** What was there before, unless a compaction may have taken it. */
 function checkPrevious(told: Told, event: ToldEvent, model: Model): void {
   const before = told.spec.prevKv ? model.get(event.key, event.revision - 1) : null
-  if (same(event.prev, before)) return
+  if (deepEqual(event.prev, before)) return
   if (event.prev === null && event.revision - 1 < model.compacted) return
   wrong(
     told,

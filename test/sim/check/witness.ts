@@ -11,7 +11,7 @@ import { decodeRequest, num } from '../codec.ts'
 import type { ModelOp } from '../model.ts'
 import { AlarmModel } from './alarm-model.ts'
 import { type AuthChange, AuthModel, type LoggedCaller, OLD_REVISION } from './auth-model.ts'
-import type { Witnessed } from './linear.ts'
+import type { WitnessedWrite } from './linear.ts'
 import type { Committed } from './steps.ts'
 
 const { Method } = quorate.member
@@ -120,9 +120,10 @@ function requestOf(wire: quorate.member.LogEntry): ModelOp | AuthChange | null {
 }
 
 /** The order of the writes of keys and leases. */
-export function witnessOf({ logged }: Replayed): Witnessed[] {
-  const out: Witnessed[] = []
+export function witnessOf({ logged }: Replayed): WitnessedWrite[] {
+  const out: WitnessedWrite[] = []
   for (const { requestId, request, own, index, first, refused } of logged)
-    if (first && request.kind !== 'auth') out.push({ requestId, request, own, index, refused })
+    if (first && request.kind !== 'auth')
+      out.push({ requestId, request, internal: own, index, error: refused })
   return out
 }

@@ -47,7 +47,7 @@ export class Objects {
     net.spawn = (object, region) => this.object(object, region)
     net.tap = {
       onSend: (from, to, body, kind) =>
-        this.clusterOf(from.object).checker.leaves(from, to, body, kind),
+        this.clusterOf(from.object).checker.onSend(from, to, body, kind),
     }
   }
 
@@ -72,7 +72,7 @@ export class Objects {
     if (cluster === undefined) {
       const [name = '', generation = '0'] = key.split('.')
       const checker = new StepChecker()
-      checker.roomForTwo = this.world.limits.twoStatesBytes > 0
+      checker.keepsStateDuringSnapshot = this.world.limits.twoStatesBytes > 0
       const about = { key, name, generation: Number(generation), restoredFrom: '' }
       cluster = { ...about, checker, nodes: [] }
       this.clusters.set(key, cluster)
