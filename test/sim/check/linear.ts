@@ -16,7 +16,7 @@ import {
   type ModelOp,
   type ModelResponse,
 } from '../model.ts'
-import { deepEqual } from './same.ts'
+import { deepEqual } from './deep-equal.ts'
 
 /** A write in the log. Retries are excluded. */
 export interface WitnessedWrite {

@@ -5,7 +5,7 @@
 import { violated } from '../../harness/faults.ts'
 import type { Model } from '../model.ts'
 import type { Told, ToldEvent, WatchSpec } from '../watcher.ts'
-import { deepEqual } from './same.ts'
+import { deepEqual } from './deep-equal.ts'
 
 /** Answers how many events were compared. */
 export function checkWatches(all: readonly Told[], model: Model): number {

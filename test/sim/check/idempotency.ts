@@ -8,7 +8,7 @@ import type { Op } from '../history.ts'
 import { COMPACTED, FUTURE, LEASE_EXISTS, Model, type ModelResponse, NO_LEASE } from '../model.ts'
 import { type Login, type NamedOp, ownerOf } from '../named.ts'
 import { type AuthChange, DENIED, NO_NAME, NO_USER, OLD_REVISION } from './auth-model.ts'
-import { deepEqual } from './same.ts'
+import { deepEqual } from './deep-equal.ts'
 import type { Committed } from './steps.ts'
 import type { Logged, Replayed } from './witness.ts'
 
