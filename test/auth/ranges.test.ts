@@ -8,8 +8,8 @@ import { rounds } from '../harness/seed.ts'
 const RUNS = rounds(3000, 30_000)
 
 /**
- * Every key of up to four of these bytes: bounds have up to two, so no gap between any of them is
- * without a key.
+ * The universe holds every key of up to four of these bytes. Bounds have at most two bytes, so
+ * there is a key between any two of them.
  */
 const BYTES = [0, 1, 255]
 const UNIVERSE: Uint8Array[] = []
@@ -26,7 +26,9 @@ const permission: fc.Arbitrary<Permission> = fc
   .record({ type: fc.constantFrom(0, 1, 2), key: bound, rangeEnd: end })
   .filter((p) => isValidPermissionRange(p.key, p.rangeEnd))
 
-/** By etcd's words alone: one key, everything from it on, or up to the end. */
+/**
+ * A reference implementation of etcd's range semantics: a single key, an open range or [key, end).
+ */
 function covers(key: Uint8Array, rangeEnd: Uint8Array, it: Uint8Array): boolean {
   if (rangeEnd.length === 0) return compareBytes(key, it) === 0
   const open = rangeEnd.length === 1 && rangeEnd[0] === 0
@@ -34,7 +36,7 @@ function covers(key: Uint8Array, rangeEnd: Uint8Array, it: Uint8Array): boolean 
 }
 
 describe('merged permissions', () => {
-  it('permit a range exactly where each of its keys is permitted', () => {
+  it('permit a range if and only if they permit every key in it', () => {
     let [yes, no] = [0, 0]
     fc.assert(
       fc.property(
@@ -50,7 +52,7 @@ describe('merged permissions', () => {
           const open = rangeEnd.length === 1 && rangeEnd[0] === 0
           const want =
             asked.every((k) => granted.some((p) => covers(p.key, p.rangeEnd, k))) &&
-            // No universe ends where the keys do.
+            // The universe is finite, so an open range also needs an open permission.
             (!open || granted.some((p) => p.rangeEnd.length === 1 && p.rangeEnd[0] === 0))
           if (want) yes++
           else no++
@@ -65,13 +67,13 @@ describe('merged permissions', () => {
     expect(no).toBeGreaterThan(RUNS / 20)
   })
 
-  it('of an unknown type permit nothing', () => {
+  it('permit nothing if their type is unknown', () => {
     const odd = mergePermissions([{ type: 7, key: Uint8Array.of(1), rangeEnd: Uint8Array.of(0) }])
     for (const intervals of [odd.read, odd.write])
       expect(contains(intervals, Uint8Array.of(1), new Uint8Array(0))).toBe(false)
   })
 
-  it('of a range that ends where it begins ask for its key', () => {
+  it('check the start key of a range whose start and end are equal', () => {
     const { read } = mergePermissions([
       { type: 0, key: Uint8Array.of(1), rangeEnd: Uint8Array.of(3) },
     ])
@@ -80,8 +82,8 @@ describe('merged permissions', () => {
   })
 
   it.each([
-    // Found: the root of three has the key in it; left out: the search does not go on to the right
-    // of what ends before.
+    // These match etcd's interval tree search, which checks the root of the three intervals and
+    // does not descend right past an interval that ends before the key.
     [
       [
         [1, 3],
@@ -113,7 +115,7 @@ describe('merged permissions', () => {
       true,
     ],
   ] as const)(
-    '%j: an empty range from %i to %i is %s, as in the tree of etcd',
+    "%j: the empty range from %i to %i is %s, as in etcd's interval tree",
     (ranges, from, to, want) => {
       const all = ranges.map(([a, b]) => ({
         type: 0,

@@ -83,8 +83,8 @@ class Fixture {
   }
 }
 
-describe('names of nobody', () => {
-  it('are not kept in memory, however many are asked for', () => {
+describe('unknown user names', () => {
+  it('are not cached, however many are looked up', () => {
     const { auth } = new Fixture([...ENABLED, add('ann')])
     for (const name of ['root', 'ann']) expect(auth.user(name)?.name).toBe(name)
     expect(auth.cached).toBe(2)
@@ -95,100 +95,140 @@ describe('names of nobody', () => {
 
 describe('users and roles', () => {
   it.each<[string, readonly AuthOp[], AuthOp, string]>([
-    ['a user without a name', [], add(''), 'etcdserver: user name is empty'],
-    ['a user twice', [add('a')], add('a'), 'etcdserver: user name already exists'],
+    ['adding a user with an empty name', [], add(''), 'etcdserver: user name is empty'],
+    ['adding a user twice', [add('a')], add('a'), 'etcdserver: user name already exists'],
     [
-      'a hash that is not one',
+      'adding a user with an invalid hash',
       [],
       { kind: 'userAdd', name: 'a', password: null, noPassword: false },
       'auth: authentication failed, password was given for no password user',
     ],
     [
-      'a user without password',
+      'adding a user without a password',
       [],
       { kind: 'userAdd', name: 'a', password: null, noPassword: true },
       '',
     ],
-    ['to delete nobody', [], { kind: 'userDelete', name: 'a' }, 'etcdserver: user name not found'],
     [
-      'a password for nobody',
+      'deleting an unknown user',
+      [],
+      { kind: 'userDelete', name: 'a' },
+      'etcdserver: user name not found',
+    ],
+    [
+      'changing the password of an unknown user',
       [],
       { kind: 'userChangePassword', name: 'a', password: bytes('') },
       'etcdserver: user name not found',
     ],
-    ['a role without a name', [], addRole(''), 'etcdserver: role name is empty'],
-    ['a role twice', [addRole('r')], addRole('r'), 'etcdserver: role name already exists'],
-    ['to delete no role', [], { kind: 'roleDelete', role: 'r' }, 'etcdserver: role name not found'],
-    ['a role for nobody', [addRole('r')], give('a', 'r'), 'etcdserver: user name not found'],
-    ['no role for a user', [add('a')], give('a', 'r'), 'etcdserver: role name not found'],
-    ['the role root, which need not be there', [add('a')], give('a', 'root'), ''],
-    ['a role again', [add('a'), addRole('r'), give('a', 'r')], give('a', 'r'), ''],
-    ['to take a role from nobody', [], take('a', 'r'), 'etcdserver: user name not found'],
+    ['adding a role with an empty name', [], addRole(''), 'etcdserver: role name is empty'],
+    ['adding a role twice', [addRole('r')], addRole('r'), 'etcdserver: role name already exists'],
     [
-      'to take what was not given',
+      'deleting an unknown role',
+      [],
+      { kind: 'roleDelete', role: 'r' },
+      'etcdserver: role name not found',
+    ],
+    [
+      'granting a role to an unknown user',
+      [addRole('r')],
+      give('a', 'r'),
+      'etcdserver: user name not found',
+    ],
+    ['granting an unknown role', [add('a')], give('a', 'r'), 'etcdserver: role name not found'],
+    ['granting the root role before it exists', [add('a')], give('a', 'root'), ''],
+    ['granting a role twice', [add('a'), addRole('r'), give('a', 'r')], give('a', 'r'), ''],
+    ['revoking a role from an unknown user', [], take('a', 'r'), 'etcdserver: user name not found'],
+    [
+      'revoking a role that was not granted',
       [add('a')],
       take('a', 'r'),
       'etcdserver: role is not granted to the user',
     ],
     [
-      'no permission',
+      'granting a missing permission',
       [addRole('r')],
       { kind: 'roleGrantPermission', role: 'r', permission: null },
       'etcdserver: permission not given',
     ],
     [
-      'a permission on no key',
+      'granting a permission on an empty key',
       [addRole('r')],
       permit('r', ''),
       'etcdserver: invalid auth management',
     ],
     [
-      'a permission that ends before it begins',
+      'granting a permission on an inverted range',
       [addRole('r')],
       permit('r', 'b', 'a'),
       'etcdserver: invalid auth management',
     ],
-    ['a permission for no role', [], permit('r', 'a'), 'etcdserver: role name not found'],
-    ['to take a permission from no role', [], forbid('r', 'a'), 'etcdserver: role name not found'],
     [
-      'to take a permission of another range',
+      'granting a permission to an unknown role',
+      [],
+      permit('r', 'a'),
+      'etcdserver: role name not found',
+    ],
+    [
+      'revoking a permission from an unknown role',
+      [],
+      forbid('r', 'a'),
+      'etcdserver: role name not found',
+    ],
+    [
+      'revoking a permission with a different range',
       [addRole('r'), permit('r', 'a', 'b')],
       forbid('r', 'a'),
       'etcdserver: permission is not granted to the role',
     ],
-    ['auth without root', [], { kind: 'enable' }, 'etcdserver: root user does not exist'],
     [
-      'auth with a powerless root',
+      'enabling auth without a root user',
+      [],
+      { kind: 'enable' },
+      'etcdserver: root user does not exist',
+    ],
+    [
+      'enabling auth while root lacks the root role',
       [add('root')],
       { kind: 'enable' },
       'etcdserver: root user does not have root role',
     ],
-    ['auth again', ENABLED, { kind: 'enable' }, ''],
+    ['enabling auth twice', ENABLED, { kind: 'enable' }, ''],
     [
-      'root deleted',
+      'deleting the root user',
       ENABLED,
       { kind: 'userDelete', name: 'root' },
       'etcdserver: invalid auth management',
     ],
     [
-      'the role root deleted',
+      'deleting the root role',
       ENABLED,
       { kind: 'roleDelete', role: 'root' },
       'etcdserver: invalid auth management',
     ],
-    ['root without power', ENABLED, take('root', 'root'), 'etcdserver: invalid auth management'],
     [
-      'root deleted, auth off',
+      'revoking the root role from root',
+      ENABLED,
+      take('root', 'root'),
+      'etcdserver: invalid auth management',
+    ],
+    [
+      'deleting the root user with auth disabled',
       [...ENABLED, { kind: 'disable' }],
       { kind: 'userDelete', name: 'root' },
       '',
     ],
-    ['a token, auth off', [add('a')], login('a', 2), 'etcdserver: authentication is not enabled'],
+    [
+      'logging in with auth disabled',
+      [add('a')],
+      login('a', 2),
+      'etcdserver: authentication is not enabled',
+    ],
   ])('%s', (_, before, op, want) => {
     expect(new Fixture(before).do(op)).toBe(want)
   })
 
-  it('the revision begins at 1, and rises with every change but those that change nothing, and switching on', () => {
+  it('the auth revision starts at 1 and increases with every change except no-ops and enabling auth', () => {
     const f = new Fixture()
     const revisions = [f.auth.revision]
     const course = [
@@ -213,7 +253,7 @@ describe('users and roles', () => {
     expect(revisions).toEqual([1, 2, 3, 4, 4, 5, 6, 7, 7, 8, 9, 10, 11, 12, 12])
   })
 
-  it('many keys are permitted where each of them is, and only a few are looked at', () => {
+  it('a set of keys is permitted if every key is, and the check reads only a few of them', () => {
     const key = fc.constantFrom(...'abcdefgh')
     const keysOf = (text: string) => fc.uniqueArray(fc.constantFrom(...text), { minLength: 1 })
     const outcomes = new Set<AuthResult>()
@@ -244,7 +284,7 @@ describe('users and roles', () => {
     expect(outcomes.size).toBe(2)
   })
 
-  it('a deleted role is taken from everybody', () => {
+  it('deleting a role revokes it from all users', () => {
     const f = new Fixture([
       add('a'),
       add('b'),
@@ -261,13 +301,13 @@ describe('users and roles', () => {
     expect(f.auth.roles()).toEqual(['r'])
   })
 
-  it('names are in the order of their bytes', () => {
+  it('names are sorted by their bytes', () => {
     const names = ['b', 'a', '\u{1f600}', '\uffff', 'ä', '\ufeffx']
     const f = new Fixture(names.map(add))
     expect(f.auth.users()).toEqual(['a', 'b', 'ä', '\ufeffx', '\uffff', '\u{1f600}'])
   })
 
-  it('a permission of the same range takes the place of the old one; the role root permits all, whatever it was granted', () => {
+  it('a grant replaces the permission on the same range, and the root role always permits everything', () => {
     const f = new Fixture([
       addRole('r'),
       permit('r', 'b', '', 0),
@@ -287,7 +327,7 @@ describe('users and roles', () => {
 })
 
 describe('tokens', () => {
-  it('end where they said, and where their user is made anew', () => {
+  it('become invalid when they expire or their user is recreated', () => {
     const f = new Fixture([...ENABLED, add('a')])
     f.do(login('a', f.auth.revision, 1000))
     const token = `secret.${f.index}`
@@ -311,13 +351,13 @@ describe('tokens', () => {
     expect(f.auth.token(token, 1000)).toBe(null)
   })
 
-  it('are made only of a check against the present revision', () => {
+  it('are only issued if the password was checked at the current revision', () => {
     const f = new Fixture([...ENABLED, add('a')])
     expect(f.auth.apply(login('a', f.auth.revision - 1), logIndex(100))).toBe(AuthResult.StaleCheck)
     expect(f.auth.apply(login('b', f.auth.revision), logIndex(101))).toBe(AuthResult.AuthFailed)
   })
 
-  it('are few: those that end first go, a bounded number at a time', () => {
+  it('are capped by evicting a bounded number of those that expire first', () => {
     const f = new Fixture([...ENABLED, add('a')])
     const first = f.index + 1
     for (let i = 0; i < MAX_TOKENS + 1; i++) f.do(login('a', f.auth.revision, i))
@@ -327,7 +367,7 @@ describe('tokens', () => {
     expect(f.auth.token(`secret.${first + TOKEN_SWEEP_BATCH}`, 100)).not.toBe(null)
   })
 
-  it('are few: those of the user who has most go, who logs in again and again ends none of others', () => {
+  it('are evicted from the user with the most, so repeated logins do not affect other users', () => {
     const f = new Fixture([...ENABLED, add('ann'), add('low'), add('mid')])
     const logIn = (name: string, now: number): string => {
       f.do(login(name, f.auth.revision, now))
@@ -346,7 +386,7 @@ describe('tokens', () => {
     expect(readAuthRows(f.sql).filter((row) => row.kind === 4)).toHaveLength(count())
   })
 
-  it('are few also where all have as many: those that end first go', () => {
+  it('are evicted in order of expiry if all users have equally many', () => {
     const names = Array.from({ length: 10 }, (_, i) => `u${i}`)
     const f = new Fixture([...ENABLED, ...names.map(add)])
     const tokens: string[] = []
@@ -359,7 +399,7 @@ describe('tokens', () => {
   })
 })
 
-/** Entries of auth among others. */
+/** A random auth operation. */
 const op: fc.Arbitrary<AuthOp> = fc.oneof(
   fc.constantFrom(
     ...ENABLED,
@@ -402,7 +442,7 @@ function entries(requests: readonly WriteRequest[]): { request: WriteRequest; id
 }
 
 describe('members that apply the same entries', () => {
-  it('have the same auth, however they were batched and whatever was lost from memory', () => {
+  it('have the same auth state, regardless of batching and restarts', () => {
     let tokens = 0
     fc.assert(
       fc.property(
@@ -429,7 +469,7 @@ describe('members that apply the same entries', () => {
     expect(tokens).toBeGreaterThan(RUNS / 5)
   })
 
-  it('make no revision of keys by it, and no part of their hash', () => {
+  it('do not let auth changes affect the key revision or the hash', () => {
     const [one, other] = [new Replica(), new Replica()]
     for (const r of [one, other]) r.apply(put('a', '1'))
     for (const o of [...ENABLED, add('a')]) one.apply({ kind: 'auth', op: o })
@@ -437,7 +477,7 @@ describe('members that apply the same entries', () => {
     expect(finish(one.store.hashKV(0))).toEqual(finish(other.store.hashKV(0)))
   })
 
-  it('remember what a token was for the second try, and say so where it is gone', () => {
+  it('return the same token to a retry, and no result once the token is gone', () => {
     const r = new Replica()
     for (const o of ENABLED) r.apply({ kind: 'auth', op: o })
     const asked: WriteRequest = { kind: 'auth', op: login('root', r.store.auth.revision) }
@@ -456,7 +496,7 @@ describe('members that apply the same entries', () => {
 })
 
 describe('a snapshot', () => {
-  /** Carries chunks of so many rows; `between` happens after each. */
+  /** Transfers a snapshot in chunks of `rows` rows, calling `between` after each. */
   function carry(
     sender: Replica,
     receiver: Replica,
@@ -482,7 +522,7 @@ describe('a snapshot', () => {
     state.close()
   }
 
-  it('carries all of auth as it was when it began, shows it with the last chunk, and leaves what an aborted one found', () => {
+  it('carries the auth state as of its start, installs it with the last chunk, and changes nothing if aborted', () => {
     fc.assert(
       fc.property(
         fc.array(request, { minLength: 3, maxLength: 40 }),
@@ -535,8 +575,8 @@ describe('a snapshot', () => {
   })
 })
 
-describe('while auth is off', () => {
-  it('nothing is read, written or asked for it', () => {
+describe('while auth is disabled', () => {
+  it('writes do not touch the auth tables', () => {
     const counts = [false, true].map((used) => {
       const r = new Replica()
       if (used)

@@ -1,6 +1,6 @@
 /**
- * What a snapshot may hold, whoever made it: what no cluster could go on with is refused, as a
- * fault of the file.
+ * Validation of untrusted snapshot files. State that a cluster could not run with is rejected as an
+ * invalid file.
  */
 import { describe, expect, it } from 'vitest'
 import { revisionBytes, uint64Bytes } from '../../src/backup/buckets.ts'
@@ -37,7 +37,7 @@ const OPTIONS: RestoreOptions = {
   chunkBytes: RESTORE_CHUNK_BYTES,
 }
 
-/** Fields of varints and bytes by their numbers, from the last to the first. */
+/** Encodes a protobuf message from varint and bytes fields, keyed by field number. */
 function message(fields: Readonly<Record<number, bigint | Uint8Array>>): Uint8Array {
   const w = new ReverseWriter(64)
   for (const [field, value] of Object.entries(fields).reverse()) {
@@ -86,7 +86,7 @@ function fileOf(buckets: Buckets): Uint8Array {
   return concat(writer.drain())
 }
 
-/** All chunks of a file; throws what is wrong with it. */
+/** Returns all restore chunks of a file. Throws if the file is invalid. */
 async function taken(file: Uint8Array, bump = 0): Promise<Uint8Array[]> {
   const reader = await Reader.open(
     async (offset, length) => file.subarray(offset, offset + length),
@@ -108,51 +108,51 @@ const auth = (revision: number): Buckets => ({
 })
 const last = 2 ** 31 - 1
 
-describe('is taken', () => {
+describe('a restore accepts', () => {
   it.each<[string, Buckets, number?]>([
     [
-      'the last revision there is room after',
+      'the highest allowed revision',
       { key: [key({ main: MAX_RESTORED_REVISION, created: 2n, version: 1n })] },
     ],
-    ['one that a bump leads to', {}, MAX_RESTORED_REVISION - 2],
-    ['a revision of auth', auth(MAX_RESTORED_REVISION)],
-    ['the longest lease', lease(MAX_LEASE_TTL)],
-    ['the last change of a revision', { key: [key({ sub: last })] }],
+    ['a bump to the highest allowed revision', {}, MAX_RESTORED_REVISION - 2],
+    ['the highest allowed auth revision', auth(MAX_RESTORED_REVISION)],
+    ['the longest lease TTL', lease(MAX_LEASE_TTL)],
+    ['the highest sub-revision', { key: [key({ sub: last })] }],
     ['the largest value', { key: [key({ value: new Uint8Array(MAX_REQUEST_BYTES - 1) })] }],
-    ['what of meta nobody asks for', { meta: [[bytes('x'), new Uint8Array(5_000_000)]] }],
+    [
+      'a large unused entry in the meta bucket',
+      { meta: [[bytes('x'), new Uint8Array(5_000_000)]] },
+    ],
   ])('%s', async (_, buckets, bump = 0) => {
     expect((await taken(fileOf(buckets), bump)).length).toBeGreaterThan(0)
   })
 })
 
-describe('is refused', () => {
+describe('a restore rejects', () => {
   it.each<[string, Buckets, number?]>([
+    ['a revision above the limit', { key: [key({ main: MAX_RESTORED_REVISION + 1 })] }],
+    ['the largest safe integer as a revision', { key: [key({ main: Number.MAX_SAFE_INTEGER })] }],
     [
-      'a revision that leaves no room for others',
-      { key: [key({ main: MAX_RESTORED_REVISION + 1 })] },
-    ],
-    ['the last that is exact', { key: [key({ main: Number.MAX_SAFE_INTEGER })] }],
-    [
-      'one beyond that',
+      'a revision above the largest safe integer',
       { key: [[concat([uint64Bytes(2n ** 53n), bytes('_'), uint64Bytes(0n)]), NOTHING]] },
     ],
-    ['one that a bump leads to', {}, MAX_RESTORED_REVISION - 1],
+    ['a bump past the limit', {}, MAX_RESTORED_REVISION - 1],
     [
-      'compaction there',
+      'a finished compaction above the limit',
       { meta: [[bytes('finishedCompactRev'), revisionBytes(revision(MAX_RESTORED_REVISION + 1))]] },
     ],
     [
-      'compaction begun there',
+      'a scheduled compaction above the limit',
       { meta: [[bytes('scheduledCompactRev'), revisionBytes(MAX_REVISION)]] },
     ],
-    ['a revision of auth there', auth(MAX_RESTORED_REVISION + 1)],
-    ['a key that was made later than it was changed', { key: [key({ created: 3n })] }],
+    ['an auth revision above the limit', auth(MAX_RESTORED_REVISION + 1)],
+    ['a key whose create revision is after its mod revision', { key: [key({ created: 3n })] }],
     [
-      'a key that was changed more often than there were revisions',
+      'a key with more versions than there are revisions',
       { key: [key({ version: 2n ** 53n - 1n })] },
     ],
-    ['more changes of a revision than there can be', { key: [key({ sub: last + 1 })] }],
-    ['a lease that never ends', lease(MAX_LEASE_TTL + 1)],
+    ['a sub-revision above the limit', { key: [key({ sub: last + 1 })] }],
+    ['a lease TTL above the limit', lease(MAX_LEASE_TTL + 1)],
     [
       'a value larger than any request',
       { key: [key({ value: new Uint8Array(MAX_REQUEST_BYTES) })] },
@@ -167,21 +167,21 @@ describe('is refused', () => {
       'a role larger than any request',
       { authRoles: [[bytes('r'), message({ 1: new Uint8Array(MAX_REQUEST_BYTES) })]] },
     ],
-    ['a version that is no message', { key: [[revisionBytes(revision(2)), damaged]] }],
-    ['a lease that is no message', { lease: [[uint64Bytes(1n), damaged]] }],
-    ['a user that is no message', { authUsers: [[bytes('u'), damaged]] }],
+    ['a malformed key version', { key: [[revisionBytes(revision(2)), damaged]] }],
+    ['a malformed lease', { lease: [[uint64Bytes(1n), damaged]] }],
+    ['a malformed user', { authUsers: [[bytes('u'), damaged]] }],
     [
-      'a user whose options are none',
+      'a user with malformed options',
       { authUsers: [[bytes('u'), message({ 1: bytes('u'), 4: damaged })]] },
     ],
-    ['a role that is no message', { authRoles: [[bytes('r'), damaged]] }],
+    ['a malformed role', { authRoles: [[bytes('r'), damaged]] }],
     [
-      'a role whose permissions are none',
+      'a role with malformed permissions',
       { authRoles: [[bytes('r'), message({ 1: bytes('r'), 2: damaged })]] },
     ],
-    ['an alarm that is no message', { alarm: [[damaged, NOTHING]] }],
+    ['a malformed alarm', { alarm: [[damaged, NOTHING]] }],
     [
-      'more alarms than members could have',
+      'too many alarms',
       {
         alarm: Array.from(
           { length: MAX_ALARMS + 1 },
@@ -189,22 +189,22 @@ describe('is refused', () => {
         ).sort(([a], [b]) => Buffer.compare(a, b)),
       },
     ],
-    ['a downgrade that is no JSON', { cluster: [[bytes('downgrade'), bytes('{"enabled"')]] }],
+    ['downgrade info that is not JSON', { cluster: [[bytes('downgrade'), bytes('{"enabled"')]] }],
     [
-      'a downgrade to no version',
+      'a downgrade to an invalid version',
       { cluster: [[bytes('downgrade'), bytes('{"target-version":"x","enabled":true}')]] },
     ],
   ])('%s', async (_, buckets, bump = 0) => {
     await expect(taken(fileOf(buckets), bump)).rejects.toThrow(SnapshotError)
   })
 
-  it('a page that is read whole and has no end', async () => {
+  it('a page too large to read into memory', async () => {
     await expect(
       taken(fileOf({ meta: [[bytes('x'), new Uint8Array(RESTORE_PAGE_BYTES)]] })),
     ).rejects.toThrow(FormatError)
   })
 
-  it('a change that is there twice, kept and deleted', async () => {
+  it('a revision that has both a value and a tombstone', async () => {
     const [place, content] = key({})
     const twice = fileOf({
       key: [
@@ -215,16 +215,16 @@ describe('is refused', () => {
     await expect(taken(twice)).rejects.toThrow(SnapshotError)
   })
 
-  it('a version that is newer than the last one', async () => {
+  it('a version that is newer than the last one in the file', async () => {
     const value = new Uint8Array(3000)
     const file = fileOf({ key: [2, 3].map((main) => key({ main, value })) })
     expect((await taken(file)).length).toBeGreaterThan(0)
-    // The second of two leaves, each of one version.
+    // Empty the second of the two leaves, each of which holds one version.
     new DataView(file.buffer).setUint16(3 * PAGE_BYTES + 10, 0, true)
     await expect(taken(file)).rejects.toThrow(SnapshotError)
   })
 
-  it('more buckets than anybody makes', async () => {
+  it('too many buckets', async () => {
     const many = Object.fromEntries(
       Array.from({ length: RESTORE_BUCKETS }, (_, i) => [`b${i}`, []]),
     )
@@ -232,7 +232,7 @@ describe('is refused', () => {
   })
 })
 
-it('the users and roles of a file come in chunks as its keys do', async () => {
+it('users and roles are restored in chunks, like keys', async () => {
   const many = (make: (name: Uint8Array) => Uint8Array): Pairs =>
     Array.from({ length: 3000 }, (_, i) => {
       const name = bytes(`n${String(i).padStart(5, '0')}`)

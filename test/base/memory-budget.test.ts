@@ -96,7 +96,7 @@ describe('eviction', () => {
     expect(budget.used).toBe(20 * MiB)
   })
 
-  test('reclaims what a cancelled request left behind, but not what is still touched', () => {
+  test('reclaims what a canceled request left behind, but not reservations that are still in use', () => {
     const [alive] = fill(ann, MiB)
     vi.advanceTimersByTime(ABANDONED_MS - 1000)
     expect(fits(ann, MiB)).toBe(false)
@@ -170,7 +170,7 @@ describe('waiting', () => {
     expect(budget.used).toBe(0)
   })
 
-  test('a waiter whose request was cancelled stops blocking others', () => {
+  test('a waiter whose request was canceled stops blocking others', () => {
     const held = fill(ann, MiB)
     void budget.open(bob).waitResize(20 * MiB, Date.now() + 60_000)
     vi.clearAllTimers()

@@ -13,7 +13,7 @@ it.each([
   ['::ffff:c000:207', '192.0.2.7'],
   ['64:ff9b::192.0.2.7', '64:ff9b:0:0::/64'],
   ['2a06:98c0:3600::103 example.com', '2a06:98c0:3600:0::/64 example.com'],
-  // What is none stands for itself.
+  // A string that is not an address is returned unchanged.
   ['', ''],
   ['unknown', 'unknown'],
   ['1:2:3', '1:2:3'],
@@ -21,7 +21,7 @@ it.each([
   ['1:2:3:4:5:6:7:8:9', '1:2:3:4:5:6:7:8:9'],
   ['12345::', '12345::'],
   ['g::1', 'g::1'],
-])('%s is of the network %s', (address, network) => expect(networkOf(address)).toBe(network))
+])('the network of %s is %s', (address, network) => expect(networkOf(address)).toBe(network))
 
 it.each([
   ['2001:db8:1:2::/64', '2001:db8:1::/48'],
@@ -30,4 +30,4 @@ it.each([
   ['192.0.2.7', null],
   ['unknown', null],
   ['', null],
-])('%s is of the site %s', (network, site) => expect(siteOf(network)).toBe(site))
+])('the site of %s is %s', (network, site) => expect(siteOf(network)).toBe(site))

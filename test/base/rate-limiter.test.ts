@@ -12,19 +12,19 @@ import {
 const times = (n: number, take: () => boolean): number =>
   Array.from({ length: n }, take).filter((took) => took).length
 
-describe('tries', () => {
-  it('are so many at once and then so many a second, to the millisecond', () => {
+describe('the rate limiter', () => {
+  it('allows a burst and then refills at its rate, to the millisecond', () => {
     const tries = new RateLimiter(5, 2)
     expect(times(9, () => tries.take('a', 1000))).toBe(5)
     expect(tries.take('a', 1499)).toBe(false)
     expect(tries.take('a', 1500)).toBe(true)
     expect(tries.take('a', 1500)).toBe(false)
     expect(tries.take('b', 1500)).toBe(true)
-    // Never more than the burst, however long nothing is tried.
+    // Idle time never earns more than one burst.
     expect(times(99, () => tries.take('a', 1e12))).toBe(5)
   })
 
-  it('are not gained by a clock that goes back', () => {
+  it('does not refill when the clock goes backward', () => {
     const tries = new RateLimiter(1, 1)
     expect(tries.take('a', 10_000)).toBe(true)
     expect(tries.take('a', 0)).toBe(false)
@@ -32,7 +32,7 @@ describe('tries', () => {
     expect(tries.take('a', 1000)).toBe(true)
   })
 
-  it('of MAX_TRIED_NAMES names are remembered: one more forgets the first', () => {
+  it('forgets the oldest name when it tracks too many', () => {
     const tries = new RateLimiter(1, 0)
     for (let i = 0; i < MAX_RATE_LIMITED_NAMES; i++) tries.take(`n${i}`, 0)
     expect(tries.take('n0', 0)).toBe(false)
@@ -48,7 +48,7 @@ describe('a flood of names', () => {
   const SHORT_FLOOD = MAX_RATE_LIMITED_NAMES + 100
   const LONG_FLOOD = MAX_RATE_LIMITED_CHARS / MAX_USER_NAME_BYTES + 100
 
-  it('takes no more memory than MAX_TRIED_NAMES and MAX_TRIED_CHARS say, however long they are', () => {
+  it('stays within the limits on names and characters, however long the names are', () => {
     const tries = new RateLimiter(60, 2)
     for (let i = 0; i < LONG_FLOOD; i++) tries.take(longest(i), 0)
     expect(tries.usage.chars).toBeLessThanOrEqual(MAX_RATE_LIMITED_CHARS)
@@ -58,7 +58,7 @@ describe('a flood of names', () => {
     expect(tries.usage.chars).toBeLessThanOrEqual(MAX_RATE_LIMITED_CHARS)
   })
 
-  it('gives nobody back the tries that are used up', () => {
+  it('does not reset an exhausted limit', () => {
     const tries = new RateLimiter(60, 2)
     expect(times(99, () => tries.take('root', 0))).toBe(60)
     for (let i = 0; i < SHORT_FLOOD; i++) tries.take(`n${i}`, 10)
@@ -66,7 +66,7 @@ describe('a flood of names', () => {
     expect(tries.take('root', 30)).toBe(false)
   })
 
-  it('of one who can log in does not have forgotten where others have been', () => {
+  it('from one authenticated user does not evict the known networks of others', () => {
     const g = new LoginRateLimiter({ perName: [1, 0], perCaller: null })
     g.recordSuccess('root', 'home')
     for (let i = 0; i < 3 * MAX_RATE_LIMITED_NAMES; i++)
@@ -76,7 +76,7 @@ describe('a flood of names', () => {
     expect(g.take('root', 'home', 0)).toBe(true)
   })
 
-  it('MAX_KNOWN_NETWORKS of a name are remembered, the latest', () => {
+  it('keeps the MAX_KNOWN_NETWORKS most recent networks of a user', () => {
     const g = new LoginRateLimiter({ perName: [1, 0], perCaller: null })
     for (let i = 0; i <= MAX_KNOWN_NETWORKS; i++) g.recordSuccess('bob', `net${i}`)
     expect(g.take('bob', 'net0', 0)).toBe(true)
@@ -85,8 +85,8 @@ describe('a flood of names', () => {
   })
 })
 
-describe('tries of networks', () => {
-  it('are counted for all of a /48 of IPv6 together as well', () => {
+describe('the per-network rate limiter', () => {
+  it('also limits each IPv6 /48 as a whole', () => {
     const tries = new NetworkRateLimiter(5, 0)
     let n = 0
     expect(times(99, () => tries.take('2001:db8:1:1::/64', 0))).toBe(5)
@@ -94,25 +94,24 @@ describe('tries of networks', () => {
       5 * SITE_RATE_FACTOR - 5,
     )
     expect(tries.take('2001:db8:2:1::/64', 0)).toBe(true)
-    // Addresses of IPv4, and the Workers of one zone, have no site; and what is given back is so
-    // for both.
+    // IPv4 addresses and the Workers of a zone have no site. A refund applies to network and site.
     expect(times(99, () => tries.take('192.0.2.1', 0))).toBe(5)
     expect(times(999, () => tries.take(`2a06:98c0:3600:0::/64 ${n++}.example`, 0))).toBe(999)
     tries.refund('2001:db8:1:1::/64')
     expect(times(9, () => tries.take('2001:db8:1:1::/64', 0))).toBe(1)
   })
 
-  it('that one network has used up cost its site nothing', () => {
+  it('does not charge a site for attempts that its network rejected', () => {
     const tries = new NetworkRateLimiter(1, 0)
     expect(times(99, () => tries.take('2001:db8:1:1::/64', 0))).toBe(1)
     expect(times(99, () => tries.take('2001:db8:1:2::/64', 0))).toBe(1)
   })
 })
 
-describe('guesses', () => {
+describe('login attempts', () => {
   const guesses = () => new LoginRateLimiter({ perName: [3, 1], perCaller: [10, 1] })
 
-  it('at a name are counted wherever they come from, and a caller whatever it guesses at', () => {
+  it('are limited per user across networks, and per network across users', () => {
     const g = guesses()
     let n = 0
     expect(times(9, () => g.take('root', `net${n++}`, 0))).toBe(3)
@@ -120,7 +119,7 @@ describe('guesses', () => {
     expect(times(99, () => g.take(`user${n++}`, null, 0))).toBe(99)
   })
 
-  it('from one network do not keep the user locked out of another', () => {
+  it('from one network do not lock the user out of another', () => {
     const g = guesses()
     for (let now = 0; now <= 5000; now += 1000)
       for (let i = 0; i < (now === 0 ? 3 : 1); i++)
@@ -128,7 +127,7 @@ describe('guesses', () => {
     expect(g.take('root', 'new', 5000)).toBe(true)
   })
 
-  it('that were right cost nothing', () => {
+  it('are free if they succeed', () => {
     const g = guesses()
     for (let i = 0; i < 99; i++) {
       expect(g.take('root', 'home', 0)).toBe(true)
@@ -137,17 +136,17 @@ describe('guesses', () => {
     expect(times(9, () => g.take('root', 'elsewhere', 0))).toBe(3)
   })
 
-  it('from where the name was right before are counted apart', () => {
+  it('from a network where the user has logged in before are counted separately', () => {
     const g = new LoginRateLimiter({ perName: [3, 1], perCaller: null })
     g.take('root', 'home', 0)
     g.recordSuccess('root', 'home')
     expect(times(9, () => g.take('root', 'elsewhere', 0))).toBe(3)
     expect(times(9, () => g.take('root', 'home', 0))).toBe(3)
-    // Another name from there is nothing that is known.
+    // The network is only known for that one user.
     expect(times(9, () => g.take('other', 'home', 0))).toBe(3)
   })
 
-  it('without a network make nobody known', () => {
+  it('without a network do not make any network known', () => {
     const g = guesses()
     g.take('root', null, 0)
     g.recordSuccess('root', null)
@@ -155,7 +154,7 @@ describe('guesses', () => {
     expect(g.take('root', null, 0)).toBe(false)
   })
 
-  it('of MAX_TRIED_NAMES pairs are remembered as known: one more forgets the first', () => {
+  it('forget the oldest known network when too many are tracked', () => {
     const g = new LoginRateLimiter({ perName: [1, 0], perCaller: null })
     for (let i = 0; i <= MAX_RATE_LIMITED_NAMES; i++) g.recordSuccess(`user${i}`, 'home')
     for (const name of ['user0', 'user1']) expect(g.take(name, 'elsewhere', 0)).toBe(true)
@@ -171,7 +170,7 @@ describe('pending attempts', () => {
     return guesses
   }
 
-  it('keep the limiter busy until they have failed, or have timed out', () => {
+  it('keep the limiter busy until they fail or time out', () => {
     const guesses = full()
     expect(guesses.isBusy('ann', 'net', AUTH_CHECK_MS - 1)).toBe(true)
     expect(guesses.isBusy('ann', 'net', AUTH_CHECK_MS)).toBe(false)
@@ -179,7 +178,7 @@ describe('pending attempts', () => {
     expect([guesses.isBusy('ann', 'net', 0), guesses.take('ann', 'net', 0)]).toEqual([false, false])
   })
 
-  it('are all refunded, although the first success makes their network known', () => {
+  it('are all refunded, even though the first success makes their network known', () => {
     const guesses = full()
     for (let i = 0; i < 3; i++) guesses.recordSuccess('ann', 'net')
     expect(times(4, () => guesses.take('ann', 'other', 0))).toBe(3)

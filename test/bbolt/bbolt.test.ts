@@ -6,7 +6,7 @@ import fc from '../harness/fast-check.ts'
 
 type Pairs = readonly (readonly [Uint8Array, Uint8Array])[]
 
-/** A whole file, by both passes. */
+/** Builds a complete file by running both passes. */
 function fileOf(buckets: Readonly<Record<string, Pairs>>): Uint8Array {
   const sizes = layout()
   for (const [name, pairs] of Object.entries(buckets)) {
@@ -49,7 +49,7 @@ function numbered(count: number, keyBytes: number, valueBytes: number): Pairs {
   })
 }
 
-/** Compared so, a thousand times as fast as arrays of bytes. */
+/** Comparing strings is about a thousand times faster than comparing byte arrays. */
 function textOf(list: Pairs): string[] {
   return list.map(
     ([key, value]) =>
@@ -67,8 +67,8 @@ const pairs = fc
     return sorted.filter(([key], i) => i === 0 || compareBytes(sorted[i - 1]?.[0] ?? key, key) < 0)
   })
 
-describe('what is written is read again', () => {
-  test('whatever keys and values there are', async () => {
+describe('writing and reading a file', () => {
+  test('round-trips arbitrary keys and values', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.dictionary(fc.stringMatching(/^[a-z][a-z_]{0,11}$/), pairs, { maxKeys: 6 }),
@@ -80,16 +80,16 @@ describe('what is written is read again', () => {
     )
   })
 
-  // Pages of leaves and of branches, as the sizes ask for them: 227 elements of 18 bytes fill a
-  // page (34 bytes each, with its description 16 more), 123 children of 17 bytes a branch.
+  // The expected number of leaf and branch pages. Each element takes a 16-byte header plus its key
+  // and value, so a branch page holds 123 children with 17-byte keys.
   const cases: readonly (readonly [string, Pairs, number])[] = [
     ['an empty bucket is one page', [], 1],
-    ['one page of small ones', numbered(10, 17, 10), 1],
-    ['two leaves have a branch', numbered(90, 17, 50), 3],
-    ['a value over many pages', numbered(1, 17, 1_500_000), 367],
-    ['large ones between small ones', [...numbered(3, 17, 5000)], 7],
+    ['small entries fit in one page', numbered(10, 17, 10), 1],
+    ['two leaves need a branch', numbered(90, 17, 50), 3],
+    ['a value spans many pages', numbered(1, 17, 1_500_000), 367],
+    ['several values larger than a page', [...numbered(3, 17, 5000)], 7],
     ['two levels of branches', numbered(20_000, 17, 100), 667 + 6 + 1],
-    ['three levels', numbered(4000, 900, 900), 2000 + 500 + 125 + 32 + 8 + 2 + 1],
+    ['three levels of branches', numbered(4000, 900, 900), 2000 + 500 + 125 + 32 + 8 + 2 + 1],
   ]
   test.each(cases)('%s', async (_, list, pages) => {
     const file = fileOf({ key: list })
@@ -97,7 +97,7 @@ describe('what is written is read again', () => {
     expect(textOf((await contentOf(file)).key ?? [])).toEqual(textOf(list))
   })
 
-  test('pieces come as they are filled, so that no more than a page a level waits', () => {
+  test('emits pages as they fill, buffering at most one per level', () => {
     const list = numbered(50_000, 17, 100)
     const sizes = layout()
     sizes.bucket('key')
@@ -122,10 +122,10 @@ describe('what is written is read again', () => {
   })
 })
 
-describe('a file that etcd made', () => {
+describe('a file written by etcd', () => {
   const file = new Uint8Array(readFileSync(new URL('golden/etcd.db', import.meta.url)))
 
-  test('is read, bucket by bucket, and nothing of its free pages', async () => {
+  test('is read bucket by bucket, skipping free pages', async () => {
     const content = await contentOf(file.subarray(0, file.length - 32))
     expect(
       Object.fromEntries(Object.entries(content).map(([name, list]) => [name, list.length])),
@@ -143,7 +143,7 @@ describe('a file that etcd made', () => {
     })
   })
 
-  test('whatever byte is broken, reading ends, with an error of the format or with what it says', async () => {
+  test('either reads or throws FormatError when a byte is corrupted', async () => {
     for (let at = 0; at < file.length; at += 7) {
       const broken = file.slice()
       broken[at] = (broken[at] ?? 0) ^ 0xff
@@ -155,16 +155,16 @@ describe('a file that etcd made', () => {
     }
   })
 
-  test('is refused where two entries share their bytes: so few would hold any number', async () => {
+  test('is rejected if two entries overlap, which would let a small file expand without bound', async () => {
     const shared = fileOf({ key: numbered(2, 17, 100) })
     const view = new DataView(shared.buffer)
-    // How far behind its description the second one's key lies, in the first leaf.
+    // The offset of the second element's key position, in the first leaf.
     const at = 2 * PAGE_BYTES + 16 + 16 + 4
     view.setUint32(at, view.getUint32(at, true) - 100, true)
     await expect(contentOf(shared)).rejects.toThrow(FormatError)
   })
 
-  test('is refused where it was cut off', async () => {
+  test('is rejected if it is truncated', async () => {
     await expect(contentOf(file.subarray(0, 8192))).rejects.toThrow(FormatError)
     await expect(contentOf(new Uint8Array(0))).rejects.toThrow(FormatError)
   })

@@ -49,7 +49,7 @@ const told = (
   next,
 })
 
-/** One change after the other; each as it comes back from the log. */
+/** Applies the changes in order, round-tripping each through its log encoding. */
 function applied(list: ClusterList, ...changes: ListChange[]): ClusterList {
   for (const change of changes) {
     const logged = listChangeFromWire(quorate.member.ClusterChange.decode(encodeListChange(change)))
@@ -64,7 +64,7 @@ function refused(list: ClusterList, change: ListChange): string | undefined {
   return listErrorFromCode(reason, change)?.message
 }
 
-test('a cluster is on record before it is ready, and each that is made has a new generation, under an old name too', () => {
+test('a cluster is listed before it is ready, and gets a new generation even under a reused name', () => {
   let list = applied(NO_CLUSTERS, make('prod'), make('a'))
   expect(list.clusters.map(({ name, generation, ready }) => [name, generation, ready])).toEqual([
     ['a', 2, false],
@@ -84,7 +84,7 @@ test('a cluster is on record before it is ready, and each that is made has a new
   ).toEqual([['prod', 1, ['prod.1/m1', 'prod.1/m2', 'prod.1/m3']]])
 })
 
-describe('what is refused', () => {
+describe('validating a change', () => {
   const list = applied(
     NO_CLUSTERS,
     make('made', undefined, 100n),
@@ -94,46 +94,58 @@ describe('what is refused', () => {
     remove('gone'),
   )
   test.each([
-    ['a name that is taken', make('made'), 'quorate: cluster made exists'],
-    ['its own first try', make('made', undefined, 100n), undefined],
+    ['creating a cluster that exists', make('made'), 'quorate: cluster made exists'],
+    ['retrying a creation', make('made', undefined, 100n), undefined],
     [
-      'one that is being made, with other members',
+      'resuming a creation with different members',
       make('half', initialMembers('m1')),
       'quorate: cluster half is being made with other members or regions: ask for those again, or for none, or delete it',
     ],
-    ['one that is being made, with the same', make('half'), undefined],
+    ['resuming a creation with the same members', make('half'), undefined],
     [
-      'a first try that was deleted since',
+      'retrying the creation of a cluster that was since deleted',
       make('gone', undefined, 300n),
       'quorate: the cluster was deleted while it was being made',
     ],
-    ['a name whose last cluster was deleted', make('gone'), undefined],
-    ['the default cluster', make('default'), 'quorate: no list of clusters changes so'],
-    ['no name', make('A'), 'quorate: no list of clusters changes so'],
-    ['no members', make('b', []), 'quorate: no list of clusters changes so'],
-    ['ready, and deleted', ready(3), 'quorate: the cluster was deleted while it was being made'],
+    ['reusing the name of a deleted cluster', make('gone'), undefined],
+    ['creating the default cluster', make('default'), 'quorate: no list of clusters changes so'],
     [
-      'the deletion of what is not there',
+      'creating a cluster with an invalid name',
+      make('A'),
+      'quorate: no list of clusters changes so',
+    ],
+    [
+      'creating a cluster without members',
+      make('b', []),
+      'quorate: no list of clusters changes so',
+    ],
+    [
+      'marking a deleted cluster as ready',
+      ready(3),
+      'quorate: the cluster was deleted while it was being made',
+    ],
+    [
+      'deleting an unknown cluster',
       remove('b'),
       'quorate: there is no cluster b: POST /clusters/b makes one',
     ],
-    ['the deletion of what is being deleted', remove('gone'), undefined],
+    ['deleting a cluster twice', remove('gone'), undefined],
   ] as const)('%s', (_, change, message) => expect(refused(list, change)).toBe(message))
 
-  test(`the ${MAX_CLUSTERS + 1}st cluster, and as many again once one is gone for good`, () => {
+  test(`rejects more than ${MAX_CLUSTERS} clusters until one is fully deleted`, () => {
     let list = NO_CLUSTERS
     for (let i = 0; i < MAX_CLUSTERS; i++)
       list = applyListChange(list, make(`c${i}`, initialMembers('m1')))
     expect(refused(list, make('more'))).toBe('quorate: too many clusters')
     list = applied(list, remove('c0'))
-    expect(refused(list, make('more')), 'its member does not know yet').toBe(
+    expect(refused(list, make('more')), 'its member has not been wiped yet').toBe(
       'quorate: too many clusters',
     )
     list = applied(list, told(1, ['c0.1/m1']))
     expect(refused(list, make('more'))).toBeUndefined()
   })
 
-  test(`clusters that would not fit the row`, () => {
+  test(`rejects clusters that would make the list too large for a row`, () => {
     const long = (n: number) => `${n}`.padStart(63, 'x')
     const members = Array.from({ length: 9 }, (_, i) => ({
       name: long(i),
@@ -147,7 +159,8 @@ describe('what is refused', () => {
     const bytes = encodeList(list).length
     expect(bytes).toBeGreaterThan(0.9 * MAX_CLUSTER_LIST_BYTES)
     expect(bytes).toBeLessThan(MAX_CLUSTER_LIST_BYTES)
-    // All of them deleted, nobody reached, and each knows of others: it fits a row of 2 MB still.
+    // Worst case: all are deleted, none is wiped, and each has added members. The list must still
+    // fit in a 2 MB row.
     for (const { name } of list.clusters) list = applyListChange(list, remove(name))
     for (const { generation } of list.deleted) {
       const found = Array.from(
@@ -160,7 +173,7 @@ describe('what is refused', () => {
   })
 })
 
-test('a deleted cluster is remembered until all its members know, those too that others knew of', () => {
+test('a deleted cluster stays listed until all its members are wiped, including those discovered later', () => {
   let list = applied(NO_CLUSTERS, make('a'), ready(1), remove('a'))
   list = applied(list, told(1, ['a.1/m1'], ['a.1/m2', 'a.1/m4.00'], 1, 5000))
   expect(list.deleted).toMatchObject([{ attempts: 1, next: 5000 }])
@@ -170,10 +183,12 @@ test('a deleted cluster is remembered until all its members know, those too that
     { object: 'a.1/m3', wiped: false },
     { object: 'a.1/m4.00', wiped: false },
   ])
-  // The same entry once more, as a leader writes it that did not see the first.
+  // The same entry again, as written by a leader that did not see the first one.
   list = applied(list, told(1, ['a.1/m1'], ['a.1/m2', 'a.1/m4.00'], 1, 5000))
   list = applied(list, remove('a'))
-  expect(list.deleted, 'asked again').toMatchObject([{ attempts: 0, next: 0 }])
+  expect(list.deleted, 'a repeated delete resets the attempts').toMatchObject([
+    { attempts: 0, next: 0 },
+  ])
   list = applied(list, told(1, ['a.1/m2', 'a.1/m3', 'a.1/m4.00'], ['a.1/m1']))
   expect(list).toEqual({ lastGeneration: 1, clusters: [], deleted: [] })
 })

@@ -1,4 +1,4 @@
-/** A minimal client of the JSON API, for a real server or for a deployment in this process. */
+/** A minimal client for the JSON API of a real server or an in-process deployment. */
 
 export type Json = Record<string, unknown>
 
@@ -31,7 +31,7 @@ export class Api {
     return new Api((path, init) => this.fetch(`/clusters/${name}${path}`, init))
   }
 
-  /** The API of member `m<number>`. With 0, the edge chooses the member. */
+  /** Returns the API of member `m<number>`. With 0, the edge chooses the member. */
   member(number: number): Api {
     if (number === 0) return this
     return new Api((path, init) => this.fetch(`/members/m${number}${path}`, init))
