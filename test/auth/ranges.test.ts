@@ -29,47 +29,51 @@ const permission: fc.Arbitrary<Permission> = fc
 /**
  * A reference implementation of etcd's range semantics: a single key, an open range or [key, end).
  */
-function covers(key: Uint8Array, rangeEnd: Uint8Array, it: Uint8Array): boolean {
-  if (rangeEnd.length === 0) return compareBytes(key, it) === 0
+function covers(key: Uint8Array, rangeEnd: Uint8Array, candidate: Uint8Array): boolean {
+  if (rangeEnd.length === 0) return compareBytes(key, candidate) === 0
   const open = rangeEnd.length === 1 && rangeEnd[0] === 0
-  return compareBytes(it, key) >= 0 && (open || compareBytes(it, rangeEnd) < 0)
+  return compareBytes(candidate, key) >= 0 && (open || compareBytes(candidate, rangeEnd) < 0)
 }
 
 describe('merged permissions', () => {
   it('permit a range if and only if they permit every key in it', () => {
-    let [yes, no] = [0, 0]
+    let [permittedCount, deniedCount] = [0, 0]
     fc.assert(
       fc.property(
         fc.array(permission, { maxLength: 7 }),
         bound,
         end,
         fc.boolean(),
-        (all, key, rangeEnd, write) => {
+        (permissions, key, rangeEnd, write) => {
           fc.pre(isValidPermissionRange(key, rangeEnd))
           const type = write ? PermissionType.Write : PermissionType.Read
-          const granted = all.filter((p) => p.type === type || p.type === PermissionType.ReadWrite)
-          const asked = UNIVERSE.filter((k) => covers(key, rangeEnd, k))
+          const granted = permissions.filter(
+            (p) => p.type === type || p.type === PermissionType.ReadWrite,
+          )
+          const keysInRange = UNIVERSE.filter((k) => covers(key, rangeEnd, k))
           const open = rangeEnd.length === 1 && rangeEnd[0] === 0
           const want =
-            asked.every((k) => granted.some((p) => covers(p.key, p.rangeEnd, k))) &&
+            keysInRange.every((k) => granted.some((p) => covers(p.key, p.rangeEnd, k))) &&
             // The universe is finite, so an open range also needs an open permission.
             (!open || granted.some((p) => p.rangeEnd.length === 1 && p.rangeEnd[0] === 0))
-          if (want) yes++
-          else no++
-          expect(contains(mergePermissions(all)[write ? 'write' : 'read'], key, rangeEnd)).toBe(
-            want,
-          )
+          if (want) permittedCount++
+          else deniedCount++
+          expect(
+            contains(mergePermissions(permissions)[write ? 'write' : 'read'], key, rangeEnd),
+          ).toBe(want)
         },
       ),
       { numRuns: RUNS },
     )
-    expect(yes).toBeGreaterThan(RUNS / 20)
-    expect(no).toBeGreaterThan(RUNS / 20)
+    expect(permittedCount).toBeGreaterThan(RUNS / 20)
+    expect(deniedCount).toBeGreaterThan(RUNS / 20)
   })
 
   it('permit nothing if their type is unknown', () => {
-    const odd = mergePermissions([{ type: 7, key: Uint8Array.of(1), rangeEnd: Uint8Array.of(0) }])
-    for (const intervals of [odd.read, odd.write])
+    const unknownType = mergePermissions([
+      { type: 7, key: Uint8Array.of(1), rangeEnd: Uint8Array.of(0) },
+    ])
+    for (const intervals of [unknownType.read, unknownType.write])
       expect(contains(intervals, Uint8Array.of(1), new Uint8Array(0))).toBe(false)
   })
 
@@ -117,14 +121,14 @@ describe('merged permissions', () => {
   ] as const)(
     "%j: the empty range from %i to %i is %s, as in etcd's interval tree",
     (ranges, from, to, want) => {
-      const all = ranges.map(([a, b]) => ({
+      const permissions = ranges.map(([a, b]) => ({
         type: 0,
         key: Uint8Array.of(a),
         rangeEnd: Uint8Array.of(b),
       }))
-      expect(contains(mergePermissions(all).read, Uint8Array.of(from), Uint8Array.of(to))).toBe(
-        want,
-      )
+      expect(
+        contains(mergePermissions(permissions).read, Uint8Array.of(from), Uint8Array.of(to)),
+      ).toBe(want)
     },
   )
 })

@@ -34,14 +34,14 @@ const add = (name: string): AuthOp => ({
   noPassword: false,
 })
 const addRole = (role: string): AuthOp => ({ kind: 'roleAdd', role })
-const give = (name: string, role: string): AuthOp => ({ kind: 'userGrantRole', name, role })
-const take = (name: string, role: string): AuthOp => ({ kind: 'userRevokeRole', name, role })
-const permit = (role: string, key: string, rangeEnd = '', type = 2): AuthOp => ({
+const grantRole = (name: string, role: string): AuthOp => ({ kind: 'userGrantRole', name, role })
+const revokeRole = (name: string, role: string): AuthOp => ({ kind: 'userRevokeRole', name, role })
+const grantPermission = (role: string, key: string, rangeEnd = '', type = 2): AuthOp => ({
   kind: 'roleGrantPermission',
   role,
   permission: { type, key: bytes(key), rangeEnd: bytes(rangeEnd) },
 })
-const forbid = (role: string, key: string, rangeEnd = ''): AuthOp => ({
+const revokePermission = (role: string, key: string, rangeEnd = ''): AuthOp => ({
   kind: 'roleRevokePermission',
   role,
   key: bytes(key),
@@ -58,7 +58,7 @@ const login = (name: string, checked: number, now = 0): AuthOp => ({
 const ENABLED: readonly AuthOp[] = [
   add('root'),
   addRole('root'),
-  give('root', 'root'),
+  grantRole('root', 'root'),
   { kind: 'enable' },
 ]
 
@@ -132,17 +132,32 @@ describe('users and roles', () => {
     [
       'granting a role to an unknown user',
       [addRole('r')],
-      give('a', 'r'),
+      grantRole('a', 'r'),
       'etcdserver: user name not found',
     ],
-    ['granting an unknown role', [add('a')], give('a', 'r'), 'etcdserver: role name not found'],
-    ['granting the root role before it exists', [add('a')], give('a', 'root'), ''],
-    ['granting a role twice', [add('a'), addRole('r'), give('a', 'r')], give('a', 'r'), ''],
-    ['revoking a role from an unknown user', [], take('a', 'r'), 'etcdserver: user name not found'],
+    [
+      'granting an unknown role',
+      [add('a')],
+      grantRole('a', 'r'),
+      'etcdserver: role name not found',
+    ],
+    ['granting the root role before it exists', [add('a')], grantRole('a', 'root'), ''],
+    [
+      'granting a role twice',
+      [add('a'), addRole('r'), grantRole('a', 'r')],
+      grantRole('a', 'r'),
+      '',
+    ],
+    [
+      'revoking a role from an unknown user',
+      [],
+      revokeRole('a', 'r'),
+      'etcdserver: user name not found',
+    ],
     [
       'revoking a role that was not granted',
       [add('a')],
-      take('a', 'r'),
+      revokeRole('a', 'r'),
       'etcdserver: role is not granted to the user',
     ],
     [
@@ -154,31 +169,31 @@ describe('users and roles', () => {
     [
       'granting a permission on an empty key',
       [addRole('r')],
-      permit('r', ''),
+      grantPermission('r', ''),
       'etcdserver: invalid auth management',
     ],
     [
       'granting a permission on an inverted range',
       [addRole('r')],
-      permit('r', 'b', 'a'),
+      grantPermission('r', 'b', 'a'),
       'etcdserver: invalid auth management',
     ],
     [
       'granting a permission to an unknown role',
       [],
-      permit('r', 'a'),
+      grantPermission('r', 'a'),
       'etcdserver: role name not found',
     ],
     [
       'revoking a permission from an unknown role',
       [],
-      forbid('r', 'a'),
+      revokePermission('r', 'a'),
       'etcdserver: role name not found',
     ],
     [
       'revoking a permission with a different range',
-      [addRole('r'), permit('r', 'a', 'b')],
-      forbid('r', 'a'),
+      [addRole('r'), grantPermission('r', 'a', 'b')],
+      revokePermission('r', 'a'),
       'etcdserver: permission is not granted to the role',
     ],
     [
@@ -209,7 +224,7 @@ describe('users and roles', () => {
     [
       'revoking the root role from root',
       ENABLED,
-      take('root', 'root'),
+      revokeRole('root', 'root'),
       'etcdserver: invalid auth management',
     ],
     [
@@ -231,19 +246,19 @@ describe('users and roles', () => {
   it('the auth revision starts at 1 and increases with every change except no-ops and enabling auth', () => {
     const f = new Fixture()
     const revisions = [f.auth.revision]
-    const course = [
+    const steps = [
       ...ENABLED,
       add('a'),
       addRole('r'),
-      give('a', 'r'),
-      give('a', 'r'),
-      permit('r', 'k'),
-      permit('r', 'k'),
+      grantRole('a', 'r'),
+      grantRole('a', 'r'),
+      grantPermission('r', 'k'),
+      grantPermission('r', 'k'),
     ]
     for (const op of [
-      ...course,
-      forbid('r', 'k'),
-      take('a', 'r'),
+      ...steps,
+      revokePermission('r', 'k'),
+      revokeRole('a', 'r'),
       { kind: 'disable' },
       { kind: 'disable' },
     ] as AuthOp[]) {
@@ -261,22 +276,28 @@ describe('users and roles', () => {
       fc.property(fc.array(fc.tuple(key, key)), keysOf('abcdefgh'), (ranges, keys) => {
         const grants = ranges
           .filter(([from, to]) => from < to)
-          .map((range) => permit('r', ...range))
+          .map((range) => grantPermission('r', ...range))
         const { auth } = new Fixture([
           ...ENABLED.slice(0, -1),
-          ...[add('ann'), addRole('r'), give('ann', 'r'), ...grants, { kind: 'enable' } as const],
+          ...[
+            add('ann'),
+            addRole('r'),
+            grantRole('ann', 'r'),
+            ...grants,
+            { kind: 'enable' } as const,
+          ],
         ])
-        const who = { user: 'ann', revision: auth.revision }
+        const identity = { user: 'ann', revision: auth.revision }
         const sorted = keys.toSorted().map(bytes)
-        let looks = 0
+        let lookups = 0
         const next = (from: Uint8Array) => {
-          looks++
+          lookups++
           return sorted.find((one) => Buffer.compare(one, from) >= 0) ?? null
         }
-        const each = sorted.map((one) => auth.checkRange(who, one, bytes(''), 'write'))
-        const result = auth.checkKeys(who, next, 'write')
+        const each = sorted.map((one) => auth.checkRange(identity, one, bytes(''), 'write'))
+        const result = auth.checkKeys(identity, next, 'write')
         expect(result).toBe(each.find((one) => one !== AuthResult.Ok) ?? AuthResult.Ok)
-        expect(looks).toBeLessThanOrEqual(grants.length + 1)
+        expect(lookups).toBeLessThanOrEqual(grants.length + 1)
         outcomes.add(result)
       }),
       { numRuns: RUNS },
@@ -290,9 +311,9 @@ describe('users and roles', () => {
       add('b'),
       addRole('r'),
       addRole('s'),
-      give('a', 's'),
-      give('a', 'r'),
-      give('b', 's'),
+      grantRole('a', 's'),
+      grantRole('a', 'r'),
+      grantRole('b', 's'),
     ])
     expect(f.auth.user('a')?.roles).toEqual(['r', 's'])
     f.do({ kind: 'roleDelete', role: 's' })
@@ -310,18 +331,18 @@ describe('users and roles', () => {
   it('a grant replaces the permission on the same range, and the root role always permits everything', () => {
     const f = new Fixture([
       addRole('r'),
-      permit('r', 'b', '', 0),
-      permit('r', 'a', 'c', 1),
-      permit('r', 'b', '', 2),
+      grantPermission('r', 'b', '', 0),
+      grantPermission('r', 'a', 'c', 1),
+      grantPermission('r', 'b', '', 2),
       addRole('root'),
     ])
-    const shown = (all: readonly Permission[] | null) =>
+    const summarize = (all: readonly Permission[] | null) =>
       all?.map((p) => [p.type, String.fromCharCode(...p.key), String.fromCharCode(...p.rangeEnd)])
-    expect(shown(f.auth.role('r'))).toEqual([
+    expect(summarize(f.auth.role('r'))).toEqual([
       [1, 'a', 'c'],
       [2, 'b', ''],
     ])
-    expect(shown(f.auth.role('root'))).toEqual([[2, '', '\0']])
+    expect(summarize(f.auth.role('root'))).toEqual([[2, '', '\0']])
     expect(f.auth.role('none')).toBe(null)
   })
 })
@@ -373,13 +394,13 @@ describe('tokens', () => {
       f.do(login(name, f.auth.revision, now))
       return `secret.${f.index}`
     }
-    const theirs = ['root', 'ann'].map((name) => logIn(name, 0))
+    const otherTokens = ['root', 'ann'].map((name) => logIn(name, 0))
     const mids = Array.from({ length: 100 }, (_, i) => logIn('mid', i))
     for (let i = 0; i < MAX_TOKENS + 2 * TOKEN_SWEEP_BATCH; i++) logIn('low', 1000 + i)
     const last = logIn('low', 20_000)
-    const left = (tokens: readonly string[]) =>
+    const countValid = (tokens: readonly string[]) =>
       tokens.filter((token) => f.auth.token(token, 20_001) !== null).length
-    expect([left(theirs), left(mids), left([last])]).toEqual([2, 100, 1])
+    expect([countValid(otherTokens), countValid(mids), countValid([last])]).toEqual([2, 100, 1])
     const count = () => readAuthRows(f.sql).filter((row) => row.kind === 3).length
     expect(count()).toBeGreaterThan(MAX_TOKENS - TOKEN_SWEEP_BATCH)
     expect(count()).toBeLessThanOrEqual(MAX_TOKENS)
@@ -394,8 +415,8 @@ describe('tokens', () => {
       f.do(login(names[i % 10] as string, f.auth.revision, i))
       tokens.push(`secret.${f.index}`)
     }
-    const gone = tokens.flatMap((token, i) => (f.auth.token(token, 20_000) === null ? [i] : []))
-    expect(gone).toEqual(Array.from({ length: TOKEN_SWEEP_BATCH }, (_, i) => i))
+    const evicted = tokens.flatMap((token, i) => (f.auth.token(token, 20_000) === null ? [i] : []))
+    expect(evicted).toEqual(Array.from({ length: TOKEN_SWEEP_BATCH }, (_, i) => i))
   })
 })
 
@@ -411,13 +432,13 @@ const op: fc.Arbitrary<AuthOp> = fc.oneof(
   ),
   fc
     .tuple(fc.constantFrom('a', 'b'), fc.constantFrom('r', 's'))
-    .map(([name, role]) => give(name, role)),
+    .map(([name, role]) => grantRole(name, role)),
   fc
     .tuple(fc.constantFrom('a', 'b'), fc.constantFrom('r', 's'))
-    .map(([name, role]) => take(name, role)),
+    .map(([name, role]) => revokeRole(name, role)),
   fc
     .tuple(fc.constantFrom('r', 's'), fc.constantFrom('a', 'b'), fc.constantFrom('', 'c'))
-    .map(([r, k, e]) => permit(r, k, e)),
+    .map(([r, k, e]) => grantPermission(r, k, e)),
   fc.constantFrom(
     { kind: 'roleDelete', role: 'r' } as AuthOp,
     { kind: 'userDelete', name: 'a' } as AuthOp,
@@ -480,8 +501,8 @@ describe('members that apply the same entries', () => {
   it('return the same token to a retry, and no result once the token is gone', () => {
     const r = new Replica()
     for (const o of ENABLED) r.apply({ kind: 'auth', op: o })
-    const asked: WriteRequest = { kind: 'auth', op: login('root', r.store.auth.revision) }
-    const outcome = r.apply(asked, 1000, requestIdOf(9))
+    const write: WriteRequest = { kind: 'auth', op: login('root', r.store.auth.revision) }
+    const outcome = r.apply(write, 1000, requestIdOf(9))
     expect(outcome.token).toBe(`secret.${r.store.appliedIndex}`)
     const recent = r.store.recent(requestIdOf(9))
     if (recent === null) throw new Error('forgotten')
@@ -497,7 +518,7 @@ describe('members that apply the same entries', () => {
 
 describe('a snapshot', () => {
   /** Transfers a snapshot in chunks of `rows` rows, calling `between` after each. */
-  function carry(
+  function transfer(
     sender: Replica,
     receiver: Replica,
     incremental: boolean,
@@ -558,9 +579,9 @@ describe('a snapshot', () => {
             if (receiver.store.appliedIndex === sender.store.appliedIndex) return
           }
           let n = 0
-          carry(sender, receiver, incremental, rows, () => {
-            const asked = later[n++]
-            if (asked !== undefined) sender.apply(asked)
+          transfer(sender, receiver, incremental, rows, () => {
+            const write = later[n++]
+            if (write !== undefined) sender.apply(write)
             receiver.crash()
             if (receiver.store.importing !== null) expect(readAuthRows(receiver.sql)).toEqual(old)
           })

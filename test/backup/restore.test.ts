@@ -28,7 +28,7 @@ import { bytes } from '../harness/encoding.ts'
 type Pairs = readonly (readonly [Uint8Array, Uint8Array])[]
 type Buckets = Readonly<Record<string, Pairs>>
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const OPTIONS: RestoreOptions = {
   bump: 0,
   storageVersion: '3.7.0',
@@ -60,7 +60,7 @@ function key({
   sub = 0,
   created = 2n,
   version = 1n,
-  value = NOTHING,
+  value = EMPTY,
 }: KeyFields): Pairs[number] {
   return [
     revisionBytes(revision(main), sub),
@@ -68,7 +68,7 @@ function key({
   ]
 }
 
-function fileOf(buckets: Buckets): Uint8Array {
+function buildFile(buckets: Buckets): Uint8Array {
   const all = Object.entries({ key: [key({})], meta: [], ...buckets }).sort(([a], [b]) =>
     a < b ? -1 : 1,
   )
@@ -87,7 +87,7 @@ function fileOf(buckets: Buckets): Uint8Array {
 }
 
 /** Returns all restore chunks of a file. Throws if the file is invalid. */
-async function taken(file: Uint8Array, bump = 0): Promise<Uint8Array[]> {
+async function readChunks(file: Uint8Array, bump = 0): Promise<Uint8Array[]> {
   const reader = await Reader.open(
     async (offset, length) => file.subarray(offset, offset + length),
     file.length,
@@ -106,7 +106,7 @@ const lease = (ttl: number): Buckets => ({
 const auth = (revision: number): Buckets => ({
   auth: [[bytes('authRevision'), uint64Bytes(BigInt(revision))]],
 })
-const last = 2 ** 31 - 1
+const MAX_SUB_REVISION = 2 ** 31 - 1
 
 describe('a restore accepts', () => {
   it.each<[string, Buckets, number?]>([
@@ -117,14 +117,14 @@ describe('a restore accepts', () => {
     ['a bump to the highest allowed revision', {}, MAX_RESTORED_REVISION - 2],
     ['the highest allowed auth revision', auth(MAX_RESTORED_REVISION)],
     ['the longest lease TTL', lease(MAX_LEASE_TTL)],
-    ['the highest sub-revision', { key: [key({ sub: last })] }],
+    ['the highest sub-revision', { key: [key({ sub: MAX_SUB_REVISION })] }],
     ['the largest value', { key: [key({ value: new Uint8Array(MAX_REQUEST_BYTES - 1) })] }],
     [
       'a large unused entry in the meta bucket',
       { meta: [[bytes('x'), new Uint8Array(5_000_000)]] },
     ],
   ])('%s', async (_, buckets, bump = 0) => {
-    expect((await taken(fileOf(buckets), bump)).length).toBeGreaterThan(0)
+    expect((await readChunks(buildFile(buckets), bump)).length).toBeGreaterThan(0)
   })
 })
 
@@ -134,7 +134,7 @@ describe('a restore rejects', () => {
     ['the largest safe integer as a revision', { key: [key({ main: Number.MAX_SAFE_INTEGER })] }],
     [
       'a revision above the largest safe integer',
-      { key: [[concat([uint64Bytes(2n ** 53n), bytes('_'), uint64Bytes(0n)]), NOTHING]] },
+      { key: [[concat([uint64Bytes(2n ** 53n), bytes('_'), uint64Bytes(0n)]), EMPTY]] },
     ],
     ['a bump past the limit', {}, MAX_RESTORED_REVISION - 1],
     [
@@ -151,7 +151,7 @@ describe('a restore rejects', () => {
       'a key with more versions than there are revisions',
       { key: [key({ version: 2n ** 53n - 1n })] },
     ],
-    ['a sub-revision above the limit', { key: [key({ sub: last + 1 })] }],
+    ['a sub-revision above the limit', { key: [key({ sub: MAX_SUB_REVISION + 1 })] }],
     ['a lease TTL above the limit', lease(MAX_LEASE_TTL + 1)],
     [
       'a value larger than any request',
@@ -179,13 +179,13 @@ describe('a restore rejects', () => {
       'a role with malformed permissions',
       { authRoles: [[bytes('r'), message({ 1: bytes('r'), 2: damaged })]] },
     ],
-    ['a malformed alarm', { alarm: [[damaged, NOTHING]] }],
+    ['a malformed alarm', { alarm: [[damaged, EMPTY]] }],
     [
       'too many alarms',
       {
         alarm: Array.from(
           { length: MAX_ALARMS + 1 },
-          (_, i) => [message({ 1: BigInt(i + 128), 2: 1n }), NOTHING] as const,
+          (_, i) => [message({ 1: BigInt(i + 128), 2: 1n }), EMPTY] as const,
         ).sort(([a], [b]) => Buffer.compare(a, b)),
       },
     ],
@@ -195,52 +195,52 @@ describe('a restore rejects', () => {
       { cluster: [[bytes('downgrade'), bytes('{"target-version":"x","enabled":true}')]] },
     ],
   ])('%s', async (_, buckets, bump = 0) => {
-    await expect(taken(fileOf(buckets), bump)).rejects.toThrow(SnapshotError)
+    await expect(readChunks(buildFile(buckets), bump)).rejects.toThrow(SnapshotError)
   })
 
   it('a page too large to read into memory', async () => {
     await expect(
-      taken(fileOf({ meta: [[bytes('x'), new Uint8Array(RESTORE_PAGE_BYTES)]] })),
+      readChunks(buildFile({ meta: [[bytes('x'), new Uint8Array(RESTORE_PAGE_BYTES)]] })),
     ).rejects.toThrow(FormatError)
   })
 
   it('a revision that has both a value and a tombstone', async () => {
-    const [place, content] = key({})
-    const twice = fileOf({
+    const [revisionKey, content] = key({})
+    const twice = buildFile({
       key: [
-        [place, content],
-        [concat([place, bytes('t')]), content],
+        [revisionKey, content],
+        [concat([revisionKey, bytes('t')]), content],
       ],
     })
-    await expect(taken(twice)).rejects.toThrow(SnapshotError)
+    await expect(readChunks(twice)).rejects.toThrow(SnapshotError)
   })
 
   it('a version that is newer than the last one in the file', async () => {
     const value = new Uint8Array(3000)
-    const file = fileOf({ key: [2, 3].map((main) => key({ main, value })) })
-    expect((await taken(file)).length).toBeGreaterThan(0)
+    const file = buildFile({ key: [2, 3].map((main) => key({ main, value })) })
+    expect((await readChunks(file)).length).toBeGreaterThan(0)
     // Empty the second of the two leaves, each of which holds one version.
     new DataView(file.buffer).setUint16(3 * PAGE_BYTES + 10, 0, true)
-    await expect(taken(file)).rejects.toThrow(SnapshotError)
+    await expect(readChunks(file)).rejects.toThrow(SnapshotError)
   })
 
   it('too many buckets', async () => {
     const many = Object.fromEntries(
       Array.from({ length: RESTORE_BUCKETS }, (_, i) => [`b${i}`, []]),
     )
-    await expect(taken(fileOf(many))).rejects.toThrow(FormatError)
+    await expect(readChunks(buildFile(many))).rejects.toThrow(FormatError)
   })
 })
 
 it('users and roles are restored in chunks, like keys', async () => {
-  const many = (make: (name: Uint8Array) => Uint8Array): Pairs =>
+  const many = (encode: (name: Uint8Array) => Uint8Array): Pairs =>
     Array.from({ length: 3000 }, (_, i) => {
       const name = bytes(`n${String(i).padStart(5, '0')}`)
-      return [name, make(name)]
+      return [name, encode(name)]
     })
   const users = many((name) => message({ 1: name, 2: new Uint8Array(1000) }))
   const roles = many((name) => message({ 1: name }))
-  const chunks = await taken(fileOf({ authUsers: users, authRoles: roles }))
+  const chunks = await readChunks(buildFile({ authUsers: users, authRoles: roles }))
   expect(chunks.length).toBeGreaterThan(6000 / OPTIONS.chunkRows)
   for (const chunk of chunks)
     expect(chunk.length).toBeLessThan(RESTORE_CHUNK_BYTES + 2 * PAGE_BYTES)

@@ -7,7 +7,7 @@ import fc from '../harness/fast-check.ts'
 type Pairs = readonly (readonly [Uint8Array, Uint8Array])[]
 
 /** Builds a complete file by running both passes. */
-function fileOf(buckets: Readonly<Record<string, Pairs>>): Uint8Array {
+function buildFile(buckets: Readonly<Record<string, Pairs>>): Uint8Array {
   const sizes = layout()
   for (const [name, pairs] of Object.entries(buckets)) {
     sizes.bucket(name)
@@ -29,7 +29,7 @@ function open(file: Uint8Array): Promise<Reader> {
   return Reader.open(async (offset, length) => file.subarray(offset, offset + length), file.length)
 }
 
-async function contentOf(file: Uint8Array): Promise<Record<string, Pairs>> {
+async function readContent(file: Uint8Array): Promise<Record<string, Pairs>> {
   const reader = await open(file)
   const content: Record<string, Pairs> = {}
   for (const name of reader.buckets) {
@@ -50,7 +50,7 @@ function numbered(count: number, keyBytes: number, valueBytes: number): Pairs {
 }
 
 /** Comparing strings is about a thousand times faster than comparing byte arrays. */
-function textOf(list: Pairs): string[] {
+function toStrings(list: Pairs): string[] {
   return list.map(
     ([key, value]) =>
       `${Buffer.from(key).toString('hex')} ${Buffer.from(value).toString('base64')}`,
@@ -73,7 +73,7 @@ describe('writing and reading a file', () => {
       fc.asyncProperty(
         fc.dictionary(fc.stringMatching(/^[a-z][a-z_]{0,11}$/), pairs, { maxKeys: 6 }),
         async (buckets) => {
-          expect(await contentOf(fileOf(buckets))).toEqual({ ...buckets })
+          expect(await readContent(buildFile(buckets))).toEqual({ ...buckets })
         },
       ),
       { numRuns: 200 },
@@ -92,9 +92,9 @@ describe('writing and reading a file', () => {
     ['three levels of branches', numbered(4000, 900, 900), 2000 + 500 + 125 + 32 + 8 + 2 + 1],
   ]
   test.each(cases)('%s', async (_, list, pages) => {
-    const file = fileOf({ key: list })
+    const file = buildFile({ key: list })
     expect(file.length / PAGE_BYTES).toBe(2 + pages + 1)
-    expect(textOf((await contentOf(file)).key ?? [])).toEqual(textOf(list))
+    expect(toStrings((await readContent(file)).key ?? [])).toEqual(toStrings(list))
   })
 
   test('emits pages as they fill, buffering at most one per level', () => {
@@ -126,7 +126,7 @@ describe('a file written by etcd', () => {
   const file = new Uint8Array(readFileSync(new URL('golden/etcd.db', import.meta.url)))
 
   test('is read bucket by bucket, skipping free pages', async () => {
-    const content = await contentOf(file.subarray(0, file.length - 32))
+    const content = await readContent(file.subarray(0, file.length - 32))
     expect(
       Object.fromEntries(Object.entries(content).map(([name, list]) => [name, list.length])),
     ).toEqual({
@@ -148,7 +148,7 @@ describe('a file written by etcd', () => {
       const broken = file.slice()
       broken[at] = (broken[at] ?? 0) ^ 0xff
       try {
-        await contentOf(broken)
+        await readContent(broken)
       } catch (e) {
         expect(e).toBeInstanceOf(FormatError)
       }
@@ -156,16 +156,16 @@ describe('a file written by etcd', () => {
   })
 
   test('is rejected if two entries overlap, which would let a small file expand without bound', async () => {
-    const shared = fileOf({ key: numbered(2, 17, 100) })
+    const shared = buildFile({ key: numbered(2, 17, 100) })
     const view = new DataView(shared.buffer)
     // The offset of the second element's key position, in the first leaf.
     const at = 2 * PAGE_BYTES + 16 + 16 + 4
     view.setUint32(at, view.getUint32(at, true) - 100, true)
-    await expect(contentOf(shared)).rejects.toThrow(FormatError)
+    await expect(readContent(shared)).rejects.toThrow(FormatError)
   })
 
   test('is rejected if it is truncated', async () => {
-    await expect(contentOf(file.subarray(0, 8192))).rejects.toThrow(FormatError)
-    await expect(contentOf(new Uint8Array(0))).rejects.toThrow(FormatError)
+    await expect(readContent(file.subarray(0, 8192))).rejects.toThrow(FormatError)
+    await expect(readContent(new Uint8Array(0))).rejects.toThrow(FormatError)
   })
 })

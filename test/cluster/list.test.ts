@@ -21,7 +21,7 @@ import { clusterId } from '../../src/types.ts'
 const initialMembers = (...names: string[]): InitialMember[] =>
   names.map((name) => ({ name, region: 'wnam', clientUrl: '' }))
 let ids = 0n
-const make = (
+const create = (
   name: string,
   members = initialMembers('m1', 'm2', 'm3'),
   id = ++ids,
@@ -34,23 +34,23 @@ const make = (
 })
 const remove = (name: string): ListChange => ({ kind: 'remove', name })
 const ready = (generation: number): ListChange => ({ kind: 'ready', generation })
-const told = (
+const deletionRound = (
   generation: number,
   wiped: string[],
   found: string[] = [],
-  tries = 0,
+  attempts = 0,
   next = 0,
 ): ListChange => ({
   kind: 'deletionRound',
   generation,
   wiped,
   found,
-  attempts: tries,
+  attempts,
   next,
 })
 
 /** Applies the changes in order, round-tripping each through its log encoding. */
-function applied(list: ClusterList, ...changes: ListChange[]): ClusterList {
+function applyChanges(list: ClusterList, ...changes: ListChange[]): ClusterList {
   for (const change of changes) {
     const logged = listChangeFromWire(quorate.member.ClusterChange.decode(encodeListChange(change)))
     expect(listErrorFromCode(checkListChange(list, logged), logged)?.message).toBeUndefined()
@@ -59,18 +59,18 @@ function applied(list: ClusterList, ...changes: ListChange[]): ClusterList {
   return list
 }
 
-function refused(list: ClusterList, change: ListChange): string | undefined {
+function errorMessage(list: ClusterList, change: ListChange): string | undefined {
   const reason = checkListChange(list, change)
   return listErrorFromCode(reason, change)?.message
 }
 
 test('a cluster is listed before it is ready, and gets a new generation even under a reused name', () => {
-  let list = applied(NO_CLUSTERS, make('prod'), make('a'))
+  let list = applyChanges(NO_CLUSTERS, create('prod'), create('a'))
   expect(list.clusters.map(({ name, generation, ready }) => [name, generation, ready])).toEqual([
     ['a', 2, false],
     ['prod', 1, false],
   ])
-  list = applied(list, ready(1), remove('prod'), make('prod'), ready(3))
+  list = applyChanges(list, ready(1), remove('prod'), create('prod'), ready(3))
   expect(list.clusters.map(({ name, generation, ready }) => [name, generation, ready])).toEqual([
     ['a', 2, false],
     ['prod', 3, true],
@@ -85,38 +85,38 @@ test('a cluster is listed before it is ready, and gets a new generation even und
 })
 
 describe('validating a change', () => {
-  const list = applied(
+  const list = applyChanges(
     NO_CLUSTERS,
-    make('made', undefined, 100n),
+    create('made', undefined, 100n),
     ready(1),
-    make('half', undefined, 200n),
-    make('gone', undefined, 300n),
+    create('half', undefined, 200n),
+    create('gone', undefined, 300n),
     remove('gone'),
   )
   test.each([
-    ['creating a cluster that exists', make('made'), 'quorate: cluster made exists'],
-    ['retrying a creation', make('made', undefined, 100n), undefined],
+    ['creating a cluster that exists', create('made'), 'quorate: cluster made exists'],
+    ['retrying a creation', create('made', undefined, 100n), undefined],
     [
       'resuming a creation with different members',
-      make('half', initialMembers('m1')),
+      create('half', initialMembers('m1')),
       'quorate: cluster half is being made with other members or regions: ask for those again, or for none, or delete it',
     ],
-    ['resuming a creation with the same members', make('half'), undefined],
+    ['resuming a creation with the same members', create('half'), undefined],
     [
       'retrying the creation of a cluster that was since deleted',
-      make('gone', undefined, 300n),
+      create('gone', undefined, 300n),
       'quorate: the cluster was deleted while it was being made',
     ],
-    ['reusing the name of a deleted cluster', make('gone'), undefined],
-    ['creating the default cluster', make('default'), 'quorate: no list of clusters changes so'],
+    ['reusing the name of a deleted cluster', create('gone'), undefined],
+    ['creating the default cluster', create('default'), 'quorate: no list of clusters changes so'],
     [
       'creating a cluster with an invalid name',
-      make('A'),
+      create('A'),
       'quorate: no list of clusters changes so',
     ],
     [
       'creating a cluster without members',
-      make('b', []),
+      create('b', []),
       'quorate: no list of clusters changes so',
     ],
     [
@@ -130,19 +130,19 @@ describe('validating a change', () => {
       'quorate: there is no cluster b: POST /clusters/b makes one',
     ],
     ['deleting a cluster twice', remove('gone'), undefined],
-  ] as const)('%s', (_, change, message) => expect(refused(list, change)).toBe(message))
+  ] as const)('%s', (_, change, message) => expect(errorMessage(list, change)).toBe(message))
 
   test(`rejects more than ${MAX_CLUSTERS} clusters until one is fully deleted`, () => {
     let list = NO_CLUSTERS
     for (let i = 0; i < MAX_CLUSTERS; i++)
-      list = applyListChange(list, make(`c${i}`, initialMembers('m1')))
-    expect(refused(list, make('more'))).toBe('quorate: too many clusters')
-    list = applied(list, remove('c0'))
-    expect(refused(list, make('more')), 'its member has not been wiped yet').toBe(
+      list = applyListChange(list, create(`c${i}`, initialMembers('m1')))
+    expect(errorMessage(list, create('more'))).toBe('quorate: too many clusters')
+    list = applyChanges(list, remove('c0'))
+    expect(errorMessage(list, create('more')), 'its member has not been wiped yet').toBe(
       'quorate: too many clusters',
     )
-    list = applied(list, told(1, ['c0.1/m1']))
-    expect(refused(list, make('more'))).toBeUndefined()
+    list = applyChanges(list, deletionRound(1, ['c0.1/m1']))
+    expect(errorMessage(list, create('more'))).toBeUndefined()
   })
 
   test(`rejects clusters that would make the list too large for a row`, () => {
@@ -153,8 +153,8 @@ describe('validating a change', () => {
       clientUrl: '',
     }))
     let list = NO_CLUSTERS
-    for (let i = 0; refused(list, make(long(i), members)) === undefined; i++)
-      list = applyListChange(list, make(long(i), members))
+    for (let i = 0; errorMessage(list, create(long(i), members)) === undefined; i++)
+      list = applyListChange(list, create(long(i), members))
     expect(list.clusters.length).toBeLessThan(MAX_CLUSTERS)
     const bytes = encodeList(list).length
     expect(bytes).toBeGreaterThan(0.9 * MAX_CLUSTER_LIST_BYTES)
@@ -167,15 +167,15 @@ describe('validating a change', () => {
         { length: 9 },
         (_, i) => `${long(generation)}/${long(i)}.0123456789abcdef`,
       )
-      list = applyListChange(list, told(generation, [], found, 1, 1_800_000_000_000))
+      list = applyListChange(list, deletionRound(generation, [], found, 1, 1_800_000_000_000))
     }
     expect(encodeList(list).length).toBeLessThan(1_950_000)
   })
 })
 
 test('a deleted cluster stays listed until all its members are wiped, including those discovered later', () => {
-  let list = applied(NO_CLUSTERS, make('a'), ready(1), remove('a'))
-  list = applied(list, told(1, ['a.1/m1'], ['a.1/m2', 'a.1/m4.00'], 1, 5000))
+  let list = applyChanges(NO_CLUSTERS, create('a'), ready(1), remove('a'))
+  list = applyChanges(list, deletionRound(1, ['a.1/m1'], ['a.1/m2', 'a.1/m4.00'], 1, 5000))
   expect(list.deleted).toMatchObject([{ attempts: 1, next: 5000 }])
   expect(list.deleted[0]?.objects).toEqual([
     { object: 'a.1/m1', wiped: true },
@@ -184,11 +184,11 @@ test('a deleted cluster stays listed until all its members are wiped, including 
     { object: 'a.1/m4.00', wiped: false },
   ])
   // The same entry again, as written by a leader that did not see the first one.
-  list = applied(list, told(1, ['a.1/m1'], ['a.1/m2', 'a.1/m4.00'], 1, 5000))
-  list = applied(list, remove('a'))
+  list = applyChanges(list, deletionRound(1, ['a.1/m1'], ['a.1/m2', 'a.1/m4.00'], 1, 5000))
+  list = applyChanges(list, remove('a'))
   expect(list.deleted, 'a repeated delete resets the attempts').toMatchObject([
     { attempts: 0, next: 0 },
   ])
-  list = applied(list, told(1, ['a.1/m2', 'a.1/m3', 'a.1/m4.00'], ['a.1/m1']))
+  list = applyChanges(list, deletionRound(1, ['a.1/m2', 'a.1/m3', 'a.1/m4.00'], ['a.1/m1']))
   expect(list).toEqual({ lastGeneration: 1, clusters: [], deleted: [] })
 })
