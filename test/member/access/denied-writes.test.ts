@@ -1,4 +1,4 @@
-/** A write that its user may not make is rejected without a log entry. */
+/** A write that the user is not permitted to make is rejected without a log entry. */
 import { expect, test } from 'vitest'
 import { addRole, createAuthCluster, disable, grantPermission } from '../../harness/auth-cluster.ts'
 import { callOutcome, requireOk } from '../../harness/call-errors.ts'
@@ -8,7 +8,7 @@ import { type CallMetadata, del, fixedId, put, putOp, revoke, txn } from '../../
 const DENIED = '7 etcdserver: permission denied'
 const lastIndexes = (cluster: Cluster) => cluster.members.map((m) => m.inspection?.lastIndex)
 
-test('no kind of denied write reaches the log, at any member', () => {
+test('no denied write reaches the log on any member', () => {
   const { cluster, root, ann } = createAuthCluster()
   cluster.m1.as(root).grant(7, 600)
   cluster.m1.as(root).put('x', 'v', { lease: 7 })
@@ -39,7 +39,7 @@ test('no kind of denied write reaches the log, at any member', () => {
   expect(lastIndexes(cluster)).toEqual(before)
 })
 
-test('a follower that has missed the grant of a permission accepts the write', () => {
+test('a follower that has missed a permission grant still accepts the write', () => {
   const { cluster, root, ann } = createAuthCluster()
   const { leader, follower } = cluster
   follower.partition()

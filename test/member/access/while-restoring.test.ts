@@ -1,6 +1,6 @@
 /**
- * A member that is receiving its state knows nobody, and not that auth is on: it must not be the
- * one to ask for what strangers may not.
+ * A member that is installing a snapshot has no auth state and cannot tell that auth is enabled. It
+ * must not propose writes that an unauthenticated client may not make.
  */
 import { describe, expect, it } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
@@ -18,14 +18,14 @@ import {
   revoke,
 } from '../../harness/requests.ts'
 
-/** With a fourth member, which has been introduced and has no state. */
+/** Returns a cluster whose fourth member has been introduced but has no state yet. */
 function joined(): {
   readonly cluster: Cluster
   readonly root: AuthCluster['root']
   readonly late: ClusterMember
 } {
   const { cluster, root } = createAuthCluster()
-  // Nothing that comes after the introduction reaches it.
+  // Nothing reaches m4 after the introduction.
   cluster.afterEvent = (member) => {
     if (member.name === 'm4' && member.inspection?.restoring) cluster.net.latency = () => 100_000
   }
@@ -34,17 +34,17 @@ function joined(): {
   return { cluster, root, late: cluster.m4 }
 }
 
-describe('a member without its state', () => {
+describe('a member that is installing a snapshot', () => {
   it.each([
     ['a write', put('a')],
     ['a compaction', compact(1)],
-    ['a lease', grant(0, 60)],
-    ['a revoke', revoke(7)],
+    ['a lease grant', grant(0, 60)],
+    ['a lease revoke', revoke(7)],
     ['a keepalive', keepAlive(7)],
     ['an alarm', alarm(AlarmAction.Activate, AlarmType.NoSpace)],
-    ['another member', memberAdd('http://m5.weur:2380')],
-    ['a user', addUser('cat')],
-  ])('refuses %s, of strangers as of root, and says so', (_, asked) => {
+    ['a member add', memberAdd('http://m5.weur:2380')],
+    ['a user add', addUser('cat')],
+  ])('rejects %s from both anonymous clients and root', (_, asked) => {
     const { cluster, root, late } = joined()
     expect(late.inspection?.restoring).toBe(true)
     for (const who of [{}, root]) {

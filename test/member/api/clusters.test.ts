@@ -27,8 +27,8 @@ const HOUR = 3_600_000
 
 type Three = [ClusterMember, ClusterMember, ClusterMember]
 
-describe('a cluster beside the default one', () => {
-  test('has its own members, keys and id, and is on record at each member of the default cluster', () => {
+describe('a named cluster', () => {
+  test('has its own members, keys and ID, and is listed on every member of the default cluster', () => {
     const cluster = new Cluster()
     const a = addCluster(cluster, 'a')
     const b = addCluster(cluster, 'b', ['m1', 'm2', 'm3'])
@@ -53,14 +53,14 @@ describe('a cluster beside the default one', () => {
     }
   })
 
-  test('is not the place of the list', () => {
+  test('does not serve the cluster list', () => {
     const cluster = new Cluster()
     const [a1] = membersOf(cluster, addCluster(cluster, 'a')) as Three
     const said = callOutcome(() => a1.call({ method: Method.CLUSTER_LIST }))
     expect(said).toBe('9 quorate: the default cluster keeps the list of clusters')
   })
 
-  test('a watch of who was verified for this very cluster goes on after a sleep; for another it never begins', () => {
+  test('accepts a watch verified for this cluster, even after a sleep, and rejects those for others', () => {
     const cluster = new Cluster()
     const [m1] = membersOf(cluster, addCluster(cluster, 'prod')) as Three
     m1.call({ method: Method.AUTH_BOOTSTRAP, body: Buffer.from('$hash') })
@@ -80,14 +80,14 @@ describe('a cluster beside the default one', () => {
     expect(socket.received.join()).not.toContain('canceled')
   })
 
-  test('the list outlives everybody’s memory', () => {
+  test('stays listed after all members are evicted', () => {
     const cluster = new Cluster()
     addCluster(cluster, 'a')
     for (const m of defaultMembers(cluster)) m.evict()
     expect(readList(cluster).clusters.map((c) => c.name)).toEqual(['default', 'a'])
   })
 
-  test('the list comes with a snapshot', () => {
+  test('is listed on a member that catches up from a snapshot', () => {
     const cluster = Cluster.alwaysAwake(3, { log: { tailRows: 4, tailBytes: 1, rowBytes: 256 } })
     onTestFinished(() => cluster.dispose())
     const { leader, follower: behind } = cluster
@@ -103,26 +103,26 @@ describe('a cluster beside the default one', () => {
     expect(behind.replica?.clusters.list.clusters.map((c) => c.name)).toEqual(['a'])
   })
 
-  test('costs nothing while nobody calls: default and the other sleep, no alarm is set', () => {
+  test('costs nothing while idle: both clusters sleep and set no alarm', () => {
     const cluster = new Cluster()
     const [a1] = membersOf(cluster, addCluster(cluster, 'a')) as Three
     cluster.run(20_000)
     const before = [cluster.messages, cluster.alarmsSet, cluster.wakes]
     cluster.run(24 * HOUR)
     expect([cluster.messages, cluster.alarmsSet, cluster.wakes]).toEqual(before)
-    // A call to the one wakes nobody of the other.
+    // A call to one cluster does not wake the other.
     a1.put('k')
     cluster.run(20_000)
     expect(defaultMembers(cluster).every(({ node }) => node.timers === 0)).toBe(true)
     expect(cluster.wakes - (before[2] ?? 0)).toBe(3)
-    // Nor does the question where a cluster is, as an edge asks it that has just begun.
+    // Neither does the cluster lookup that a newly started edge makes.
     readList(cluster, 'a', cluster.m2)
     expect(cluster.wakes - (before[2] ?? 0)).toBe(3)
   })
 })
 
-describe('a cluster that is deleted', () => {
-  test('leaves a row at each member, which says so to callers; one of the same name has other objects', () => {
+describe('a deleted cluster', () => {
+  test('leaves a tombstone on each member, and a new cluster with its name uses new objects', () => {
     const cluster = new Cluster()
     const old = addCluster(cluster, 'prod')
     for (const m of membersOf(cluster, old)) m.put('k')
@@ -143,12 +143,12 @@ describe('a cluster that is deleted', () => {
     }
     expect(
       callOutcome(() => bootstrap(cluster, old)),
-      'a create call that was held up',
+      'a delayed create call',
     ).toBe(DELETED)
     for (const m of membersOf(cluster, fresh)) expect(m.keys('k', 'l')).toEqual([])
   })
 
-  test('leaves nothing else, though members lose their memory first and nobody calls them', () => {
+  test('leaves only tombstones, even if the members are evicted and never called again', () => {
     const cluster = new Cluster()
     const old = addCluster(cluster, 'prod')
     const members = membersOf(cluster, old)
@@ -167,13 +167,13 @@ describe('a cluster that is deleted', () => {
     expect(members.map(({ disk }) => disk.alarm)).toEqual([null, null, null])
   })
 
-  test('ends what waits, and watches with a reason', () => {
+  test('fails pending calls and closes watches with a reason', () => {
     const cluster = new Cluster()
     const old = addCluster(cluster, 'prod')
     const [, second, third] = membersOf(cluster, old) as Three
     const socket = second.watch({ create_request: { key: 'aw==' } })
     cluster.run(1000)
-    // A write that waits, since its member is alone.
+    // This write stays pending because its member is partitioned.
     second.partition()
     third.partition()
     const waiting = second.send(put('k'))
@@ -190,7 +190,7 @@ describe('a cluster that is deleted', () => {
     expect(socket.closed).not.toBeNull()
   })
 
-  test('takes along the members that were added, whom only it knew', () => {
+  test('also wipes added members that the list does not know about', () => {
     const cluster = new Cluster()
     const old = addCluster(cluster, 'prod')
     const nodes = membersOf(cluster, old)
@@ -203,7 +203,7 @@ describe('a cluster that is deleted', () => {
     for (const m of [...nodes, m4]) expect(storedNames(m)).toEqual(GONE)
   })
 
-  test('a member that was removed before is told as well', () => {
+  test('also wipes a member that was removed earlier', () => {
     const cluster = new Cluster()
     const old = addCluster(cluster, 'prod')
     const [gone, ...others] = membersOf(cluster, old) as Three
@@ -215,7 +215,7 @@ describe('a cluster that is deleted', () => {
   })
 })
 
-test('a cluster that began anew from one member is deleted with those it left behind', () => {
+test('deleting a cluster that was recovered from one member also wipes its former members', () => {
   const cluster = new Cluster()
   const record = addCluster(cluster, 'prod')
   const nodes = membersOf(cluster, record)
@@ -228,10 +228,10 @@ test('a cluster that began anew from one member is deleted with those it left be
   expect(m1.incarnation?.member).toBeDefined()
   expect(
     callOutcome(() => bootstrap(cluster, record)),
-    'a create call that was held up: it is the same cluster still',
+    'a delayed create call still refers to the same cluster',
   ).toBe('ok')
   for (const m of [m2, m3]) m.heal()
-  // Its own word, that they are none of it any more, must not reach them first.
+  // Keep m1's own removal notices from reaching them before the deletion does.
   for (const m of [m2, m3]) cluster.net.blocked.add(`${m1.object}>${m.object}`)
   const id = cluster.add('m4', { at: [m1] })
   cluster.run(10_000)
@@ -244,8 +244,8 @@ test('a cluster that began anew from one member is deleted with those it left be
 
 const MOMENTS = [0, 5, 10, 15, 20, 25, 30, 35, 40, 50, 60, 80, 100]
 
-describe('interrupted', () => {
-  test('a creation goes on where it stopped, whatever was done', () => {
+describe('cluster creation', () => {
+  test('resumes after any step', () => {
     const cluster = new Cluster()
     const first = register(cluster, 'prod')
     expect(register(cluster, 'prod')).toEqual(first)
@@ -261,7 +261,7 @@ describe('interrupted', () => {
   })
 
   test.each(MOMENTS)(
-    'a creation whose first founder dies %i ms after it was told is asked for again, and ends well',
+    'succeeds on retry if the first member crashes %i ms after the create call',
     (ms) => {
       const cluster = new Cluster()
       const record = register(cluster, 'prod')
@@ -283,7 +283,7 @@ describe('interrupted', () => {
   )
 
   test.each(MOMENTS)(
-    'a creation goes on record once, though the default cluster’s leader dies %i ms after it was asked',
+    "is recorded once if the default cluster's leader crashes %i ms after the request",
     (ms) => {
       const cluster = new Cluster()
       cluster.m1.put('k')
@@ -300,7 +300,7 @@ describe('interrupted', () => {
     },
   )
 
-  test('a creation that stopped can be taken back, and its members are never created', () => {
+  test('can be canceled halfway, and then never creates the members', () => {
     const cluster = new Cluster()
     const record = register(cluster, 'prod')
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ clusters: [], deleted: [] })
@@ -311,7 +311,7 @@ describe('interrupted', () => {
     )
   })
 
-  test('a creation whose members cannot all be reached makes nothing until they can', () => {
+  test('stores nothing until all members are reachable', () => {
     const cluster = new Cluster()
     const record = register(cluster, 'prod')
     const [m1, m2] = membersOf(cluster, record) as Three
@@ -324,7 +324,7 @@ describe('interrupted', () => {
     bootstrap(cluster, record)
   })
 
-  test('an object that is of another cluster is not made into one of this', () => {
+  test('does not take over an object that belongs to another cluster', () => {
     const cluster = new Cluster()
     const record = register(cluster, 'prod')
     const [m1] = membersOf(cluster, record) as Three
@@ -332,15 +332,15 @@ describe('interrupted', () => {
     expect(callOutcome(() => bootstrap(cluster, record))).toBe(
       '9 quorate: the first founder belongs to another cluster',
     )
-    // Nor is it wiped in the name of this one.
+    // Deleting this cluster does not wipe that object either.
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ deleted: [{ name: 'prod' }] })
     m1.put('k')
   })
 })
 
-describe('rounds of a deletion', () => {
+describe('cluster deletion', () => {
   test.each([0, 1, 2, 5, 10, 20, 40, 80, 160])(
-    'a deletion whose leader dies %i ms later ends all the same',
+    'completes if the leader crashes %i ms after it starts',
     (ms) => {
       const cluster = new Cluster()
       const record = addCluster(cluster, 'prod')
@@ -361,7 +361,7 @@ describe('rounds of a deletion', () => {
     },
   )
 
-  test('a deletion that reaches nobody but one: the others learn of it when they can be reached, and nobody is kept awake meanwhile', () => {
+  test('wipes unreachable members once they return, and lets the cluster sleep meanwhile', () => {
     const cluster = new Cluster()
     const record = addCluster(cluster, 'prod')
     const [, m2, m3] = membersOf(cluster, record) as Three
@@ -385,7 +385,7 @@ describe('rounds of a deletion', () => {
     for (const m of membersOf(cluster, fresh)) expect(m.keys('k', 'l')).toEqual([])
   })
 
-  test('the rounds outlive the memory of all, and the leader', () => {
+  test('continues after all members are evicted and the leader is lost', () => {
     const cluster = new Cluster()
     const record = addCluster(cluster, 'prod')
     const [, m2] = membersOf(cluster, record) as Three
@@ -400,7 +400,7 @@ describe('rounds of a deletion', () => {
     expect(storedNames(m2)).toEqual(GONE)
   })
 
-  test(`after ${WIPE_ATTEMPTS} rounds in vain nothing is armed any more, and who asks again gets one more`, () => {
+  test(`stops after ${WIPE_ATTEMPTS} failed rounds, and resumes when it is requested again`, () => {
     const cluster = new Cluster()
     const record = addCluster(cluster, 'prod')
     const [, m2] = membersOf(cluster, record) as Three
@@ -421,13 +421,13 @@ describe('rounds of a deletion', () => {
     expect(storedNames(m2)).toEqual(GONE)
   })
 
-  test('a member that nobody told, and that a lease wakes, hears of it from the others', () => {
+  test('reaches a missed member through its peers when a lease wakes it', () => {
     const cluster = new Cluster()
     const record = addCluster(cluster, 'prod')
     const [m1, m2] = membersOf(cluster, record) as Three
     m1.grant(0, 600)
     cluster.run(20_000)
-    // The default cluster can't reach it, its own can.
+    // Only the members of its own cluster can reach m2.
     m2.partition(defaultMembers(cluster))
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ deleted: [{ name: 'prod' }] })
     expect(storedNames(m2).length).toBeGreaterThan(1)

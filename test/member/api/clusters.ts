@@ -1,6 +1,6 @@
 /**
- * Creates and deletes clusters next to the default one. Each of the edge's steps is a function, so
- * that a test can stop after any of them. All members live in the default cluster's `Cluster`.
+ * Creates and deletes named clusters. Each of the edge's steps is a separate function, so that a
+ * test can stop after any of them. All members live in the default cluster's `Cluster`.
  */
 import type { ClusterList, ClusterRecord, ListChange } from '../../../src/cluster/list.ts'
 import { decodeList, encodeListChange } from '../../../src/cluster/list-wire.ts'
@@ -17,18 +17,18 @@ import type { ICall } from '../../harness/sim-member.ts'
 
 const NAMES = ['m1', 'm2', 'm3']
 
-/** The members of the default cluster, which holds the cluster list. */
+/** Returns the members of the default cluster, which holds the cluster list. */
 export function defaultMembers(cluster: Cluster): ClusterMember[] {
   return cluster.members.filter(({ object }) => object.startsWith('default/'))
 }
 
-/** The initial members of a listed cluster. */
+/** Returns the initial members of a listed cluster. */
 export function membersOf(cluster: Cluster, record: ClusterRecord): ClusterMember[] {
   const key = objectPrefix(record.name, record.generation)
   return record.initialMembers.map(({ name }) => cluster.object(`${key}/${name}`))
 }
 
-/** A member that was added to a listed cluster later. */
+/** Returns a member that was added to a listed cluster later. */
 export function addedMember(
   cluster: Cluster,
   record: ClusterRecord,
@@ -44,12 +44,12 @@ export function register(cluster: Cluster, name: string, names = NAMES): Cluster
   return askForList(cluster, listChange(making(name, names))).clusters[0] as ClusterRecord
 }
 
-/** Step 2: tells its first member to create it. */
+/** Step 2: asks the first member to bootstrap the cluster. */
 export function bootstrap(cluster: Cluster, record: ClusterRecord): void {
   membersOf(cluster, record)[0]?.call(creation(record))
 }
 
-/** Step 3: marks it as ready in the list. */
+/** Step 3: marks the cluster as ready in the list. */
 export function markReady(cluster: Cluster, { generation }: ClusterRecord): void {
   askForList(cluster, listChange({ kind: 'ready', generation }))
 }
@@ -67,7 +67,7 @@ export function deleteCluster(cluster: Cluster, name: string): ClusterList {
   return askForList(cluster, listChange({ kind: 'remove', name }))
 }
 
-/** The list, or its entry for `name`. Linearizable, unless it is read from the member `at`. */
+/** Returns the list, or its entry for `name`. The read is linearizable unless `at` is given. */
 export function readList(cluster: Cluster, name = '', at?: ClusterMember): ClusterList {
   return at === undefined
     ? askForList(cluster, { method: Method.CLUSTER_LIST, body: bytes(name) })
@@ -78,7 +78,7 @@ function askForList(cluster: Cluster, request: ICall, at = defaultMembers(cluste
   return decodeList(requireOk(cluster.callWithFailover(request, at)).body ?? bytes(''))
 }
 
-/** What an object stores: the names of its tables, and of the rows in `member`. */
+/** Returns the names of an object's tables and of the rows in its `member` table. */
 export function storedNames({ disk }: ClusterMember): string[] {
   const tables = [
     ...disk.query(
@@ -95,13 +95,13 @@ export function listChange(change: ListChange, about: ICall = {}): ICall {
   return { ...about, method: Method.CLUSTER_CHANGE, body: encodeListChange(change) }
 }
 
-/** The change that adds a cluster to the list. */
+/** Builds the change that adds a cluster to the list. */
 export function making(name: string, names: readonly string[] = NAMES): ListChange {
   const initialMembers = names.map((member) => ({ name: member, region: 'wnam', clientUrl: '' }))
   return { kind: 'make', name, id: clusterId(0n), restored: false, initialMembers }
 }
 
-/** The call that makes a cluster's first member create it. */
+/** Builds the call that bootstraps a cluster at its first member. */
 export function creation({ name: cluster, generation, id, initialMembers }: ClusterRecord): ICall {
   const named = initialMembers.map((f) => ({
     ...f,

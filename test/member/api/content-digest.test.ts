@@ -6,7 +6,7 @@ const digest = (value: unknown) => hexOf(contentDigest(value))
 const bytes = (...all: number[]) => new Uint8Array(all)
 const long = (last: number) => new Uint8Array(70_000).fill(1).with(69_999, last)
 
-it('is another for whatever says something else', () => {
+it('different content has different digests', () => {
   const all = [
     ...[null, false, true, 0, 1, 1n, '1', '', [], [[]], {}, [1, 2], [[1], 2], [1, [2]], ['1', '2']],
     ...[bytes(), bytes(1), bytes(0x31), [bytes(1), bytes(2)], bytes(1, 2), long(1), long(2)],
@@ -26,7 +26,7 @@ it('is another for whatever says something else', () => {
   expect(new Set(all.map(digest)).size).toBe(all.length)
 })
 
-it('is the same for what says the same, whatever lay in the bytes before', () => {
+it('equal content has the same digest, regardless of what was hashed before', () => {
   const value = { key: bytes(1), list: [1n, 'ж', { value: Buffer.from([2]) }] }
   const first = digest(value)
   digest(['y'.repeat(100_000)])

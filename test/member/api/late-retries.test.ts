@@ -1,4 +1,4 @@
-/** A write that is sent again after so many others that nobody knows any more what became of it. */
+/** Retries that arrive after the request window has forgotten the original write. */
 import { describe, expect, test, vi } from 'vitest'
 import { LEASE_CLOCK_STEP_MS, REQUEST_WINDOW_ENTRIES } from '../../../src/limits.ts'
 import { PastCommits } from '../../../src/member/proposal/past-commits.ts'
@@ -21,7 +21,7 @@ vi.mock('../../../src/limits.ts', async (original) => {
 
 const EPOCH = 1_800_000_000_000
 
-/** More writes than the request window holds. With long values, the log does not keep them all. */
+/** Makes more writes than the request window holds. Long values also make the log truncate. */
 function fillWindow(cluster: Cluster, value = ''): void {
   const { leader } = cluster
   for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 50; i += 50) {
@@ -47,7 +47,7 @@ test('the age of a request maps to a commit index, also after a restart or a clo
   expect(past.before(5000)).toBeLessThan(10_000 - REQUEST_WINDOW_ENTRIES)
   now += 100
   expect(new PastCommits(sql, clock).before(500)).toBe(9500)
-  // A clock that was set back makes no sample look older than it is.
+  // Setting the clock back does not make any sample look older than it is.
   expect(new PastCommits(sql, { now: () => EPOCH }).before(500)).toBe(0)
   expect(past.before(500)).toBe(9500)
   // A jump forward counts as one step.
@@ -55,7 +55,7 @@ test('the age of a request maps to a commit index, also after a restart or a clo
   expect(past.before(500 + LEASE_CLOCK_STEP_MS)).toBe(9500)
 })
 
-test('a second try that comes too late is not done again, and its caller hears that nobody knows', () => {
+test('a retry that arrives too late is not applied again, and reports an unknown outcome', () => {
   const cluster = new Cluster()
   const { m1, m2 } = cluster
   const named = { ...put('a', 'old'), requestId: cluster.nextRequestId() }
@@ -70,7 +70,7 @@ test('a second try that comes too late is not done again, and its caller hears t
   expect(m1.get('a')).toBe('new')
 })
 
-test('a first try that was held up at a member that was cut off does not undo a newer write', () => {
+test('a first attempt stuck on a partitioned member does not overwrite a newer write', () => {
   const cluster = new Cluster({ alwaysAwake: true })
   const { leader, follower } = cluster
   leader.put('a', 'first')
@@ -84,12 +84,12 @@ test('a first try that was held up at a member that was cut off does not undo a 
   follower.heal()
   cluster.run(10_000)
   expect(leader.get('a')).toBe('new')
-  // Its member got a snapshot, and can't tell.
+  // The member caught up from a snapshot, so it cannot know the outcome.
   expect([first.response?.code, first.response?.unknown]).toEqual([14, true])
   expect(sampleValue(follower.metrics(), 'etcd_server_proposals_failed_total')).toBe(1)
 })
 
-test('more writes at once than the request window holds are all done, each once', () => {
+test('more concurrent writes than the request window holds are each applied exactly once', () => {
   const cluster = new Cluster({ alwaysAwake: true })
   const before = cluster.leader.put('a')
   const asked = cluster.members.flatMap((member) =>
@@ -127,7 +127,7 @@ test.each(['stays up', 'restarts', 'receives a snapshot'])(
   },
 )
 
-describe('a delayed change of membership does not undo a newer one', () => {
+describe('a delayed membership change does not undo a newer one', () => {
   const urlOf = (region: string) => `do://${region}/m1`
   const setUp = () => {
     const cluster = new Cluster({ alwaysAwake: true })

@@ -40,11 +40,11 @@ function make(config: Config = {}): Cluster {
   return cluster
 }
 
-/** Alarms as a member knows them, `member:type`; nobody: it does not live. */
+/** Returns a member's alarms as `member:type`, or none if it is not running. */
 const alarmsAt = (m: ClusterMember): readonly string[] => m.inspection?.alarms ?? []
 
 describe('alarms', () => {
-  test('large writes above the quota wait for its alarm while there is room', () => {
+  test('large writes over the quota wait for the alarm as long as the memory budget allows', () => {
     const cluster = make({ quotaBytes: 300_000 })
     const { m1, m2, m3 } = cluster
     for (const member of [m2, m3]) member.partition()
@@ -59,7 +59,7 @@ describe('alarms', () => {
     expect(large.filter(({ response }) => response?.message === NO_SPACE)).toHaveLength(31)
   })
 
-  test('the quota of one member stops writes at all of them, until it is disarmed by its very id', () => {
+  test("one member's quota blocks writes on all members until its alarm is disarmed by ID", () => {
     const cluster = make({ quotaBytes: 300_000 })
     const { m2, members } = cluster
     const { id } = m2
@@ -78,11 +78,11 @@ describe('alarms', () => {
     m2.txn([deleteOp('k0')])
     m2.del('k1')
     expect(m2.alarm(Deactivate, AlarmType.NoSpace)).toEqual([])
-    // Each that was asked and is above has raised its own by now.
+    // By now, every member that received a write while over quota has raised its own alarm.
     const ids = members.map((m) => m.id).sort((a, b) => (a < b ? -1 : 1))
     expect(m2.alarm(Get, AlarmType.NoSpace)).toEqual(ids.map((member) => `${member}:1`))
     expect(m2.alarm(Get, AlarmType.Corrupt)).toEqual([])
-    // Disarmed, and still above: the next write raises it again.
+    // The members are still over quota, so the next write raises the alarm again.
     for (const member of ids)
       expect(m2.alarm(Deactivate, AlarmType.NoSpace, member)).toEqual([`${member}:1`])
     expect(alarmsAt(m2)).toEqual([])
@@ -90,20 +90,20 @@ describe('alarms', () => {
     expect(alarmsAt(m2)).toEqual([`${id}:1`])
   })
 
-  test('a write that waits when the alarm is raised is refused by apply, the same everywhere, and at its second try', () => {
+  test('a write rejected at apply stays rejected on retry, and all members agree', () => {
     const cluster = make()
     const { m1, members } = cluster
     m1.alarm(Activate, AlarmType.NoSpace, 7n)
     const write = () => m1.put('x', 'v', { requestId: fixedId(9), timeoutMs: 5000 })
     expect(rejectionMessage(write)).toBe(NO_SPACE)
     m1.alarm(Deactivate, AlarmType.NoSpace, 7n)
-    expect(rejectionMessage(write), 'refused once is refused for good').toBe(NO_SPACE)
+    expect(rejectionMessage(write), 'the retry gets the original result').toBe(NO_SPACE)
     m1.put('x')
     cluster.run(500)
     expect(new Set(members.map((m) => m.inspection?.revision))).toEqual(new Set([2]))
   })
 
-  test('no more alarms are taken than one row has room for', () => {
+  test('rejects more alarms than fit in one row', () => {
     const { m1 } = make()
     for (let i = 1; i <= MAX_ALARMS; i++) m1.alarm(Activate, AlarmType.Corrupt, BigInt(i))
     expect(callOutcome(() => m1.alarm(Activate, AlarmType.Corrupt, 7777n))).toBe(
@@ -113,7 +113,7 @@ describe('alarms', () => {
     m1.alarm(Activate, AlarmType.Corrupt, 7777n)
   })
 
-  test('an alarm outlives the memory of all, and comes with a snapshot', () => {
+  test('an alarm survives the eviction of all members and is included in snapshots', () => {
     const cluster = make({ log: { tailRows: 4, tailBytes: 1, rowBytes: 256 } })
     const { m1, m3 } = cluster
     m1.alarm(Activate, AlarmType.NoSpace, 1n)
@@ -136,7 +136,7 @@ describe('alarms', () => {
     expect(alarmsAt(m3)).toEqual(['2:1'])
   })
 
-  test('in a corrupt cluster no key is written and no lease granted, revoked or ended, and all is read', () => {
+  test('a corrupt cluster serves reads but does not write keys or grant, revoke or expire leases', () => {
     const cluster = make()
     const { m3 } = cluster
     m3.grant(5, 5)
@@ -158,7 +158,7 @@ describe('alarms', () => {
     expect(m3.timeToLive(5)).toMatchObject({ keys: ['a'] })
   })
 
-  test('what is asked survives its way', () => {
+  test('an alarm request round-trips through its encoding', () => {
     const request = {
       kind: 'alarm',
       action: 2,
@@ -169,8 +169,8 @@ describe('alarms', () => {
   })
 })
 
-describe('the lead', () => {
-  test('moves to the member that is named, and is answered when it has', () => {
+describe('MoveLeader', () => {
+  test('transfers leadership to the target and responds when the transfer is done', () => {
     const cluster = make()
     const { leader, follower: target } = cluster
     expect(rejectionMessage(() => target.moveLeader(target.id))).toBe('etcdserver: not leader')
@@ -180,7 +180,7 @@ describe('the lead', () => {
     expect(cluster.leader).toBe(target)
   })
 
-  test('does not move to a member that is cut off: the caller hears when its time is up, and writes go on', () => {
+  test('times out if the target is partitioned, and writes continue', () => {
     const cluster = make()
     const { leader, follower: target } = cluster
     target.partition()
@@ -190,7 +190,7 @@ describe('the lead', () => {
     leader.put('a')
   })
 
-  test.each([true, false])('moves in a cluster that sleeps, memory lost: %s', (lost) => {
+  test.each([true, false])('works in a sleeping cluster (evicted: %s)', (lost) => {
     const cluster = make({ sleepAfterTicks: 10 })
     cluster.m1.put('a')
     const { leader, follower: target } = cluster
@@ -203,7 +203,7 @@ describe('the lead', () => {
   })
 })
 
-test('a downgrade is validated against the version below, and shows in the status until it is cancelled', () => {
+test('a downgrade must target the previous version, and shows in the status until it is canceled', () => {
   const { m1 } = make()
   const ask = (action: number, version: string): unknown =>
     m1.call({
@@ -227,7 +227,7 @@ test('a downgrade is validated against the version below, and shows in the statu
   expect(m1.status().downgradeInfo).not.toMatchObject({ enabled: true })
 })
 
-test('defragment answers when what was compacted is gone from the disk', () => {
+test('defragment responds once the compacted revisions are deleted from disk', () => {
   const { m1 } = make()
   for (let i = 0; i < 30; i++) m1.put('a')
   m1.compact(30)

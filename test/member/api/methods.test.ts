@@ -3,7 +3,7 @@ import { methodRule } from '../../../src/member/api/methods.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 
 const Method = quorate.member.Method
-/** Answered by the object or its door before there is a caller to look at, or members' own. */
+/** Methods that are handled before the caller is identified, or that only members use. */
 const WITHOUT_RULE = [
   'METHOD_UNSPECIFIED',
   'CREATE',
@@ -15,14 +15,14 @@ const WITHOUT_RULE = [
   'AUTH_TOKEN_USE',
 ]
 
-test('every call of a member has a rule about who may make it, but those that nobody calls', () => {
+test('every client-facing method has an access rule', () => {
   const without = Object.entries(Method)
     .filter(([, method]) => typeof method === 'number' && methodRule(method) === undefined)
     .map(([name]) => name)
   expect(without.sort()).toEqual(WITHOUT_RULE.toSorted())
 })
 
-test('strangers of a closed deployment are answered what tells nothing of it, and nothing else', () => {
+test('if authentication is required, anonymous clients can only log in and check health or metrics', () => {
   const answered = Object.entries(Method)
     .filter(
       ([, method]) =>

@@ -1,4 +1,4 @@
-/** Answers in pages, at the members: whoever answers next, and whatever happened meanwhile. */
+/** Paginated responses: any member can serve the next page, whatever happened in between. */
 import { afterEach, expect, test } from 'vitest'
 import { textOf } from '../../../src/base/bytes.ts'
 import { COMPACTION_GRACE_MS, MAX_PAGE_PINS, PIN_MS } from '../../../src/limits.ts'
@@ -24,7 +24,7 @@ afterEach(() => {
   for (const cluster of open.splice(0)) cluster.dispose()
 })
 
-/** A cluster with an answer of four pages. */
+/** Creates a cluster with enough data for a response of four pages. */
 function filled(config: Config = {}): Cluster {
   const cluster = Cluster.alwaysAwake(21, config)
   open.push(cluster)
@@ -32,7 +32,7 @@ function filled(config: Config = {}): Cluster {
   return cluster
 }
 
-/** Deletes all that is read, and answers the revision to compact it away at. */
+/** Deletes all the keys being read, and returns the revision to compact at. */
 function overwrite({ m1 }: Cluster): number {
   m1.del('p/', { rangeEnd: 'p0' })
   return m1.put('other')
@@ -42,7 +42,7 @@ function compact(cluster: Cluster): void {
   cluster.m1.compact(overwrite(cluster))
 }
 
-/** An answer that is being read, page by page. */
+/** The progress of a paginated read. */
 interface Reading {
   readonly keys: string[]
   readonly next: Uint8Array | null
@@ -61,16 +61,16 @@ function begin(member: ClusterMember): Reading {
 }
 
 function page(member: ClusterMember, { next }: Reading): ICallResponse {
-  if (next === null) throw new Error('there is no more')
+  if (next === null) throw new Error('no more pages')
   return member.call({ method: Method.NEXT, body: next })
 }
 
-/** As the edge does while its client takes what it has. */
+/** Pins the read's revision, as the edge does while its client consumes a page. */
 function hold(cluster: Cluster, { next }: Reading): void {
   for (const m of cluster.members) m.call({ method: Method.HOLD, body: next ?? bytes('') })
 }
 
-/** Reads to the end, each page at the next of these members. */
+/** Reads the remaining pages, cycling through `members`. */
 function rest(members: readonly ClusterMember[], reading: Reading): void {
   let r = reading
   for (let n = 0; r.next !== null; n++)
@@ -78,12 +78,12 @@ function rest(members: readonly ClusterMember[], reading: Reading): void {
   expect(r.keys).toEqual(KEYS)
 }
 
-/** Versions of the keys that are still on a member's disk. */
+/** Counts the versions of the keys that are still on a member's disk. */
 function rows({ disk }: ClusterMember): number {
   return storedVersions(disk).filter(({ key }) => textOf(key).startsWith('p/')).length
 }
 
-test('an answer ends whole though all it reads is deleted and compacted meanwhile, and holds its history no longer than it is held', () => {
+test('a read completes after its keys are deleted and compacted, and pins history only while it is held', () => {
   const cluster = filled()
   const { m2 } = cluster
   const reading = begin(m2)
@@ -102,7 +102,7 @@ test('an answer ends whole though all it reads is deleted and compacted meanwhil
   )
 })
 
-test('any member goes on with it, once the edge has said that it is being read', () => {
+test('any member can continue a read once the edge has pinned it', () => {
   const cluster = filled()
   const reading = begin(cluster.m2)
   hold(cluster, reading)
@@ -111,7 +111,7 @@ test('any member goes on with it, once the edge has said that it is being read',
   rest(cluster.members, reading)
 })
 
-test('a member that is behind goes on with it once it has come as far', () => {
+test('a lagging member continues a read after it has caught up', () => {
   const cluster = filled()
   const { leader, follower: behind } = cluster
   behind.partition()
@@ -126,7 +126,7 @@ test('a member that is behind goes on with it once it has come as far', () => {
   expect(call.response?.message ?? '').toBe('')
 })
 
-test('it survives that all members lose their memory, and a compaction that comes before anybody has said that he reads', () => {
+test('a read survives the eviction of all members and a compaction before it is pinned', () => {
   const cluster = filled()
   const reading = begin(cluster.m2)
   cluster.evict()
@@ -137,7 +137,7 @@ test('it survives that all members lose their memory, and a compaction that come
   rest(cluster.members, reading)
 })
 
-test('and that they lose it again and again while it is read', () => {
+test('a read survives repeated evictions', () => {
   const cluster = filled()
   const reading = begin(cluster.m2)
   hold(cluster, reading)
@@ -150,7 +150,7 @@ test('and that they lose it again and again while it is read', () => {
   rest(cluster.members, reading)
 })
 
-test('lives too short to wait do not keep what was compacted for ever', () => {
+test('frequent restarts do not postpone physical compaction forever', () => {
   const cluster = filled()
   cluster.evict()
   compact(cluster)
@@ -163,7 +163,7 @@ test('lives too short to wait do not keep what was compacted for ever', () => {
   expect(cluster.members.map(rows)).toEqual([0, 0, 0])
 })
 
-test('it keeps no member awake, and what it held goes once somebody comes after it', () => {
+test('a pinned read keeps no member awake, and the next call after it expires frees its history', () => {
   const cluster = filled({ sleepAfterTicks: 10 })
   const reading = begin(cluster.m2)
   hold(cluster, reading)
@@ -181,7 +181,7 @@ test('it keeps no member awake, and what it held goes once somebody comes after 
   expect(cluster.members.map((n) => n.node.timers)).toEqual([0, 0, 0])
 })
 
-test('who may read was asked when it began: auth that comes on does not end it, and nothing new is let in', () => {
+test('permissions are checked at the start, so enabling auth only blocks new reads', () => {
   const cluster = filled()
   const reading = begin(cluster.m2)
   cluster.m2.call({ method: Method.AUTH_BOOTSTRAP, body: bytes('$pbkdf2-sha256$1$AAAA$AAAA') })
@@ -190,7 +190,7 @@ test('who may read was asked when it began: auth that comes on does not end it, 
   rest(cluster.members, reading)
 })
 
-test('it needs no leader, nor a majority', () => {
+test('continuing a read needs neither a leader nor a quorum', () => {
   const cluster = filled()
   const { m2 } = cluster
   const reading = begin(m2)
@@ -199,7 +199,7 @@ test('it needs no leader, nor a majority', () => {
   rest([m2], reading)
 })
 
-test('of another cluster nobody goes on with it', () => {
+test('a continuation from another cluster is rejected', () => {
   const cluster = filled()
   const reading = begin(cluster.m2)
   const wire = quorate.member.Continuation.decode(reading.next ?? bytes(''))
@@ -209,7 +209,7 @@ test('of another cluster nobody goes on with it', () => {
   }
 })
 
-test('who waits for a compaction to be gone from the disk waits for who reads it, and not for who might', () => {
+test('a physical compaction waits for pinned reads but skips the grace period', () => {
   const cluster = filled()
   cluster.evict()
   cluster.m1.compact(overwrite(cluster), { physical: true })
@@ -221,7 +221,7 @@ test('who waits for a compaction to be gone from the disk waits for who reads it
   other.run(PIN_MS - 5000)
   expect(waiting.response).toBeUndefined()
   expect(rows(other.m1)).toBe(2 * KEYS.length)
-  // Nobody says any more that he reads it.
+  // The pin is not renewed, so it expires.
   other.run(10_000)
   expect(waiting.response).not.toBeNull()
   expect(waiting.response).toBeDefined()
@@ -229,7 +229,7 @@ test('who waits for a compaction to be gone from the disk waits for who reads it
   expect(rows(other.m1)).toBe(0)
 })
 
-test('revisions read by callers without number take no memory: older ones hold for newer ones', () => {
+test('the number of pins is bounded, because an older pin also covers newer revisions', () => {
   const store = openStore(new NodeSql())
   let now = 1_000_000
   const pins = new PagePins(store, () => now)

@@ -14,7 +14,7 @@ function reading(): { reads: PendingReads; served: string[]; add: (name: string)
   return { reads, served, add }
 }
 
-test('a round that takes longer than a retry is as good as any for those who waited for it, and for nobody else', () => {
+test('a slow round confirms the reads that waited for it, and no later reads', () => {
   const { reads, served, add } = reading()
   add('a')
   const first = reads.nextRound(0) as Uint8Array
@@ -41,7 +41,7 @@ test('each read waits until the index of its own round is applied', () => {
   reads.startAgain()
   add('b')
   const second = reads.nextRound(1) as Uint8Array
-  // Both come, the later round first.
+  // Both rounds are confirmed, the later one first.
   reads.onConfirmed({ index: logIndex(8), context: second })
   reads.onConfirmed({ index: logIndex(5), context: first })
   reads.serve(logIndex(7), revision(0))
@@ -50,7 +50,7 @@ test('each read waits until the index of its own round is applied', () => {
   expect(served).toEqual(['a', 'b'])
 })
 
-test('a read whose entry was lost ends in time though the clock was set back', () => {
+test('a read whose entry was lost times out even if the clock was set back', () => {
   const { reads, served, add } = reading()
   add('a')
   reads.onConfirmed({ index: logIndex(15), context: reads.nextRound(0) as Uint8Array })
@@ -59,7 +59,7 @@ test('a read whose entry was lost ends in time though the clock was set back', (
     fail: () => served.push('b failed'),
     deadline: 60_000,
   })
-  // A small correction refuses nobody.
+  // A small clock correction does not fail any read.
   reads.tick(-1000, 1)
   expect(served).toEqual([])
   reads.tick(-3_600_000, 2)
