@@ -14,7 +14,7 @@ test('no denied write reaches the log on any member', () => {
   cluster.m1.as(root).put('x', 'v', { lease: 7 })
   cluster.run(500)
   const before = lastIndexes(cluster)
-  const named: CallMetadata = {
+  const withKey: CallMetadata = {
     ...ann,
     requestId: fixedId(1),
     clientAssignedId: true,
@@ -22,15 +22,15 @@ test('no denied write reaches the log on any member', () => {
     ageMs: 5,
   }
   for (const member of cluster.members) {
-    for (const about of [ann, named]) {
+    for (const metadata of [ann, withKey]) {
       const calls = [
-        put('x', 'v', about),
-        put('a', 'v', { ...about, lease: 7 }),
-        del('x', about),
-        txn([putOp('a'), putOp('x')], about),
-        revoke(7, about),
-        addRole('mine', about),
-        disable(about),
+        put('x', 'v', metadata),
+        put('a', 'v', { ...metadata, lease: 7 }),
+        del('x', metadata),
+        txn([putOp('a'), putOp('x')], metadata),
+        revoke(7, metadata),
+        addRole('mine', metadata),
+        disable(metadata),
       ]
       for (const call of calls) expect(callOutcome(() => member.call(call))).toBe(DENIED)
     }

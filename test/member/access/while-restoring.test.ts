@@ -19,10 +19,10 @@ import {
 } from '../../harness/requests.ts'
 
 /** Returns a cluster whose fourth member has been introduced but has no state yet. */
-function joined(): {
+function withJoiningMember(): {
   readonly cluster: Cluster
   readonly root: AuthCluster['root']
-  readonly late: ClusterMember
+  readonly joining: ClusterMember
 } {
   const { cluster, root } = createAuthCluster()
   // Nothing reaches m4 after the introduction.
@@ -31,7 +31,7 @@ function joined(): {
   }
   cluster.m1.as(root).call(memberAdd('http://m4.weur:2380'))
   cluster.until(() => cluster.members.at(-1)?.inspection?.restoring === true, 30_000)
-  return { cluster, root, late: cluster.m4 }
+  return { cluster, root, joining: cluster.m4 }
 }
 
 describe('a member that is installing a snapshot', () => {
@@ -44,14 +44,14 @@ describe('a member that is installing a snapshot', () => {
     ['an alarm', alarm(AlarmAction.Activate, AlarmType.NoSpace)],
     ['a member add', memberAdd('http://m5.weur:2380')],
     ['a user add', addUser('cat')],
-  ])('rejects %s from both anonymous clients and root', (_, asked) => {
-    const { cluster, root, late } = joined()
-    expect(late.inspection?.restoring).toBe(true)
-    for (const who of [{}, root]) {
-      const told = late.as(who).send(asked)
-      cluster.until(() => told.response !== undefined, 500_000)
-      expect(told.response?.message).toMatch(/is being restored from a snapshot/)
+  ])('rejects %s from both anonymous clients and root', (_, request) => {
+    const { cluster, root, joining } = withJoiningMember()
+    expect(joining.inspection?.restoring).toBe(true)
+    for (const credentials of [{}, root]) {
+      const pending = joining.as(credentials).send(request)
+      cluster.until(() => pending.response !== undefined, 500_000)
+      expect(pending.response?.message).toMatch(/is being restored from a snapshot/)
     }
-    late.call({ method: Method.MEMBER_ADDRESSES })
+    joining.call({ method: Method.MEMBER_ADDRESSES })
   })
 })

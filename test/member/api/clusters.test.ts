@@ -9,11 +9,11 @@ import {
   addCluster,
   addedMember,
   bootstrap,
-  creation,
+  bootstrapCall,
+  createChange,
   defaultMembers,
   deleteCluster,
   listChange,
-  making,
   markReady,
   membersOf,
   readList,
@@ -22,7 +22,7 @@ import {
 } from './clusters.ts'
 
 const DELETED = '5 quorate: cluster "prod" was deleted'
-const GONE = ['member.departed']
+const TOMBSTONE = ['member.departed']
 const HOUR = 3_600_000
 
 type Three = [ClusterMember, ClusterMember, ClusterMember]
@@ -56,8 +56,8 @@ describe('a named cluster', () => {
   test('does not serve the cluster list', () => {
     const cluster = new Cluster()
     const [a1] = membersOf(cluster, addCluster(cluster, 'a')) as Three
-    const said = callOutcome(() => a1.call({ method: Method.CLUSTER_LIST }))
-    expect(said).toBe('9 quorate: the default cluster keeps the list of clusters')
+    const result = callOutcome(() => a1.call({ method: Method.CLUSTER_LIST }))
+    expect(result).toBe('9 quorate: the default cluster keeps the list of clusters')
   })
 
   test('accepts a watch verified for this cluster, even after a sleep, and rejects those for others', () => {
@@ -65,13 +65,13 @@ describe('a named cluster', () => {
     const [m1] = membersOf(cluster, addCluster(cluster, 'prod')) as Three
     m1.call({ method: Method.AUTH_BOOTSTRAP, body: Buffer.from('$hash') })
     const create = { create_request: { key: 'aw==' } }
-    const who = (cluster: string) => ({ verified: { user: 'root', revision: 0, cluster } })
-    const socket = m1.watchAs(who('prod.1'), create)
+    const verifiedFor = (cluster: string) => ({ verified: { user: 'root', revision: 0, cluster } })
+    const socket = m1.watchAs(verifiedFor('prod.1'), create)
     const foreign = ['', 'default', 'prod', 'prod.2'].map((cluster) =>
-      m1.watchAs(who(cluster), create),
+      m1.watchAs(verifiedFor(cluster), create),
     )
     cluster.run(20_000)
-    for (const { received: taken } of foreign) expect(taken.join()).toContain('"canceled":true')
+    for (const { received } of foreign) expect(received.join()).toContain('"canceled":true')
     expect(socket.received).toHaveLength(1)
     m1.evict()
     m1.sendOnWatch(socket, create)
@@ -92,7 +92,7 @@ describe('a named cluster', () => {
     onTestFinished(() => cluster.dispose())
     const { leader, follower: behind } = cluster
     behind.partition()
-    leader.call(listChange(making('a', ['m1'])))
+    leader.call(listChange(createChange('a', ['m1'])))
     for (let i = 0; i < 50; i++) leader.put(`k${i}`)
     expect(leader.liveReplica.log.firstIndex()).toBeGreaterThan(behind.liveReplica.log.lastIndex())
     behind.heal()
@@ -132,7 +132,7 @@ describe('a deleted cluster', () => {
     expect(fresh.id).not.toBe(old.id)
     cluster.run(2000)
     for (const m of membersOf(cluster, old)) {
-      expect(storedNames(m)).toEqual(GONE)
+      expect(storedNames(m)).toEqual(TOMBSTONE)
       expect(callOutcome(() => m.put('x'))).toBe(DELETED)
       expect(callOutcome(() => m.keys('k', 'l'))).toBe(DELETED)
       m.evict()
@@ -163,7 +163,7 @@ describe('a deleted cluster', () => {
     deleteCluster(cluster, 'prod')
     expect(killed.size).toBe(3)
     cluster.run(120_000)
-    expect(members.map((m) => storedNames(m))).toEqual([GONE, GONE, GONE])
+    expect(members.map((m) => storedNames(m))).toEqual([TOMBSTONE, TOMBSTONE, TOMBSTONE])
     expect(members.map(({ disk }) => disk.alarm)).toEqual([null, null, null])
   })
 
@@ -200,18 +200,18 @@ describe('a deleted cluster', () => {
     m4.put('k')
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ deleted: [] })
     cluster.run(2000)
-    for (const m of [...nodes, m4]) expect(storedNames(m)).toEqual(GONE)
+    for (const m of [...nodes, m4]) expect(storedNames(m)).toEqual(TOMBSTONE)
   })
 
   test('also wipes a member that was removed earlier', () => {
     const cluster = new Cluster()
     const old = addCluster(cluster, 'prod')
-    const [gone, ...others] = membersOf(cluster, old) as Three
+    const [removed, ...others] = membersOf(cluster, old) as Three
     cluster.remove(others[0].idOf('m1'), others)
     cluster.run(10_000)
-    expect(callOutcome(() => gone.keys('k', 'l'))).toBe('14 etcdserver: server stopped')
+    expect(callOutcome(() => removed.keys('k', 'l'))).toBe('14 etcdserver: server stopped')
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ deleted: [] })
-    expect(callOutcome(() => gone.keys('k', 'l'))).toBe(DELETED)
+    expect(callOutcome(() => removed.keys('k', 'l'))).toBe(DELETED)
   })
 })
 
@@ -239,10 +239,10 @@ test('deleting a cluster that was recovered from one member also wipes its forme
   m4.put('k4')
   expect(deleteCluster(cluster, 'prod')).toMatchObject({ deleted: [] })
   cluster.run(2000)
-  for (const m of [...nodes, m4]) expect(storedNames(m)).toEqual(GONE)
+  for (const m of [...nodes, m4]) expect(storedNames(m)).toEqual(TOMBSTONE)
 })
 
-const MOMENTS = [0, 5, 10, 15, 20, 25, 30, 35, 40, 50, 60, 80, 100]
+const DELAYS_MS = [0, 5, 10, 15, 20, 25, 30, 35, 40, 50, 60, 80, 100]
 
 describe('cluster creation', () => {
   test('resumes after any step', () => {
@@ -260,21 +260,21 @@ describe('cluster creation', () => {
     )
   })
 
-  test.each(MOMENTS)(
+  test.each(DELAYS_MS)(
     'succeeds on retry if the first member crashes %i ms after the create call',
     (ms) => {
       const cluster = new Cluster()
       const record = register(cluster, 'prod')
       const [m1] = membersOf(cluster, record) as Three
-      m1.send(creation(record))
+      m1.send(bootstrapCall(record))
       cluster.run(ms)
       m1.crash()
-      let said = callOutcome(() => bootstrap(cluster, record))
-      for (let i = 0; i < 5 && said !== 'ok'; i++) {
+      let result = callOutcome(() => bootstrap(cluster, record))
+      for (let i = 0; i < 5 && result !== 'ok'; i++) {
         cluster.run(1000)
-        said = callOutcome(() => bootstrap(cluster, record))
+        result = callOutcome(() => bootstrap(cluster, record))
       }
-      expect(said).toBe('ok')
+      expect(result).toBe('ok')
       markReady(cluster, record)
       for (const m of membersOf(cluster, record)) m.put(`k-${m.object}`)
       cluster.run(2000)
@@ -282,17 +282,17 @@ describe('cluster creation', () => {
     },
   )
 
-  test.each(MOMENTS)(
+  test.each(DELAYS_MS)(
     "is recorded once if the default cluster's leader crashes %i ms after the request",
     (ms) => {
       const cluster = new Cluster()
       cluster.m1.put('k')
-      const head = cluster.leader
-      const other = defaultMembers(cluster).find((m) => m !== head) as ClusterMember
-      const call = listChange(making('prod'), { requestId: fixedId(5), timeoutMs: 7000 })
+      const leader = cluster.leader
+      const other = defaultMembers(cluster).find((m) => m !== leader) as ClusterMember
+      const call = listChange(createChange('prod'), { requestId: fixedId(5), timeoutMs: 7000 })
       other.send(call)
       cluster.run(ms)
-      head.kill(600_000)
+      leader.kill(600_000)
       other.call({ ...call, retry: true })
       const { clusters } = readList(cluster, 'prod', other)
       expect(clusters).toMatchObject([{ name: 'prod', generation: 1, ready: false }])
@@ -304,7 +304,7 @@ describe('cluster creation', () => {
     const cluster = new Cluster()
     const record = register(cluster, 'prod')
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ clusters: [], deleted: [] })
-    for (const m of membersOf(cluster, record)) expect(storedNames(m)).toEqual(GONE)
+    for (const m of membersOf(cluster, record)) expect(storedNames(m)).toEqual(TOMBSTONE)
     expect(callOutcome(() => bootstrap(cluster, record))).toBe(DELETED)
     expect(callOutcome(() => markReady(cluster, record))).toBe(
       '10 quorate: the cluster was deleted while it was being made',
@@ -346,18 +346,18 @@ describe('cluster deletion', () => {
       const record = addCluster(cluster, 'prod')
       const [, m2] = membersOf(cluster, record) as Three
       m2.put('k')
-      const head = cluster.leader
-      const other = defaultMembers(cluster).find((m) => m !== head) as ClusterMember
+      const leader = cluster.leader
+      const other = defaultMembers(cluster).find((m) => m !== leader) as ClusterMember
       const deletion = other.send(listChange({ kind: 'remove', name: 'prod' }, { timeoutMs: 7000 }))
       cluster.run(15 + ms)
-      head.kill(600_000)
+      leader.kill(600_000)
       cluster.run(60_000)
       const { clusters } = readList(cluster, 'prod', other)
       if (deletion.response === undefined || clusters.length > 0)
         callOutcome(() => deleteCluster(cluster, 'prod'))
       cluster.run(2000)
       expect(readList(cluster, 'prod')).toMatchObject({ clusters: [], deleted: [] })
-      for (const m of membersOf(cluster, record)) expect(storedNames(m)).toEqual(GONE)
+      for (const m of membersOf(cluster, record)) expect(storedNames(m)).toEqual(TOMBSTONE)
     },
   )
 
@@ -380,7 +380,7 @@ describe('cluster deletion', () => {
     for (const m of [m2, m3]) m.heal()
     expect(storedNames(m2).length).toBeGreaterThan(1)
     cluster.run(10 * 60_000)
-    for (const m of [m2, m3]) expect(storedNames(m)).toEqual(GONE)
+    for (const m of [m2, m3]) expect(storedNames(m)).toEqual(TOMBSTONE)
     expect(readList(cluster, 'prod')).toMatchObject({ deleted: [] })
     for (const m of membersOf(cluster, fresh)) expect(m.keys('k', 'l')).toEqual([])
   })
@@ -391,13 +391,13 @@ describe('cluster deletion', () => {
     const [, m2] = membersOf(cluster, record) as Three
     m2.partition()
     deleteCluster(cluster, 'prod')
-    const head = cluster.leader
+    const leader = cluster.leader
     cluster.run(20_000)
     for (const m of defaultMembers(cluster)) m.evict()
-    head.kill(24 * HOUR)
+    leader.kill(24 * HOUR)
     m2.heal()
     cluster.run(HOUR)
-    expect(storedNames(m2)).toEqual(GONE)
+    expect(storedNames(m2)).toEqual(TOMBSTONE)
   })
 
   test(`stops after ${WIPE_ATTEMPTS} failed rounds, and resumes when it is requested again`, () => {
@@ -418,7 +418,7 @@ describe('cluster deletion', () => {
     cluster.run(24 * HOUR)
     expect(storedNames(m2).length).toBeGreaterThan(1)
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ deleted: [] })
-    expect(storedNames(m2)).toEqual(GONE)
+    expect(storedNames(m2)).toEqual(TOMBSTONE)
   })
 
   test('reaches a missed member through its peers when a lease wakes it', () => {
@@ -432,6 +432,6 @@ describe('cluster deletion', () => {
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ deleted: [{ name: 'prod' }] })
     expect(storedNames(m2).length).toBeGreaterThan(1)
     cluster.run(20 * 60_000)
-    expect(storedNames(m2)).toEqual(GONE)
+    expect(storedNames(m2)).toEqual(TOMBSTONE)
   })
 })

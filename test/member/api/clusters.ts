@@ -41,17 +41,17 @@ export function addedMember(
 
 /** Step 1: adds a cluster to the list. */
 export function register(cluster: Cluster, name: string, names = NAMES): ClusterRecord {
-  return askForList(cluster, listChange(making(name, names))).clusters[0] as ClusterRecord
+  return requestList(cluster, listChange(createChange(name, names))).clusters[0] as ClusterRecord
 }
 
 /** Step 2: asks the first member to bootstrap the cluster. */
 export function bootstrap(cluster: Cluster, record: ClusterRecord): void {
-  membersOf(cluster, record)[0]?.call(creation(record))
+  membersOf(cluster, record)[0]?.call(bootstrapCall(record))
 }
 
 /** Step 3: marks the cluster as ready in the list. */
 export function markReady(cluster: Cluster, { generation }: ClusterRecord): void {
-  askForList(cluster, listChange({ kind: 'ready', generation }))
+  requestList(cluster, listChange({ kind: 'ready', generation }))
 }
 
 /** Runs all three steps. */
@@ -64,17 +64,17 @@ export function addCluster(cluster: Cluster, name: string, names = NAMES): Clust
 
 /** Returns the list after the deletion. */
 export function deleteCluster(cluster: Cluster, name: string): ClusterList {
-  return askForList(cluster, listChange({ kind: 'remove', name }))
+  return requestList(cluster, listChange({ kind: 'remove', name }))
 }
 
 /** Returns the list, or its entry for `name`. The read is linearizable unless `at` is given. */
 export function readList(cluster: Cluster, name = '', at?: ClusterMember): ClusterList {
   return at === undefined
-    ? askForList(cluster, { method: Method.CLUSTER_LIST, body: bytes(name) })
-    : askForList(cluster, { method: Method.CLUSTER_FIND, body: bytes(name) }, [at])
+    ? requestList(cluster, { method: Method.CLUSTER_LIST, body: bytes(name) })
+    : requestList(cluster, { method: Method.CLUSTER_FIND, body: bytes(name) }, [at])
 }
 
-function askForList(cluster: Cluster, request: ICall, at = defaultMembers(cluster)): ClusterList {
+function requestList(cluster: Cluster, request: ICall, at = defaultMembers(cluster)): ClusterList {
   return decodeList(requireOk(cluster.callWithFailover(request, at)).body ?? bytes(''))
 }
 
@@ -86,27 +86,32 @@ export function storedNames({ disk }: ClusterMember): string[] {
     ),
   ]
   const names = tables.map((row) => String(row[0])).filter((name) => name !== 'member')
-  const own =
+  const rows =
     names.length === tables.length ? [] : [...disk.query('SELECT name FROM member ORDER BY name')]
-  return [...names.sort(), ...own.map((row) => `member.${row[0]}`)]
+  return [...names.sort(), ...rows.map((row) => `member.${row[0]}`)]
 }
 
-export function listChange(change: ListChange, about: ICall = {}): ICall {
-  return { ...about, method: Method.CLUSTER_CHANGE, body: encodeListChange(change) }
+export function listChange(change: ListChange, metadata: ICall = {}): ICall {
+  return { ...metadata, method: Method.CLUSTER_CHANGE, body: encodeListChange(change) }
 }
 
 /** Builds the change that adds a cluster to the list. */
-export function making(name: string, names: readonly string[] = NAMES): ListChange {
+export function createChange(name: string, names: readonly string[] = NAMES): ListChange {
   const initialMembers = names.map((member) => ({ name: member, region: 'wnam', clientUrl: '' }))
   return { kind: 'make', name, id: clusterId(0n), restored: false, initialMembers }
 }
 
 /** Builds the call that bootstraps a cluster at its first member. */
-export function creation({ name: cluster, generation, id, initialMembers }: ClusterRecord): ICall {
-  const named = initialMembers.map((f) => ({
+export function bootstrapCall({
+  name: cluster,
+  generation,
+  id,
+  initialMembers,
+}: ClusterRecord): ICall {
+  const withObjects = initialMembers.map((f) => ({
     ...f,
     object: `${objectPrefix(cluster, generation)}/${f.name}`,
   }))
-  const request = { cluster, generation, id: fromU64(id), initialMembers: named }
+  const request = { cluster, generation, id: fromU64(id), initialMembers: withObjects }
   return call(Method.CREATE, quorate.member.CreateRequest, request, { timeoutMs: 7000 })
 }

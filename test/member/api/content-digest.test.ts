@@ -3,11 +3,11 @@ import { hexOf } from '../../../src/base/hex.ts'
 import { contentDigest } from '../../../src/member/api/content-digest.ts'
 
 const digest = (value: unknown) => hexOf(contentDigest(value))
-const bytes = (...all: number[]) => new Uint8Array(all)
+const bytes = (...values: number[]) => new Uint8Array(values)
 const long = (last: number) => new Uint8Array(70_000).fill(1).with(69_999, last)
 
 it('different content has different digests', () => {
-  const all = [
+  const values = [
     ...[null, false, true, 0, 1, 1n, '1', '', [], [[]], {}, [1, 2], [[1], 2], [1, [2]], ['1', '2']],
     ...[bytes(), bytes(1), bytes(0x31), [bytes(1), bytes(2)], bytes(1, 2), long(1), long(2)],
     ...[
@@ -23,7 +23,7 @@ it('different content has different digests', () => {
     ],
     ...[{ a: 'b', c: 'd' }, { a: 'bc', d: '' }, ['x'.repeat(40_000), 1], ['x'.repeat(40_001), 1]],
   ]
-  expect(new Set(all.map(digest)).size).toBe(all.length)
+  expect(new Set(values.map(digest)).size).toBe(values.length)
 })
 
 it('equal content has the same digest, regardless of what was hashed before', () => {

@@ -25,8 +25,8 @@ const EPOCH = 1_800_000_000_000
 function fillWindow(cluster: Cluster, value = ''): void {
   const { leader } = cluster
   for (let i = 0; i < REQUEST_WINDOW_ENTRIES + 50; i += 50) {
-    const asked = Array.from({ length: 50 }, () => leader.send(put('b', value)))
-    cluster.until(() => asked.every((one) => one.response !== undefined))
+    const writes = Array.from({ length: 50 }, () => leader.send(put('b', value)))
+    cluster.until(() => writes.every((write) => write.response !== undefined))
   }
 }
 
@@ -58,14 +58,14 @@ test('the age of a request maps to a commit index, also after a restart or a clo
 test('a retry that arrives too late is not applied again, and reports an unknown outcome', () => {
   const cluster = new Cluster()
   const { m1, m2 } = cluster
-  const named = { ...put('a', 'old'), requestId: cluster.nextRequestId() }
-  m1.call(named)
+  const firstAttempt = { ...put('a', 'old'), requestId: cluster.nextRequestId() }
+  m1.call(firstAttempt)
   m1.put('a', 'new')
   cluster.run(1000)
-  const again = { ...named, retry: true, ageMs: 1000 }
-  expect(m2.call(again).code).toBeFalsy()
+  const retry = { ...firstAttempt, retry: true, ageMs: 1000 }
+  expect(m2.call(retry).code).toBeFalsy()
   fillWindow(cluster)
-  const late = m2.tryCall({ ...again, ageMs: cluster.now + 1000 })
+  const late = m2.tryCall({ ...retry, ageMs: cluster.now + 1000 })
   expect([late?.code, late?.unknown]).toEqual([4, true])
   expect(m1.get('a')).toBe('new')
 })
@@ -92,12 +92,12 @@ test('a first attempt stuck on a partitioned member does not overwrite a newer w
 test('more concurrent writes than the request window holds are each applied exactly once', () => {
   const cluster = new Cluster({ alwaysAwake: true })
   const before = cluster.leader.put('a')
-  const asked = cluster.members.flatMap((member) =>
+  const writes = cluster.members.flatMap((member) =>
     Array.from({ length: REQUEST_WINDOW_ENTRIES * 0.45 }, () => member.send(put('b'))),
   )
   cluster.run(7000)
-  expect(asked.filter(({ response }) => !response || response.code).length).toBe(0)
-  expect(cluster.leader.put('a')).toBe(before + asked.length + 1)
+  expect(writes.filter(({ response }) => !response || response.code).length).toBe(0)
+  expect(cluster.leader.put('a')).toBe(before + writes.length + 1)
 })
 
 test.each(['stays up', 'restarts', 'receives a snapshot'])(

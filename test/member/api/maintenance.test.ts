@@ -29,14 +29,14 @@ import { etcd } from '../../proto/generated/etcd.js'
 const NO_SPACE = 'etcdserver: mvcc: database space exceeded'
 const CORRUPT = 'etcdserver: corrupt cluster'
 const { Get, Activate, Deactivate } = AlarmAction
-const open: Cluster[] = []
+const clusters: Cluster[] = []
 afterEach(() => {
-  for (const cluster of open.splice(0)) cluster.dispose()
+  for (const cluster of clusters.splice(0)) cluster.dispose()
 })
 
-function make(config: Config = {}): Cluster {
+function createCluster(config: Config = {}): Cluster {
   const cluster = Cluster.alwaysAwake(11, config)
-  open.push(cluster)
+  clusters.push(cluster)
   return cluster
 }
 
@@ -45,22 +45,22 @@ const alarmsAt = (m: ClusterMember): readonly string[] => m.inspection?.alarms ?
 
 describe('alarms', () => {
   test('large writes over the quota wait for the alarm as long as the memory budget allows', () => {
-    const cluster = make({ quotaBytes: 300_000 })
+    const cluster = createCluster({ quotaBytes: 300_000 })
     const { m1, m2, m3 } = cluster
     for (const member of [m2, m3]) member.partition()
     const large = Array.from({ length: 100 }, () => m1.send(put('a', new Uint8Array(2 ** 20))))
     cluster.run(100)
-    const refused = large.filter(({ response }) => response !== undefined)
+    const rejected = large.filter(({ response }) => response !== undefined)
     // Each is charged twice its size, and one user gets four fifths of the budget.
-    expect(refused).toHaveLength(100 - 31)
-    for (const { response } of refused) expect(response?.reason).toBe('tooManyRequests')
+    expect(rejected).toHaveLength(100 - 31)
+    for (const { response } of rejected) expect(response?.reason).toBe('tooManyRequests')
     for (const member of [m2, m3]) member.heal()
     cluster.run(5000)
     expect(large.filter(({ response }) => response?.message === NO_SPACE)).toHaveLength(31)
   })
 
   test("one member's quota blocks writes on all members until its alarm is disarmed by ID", () => {
-    const cluster = make({ quotaBytes: 300_000 })
+    const cluster = createCluster({ quotaBytes: 300_000 })
     const { m2, members } = cluster
     const { id } = m2
     let i = 0
@@ -91,7 +91,7 @@ describe('alarms', () => {
   })
 
   test('a write rejected at apply stays rejected on retry, and all members agree', () => {
-    const cluster = make()
+    const cluster = createCluster()
     const { m1, members } = cluster
     m1.alarm(Activate, AlarmType.NoSpace, 7n)
     const write = () => m1.put('x', 'v', { requestId: fixedId(9), timeoutMs: 5000 })
@@ -104,7 +104,7 @@ describe('alarms', () => {
   })
 
   test('rejects more alarms than fit in one row', () => {
-    const { m1 } = make()
+    const { m1 } = createCluster()
     for (let i = 1; i <= MAX_ALARMS; i++) m1.alarm(Activate, AlarmType.Corrupt, BigInt(i))
     expect(callOutcome(() => m1.alarm(Activate, AlarmType.Corrupt, 7777n))).toBe(
       '2 etcdserver: too many requests',
@@ -114,19 +114,20 @@ describe('alarms', () => {
   })
 
   test('an alarm survives the eviction of all members and is included in snapshots', () => {
-    const cluster = make({ log: { tailRows: 4, tailBytes: 1, rowBytes: 256 } })
+    const cluster = createCluster({ log: { tailRows: 4, tailBytes: 1, rowBytes: 256 } })
     const { m1, m3 } = cluster
     m1.alarm(Activate, AlarmType.NoSpace, 1n)
     cluster.evict()
     expect(m1.alarm(Get, 0)).toEqual(['1:1'])
     m3.partition()
-    const asked = cluster.membersExcept(m3, cluster.leaderOrNull)[0] ?? m1
-    asked.alarm(Deactivate, AlarmType.NoSpace, 1n)
-    asked.alarm(Activate, AlarmType.NoSpace, 2n)
-    for (let i = 0; i < 200; i++) asked.del(`k${i}`)
-    expect(asked.liveReplica.log.firstIndex(), 'the log no longer has the alarm').toBeGreaterThan(
-      50,
-    )
+    const survivor = cluster.membersExcept(m3, cluster.leaderOrNull)[0] ?? m1
+    survivor.alarm(Deactivate, AlarmType.NoSpace, 1n)
+    survivor.alarm(Activate, AlarmType.NoSpace, 2n)
+    for (let i = 0; i < 200; i++) survivor.del(`k${i}`)
+    expect(
+      survivor.liveReplica.log.firstIndex(),
+      'the log no longer has the alarm',
+    ).toBeGreaterThan(50)
     expect(alarmsAt(m3)).toEqual(['1:1'])
     m3.heal()
     cluster.until(() => alarmsAt(m3)[0] === '2:1', 30_000)
@@ -137,7 +138,7 @@ describe('alarms', () => {
   })
 
   test('a corrupt cluster serves reads but does not write keys or grant, revoke or expire leases', () => {
-    const cluster = make()
+    const cluster = createCluster()
     const { m3 } = cluster
     m3.grant(5, 5)
     m3.put('a', 'v', { lease: 5 })
@@ -171,7 +172,7 @@ describe('alarms', () => {
 
 describe('MoveLeader', () => {
   test('transfers leadership to the target and responds when the transfer is done', () => {
-    const cluster = make()
+    const cluster = createCluster()
     const { leader, follower: target } = cluster
     expect(rejectionMessage(() => target.moveLeader(target.id))).toBe('etcdserver: not leader')
     expect(rejectionMessage(() => leader.moveLeader(99n))).toBe('etcdserver: bad leader transferee')
@@ -181,22 +182,22 @@ describe('MoveLeader', () => {
   })
 
   test('times out if the target is partitioned, and writes continue', () => {
-    const cluster = make()
+    const cluster = createCluster()
     const { leader, follower: target } = cluster
     target.partition()
-    const late = 'etcdserver: request timed out, leader transfer took too long'
-    expect(rejectionMessage(() => leader.moveLeader(target.id, { timeoutMs: 3000 }))).toBe(late)
+    const timedOut = 'etcdserver: request timed out, leader transfer took too long'
+    expect(rejectionMessage(() => leader.moveLeader(target.id, { timeoutMs: 3000 }))).toBe(timedOut)
     cluster.run(3000)
     leader.put('a')
   })
 
-  test.each([true, false])('works in a sleeping cluster (evicted: %s)', (lost) => {
-    const cluster = make({ sleepAfterTicks: 10 })
+  test.each([true, false])('works in a sleeping cluster (evicted: %s)', (evicted) => {
+    const cluster = createCluster({ sleepAfterTicks: 10 })
     cluster.m1.put('a')
     const { leader, follower: target } = cluster
     const { id } = target
     cluster.until(() => cluster.members.every((m) => m.replica?.asleep ?? false))
-    if (lost) cluster.evict()
+    if (evicted) cluster.evict()
     leader.moveLeader(id)
     expect(cluster.leader).toBe(target)
     cluster.until(() => cluster.members.every((m) => m.replica?.asleep ?? false))
@@ -204,31 +205,31 @@ describe('MoveLeader', () => {
 })
 
 test('a downgrade must target the previous version, and shows in the status until it is canceled', () => {
-  const { m1 } = make()
-  const ask = (action: number, version: string): unknown =>
+  const { m1 } = createCluster()
+  const downgrade = (action: number, version: string): unknown =>
     m1.call({
       method: Method.DOWNGRADE,
       body: encodeDowngrade({ kind: 'downgrade', action, version }),
     })
-  ask(0, '3.6')
-  expect(rejectionMessage(() => ask(0, '3.5.0'))).toBe(
+  downgrade(0, '3.6')
+  expect(rejectionMessage(() => downgrade(0, '3.5.0'))).toBe(
     'etcdserver: invalid downgrade target version',
   )
-  expect(rejectionMessage(() => ask(0, '3'))).toBe(
+  expect(rejectionMessage(() => downgrade(0, '3'))).toBe(
     'etcdserver: wrong downgrade target version format',
   )
-  expect(rejectionMessage(() => ask(5, '3.6'))).toBe('etcdserver: unknown method')
-  ask(1, '3.6.4')
+  expect(rejectionMessage(() => downgrade(5, '3.6'))).toBe('etcdserver: unknown method')
+  downgrade(1, '3.6.4')
   expect(m1.status().downgradeInfo).toMatchObject({ enabled: true, targetVersion: '3.6.0' })
-  expect(rejectionMessage(() => ask(0, '3.6'))).toBe(
+  expect(rejectionMessage(() => downgrade(0, '3.6'))).toBe(
     'etcdserver: cluster has a downgrade job in progress',
   )
-  ask(2, '')
+  downgrade(2, '')
   expect(m1.status().downgradeInfo).not.toMatchObject({ enabled: true })
 })
 
 test('defragment responds once the compacted revisions are deleted from disk', () => {
-  const { m1 } = make()
+  const { m1 } = createCluster()
   for (let i = 0; i < 30; i++) m1.put('a')
   m1.compact(30)
   const { store } = m1.liveReplica
@@ -238,7 +239,7 @@ test('defragment responds once the compacted revisions are deleted from disk', (
 })
 
 test('the hash is the same on all members', () => {
-  const cluster = make()
+  const cluster = createCluster()
   for (let i = 0; i < 5; i++) cluster.roundRobin(i).put(`k${i}`)
   cluster.run(500)
   const hashes = cluster.members.map((m) => {

@@ -23,13 +23,13 @@ test('every client-facing method has an access rule', () => {
 })
 
 test('if authentication is required, anonymous clients can only log in and check health or metrics', () => {
-  const answered = Object.entries(Method)
+  const allowed = Object.entries(Method)
     .filter(
       ([, method]) =>
         typeof method === 'number' && methodRule(method)?.allowUnauthenticated === true,
     )
     .map(([name]) => name)
-  expect(answered.sort()).toEqual([
+  expect(allowed.sort()).toEqual([
     'AUTHENTICATE',
     'AUTH_BOOTSTRAP',
     'AUTH_RECORD',

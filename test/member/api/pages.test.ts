@@ -19,15 +19,15 @@ import { etcd } from '../../proto/generated/etcd.js'
 const { Method } = requests
 const KEYS = Array.from({ length: 12 }, (_, i) => `p/${String(i).padStart(2, '0')}`)
 const VALUE = 'v'.repeat(300_000)
-const open: Cluster[] = []
+const clusters: Cluster[] = []
 afterEach(() => {
-  for (const cluster of open.splice(0)) cluster.dispose()
+  for (const cluster of clusters.splice(0)) cluster.dispose()
 })
 
 /** Creates a cluster with enough data for a response of four pages. */
-function filled(config: Config = {}): Cluster {
+function createFilledCluster(config: Config = {}): Cluster {
   const cluster = Cluster.alwaysAwake(21, config)
-  open.push(cluster)
+  clusters.push(cluster)
   for (const key of KEYS) cluster.m1.put(key, VALUE)
   return cluster
 }
@@ -43,12 +43,12 @@ function compact(cluster: Cluster): void {
 }
 
 /** The progress of a paginated read. */
-interface Reading {
+interface PagedRead {
   readonly keys: string[]
   readonly next: Uint8Array | null
 }
 
-function take({ keys }: Reading, { body, next }: ICallResponse): Reading {
+function addPage({ keys }: PagedRead, { body, next }: ICallResponse): PagedRead {
   for (const kv of etcd.RangeResponse.decode(body ?? bytes('')).kvs) {
     expect(Buffer.from(kv.value ?? '').equals(Buffer.from(VALUE))).toBe(true)
     keys.push(Buffer.from(kv.key ?? '').toString())
@@ -56,68 +56,72 @@ function take({ keys }: Reading, { body, next }: ICallResponse): Reading {
   return { keys, next: next?.length ? next : null }
 }
 
-function begin(member: ClusterMember): Reading {
-  return take({ keys: [], next: null }, member.call(requests.get('p/', { rangeEnd: 'p0' })))
+function startRead(member: ClusterMember): PagedRead {
+  return addPage({ keys: [], next: null }, member.call(requests.get('p/', { rangeEnd: 'p0' })))
 }
 
-function page(member: ClusterMember, { next }: Reading): ICallResponse {
+function nextPage(member: ClusterMember, { next }: PagedRead): ICallResponse {
   if (next === null) throw new Error('no more pages')
   return member.call({ method: Method.NEXT, body: next })
 }
 
 /** Pins the read's revision, as the edge does while its client consumes a page. */
-function hold(cluster: Cluster, { next }: Reading): void {
+function pin(cluster: Cluster, { next }: PagedRead): void {
   for (const m of cluster.members) m.call({ method: Method.HOLD, body: next ?? bytes('') })
 }
 
 /** Reads the remaining pages, cycling through `members`. */
-function rest(members: readonly ClusterMember[], reading: Reading): void {
-  let r = reading
+function readRest(members: readonly ClusterMember[], read: PagedRead): void {
+  let r = read
   for (let n = 0; r.next !== null; n++)
-    r = take(r, page(members[n % members.length] as ClusterMember, r))
+    r = addPage(r, nextPage(members[n % members.length] as ClusterMember, r))
   expect(r.keys).toEqual(KEYS)
 }
 
 /** Counts the versions of the keys that are still on a member's disk. */
-function rows({ disk }: ClusterMember): number {
+function countVersions({ disk }: ClusterMember): number {
   return storedVersions(disk).filter(({ key }) => textOf(key).startsWith('p/')).length
 }
 
 test('a read completes after its keys are deleted and compacted, and pins history only while it is held', () => {
-  const cluster = filled()
+  const cluster = createFilledCluster()
   const { m2 } = cluster
-  const reading = begin(m2)
-  hold(cluster, reading)
+  const read = startRead(m2)
+  pin(cluster, read)
   compact(cluster)
   for (let i = 0; i < 10; i++) {
     cluster.run(PIN_MS / 2)
-    hold(cluster, reading)
+    pin(cluster, read)
   }
-  expect(cluster.members.map(rows)).toEqual([2 * KEYS.length, 2 * KEYS.length, 2 * KEYS.length])
-  rest([m2], reading)
+  expect(cluster.members.map(countVersions)).toEqual([
+    2 * KEYS.length,
+    2 * KEYS.length,
+    2 * KEYS.length,
+  ])
+  readRest([m2], read)
   cluster.run(PIN_MS + 5000)
-  expect(cluster.members.map(rows)).toEqual([0, 0, 0])
-  expect(callOutcome(() => page(m2, reading))).toBe(
+  expect(cluster.members.map(countVersions)).toEqual([0, 0, 0])
+  expect(callOutcome(() => nextPage(m2, read))).toBe(
     '14 quorate: this member can no longer serve the next page of the response: retry the request',
   )
 })
 
 test('any member can continue a read once the edge has pinned it', () => {
-  const cluster = filled()
-  const reading = begin(cluster.m2)
-  hold(cluster, reading)
+  const cluster = createFilledCluster()
+  const read = startRead(cluster.m2)
+  pin(cluster, read)
   compact(cluster)
   cluster.run(5000)
-  rest(cluster.members, reading)
+  readRest(cluster.members, read)
 })
 
 test('a lagging member continues a read after it has caught up', () => {
-  const cluster = filled()
+  const cluster = createFilledCluster()
   const { leader, follower: behind } = cluster
   behind.partition()
   leader.put('last')
-  const reading = begin(leader)
-  const call = behind.send({ method: Method.NEXT, body: reading.next, timeoutMs: 5000 })
+  const read = startRead(leader)
+  const call = behind.send({ method: Method.NEXT, body: read.next, timeoutMs: 5000 })
   cluster.run(500)
   expect(call.response).toBe(undefined)
   behind.heal()
@@ -127,31 +131,31 @@ test('a lagging member continues a read after it has caught up', () => {
 })
 
 test('a read survives the eviction of all members and a compaction before it is pinned', () => {
-  const cluster = filled()
-  const reading = begin(cluster.m2)
+  const cluster = createFilledCluster()
+  const read = startRead(cluster.m2)
   cluster.evict()
   compact(cluster)
   cluster.run(COMPACTION_GRACE_MS / 2)
-  hold(cluster, reading)
+  pin(cluster, read)
   cluster.run(2 * COMPACTION_GRACE_MS)
-  rest(cluster.members, reading)
+  readRest(cluster.members, read)
 })
 
 test('a read survives repeated evictions', () => {
-  const cluster = filled()
-  const reading = begin(cluster.m2)
-  hold(cluster, reading)
+  const cluster = createFilledCluster()
+  const read = startRead(cluster.m2)
+  pin(cluster, read)
   compact(cluster)
   for (let i = 0; i < 8; i++) {
     cluster.evict()
     cluster.run(COMPACTION_GRACE_MS / 4)
-    hold(cluster, reading)
+    pin(cluster, read)
   }
-  rest(cluster.members, reading)
+  readRest(cluster.members, read)
 })
 
 test('frequent restarts do not postpone physical compaction forever', () => {
-  const cluster = filled()
+  const cluster = createFilledCluster()
   cluster.evict()
   compact(cluster)
   for (let i = 0; i < 12; i++) {
@@ -160,49 +164,49 @@ test('frequent restarts do not postpone physical compaction forever', () => {
     cluster.m1.put('other')
   }
   cluster.run(3000)
-  expect(cluster.members.map(rows)).toEqual([0, 0, 0])
+  expect(cluster.members.map(countVersions)).toEqual([0, 0, 0])
 })
 
 test('a pinned read keeps no member awake, and the next call after it expires frees its history', () => {
-  const cluster = filled({ sleepAfterTicks: 10 })
-  const reading = begin(cluster.m2)
-  hold(cluster, reading)
+  const cluster = createFilledCluster({ sleepAfterTicks: 10 })
+  const read = startRead(cluster.m2)
+  pin(cluster, read)
   compact(cluster)
   cluster.run(20_000)
   expect(cluster.members.map((n) => n.node.timers)).toEqual([0, 0, 0])
-  hold(cluster, reading)
+  pin(cluster, read)
   cluster.run(5000)
   expect(cluster.members.map((n) => n.node.timers)).toEqual([0, 0, 0])
-  rest(cluster.members, reading)
+  readRest(cluster.members, read)
   cluster.run(2 * PIN_MS)
   for (const m of cluster.members) m.call({ method: Method.MEMBER_ADDRESSES })
   cluster.run(20_000)
-  expect(cluster.members.map(rows)).toEqual([0, 0, 0])
+  expect(cluster.members.map(countVersions)).toEqual([0, 0, 0])
   expect(cluster.members.map((n) => n.node.timers)).toEqual([0, 0, 0])
 })
 
 test('permissions are checked at the start, so enabling auth only blocks new reads', () => {
-  const cluster = filled()
-  const reading = begin(cluster.m2)
+  const cluster = createFilledCluster()
+  const read = startRead(cluster.m2)
   cluster.m2.call({ method: Method.AUTH_BOOTSTRAP, body: bytes('$pbkdf2-sha256$1$AAAA$AAAA') })
   cluster.run(1000)
-  expect(rejectionMessage(() => begin(cluster.m2))).toMatch(/user name is empty/)
-  rest(cluster.members, reading)
+  expect(rejectionMessage(() => startRead(cluster.m2))).toMatch(/user name is empty/)
+  readRest(cluster.members, read)
 })
 
 test('continuing a read needs neither a leader nor a quorum', () => {
-  const cluster = filled()
+  const cluster = createFilledCluster()
   const { m2 } = cluster
-  const reading = begin(m2)
+  const read = startRead(m2)
   for (const m of cluster.members) m.partition()
   cluster.run(10_000)
-  rest([m2], reading)
+  readRest([m2], read)
 })
 
 test('a continuation from another cluster is rejected', () => {
-  const cluster = filled()
-  const reading = begin(cluster.m2)
-  const wire = quorate.member.Continuation.decode(reading.next ?? bytes(''))
+  const cluster = createFilledCluster()
+  const read = startRead(cluster.m2)
+  const wire = quorate.member.Continuation.decode(read.next ?? bytes(''))
   const body = quorate.member.Continuation.encode({ ...wire, cluster: 77 }).finish()
   for (const method of [Method.NEXT, Method.HOLD]) {
     expect(callOutcome(() => cluster.m2.call({ method, body }))).toMatch(/^14 /)
@@ -210,23 +214,23 @@ test('a continuation from another cluster is rejected', () => {
 })
 
 test('a physical compaction waits for pinned reads but skips the grace period', () => {
-  const cluster = filled()
+  const cluster = createFilledCluster()
   cluster.evict()
   cluster.m1.compact(overwrite(cluster), { physical: true })
-  expect(rows(cluster.m1)).toBe(0)
+  expect(countVersions(cluster.m1)).toBe(0)
 
-  const other = filled()
-  hold(other, begin(other.m2))
+  const other = createFilledCluster()
+  pin(other, startRead(other.m2))
   const waiting = other.m1.send(requests.compact(overwrite(other), { physical: true }))
   other.run(PIN_MS - 5000)
   expect(waiting.response).toBeUndefined()
-  expect(rows(other.m1)).toBe(2 * KEYS.length)
+  expect(countVersions(other.m1)).toBe(2 * KEYS.length)
   // The pin is not renewed, so it expires.
   other.run(10_000)
   expect(waiting.response).not.toBeNull()
   expect(waiting.response).toBeDefined()
   expect(waiting.response?.code ?? 0).toBe(0)
-  expect(rows(other.m1)).toBe(0)
+  expect(countVersions(other.m1)).toBe(0)
 })
 
 test('the number of pins is bounded, because an older pin also covers newer revisions', () => {

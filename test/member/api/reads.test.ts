@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { PendingReads } from '../../../src/member/proposal/pending-reads.ts'
 import { bootId, logIndex, revision } from '../../../src/types.ts'
 
-function reading(): { reads: PendingReads; served: string[]; add: (name: string) => void } {
+function setUp(): { reads: PendingReads; served: string[]; add: (name: string) => void } {
   const reads = new PendingReads(bootId(7n), () => 0)
   const served: string[] = []
   const add = (name: string) =>
@@ -15,7 +15,7 @@ function reading(): { reads: PendingReads; served: string[]; add: (name: string)
 }
 
 test('a slow round confirms the reads that waited for it, and no later reads', () => {
-  const { reads, served, add } = reading()
+  const { reads, served, add } = setUp()
   add('a')
   const first = reads.nextRound(0) as Uint8Array
   reads.tick(0, 10)
@@ -35,7 +35,7 @@ test('a slow round confirms the reads that waited for it, and no later reads', (
 })
 
 test('each read waits until the index of its own round is applied', () => {
-  const { reads, served, add } = reading()
+  const { reads, served, add } = setUp()
   add('a')
   const first = reads.nextRound(0) as Uint8Array
   reads.startAgain()
@@ -51,7 +51,7 @@ test('each read waits until the index of its own round is applied', () => {
 })
 
 test('a read whose entry was lost times out even if the clock was set back', () => {
-  const { reads, served, add } = reading()
+  const { reads, served, add } = setUp()
   add('a')
   reads.onConfirmed({ index: logIndex(15), context: reads.nextRound(0) as Uint8Array })
   reads.addAtRevision(revision(9), {
