@@ -24,19 +24,8 @@ import type { ICall, ICallResponse } from '../../harness/sim-member.ts'
 import { storedVersions } from '../../harness/versions.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
-const {
-  call,
-  compact,
-  del,
-  grant,
-  fixedId,
-  Method,
-  put,
-  rangeOp: reads,
-  txn,
-  putOp: writes,
-} = requests
-/** One name, used again and again on purpose. */
+const { call, compact, del, grant, fixedId, Method, put, rangeOp, txn, putOp } = requests
+/** An idempotency key that the tests deliberately reuse. */
 const NAME = fixedId(0xab)
 const named = (asked: ICall, who: requests.CallMetadata = {}): ICall => ({
   ...asked,
@@ -46,14 +35,14 @@ const named = (asked: ICall, who: requests.CallMetadata = {}): ICall => ({
   retry: true,
 })
 
-/** All members hold the same keys, at the same revisions. */
+/** Asserts that all members have the same keys at the same revisions. */
 function equalKeys(cluster: Cluster): void {
   cluster.run(2000)
   const [first, ...others] = cluster.members.map(({ disk }) => storedVersions(disk))
   for (const other of others) expect(other).toEqual(first)
 }
 
-/** Calls that are all on their way before any is answered. */
+/** Sends all calls before any of them completes, and returns the responses. */
 function atOnce(
   cluster: Cluster,
   asked: readonly (readonly [ClusterMember, ICall])[],
@@ -66,7 +55,7 @@ function atOnce(
 const revisionOf = (response: ICallResponse | null): number =>
   Number(etcd.PutResponse.decode(response?.body ?? bytes('')).header?.revision ?? 0)
 
-test('tries of a large write wait while there is room; beyond that their outcome is unknown', () => {
+test('retries of a large write wait within the memory budget, and beyond it report an unknown outcome', () => {
   const cluster = new Cluster()
   const { m1, m2, m3 } = cluster
   for (const fill of [1, 2]) {
@@ -87,10 +76,10 @@ test('tries of a large write wait while there is room; beyond that their outcome
   }
 })
 
-describe('members that have different requests waiting under one id', () => {
-  // As no edge sends them: a member that trusts what waits at it, and not the log, would apply its
-  // own.
-  it('hold the same, whatever each of them has waiting', () => {
+describe('members with different pending requests under the same ID', () => {
+  // The edge never does this. It catches a member that applies its own pending request instead of
+  // the log entry.
+  it('end up with the same state', () => {
     const cluster = new Cluster({ seed: 5 })
     for (let i = 0; i < 4; i++) {
       const requestId = fixedId(i + 1)
@@ -103,7 +92,7 @@ describe('members that have different requests waiting under one id', () => {
     expect(cluster.m1.get('a')).toMatch(/^from m[123]$/)
   })
 
-  it('go on working where one waits for a put and another for a delete of very many keys', () => {
+  it('keep working if one request is a put and the other a very large delete', () => {
     const cluster = new Cluster({ seed: 5 })
     const { m1, m2, m3, members } = cluster
     for (let from = 0; from < 3000; from += 120)
@@ -120,8 +109,8 @@ describe('members that have different requests waiting under one id', () => {
   })
 })
 
-describe('two who log in under one id at one member', () => {
-  it('are never told each other’s token', () => {
+describe('two users who log in with the same request ID on one member', () => {
+  it("never receive each other's token", () => {
     const { cluster, root } = createAuthCluster()
     const requestId = fixedId(3)
     const [one, two] = atOnce(cluster, [
@@ -136,8 +125,8 @@ describe('two who log in under one id at one member', () => {
   })
 })
 
-describe('a name that a caller gives to a request', () => {
-  it('is the same request again where user, call and content are: done once, wherever it is sent', () => {
+describe('an idempotency key', () => {
+  it('deduplicates requests with the same user, method and content across members', () => {
     const { cluster, ann } = createAuthCluster()
     const asked = named(put('a', 'once'), ann)
     const responses = atOnce(
@@ -153,10 +142,10 @@ describe('a name that a caller gives to a request', () => {
   })
 
   it.each([
-    ['another value', () => put('a', 'two'), () => put('a', 'one')],
-    ['another key', () => put('b', 'two'), () => put('a', 'two')],
-    ['a transaction of the same', () => txn([writes('b', 'two')]), () => put('b', 'one')],
-  ])('is another request for %s: done, at one member or at two at once', (_, second, first) => {
+    ['a different value', () => put('a', 'two'), () => put('a', 'one')],
+    ['a different key', () => put('b', 'two'), () => put('a', 'two')],
+    ['an equivalent transaction', () => txn([putOp('b', 'two')]), () => put('b', 'one')],
+  ])('does not deduplicate %s, whether sent in sequence or concurrently', (_, second, first) => {
     for (const together of [false, true]) {
       const { cluster, ann } = createAuthCluster()
       const calls = [
@@ -170,16 +159,16 @@ describe('a name that a caller gives to a request', () => {
     }
   })
 
-  it('opens nothing: who asks for more under a name of his own is asked for his permission', () => {
+  it('does not bypass permission checks when it is reused for another request', () => {
     const { cluster, root } = createAuthCluster()
     cluster.m1.as(root).call(addUser('low'))
     const low = { verified: { user: 'low', revision: 0 } }
     cluster.m2.call(named(grant(0, 60), low))
     cluster.m2.as(root).put('secret', 'hunter2')
-    const everything = reads(new Uint8Array(1), new Uint8Array(1))
+    const everything = rangeOp(new Uint8Array(1), new Uint8Array(1))
     for (const m of cluster.members) {
       for (const who of [low, {}]) {
-        const response = m.tryCall(named(txn([writes('x', 't'), everything]), who))
+        const response = m.tryCall(named(txn([putOp('x', 't'), everything]), who))
         expect(response?.message).toMatch(/permission denied|user name is empty/)
         expect(response?.body ?? bytes('')).toHaveLength(0)
       }
@@ -190,13 +179,13 @@ describe('a name that a caller gives to a request', () => {
   })
 
   it.each([
-    ['of a user who may less', (ann: requests.CallMetadata) => ann],
-    ['of nobody', () => ({})],
-  ])('%s changes nothing for root, who uses it too', (_, others) => {
+    ['used by a less privileged user', (ann: requests.CallMetadata) => ann],
+    ['used by an anonymous client', () => ({})],
+  ])("%s does not affect root's requests with the same key", (_, others) => {
     const { cluster, root, ann } = createAuthCluster()
     const { m1, m2 } = cluster
     const theirs = others(ann)
-    // Refused to them, and done for root.
+    // Their requests are rejected, and root's are applied.
     m1.tryCall(named(put('z', 'theirs'), theirs))
     m1.tryCall(named(grant(0, 60), theirs))
     m1.call(named(put('z', 'mine'), root))
@@ -221,7 +210,7 @@ describe('a name that a caller gives to a request', () => {
     ],
     ['compaction', compact(3), compact(2), false],
   ] as const)(
-    'was spent by others: %s is done all the same, and once',
+    "used by others does not keep root's %s from being applied exactly once",
     (_, make, look, missing) => {
       const { cluster, root, ann } = createAuthCluster()
       const { m1, members } = cluster
@@ -234,14 +223,14 @@ describe('a name that a caller gives to a request', () => {
       }
       if (missing) expect(rejectionMessage(() => m1.as(root).call(look))).toMatch(/not found/)
       for (const m of members) m.call(named(make, root))
-      // It was done: what is asked now tells.
+      // The follow-up request shows that it was applied.
       const said = m1.tryCall({ ...look, ...root, requestId: fixedId(1) })?.message ?? ''
       expect(said).toBe(missing ? '' : 'etcdserver: mvcc: required revision has been compacted')
       expectSameAuthRows(cluster)
     },
   )
 
-  it('is another request where another password comes with it: it is set', () => {
+  it('does not deduplicate a change to a different password', () => {
     const { cluster, root } = createAuthCluster()
     const { m1, m2, m3 } = cluster
     const change = (hash: string) => named(changePassword('ann', hash), root)
@@ -254,7 +243,7 @@ describe('a name that a caller gives to a request', () => {
     expect(revision()).toBe(before + 2)
   })
 
-  it('still means the same lease where the id is left to the server', () => {
+  it('yields the same lease if the server chooses the lease ID', () => {
     const { cluster, ann, root } = createAuthCluster()
     const leaseOf = (response: ICallResponse | null) =>
       String(etcd.LeaseGrantResponse.decode(response?.body ?? bytes('')).ID)
@@ -273,10 +262,10 @@ describe('a name that a caller gives to a request', () => {
   })
 })
 
-describe('a second try', () => {
-  const seeing = (who: requests.CallMetadata) => named(txn([writes('a', 't'), reads('a')]), who)
+describe('a retry', () => {
+  const seeing = (who: requests.CallMetadata) => named(txn([putOp('a', 't'), rangeOp('a')]), who)
 
-  it('of what may be seen no more tells nothing', () => {
+  it('returns no data that the user may no longer read', () => {
     const { cluster, root, ann } = createAuthCluster()
     const asked = seeing(ann)
     cluster.m2.call(asked)
@@ -290,19 +279,19 @@ describe('a second try', () => {
     }
   })
 
-  it('at a member that has not heard yet that auth has changed says that the outcome is unknown', () => {
+  it('reports an unknown outcome on a member that has not applied an auth change yet', () => {
     const { cluster, root, ann } = createAuthCluster()
     const asked = seeing(ann)
     cluster.m2.call(asked)
     cluster.follower.as(root).call(grantPermission('x'))
-    // Nothing waits in between: the leader hears of the commit after the follower that was asked.
+    // Do not wait here: the leader learns of the commit after the follower that took the call.
     const old = { message: 'etcdserver: revision of auth store is old', unknown: true }
     expect(cluster.leader.tryCall(asked)).toMatchObject(old)
     cluster.run(1000)
     cluster.leader.call(asked)
   })
 
-  it('of what was refused only since auth had changed just then is done, once', () => {
+  it('is applied once if the first attempt failed only because auth had just changed', () => {
     const { cluster, root, ann } = createAuthCluster()
     const asked = seeing(ann)
     cluster.follower.as(root).call(grantPermission('x'))
@@ -317,20 +306,20 @@ describe('a second try', () => {
   })
 })
 
-describe('the id of a named request', () => {
+describe('the request ID derived from an idempotency key', () => {
   const key = bytes('k')
   const id = (method: requests.Method, body: Uint8Array, user: string | null = 'ann') =>
     Buffer.from(scopedRequestId({ requestId: NAME, method, body }, user)).toString('hex')
   const putBody = (message: object) => etcd.PutRequest.encode(message).finish()
 
-  it('does not depend on how the content is spelled', () => {
+  it('does not depend on how the content is encoded', () => {
     const spelled = putBody({ key, value: bytes('v') })
     const split = Buffer.concat([putBody({ value: bytes('v') }), putBody({ key })])
     const unknown = Buffer.concat([spelled, Buffer.from([0xa2, 0x06, 1, 0x78])])
     expect(new Set([spelled, split, unknown].map((body) => id(Method.PUT, body))).size).toBe(1)
   })
 
-  it('is that of whom the edge asks for, whatever the member knows of the call, and of all that he asks for', () => {
+  it('depends on the identity that the edge acts for and on all parameters, not on the local user', () => {
     const body = encodeListChange({ kind: 'remove', name: 'prod' })
     const of = (
       asker: quorate.member.ICallerIdentity | null,
@@ -344,7 +333,7 @@ describe('the id of a named request', () => {
         onBehalfOf: asker,
         extraParams: beside,
       }
-      // As it arrives.
+      // Round-trip the call through its wire encoding.
       const arrived = quorate.member.Call.decode(quorate.member.Call.encode(call).finish())
       return Buffer.from(scopedRequestId(arrived, user)).toString('hex')
     }
@@ -366,7 +355,7 @@ describe('the id of a named request', () => {
     expect(new Set(others).size).toBe(others.length)
   })
 
-  it('is another for another user, call or content, large ones too', () => {
+  it('differs for a different user, method or content, including large content', () => {
     const large = (n: number) => putBody({ key, value: new Uint8Array(100_000).fill(n) })
     const body = putBody({ key, value: bytes('v') })
     const ids = [

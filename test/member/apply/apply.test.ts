@@ -1,6 +1,6 @@
 /**
- * One turn of a member does a little, whatever it is asked for. A turn that takes too long ends its
- * life, and each life after, since the entry is in the log.
+ * A turn must do a bounded amount of work for any request. A turn that runs too long kills the
+ * member, and does so again on every restart because the entry is in the log.
  */
 import { expect, onTestFinished, test } from 'vitest'
 import { AuthResult } from '../../../src/auth/index.ts'
@@ -20,7 +20,7 @@ const { Method } = quorate.member
 const many = <T>(n: number, make: (i: number) => T): T[] =>
   Array.from({ length: n }, (_, i) => make(i))
 
-/** How many transactions the store is in while `run` runs. */
+/** Counts the member's transactions during `run`. */
 function turnsOf(m1: ClusterMember, run: () => void): number {
   const sql = m1.disk
   const { transaction } = sql
@@ -33,7 +33,7 @@ function turnsOf(m1: ClusterMember, run: () => void): number {
   return turns
 }
 
-test('deletes of keys that are gone already are done a few at a time', () => {
+test('deletes of already deleted keys are applied in slices', () => {
   const cluster = Cluster.single()
   const { m1 } = cluster
   for (let n = 0; n < 10; n++) m1.call(manyPuts(100, (i) => `k${n}/${i}`))
@@ -76,7 +76,7 @@ test('a lease is checked once for all the puts of a transaction', () => {
   expect(looks).toBe(1)
 })
 
-test('a transaction that compares for long is answered when it is done, not timed out', () => {
+test('a transaction with a slow compare completes instead of timing out', () => {
   const cluster = new Cluster({ size: 1, alwaysAwake: true })
   onTestFinished(() => cluster.dispose())
   const { m1 } = cluster

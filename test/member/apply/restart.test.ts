@@ -1,12 +1,12 @@
 /**
- * What entries did to keys is in memory alone for a while (docs/internals/storage.md). A member that
- * begins anew has it from its log.
+ * Applied writes stay in memory for a while before they are flushed (docs/internals/storage.md). A
+ * restarted member replays them from its log.
  */
 import { expect, test } from 'vitest'
 import { callOutcome } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 
-test('the log is kept until what its entries did is written, however little it should hold', () => {
+test('the log keeps unflushed entries even beyond its size limit', () => {
   const c = Cluster.alwaysAwake(3, { log: { tailRows: 16 } })
   const { m1, m2, m3 } = c
   const keys = Array.from({ length: 200 }, (_, i) => `k${i}`)
@@ -20,7 +20,7 @@ test('the log is kept until what its entries did is written, however little it s
   for (const m of [m1, m2, m3]) for (const key of keys) expect(m.has(key), key).toBe(true)
 })
 
-test('who has shown a write shows it after a restart too, or says that it can not yet', () => {
+test('after a restart, a member never hides a write that it has already served', () => {
   const c = Cluster.alwaysAwake(3)
   const follower = c.follower
   for (let i = 0; i < 20; i++) {
@@ -38,7 +38,7 @@ test('who has shown a write shows it after a restart too, or says that it can no
   }
 })
 
-test('a read that asks for a revision, too, shows no less than an earlier life has shown', () => {
+test('a read with a minimum revision also never goes back in time after a restart', () => {
   const c = Cluster.alwaysAwake(3)
   const { follower } = c
   const old = c.leader.put('old')

@@ -6,7 +6,7 @@ const MINUTE = 60_000
 /** Members that stay awake for hours of virtual time tick less often, which saves CPU time. */
 const SLOW_TICKS = { tickMs: 2000 }
 
-describe('the retention', () => {
+describe('parseRetention', () => {
   it.each<[string | undefined, string | undefined, Retention | null]>([
     [undefined, undefined, null],
     ['', '', null],
@@ -34,21 +34,21 @@ describe('the retention', () => {
     ['revision', '10m'],
     ['revision', '-5'],
     ['revision', '1.5'],
-  ])('%s %s is refused', (mode, text) => {
+  ])('rejects %s %s', (mode, text) => {
     expect(() => parseRetention(mode, text)).toThrow(RetentionError)
   })
 })
 
-describe('compaction by the alarm', () => {
+describe('automatic compaction', () => {
   let cluster: Cluster
   afterEach(() => cluster.dispose())
   const compacted = () =>
     Math.max(...cluster.members.map((n) => n.replica?.store.compactRevision ?? -1))
-  /** The newest revision, after so many puts. */
+  /** Makes `times` puts and returns the last revision. */
   const put = (times: number) =>
     Math.max(...Array.from({ length: times }, () => cluster.leader.put('k')))
 
-  it('by time leaves what is younger than the retention, and ends when all is compacted', () => {
+  it('by time keeps revisions within the retention, and stops once everything is compacted', () => {
     cluster = Cluster.alwaysAwake(1, {
       ...SLOW_TICKS,
       retention: { mode: 'periodic', ms: 10 * MINUTE },
@@ -69,7 +69,7 @@ describe('compaction by the alarm', () => {
     expect(cluster.members.map((n) => n.disk.alarm)).toEqual([null, null, null])
   })
 
-  it('by time goes on after a sleep of all, by the alarm alone', () => {
+  it('by time resumes on the alarm after all members are evicted', () => {
     cluster = Cluster.alwaysAwake(2, {
       ...SLOW_TICKS,
       retention: { mode: 'periodic', ms: 10 * MINUTE },
@@ -83,7 +83,7 @@ describe('compaction by the alarm', () => {
   it.each<[string, Retention]>([
     ['time', { mode: 'periodic', ms: 10 * MINUTE }],
     ['revision', { mode: 'revision', count: 2 }],
-  ])('by %s gets done by members that sleep whenever they can', (_, retention) => {
+  ])('by %s completes even if the members are evicted at every opportunity', (_, retention) => {
     cluster = Cluster.alwaysAwake(5, { retention })
     const newest = put(5)
     const goal = retention.mode === 'revision' ? newest - 2 : newest
@@ -97,7 +97,7 @@ describe('compaction by the alarm', () => {
     expect(cluster.now).toBeLessThan(30 * MINUTE)
   })
 
-  it('keeps nobody awake who is left alone', () => {
+  it('does not keep a member awake that has lost its quorum', () => {
     cluster = Cluster.alwaysAwake(5, {
       retention: { mode: 'periodic', ms: 10 * MINUTE },
       sleepAfterTicks: 10,
@@ -114,7 +114,7 @@ describe('compaction by the alarm', () => {
     cluster.until(() => compacted() > 0, 90 * MINUTE)
   })
 
-  it('by revision leaves as many as it should, every five minutes', () => {
+  it('by revision runs every five minutes and keeps the configured number of revisions', () => {
     cluster = Cluster.alwaysAwake(3, { ...SLOW_TICKS, retention: { mode: 'revision', count: 10 } })
     put(5)
     cluster.run(6 * MINUTE)
@@ -128,7 +128,7 @@ describe('compaction by the alarm', () => {
     expect(cluster.alarmsSet).toBe(alarmsSet)
   })
 
-  it('is off where nobody asks for it', () => {
+  it('is off by default', () => {
     cluster = Cluster.alwaysAwake(4, SLOW_TICKS)
     put(20)
     cluster.run(120 * MINUTE)

@@ -14,8 +14,7 @@ afterEach(() => {
 })
 
 /**
- * The highest format that the code of each member knows. What it says counts from a member's next
- * life on.
+ * The highest format that each member's code supports. A change takes effect at the next restart.
  */
 type Knows = Record<string, number>
 
@@ -27,7 +26,7 @@ function make(knows: Knows, config: Config = {}): Cluster {
 
 const all = (format: number): Knows => ({ m1: format, m2: format, m3: format })
 
-/** Says to a follower what the leader says of a snapshot. What it answers. */
+/** Sends a snapshot step to a follower as if from the leader, and returns the response. */
 function offer(cluster: Cluster, step: quorate.member.ISnapshotStep): quorate.member.IPeerResponse {
   const { leader, follower } = cluster
   const { peers, term, identity } = leader.liveReplica
@@ -43,7 +42,7 @@ function offer(cluster: Cluster, step: quorate.member.ISnapshotStep): quorate.me
   return quorate.member.PeerResponse.decode(response ?? new Uint8Array(0))
 }
 
-/** New code, or old: the next life runs it. */
+/** Simulates deploying code that supports `format` to one member. */
 function deploy(member: ClusterMember, knows: Knows, format: number): void {
   knows[member.name] = format
   member.evict()
@@ -56,7 +55,7 @@ function formats(cluster: Cluster): (number | undefined)[] {
 const untilAllAre = (cluster: Cluster, format: number) =>
   cluster.until(() => formats(cluster).every((f) => f === format))
 
-/** Formats of the requests in a member's log, in order. */
+/** Returns the format of each request in a member's log, in order. */
 function entries({ liveReplica: { log } }: ClusterMember): number[] {
   const found = log.entries(
     log.firstIndex(),
@@ -69,17 +68,15 @@ function entries({ liveReplica: { log } }: ClusterMember): number[] {
     .map((e) => quorate.member.LogEntry.decode(e.data).version)
 }
 
-describe('the format of a cluster', () => {
-  test('is from the first entry on what all founders know', () => {
+describe('the cluster format', () => {
+  test('starts at the highest format that all initial members support', () => {
     const { m1 } = make({ ...all(3), m2: 2 })
     m1.put('a')
     expect(m1.replica?.flags.format).toBe(2)
     expect(entries(m1)[0]).toBe(2)
   })
 
-  /**
-   * A cluster of m1 and m2 in format 2: m3 knows as much, but is down when it is to be introduced.
-   */
+  /** Bootstraps a cluster with m1 and m2 only: m3 goes down before it is introduced. */
   function withLateInitialMember(knows: Knows): Cluster {
     const cluster = new Cluster({
       created: false,
@@ -97,7 +94,7 @@ describe('the format of a cluster', () => {
     return cluster
   }
 
-  test('begins the log of a late founder where it began for the others', () => {
+  test('of the first log entries is the same on an initial member that joins late', () => {
     const knows = all(2)
     const cluster = withLateInitialMember(knows)
     const { m1, m2, m3 } = cluster
@@ -112,7 +109,7 @@ describe('the format of a cluster', () => {
     expect(cluster.members.map((m) => m.replica?.identity.format)).toEqual([2, 2, 2])
   })
 
-  test('is no log that older code begins: it stays blank until there is newer code', () => {
+  test('keeps an initial member with older code uninitialized until it is upgraded', () => {
     const knows = all(2)
     const cluster = withLateInitialMember(knows)
     const { m1, m3 } = cluster
@@ -128,7 +125,7 @@ describe('the format of a cluster', () => {
     expect(m3.has('a')).toBe(true)
   })
 
-  test('is what the last of its members has learnt, and not before', () => {
+  test('is raised only after the last member is upgraded', () => {
     const knows = { ...all(2), m2: 1 }
     const cluster = make(knows)
     const { m1, m2, m3 } = cluster
@@ -147,7 +144,7 @@ describe('the format of a cluster', () => {
     expect(entries(m1)).toEqual(versions)
   })
 
-  test('waits for a member that nobody has heard of', () => {
+  test('is not raised while a member is unreachable', () => {
     const knows = all(2)
     const cluster = make(knows)
     untilAllAre(cluster, 2)
@@ -162,7 +159,7 @@ describe('the format of a cluster', () => {
     untilAllAre(cluster, 3)
   })
 
-  test('leaves a member behind that runs old code again: it says so, and the others go on', () => {
+  test('stops a member that was rolled back with a clear error, while the others continue', () => {
     const knows = all(2)
     const cluster = make(knows)
     untilAllAre(cluster, 2)
@@ -180,13 +177,13 @@ describe('the format of a cluster', () => {
     expect(formats(cluster)).toEqual([2, 2, 2])
   })
 
-  test('is not guessed at by old code that hears of it', () => {
+  test('stops old code that learns of a newer format from the log', () => {
     const knows = all(1)
     const cluster = make(knows)
     const [old, other] = cluster.bothFollowers
     Object.assign(knows, all(2))
     cluster.evict()
-    // It says that it knows more, and is cut off before it hears what came of that.
+    // The member advertises the new format, and is partitioned before it learns the result.
     other.put('a')
     old.partition()
     cluster.until(() => other.replica?.flags.format === 2)
@@ -195,7 +192,7 @@ describe('the format of a cluster', () => {
     old.heal()
     other.put('b')
     cluster.until(() => old.incarnation !== null && old.incarnation.member.rejection !== null)
-    expect(socket.closed?.code, 'its watches go elsewhere').toBe(1013)
+    expect(socket.closed?.code, 'its watches must reconnect elsewhere').toBe(1013)
     expect(old.incarnation?.member.rejection?.message).toContain('deploy newer code')
     const { incarnationCount: lives } = old.node
     other.put('c')
@@ -206,7 +203,7 @@ describe('the format of a cluster', () => {
     expect(formats(cluster)).toEqual([2, 2, 2])
   })
 
-  test('costs no lease its end, though old code is there when the alarms go off', () => {
+  test('does not keep leases from expiring if old code was running when the alarms fired', () => {
     const knows = all(2)
     const cluster = new Cluster({ config: (name) => ({ maxFormat: knows[name] ?? 1 }) })
     open.push(cluster)
@@ -219,14 +216,14 @@ describe('the format of a cluster', () => {
     expect(cluster.m1.inspection?.shortLeases).toBe(0)
   })
 
-  test('keeps nobody awake', () => {
+  test('does not keep members awake', () => {
     const cluster = make({ ...all(2), m2: 1 }, { sleepAfterTicks: 10 })
     cluster.m1.put('a')
     cluster.until(() => cluster.members.every((m) => m.replica?.asleep === true), 20_000)
   })
 })
 
-test('a snapshot of another version is refused, and its receiver lives on', () => {
+test('a snapshot in another format is rejected without restarting the receiver', () => {
   const cluster = make(all(1))
   const { follower } = cluster
   cluster.m1.put('a')
@@ -238,7 +235,7 @@ test('a snapshot of another version is refused, and its receiver lives on', () =
   const header = SnapshotHeader.encode({ format, index: 99, revision: 99 }).finish()
   expect(offer(cluster, { header }).rejection).toBe(refused)
 
-  // The sender was replaced in the midst of it.
+  // The sender was upgraded in the middle of the transfer.
   const { header: own } = cluster.leader.liveReplica.store.beginExport(null, Infinity)
   const begun = encodeSnapshotHeader({ ...own, index: logIndex(99) })
   const data = SnapshotChunk.encode({ format }).finish()

@@ -28,18 +28,18 @@ function make(config: Config = {}): Cluster {
 const ids = [1n, 2n, 3n, 4n, 5n].map(memberId)
 
 test.each([
-  ['all hold the same', [7, 7, 7], [], true],
-  ['one did not answer, the others agree', [7, 7, null], [], false],
+  ['all agree', [7, 7, 7], [], true],
+  ['one does not respond and the others agree', [7, 7, null], [], false],
   ['one differs', [7, 7, 8], [3n], true],
   ['the leader differs', [8, 7, 7], [1n], true],
-  ['one differs and one is silent: two of three agree on nothing', [7, 8, null], [0n], false],
+  ['one differs and one does not respond, leaving no majority', [7, 8, null], [0n], false],
   ['all differ', [7, 8, 9], [0n], true],
-  ['two of five differ, each its own way', [7, 7, 7, 8, 9], [4n, 5n], true],
-  ['two of five differ, the same way', [7, 8, 7, 8, 7], [2n, 4n], true],
-  ['three of five agree though one is silent', [7, 7, 7, 8, null], [4n], false],
-  ['two against two of five', [7, 7, 8, 8, null], [0n], false],
-  ['the leader is alone', [7, null, null], [], false],
-] as const)('where %s', (_, hashes, corrupt, whole) => {
+  ['two of five differ in different ways', [7, 7, 7, 8, 9], [4n, 5n], true],
+  ['two of five differ in the same way', [7, 8, 7, 8, 7], [2n, 4n], true],
+  ['three of five agree and one does not respond', [7, 7, 7, 8, null], [4n], false],
+  ['five are split two against two', [7, 7, 8, 8, null], [0n], false],
+  ['only the leader responds', [7, null, null], [], false],
+] as const)('compares hashes when %s', (_, hashes, corrupt, whole) => {
   const verdict = compareHashes(new Map(hashes.map((hash, i) => [ids[i] as MemberId, hash])))
   expect(verdict).toEqual({ corrupt, complete: whole })
 })
@@ -54,18 +54,18 @@ test.each([
   ['5', null],
   ['-1h', null],
   ['soon', null],
-])('a time of %j is %j ms', (text, ms) => {
+])('parses the duration %j as %j ms', (text, ms) => {
   expect(parseDuration(text)).toBe(ms)
 })
 
-/** Changes one byte on one member's disk, as no entry did. */
+/** Changes one byte on one member's disk, bypassing the log. */
 function rotOn(cluster: Cluster, member: ClusterMember, key: string): void {
   cluster.run(11_000)
   const { node, disk } = member
   let rotten = 0
   node.event('rot', () => {
     rotten = disk.transaction(() => {
-      member.replica?.store.flush() // what was written last may be in the log alone
+      member.replica?.store.flush() // the latest write may only be in the log
       return corruptValue(disk, Buffer.from(key), Buffer.from('w'))
     })
   })
@@ -73,7 +73,7 @@ function rotOn(cluster: Cluster, member: ClusterMember, key: string): void {
   expect(rotten).toBe(1)
 }
 
-/** Of each member, as it knows them: who is corrupt. */
+/** Returns each member's view of the alarms. */
 const alarms = (cluster: Cluster) => cluster.members.map((m) => m.inspection?.alarms ?? ['gone'])
 const looks = (cluster: Cluster) =>
   cluster.members.reduce((n, node) => n + (node.replica?.corruption.completedChecks ?? 0), 0)
@@ -81,12 +81,12 @@ const everywhere = (alarm: string) => [[alarm], [alarm], [alarm]]
 
 describe('silent corruption', () => {
   test.each([
-    ['a follower, memory kept', 'm2', false],
-    ['a follower, memory lost', 'm3', true],
-    ['the leader, memory kept', 'm1', false],
-    ['the leader, memory lost', 'm1', true],
+    ['a follower that stays in memory', 'm2', false],
+    ['a follower that is evicted', 'm3', true],
+    ['a leader that stays in memory', 'm1', false],
+    ['a leader that is evicted', 'm1', true],
   ])(
-    'of %s is found an hour after a write, in a cluster that sleeps, and sleeps again',
+    'of %s is detected an hour after a write, and the cluster goes back to sleep',
     (_, name, lost) => {
       const cluster = make()
       cluster.m1.put('a')
@@ -106,7 +106,7 @@ describe('silent corruption', () => {
     },
   )
 
-  test('is not there where nothing is corrupt: one look, no alarm, and none again until the next write', () => {
+  test('is checked for once after a write, and raises no alarm in a healthy cluster', () => {
     const cluster = make()
     cluster.m1.put('a')
     cluster.run(2 * HOUR)
@@ -120,7 +120,7 @@ describe('silent corruption', () => {
     expect(looks(cluster)).toBe(2)
   })
 
-  test('is looked for at most once in that time, however many write, and costs a few rows', () => {
+  test('is checked for at most once per interval, at the cost of a few rows', () => {
     const cluster = make({ ...AWAKE, corruptCheckMs: 60_000 })
     const plain = make({ ...AWAKE, corruptCheckMs: 0 })
     const written = [cluster, plain].map((c) => {
@@ -133,11 +133,11 @@ describe('silent corruption', () => {
     })
     expect(looks(cluster)).toBeGreaterThanOrEqual(5)
     expect(looks(cluster)).toBeLessThanOrEqual(6)
-    // Four of one member; and a look has each write what it has in memory, earlier than it would.
+    // Four rows on one member, plus the early flush that a check causes on each member.
     expect((written[0] ?? 0) - (written[1] ?? 0)).toBeLessThanOrEqual(8 * looks(cluster))
   })
 
-  test('of one of two that are left is the whole cluster’s: nobody knows who is right', () => {
+  test('is blamed on the whole cluster if the only two reachable members disagree', () => {
     const cluster = make({ ...AWAKE, corruptCheckMs: MINUTE })
     cluster.m1.put('a')
     rotOn(cluster, cluster.m2, 'a')
@@ -146,7 +146,7 @@ describe('silent corruption', () => {
     expect(alarms(cluster).slice(0, 2)).toEqual([['0:2'], ['0:2']])
   })
 
-  test('is told again after the alarm was disarmed and something was written', () => {
+  test('is reported again after the alarm is disarmed and a write follows', () => {
     const cluster = make()
     cluster.m1.put('a')
     rotOn(cluster, cluster.m2, 'a')
@@ -160,7 +160,7 @@ describe('silent corruption', () => {
     expect(alarms(cluster)).toEqual(everywhere(`${id}:2`))
   })
 
-  test('is found by whoever leads after the leader is gone', () => {
+  test('is detected by the new leader after a leader change', () => {
     const cluster = make({ ...AWAKE, corruptCheckMs: MINUTE })
     cluster.m1.put('a')
     rotOn(cluster, cluster.m2, 'a')
@@ -175,7 +175,7 @@ describe('silent corruption', () => {
   })
 })
 
-test('a look goes on in slices while writes and a compaction come in between, and finds nothing wrong', () => {
+test('a check runs in slices between writes and compactions without a false alarm', () => {
   const cluster = make({ ...AWAKE, corruptCheckMs: 5000 })
   for (let n = 0; n < 40; n++) cluster.m1.call(manyPuts(100, (i) => `k${n}.${i}`))
   for (let n = 0; n < 200; n++) {
@@ -187,7 +187,7 @@ test('a look goes on in slices while writes and a compaction come in between, an
   expect(alarms(cluster)).toEqual([[], [], []])
 })
 
-test('a look reads one row for very many versions, at each member', () => {
+test('a check reads many versions per row on each member', () => {
   const cluster = make({ ...AWAKE, corruptCheckMs: 60_000 })
   for (let n = 0; n < 40; n++) cluster.m1.call(manyPuts(100, (i) => `k${n}.${i}`))
   cluster.run(1000)
@@ -201,7 +201,7 @@ test('a look reads one row for very many versions, at each member', () => {
   })
 })
 
-test('a cluster without its majority gives up looking, and sleeps', () => {
+test('a cluster without a quorum gives up the check and sleeps', () => {
   const cluster = make()
   cluster.m1.put('a')
   cluster.run(20_000)

@@ -1,4 +1,7 @@
-/** A founder is a member with one storage only: with a second it would forget what it promised. */
+/**
+ * An initial member must never be initialized twice: with new storage it would forget its votes and
+ * acknowledgments.
+ */
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { PIPELINE_TIMEOUT_MS } from '../../../src/limits.ts'
 import { Member } from '../../../src/member/member.ts'
@@ -7,7 +10,7 @@ import { fromU64 } from '../../../src/proto/int64.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { put } from '../../harness/requests.ts'
 
-/** A cluster whose creation began so many milliseconds ago. */
+/** Returns a cluster whose bootstrap started `ms` milliseconds ago. */
 function beingMade(ms: number): Cluster {
   const cluster = new Cluster({ created: false })
   cluster.m1.send(cluster.createCall())
@@ -15,11 +18,11 @@ function beingMade(ms: number): Cluster {
   return cluster
 }
 
-/** Between any two messages of a creation, each of which takes 10 ms. */
+/** One point between each pair of bootstrap messages, which take 10 ms each. */
 const MOMENTS = [25, 35, 45, 55, 65, 75, 85]
 
-describe.each(MOMENTS)('%i ms after a cluster was asked for', (ms) => {
-  it('no write is lost with a founder’s data, though the creator was away', () => {
+describe.each(MOMENTS)('%i ms into the bootstrap', (ms) => {
+  it('wiping an initial member loses no write, even if the first member was offline', () => {
     const cluster = beingMade(ms)
     const { m1, m2, m3 } = cluster
     m1.partition()
@@ -42,7 +45,7 @@ describe.each(MOMENTS)('%i ms after a cluster was asked for', (ms) => {
     expect(m1.get('a') !== null).toBe(wasMember)
   })
 
-  it('a founder that loses only its memory becomes a member all the same', () => {
+  it('an initial member that restarts still joins the cluster', () => {
     const cluster = beingMade(ms)
     const { m1, m2, m3 } = cluster
     for (const member of [m1, m3]) member.crash()
@@ -56,7 +59,7 @@ describe.each(MOMENTS)('%i ms after a cluster was asked for', (ms) => {
   })
 })
 
-it('a founder that lost its data is not introduced again because its answer was lost', () => {
+it('a wiped initial member is not introduced again if its response was lost', () => {
   const cluster = beingMade(0)
   const { m1, m3 } = cluster
   cluster.until(() => m3.replica !== null)
@@ -72,13 +75,13 @@ it('a founder that lost its data is not introduced again because its answer was 
   expect(m3.replica).toBeNull()
 })
 
-it('a founder that lost its data is not introduced again by the one that made the cluster and was away since', () => {
+it('a wiped initial member is not introduced again by a first member that was offline', () => {
   const cluster = beingMade(0)
   const { m1, m2, m3 } = cluster
   cluster.until(
     () => m2.inspection?.uninitialized === false && m3.inspection?.uninitialized === false,
   )
-  // Their answers are on their way, and nothing else has been heard of them.
+  // Their responses are still in flight, and m1 has received nothing else from them.
   cluster.run(10.5)
   m1.partition()
   m1.crash()
@@ -90,7 +93,7 @@ it('a founder that lost its data is not introduced again by the one that made th
   expect(m1.has('a')).toBe(true)
 })
 
-it('an introduction that was held up finds no founder that has lost its data since', () => {
+it('a delayed introduction does not initialize a member that was wiped since', () => {
   const peer = vi.spyOn(Member.prototype, 'peer')
   onTestFinished(() => peer.mockRestore())
   const { m3 } = beingMade(1000)
@@ -103,7 +106,7 @@ it('an introduction that was held up finds no founder that has lost its data sin
   expect(m3.incarnation?.member.inspect()).toEqual({ uninitialized: true })
 })
 
-it('who makes a cluster hears of a founder that lost its storage before it was introduced', () => {
+it('the create call fails if an initial member is wiped before it is introduced', () => {
   const cluster = new Cluster({ created: false })
   const creation = cluster.m1.send(cluster.createCall())
   cluster.run(45)
@@ -112,7 +115,7 @@ it('who makes a cluster hears of a founder that lost its storage before it was i
   expect(creation.response?.message).toBe('quorate: founder m3 has lost its data: replace it')
 })
 
-it('a founder that is removed before it was introduced keeps nothing', () => {
+it('an initial member that is removed before it is introduced stores nothing', () => {
   const cluster = beingMade(35)
   const { m1, m2, m3 } = cluster
   const tables = () => [...m3.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")]
@@ -126,7 +129,7 @@ it('a founder that is removed before it was introduced keeps nothing', () => {
   expect(tables()).toEqual([])
 })
 
-it('a creator falls silent whose cluster is deleted while it introduces a founder', () => {
+it('the first member stops introducing the others if its cluster is deleted', () => {
   const cluster = beingMade(25)
   const { m1, m3 } = cluster
   m3.partition()

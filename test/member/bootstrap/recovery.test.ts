@@ -1,6 +1,6 @@
 /**
- * A majority is lost: the cluster begins anew from one member's data, and nobody of before can mix
- * in.
+ * Recovery from quorum loss: the cluster restarts from one member's data and excludes all former
+ * members.
  */
 import { describe, expect, it } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
@@ -28,7 +28,9 @@ function back(c: Cluster, ...members: ClusterMember[]): void {
   c.run(100)
 }
 
-/** The cluster begins anew from this member's data: who was lost, and its new id. */
+/**
+ * Forces a new cluster from this member's data. Returns the lost members and the new cluster ID.
+ */
 function recover(
   member: ClusterMember,
   force = false,
@@ -40,8 +42,8 @@ function recover(
   return { lost, cluster: toU64(cluster) }
 }
 
-describe('a majority of three is lost', () => {
-  it('goes on alone with all it had, leases too, under a new cluster id, and takes new members', () => {
+describe('recovery after two of three members are lost', () => {
+  it('keeps all keys and leases, assigns a new cluster ID and accepts new members', () => {
     const c = new Cluster()
     const { m1, m2, m3 } = c
     for (const key of ['a', 'b']) m1.put(key)
@@ -67,13 +69,13 @@ describe('a majority of three is lost', () => {
     }
     const names = m2.listMembers().map((m) => m.name)
     expect(names.toSorted()).toEqual(['m1', 'm2', 'm3'])
-    // Those of before are other objects.
+    // The new members are different objects from the lost ones.
     expect(c.m3.has('a')).toBe(true)
     m2.evict()
     c.m1.put('d')
   })
 
-  it('goes on with what a member has while a full snapshot comes to it', () => {
+  it("uses the member's old state if it was receiving a full snapshot", () => {
     const c = new Cluster({ config: { log: { tailRows: 4 } } })
     const { leader, follower: other } = c
     const [, behind] = c.bothFollowers
@@ -88,12 +90,12 @@ describe('a majority of three is lost', () => {
     expect(recover(behind).lost.toSorted()).toEqual([leader.name, other.name].toSorted())
     behind.put('new')
     expect(['old', 'k0', 'new'].map((key) => behind.has(key))).toEqual([true, false, true])
-    // What had come of the snapshot is removed.
+    // The partial snapshot is deleted.
     c.until(() => behind.replica?.store.hasTwoStates === false, 60_000)
     expect([...behind.disk.query('SELECT count(*) FROM history_spare')]).toEqual([[0]])
   })
 
-  it('says so a second time, and refuses where a majority lives unless it is forced', () => {
+  it('is idempotent, and is rejected while a quorum is alive unless forced', () => {
     const c = new Cluster()
     c.m1.put('a')
     expect(callOutcome(() => recover(c.m2))).toMatch(
@@ -108,7 +110,7 @@ describe('a majority of three is lost', () => {
     expect(second.cluster).toBe(first.cluster)
   })
 
-  it('lets nobody of before mix in: they hear of it, whoever calls first, and forget', () => {
+  it('stops the former members when they return, whichever side calls first', () => {
     for (const caller of ['the old ones', 'the new one']) {
       const c = new Cluster()
       c.m1.put('a')
@@ -119,7 +121,7 @@ describe('a majority of three is lost', () => {
       lone.put('mine')
       c.run(20_000)
       back(c, old1, old3)
-      // The two are a majority of what they know, until they hear from the third.
+      // The two form a majority of the old configuration until they contact the third.
       if (caller === 'the old ones') old1.tryCall({ ...linearizable, timeoutMs: 3000 })
       else lone.put('wake')
       c.run(5000)
@@ -140,7 +142,7 @@ describe('a majority of three is lost', () => {
     }
   })
 
-  it('is for root, where auth is on', () => {
+  it('requires root if auth is enabled', () => {
     const c = new Cluster()
     c.m1.call({ method: Method.AUTH_BOOTSTRAP, body: Buffer.from('$hash') })
     c.run(1000)
@@ -149,11 +151,11 @@ describe('a majority of three is lost', () => {
     expect(as({})).toBe('3 etcdserver: user name is empty')
     expect(as({ verified: { user: 'ann' } })).toBe('9 etcdserver: user name not found')
     expect(as({ verified: { user: 'root' } })).toBe('ok')
-    // Auth goes on.
+    // Auth stays enabled.
     expect(callOutcome(() => c.m2.put('x'))).toBe('3 etcdserver: user name is empty')
   })
 
-  it('refuses a member without a state, a blank one, and one that was removed', () => {
+  it('is rejected on a removed or uninitialized member', () => {
     const c = new Cluster()
     c.m1.put('a')
     const gone = c.follower
@@ -165,9 +167,9 @@ describe('a majority of three is lost', () => {
   })
 })
 
-describe('a change of members is in the log that is left', () => {
+describe('recovery', () => {
   it.each(Array.from({ length: 40 }, (_, i) => i + 1))(
-    'it is void, wherever the change had got to (event %s)',
+    'discards a membership change that is still in the log (event %s)',
     (events) => {
       const c = new Cluster({ seed: SEED + events - 1 })
       c.m1.put('a')
@@ -187,13 +189,13 @@ describe('a change of members is in the log that is left', () => {
       c.afterEvent = () => {}
       const newcomers = c.membersExcept(lone, ...others)
       lose(c, ...others, ...newcomers)
-      // it had been removed
+      // The surviving member was itself removed.
       if (callOutcome(() => lone.put('x')) === '14 etcdserver: server stopped') return
       recover(lone)
       lone.crash()
       lone.put('b')
       expect(lone.listMembers()).toHaveLength(1)
-      // Everybody comes back, and the newcomer too: none of them is heard.
+      // All former members return, including the added one. None of them may rejoin.
       back(c, ...others, ...newcomers)
       c.run(10_000)
       lone.put('c')
@@ -205,7 +207,7 @@ describe('a change of members is in the log that is left', () => {
   )
 
   it.each(Array.from({ length: 20 }, (_, i) => i + 1))(
-    'it began anew, or not, where it crashes in the midst (event %s)',
+    'is atomic if the member crashes partway (event %s)',
     (events) => {
       const c = new Cluster({ seed: SEED + events - 1 })
       c.m1.put('a')

@@ -7,7 +7,7 @@ import { Cluster } from '../../harness/cluster.ts'
 const { Method, RestoreProgress, RestoreStep } = quorate.member
 const GIVEN_UP = /^10 quorate: another restore has begun here, or this one was given up/
 
-test('a restore that was given up for another does not begin again, however late its call comes', () => {
+test('a superseded restore cannot start again, however late its call arrives', () => {
   const { m1 } = new Cluster({ created: false })
   const step = (id: number, what: quorate.member.IRestoreStep): boolean => {
     const body = RestoreStep.encode({ ...what, id: new Uint8Array(16).fill(id) }).finish()
@@ -18,7 +18,7 @@ test('a restore that was given up for another does not begin again, however late
   expect(begin(1)).toBe(false)
   for (let write = 0; write <= RESTORE_BLOCKS_REMOVED; write++)
     step(1, { write, data: new Uint8Array(8) })
-  // It removes the blocks of the first in two slices, and that one's late call comes in between.
+  // Deleting the first restore's blocks takes two slices, and its late call arrives in between.
   expect(begin(2)).toBe(true)
   expect(callOutcome(() => begin(1))).toMatch(GIVEN_UP)
   expect(begin(2)).toBe(false)

@@ -23,7 +23,7 @@ function make(config: Config = {}): Cluster {
 const events = (member: ClusterMember, who: CallMetadata = {}) =>
   Events.decode(member.call({ method: Method.EVENTS, ...who }).body ?? new Uint8Array(0))
 
-/** Why it has led or stopped to, the newest last. */
+/** Returns the member's leadership events, oldest first. */
 const leaders = (member: ClusterMember) =>
   events(member).leaders.map(({ cause: why, member: other, term }) =>
     [LeaderEvent.Cause[why ?? 0], other, toNumber(term)].join(' ').replace('  ', ' '),
@@ -31,13 +31,13 @@ const leaders = (member: ClusterMember) =>
 
 const changes = (member: ClusterMember) => events(member).changes.map(({ change }) => change)
 
-describe('why the leader changed', () => {
-  test('a cluster that was just made has not changed its leader', () => {
+describe('leadership events', () => {
+  test('a new cluster has none', () => {
     const { members } = make()
     for (const member of members) expect(leaders(member)).toEqual([])
   })
 
-  test('the next one remembers who handed over, or was not heard any more', () => {
+  test('a new leader records which member handed over or went silent', () => {
     const cluster = make()
     const { leader: first, follower: second } = cluster
     first.moveLeader(second.id)
@@ -51,7 +51,7 @@ describe('why the leader changed', () => {
     expect(leaders(third).at(-1)).toBe(told)
   })
 
-  test('one that is cut off remembers that it reached no majority', () => {
+  test('a partitioned leader records that it lost its quorum', () => {
     const cluster = make()
     const { leader } = cluster
     const { term } = leader
@@ -60,7 +60,7 @@ describe('why the leader changed', () => {
     expect(leaders(leader)).toEqual([`NO_MAJORITY ${term}`])
   })
 
-  test('a sleep changes no leader, and a put writes no row more', () => {
+  test('sleeping and waking records no event', () => {
     const cluster = make({ sleepAfterTicks: 10 })
     cluster.m1.put('a')
     cluster.until(() => cluster.asleep)
@@ -70,10 +70,10 @@ describe('why the leader changed', () => {
   })
 })
 
-describe('what people have changed', () => {
+describe('an audited change', () => {
   const change = (name: string) => ({ audited: true, change: `{"change":"${name}"}` })
 
-  test('is remembered by the member that was asked, with user and time; refusals are not', () => {
+  test('is recorded with user and time by the member that received it, unless it is rejected', () => {
     const { cluster, root, ann } = createAuthCluster()
     open.push(cluster)
     const { m1, now: before } = cluster
@@ -85,14 +85,14 @@ describe('what people have changed', () => {
     expect(toNumber(all[0]?.time)).toBeGreaterThanOrEqual(before)
   })
 
-  test('is remembered also where the cluster began anew by it', () => {
+  test('is also recorded if it recovers the cluster', () => {
     const { m1, m2, m3 } = make()
     for (const gone of [m2, m3]) gone.kill()
     m1.call({ method: Method.RECOVER, timeoutMs: 7000, ...change('recover') })
     expect(changes(m1)).toEqual(['{"change":"recover"}'])
   })
 
-  test('is told to root alone', () => {
+  test('is visible only to root', () => {
     const { cluster, ann } = createAuthCluster()
     open.push(cluster)
     const denied = 'etcdserver: permission denied'
@@ -100,7 +100,7 @@ describe('what people have changed', () => {
     expect(rejectionMessage(() => events(cluster.m1))).toMatch(/user name is empty/)
   })
 
-  test(`is the last ${MAX_CHANGE_EVENTS}, of compactions the last one`, () => {
+  test(`is kept among the last ${MAX_CHANGE_EVENTS}, with only the latest compaction`, () => {
     const { m1 } = make()
     const names = Array.from({ length: MAX_CHANGE_EVENTS }, (_, i) => `user${i}`)
     m1.call({ ...addUser('first'), ...change('first') })

@@ -10,7 +10,7 @@ const ROUND_TRIP_MS = 2 * ONE_WAY_MS
 /** One round trip each for the pre-vote, the vote and the write. */
 const ELECTION_AND_WRITE_MS = 3 * ROUND_TRIP_MS
 
-/** A cluster whose members have never slept. */
+/** Returns a cluster whose members have never slept. */
 function running(size = 3): Cluster {
   const cluster = new Cluster({ size, exact: true, latencyMs: ONE_WAY_MS, alwaysAwake: true })
   onTestFinished(() => cluster.dispose())
@@ -45,7 +45,7 @@ describe('after all members restart', () => {
     expect(cluster.timed(() => member.put('b'))).toBe(expected.roundTrips * ROUND_TRIP_MS)
   })
 
-  test('a follower campaigns as soon as the leader it saw before its sleep refuses to connect', () => {
+  test('a follower campaigns as soon as its pre-sleep leader refuses the connection', () => {
     const cluster = new Cluster({ exact: true, latencyMs: ONE_WAY_MS })
     onTestFinished(() => cluster.dispose())
     cluster.sleep()

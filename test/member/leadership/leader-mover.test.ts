@@ -20,7 +20,7 @@ afterEach(() => {
   for (const cluster of open.splice(0)) cluster.dispose()
 })
 
-/** Milliseconds one way between members, m1 far from the other two. */
+/** One-way latencies in milliseconds. m1 is far from the other two. */
 const FAR: Readonly<Record<string, number>> = { 'm1 m2': 70, 'm1 m3': 80, 'm2 m3': 10 }
 
 function make(config: Config = {}): Cluster {
@@ -32,12 +32,12 @@ function make(config: Config = {}): Cluster {
   return cluster
 }
 
-/** How long a put takes. */
+/** Returns the latency of one put. */
 function timed(cluster: Cluster, at: ClusterMember): number {
   return cluster.timed(() => at.put('k'))
 }
 
-/** One put after the other for so long; the time each took, in their order. */
+/** Makes sequential puts for `ms` and returns their latencies. */
 function traffic(cluster: Cluster, at: ClusterMember, ms: number): number[] {
   const took: number[] = []
   for (const end = cluster.now + ms; cluster.now < end; ) {
@@ -51,7 +51,7 @@ const mean = (times: readonly number[]) => times.reduce((a, b) => a + b, 0) / ti
 const moves = (cluster: Cluster) =>
   cluster.members.reduce((n, m) => n + (m.replica?.leaderMover.moves ?? 0), 0)
 
-test('the lead goes to where the writes are, and a put takes the shorter way from then on', () => {
+test('leadership moves to the member that receives the writes, which lowers their latency', () => {
   const cluster = make()
   expect(cluster.leader.name).toBe('m1')
   const before = traffic(cluster, cluster.m2, 5 * PERIOD - 2500)
@@ -60,13 +60,13 @@ test('the lead goes to where the writes are, and a put takes the shorter way fro
   traffic(cluster, cluster.m2, PERIOD / 2)
   expect(cluster.leader.name).toBe('m2')
   const after = traffic(cluster, cluster.m2, PERIOD)
-  // To the leader and back: 140 ms. Then a round between m2 and m3: 20 ms.
+  // Before: a 140 ms round trip to the leader. After: a 20 ms round trip between m2 and m3.
   expect(mean(before)).toBeGreaterThan(135)
   expect(mean(after)).toBeLessThan(30)
   expect(moves(cluster)).toBe(1)
 })
 
-test('a put that waits while the lead moves is answered, once, within an election', () => {
+test('a put that is pending during a transfer is applied once, within an election timeout', () => {
   const cluster = make({ leaders: ['m2'] })
   let slowest = 0
   for (let n = 0; n < 200; n++) slowest = Math.max(slowest, timed(cluster, cluster.m3))
@@ -76,7 +76,7 @@ test('a put that waits while the lead moves is answered, once, within an electio
   expect(cluster.leader.liveReplica.store.revision).toBe(201)
 })
 
-test('it stays where two members are asked alike', () => {
+test('leadership stays put if two members receive equally many writes', () => {
   const cluster = make()
   for (const end = cluster.now + 12 * PERIOD; cluster.now < end; ) {
     timed(cluster, cluster.m2)
@@ -87,7 +87,7 @@ test('it stays where two members are asked alike', () => {
   expect(cluster.leader.name).toBe('m1')
 })
 
-test('a list moves it without a write, once the cluster has been awake for a while', () => {
+test('a preference list moves leadership without any writes once the cluster has been awake for a while', () => {
   const cluster = make({ leaders: ['m9', 'm3'] })
   cluster.run(29_000)
   expect(cluster.leader.name).toBe('m1')
@@ -97,7 +97,7 @@ test('a list moves it without a write, once the cluster has been awake for a whi
   expect(moves(cluster)).toBe(1)
 })
 
-test('it does not move to a member that is cut off, and goes there when that one is back', () => {
+test('leadership moves to a partitioned member only after it returns', () => {
   const cluster = make({ leaders: ['m2'] })
   cluster.m2.partition()
   traffic(cluster, cluster.m3, 2 * MINUTE)
@@ -107,7 +107,7 @@ test('it does not move to a member that is cut off, and goes there when that one
   expect(cluster.leader.name).toBe('m2')
 })
 
-test('it does not move to a learner, but once that votes', () => {
+test('leadership moves to a learner only after its promotion', () => {
   const cluster = new Cluster({ config: { leaders: ['m4'] } })
   const id = cluster.add('m4', { learner: true })
   const busy = (): void => {
@@ -123,7 +123,7 @@ test('it does not move to a learner, but once that votes', () => {
   expect(cluster.leader.name).toBe('m4')
 })
 
-test('it does not move while a delete of very many keys is under way', () => {
+test('leadership does not move during a very large delete', () => {
   const cluster = make({ leaders: ['m2'] })
   const { m1 } = cluster
   for (let n = 0; n < 20; n++) m1.call(manyPuts(128, (i) => `k${n}.${i}`))
@@ -138,7 +138,7 @@ test('it does not move while a delete of very many keys is under way', () => {
     if (leader.store.pendingJob !== null) inTheMidst = moves(cluster)
     return call.response !== undefined
   })
-  expect(leader.ticks, 'the half minute ended in its midst').toBeGreaterThan(303)
+  expect(leader.ticks, 'the 30 s delay ended during the delete').toBeGreaterThan(303)
   expect(inTheMidst).toBe(0)
   m1.node.serviceTimeMs = 0.05
   cluster.run(5000)
@@ -146,7 +146,7 @@ test('it does not move while a delete of very many keys is under way', () => {
 })
 
 test.each([[[]], [['m2']]])(
-  'a cluster that is woken for a write now and then does not move, whatever is preferred: %j',
+  'leadership does not move in a cluster that only wakes for occasional writes (preference: %j)',
   (leaders) => {
     const cluster = make({ leaders, sleepAfterTicks: 10 })
     const { term } = cluster.leader
@@ -160,7 +160,7 @@ test.each([[[]], [['m2']]])(
   },
 )
 
-test('it keeps nobody awake: after a move the cluster sleeps, and does nothing in its sleep', () => {
+test('the cluster sleeps after a transfer and does no further work', () => {
   const cluster = make({ leaders: ['m2'], sleepAfterTicks: 10 })
   traffic(cluster, cluster.m3, 40_000)
   expect(cluster.leader.name).toBe('m2')
