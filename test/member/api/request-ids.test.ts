@@ -26,28 +26,28 @@ import { etcd } from '../../proto/generated/etcd.js'
 
 const { call, compact, del, grant, fixedId, Method, put, rangeOp, txn, putOp } = requests
 /** An idempotency key that the tests deliberately reuse. */
-const NAME = fixedId(0xab)
-const named = (asked: ICall, who: requests.CallMetadata = {}): ICall => ({
-  ...asked,
-  ...who,
-  requestId: NAME,
+const IDEMPOTENCY_KEY = fixedId(0xab)
+const withKey = (request: ICall, credentials: requests.CallMetadata = {}): ICall => ({
+  ...request,
+  ...credentials,
+  requestId: IDEMPOTENCY_KEY,
   clientAssignedId: true,
   retry: true,
 })
 
 /** Asserts that all members have the same keys at the same revisions. */
-function equalKeys(cluster: Cluster): void {
+function expectSameKeys(cluster: Cluster): void {
   cluster.run(2000)
   const [first, ...others] = cluster.members.map(({ disk }) => storedVersions(disk))
   for (const other of others) expect(other).toEqual(first)
 }
 
 /** Sends all calls before any of them completes, and returns the responses. */
-function atOnce(
+function sendConcurrently(
   cluster: Cluster,
-  asked: readonly (readonly [ClusterMember, ICall])[],
+  targets: readonly (readonly [ClusterMember, ICall])[],
 ): readonly (ICallResponse | null)[] {
-  const calls = asked.map(([member, one]) => member.send(one))
+  const calls = targets.map(([member, one]) => member.send(one))
   cluster.run(8000)
   return calls.map(({ response }) => response ?? null)
 }
@@ -61,18 +61,18 @@ test('retries of a large write wait within the memory budget, and beyond it repo
   for (const fill of [1, 2]) {
     for (const member of [m2, m3]) member.partition()
     const large = put('a', new Uint8Array(2 ** 20), { requestId: fixedId(fill), retry: true })
-    const tries = Array.from({ length: 100 }, () => m1.send(large))
+    const attempts = Array.from({ length: 100 }, () => m1.send(large))
     cluster.run(100)
-    const refused = tries.filter(({ response }) => response !== undefined)
-    expect(refused).toHaveLength(100 - 31)
-    for (const { response } of refused)
+    const rejected = attempts.filter(({ response }) => response !== undefined)
+    expect(rejected).toHaveLength(100 - 31)
+    for (const { response } of rejected)
       expect(response).toMatchObject({
         message: 'quorate: too many requests: retry later',
         unknown: true,
       })
     for (const member of [m2, m3]) member.heal()
     cluster.run(5000)
-    expect(tries.filter(({ response }) => response?.body)).toHaveLength(31)
+    expect(attempts.filter(({ response }) => response?.body)).toHaveLength(31)
   }
 })
 
@@ -83,12 +83,12 @@ describe('members with different pending requests under the same ID', () => {
     const cluster = new Cluster({ seed: 5 })
     for (let i = 0; i < 4; i++) {
       const requestId = fixedId(i + 1)
-      atOnce(
+      sendConcurrently(
         cluster,
         cluster.members.map((m) => [m, put('a', `from ${m.name}`, { requestId })]),
       )
     }
-    equalKeys(cluster)
+    expectSameKeys(cluster)
     expect(cluster.m1.get('a')).toMatch(/^from m[123]$/)
   })
 
@@ -99,13 +99,13 @@ describe('members with different pending requests under the same ID', () => {
       m1.call(requests.manyPuts(120, (i) => `many/${from + i}`))
     const requestId = fixedId(9)
     const remove = del('many/', { rangeEnd: 'many0', requestId })
-    atOnce(cluster, [
+    sendConcurrently(cluster, [
       [m1, put('a', '1', { requestId })],
       [m2, remove],
       [m3, remove],
     ])
     for (const m of members) m.put('b', 'goes on')
-    equalKeys(cluster)
+    expectSameKeys(cluster)
   })
 })
 
@@ -113,7 +113,7 @@ describe('two users who log in with the same request ID on one member', () => {
   it("never receive each other's token", () => {
     const { cluster, root } = createAuthCluster()
     const requestId = fixedId(3)
-    const [one, two] = atOnce(cluster, [
+    const [one, two] = sendConcurrently(cluster, [
       [cluster.m1, authenticate(cluster, 'ann', { requestId })],
       [cluster.m1, authenticate(cluster, 'root', { requestId })],
     ])
@@ -128,17 +128,17 @@ describe('two users who log in with the same request ID on one member', () => {
 describe('an idempotency key', () => {
   it('deduplicates requests with the same user, method and content across members', () => {
     const { cluster, ann } = createAuthCluster()
-    const asked = named(put('a', 'once'), ann)
-    const responses = atOnce(
+    const request = withKey(put('a', 'once'), ann)
+    const responses = sendConcurrently(
       cluster,
-      cluster.members.map((m) => [m, asked]),
+      cluster.members.map((m) => [m, request]),
     )
     for (const response of responses) expect(response?.message ?? '').toBe('')
     const revision = revisionOf(responses[0] ?? null)
     expect(responses.map(revisionOf)).toEqual([revision, revision, revision])
     cluster.m1.as(ann).put('a')
-    expect(revisionOf(cluster.m3.call(asked))).toBe(revision)
-    equalKeys(cluster)
+    expect(revisionOf(cluster.m3.call(request))).toBe(revision)
+    expectSameKeys(cluster)
   })
 
   it.each([
@@ -146,16 +146,18 @@ describe('an idempotency key', () => {
     ['a different key', () => put('b', 'two'), () => put('a', 'two')],
     ['an equivalent transaction', () => txn([putOp('b', 'two')]), () => put('b', 'one')],
   ])('does not deduplicate %s, whether sent in sequence or concurrently', (_, second, first) => {
-    for (const together of [false, true]) {
+    for (const concurrent of [false, true]) {
       const { cluster, ann } = createAuthCluster()
       const calls = [
-        [cluster.m2, named(first(), ann)],
-        [cluster.m3, named(second(), ann)],
+        [cluster.m2, withKey(first(), ann)],
+        [cluster.m3, withKey(second(), ann)],
       ] as const
-      const responses = together ? atOnce(cluster, calls) : calls.map(([m, asked]) => m.call(asked))
+      const responses = concurrent
+        ? sendConcurrently(cluster, calls)
+        : calls.map(([m, request]) => m.call(request))
       for (const response of responses) expect(response?.message ?? '').toBe('')
       expect(new Set(responses.map(revisionOf)).size).toBe(2)
-      equalKeys(cluster)
+      expectSameKeys(cluster)
     }
   })
 
@@ -163,16 +165,16 @@ describe('an idempotency key', () => {
     const { cluster, root } = createAuthCluster()
     cluster.m1.as(root).call(addUser('low'))
     const low = { verified: { user: 'low', revision: 0 } }
-    cluster.m2.call(named(grant(0, 60), low))
+    cluster.m2.call(withKey(grant(0, 60), low))
     cluster.m2.as(root).put('secret', 'hunter2')
     const everything = rangeOp(new Uint8Array(1), new Uint8Array(1))
     for (const m of cluster.members) {
-      for (const who of [low, {}]) {
-        const response = m.tryCall(named(txn([putOp('x', 't'), everything]), who))
+      for (const credentials of [low, {}]) {
+        const response = m.tryCall(withKey(txn([putOp('x', 't'), everything]), credentials))
         expect(response?.message).toMatch(/permission denied|user name is empty/)
         expect(response?.body ?? bytes('')).toHaveLength(0)
       }
-      expect(rejectionMessage(() => m.call(named(addUser('evil'), low)))).toBe(
+      expect(rejectionMessage(() => m.call(withKey(addUser('evil'), low)))).toBe(
         'etcdserver: permission denied',
       )
     }
@@ -184,15 +186,15 @@ describe('an idempotency key', () => {
   ])("%s does not affect root's requests with the same key", (_, others) => {
     const { cluster, root, ann } = createAuthCluster()
     const { m1, m2 } = cluster
-    const theirs = others(ann)
+    const otherCredentials = others(ann)
     // Their requests are rejected, and root's are applied.
-    m1.tryCall(named(put('z', 'theirs'), theirs))
-    m1.tryCall(named(grant(0, 60), theirs))
-    m1.call(named(put('z', 'mine'), root))
+    m1.tryCall(withKey(put('z', 'theirs'), otherCredentials))
+    m1.tryCall(withKey(grant(0, 60), otherCredentials))
+    m1.call(withKey(put('z', 'mine'), root))
     expect(m1.as(root).get('z')).toBe('mine')
-    m2.call(named(put('z', 'theirs'), root))
+    m2.call(withKey(put('z', 'theirs'), root))
     expect(m1.as(root).get('z')).toBe('theirs')
-    equalKeys(cluster)
+    expectSameKeys(cluster)
   })
 
   it.each([
@@ -211,21 +213,21 @@ describe('an idempotency key', () => {
     ['compaction', compact(3), compact(2), false],
   ] as const)(
     "used by others does not keep root's %s from being applied exactly once",
-    (_, make, look, missing) => {
+    (_, change, followUp, missing) => {
       const { cluster, root, ann } = createAuthCluster()
       const { m1, members } = cluster
       for (let i = 0; i < 3; i++) m1.as(root).put('a', String(i))
-      for (const theirs of [ann, {}]) {
+      for (const otherCredentials of [ann, {}]) {
         for (const m of members) {
-          m.tryCall(named(put('a', 'theirs'), theirs))
-          m.tryCall(named(make, theirs))
+          m.tryCall(withKey(put('a', 'theirs'), otherCredentials))
+          m.tryCall(withKey(change, otherCredentials))
         }
       }
-      if (missing) expect(rejectionMessage(() => m1.as(root).call(look))).toMatch(/not found/)
-      for (const m of members) m.call(named(make, root))
+      if (missing) expect(rejectionMessage(() => m1.as(root).call(followUp))).toMatch(/not found/)
+      for (const m of members) m.call(withKey(change, root))
       // The follow-up request shows that it was applied.
-      const said = m1.tryCall({ ...look, ...root, requestId: fixedId(1) })?.message ?? ''
-      expect(said).toBe(missing ? '' : 'etcdserver: mvcc: required revision has been compacted')
+      const message = m1.tryCall({ ...followUp, ...root, requestId: fixedId(1) })?.message ?? ''
+      expect(message).toBe(missing ? '' : 'etcdserver: mvcc: required revision has been compacted')
       expectSameAuthRows(cluster)
     },
   )
@@ -233,7 +235,7 @@ describe('an idempotency key', () => {
   it('does not deduplicate a change to a different password', () => {
     const { cluster, root } = createAuthCluster()
     const { m1, m2, m3 } = cluster
-    const change = (hash: string) => named(changePassword('ann', hash), root)
+    const change = (hash: string) => withKey(changePassword('ann', hash), root)
     const revision = () => authRevision(m1.as(root))
     const before = revision()
     m1.call(change(HASH))
@@ -247,11 +249,11 @@ describe('an idempotency key', () => {
     const { cluster, ann, root } = createAuthCluster()
     const leaseOf = (response: ICallResponse | null) =>
       String(etcd.LeaseGrantResponse.decode(response?.body ?? bytes('')).ID)
-    const responses = atOnce(
+    const responses = sendConcurrently(
       cluster,
       cluster.members.flatMap((m) => [
-        [m, named(grant(0, 60), ann)],
-        [m, named(grant(0, 60), root)],
+        [m, withKey(grant(0, 60), ann)],
+        [m, withKey(grant(0, 60), root)],
       ]),
     )
     const [anns, roots] = [0, 1].map(
@@ -263,16 +265,17 @@ describe('an idempotency key', () => {
 })
 
 describe('a retry', () => {
-  const seeing = (who: requests.CallMetadata) => named(txn([putOp('a', 't'), rangeOp('a')]), who)
+  const readingTxn = (credentials: requests.CallMetadata) =>
+    withKey(txn([putOp('a', 't'), rangeOp('a')]), credentials)
 
   it('returns no data that the user may no longer read', () => {
     const { cluster, root, ann } = createAuthCluster()
-    const asked = seeing(ann)
-    cluster.m2.call(asked)
+    const request = readingTxn(ann)
+    cluster.m2.call(request)
     cluster.m1.as(root).call(revokePermission('a', 'c'))
     cluster.run(1000)
     for (const m of cluster.members) {
-      const response = m.tryCall(asked)
+      const response = m.tryCall(request)
       expect(response).toMatchObject({ message: 'etcdserver: permission denied' })
       expect(response?.body ?? bytes('')).toHaveLength(0)
       expect(response?.unknown ?? false).toBe(false)
@@ -281,24 +284,24 @@ describe('a retry', () => {
 
   it('reports an unknown outcome on a member that has not applied an auth change yet', () => {
     const { cluster, root, ann } = createAuthCluster()
-    const asked = seeing(ann)
-    cluster.m2.call(asked)
+    const request = readingTxn(ann)
+    cluster.m2.call(request)
     cluster.follower.as(root).call(grantPermission('x'))
     // Do not wait here: the leader learns of the commit after the follower that took the call.
     const old = { message: 'etcdserver: revision of auth store is old', unknown: true }
-    expect(cluster.leader.tryCall(asked)).toMatchObject(old)
+    expect(cluster.leader.tryCall(request)).toMatchObject(old)
     cluster.run(1000)
-    cluster.leader.call(asked)
+    cluster.leader.call(request)
   })
 
   it('is applied once if the first attempt failed only because auth had just changed', () => {
     const { cluster, root, ann } = createAuthCluster()
-    const asked = seeing(ann)
+    const request = readingTxn(ann)
     cluster.follower.as(root).call(grantPermission('x'))
     const old = { message: 'etcdserver: revision of auth store is old', unknown: true }
-    expect(cluster.leader.tryCall(asked)).toMatchObject(old)
+    expect(cluster.leader.tryCall(request)).toMatchObject(old)
     cluster.run(1000)
-    const responses = [cluster.leader, cluster.follower].map((m) => m.call(asked))
+    const responses = [cluster.leader, cluster.follower].map((m) => m.call(request))
     const revisions = responses.map(
       ({ body }) => etcd.TxnResponse.decode(body ?? bytes('')).header?.revision,
     )
@@ -309,48 +312,48 @@ describe('a retry', () => {
 describe('the request ID derived from an idempotency key', () => {
   const key = bytes('k')
   const id = (method: requests.Method, body: Uint8Array, user: string | null = 'ann') =>
-    Buffer.from(scopedRequestId({ requestId: NAME, method, body }, user)).toString('hex')
+    Buffer.from(scopedRequestId({ requestId: IDEMPOTENCY_KEY, method, body }, user)).toString('hex')
   const putBody = (message: object) => etcd.PutRequest.encode(message).finish()
 
   it('does not depend on how the content is encoded', () => {
-    const spelled = putBody({ key, value: bytes('v') })
+    const canonical = putBody({ key, value: bytes('v') })
     const split = Buffer.concat([putBody({ value: bytes('v') }), putBody({ key })])
-    const unknown = Buffer.concat([spelled, Buffer.from([0xa2, 0x06, 1, 0x78])])
-    expect(new Set([spelled, split, unknown].map((body) => id(Method.PUT, body))).size).toBe(1)
+    const unknown = Buffer.concat([canonical, Buffer.from([0xa2, 0x06, 1, 0x78])])
+    expect(new Set([canonical, split, unknown].map((body) => id(Method.PUT, body))).size).toBe(1)
   })
 
   it('depends on the identity that the edge acts for and on all parameters, not on the local user', () => {
     const body = encodeListChange({ kind: 'remove', name: 'prod' })
-    const of = (
-      asker: quorate.member.ICallerIdentity | null,
+    const idFor = (
+      onBehalfOf: quorate.member.ICallerIdentity | null,
       user: string | null,
-      beside = '',
+      extraParams = '',
     ): string => {
       const call = {
-        requestId: NAME,
+        requestId: IDEMPOTENCY_KEY,
         method: Method.CLUSTER_CHANGE,
         body,
-        onBehalfOf: asker,
-        extraParams: beside,
+        onBehalfOf,
+        extraParams,
       }
       // Round-trip the call through its wire encoding.
       const arrived = quorate.member.Call.decode(quorate.member.Call.encode(call).finish())
       return Buffer.from(scopedRequestId(arrived, user)).toString('hex')
     }
     const ann = { cluster: 'prod.7', user: 'ann' }
-    expect(new Set([of(ann, null), of(ann, ''), of(ann, 'bob')]).size).toBe(1)
+    expect(new Set([idFor(ann, null), idFor(ann, ''), idFor(ann, 'bob')]).size).toBe(1)
     const others = [
-      of(ann, null),
-      of({ ...ann, cluster: 'prod.8' }, null),
-      of({ ...ann, user: 'bob' }, null),
-      of({ cluster: '', user: 'ann' }, null),
-      of({ cluster: '', user: '' }, null),
-      of({ cluster: 'prod.7ann', user: '' }, null),
-      of(null, null),
-      of(null, ''),
-      of(null, 'ann'),
-      of(ann, null, 'from=a.db'),
-      of(ann, null, 'from=b.db'),
+      idFor(ann, null),
+      idFor({ ...ann, cluster: 'prod.8' }, null),
+      idFor({ ...ann, user: 'bob' }, null),
+      idFor({ cluster: '', user: 'ann' }, null),
+      idFor({ cluster: '', user: '' }, null),
+      idFor({ cluster: 'prod.7ann', user: '' }, null),
+      idFor(null, null),
+      idFor(null, ''),
+      idFor(null, 'ann'),
+      idFor(ann, null, 'from=a.db'),
+      idFor(ann, null, 'from=b.db'),
     ]
     expect(new Set(others).size).toBe(others.length)
   })

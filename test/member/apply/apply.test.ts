@@ -17,11 +17,11 @@ import { grant, put, txn } from '../../mvcc/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 const { Method } = quorate.member
-const many = <T>(n: number, make: (i: number) => T): T[] =>
-  Array.from({ length: n }, (_, i) => make(i))
+const many = <T>(n: number, create: (i: number) => T): T[] =>
+  Array.from({ length: n }, (_, i) => create(i))
 
 /** Counts the member's transactions during `run`. */
-function turnsOf(m1: ClusterMember, run: () => void): number {
+function countTurns(m1: ClusterMember, run: () => void): number {
   const sql = m1.disk
   const { transaction } = sql
   let turns = 0
@@ -42,7 +42,7 @@ test('deletes of already deleted keys are applied in slices', () => {
   const deletion = call(Method.TXN, etcd.TxnRequest, {
     success: many(128, () => deleteOp('k', 'l')),
   })
-  const turns = turnsOf(m1, () => {
+  const turns = countTurns(m1, () => {
     const pending = many(5, () => m1.send(deletion))
     cluster.run(5000)
     expect(pending.filter(({ response }) => response)).toHaveLength(5)
@@ -65,15 +65,15 @@ test('a lease is checked once for all the puts of a transaction', () => {
   ] as const)
     replica.apply({ kind: 'auth', op })
   const { query } = sql
-  let looks = 0
+  let lookups = 0
   sql.query = (text, ...values) => {
-    if (text.includes('lease_key')) looks++
+    if (text.includes('lease_key')) lookups++
     return query.call(sql, text, ...values)
   }
-  const who = { user: 'ann', revision: authRevision(store.auth.revision) }
+  const identity = { user: 'ann', revision: authRevision(store.auth.revision) }
   const puts = many(100, (i) => put(`k${i}`, '', { lease }))
-  expect(permitsWrite(store, who, txn([], puts))).toBe(AuthResult.Ok)
-  expect(looks).toBe(1)
+  expect(permitsWrite(store, identity, txn([], puts))).toBe(AuthResult.Ok)
+  expect(lookups).toBe(1)
 })
 
 test('a transaction with a slow compare completes instead of timing out', () => {
@@ -84,11 +84,11 @@ test('a transaction with a slow compare completes instead of timing out', () => 
   m1.node.serviceTimeMs = 200
   const allExist = { key: bytes('k'), rangeEnd: bytes('l'), result: 1, version: 0 }
   const from = cluster.now
-  const asked = m1.send(
+  const pending = m1.send(
     call(Method.TXN, etcd.TxnRequest, { compare: [allExist], success: [putOp('x')] }),
   )
-  cluster.until(() => asked.response !== undefined)
+  cluster.until(() => pending.response !== undefined)
   expect(cluster.now - from).toBeGreaterThan(PROPOSAL_TIMEOUT_MS)
-  expect(asked.response?.message ?? '').toBe('')
+  expect(pending.response?.message ?? '').toBe('')
   expect(m1.has('x')).toBe(true)
 })

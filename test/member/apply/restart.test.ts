@@ -29,9 +29,9 @@ test('after a restart, a member never hides a write that it has already served',
     c.until(() => follower.has(key))
     follower.partition()
     follower.crash()
-    let shown = true
-    const told = callOutcome(() => (shown = follower.has(key)))
-    expect(shown, `${key}: ${told}`).toBe(true)
+    let result = true
+    const status = callOutcome(() => (result = follower.has(key)))
+    expect(result, `${key}: ${status}`).toBe(true)
     follower.heal()
     c.until(() => callOutcome(() => follower.has(key)) === 'ok')
     expect(follower.has(key)).toBe(true)
@@ -48,10 +48,10 @@ test('a read with a minimum revision also never goes back in time after a restar
     c.until(() => follower.has(key))
     follower.partition()
     follower.crash()
-    let shown: string | null = ''
+    let result: string | null = ''
     const read = () => follower.get(key, { serializable: true, minRevision: old, timeoutMs: 500 })
-    const told = callOutcome(() => (shown = read()))
-    expect(shown, `${key}: ${told}`).not.toBe(null)
+    const status = callOutcome(() => (result = read()))
+    expect(result, `${key}: ${status}`).not.toBe(null)
     follower.heal()
     c.until(() => callOutcome(() => expect(read()).not.toBe(null)) === 'ok')
   }

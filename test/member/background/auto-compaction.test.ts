@@ -103,14 +103,14 @@ describe('automatic compaction', () => {
       sleepAfterTicks: 10,
     })
     put(5)
-    const [left, ...gone] = [cluster.leader, ...cluster.followers] as const
+    const [survivor, ...killed] = [cluster.leader, ...cluster.followers] as const
     cluster.run(MINUTE)
-    for (const member of gone) member.kill()
-    left.evict()
+    for (const member of killed) member.kill()
+    survivor.evict()
     cluster.run(120 * MINUTE)
-    expect(left.replica?.sleeper.meter.awakeMs(cluster.now) ?? 0).toBeLessThan(5 * MINUTE)
-    expect(left.alarmsSet).toBeLessThan(30)
-    for (const member of gone) member.start()
+    expect(survivor.replica?.sleeper.meter.awakeMs(cluster.now) ?? 0).toBeLessThan(5 * MINUTE)
+    expect(survivor.alarmsSet).toBeLessThan(30)
+    for (const member of killed) member.start()
     cluster.until(() => compacted() > 0, 90 * MINUTE)
   })
 

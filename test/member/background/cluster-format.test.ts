@@ -8,23 +8,26 @@ import { logIndex } from '../../../src/types.ts'
 import { Cluster, type Config } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 
-const open: Cluster[] = []
+const clusters: Cluster[] = []
 afterEach(() => {
-  for (const cluster of open.splice(0)) cluster.dispose()
+  for (const cluster of clusters.splice(0)) cluster.dispose()
 })
 
 /**
  * The highest format that each member's code supports. A change takes effect at the next restart.
  */
-type Knows = Record<string, number>
+type MaxFormats = Record<string, number>
 
-function make(knows: Knows, config: Config = {}): Cluster {
-  const cluster = Cluster.alwaysAwake(5, (name) => ({ maxFormat: knows[name] ?? 1, ...config }))
-  open.push(cluster)
+function createCluster(maxFormats: MaxFormats, config: Config = {}): Cluster {
+  const cluster = Cluster.alwaysAwake(5, (name) => ({
+    maxFormat: maxFormats[name] ?? 1,
+    ...config,
+  }))
+  clusters.push(cluster)
   return cluster
 }
 
-const all = (format: number): Knows => ({ m1: format, m2: format, m3: format })
+const allAt = (format: number): MaxFormats => ({ m1: format, m2: format, m3: format })
 
 /** Sends a snapshot step to a follower as if from the leader, and returns the response. */
 function offer(cluster: Cluster, step: quorate.member.ISnapshotStep): quorate.member.IPeerResponse {
@@ -43,8 +46,8 @@ function offer(cluster: Cluster, step: quorate.member.ISnapshotStep): quorate.me
 }
 
 /** Simulates deploying code that supports `format` to one member. */
-function deploy(member: ClusterMember, knows: Knows, format: number): void {
-  knows[member.name] = format
+function deploy(member: ClusterMember, maxFormats: MaxFormats, format: number): void {
+  maxFormats[member.name] = format
   member.evict()
 }
 
@@ -52,11 +55,11 @@ function formats(cluster: Cluster): (number | undefined)[] {
   return cluster.members.map((m) => m.replica?.flags.format)
 }
 
-const untilAllAre = (cluster: Cluster, format: number) =>
+const waitForFormat = (cluster: Cluster, format: number) =>
   cluster.until(() => formats(cluster).every((f) => f === format))
 
 /** Returns the format of each request in a member's log, in order. */
-function entries({ liveReplica: { log } }: ClusterMember): number[] {
+function entryFormats({ liveReplica: { log } }: ClusterMember): number[] {
   const found = log.entries(
     log.firstIndex(),
     logIndex(log.lastIndex() + 1),
@@ -70,20 +73,20 @@ function entries({ liveReplica: { log } }: ClusterMember): number[] {
 
 describe('the cluster format', () => {
   test('starts at the highest format that all initial members support', () => {
-    const { m1 } = make({ ...all(3), m2: 2 })
+    const { m1 } = createCluster({ ...allAt(3), m2: 2 })
     m1.put('a')
     expect(m1.replica?.flags.format).toBe(2)
-    expect(entries(m1)[0]).toBe(2)
+    expect(entryFormats(m1)[0]).toBe(2)
   })
 
   /** Bootstraps a cluster with m1 and m2 only: m3 goes down before it is introduced. */
-  function withLateInitialMember(knows: Knows): Cluster {
+  function withLateInitialMember(maxFormats: MaxFormats): Cluster {
     const cluster = new Cluster({
       created: false,
       alwaysAwake: true,
-      config: (name) => ({ maxFormat: knows[name] ?? 1 }),
+      config: (name) => ({ maxFormat: maxFormats[name] ?? 1 }),
     })
-    open.push(cluster)
+    clusters.push(cluster)
     const { m1, m3 } = cluster
     cluster.afterEvent = (member) => {
       if (member === m1 && m1.inspection?.uninitialized === false && m3.up) m3.kill()
@@ -95,30 +98,30 @@ describe('the cluster format', () => {
   }
 
   test('of the first log entries is the same on an initial member that joins late', () => {
-    const knows = all(2)
-    const cluster = withLateInitialMember(knows)
+    const maxFormats = allAt(2)
+    const cluster = withLateInitialMember(maxFormats)
     const { m1, m2, m3 } = cluster
-    Object.assign(knows, all(3))
+    Object.assign(maxFormats, allAt(3))
     for (const member of [m1, m2]) member.evict()
     m3.start()
     m1.put('b')
-    untilAllAre(cluster, 3)
+    waitForFormat(cluster, 3)
     m3.put('c')
-    expect(entries(m3)).toEqual(entries(m1))
-    expect(entries(m3)[0]).toBe(2)
+    expect(entryFormats(m3)).toEqual(entryFormats(m1))
+    expect(entryFormats(m3)[0]).toBe(2)
     expect(cluster.members.map((m) => m.replica?.identity.format)).toEqual([2, 2, 2])
   })
 
   test('keeps an initial member with older code uninitialized until it is upgraded', () => {
-    const knows = all(2)
-    const cluster = withLateInitialMember(knows)
+    const maxFormats = allAt(2)
+    const cluster = withLateInitialMember(maxFormats)
     const { m1, m3 } = cluster
-    knows.m3 = 1
+    maxFormats.m3 = 1
     m3.start()
     m1.put('b')
     cluster.run(10_000)
     expect(m3.inspection?.uninitialized ?? true).toBe(true)
-    deploy(m3, knows, 2)
+    deploy(m3, maxFormats, 2)
     m1.put('c')
     cluster.run(10_000)
     m3.put('d')
@@ -126,45 +129,45 @@ describe('the cluster format', () => {
   })
 
   test('is raised only after the last member is upgraded', () => {
-    const knows = { ...all(2), m2: 1 }
-    const cluster = make(knows)
+    const maxFormats = { ...allAt(2), m2: 1 }
+    const cluster = createCluster(maxFormats)
     const { m1, m2, m3 } = cluster
     m1.put('a')
     cluster.run(10_000)
     expect(formats(cluster)).toEqual([1, 1, 1])
-    deploy(m2, knows, 2)
+    deploy(m2, maxFormats, 2)
     m2.put('b')
-    untilAllAre(cluster, 2)
+    waitForFormat(cluster, 2)
     m2.put('c')
     m3.put('d')
-    const versions = entries(m1)
+    const versions = entryFormats(m1)
     expect(versions.slice(-2)).toEqual([2, 2])
     expect(versions.slice(0, 2)).toEqual([1, 1])
     cluster.run(20_000)
-    expect(entries(m1)).toEqual(versions)
+    expect(entryFormats(m1)).toEqual(versions)
   })
 
   test('is not raised while a member is unreachable', () => {
-    const knows = all(2)
-    const cluster = make(knows)
-    untilAllAre(cluster, 2)
-    Object.assign(knows, all(3))
-    const [away, here] = cluster.bothFollowers
-    away.partition()
+    const maxFormats = allAt(2)
+    const cluster = createCluster(maxFormats)
+    waitForFormat(cluster, 2)
+    Object.assign(maxFormats, allAt(3))
+    const [offline, online] = cluster.bothFollowers
+    offline.partition()
     cluster.evict()
-    here.put('a')
+    online.put('a')
     cluster.run(20_000)
     expect(formats(cluster).filter((f) => f === 3)).toEqual([])
-    away.heal()
-    untilAllAre(cluster, 3)
+    offline.heal()
+    waitForFormat(cluster, 3)
   })
 
   test('stops a member that was rolled back with a clear error, while the others continue', () => {
-    const knows = all(2)
-    const cluster = make(knows)
-    untilAllAre(cluster, 2)
+    const maxFormats = allAt(2)
+    const cluster = createCluster(maxFormats)
+    waitForFormat(cluster, 2)
     const [old, other] = cluster.bothFollowers
-    deploy(old, knows, 1)
+    deploy(old, maxFormats, 1)
     other.put('a')
     cluster.until(() => old.incarnation !== null && old.incarnation.member.rejection !== null)
     const { rejection } = old.incarnation?.member ?? {}
@@ -172,80 +175,80 @@ describe('the cluster format', () => {
       "quorate: this member's data is of format 2, this code knows 1: deploy newer code",
     )
     expect(rejection?.code).toBe(14)
-    deploy(old, knows, 2)
+    deploy(old, maxFormats, 2)
     old.put('b')
     expect(formats(cluster)).toEqual([2, 2, 2])
   })
 
   test('stops old code that learns of a newer format from the log', () => {
-    const knows = all(1)
-    const cluster = make(knows)
+    const maxFormats = allAt(1)
+    const cluster = createCluster(maxFormats)
     const [old, other] = cluster.bothFollowers
-    Object.assign(knows, all(2))
+    Object.assign(maxFormats, allAt(2))
     cluster.evict()
     // The member advertises the new format, and is partitioned before it learns the result.
     other.put('a')
     old.partition()
     cluster.until(() => other.replica?.flags.format === 2)
-    deploy(old, knows, 1)
+    deploy(old, maxFormats, 1)
     const socket = old.watch({ create_request: { key: btoa('b') } })
     old.heal()
     other.put('b')
     cluster.until(() => old.incarnation !== null && old.incarnation.member.rejection !== null)
     expect(socket.closed?.code, 'its watches must reconnect elsewhere').toBe(1013)
     expect(old.incarnation?.member.rejection?.message).toContain('deploy newer code')
-    const { incarnationCount: lives } = old.node
+    const { incarnationCount } = old.node
     other.put('c')
     cluster.run(10_000)
-    expect(old.node.incarnationCount).toBe(lives)
-    deploy(old, knows, 2)
+    expect(old.node.incarnationCount).toBe(incarnationCount)
+    deploy(old, maxFormats, 2)
     old.put('d')
     expect(formats(cluster)).toEqual([2, 2, 2])
   })
 
   test('does not keep leases from expiring if old code was running when the alarms fired', () => {
-    const knows = all(2)
-    const cluster = new Cluster({ config: (name) => ({ maxFormat: knows[name] ?? 1 }) })
-    open.push(cluster)
+    const maxFormats = allAt(2)
+    const cluster = new Cluster({ config: (name) => ({ maxFormat: maxFormats[name] ?? 1 }) })
+    clusters.push(cluster)
     cluster.m1.grant(7, 30)
     cluster.sleep()
-    for (const member of cluster.members) deploy(member, knows, 1)
+    for (const member of cluster.members) deploy(member, maxFormats, 1)
     cluster.run(60_000)
-    for (const member of cluster.members) deploy(member, knows, 2)
+    for (const member of cluster.members) deploy(member, maxFormats, 2)
     cluster.run(120_000)
     expect(cluster.m1.inspection?.shortLeases).toBe(0)
   })
 
   test('does not keep members awake', () => {
-    const cluster = make({ ...all(2), m2: 1 }, { sleepAfterTicks: 10 })
+    const cluster = createCluster({ ...allAt(2), m2: 1 }, { sleepAfterTicks: 10 })
     cluster.m1.put('a')
     cluster.until(() => cluster.members.every((m) => m.replica?.asleep === true), 20_000)
   })
 })
 
 test('a snapshot in another format is rejected without restarting the receiver', () => {
-  const cluster = make(all(1))
+  const cluster = createCluster(allAt(1))
   const { follower } = cluster
   cluster.m1.put('a')
-  const { incarnationCount: lives } = follower.node
+  const { incarnationCount } = follower.node
   const { SnapshotChunk, SnapshotHeader } = storage.storage
   const format = SNAPSHOT_FORMAT + 1
-  const refused =
+  const expectedError =
     'quorate: the snapshot is of another version: it can be taken after the deployment'
   const header = SnapshotHeader.encode({ format, index: 99, revision: 99 }).finish()
-  expect(offer(cluster, { header }).rejection).toBe(refused)
+  expect(offer(cluster, { header }).rejection).toBe(expectedError)
 
   // The sender was upgraded in the middle of the transfer.
-  const { header: own } = cluster.leader.liveReplica.store.beginExport(null, Infinity)
-  const begun = encodeSnapshotHeader({ ...own, index: logIndex(99) })
+  const { header: exported } = cluster.leader.liveReplica.store.beginExport(null, Infinity)
+  const validHeader = encodeSnapshotHeader({ ...exported, index: logIndex(99) })
   const data = SnapshotChunk.encode({ format }).finish()
   for (;;) {
-    const { snapshot, rejection: why } = offer(cluster, { header: begun, data })
+    const { snapshot, rejection: error } = offer(cluster, { header: validHeader, data })
     if (snapshot?.clearing) continue
-    expect(why).toBe(refused)
+    expect(error).toBe(expectedError)
     break
   }
   follower.put('b')
   expect(follower.has('a')).toBe(true)
-  expect(follower.node.incarnationCount).toBe(lives)
+  expect(follower.node.incarnationCount).toBe(incarnationCount)
 })

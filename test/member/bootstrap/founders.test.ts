@@ -11,7 +11,7 @@ import { Cluster } from '../../harness/cluster.ts'
 import { put } from '../../harness/requests.ts'
 
 /** Returns a cluster whose bootstrap started `ms` milliseconds ago. */
-function beingMade(ms: number): Cluster {
+function startBootstrap(ms: number): Cluster {
   const cluster = new Cluster({ created: false })
   cluster.m1.send(cluster.createCall())
   cluster.run(ms)
@@ -19,11 +19,11 @@ function beingMade(ms: number): Cluster {
 }
 
 /** One point between each pair of bootstrap messages, which take 10 ms each. */
-const MOMENTS = [25, 35, 45, 55, 65, 75, 85]
+const DELAYS_MS = [25, 35, 45, 55, 65, 75, 85]
 
-describe.each(MOMENTS)('%i ms into the bootstrap', (ms) => {
+describe.each(DELAYS_MS)('%i ms into the bootstrap', (ms) => {
   it('wiping an initial member loses no write, even if the first member was offline', () => {
-    const cluster = beingMade(ms)
+    const cluster = startBootstrap(ms)
     const { m1, m2, m3 } = cluster
     m1.partition()
     m1.crash()
@@ -46,7 +46,7 @@ describe.each(MOMENTS)('%i ms into the bootstrap', (ms) => {
   })
 
   it('an initial member that restarts still joins the cluster', () => {
-    const cluster = beingMade(ms)
+    const cluster = startBootstrap(ms)
     const { m1, m2, m3 } = cluster
     for (const member of [m1, m3]) member.crash()
     m1.start()
@@ -60,7 +60,7 @@ describe.each(MOMENTS)('%i ms into the bootstrap', (ms) => {
 })
 
 it('a wiped initial member is not introduced again if its response was lost', () => {
-  const cluster = beingMade(0)
+  const cluster = startBootstrap(0)
   const { m1, m3 } = cluster
   cluster.until(() => m3.replica !== null)
   m3.partition()
@@ -76,7 +76,7 @@ it('a wiped initial member is not introduced again if its response was lost', ()
 })
 
 it('a wiped initial member is not introduced again by a first member that was offline', () => {
-  const cluster = beingMade(0)
+  const cluster = startBootstrap(0)
   const { m1, m2, m3 } = cluster
   cluster.until(
     () => m2.inspection?.uninitialized === false && m3.inspection?.uninitialized === false,
@@ -96,7 +96,7 @@ it('a wiped initial member is not introduced again by a first member that was of
 it('a delayed introduction does not initialize a member that was wiped since', () => {
   const peer = vi.spyOn(Member.prototype, 'peer')
   onTestFinished(() => peer.mockRestore())
-  const { m3 } = beingMade(1000)
+  const { m3 } = startBootstrap(1000)
   const bodies = peer.mock.calls.filter((_, i) => peer.mock.contexts[i] === m3.incarnation?.member)
   const introductions = bodies.flat().filter((body) => peerBatch(body)?.introduce)
   expect(introductions).not.toEqual([])
@@ -116,7 +116,7 @@ it('the create call fails if an initial member is wiped before it is introduced'
 })
 
 it('an initial member that is removed before it is introduced stores nothing', () => {
-  const cluster = beingMade(35)
+  const cluster = startBootstrap(35)
   const { m1, m2, m3 } = cluster
   const tables = () => [...m3.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")]
   m3.partition()
@@ -130,7 +130,7 @@ it('an initial member that is removed before it is introduced stores nothing', (
 })
 
 it('the first member stops introducing the others if its cluster is deleted', () => {
-  const cluster = beingMade(25)
+  const cluster = startBootstrap(25)
   const { m1, m3 } = cluster
   m3.partition()
   cluster.run(500)

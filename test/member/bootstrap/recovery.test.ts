@@ -23,7 +23,7 @@ function lose(c: Cluster, ...members: ClusterMember[]): void {
   c.run(4000)
 }
 
-function back(c: Cluster, ...members: ClusterMember[]): void {
+function bringBack(c: Cluster, ...members: ClusterMember[]): void {
   for (const m of members) m.start()
   c.run(100)
 }
@@ -52,11 +52,11 @@ describe('recovery after two of three members are lost', () => {
     const before = m2.status().header
     lose(c, m1, m3)
     expect(callOutcome(() => m2.put('x'))).toMatch(/timed out/)
-    const made = recover(m2)
-    expect(made.lost.toSorted()).toEqual(['m1', 'm3'])
-    expect(made.cluster).not.toBe(toU64(before?.clusterId))
+    const recovered = recover(m2)
+    expect(recovered.lost.toSorted()).toEqual(['m1', 'm3'])
+    expect(recovered.cluster).not.toBe(toU64(before?.clusterId))
     const after = m2.status().header
-    expect(toU64(after?.clusterId)).toBe(made.cluster)
+    expect(toU64(after?.clusterId)).toBe(recovered.cluster)
     expect(toU64(after?.memberId)).toBe(toU64(before?.memberId))
     expect(Number(after?.revision)).toBeGreaterThanOrEqual(Number(before?.revision))
     m2.put('c')
@@ -115,15 +115,15 @@ describe('recovery after two of three members are lost', () => {
       const c = new Cluster()
       c.m1.put('a')
       c.run(20_000)
-      const [old1, lone, old3] = [c.m1, c.m2, c.m3]
+      const [old1, survivor, old3] = [c.m1, c.m2, c.m3]
       lose(c, old1, old3)
-      recover(lone)
-      lone.put('mine')
+      recover(survivor)
+      survivor.put('mine')
       c.run(20_000)
-      back(c, old1, old3)
+      bringBack(c, old1, old3)
       // The two form a majority of the old configuration until they contact the third.
       if (caller === 'the old ones') old1.tryCall({ ...linearizable, timeoutMs: 3000 })
-      else lone.put('wake')
+      else survivor.put('wake')
       c.run(5000)
       for (const old of [old1, old3])
         expect(
@@ -136,9 +136,9 @@ describe('recovery after two of three members are lost', () => {
           (m) => m.name,
         ),
       ).toEqual(['m2'])
-      expect(lone.has('mine')).toBe(true)
-      lone.put('after')
-      expect(lone.listMembers()).toHaveLength(1)
+      expect(survivor.has('mine')).toBe(true)
+      survivor.put('after')
+      expect(survivor.listMembers()).toHaveLength(1)
     }
   })
 
@@ -147,7 +147,7 @@ describe('recovery after two of three members are lost', () => {
     c.m1.call({ method: Method.AUTH_BOOTSTRAP, body: Buffer.from('$hash') })
     c.run(1000)
     lose(c, c.m1, c.m3)
-    const as = (who: object) => callOutcome(() => recover(c.m2.as(who)))
+    const as = (credentials: object) => callOutcome(() => recover(c.m2.as(credentials)))
     expect(as({})).toBe('3 etcdserver: user name is empty')
     expect(as({ verified: { user: 'ann' } })).toBe('9 etcdserver: user name not found')
     expect(as({ verified: { user: 'root' } })).toBe('ok')
@@ -158,12 +158,12 @@ describe('recovery after two of three members are lost', () => {
   it('is rejected on a removed or uninitialized member', () => {
     const c = new Cluster()
     c.m1.put('a')
-    const gone = c.follower
-    c.remove(gone.id)
+    const removed = c.follower
+    c.remove(removed.id)
     c.run(2000)
-    expect(callOutcome(() => recover(gone))).toBe('14 etcdserver: server stopped')
-    gone.wipe()
-    expect(callOutcome(() => recover(gone))).toMatch(/uninitialized member/)
+    expect(callOutcome(() => recover(removed))).toBe('14 etcdserver: server stopped')
+    removed.wipe()
+    expect(callOutcome(() => recover(removed))).toMatch(/uninitialized member/)
   })
 })
 
@@ -173,34 +173,34 @@ describe('recovery', () => {
     (events) => {
       const c = new Cluster({ seed: SEED + events - 1 })
       c.m1.put('a')
-      const lone = c.follower
-      const others = c.membersExcept(lone)
-      let left = events
+      const survivor = c.follower
+      const others = c.membersExcept(survivor)
+      let remaining = events
       c.afterEvent = () => {
-        if (--left !== 0) return
+        if (--remaining !== 0) return
         c.loop.after(0, () => {
-          for (const m of c.membersExcept(lone)) m.kill()
+          for (const m of c.membersExcept(survivor)) m.kill()
         })
       }
       const { leader } = c
       leader.send(memberAdd('http://m4.weur:2380', events % 2 === 0, { timeoutMs: 3000 }))
-      if (events % 3 === 0) leader.send({ ...memberRemove(lone.id), timeoutMs: 3000 })
+      if (events % 3 === 0) leader.send({ ...memberRemove(survivor.id), timeoutMs: 3000 })
       c.run(8000)
       c.afterEvent = () => {}
-      const newcomers = c.membersExcept(lone, ...others)
-      lose(c, ...others, ...newcomers)
+      const added = c.membersExcept(survivor, ...others)
+      lose(c, ...others, ...added)
       // The surviving member was itself removed.
-      if (callOutcome(() => lone.put('x')) === '14 etcdserver: server stopped') return
-      recover(lone)
-      lone.crash()
-      lone.put('b')
-      expect(lone.listMembers()).toHaveLength(1)
+      if (callOutcome(() => survivor.put('x')) === '14 etcdserver: server stopped') return
+      recover(survivor)
+      survivor.crash()
+      survivor.put('b')
+      expect(survivor.listMembers()).toHaveLength(1)
       // All former members return, including the added one. None of them may rejoin.
-      back(c, ...others, ...newcomers)
+      bringBack(c, ...others, ...added)
       c.run(10_000)
-      lone.put('c')
-      expect(lone.listMembers()).toHaveLength(1)
-      c.add('m5', { at: [lone] })
+      survivor.put('c')
+      expect(survivor.listMembers()).toHaveLength(1)
+      c.add('m5', { at: [survivor] })
       c.run(5000)
       for (const key of ['a', 'b', 'c']) expect(c.m5.has(key), key).toBe(true)
     },
@@ -213,9 +213,9 @@ describe('recovery', () => {
       c.m1.put('a')
       c.run(500)
       lose(c, c.m1, c.m3)
-      let left = events
+      let remaining = events
       c.afterEvent = () => {
-        if (--left === 0) c.loop.after(0, () => c.m2.crash())
+        if (--remaining === 0) c.loop.after(0, () => c.m2.crash())
       }
       callOutcome(() => recover(c.m2))
       c.afterEvent = () => {}

@@ -15,36 +15,36 @@ vi.mock('../../../src/limits.ts', async (original) => ({
 const MINUTE = 60_000
 /** The period over which the leader counts each member's writes, in milliseconds. */
 const PERIOD = PLACEMENT_MINUTE_TICKS * TICK_MS
-const open: Cluster[] = []
+const clusters: Cluster[] = []
 afterEach(() => {
-  for (const cluster of open.splice(0)) cluster.dispose()
+  for (const cluster of clusters.splice(0)) cluster.dispose()
 })
 
 /** One-way latencies in milliseconds. m1 is far from the other two. */
-const FAR: Readonly<Record<string, number>> = { 'm1 m2': 70, 'm1 m3': 80, 'm2 m3': 10 }
+const LATENCY_MS: Readonly<Record<string, number>> = { 'm1 m2': 70, 'm1 m3': 80, 'm2 m3': 10 }
 
-function make(config: Config = {}): Cluster {
+function createCluster(config: Config = {}): Cluster {
   const cluster = Cluster.alwaysAwake(5, config)
-  open.push(cluster)
+  clusters.push(cluster)
   const name = (object: string) => object.split('/')[1]
-  cluster.net.transitTime = (from, to) => FAR[[name(from), name(to)].sort().join(' ')] ?? 0
+  cluster.net.transitTime = (from, to) => LATENCY_MS[[name(from), name(to)].sort().join(' ')] ?? 0
   for (const { node } of cluster.members) node.diskMs = 0.1
   return cluster
 }
 
 /** Returns the latency of one put. */
-function timed(cluster: Cluster, at: ClusterMember): number {
-  return cluster.timed(() => at.put('k'))
+function timePut(cluster: Cluster, member: ClusterMember): number {
+  return cluster.timed(() => member.put('k'))
 }
 
 /** Makes sequential puts for `ms` and returns their latencies. */
-function traffic(cluster: Cluster, at: ClusterMember, ms: number): number[] {
-  const took: number[] = []
+function traffic(cluster: Cluster, member: ClusterMember, ms: number): number[] {
+  const latencies: number[] = []
   for (const end = cluster.now + ms; cluster.now < end; ) {
-    took.push(timed(cluster, at))
+    latencies.push(timePut(cluster, member))
     cluster.run(300)
   }
-  return took
+  return latencies
 }
 
 const mean = (times: readonly number[]) => times.reduce((a, b) => a + b, 0) / times.length
@@ -52,7 +52,7 @@ const moves = (cluster: Cluster) =>
   cluster.members.reduce((n, m) => n + (m.replica?.leaderMover.moves ?? 0), 0)
 
 test('leadership moves to the member that receives the writes, which lowers their latency', () => {
-  const cluster = make()
+  const cluster = createCluster()
   expect(cluster.leader.name).toBe('m1')
   const before = traffic(cluster, cluster.m2, 5 * PERIOD - 2500)
   expect(cluster.leader.name).toBe('m1')
@@ -67,9 +67,9 @@ test('leadership moves to the member that receives the writes, which lowers thei
 })
 
 test('a put that is pending during a transfer is applied once, within an election timeout', () => {
-  const cluster = make({ leaders: ['m2'] })
+  const cluster = createCluster({ leaders: ['m2'] })
   let slowest = 0
-  for (let n = 0; n < 200; n++) slowest = Math.max(slowest, timed(cluster, cluster.m3))
+  for (let n = 0; n < 200; n++) slowest = Math.max(slowest, timePut(cluster, cluster.m3))
   expect(cluster.leader.name).toBe('m2')
   expect(slowest).toBeLessThan(1000)
   cluster.run(1000)
@@ -77,10 +77,10 @@ test('a put that is pending during a transfer is applied once, within an electio
 })
 
 test('leadership stays put if two members receive equally many writes', () => {
-  const cluster = make()
+  const cluster = createCluster()
   for (const end = cluster.now + 12 * PERIOD; cluster.now < end; ) {
-    timed(cluster, cluster.m2)
-    timed(cluster, cluster.m3)
+    timePut(cluster, cluster.m2)
+    timePut(cluster, cluster.m3)
     cluster.run(200)
   }
   expect(moves(cluster)).toBe(0)
@@ -88,7 +88,7 @@ test('leadership stays put if two members receive equally many writes', () => {
 })
 
 test('a preference list moves leadership without any writes once the cluster has been awake for a while', () => {
-  const cluster = make({ leaders: ['m9', 'm3'] })
+  const cluster = createCluster({ leaders: ['m9', 'm3'] })
   cluster.run(29_000)
   expect(cluster.leader.name).toBe('m1')
   cluster.run(5_000)
@@ -98,7 +98,7 @@ test('a preference list moves leadership without any writes once the cluster has
 })
 
 test('leadership moves to a partitioned member only after it returns', () => {
-  const cluster = make({ leaders: ['m2'] })
+  const cluster = createCluster({ leaders: ['m2'] })
   cluster.m2.partition()
   traffic(cluster, cluster.m3, 2 * MINUTE)
   expect(moves(cluster)).toBe(0)
@@ -124,7 +124,7 @@ test('leadership moves to a learner only after its promotion', () => {
 })
 
 test('leadership does not move during a very large delete', () => {
-  const cluster = make({ leaders: ['m2'] })
+  const cluster = createCluster({ leaders: ['m2'] })
   const { m1 } = cluster
   for (let n = 0; n < 20; n++) m1.call(manyPuts(128, (i) => `k${n}.${i}`))
   const leader = cluster.leader.liveReplica
@@ -133,13 +133,13 @@ test('leadership does not move during a very large delete', () => {
   m1.node.serviceTimeMs = 90
   const call = m1.send(del('k', { rangeEnd: 'l', timeoutMs: 30_000 }))
   cluster.until(() => leader.store.pendingJob !== null)
-  let inTheMidst = 0
+  let movesDuringDelete = 0
   cluster.until(() => {
-    if (leader.store.pendingJob !== null) inTheMidst = moves(cluster)
+    if (leader.store.pendingJob !== null) movesDuringDelete = moves(cluster)
     return call.response !== undefined
   })
   expect(leader.ticks, 'the 30 s delay ended during the delete').toBeGreaterThan(303)
-  expect(inTheMidst).toBe(0)
+  expect(movesDuringDelete).toBe(0)
   m1.node.serviceTimeMs = 0.05
   cluster.run(5000)
   expect(cluster.leader.name).toBe('m2')
@@ -148,10 +148,10 @@ test('leadership does not move during a very large delete', () => {
 test.each([[[]], [['m2']]])(
   'leadership does not move in a cluster that only wakes for occasional writes (preference: %j)',
   (leaders) => {
-    const cluster = make({ leaders, sleepAfterTicks: 10 })
+    const cluster = createCluster({ leaders, sleepAfterTicks: 10 })
     const { term } = cluster.leader
     for (let n = 0; n < 50; n++) {
-      for (let m = 0; m < 5; m++) timed(cluster, cluster.m2)
+      for (let m = 0; m < 5; m++) timePut(cluster, cluster.m2)
       cluster.run(20_000)
       expect(cluster.members.map(({ node }) => node.timers)).toEqual([0, 0, 0])
     }
@@ -161,7 +161,7 @@ test.each([[[]], [['m2']]])(
 )
 
 test('the cluster sleeps after a transfer and does no further work', () => {
-  const cluster = make({ leaders: ['m2'], sleepAfterTicks: 10 })
+  const cluster = createCluster({ leaders: ['m2'], sleepAfterTicks: 10 })
   traffic(cluster, cluster.m3, 40_000)
   expect(cluster.leader.name).toBe('m2')
   cluster.run(10_000)
