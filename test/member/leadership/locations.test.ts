@@ -7,7 +7,7 @@ function cluster(...colos: readonly (string | null)[]): Cluster {
   made.members.forEach(({ node }, i) => {
     node.colo = colos[i] ?? null
   })
-  // Awake again, long enough for every answer.
+  // Keep the cluster awake long enough for all lookups to finish.
   for (let n = 0; n < 5; n++) {
     made.m1.put('a')
     made.run(500)
@@ -15,7 +15,7 @@ function cluster(...colos: readonly (string | null)[]): Cluster {
   return made
 }
 
-/** The lines of one family that the leader shows. */
+/** Returns the leader's metric lines for one family. */
 function metric({ leader }: Cluster, family: string): string[] {
   return leader
     .metricsText()
@@ -26,7 +26,7 @@ function metric({ leader }: Cluster, family: string): string[] {
 const warnings = (of: Cluster) =>
   of.log.filter((line) => line.includes('voters share a data centre'))
 
-test('the leader knows where all members are', () => {
+test('the leader reports the data center of every member', () => {
   const made = cluster('AMS', 'SJC', 'NRT')
   expect(metric(made, 'quorate_member_colo')).toEqual(
     [
@@ -39,14 +39,14 @@ test('the leader knows where all members are', () => {
   expect(warnings(made)).toEqual([])
 })
 
-/** Members stand in the order of their ids. */
+/** Returns the sort position of a line. Members are listed in order of ID. */
 function order(of: Cluster, line: string): number {
   const ids = of.members.map((m) => m.id)
   const place = Number(/member="m(\d)"/.exec(line)?.[1]) - 1
   return ids.toSorted((a, b) => (a < b ? -1 : 1)).indexOf(ids[place] ?? 0n)
 }
 
-test('two voters in one data centre are told of, once, and counted', () => {
+test('two voters in one data center are counted and logged once', () => {
   const made = cluster('AMS', 'SJC', 'AMS')
   expect(metric(made, 'quorate_voters_sharing_colo')).toEqual(['quorate_voters_sharing_colo 2'])
   const told = warnings(made).filter(
@@ -56,13 +56,13 @@ test('two voters in one data centre are told of, once, and counted', () => {
   expect(told[0]).toContain('AMS: ')
 })
 
-test('who does not know, never hears, or says nonsense is nowhere, and all goes on', () => {
+test('a failed, hanging or invalid lookup reports no location and does not affect writes', () => {
   const made = cluster(null, '', 'x"} 1\nfaked')
   expect(metric(made, 'quorate_member_colo')).toEqual([])
   made.m2.put('a')
 })
 
-test('it is asked once a life, by who is awake, and keeps nobody awake', () => {
+test('the location is looked up once per incarnation and keeps no member awake', () => {
   const made = cluster('AMS', 'SJC', 'NRT')
   const asked = made.locationLookups
   expect(asked).toBe(3)

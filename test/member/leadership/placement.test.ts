@@ -42,37 +42,37 @@ test.each([
 })
 
 test.each([
-  ['nobody writes', [0, 0, 0], null],
-  ['few write', [0, 11, 0], null],
-  ['one is asked for all', [0, 12, 0], m2],
-  ['one is asked for most', [20, 60, 20], m2],
-  ['one is asked for hardly most', [21, 59, 20], null],
-  ['two are asked alike', [0, 50, 50], null],
-  ['all are asked alike', [50, 50, 50], null],
-  ['the leader is asked for most', [90, 10, 0], m1],
-])('a minute in which %s', (_, writes, who) => {
+  ['there are no writes', [0, 0, 0], null],
+  ['there are too few writes', [0, 11, 0], null],
+  ['one member receives all writes', [0, 12, 0], m2],
+  ['one member receives 60% of the writes', [20, 60, 20], m2],
+  ['one member receives just under 60% of the writes', [21, 59, 20], null],
+  ['two members receive equally many writes', [0, 50, 50], null],
+  ['all members receive equally many writes', [50, 50, 50], null],
+  ['the leader receives most writes', [90, 10, 0], m1],
+])('finds the busiest member when %s', (_, writes, who) => {
   expect(busiestMember(new Map(writes.map((n, i) => [ids[i] ?? m1, n])))).toBe(who)
 })
 
 test.each([
-  ['the first of the list', ['m2', 'm1'], m3, [], m2],
-  ['the next where the first is not fit', ['m2', 'm1'], m3, [m2], m1],
-  ['nobody where nobody of the list is fit', ['m2'], m3, [m2], null],
-  ['nobody where the leader is the first', ['m2', 'm1'], m2, [], null],
-  ['nobody where only later ones are fit', ['m2', 'm1', 'm3'], m1, [m2], null],
-  ['whoever is in a region', ['apac'], m1, [], m3],
-  ['a region after a member', ['m9', 'weur', 'm1'], m3, [], m2],
-  ['nobody for names of nobody', ['m9', 'sam'], m3, [], null],
-] as const)('a list moves the lead to %s', (_, list, self, unfit, to) => {
+  ['the first entry', ['m2', 'm1'], m3, [], m2],
+  ['the next entry if the first is ineligible', ['m2', 'm1'], m3, [m2], m1],
+  ['no member if no entry is eligible', ['m2'], m3, [m2], null],
+  ['no member if the leader is the first entry', ['m2', 'm1'], m2, [], null],
+  ['no member if only later entries are eligible', ['m2', 'm1', 'm3'], m1, [m2], null],
+  ['a member of the listed region', ['apac'], m1, [], m3],
+  ['a region that follows an unknown member', ['m9', 'weur', 'm1'], m3, [], m2],
+  ['no member if all names are unknown', ['m9', 'sam'], m3, [], null],
+] as const)('a preference list selects %s', (_, list, self, unfit, to) => {
   expect(preferredMember(list, view(self, unfit))).toBe(to)
 })
 
-test('names of nobody are told apart', () => {
+test('reports unknown names in the preference list', () => {
   expect(unknownNames(['m2', 'm9', 'weur', 'moon'], group())).toEqual(['m9', 'moon'])
   expect(unknownNames(null, group())).toEqual([])
 })
 
-test('a name that is a member and a region is the member', () => {
+test('a name that matches both a member and a region means the member', () => {
   const members: LeaderCandidate[] = [
     { id: m1, name: 'm1', region: 'wnam', eligible: true },
     { id: m2, name: 'm2', region: 'wnam', eligible: true },
@@ -81,7 +81,10 @@ test('a name that is a member and a region is the member', () => {
   expect(preferredMember(['wnam'], { self: m1, stable: true, members })).toBe(m3)
 })
 
-/** Lets `m1` lead for some ticks; the ticks at which it would move, and where to. */
+/**
+ * Simulates `m1` as leader for `ticks` ticks. Returns the tick and target of each attempted
+ * transfer.
+ */
 function lead(
   preference: LeaderPreference,
   ticks: number,
@@ -104,19 +107,19 @@ function lead(
 const toM2 = () => [0, 1, 0]
 const none = () => [0, 0, 0]
 
-describe('the lead follows the writes', () => {
-  test('after five minutes in each of which the same member was asked for most', () => {
+describe('leadership follows the writes', () => {
+  test('after the same member was the busiest for five minutes in a row', () => {
     expect(lead([], 5 * MINUTE, toM2)).toEqual([[5 * MINUTE, m2]])
     expect(lead([], 5 * MINUTE - 1, toM2)).toEqual([])
   })
 
-  test('not for a burst, however large', () => {
+  test('but not a burst, however large', () => {
     expect(
       lead([], 20 * MINUTE, (tick) => (tick < MINUTE ? [0, 1_000_000, 0] : [1, 0, 0])),
     ).toEqual([])
   })
 
-  test('not where two take turns by the minute', () => {
+  test('but not if two members alternate every minute', () => {
     expect(
       lead([], 60 * MINUTE, (tick) =>
         Math.floor((tick - 1) / MINUTE) % 2 === 0 ? [0, 1, 0] : [0, 0, 1],
@@ -124,28 +127,28 @@ describe('the lead follows the writes', () => {
     ).toEqual([])
   })
 
-  test('not to one that is not fit, and as soon as it is', () => {
+  test('only once the target is eligible', () => {
     expect(lead([], 7 * MINUTE, toM2, (tick) => view(m1, tick < 6 * MINUTE ? [m2] : []))).toEqual([
       [6 * MINUTE, m2],
     ])
   })
 
-  test('not while something is under way', () => {
+  test('only once no other operation is in progress', () => {
     expect(lead([], 7 * MINUTE, toM2, (tick) => view(m1, [], tick >= 6 * MINUTE))).toEqual([
       [6 * MINUTE, m2],
     ])
   })
 
-  test('never where the owner says so', () => {
+  test('unless placement is turned off', () => {
     expect(lead(null, 60 * MINUTE, toM2)).toEqual([])
   })
 
-  test('a move that fails is tried again later and later', () => {
+  test('and retries a failed transfer with exponential backoff', () => {
     const at = lead([], 200 * MINUTE, toM2).map(([tick]) => tick / MINUTE)
     expect(at).toEqual([5, 15, 35, 75, 155])
   })
 
-  test('after a long while without a move the next one is the first again', () => {
+  test('and resets the backoff after a long time without a transfer', () => {
     const quiet = (tick: number) =>
       tick > 6 * MINUTE && tick < 100 * MINUTE ? [1, 0, 0] : [0, 1, 0]
     const at = lead([], 112 * MINUTE, quiet).map(([tick]) => tick / MINUTE)
@@ -154,17 +157,17 @@ describe('the lead follows the writes', () => {
   })
 })
 
-describe('the lead follows the list', () => {
-  test('after half a minute, without a single write', () => {
+describe('leadership follows the preference list', () => {
+  test('after 30 seconds, without any writes', () => {
     expect(lead(['m2'], 300, none)).toEqual([[300, m2]])
   })
 
-  test('whatever the traffic', () => {
+  test('regardless of the traffic', () => {
     expect(lead(['m1'], 60 * MINUTE, toM2)).toEqual([])
   })
 })
 
-test('a wake begins anew: who wakes for a write every minute never moves', () => {
+test('waking resets the counters, so a cluster that only wakes briefly never moves its leader', () => {
   for (const preference of [[], ['m2']]) {
     const placement = new Placement(preference)
     for (let tick = 1; tick < 100 * MINUTE; tick++) {
@@ -176,8 +179,8 @@ test('a wake begins anew: who wakes for a write every minute never moves', () =>
 })
 
 /**
- * What the three do for an hour: whoever is told to leads at once, unless `elects` says that
- * another does.
+ * Simulates three members for an hour and counts the transfers that each one starts. A transfer
+ * succeeds at once, unless `elects` picks another leader.
  */
 function hour(
   preference: LeaderPreference,
@@ -206,9 +209,9 @@ function hour(
 
 const sum = (moves: Map<MemberId, number>) => [...moves.values()].reduce((a, b) => a + b, 0)
 
-describe('no flapping', () => {
-  test('traffic that always comes from elsewhere moves the lead less and less', () => {
-    // The worst there is: whoever leads, all writes are asked of the next one.
+describe('flapping protection', () => {
+  test('transfers become rarer if the traffic always arrives at a follower', () => {
+    // The worst case: whichever member leads, all writes arrive at the other one.
     let leader = 0
     const each = ids.map(() => new Placement([]))
     const moves: number[] = []
@@ -226,7 +229,7 @@ describe('no flapping', () => {
     expect(moves.length).toBeLessThanOrEqual(12)
   })
 
-  test('any traffic, any outages: at most twelve moves an hour where the writes decide', () => {
+  test('writes cause at most 12 transfers per hour under any traffic and outages', () => {
     const minutes = fc.array(fc.tuple(fc.nat(30), fc.nat(30), fc.nat(30)), {
       minLength: 60,
       maxLength: 60,
@@ -251,7 +254,7 @@ describe('no flapping', () => {
     )
   })
 
-  test('a list whose first can not keep the lead is followed by each member at most fourteen times an hour', () => {
+  test('each member transfers at most 14 times per hour to a preferred leader that keeps losing leadership', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 1200 }), fc.constantFrom(m1, m3), (keeps, back) => {
         let movedAt = -1
@@ -271,7 +274,7 @@ describe('no flapping', () => {
     )
   })
 
-  test('two of like weight: the lead stays where it is, whatever chance adds', () => {
+  test('random noise does not move leadership between two equally busy members', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(8), { minLength: 120, maxLength: 120 }), (noise) => {
         const moves = hour(

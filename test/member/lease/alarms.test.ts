@@ -1,10 +1,10 @@
-/** Leases of a cluster that sleeps without memory: who is woken when, and what that costs. */
+/** Lease expiry in an evicted cluster: which members wake up, when, and at what cost. */
 import { expect, test } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { status } from '../../harness/requests.ts'
 
-/** All fall asleep, and the platform takes their memory. */
+/** Lets the cluster fall asleep and evicts all members. */
 function forgotten(cluster: Cluster): void {
   cluster.sleep()
   cluster.evict()
@@ -16,14 +16,14 @@ function newCluster(size = 3): Cluster {
   return cluster
 }
 
-/** Leases that m1 knows, in memory. */
+/** Returns the number of short leases on m1, or NaN if it is not running. */
 const leasesAtFirst = ({ m1 }: Cluster): number => m1.inspection?.shortLeases ?? Number.NaN
 
-/** How often an alarm has reached a member. */
+/** Returns the total number of alarms delivered. */
 const alarms = ({ members }: Cluster): number =>
   members.reduce((sum, { node }) => sum + node.alarms, 0)
 
-test('a lease that ends while all sleep costs each member a few alarms, not one after the other', () => {
+test('a lease that expires during sleep costs each member only a few alarms', () => {
   const cluster = newCluster()
   cluster.m1.grant(7, 30)
   forgotten(cluster)
@@ -32,11 +32,11 @@ test('a lease that ends while all sleep costs each member a few alarms, not one 
   cluster.run(60_000)
   for (const m of cluster.members) expect(m.inspection?.shortLeases).toBe(0)
   expect(cluster.alarmsSet - alarmsSet).toBeLessThanOrEqual(6)
-  // One of them may go off twice.
+  // An alarm may fire twice.
   expect(alarms(cluster) - before).toBeLessThanOrEqual(8)
 })
 
-test('a lease kept alive while all sleep in between: three alarms are set for a keepalive, and none goes off', () => {
+test("a keepalive between sleeps resets each member's alarm, and no alarm fires", () => {
   const cluster = newCluster()
   cluster.m1.grant(7, 900)
   for (let n = 0; n < 12; n++) {
@@ -51,7 +51,7 @@ test('a lease kept alive while all sleep in between: three alarms are set for a 
   }
 })
 
-test('the last member that is left to look ends a lease too, without any memory of it', () => {
+test('the member with the latest alarm still expires a lease after an eviction', () => {
   const cluster = newCluster()
   cluster.m1.grant(7, 30)
   const end = cluster.now + 30_000
@@ -59,13 +59,13 @@ test('the last member that is left to look ends a lease too, without any memory 
   const byAlarm = [...cluster.members].sort((a, b) => (a.disk.alarm ?? 0) - (b.disk.alarm ?? 0))
   const [first, second, last] = byAlarm as [ClusterMember, ClusterMember, ClusterMember]
   first.kill()
-  // The second would come before the last, were its alarm not lost.
+  // Drop the second member's alarm, which would otherwise fire before the last one's.
   second.disk.setAlarm(null)
   second.node.scheduleAlarm()
   const ended = (): boolean => last.inspection?.shortLeases === 0
   cluster.loop.run(end + 120_000, ended)
   expect(ended()).toBe(true)
-  // Its own twelve seconds, an election, and a whole TTL, since it can't know of keepalives.
+  // Its 12 s alarm offset, an election, and a full TTL because it cannot know about keepalives.
   expect(cluster.now - end).toBeLessThan(12_000 + 3000 + 30_000)
 })
 
@@ -75,7 +75,7 @@ test.each([
   [3, 'forwards', 3_600_000],
   [3, 'backwards', -3_600_000],
 ])(
-  'of %i members a lease ends at its time though its leader’s clock jumped an hour %s before all slept and forgot',
+  "with %i members, a lease expires on time if the leader's clock jumped an hour %s before an eviction",
   (members, _, jump) => {
     const cluster = newCluster(members)
     const { m1: leader } = cluster
@@ -83,7 +83,7 @@ test.each([
     cluster.m1.grant(7, 40)
     const end = cluster.now + 40_000
     forgotten(cluster)
-    // Whatever begins a life of its own meanwhile wakes nobody.
+    // Restarting a member in the meantime does not wake the cluster.
     leader.send(status)
     const { wakes } = cluster
     cluster.loop.run(end - 1500)
@@ -94,7 +94,7 @@ test.each([
 )
 
 test.each([1, 3])(
-  'of %i members a lease ends at most a TTL late though its leader’s clock went back an hour and all forgot',
+  'with %i members, a lease expires at most one TTL late if clocks go back an hour before an eviction',
   (members) => {
     const cluster = newCluster(members)
     cluster.m1.grant(7, 40)
@@ -110,10 +110,10 @@ test.each([1, 3])(
 )
 
 test.each([
-  [3, 'a watch that is told of progress', {}],
+  [3, 'a watch with progress notifications', {}],
   [1, 'a compaction that is due in an hour', { retention: { mode: 'periodic', ms: 3_600_000 } }],
 ] as const)(
-  'of %i members a lease ends though all forgot while awake, and each then sets an alarm for %s',
+  'with %i members, a lease expires if all are evicted while awake and then set an alarm for %s',
   (size, _, config) => {
     const cluster = new Cluster({ size, seed: 5, config })
     cluster.disableLateAlarms()
@@ -128,7 +128,7 @@ test.each([
   },
 )
 
-test('a lease does not end early where its leader’s clock jumped between two sleeps', () => {
+test("a lease does not expire early if the leader's clock jumps forward between two sleeps", () => {
   const cluster = newCluster(3)
   cluster.m1.grant(7, 600)
   cluster.sleep()
@@ -140,7 +140,7 @@ test('a lease does not end early where its leader’s clock jumped between two s
   expect(cluster.m1.timeToLive(7).ttl).toBeGreaterThan(500)
 })
 
-test('a lease does not end late where its leader’s clock went back between two sleeps', () => {
+test("a lease does not expire late if the leader's clock goes back between two sleeps", () => {
   const cluster = newCluster(3)
   cluster.m1.grant(7, 60)
   const end = cluster.now + 60_000
@@ -154,7 +154,7 @@ test('a lease does not end late where its leader’s clock went back between two
 })
 
 test.each([1, 3])(
-  'of %i members a lease does not end early where its leader’s clock jumped just before it slept',
+  "with %i members, a lease does not expire early if the leader's clock jumps just before it sleeps",
   (size) => {
     const sleepsAfter = (cluster: Cluster): number => {
       cluster.m1.grant(7, 600)

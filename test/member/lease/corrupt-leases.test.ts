@@ -1,6 +1,6 @@
 /**
- * CORRUPT stands: leases that are over stay, as in etcd, and cost nothing; they end once it is
- * disarmed.
+ * While the CORRUPT alarm is active, expired leases are kept, as in etcd, and cost nothing. They
+ * are revoked once the alarm is disarmed.
  */
 import { afterEach, describe, expect, test } from 'vitest'
 import { AlarmAction, AlarmType } from '../../../src/etcd/maintenance.ts'
@@ -15,7 +15,7 @@ afterEach(() => {
 })
 
 const AWAKE = { sleepAfterTicks: Number.POSITIVE_INFINITY }
-/** In the name of m3, so to speak. */
+/** Builds a CORRUPT alarm call for an arbitrary member ID. */
 const corrupt = (action: number) => requests.alarm(action, AlarmType.Corrupt, 3n)
 
 function make(config: Config = {}): Cluster {
@@ -25,7 +25,7 @@ function make(config: Config = {}): Cluster {
   return cluster
 }
 
-/** `many` leases of ten seconds, a key to each; then CORRUPT, and time passes. */
+/** Grants `count` ten-second leases with one key each, raises CORRUPT and waits for `waitMs`. */
 function over(cluster: Cluster, many = 1, passes = HOUR): void {
   for (let id = 1; id <= many; id++) {
     cluster.m1.grant(id, 10)
@@ -37,19 +37,16 @@ function over(cluster: Cluster, many = 1, passes = HOUR): void {
 
 const indexes = (cluster: Cluster) => cluster.members.map((n) => n.replica?.log.lastIndex() ?? 0)
 
-describe('while CORRUPT stands', () => {
-  test.each([1, 300])(
-    '%d leases that are over stay with their keys, and the cluster sleeps',
-    (many) => {
-      const cluster = make()
-      over(cluster, many)
-      expect(cluster.asleep).toBe(true)
-      for (const id of [1, many]) expect(cluster.hasLease(id)).toBe(true)
-      expect(cluster.m2.timeToLive(many)).toMatchObject({ keys: [`k${many}`] })
-    },
-  )
+describe('while CORRUPT is active', () => {
+  test.each([1, 300])('%d expired leases keep their keys, and the cluster sleeps', (many) => {
+    const cluster = make()
+    over(cluster, many)
+    expect(cluster.asleep).toBe(true)
+    for (const id of [1, many]) expect(cluster.hasLease(id)).toBe(true)
+    expect(cluster.m2.timeToLive(many)).toMatchObject({ keys: [`k${many}`] })
+  })
 
-  test('nobody proposes, sets an alarm or writes a row for them, asleep or awake', () => {
+  test('expired leases cause no proposals, alarms or row writes, asleep or awake', () => {
     for (const [sleepAfterTicks, passes] of [
       [10, HOUR],
       [Number.POSITIVE_INFINITY, HOUR / 20],
@@ -62,7 +59,7 @@ describe('while CORRUPT stands', () => {
     }
   })
 
-  test('members without memory are not woken by them again and again', () => {
+  test('expired leases do not keep waking evicted members', () => {
     const cluster = make()
     over(cluster, 5)
     cluster.evict()
@@ -73,7 +70,7 @@ describe('while CORRUPT stands', () => {
     expect(cluster.steps).toBe(steps)
   })
 
-  test('a keepalive of one that is over is answered that it is, at once, however often', () => {
+  test('every keepalive of an expired lease promptly returns a TTL of 0', () => {
     const cluster = make(AWAKE)
     over(cluster, 1, 60_000)
     for (let n = 0; n < 50; n++) {
@@ -83,7 +80,7 @@ describe('while CORRUPT stands', () => {
     expect(cluster.hasLease(1)).toBe(true)
   })
 
-  test('one that is not over is kept alive', () => {
+  test('a lease that has not expired can be kept alive', () => {
     const cluster = make(AWAKE)
     cluster.m1.grant(1, 10)
     cluster.m2.call(corrupt(AlarmAction.Activate))
@@ -97,21 +94,21 @@ describe('while CORRUPT stands', () => {
 describe('once CORRUPT is disarmed', () => {
   const cases: readonly (readonly [string, (cluster: Cluster) => void])[] = [
     ['', () => {}],
-    [' of a cluster that had lost its memory', (cluster) => cluster.evict()],
-    [' of a cluster that has another leader', (cluster) => cluster.leader.evict()],
+    [' after all members were evicted', (cluster) => cluster.evict()],
+    [' after a leader change', (cluster) => cluster.leader.evict()],
   ]
-  test.each(cases)('what is over ends%s', (_, meanwhile) => {
+  test.each(cases)('expired leases are revoked%s', (_, meanwhile) => {
     const cluster = make()
     over(cluster, 5)
     meanwhile(cluster)
     cluster.m2.call(corrupt(AlarmAction.Deactivate))
-    // Who leads anew can't know of keepalives: a whole TTL.
+    // A new leader cannot know about keepalives, so it waits a full TTL.
     cluster.until(() => [1, 2, 3, 4, 5].every((id) => !cluster.hasLease(id)), 20_000)
     cluster.run(20_000)
     expect(cluster.asleep).toBe(true)
   })
 
-  test('what is over ends though the leader is lost, and the others forget all, before it could tell anybody', () => {
+  test('expired leases are revoked even if the leader is lost and the others are evicted right away', () => {
     const cluster = make()
     over(cluster)
     const { leader } = cluster
@@ -124,19 +121,19 @@ describe('once CORRUPT is disarmed', () => {
     cluster.until(() => !cluster.hasLease(1, others), 120_000)
   })
 
-  test('a revoke that was on its way when the alarm came is tried again', () => {
+  test('a revoke that was in flight when the alarm was raised is retried', () => {
     const cluster = make(AWAKE)
     cluster.m1.grant(1, 10)
     cluster.m1.put('a', 'v', { lease: 1 })
     const { leader } = cluster
     const replica = leader.liveReplica
-    // Both are in the log before either is applied.
+    // Get both entries into the log before either is applied.
     const left = () => (replica.leases.nextDue() ?? 0) - leader.node.now()
     while (left() > 300) cluster.run(10)
     leader.partition()
     leader.send(corrupt(AlarmAction.Activate))
     cluster.until(() => replica.leases.busy === true, 1000)
-    cluster.run(150) // a tick, which proposes it
+    cluster.run(150) // the next tick proposes the revoke
     expect(replica.flags.alarms).toEqual([])
     leader.heal()
     cluster.until(() => replica.flags.has(AlarmType.Corrupt) === true)

@@ -19,10 +19,10 @@ import { seeds } from '../../harness/seed.ts'
 let cluster: Cluster
 afterEach(() => cluster.dispose())
 
-/** What a tick, an entry's round and a late disk may add. */
+/** The delay that a tick, a replication round and a slow disk may add, in milliseconds. */
 const LITTLE = 600
 
-/** As the leader does before a planned sleep. */
+/** Persists the lease deadlines, as the leader does before it sleeps. */
 function rest(): void {
   const { node, liveReplica: awake } = cluster.leader
   node.event('rest', () => {
@@ -33,7 +33,7 @@ function rest(): void {
 }
 
 describe('a lease', () => {
-  it('ends after its TTL, not before, and all its keys go in one revision', () => {
+  it('expires no earlier than its TTL, and deletes all its keys in one revision', () => {
     cluster = Cluster.alwaysAwake(1)
     const f = cluster.follower
     const from = cluster.now
@@ -52,7 +52,7 @@ describe('a lease', () => {
     })
   })
 
-  it('is kept alive by any member, without a row', () => {
+  it('can be kept alive through any member without writing a row', () => {
     cluster = Cluster.alwaysAwake(2)
     cluster.m1.grant(7, 5)
     cluster.run(2000)
@@ -64,8 +64,8 @@ describe('a lease', () => {
       if (i === 10) cluster.run(1500)
     }
     expect(cluster.leader.replica?.log.lastIndex()).toBe(entries)
-    // One setting of the alarm each, as the time that was armed first has come; nothing for a
-    // keepalive.
+    // Each member only resets its alarm when the original deadline passes. Keepalives write
+    // nothing.
     for (const [i, n] of cluster.members.entries())
       expect(n.disk.issued - (issued[i] ?? 0)).toBeLessThanOrEqual(4)
     const last = cluster.now
@@ -76,7 +76,7 @@ describe('a lease', () => {
     for (const node of cluster.members) expect(node.keepAlive(7)).toBe(0)
   })
 
-  it('is kept alive together with others, each answered in its place and counted by itself', () => {
+  it('can be kept alive in a batch, with responses in order and each keepalive counted', () => {
     cluster = Cluster.alwaysAwake(4)
     const f = cluster.follower
     for (const id of [7, 8]) f.grant(id, 5)
@@ -95,7 +95,7 @@ describe('a lease', () => {
     expect(f.call(keepAlives([])).code ?? 0).toBe(0)
   })
 
-  it('is kept alive though more reads wait at the leader than it takes', () => {
+  it('can be kept alive while the leader is rejecting reads as overloaded', () => {
     cluster = Cluster.alwaysAwake(4)
     cluster.m1.grant(7, 5)
     cluster.leader.exhaustAnonymousShare()
@@ -104,13 +104,13 @@ describe('a lease', () => {
     expect(cluster.leader.keepAlive(7)).toBe(5)
   })
 
-  it('is answered 0 once its revoke is on its way', () => {
+  it('reports a TTL of 0 once its revoke has been proposed', () => {
     cluster = Cluster.alwaysAwake(3)
     const { leader } = cluster
     const [a, b] = cluster.bothFollowers
     leader.grant(7, 2)
     cluster.run(1500)
-    // Far apart: there is time to ask while the revoke is out.
+    // High latency leaves time to send keepalives while the revoke is in flight.
     cluster.net.latencyMs = 300
     cluster.until(() => (leader.replica?.leases.busy ?? false) || !cluster.hasLease(7), 5000)
     const calls = [a, b, leader].map((m) => m.send(keepAlive(7)))
@@ -120,7 +120,7 @@ describe('a lease', () => {
     expect(calls.map(({ response }) => decodeKeepAliveTtl(response))).toEqual([0, 0, 0])
   })
 
-  it('that is revoked and granted again under its id begins anew', () => {
+  it('gets a new TTL if it is revoked and granted again with the same ID', () => {
     cluster = Cluster.alwaysAwake(4)
     const { leader } = cluster
     leader.grant(7, 3)
@@ -133,7 +133,7 @@ describe('a lease', () => {
     expect(cluster.now - from).toBeLessThan(4000 + LITTLE)
   })
 
-  it('is not shown with the keys of a later lease with its id', () => {
+  it('is not reported with the keys of a later lease that reuses its ID', () => {
     cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster
     m1.grant(7, 600)
@@ -148,7 +148,7 @@ describe('a lease', () => {
     expect(decodeTimeToLive(asked.response)).not.toMatchObject({ granted: 600, keys: ['later'] })
   })
 
-  it('is not shown with half of its keys, though the answer has waited for room', () => {
+  it('is not reported with only some of its keys if the response had to wait for memory', () => {
     cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster
     m1.grant(7, 600)
@@ -165,7 +165,7 @@ describe('a lease', () => {
     expect([0, 3000]).toContain(decodeTimeToLive(asked.response).keys.length)
   })
 
-  it('keeps no key that another lease took, or that was put without', () => {
+  it('does not delete keys that were since put with another lease or with none', () => {
     cluster = Cluster.alwaysAwake(5)
     const { leader } = cluster
     leader.grant(7, 3)
@@ -180,11 +180,11 @@ describe('a lease', () => {
   })
 })
 
-describe('after a change of leader a lease', () => {
+describe('after a leader change, a lease', () => {
   it.each([
     ['is partitioned', 'partition'],
     ['crashes', 'crash'],
-  ] as const)('whose leader %s ends at most a TTL late, never early', (_, how) => {
+  ] as const)('whose leader %s expires at most one TTL late and never early', (_, how) => {
     for (const [i, seed] of seeds(4, 20).entries()) {
       cluster?.dispose()
       cluster = Cluster.alwaysAwake(seed)
@@ -199,18 +199,18 @@ describe('after a change of leader a lease', () => {
       const others = cluster.membersExcept(old)
       cluster.until(() => !cluster.hasLease(7, others))
       expect(cluster.now - renewed).toBeGreaterThanOrEqual(6000)
-      // An election of up to some two seconds, then one TTL.
+      // An election of up to about two seconds, then one TTL.
       expect(cluster.now - renewed).toBeLessThan(1000 + 4000 + 6000 + LITTLE)
     }
   })
 
-  it('is not kept alive by who led before', () => {
+  it('cannot be kept alive by the deposed leader', () => {
     cluster = Cluster.alwaysAwake(20)
     const old = cluster.leader
     old.grant(7, 3)
     cluster.run(500)
     old.partition()
-    // Asked at once, while it still believes that it leads, and again until it no longer does.
+    // Send keepalives while the old leader still believes that it leads, and until it steps down.
     const asked = [0, 100, 300, 900].map((ms) => {
       cluster.run(ms)
       return old.send(keepAlive(7, { timeoutMs: 30_000 }))
@@ -228,7 +228,7 @@ describe('after a change of leader a lease', () => {
     expect(asked.map((c) => decodeKeepAliveTtl(c.response))).toEqual([0, 0, 0, 0])
   })
 
-  it('is not ended by a revoke of who led before, that its new leader never had', () => {
+  it('is not revoked by an uncommitted entry of the deposed leader', () => {
     cluster = Cluster.alwaysAwake(22)
     const old = cluster.leader
     old.grant(7, 6)
@@ -244,7 +244,7 @@ describe('after a change of leader a lease', () => {
     expect(cluster.now - renewed).toBeGreaterThanOrEqual(6000)
   })
 
-  it('has its questions answered by the new leader', () => {
+  it('has its pending keepalives served by the new leader', () => {
     cluster = Cluster.alwaysAwake(21)
     const old = cluster.leader
     const a = cluster.follower
@@ -257,12 +257,12 @@ describe('after a change of leader a lease', () => {
   })
 })
 
-describe('where clocks jump a lease', () => {
+describe('with unreliable clocks, a lease', () => {
   it.each([
     ['forwards', 3_600_000],
     ['backwards', -3_600_000],
   ])(
-    'ends at its time within a second, though the clock of its leader jumps an hour %s',
+    "expires within a second of its deadline if the leader's clock jumps an hour %s",
     (_, jump) => {
       cluster = Cluster.alwaysAwake(30)
       const { leader } = cluster
@@ -276,7 +276,7 @@ describe('where clocks jump a lease', () => {
     },
   )
 
-  it('ends, though its asker’s clock was days behind or before', () => {
+  it("expires on time if the granting member's clock is days behind or ahead", () => {
     cluster = Cluster.alwaysAwake(31)
     const [a, b] = cluster.bothFollowers
     a.node.clockOffset = -3 * 86_400_000
@@ -290,8 +290,8 @@ describe('where clocks jump a lease', () => {
   })
 })
 
-describe('after a change of leader, where clocks jumped', () => {
-  it('a lease whose asker’s clock was days before ends at most a TTL late', () => {
+describe('after a leader change with skewed clocks', () => {
+  it('a lease granted by a member whose clock was days ahead expires at most one TTL late', () => {
     cluster = Cluster.alwaysAwake(32)
     const old = cluster.leader
     const a = cluster.follower
@@ -305,8 +305,8 @@ describe('after a change of leader, where clocks jumped', () => {
   })
 })
 
-describe('asleep, a lease', () => {
-  it('keeps its remaining time over a planned sleep of its leader', () => {
+describe('in a sleeping cluster, a lease', () => {
+  it("keeps its remaining time across the leader's sleep", () => {
     for (const seed of seeds(2, 20)) {
       cluster?.dispose()
       cluster = Cluster.alwaysAwake(seed)
@@ -320,7 +320,7 @@ describe('asleep, a lease', () => {
       cluster.run(20)
       cluster.evict()
       cluster.run(8000)
-      // Somebody calls: the same member leads again, and the time was not begun anew.
+      // A call wakes the same leader, which resumes the remaining TTL.
       expect(leader.timeToLive(7).ttl).toBeLessThanOrEqual(17 + 1)
       cluster.until(() => !cluster.hasLease(7))
       expect(cluster.now - renewed).toBeGreaterThanOrEqual(30_000)
@@ -328,7 +328,7 @@ describe('asleep, a lease', () => {
     }
   })
 
-  it('ends by the alarm, though nobody calls', () => {
+  it('expires on the alarm without any calls', () => {
     for (const seed of seeds(2, 20)) {
       cluster?.dispose()
       cluster = Cluster.alwaysAwake(seed)
@@ -345,7 +345,7 @@ describe('asleep, a lease', () => {
     }
   })
 
-  it('ends although its leader never comes back', () => {
+  it('expires even if its leader never returns', () => {
     cluster = Cluster.alwaysAwake(60)
     const old = cluster.leader
     old.grant(7, 20)
@@ -358,7 +358,7 @@ describe('asleep, a lease', () => {
     cluster.until(() => others.every((n) => n.alive) && !cluster.hasLease(7, others), 120_000)
   })
 
-  it('is never ended early by what an earlier sleep left, if it was renewed since', () => {
+  it('does not expire at a deadline persisted before its last renewal', () => {
     cluster = Cluster.alwaysAwake(61)
     const { leader } = cluster
     leader.grant(7, 10)
@@ -381,7 +381,7 @@ describe('asleep, a lease', () => {
     expect(cluster.now - renewed).toBeGreaterThanOrEqual(10_000)
   })
 
-  it('is never ended early by a rest, if another led in between', () => {
+  it('does not expire at a persisted deadline if another member has led since', () => {
     cluster = Cluster.alwaysAwake(62)
     const old = cluster.leader
     old.grant(7, 15)
@@ -394,7 +394,7 @@ describe('asleep, a lease', () => {
     expect(cluster.leader.keepAlive(7)).toBe(15)
     const renewed = cluster.now
     cluster.run(8000)
-    // The one that rested leads again, after the other.
+    // The member that persisted the deadline becomes leader again.
     const { leader } = cluster
     cluster.until(() => old.alive)
     leader.kill(60_000)
@@ -405,8 +405,8 @@ describe('asleep, a lease', () => {
   })
 })
 
-describe('killed at any moment', () => {
-  it('a member that its alarm wakes alone is armed again, each time later', () => {
+describe('with members killed at arbitrary times', () => {
+  it('a member that wakes without a quorum sets its alarm again, with backoff', () => {
     cluster = Cluster.alwaysAwake(90)
     const { leader } = cluster
     leader.grant(7, 3)
@@ -418,7 +418,7 @@ describe('killed at any moment', () => {
       cluster.run(50)
       leader.node.terminate(n % 2 === 0 ? 'eviction' : 'crash')
     }
-    // Awake for long, it looks less and less often.
+    // If it stays awake for long, it checks less and less often.
     cluster.until(() => leader.alive, 700_000)
     cluster.run(1_200_000)
     const before = leader.alarmsSet
@@ -427,15 +427,14 @@ describe('killed at any moment', () => {
     expect(leader.disk.alarm).not.toBe(null)
   })
 
-  it('every member is armed again, and leases end though nobody calls', () => {
+  it('every member sets its alarm again, and leases expire without any calls', () => {
     for (const seed of seeds(15, 100)) {
       const prng = new Prng(BigInt(seed), 'deaths')
       cluster?.dispose()
       cluster = Cluster.alwaysAwake(seed)
       cluster.leader.grant(7, 4)
       const from = cluster.now
-      // About when the lease ends, when members wake up, elect, revoke and apply: here one, there
-      // all.
+      // Kill some or all members around the expiry, while they wake, elect, revoke and apply.
       for (let n = 0; n < 6; n++) {
         cluster.run(prng.between(40, 1940))
         const deaths = ['crash', 'eviction', 'abort'] as const
@@ -453,7 +452,7 @@ describe('killed at any moment', () => {
 })
 
 describe('many leases', () => {
-  it('that are due at once all end, a thousand at a time', () => {
+  it('that are due together all expire, at most a thousand at a time', () => {
     cluster = Cluster.alwaysAwake(70)
     const { leader } = cluster
     const calls: PendingResponse[] = []
@@ -472,7 +471,7 @@ describe('many leases', () => {
     expect(cluster.now - from).toBeLessThan(4000 + 3000)
   })
 
-  it('do not fill the memory of their leader, and end at their time all the same', () => {
+  it("expire on time without exceeding the leader's memory limit", () => {
     cluster = Cluster.alwaysAwake(71, { maxRenewed: 20 })
     const { leader } = cluster
     for (let id = 1; id <= 100; id++) leader.grant(id, 20 + (id % 10))

@@ -1,4 +1,4 @@
-/** Keepalives while a delete that takes many turns holds up the log. */
+/** Keepalives while a delete that takes many turns blocks the log. */
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
 import { decodeKeepAliveTtl } from '../../harness/member.ts'
@@ -14,7 +14,7 @@ let cluster: Cluster
 afterEach(() => cluster.dispose())
 
 describe('a lease', () => {
-  it('is kept alive while a delete of very many keys takes longer than it lasts', () => {
+  it('can be kept alive during a delete that takes longer than its TTL', () => {
     cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster
     for (let k = 0; k < 25; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
@@ -31,7 +31,7 @@ describe('a lease', () => {
     expect(m1.keepAlive(7)).toBe(2)
   })
 
-  it('is not kept alive where an earlier term’s revoke waits behind such a delete', () => {
+  it('cannot be kept alive if a revoke from an earlier term is queued behind such a delete', () => {
     cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster
     for (let k = 0; k < 50; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
@@ -52,7 +52,7 @@ describe('a lease', () => {
     expect(decodeKeepAliveTtl(over.response)).toBe(0)
   })
 
-  it('is kept alive where what waits there is the revoke of an earlier lease with its id', () => {
+  it('can be kept alive if the queued revoke is for an earlier lease with the same ID', () => {
     cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster
     for (let k = 0; k < 75; k++) m1.call(manyPuts(100, (i) => `${k < 25 ? 'j' : 'k'}${k}-${i}`))

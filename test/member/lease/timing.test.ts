@@ -1,6 +1,6 @@
 /**
- * When a lease expires, to the millisecond. Messages take no time here, so every delay is one that
- * a member chose.
+ * When a lease expires, to the millisecond. Messages take no time here, so every delay comes from a
+ * member's own timers.
  */
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { LEASE_SLACK_MS, LEASE_SLEEP_SLACK_MS, TICK_MS } from '../../../src/limits.ts'
@@ -35,18 +35,18 @@ function expiry(cluster: Cluster, start: number): number {
   return Math.round(cluster.now - start)
 }
 
-/** Milliseconds from a grant until the next tick, for a grant so long after a tick. */
+/** Returns the milliseconds until the next tick, for a grant `offsetMs` after a tick. */
 const untilTick = (offsetMs: number): number => (TICK_MS - offsetMs) % TICK_MS
 
 describe.each([0, 1, TICK_MS - 1])('in an awake cluster, %i ms after a tick', (offsetMs) => {
-  test('a lease expires at the first tick at which its TTL is over', () => {
+  test('a lease expires at the first tick after its TTL has elapsed', () => {
     const cluster = newCluster({ alwaysAwake: true })
     cluster.run(TICK_MS + offsetMs)
     const granted = grant(cluster, cluster.follower)
     expect(expiry(cluster, granted)).toBe(TTL_MS + untilTick(offsetMs))
   })
 
-  test('a keepalive in the last millisecond restarts the whole TTL', () => {
+  test('a keepalive in the last millisecond restarts the full TTL', () => {
     const cluster = newCluster({ alwaysAwake: true })
     cluster.run(TICK_MS + offsetMs + 1)
     grant(cluster)
@@ -88,7 +88,7 @@ describe.each([1, 3])('in a cluster of %i', (size) => {
     },
   )
 
-  test('a lease has a whole TTL from the restart after all members crash', () => {
+  test('a lease gets a full TTL from the restart after all members crash', () => {
     const cluster = newCluster({ size, alwaysAwake: true })
     grant(cluster)
     cluster.run(TTL_MS - 1)
@@ -99,7 +99,7 @@ describe.each([1, 3])('in a cluster of %i', (size) => {
   })
 })
 
-test('a lease has a whole TTL from the election of a new leader', () => {
+test('a lease gets a full TTL from the election of a new leader', () => {
   const cluster = newCluster({ alwaysAwake: true })
   grant(cluster)
   cluster.run(TTL_MS / 2)
@@ -108,7 +108,7 @@ test('a lease has a whole TTL from the election of a new leader', () => {
   expect(expiry(cluster, cluster.now)).toBe(TTL_MS)
 })
 
-test('if the leader dies asleep, a follower’s alarm starts an election and a last TTL', () => {
+test("if the leader dies while asleep, a follower's alarm starts an election and one more TTL", () => {
   const cluster = newCluster()
   const granted = grant(cluster)
   cluster.sleep()

@@ -1,6 +1,5 @@
 /**
- * What a leader lets into the log, and what it turns into a refusal (etcd's
- * --strict-reconfig-check).
+ * Which membership changes a leader proposes and which it rejects (etcd's --strict-reconfig-check).
  */
 import { describe, expect, it } from 'vitest'
 import type { MemberInfo } from '../../../src/cluster/membership.ts'
@@ -28,12 +27,12 @@ function member(n: bigint, joining = false): MemberInfo {
   }
 }
 
-/** For how long leader 1 has heard of the others. */
+/** How long leader 1 has been in steady contact with the others, in ticks. */
 const STEADY_TICKS = 40
 
 /**
- * What becomes of the removal of `id` at leader 1, who hears from `alive`, of whom `stateless` wait
- * for a snapshot.
+ * Returns leader 1's decision on removing `id`. The `alive` members are reachable, and the
+ * `stateless` ones are waiting for a snapshot.
  */
 function removal(
   id: bigint,
@@ -77,29 +76,29 @@ function removal(
   return proposed === null ? 'later' : changeFromEntry(proposed).change.kind
 }
 
-describe('the removal of a voter', () => {
+describe('removing a voter', () => {
   const three = [member(1n), member(2n), member(3n)]
 
-  it('goes where those that stay are a quorum that is heard of', () => {
+  it('is allowed if the remaining reachable voters form a quorum', () => {
     expect(removal(3n, three, [2n, 3n])).toBe('remove')
     expect(removal(1n, three, [2n, 3n])).toBe('remove')
   })
 
-  it('is refused where too few of those that stay are heard of', () => {
+  it('is rejected if too few of the remaining voters are reachable', () => {
     expect(removal(2n, three, [2n])).toBe('refused')
     expect(removal(1n, three, [3n])).toBe('refused')
   })
 
-  it('goes for one that is not heard of itself', () => {
+  it('is allowed if that voter is itself unreachable', () => {
     expect(removal(2n, three, [3n])).toBe('remove')
   })
 
-  it('waits on a machine of its own until the others have been heard of for a while', () => {
+  it('is rejected on a self-hosted member until the others have been reachable for a while', () => {
     expect(removal(3n, three, [2n, 3n], [], STEADY_TICKS)).toBe('remove')
     expect(removal(3n, three, [2n, 3n], [], STEADY_TICKS + 1)).toBe('refused')
   })
 
-  it('does not count who waits for a snapshot', () => {
+  it('does not count members that are waiting for a snapshot', () => {
     expect(removal(1n, three, [2n, 3n], [3n])).toBe('refused')
     expect(removal(2n, three, [2n, 3n], [3n])).toBe('refused')
     expect(removal(3n, three, [2n, 3n], [3n])).toBe('remove')
@@ -107,7 +106,7 @@ describe('the removal of a voter', () => {
     expect(removal(1n, three.slice(0, 2), [2n])).toBe('remove')
   })
 
-  it('does not count who is heard of and has no vote yet', () => {
+  it('does not count reachable members that cannot vote yet', () => {
     const four = [...three, member(4n, true)]
     expect(removal(1n, four, [2n, 4n])).toBe('refused')
     expect(removal(2n, four, [2n, 4n])).toBe('refused')

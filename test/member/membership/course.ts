@@ -1,6 +1,6 @@
 /**
- * A random life of a cluster whose members come and go while others write, die, are cut off and
- * lose their data.
+ * A randomized scenario in which members join and leave during writes, crashes, partitions and data
+ * loss.
  */
 import { expect } from 'vitest'
 import { toU64 } from '../../../src/proto/int64.ts'
@@ -21,7 +21,7 @@ import type { ICall } from '../../harness/sim-member.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 
 /**
- * Fails where there are two leaders in a term, something acknowledged is missing, or the members
+ * Runs the scenario. Fails if a term has two leaders, an acknowledged write is lost, or the members
  * disagree at the end.
  */
 export function course(size: number, seed: bigint): void {
@@ -32,7 +32,8 @@ export function course(size: number, seed: bigint): void {
   c.afterEvent = ({ object, inspection: seen }) => {
     if (seen === null || seen.uninitialized || seen.role !== Role.Leader) return
     const other = leaders.get(seen.term) ?? object
-    if (other !== object) throw new Error(`${other} and ${object} lead in term ${seen.term}`)
+    if (other !== object)
+      throw new Error(`${other} and ${object} are both leader in term ${seen.term}`)
     leaders.set(seen.term, object)
   }
   const puts: { readonly key: string; readonly pending: PendingResponse }[] = []
@@ -79,7 +80,7 @@ export function course(size: number, seed: bigint): void {
   const present = c.members.filter((m) => members.some(({ ID }) => toU64(ID) === m.inspection?.id))
   expect(present.length).toBeGreaterThan(0)
   requireOk(c.callWithFailover(put('end')))
-  // Who slept through it hears of it when asked.
+  // A read makes members that slept through the changes catch up.
   for (const m of present) m.tryCall({ ...linearizable, timeoutMs: 5000 })
   c.run(5000)
   const acknowledged = puts.filter(

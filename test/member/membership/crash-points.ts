@@ -18,7 +18,7 @@ function describeLeaderCrash(stride: number, offset: number): void {
     const steps = Array.from({ length: 30 }, (_, i) => i * 12).filter(
       (_, i) => i % stride === offset,
     )
-    it.each(steps)('%s ms after an addition, a promotion and a removal were asked for', (ms) => {
+    it.each(steps)('%s ms after each of a member add, promote and remove', (ms) => {
       const c = new Cluster({ seed: SEED + ms })
       c.m1.put('a')
       const crashSoon = (): void => {
@@ -34,8 +34,8 @@ function describeLeaderCrash(stride: number, offset: number): void {
         { id, name: 'm4', learner: true },
       ])
       crashSoon()
-      // A second try of a promotion that was made says so, as the first would have.
-      // A leader that has only just begun does not know yet how far the learner is.
+      // A retried promotion succeeds if the first attempt was applied. A newly elected leader does
+      // not know the learner's progress yet.
       const promoted = callOutcome(() => c.promote(id))
       if (promoted.includes('in sync')) {
         c.run(3000)
@@ -55,16 +55,15 @@ function describeLeaderCrash(stride: number, offset: number): void {
 }
 
 function describeGrowAndShrink(stride: number, offset: number): void {
-  describe('one becomes two and one again, and a member dies', () => {
-    // Each step of the course there, whoever takes it: a crash after it loses what is not durable
-    // yet.
+  describe('growing from one member to two and back', () => {
+    // Crash after each event of the change, which loses whatever is not yet durable.
     it.each([
       ['the first', 'm1', 'm2'],
       ['the first', 'm1', 'm1'],
       ['the second', 'm2', 'm2'],
       ['the second', 'm2', 'm1'],
     ])(
-      '%s, at any moment: all that was acknowledged is kept, and it goes on (%s dies, %s is removed)',
+      'keeps acknowledged writes and stays available if %s member crashes at any point (%s crashes, %s is removed)',
       (_, dies, removed) => {
         const gap = dies === 'm1' ? 1 : 2
         for (let step = 1 + offset * gap, more = true; more; step += stride * gap) {
@@ -77,7 +76,7 @@ function describeGrowAndShrink(stride: number, offset: number): void {
             ).toBe('ok'),
           )
           c.run(4000)
-          // Whoever lost its memory sleeps: the next call to anybody brings the newcomer to life.
+          // A restarted member sleeps, so it takes a call to start the new member.
           c.m1.listMembers()
           c.run(4000)
           expect(
@@ -107,7 +106,10 @@ function describeGrowAndShrink(stride: number, offset: number): void {
   })
 }
 
-/** Has `name` die for four seconds after so many events of anybody; false: it was over before. */
+/**
+ * Runs `action` and kills `name` for four seconds after `events` events on any member. Returns
+ * false if the action finished first.
+ */
 function dieAfter(c: Cluster, events: number, name: string, course: () => void): boolean {
   let left = events
   c.afterEvent = () => {
