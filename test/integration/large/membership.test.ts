@@ -2,7 +2,7 @@
 import { test } from 'vitest'
 import { Prng } from '../../harness/prng.ts'
 import { seeds } from '../../harness/seed.ts'
-import { course } from '../../member/membership/course.ts'
+import { runMembershipScenario } from '../../member/membership/course.ts'
 import { describeCrashPoints } from '../../member/membership/crash-points.ts'
 
 describeCrashPoints(1)
@@ -10,6 +10,6 @@ describeCrashPoints(1)
 test.each(seeds(100, 500).map(BigInt))(
   'a random history keeps every guarantee, seed %s',
   (seed) => {
-    course(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)
+    runMembershipScenario(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)
   },
 )

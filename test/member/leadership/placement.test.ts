@@ -18,17 +18,17 @@ const ids = [1n, 2n, 3n].map(memberId)
 const [m1, m2, m3] = ids as [MemberId, MemberId, MemberId]
 const regions = ['wnam', 'weur', 'apac']
 
-function group(unfit: readonly MemberId[] = []): LeaderCandidate[] {
+function group(ineligible: readonly MemberId[] = []): LeaderCandidate[] {
   return ids.map((id, i) => ({
     id,
     name: `m${i + 1}`,
     region: regions[i] ?? '',
-    eligible: !unfit.includes(id),
+    eligible: !ineligible.includes(id),
   }))
 }
 
-function view(self: MemberId, unfit: readonly MemberId[] = [], calm = true): PlacementView {
-  return { self, stable: calm, members: group(unfit) }
+function view(self: MemberId, ineligible: readonly MemberId[] = [], calm = true): PlacementView {
+  return { self, stable: calm, members: group(ineligible) }
 }
 
 test.each([
@@ -50,8 +50,8 @@ test.each([
   ['two members receive equally many writes', [0, 50, 50], null],
   ['all members receive equally many writes', [50, 50, 50], null],
   ['the leader receives most writes', [90, 10, 0], m1],
-])('finds the busiest member when %s', (_, writes, who) => {
-  expect(busiestMember(new Map(writes.map((n, i) => [ids[i] ?? m1, n])))).toBe(who)
+])('finds the busiest member when %s', (_, writes, expected) => {
+  expect(busiestMember(new Map(writes.map((n, i) => [ids[i] ?? m1, n])))).toBe(expected)
 })
 
 test.each([
@@ -63,8 +63,8 @@ test.each([
   ['a member of the listed region', ['apac'], m1, [], m3],
   ['a region that follows an unknown member', ['m9', 'weur', 'm1'], m3, [], m2],
   ['no member if all names are unknown', ['m9', 'sam'], m3, [], null],
-] as const)('a preference list selects %s', (_, list, self, unfit, to) => {
-  expect(preferredMember(list, view(self, unfit))).toBe(to)
+] as const)('a preference list selects %s', (_, list, self, ineligible, to) => {
+  expect(preferredMember(list, view(self, ineligible))).toBe(to)
 })
 
 test('reports unknown names in the preference list', () => {
@@ -85,11 +85,11 @@ test('a name that matches both a member and a region means the member', () => {
  * Simulates `m1` as leader for `ticks` ticks. Returns the tick and target of each attempted
  * transfer.
  */
-function lead(
+function simulateLeader(
   preference: LeaderPreference,
   ticks: number,
   writes: (tick: number) => readonly number[],
-  seen: (tick: number) => PlacementView = () => view(m1),
+  viewAt: (tick: number) => PlacementView = () => view(m1),
 ): [number, MemberId][] {
   const placement = new Placement(preference)
   const moves: [number, MemberId][] = []
@@ -98,7 +98,7 @@ function lead(
     writes(tick).forEach((n, i) => {
       placement.onWrites(ids[i] ?? m1, n)
     })
-    const to = placement.tick(tick, () => seen(tick))
+    const to = placement.tick(tick, () => viewAt(tick))
     if (to !== null) moves.push([tick, to])
   }
   return moves
@@ -109,49 +109,49 @@ const none = () => [0, 0, 0]
 
 describe('leadership follows the writes', () => {
   test('after the same member was the busiest for five minutes in a row', () => {
-    expect(lead([], 5 * MINUTE, toM2)).toEqual([[5 * MINUTE, m2]])
-    expect(lead([], 5 * MINUTE - 1, toM2)).toEqual([])
+    expect(simulateLeader([], 5 * MINUTE, toM2)).toEqual([[5 * MINUTE, m2]])
+    expect(simulateLeader([], 5 * MINUTE - 1, toM2)).toEqual([])
   })
 
   test('but not a burst, however large', () => {
     expect(
-      lead([], 20 * MINUTE, (tick) => (tick < MINUTE ? [0, 1_000_000, 0] : [1, 0, 0])),
+      simulateLeader([], 20 * MINUTE, (tick) => (tick < MINUTE ? [0, 1_000_000, 0] : [1, 0, 0])),
     ).toEqual([])
   })
 
   test('but not if two members alternate every minute', () => {
     expect(
-      lead([], 60 * MINUTE, (tick) =>
+      simulateLeader([], 60 * MINUTE, (tick) =>
         Math.floor((tick - 1) / MINUTE) % 2 === 0 ? [0, 1, 0] : [0, 0, 1],
       ),
     ).toEqual([])
   })
 
   test('only once the target is eligible', () => {
-    expect(lead([], 7 * MINUTE, toM2, (tick) => view(m1, tick < 6 * MINUTE ? [m2] : []))).toEqual([
-      [6 * MINUTE, m2],
-    ])
+    expect(
+      simulateLeader([], 7 * MINUTE, toM2, (tick) => view(m1, tick < 6 * MINUTE ? [m2] : [])),
+    ).toEqual([[6 * MINUTE, m2]])
   })
 
   test('only once no other operation is in progress', () => {
-    expect(lead([], 7 * MINUTE, toM2, (tick) => view(m1, [], tick >= 6 * MINUTE))).toEqual([
-      [6 * MINUTE, m2],
-    ])
+    expect(
+      simulateLeader([], 7 * MINUTE, toM2, (tick) => view(m1, [], tick >= 6 * MINUTE)),
+    ).toEqual([[6 * MINUTE, m2]])
   })
 
   test('unless placement is turned off', () => {
-    expect(lead(null, 60 * MINUTE, toM2)).toEqual([])
+    expect(simulateLeader(null, 60 * MINUTE, toM2)).toEqual([])
   })
 
   test('and retries a failed transfer with exponential backoff', () => {
-    const at = lead([], 200 * MINUTE, toM2).map(([tick]) => tick / MINUTE)
+    const at = simulateLeader([], 200 * MINUTE, toM2).map(([tick]) => tick / MINUTE)
     expect(at).toEqual([5, 15, 35, 75, 155])
   })
 
   test('and resets the backoff after a long time without a transfer', () => {
     const quiet = (tick: number) =>
       tick > 6 * MINUTE && tick < 100 * MINUTE ? [1, 0, 0] : [0, 1, 0]
-    const at = lead([], 112 * MINUTE, quiet).map(([tick]) => tick / MINUTE)
+    const at = simulateLeader([], 112 * MINUTE, quiet).map(([tick]) => tick / MINUTE)
     expect(at[0]).toBe(5)
     expect(at[1]).toBeLessThanOrEqual(106)
   })
@@ -159,11 +159,11 @@ describe('leadership follows the writes', () => {
 
 describe('leadership follows the preference list', () => {
   test('after 30 seconds, without any writes', () => {
-    expect(lead(['m2'], 300, none)).toEqual([[300, m2]])
+    expect(simulateLeader(['m2'], 300, none)).toEqual([[300, m2]])
   })
 
   test('regardless of the traffic', () => {
-    expect(lead(['m1'], 60 * MINUTE, toM2)).toEqual([])
+    expect(simulateLeader(['m1'], 60 * MINUTE, toM2)).toEqual([])
   })
 })
 
@@ -182,27 +182,27 @@ test('waking resets the counters, so a cluster that only wakes briefly never mov
  * Simulates three members for an hour and counts the transfers that each one starts. A transfer
  * succeeds at once, unless `elects` picks another leader.
  */
-function hour(
+function simulateHour(
   preference: LeaderPreference,
   writes: (tick: number) => readonly number[],
-  unfit: (tick: number) => readonly MemberId[],
+  ineligible: (tick: number) => readonly MemberId[],
   elects: (tick: number) => MemberId | null,
 ): Map<MemberId, number> {
-  const each = new Map(ids.map((id) => [id, new Placement(preference)]))
+  const placements = new Map(ids.map((id) => [id, new Placement(preference)]))
   const moves = new Map<MemberId, number>()
   let leader = m1
-  each.get(leader)?.reset(0)
+  placements.get(leader)?.reset(0)
   for (let tick = 1; tick <= 60 * MINUTE; tick++) {
-    const placement = each.get(leader)
+    const placement = placements.get(leader)
     writes(tick).forEach((n, i) => {
       placement?.onWrites(ids[i] ?? m1, n)
     })
-    let next = placement?.tick(tick, () => view(leader, unfit(tick))) ?? null
+    let next = placement?.tick(tick, () => view(leader, ineligible(tick))) ?? null
     if (next !== null) moves.set(leader, (moves.get(leader) ?? 0) + 1)
     next = elects(tick) ?? next
     if (next === null || next === leader) continue
     leader = next
-    each.get(leader)?.reset(tick)
+    placements.get(leader)?.reset(tick)
   }
   return moves
 }
@@ -213,17 +213,17 @@ describe('flapping protection', () => {
   test('transfers become rarer if the traffic always arrives at a follower', () => {
     // The worst case: whichever member leads, all writes arrive at the other one.
     let leader = 0
-    const each = ids.map(() => new Placement([]))
+    const placements = ids.map(() => new Placement([]))
     const moves: number[] = []
-    each[0]?.reset(0)
+    placements[0]?.reset(0)
     for (let tick = 1; tick <= 600 * MINUTE; tick++) {
       const other = (leader + 1) % 2
-      each[leader]?.onWrites(ids[other] ?? m1, 1)
-      const to = each[leader]?.tick(tick, () => view(ids[leader] ?? m1)) ?? null
+      placements[leader]?.onWrites(ids[other] ?? m1, 1)
+      const to = placements[leader]?.tick(tick, () => view(ids[leader] ?? m1)) ?? null
       if (to === null) continue
       moves.push(tick / MINUTE)
       leader = other
-      each[leader]?.reset(tick)
+      placements[leader]?.reset(tick)
     }
     expect(moves.filter((at) => at <= 60).length).toBeLessThanOrEqual(6)
     expect(moves.length).toBeLessThanOrEqual(12)
@@ -242,7 +242,7 @@ describe('flapping protection', () => {
     fc.assert(
       fc.property(minutes, outages, elections, (traffic, out, elected) => {
         const at = (tick: number) => Math.min(59, Math.floor((tick - 1) / MINUTE))
-        const moves = hour(
+        const moves = simulateHour(
           [],
           (tick) => (tick % 20 === 0 ? (traffic[at(tick)] ?? []) : []),
           (tick) => out[at(tick)] ?? [],
@@ -256,20 +256,24 @@ describe('flapping protection', () => {
 
   test('each member transfers at most 14 times per hour to a preferred leader that keeps losing leadership', () => {
     fc.assert(
-      fc.property(fc.integer({ min: 1, max: 1200 }), fc.constantFrom(m1, m3), (keeps, back) => {
-        let movedAt = -1
-        const moves = hour(
-          ['m2'],
-          none,
-          () => [],
-          (tick) => {
-            if (movedAt < 0 && tick > 300) movedAt = tick
-            if (movedAt >= 0 && (tick - movedAt) % keeps === 0) return back
-            return null
-          },
-        )
-        for (const n of moves.values()) expect(n).toBeLessThanOrEqual(14)
-      }),
+      fc.property(
+        fc.integer({ min: 1, max: 1200 }),
+        fc.constantFrom(m1, m3),
+        (tenureTicks, successor) => {
+          let movedAt = -1
+          const moves = simulateHour(
+            ['m2'],
+            none,
+            () => [],
+            (tick) => {
+              if (movedAt < 0 && tick > 300) movedAt = tick
+              if (movedAt >= 0 && (tick - movedAt) % tenureTicks === 0) return successor
+              return null
+            },
+          )
+          for (const n of moves.values()) expect(n).toBeLessThanOrEqual(14)
+        },
+      ),
       { numRuns: rounds(30, 300) },
     )
   })
@@ -277,7 +281,7 @@ describe('flapping protection', () => {
   test('random noise does not move leadership between two equally busy members', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(8), { minLength: 120, maxLength: 120 }), (noise) => {
-        const moves = hour(
+        const moves = simulateHour(
           [],
           (tick) =>
             tick % 60 === 0

@@ -5,7 +5,7 @@ import type { ClusterMember } from '../../harness/member.ts'
 import { status } from '../../harness/requests.ts'
 
 /** Lets the cluster fall asleep and evicts all members. */
-function forgotten(cluster: Cluster): void {
+function sleepAndEvict(cluster: Cluster): void {
   cluster.sleep()
   cluster.evict()
 }
@@ -17,7 +17,7 @@ function newCluster(size = 3): Cluster {
 }
 
 /** Returns the number of short leases on m1, or NaN if it is not running. */
-const leasesAtFirst = ({ m1 }: Cluster): number => m1.inspection?.shortLeases ?? Number.NaN
+const leasesOnM1 = ({ m1 }: Cluster): number => m1.inspection?.shortLeases ?? Number.NaN
 
 /** Returns the total number of alarms delivered. */
 const alarms = ({ members }: Cluster): number =>
@@ -26,7 +26,7 @@ const alarms = ({ members }: Cluster): number =>
 test('a lease that expires during sleep costs each member only a few alarms', () => {
   const cluster = newCluster()
   cluster.m1.grant(7, 30)
-  forgotten(cluster)
+  sleepAndEvict(cluster)
   const { alarmsSet } = cluster
   const before = alarms(cluster)
   cluster.run(60_000)
@@ -40,7 +40,7 @@ test("a keepalive between sleeps resets each member's alarm, and no alarm fires"
   const cluster = newCluster()
   cluster.m1.grant(7, 900)
   for (let n = 0; n < 12; n++) {
-    forgotten(cluster)
+    sleepAndEvict(cluster)
     const { alarmsSet, wakes } = cluster
     cluster.run(290_000)
     expect(cluster.alarmsSet).toBe(alarmsSet)
@@ -55,7 +55,7 @@ test('the member with the latest alarm still expires a lease after an eviction',
   const cluster = newCluster()
   cluster.m1.grant(7, 30)
   const end = cluster.now + 30_000
-  forgotten(cluster)
+  sleepAndEvict(cluster)
   const byAlarm = [...cluster.members].sort((a, b) => (a.disk.alarm ?? 0) - (b.disk.alarm ?? 0))
   const [first, second, last] = byAlarm as [ClusterMember, ClusterMember, ClusterMember]
   first.kill()
@@ -82,14 +82,14 @@ test.each([
     leader.node.jump(jump)
     cluster.m1.grant(7, 40)
     const end = cluster.now + 40_000
-    forgotten(cluster)
+    sleepAndEvict(cluster)
     // Restarting a member in the meantime does not wake the cluster.
     leader.send(status)
     const { wakes } = cluster
     cluster.loop.run(end - 1500)
     expect(cluster.wakes).toBe(wakes)
-    cluster.loop.run(end + 3000, () => leasesAtFirst(cluster) === 0)
-    expect(leasesAtFirst(cluster)).toBe(0)
+    cluster.loop.run(end + 3000, () => leasesOnM1(cluster) === 0)
+    expect(leasesOnM1(cluster)).toBe(0)
   },
 )
 
@@ -104,8 +104,8 @@ test.each([1, 3])(
     cluster.evict()
     cluster.loop.run(end - 1500)
     expect(cluster.members.map((n) => n.alive)).toEqual(cluster.members.map(() => false))
-    cluster.loop.run(end + 3000 + 40_000, () => leasesAtFirst(cluster) === 0)
-    expect(leasesAtFirst(cluster)).toBe(0)
+    cluster.loop.run(end + 3000 + 40_000, () => leasesOnM1(cluster) === 0)
+    expect(leasesOnM1(cluster)).toBe(0)
   },
 )
 
@@ -123,8 +123,8 @@ test.each([
     cluster.evict()
     for (const m of cluster.members)
       m.watch({ create_request: { key: btoa('lock'), progress_notify: true } })
-    cluster.loop.run(granted + 70_000, () => leasesAtFirst(cluster) === 0)
-    expect(leasesAtFirst(cluster)).toBe(0)
+    cluster.loop.run(granted + 70_000, () => leasesOnM1(cluster) === 0)
+    expect(leasesOnM1(cluster)).toBe(0)
   },
 )
 

@@ -9,59 +9,59 @@ import type { ClusterMember } from '../../harness/member.ts'
 import * as requests from '../../harness/requests.ts'
 
 const HOUR = 3_600_000
-const open: Cluster[] = []
+const clusters: Cluster[] = []
 afterEach(() => {
-  for (const cluster of open.splice(0)) cluster.dispose()
+  for (const cluster of clusters.splice(0)) cluster.dispose()
 })
 
 const AWAKE = { sleepAfterTicks: Number.POSITIVE_INFINITY }
 /** Builds a CORRUPT alarm call for an arbitrary member ID. */
 const corrupt = (action: number) => requests.alarm(action, AlarmType.Corrupt, 3n)
 
-function make(config: Config = {}): Cluster {
+function createCluster(config: Config = {}): Cluster {
   const cluster = Cluster.alwaysAwake(7, { sleepAfterTicks: 10, ...config })
   cluster.disableLateAlarms()
-  open.push(cluster)
+  clusters.push(cluster)
   return cluster
 }
 
 /** Grants `count` ten-second leases with one key each, raises CORRUPT and waits for `waitMs`. */
-function over(cluster: Cluster, many = 1, passes = HOUR): void {
-  for (let id = 1; id <= many; id++) {
+function expireUnderAlarm(cluster: Cluster, count = 1, waitMs = HOUR): void {
+  for (let id = 1; id <= count; id++) {
     cluster.m1.grant(id, 10)
     cluster.m1.put(`k${id}`, 'v', { lease: id })
   }
   cluster.m2.call(corrupt(AlarmAction.Activate))
-  cluster.run(passes)
+  cluster.run(waitMs)
 }
 
 const indexes = (cluster: Cluster) => cluster.members.map((n) => n.replica?.log.lastIndex() ?? 0)
 
 describe('while CORRUPT is active', () => {
-  test.each([1, 300])('%d expired leases keep their keys, and the cluster sleeps', (many) => {
-    const cluster = make()
-    over(cluster, many)
+  test.each([1, 300])('%d expired leases keep their keys, and the cluster sleeps', (count) => {
+    const cluster = createCluster()
+    expireUnderAlarm(cluster, count)
     expect(cluster.asleep).toBe(true)
-    for (const id of [1, many]) expect(cluster.hasLease(id)).toBe(true)
-    expect(cluster.m2.timeToLive(many)).toMatchObject({ keys: [`k${many}`] })
+    for (const id of [1, count]) expect(cluster.hasLease(id)).toBe(true)
+    expect(cluster.m2.timeToLive(count)).toMatchObject({ keys: [`k${count}`] })
   })
 
   test('expired leases cause no proposals, alarms or row writes, asleep or awake', () => {
-    for (const [sleepAfterTicks, passes] of [
+    for (const [sleepAfterTicks, waitMs] of [
       [10, HOUR],
       [Number.POSITIVE_INFINITY, HOUR / 20],
     ] as const) {
-      const cluster = make({ sleepAfterTicks })
-      over(cluster, 5, passes)
+      const cluster = createCluster({ sleepAfterTicks })
+      expireUnderAlarm(cluster, 5, waitMs)
       const before = [indexes(cluster), cluster.rowsWritten, cluster.alarmsSet]
-      cluster.run(passes)
+      cluster.run(waitMs)
       expect([indexes(cluster), cluster.rowsWritten, cluster.alarmsSet]).toEqual(before)
     }
   })
 
   test('expired leases do not keep waking evicted members', () => {
-    const cluster = make()
-    over(cluster, 5)
+    const cluster = createCluster()
+    expireUnderAlarm(cluster, 5)
     cluster.evict()
     cluster.run(HOUR)
     expect(cluster.asleep).toBe(true)
@@ -71,8 +71,8 @@ describe('while CORRUPT is active', () => {
   })
 
   test('every keepalive of an expired lease promptly returns a TTL of 0', () => {
-    const cluster = make(AWAKE)
-    over(cluster, 1, 60_000)
+    const cluster = createCluster(AWAKE)
+    expireUnderAlarm(cluster, 1, 60_000)
     for (let n = 0; n < 50; n++) {
       const ms = cluster.timed(() => expect(cluster.roundRobin(n).keepAlive(1)).toBe(0))
       expect(ms).toBeLessThan(1000)
@@ -81,7 +81,7 @@ describe('while CORRUPT is active', () => {
   })
 
   test('a lease that has not expired can be kept alive', () => {
-    const cluster = make(AWAKE)
+    const cluster = createCluster(AWAKE)
     cluster.m1.grant(1, 10)
     cluster.m2.call(corrupt(AlarmAction.Activate))
     for (let n = 0; n < 5; n++) {
@@ -98,8 +98,8 @@ describe('once CORRUPT is disarmed', () => {
     [' after a leader change', (cluster) => cluster.leader.evict()],
   ]
   test.each(cases)('expired leases are revoked%s', (_, meanwhile) => {
-    const cluster = make()
-    over(cluster, 5)
+    const cluster = createCluster()
+    expireUnderAlarm(cluster, 5)
     meanwhile(cluster)
     cluster.m2.call(corrupt(AlarmAction.Deactivate))
     // A new leader cannot know about keepalives, so it waits a full TTL.
@@ -109,8 +109,8 @@ describe('once CORRUPT is disarmed', () => {
   })
 
   test('expired leases are revoked even if the leader is lost and the others are evicted right away', () => {
-    const cluster = make()
-    over(cluster)
+    const cluster = createCluster()
+    expireUnderAlarm(cluster)
     const { leader } = cluster
     const applied = (n: ClusterMember) => n.replica?.flags.alarms.length === 0
     leader.send(corrupt(AlarmAction.Deactivate))
@@ -122,14 +122,14 @@ describe('once CORRUPT is disarmed', () => {
   })
 
   test('a revoke that was in flight when the alarm was raised is retried', () => {
-    const cluster = make(AWAKE)
+    const cluster = createCluster(AWAKE)
     cluster.m1.grant(1, 10)
     cluster.m1.put('a', 'v', { lease: 1 })
     const { leader } = cluster
     const replica = leader.liveReplica
     // Get both entries into the log before either is applied.
-    const left = () => (replica.leases.nextDue() ?? 0) - leader.node.now()
-    while (left() > 300) cluster.run(10)
+    const remainingMs = () => (replica.leases.nextDue() ?? 0) - leader.node.now()
+    while (remainingMs() > 300) cluster.run(10)
     leader.partition()
     leader.send(corrupt(AlarmAction.Activate))
     cluster.until(() => replica.leases.busy === true, 1000)

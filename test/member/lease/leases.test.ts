@@ -20,10 +20,10 @@ let cluster: Cluster
 afterEach(() => cluster.dispose())
 
 /** The delay that a tick, a replication round and a slow disk may add, in milliseconds. */
-const LITTLE = 600
+const SLACK_MS = 600
 
 /** Persists the lease deadlines, as the leader does before it sleeps. */
-function rest(): void {
+function persistDeadlines(): void {
   const { node, liveReplica: awake } = cluster.leader
   node.event('rest', () => {
     node.disk.transaction(() => {
@@ -43,7 +43,7 @@ describe('a lease', () => {
     expect(before).toMatchObject({ ttl: 4, granted: 5, keys: ['a', 'b', 'c'] })
     cluster.until(() => !cluster.hasLease(7))
     expect(cluster.now - from).toBeGreaterThanOrEqual(5000)
-    expect(cluster.now - from).toBeLessThan(5000 + LITTLE)
+    expect(cluster.now - from).toBeLessThan(5000 + SLACK_MS)
     expect(f.timeToLive(7)).toEqual({
       ttl: -1,
       granted: 0,
@@ -72,7 +72,7 @@ describe('a lease', () => {
     expect(cluster.m3.keepAlive(7)).toBe(5)
     cluster.until(() => !cluster.hasLease(7))
     expect(cluster.now - last).toBeGreaterThanOrEqual(5000)
-    expect(cluster.now - last).toBeLessThan(5000 + 2 * LITTLE)
+    expect(cluster.now - last).toBeLessThan(5000 + 2 * SLACK_MS)
     for (const node of cluster.members) expect(node.keepAlive(7)).toBe(0)
   })
 
@@ -80,7 +80,7 @@ describe('a lease', () => {
     cluster = Cluster.alwaysAwake(4)
     const f = cluster.follower
     for (const id of [7, 8]) f.grant(id, 5)
-    const kept = () => {
+    const keepAliveCounts = () => {
       const counts = f.replica?.counters.calls.get(Method.LEASE_KEEP_ALIVE)
       return [counts?.calls, counts?.codes.get(0)]
     }
@@ -89,7 +89,7 @@ describe('a lease', () => {
     const { body } = f.call(keepAlives([8, 9, 7]))
     const responses = Keepalives.decode(body ?? new Uint8Array(0)).messages
     expect(responses.map((response) => decodeKeepAliveTtl({ body: response }))).toEqual([5, 0, 5])
-    expect(kept()).toEqual([4, 4])
+    expect(keepAliveCounts()).toEqual([4, 4])
     cluster.run(3000)
     expect([7, 8].map((id) => cluster.hasLease(id))).toEqual([true, true])
     expect(f.call(keepAlives([])).code ?? 0).toBe(0)
@@ -130,7 +130,7 @@ describe('a lease', () => {
     leader.grant(7, 4)
     cluster.until(() => !cluster.hasLease(7))
     expect(cluster.now - from).toBeGreaterThanOrEqual(4000)
-    expect(cluster.now - from).toBeLessThan(4000 + LITTLE)
+    expect(cluster.now - from).toBeLessThan(4000 + SLACK_MS)
   })
 
   it('is not reported with the keys of a later lease that reuses its ID', () => {
@@ -138,14 +138,14 @@ describe('a lease', () => {
     const { m1 } = cluster
     m1.grant(7, 600)
     const release = m1.fillMemory()
-    const asked = m1.send(timeToLive(7))
+    const pending = m1.send(timeToLive(7))
     cluster.run(100)
     m1.revoke(7)
     m1.grant(7, 30)
     m1.put('later', 'v', { lease: 7 })
     release()
-    cluster.until(() => asked.response !== undefined)
-    expect(decodeTimeToLive(asked.response)).not.toMatchObject({ granted: 600, keys: ['later'] })
+    cluster.until(() => pending.response !== undefined)
+    expect(decodeTimeToLive(pending.response)).not.toMatchObject({ granted: 600, keys: ['later'] })
   })
 
   it('is not reported with only some of its keys if the response had to wait for memory', () => {
@@ -156,13 +156,13 @@ describe('a lease', () => {
     for (let k = 0; k < 30; k++) m1.txn(Array.from({ length: 100 }, (_, i) => leased(`k${k}-${i}`)))
     cluster.run(1000)
     const release = m1.fillMemory()
-    const asked = m1.send(timeToLive(7))
+    const pending = m1.send(timeToLive(7))
     cluster.run(100)
     m1.send(revoke(7))
     cluster.until(() => m1.liveReplica.store.pendingJob !== null)
     release()
-    cluster.until(() => asked.response !== undefined)
-    expect([0, 3000]).toContain(decodeTimeToLive(asked.response).keys.length)
+    cluster.until(() => pending.response !== undefined)
+    expect([0, 3000]).toContain(decodeTimeToLive(pending.response).keys.length)
   })
 
   it('does not delete keys that were since put with another lease or with none', () => {
@@ -184,7 +184,7 @@ describe('after a leader change, a lease', () => {
   it.each([
     ['is partitioned', 'partition'],
     ['crashes', 'crash'],
-  ] as const)('whose leader %s expires at most one TTL late and never early', (_, how) => {
+  ] as const)('whose leader %s expires at most one TTL late and never early', (_, fault) => {
     for (const [i, seed] of seeds(4, 20).entries()) {
       cluster?.dispose()
       cluster = Cluster.alwaysAwake(seed)
@@ -194,13 +194,13 @@ describe('after a leader change, a lease', () => {
       expect(cluster.follower.keepAlive(7)).toBe(6)
       const renewed = cluster.now
       cluster.run(1000)
-      if (how === 'partition') old.partition()
+      if (fault === 'partition') old.partition()
       else old.kill(60_000)
       const others = cluster.membersExcept(old)
       cluster.until(() => !cluster.hasLease(7, others))
       expect(cluster.now - renewed).toBeGreaterThanOrEqual(6000)
       // An election of up to about two seconds, then one TTL.
-      expect(cluster.now - renewed).toBeLessThan(1000 + 4000 + 6000 + LITTLE)
+      expect(cluster.now - renewed).toBeLessThan(1000 + 4000 + 6000 + SLACK_MS)
     }
   })
 
@@ -211,21 +211,21 @@ describe('after a leader change, a lease', () => {
     cluster.run(500)
     old.partition()
     // Send keepalives while the old leader still believes that it leads, and until it steps down.
-    const asked = [0, 100, 300, 900].map((ms) => {
+    const pending = [0, 100, 300, 900].map((ms) => {
       cluster.run(ms)
       return old.send(keepAlive(7, { timeoutMs: 30_000 }))
     })
     const others = cluster.membersExcept(old)
     cluster.until(() => !cluster.hasLease(7, others), 30_000)
     expect(old.hasLease(7)).toBe(true)
-    expect(asked.map((c) => c.response)).toEqual([undefined, undefined, undefined, undefined])
+    expect(pending.map((c) => c.response)).toEqual([undefined, undefined, undefined, undefined])
     expect(rejectionMessage(() => old.keepAlive(7, { timeoutMs: 1000 }))).toBe(
       'etcdserver: request timed out',
     )
     expect(old.hasLease(7)).toBe(true)
     old.heal()
-    cluster.until(() => asked.every((c) => c.response !== undefined), 30_000)
-    expect(asked.map((c) => decodeKeepAliveTtl(c.response))).toEqual([0, 0, 0, 0])
+    cluster.until(() => pending.every((c) => c.response !== undefined), 30_000)
+    expect(pending.map((c) => decodeKeepAliveTtl(c.response))).toEqual([0, 0, 0, 0])
   })
 
   it('is not revoked by an uncommitted entry of the deposed leader', () => {
@@ -250,9 +250,9 @@ describe('after a leader change, a lease', () => {
     const a = cluster.follower
     a.grant(7, 60)
     old.partition()
-    const asked = a.send(keepAlive(7, { timeoutMs: 20_000 }))
-    cluster.until(() => asked.response !== undefined, 20_000)
-    expect(asked.response?.code ?? 0).toBe(0)
+    const pending = a.send(keepAlive(7, { timeoutMs: 20_000 }))
+    cluster.until(() => pending.response !== undefined, 20_000)
+    expect(pending.response?.code ?? 0).toBe(0)
     expect(a.keepAlive(7)).toBe(60)
   })
 })
@@ -272,7 +272,7 @@ describe('with unreliable clocks, a lease', () => {
       leader.node.clockOffset += jump
       cluster.until(() => !cluster.hasLease(7))
       expect(cluster.now - from).toBeGreaterThanOrEqual(10_000 - 1000)
-      expect(cluster.now - from).toBeLessThan(10_000 + 1000 + LITTLE)
+      expect(cluster.now - from).toBeLessThan(10_000 + 1000 + SLACK_MS)
     },
   )
 
@@ -286,7 +286,7 @@ describe('with unreliable clocks, a lease', () => {
     b.grant(8, 4)
     cluster.until(() => !cluster.hasLease(7) && !cluster.hasLease(8))
     expect(cluster.now - from).toBeGreaterThanOrEqual(4000)
-    expect(cluster.now - from).toBeLessThan(4000 + 2 * LITTLE)
+    expect(cluster.now - from).toBeLessThan(4000 + 2 * SLACK_MS)
   })
 })
 
@@ -301,7 +301,7 @@ describe('after a leader change with skewed clocks', () => {
     a.node.clockOffset = 0
     old.kill()
     cluster.until(() => !cluster.hasLease(7))
-    expect(cluster.now - from).toBeLessThan(4000 + 4000 + LITTLE)
+    expect(cluster.now - from).toBeLessThan(4000 + 4000 + SLACK_MS)
   })
 })
 
@@ -316,7 +316,7 @@ describe('in a sleeping cluster, a lease', () => {
       expect(leader.keepAlive(7)).toBe(30)
       const renewed = cluster.now
       cluster.run(5000)
-      rest()
+      persistDeadlines()
       cluster.run(20)
       cluster.evict()
       cluster.run(8000)
@@ -324,7 +324,7 @@ describe('in a sleeping cluster, a lease', () => {
       expect(leader.timeToLive(7).ttl).toBeLessThanOrEqual(17 + 1)
       cluster.until(() => !cluster.hasLease(7))
       expect(cluster.now - renewed).toBeGreaterThanOrEqual(30_000)
-      expect(cluster.now - renewed).toBeLessThan(30_000 + 1000 + LITTLE)
+      expect(cluster.now - renewed).toBeLessThan(30_000 + 1000 + SLACK_MS)
     }
   })
 
@@ -335,7 +335,7 @@ describe('in a sleeping cluster, a lease', () => {
       const { leader } = cluster
       leader.grant(7, 20)
       cluster.run(3000)
-      rest()
+      persistDeadlines()
       cluster.run(20)
       cluster.evict()
       cluster.run(10_000)
@@ -363,7 +363,7 @@ describe('in a sleeping cluster, a lease', () => {
     const { leader } = cluster
     leader.grant(7, 10)
     cluster.run(4000)
-    rest()
+    persistDeadlines()
     cluster.run(2000)
     expect(leader.keepAlive(7)).toBe(10)
     const renewed = cluster.now
@@ -386,7 +386,7 @@ describe('in a sleeping cluster, a lease', () => {
     const old = cluster.leader
     old.grant(7, 15)
     cluster.run(1000)
-    rest()
+    persistDeadlines()
     cluster.run(20)
     old.takeOffline(6000)
     old.evict()
@@ -437,9 +437,9 @@ describe('with members killed at arbitrary times', () => {
       // Kill some or all members around the expiry, while they wake, elect, revoke and apply.
       for (let n = 0; n < 6; n++) {
         cluster.run(prng.between(40, 1940))
-        const deaths = ['crash', 'eviction', 'abort'] as const
+        const causes = ['crash', 'eviction', 'abort'] as const
         for (const { node } of cluster.members)
-          if (prng.chance(2 / 3)) node.terminate(prng.pick(deaths))
+          if (prng.chance(2 / 3)) node.terminate(prng.pick(causes))
       }
       cluster.until(
         () =>
@@ -460,14 +460,14 @@ describe('many leases', () => {
     cluster.until(() => calls.every(({ response }) => response !== undefined))
     expect(calls.every(({ response }) => response !== null && !response?.code)).toBe(true)
     const from = cluster.now
-    let most = 0
+    let peak = 0
     cluster.until(() => {
       const { leases, store, writes } = cluster.leader.liveReplica
-      most = Math.max(most, writes.size)
+      peak = Math.max(peak, writes.size)
       return leases.trackedCount === 0 && store.firstDue(null) === null
     })
-    expect(most).toBeLessThanOrEqual(1000)
-    expect(most).toBeGreaterThan(100)
+    expect(peak).toBeLessThanOrEqual(1000)
+    expect(peak).toBeGreaterThan(100)
     expect(cluster.now - from).toBeLessThan(4000 + 3000)
   })
 
@@ -492,7 +492,7 @@ describe('many leases', () => {
     })
     for (const [id, at] of ended) {
       expect(at - from).toBeGreaterThanOrEqual((20 + (id % 10)) * 1000)
-      expect(at - to).toBeLessThan((20 + (id % 10)) * 1000 + LITTLE)
+      expect(at - to).toBeLessThan((20 + (id % 10)) * 1000 + SLACK_MS)
     }
   })
 })

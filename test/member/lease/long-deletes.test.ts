@@ -43,13 +43,13 @@ describe('a lease', () => {
     cluster.run(1000)
     m1.kill(10)
     cluster.run(50)
-    const [over, alive] = [m1.send(keepAlive(7)), m1.send(keepAlive(8))]
+    const [expired, alive] = [m1.send(keepAlive(7)), m1.send(keepAlive(8))]
     cluster.until(() => alive.response !== undefined)
     expect(decodeKeepAliveTtl(alive.response)).toBe(60)
     expect(m1.hasLease(7)).toBe(true)
     m1.node.serviceTimeMs = 0.05
-    cluster.until(() => over.response !== undefined)
-    expect(decodeKeepAliveTtl(over.response)).toBe(0)
+    cluster.until(() => expired.response !== undefined)
+    expect(decodeKeepAliveTtl(expired.response)).toBe(0)
   })
 
   it('can be kept alive if the queued revoke is for an earlier lease with the same ID', () => {

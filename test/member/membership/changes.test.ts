@@ -39,7 +39,7 @@ function removal(
   members: readonly MemberInfo[],
   alive: readonly bigint[],
   stateless: readonly bigint[] = [],
-  wantedTicks = 0,
+  requiredTicks = 0,
 ): string {
   let proposed: ConfChange | null = null
   const voters = members.filter((m) => !m.joining).map((m) => m.id)
@@ -70,7 +70,7 @@ function removal(
     changesHeld: 0,
   }
   const entry = changeToEntry(requestId('00'.repeat(16)), { kind: 'remove', id: memberId(id) })
-  new ConfChanges(host as unknown as ChangesHost, {} as Forwards, wantedTicks).onForwarded({
+  new ConfChanges(host as unknown as ChangesHost, {} as Forwards, requiredTicks).onForwarded({
     entries: [{ data: encodeConfChange(entry) }],
   } as unknown as Message)
   return proposed === null ? 'later' : changeFromEntry(proposed).change.kind

@@ -24,52 +24,53 @@ import { etcd } from '../../proto/generated/etcd.js'
  * Runs the scenario. Fails if a term has two leaders, an acknowledged write is lost, or the members
  * disagree at the end.
  */
-export function course(size: number, seed: bigint): void {
+export function runMembershipScenario(size: number, seed: bigint): void {
   const c = new Cluster({ size, seed })
   const prng = new Prng(seed, 'membership')
   c.m1.put('a')
   const leaders = new Map<number, string>()
-  c.afterEvent = ({ object, inspection: seen }) => {
-    if (seen === null || seen.uninitialized || seen.role !== Role.Leader) return
-    const other = leaders.get(seen.term) ?? object
+  c.afterEvent = ({ object, inspection: state }) => {
+    if (state === null || state.uninitialized || state.role !== Role.Leader) return
+    const other = leaders.get(state.term) ?? object
     if (other !== object)
-      throw new Error(`${other} and ${object} are both leader in term ${seen.term}`)
-    leaders.set(seen.term, object)
+      throw new Error(`${other} and ${object} are both leader in term ${state.term}`)
+    leaders.set(state.term, object)
   }
   const puts: { readonly key: string; readonly pending: PendingResponse }[] = []
   let names = size
   let wipes = 1
-  const anyone = (): ClusterMember => {
+  const randomMember = (): ClusterMember => {
     const up = c.members.filter((m) => m.up)
     return prng.pick(up.length > 0 ? up : c.members)
   }
-  const begin = (call: ICall): PendingResponse => anyone().send({ timeoutMs: 7000, ...call })
+  const send = (call: ICall): PendingResponse => randomMember().send({ timeoutMs: 7000, ...call })
   const ids = (): bigint[] =>
     [...new Set(c.members.map((m) => m.id))].filter((id) => id !== 0n).concat(77n)
   for (let step = 0; step < 60; step++) {
-    const dice = prng.int(20)
-    if (dice < 8) {
+    const roll = prng.int(20)
+    if (roll < 8) {
       const key = `k${puts.length + 1}`
-      puts.push({ key, pending: begin(put(key)) })
-    } else if (dice < 11) {
+      puts.push({ key, pending: send(put(key)) })
+    } else if (roll < 11) {
       const peerURL = `http://m${++names}.weur:2380`
       const learner = prng.chance(0.4)
-      begin(memberAdd(peerURL, learner))
-    } else if (dice === 11) begin(memberPromote(prng.pick(ids())))
-    else if (dice < 14) begin(memberRemove(prng.pick(ids())))
-    else if (dice < 17) (dice === 14 ? (c.leaderOrNull ?? anyone()) : anyone()).kill(prng.int(3000))
-    else if (dice === 17) {
-      const cut = anyone()
-      const others = c.membersExcept(cut)
-      cut.partition(others)
-      c.loop.after(prng.int(4000), () => cut.heal(others))
-    } else if (dice === 18 && wipes > 0) {
-      const shown = c.members.slice(size).find((m) => m.inspection?.restoring)
-      if (shown !== undefined) {
+      send(memberAdd(peerURL, learner))
+    } else if (roll === 11) send(memberPromote(prng.pick(ids())))
+    else if (roll < 14) send(memberRemove(prng.pick(ids())))
+    else if (roll < 17)
+      (roll === 14 ? (c.leaderOrNull ?? randomMember()) : randomMember()).kill(prng.int(3000))
+    else if (roll === 17) {
+      const isolated = randomMember()
+      const others = c.membersExcept(isolated)
+      isolated.partition(others)
+      c.loop.after(prng.int(4000), () => isolated.heal(others))
+    } else if (roll === 18 && wipes > 0) {
+      const restoring = c.members.slice(size).find((m) => m.inspection?.restoring)
+      if (restoring !== undefined) {
         wipes--
-        shown.wipe()
+        restoring.wipe()
       }
-    } else anyone().evict()
+    } else randomMember().evict()
     c.run(prng.pick([1, 20, 150, 800, 3000]))
   }
   c.net.blocked.clear()

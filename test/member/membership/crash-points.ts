@@ -42,9 +42,9 @@ function describeLeaderCrash(stride: number, offset: number): void {
         c.promote(id)
       } else expect(promoted).toBe('ok')
       c.run(8000)
-      const gone = c.m1.idOf('m2')
+      const removedId = c.m1.idOf('m2')
       crashSoon()
-      c.remove(gone, [c.m1, c.m3, c.m4])
+      c.remove(removedId, [c.m1, c.m3, c.m4])
       c.run(8000)
       c.m4.put('b')
       const names = c.m4.listMembers().map((m) => m.name)
@@ -64,12 +64,12 @@ function describeGrowAndShrink(stride: number, offset: number): void {
       ['the second', 'm2', 'm1'],
     ])(
       'keeps acknowledged writes and stays available if %s member crashes at any point (%s crashes, %s is removed)',
-      (_, dies, removed) => {
-        const gap = dies === 'm1' ? 1 : 2
+      (_, victim, removed) => {
+        const gap = victim === 'm1' ? 1 : 2
         for (let step = 1 + offset * gap, more = true; more; step += stride * gap) {
           const c = new Cluster({ size: 1, seed: SEED + step - 1 })
           c.m1.put('a')
-          more = dieAfter(c, step, dies, () =>
+          more = crashDuring(c, step, victim, () =>
             expect(
               callOutcome(() => c.add('m2')),
               `added, step ${step}`,
@@ -84,9 +84,9 @@ function describeGrowAndShrink(stride: number, offset: number): void {
             `written, step ${step}`,
           ).toBe('ok')
           const id = c.m1.idOf(removed)
-          const left = removed === 'm1' ? c.m2 : c.m1
+          const survivor = removed === 'm1' ? c.m2 : c.m1
           more =
-            dieAfter(c, step, dies, () =>
+            crashDuring(c, step, victim, () =>
               expect(
                 callOutcome(() => c.remove(id)),
                 `removed, step ${step}`,
@@ -94,11 +94,11 @@ function describeGrowAndShrink(stride: number, offset: number): void {
             ) || more
           c.run(8000)
           expect(
-            callOutcome(() => left.put('c')),
+            callOutcome(() => survivor.put('c')),
             `written alone, step ${step}`,
           ).toBe('ok')
-          for (const key of ['a', 'b']) expect(left.has(key), `${key}, step ${step}`).toBe(true)
-          expect(left.listMembers()).toHaveLength(1)
+          for (const key of ['a', 'b']) expect(survivor.has(key), `${key}, step ${step}`).toBe(true)
+          expect(survivor.listMembers()).toHaveLength(1)
           c.dispose()
         }
       },
@@ -110,13 +110,14 @@ function describeGrowAndShrink(stride: number, offset: number): void {
  * Runs `action` and kills `name` for four seconds after `events` events on any member. Returns
  * false if the action finished first.
  */
-function dieAfter(c: Cluster, events: number, name: string, course: () => void): boolean {
-  let left = events
+function crashDuring(c: Cluster, events: number, name: string, action: () => void): boolean {
+  let remaining = events
   c.afterEvent = () => {
-    if (--left === 0) c.loop.after(0, () => c.members.findLast((m) => m.name === name)?.kill(4000))
+    if (--remaining === 0)
+      c.loop.after(0, () => c.members.findLast((m) => m.name === name)?.kill(4000))
   }
-  course()
+  action()
   c.run(3000)
   c.afterEvent = () => {}
-  return left <= 0
+  return remaining <= 0
 }

@@ -7,7 +7,7 @@ import type { ClusterMember } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
 import { memberAdd, memberUpdate } from '../../harness/requests.ts'
 import { LONG, SEED, seeds } from '../../harness/seed.ts'
-import { course } from './course.ts'
+import { runMembershipScenario } from './course.ts'
 import { describeCrashPoints } from './crash-points.ts'
 
 const machine = {
@@ -323,7 +323,7 @@ describe('everything at once', () => {
   it.each(seeds(8, 8).map(BigInt))(
     'one leader a term, nothing acknowledged is lost, the same members everywhere, seed %s',
     (seed) => {
-      course(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)
+      runMembershipScenario(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)
     },
   )
 })
