@@ -2,8 +2,8 @@
 import { test } from 'vitest'
 import { Prng } from '../../harness/prng.ts'
 import { seeds } from '../../harness/seed.ts'
-import { runMembershipScenario } from '../../member/membership/course.ts'
 import { describeCrashPoints } from '../../member/membership/crash-points.ts'
+import { runMembershipScenario } from '../../member/membership/random-scenario.ts'
 
 describeCrashPoints(1)
 

@@ -7,8 +7,8 @@ import type { ClusterMember } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
 import { memberAdd, memberUpdate } from '../../harness/requests.ts'
 import { LONG, SEED, seeds } from '../../harness/seed.ts'
-import { runMembershipScenario } from './course.ts'
 import { describeCrashPoints } from './crash-points.ts'
+import { runMembershipScenario } from './random-scenario.ts'
 
 const machine = {
   name: 'one',
