@@ -1,7 +1,7 @@
 /**
- * How members that are behind the log get the state. As leader, this member sends it to members
- * that want it. Otherwise it asks for the state, takes it in, and gives up a transfer that nobody
- * goes on with. The transfer itself is member/peer/snapshot-transfer.ts.
+ * Catch-up for members that have fallen behind the start of the log. The leader sends snapshots to
+ * members that need them. A follower requests a snapshot, installs it, and aborts a transfer that
+ * has stalled. The transfer protocol is in member/peer/snapshot-transfer.ts.
  */
 
 import { invariant } from '../../base/invariant.ts'
@@ -25,7 +25,7 @@ import type { Peers } from './peers.ts'
 import { type SharedState, SnapshotReceiver, SnapshotSender } from './snapshot-transfer.ts'
 import { TransferCounts } from './transfer-counts.ts'
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that catch-up depends on. */
 export interface CatchUpHost {
   readonly identity: Identity
   readonly store: Store
@@ -37,7 +37,7 @@ export interface CatchUpHost {
   readonly membership: Membership
   readonly flags: Flags
   readonly clusters: Clusters
-  /** Told of a member that got its whole state from this one. */
+  /** Notified when a peer has received a snapshot from this member. */
   readonly corruption: { onJoined(): void }
   readonly term: Term
   readonly commit: LogIndex
@@ -48,10 +48,7 @@ export interface CatchUpHost {
   turn(fn: () => void): void
 }
 
-/**
- * Guards the snapshots of one life, sent and received: which members this one sends them to, and
- * whether it wants one itself.
- */
+/** Coordinates the snapshots that this incarnation sends and receives. */
 export class CatchUp {
   readonly counts: TransferCounts
   readonly #host: CatchUpHost
@@ -60,7 +57,7 @@ export class CatchUp {
   readonly #receiver: SnapshotReceiver
   #wantsSnapshot: boolean
   #silentTicks = 0
-  /** Members that said last that they have no state. */
+  /** The members whose latest message reported that they have no state. */
   readonly #stateless = new Set<MemberId>()
   #giveUp = false
 
@@ -87,22 +84,22 @@ export class CatchUp {
         this.#onRestored(m, members)
       },
     })
-    // A member that has never had a state asks for it at once.
+    // A member that has never had any state requests a snapshot immediately.
     if (this.awaitsFirstState) this.#silentTicks = ELECTION_TICKS
     this.#wantsSnapshot = this.awaitsFirstState
   }
 
-  /** This member joins, and has no state yet. */
+  /** Whether this member is joining and has no state yet. */
   get awaitsFirstState(): boolean {
     return this.#host.store.restoring && this.#host.log.lastIndex() === 0
   }
 
-  /** A snapshot is being received, or waited for. */
+  /** Whether this member is receiving or waiting for a snapshot. */
   get receives(): boolean {
     return this.#host.store.restoring || this.#host.store.importing !== null
   }
 
-  /** Whether this member wants a snapshot, which it says with all that it sends. */
+  /** Whether this member needs a snapshot. Every outgoing batch carries this flag. */
   get wantsSnapshot(): boolean {
     return this.#wantsSnapshot
   }
@@ -120,14 +117,14 @@ export class CatchUp {
     return this.#host.store.hasTwoStates ? 'formerState' : null
   }
 
-  // ---- out ----
+  // ---- sending ----
 
-  /** The core found that a peer is behind the log. */
+  /** Starts a transfer after Raft has found that a peer is behind the start of the log. */
   send(m: Message): void {
     this.#sender.start(m)
   }
 
-  /** What a peer says of its state, with all that it sends. */
+  /** Handles the state flags that every peer batch carries. */
   onPeerState(
     from: MemberId,
     {
@@ -140,7 +137,7 @@ export class CatchUp {
     if (wantsSnapshot) this.#sendWanted(from)
   }
 
-  /** Whether a peer has a state, and not one so old that this member sends it another. */
+  /** Reports whether a peer has state that is recent enough not to need a snapshot. */
   hasState(id: MemberId): boolean {
     return !this.#stateless.has(id) && !this.#sender.sendsTo(id)
   }
@@ -153,7 +150,7 @@ export class CatchUp {
     )
   }
 
-  /** Ends all transfers: this member is no longer leader. */
+  /** Aborts all transfers when this member stops being the leader. */
   stopSending(): void {
     this.#sender.stop()
     this.counts.sends.gaveUp()
@@ -164,11 +161,11 @@ export class CatchUp {
     store.flush()
     log.setWritten(store.writtenIndex)
     const snapshot = log.snapshot()
-    invariant(snapshot !== 'unavailable', 'the applied index has a term')
+    invariant(snapshot !== 'unavailable', 'the applied index must have a term')
     return snapshot
   }
 
-  /** What all members agree on beside keys and membership. */
+  /** Returns the replicated state other than keys and membership. */
   #shared(): SharedState {
     const { flags, clusters } = this.#host
     return {
@@ -177,24 +174,28 @@ export class CatchUp {
     }
   }
 
-  // ---- in ----
+  // ---- receiving ----
 
   /**
-   * One step of a transfer to this member, in a turn.
-   * @throws RefusedError the step makes no sense here
+   * Handles one step of an incoming transfer. Must be called in a turn.
+   *
+   * @throws SnapshotRejectedError if the step does not match this member's state
    * @throws SnapshotFormatError
    */
   step(step: quorate.member.ISnapshotStep): quorate.member.ISnapshotProgress {
     return this.#receiver.step(step)
   }
 
-  /** All of a snapshot is in the store: log, membership and core follow in the same turn. */
+  /**
+   * Updates the log, the membership and Raft in the same turn in which the store finishes importing
+   * a snapshot.
+   */
   #onRestored(m: Message, membership: Membership): void {
     const { store, raft, roster, log, commit } = this.#host
     const { snapshot } = m
     invariant(
       snapshot !== null && snapshot.index === store.appliedIndex,
-      'a snapshot ends at its own index',
+      'the applied index must equal the snapshot index',
     )
     this.#wantsSnapshot = false
     this.#applier.skipTo(snapshot.index)
@@ -202,10 +203,10 @@ export class CatchUp {
     if (snapshot.index > commit) {
       raft.step(m)
       const behind = raft.status().commit < snapshot.index
-      invariant(!behind, 'a snapshot that was taken moves the commit index')
+      invariant(!behind, 'an installed snapshot must advance the commit index')
     }
-    // The core keeps its configuration if its log holds all of the snapshot; but the entries that
-    // change the configuration are never applied here.
+    // Raft keeps its configuration if its log already covers the snapshot. The configuration
+    // entries in that range will never be applied here, so set it explicitly.
     raft.restoreConf(snapshot.conf)
     const { members } = this.#host.membership
     roster.set(membership, snapshot.conf)
@@ -220,15 +221,16 @@ export class CatchUp {
     this.#receiver.heard = false
     if (store.restoring) {
       this.#wantsSnapshot = this.#silentTicks > ELECTION_TICKS
-      // This member has no say in elections, but the leader must hear that it is there.
+      // This member takes no part in elections, so it pings its peers to get the leader's
+      // attention.
       if (this.#wantsSnapshot && ticks % ELECTION_TICKS === 0)
         for (const id of peers.ids()) peers.ping(id)
     } else this.#giveUp = this.#silentTicks > SNAPSHOT_SILENCE_TICKS
   }
 
   /**
-   * Clears one slice before an import, after one that is given up, or of the state whose place a
-   * snapshot took. True: there is more to do.
+   * Deletes one slice of data before an import, after an aborted import, or from the state that a
+   * snapshot replaced. Returns true if more remains.
    */
   clearSlice(): boolean {
     const { store } = this.#host

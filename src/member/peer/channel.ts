@@ -1,7 +1,7 @@
 /**
- * The way to one other member. Messages are gathered and leave after the turn's transaction: by a
- * stream (a WebSocket) if one is open, otherwise by the pipeline. The pipeline has one request at a
- * time under way; the next carries all messages that came meanwhile.
+ * The transport to one peer. Messages are batched and sent after the turn's transaction, over a
+ * stream (a WebSocket) if one is open and otherwise over the pipeline. The pipeline has one request
+ * in flight at a time, and the next request carries every message queued in the meantime.
  */
 import type { MemberInfo } from '../../cluster/membership.ts'
 import {
@@ -31,40 +31,40 @@ import {
 } from '../storage/peer-codec.ts'
 import { PeerCounts } from './peer-counts.ts'
 
-/** Why a member that falls asleep closes its streams: nothing is broken. */
+/** The close reason used by a member that is going to sleep. It does not indicate a failure. */
 export const ASLEEP = 'asleep'
-const SILENT = 'no answer'
-const REPLACED = 'another stream was opened'
-const NO_BATCH = 'bytes that are no batch'
-const NO_RESPONSE = 'bytes that are no answer'
+const SILENT = 'no response'
+const REPLACED = 'replaced by a newer stream'
+const NO_BATCH = 'malformed peer batch'
+const NO_RESPONSE = 'malformed peer response'
 
-/** What a channel needs of the member it is part of. */
+/** The parts of the member that a channel depends on. */
 export interface ChannelHost {
   readonly transport: Transport
   readonly clock: Clock
   readonly memory: Memory
   readonly id: MemberId
-  /** The member is asleep, or is none any more: it has no use for a stream. */
+  /** True if the member is asleep or stopped, and so needs no streams. */
   readonly isResting: boolean
-  /** Streams opened or accepted, and not closed: they keep an object in memory. */
+  /** All open streams, inbound and outbound. They keep the object in memory. */
   readonly streams: Set<PeerStream>
-  /** Counts of what left, to all members. */
+  /** Totals of the traffic sent to all peers. */
   readonly sent: SentCounts
-  /** The fields that every batch carries. */
+  /** Returns the fields that every batch carries. */
   envelope(to: MemberId): PeerBatch
-  /** The message about leases, if there is one. */
+  /** Returns the pending lease message, if any. */
   leaseMessage(to: MemberId): PeerBatch['lease']
-  /** `deliver` is to be called at the end of the turn. */
+  /** Schedules a call to `deliver` at the end of the turn. */
   deliverLater(channel: Channel): void
-  /** A pipeline request was answered; runs as an event of its own. */
+  /** Handles the response to a pipeline request, as a separate event. */
   onResponse(from: MemberId, response: PeerResponse): void
-  /** A stream brought a batch. */
+  /** Handles a batch received on a stream. */
   onBatch(batch: PeerBatch): void
-  /** Something did not arrive, or may not have. */
+  /** Called when a message to the peer was lost or may have been. */
   onUnreachable(id: MemberId): void
 }
 
-/** Requests and stream messages that left, for metrics. */
+/** Counts of outgoing requests and stream messages, for metrics. */
 export interface SentCounts {
   requests: number
   streamMessages: number
@@ -72,32 +72,33 @@ export interface SentCounts {
   snapshotChunks: number
 }
 
-/**
- * Guards what waits for one peer, bounded in bytes, and the one request or stream that it leaves
- * by.
- */
+/** One peer's outbox, bounded in bytes, and the request or stream that drains it. */
 export class Channel {
   /**
-   * A peer that speaks and is not known here as a member has only its id here. There is no object
-   * to call, so messages for it ride with the answers to its own requests.
+   * Only the ID is set for a peer that has made contact but is not in this member's membership.
+   * There is no object to call, so its messages are piggybacked on the responses to its own
+   * requests.
    */
   info: MemberInfo
   readonly counts = new PeerCounts()
   readonly #host: ChannelHost
   #outbox: Message[] = []
   #bytes = 0
-  /** A batch has to leave, though it may carry no message. */
+  /** True if a batch must be sent even if the outbox is empty. */
   #isTouched = false
   #inFlight = false
   #stream: PeerStream | null = null
-  /** Since when it is this stream, milliseconds since the epoch. */
+  /** When the current stream was adopted, in milliseconds since the epoch. */
   #streamSince = 0
   #isOpening = false
-  /** When the last stream broke, milliseconds since the epoch. */
+  /** When the last stream broke, in milliseconds since the epoch. */
   #brokenAt = Number.NEGATIVE_INFINITY
-  /** The last request was not answered: who hangs is not asked for a stream too. */
+  /** True if the last request got no response. No stream is opened to a peer in that state. */
   #isHanging = false
-  /** Since when nothing has come back by the stream; null: the peer spoke last. */
+  /**
+   * The time of the first send since the peer's last message on the stream, or null if there has
+   * been none.
+   */
   #unheardSince: number | null = null
 
   constructor(info: MemberInfo, host: ChannelHost) {
@@ -105,7 +106,7 @@ export class Channel {
     this.#host = host
   }
 
-  /** The peer is not known here as a member. */
+  /** Whether the peer is missing from this member's membership. */
   get isUnknown(): boolean {
     return this.info.object === ''
   }
@@ -118,14 +119,14 @@ export class Channel {
     return this.#outbox.length > 0
   }
 
-  /** Bytes that wait to be sent. */
+  /** The bytes queued for sending. */
   get waitingBytes(): number {
     return this.#bytes
   }
 
   /**
-   * Queues a message. False: it was dropped. Beyond the limit appends and proposals are dropped;
-   * Raft sends them again.
+   * Queues a message, or returns false if it was dropped. Appends and proposals are dropped when
+   * the outbox is full, and Raft retries them.
    */
   add(m: Message): boolean {
     let bytes = 64
@@ -141,12 +142,12 @@ export class Channel {
     return true
   }
 
-  /** Has a batch leave, though there may be no message for it. */
+  /** Forces a batch to be sent even if there are no messages. */
   touch(): void {
     this.#isTouched = true
   }
 
-  /** Takes what waits out of the outbox. */
+  /** Removes and returns the queued messages. */
   take(): Message[] {
     const messages = this.#outbox
     this.#outbox = []
@@ -155,12 +156,13 @@ export class Channel {
     return messages
   }
 
-  // ---- out ----
+  // ---- sending ----
 
-  /** Sends what waits, if it can leave now. Called after the turn's transaction. */
+  /** Sends the queued messages if possible. Called after the turn's transaction. */
   deliver(): void {
     if (this.#outbox.length === 0 && !this.#isTouched) return
-    // Nothing may overtake a request that is out: the leader drops a forward that was overtaken.
+    // Never overtake the request in flight, because the leader drops proposals that arrive out of
+    // order.
     if (this.#inFlight) return
     const stream = this.#heardStream()
     if (stream !== null) {
@@ -177,8 +179,9 @@ export class Channel {
   }
 
   /**
-   * The stream, unless the peer has long said nothing to what it brings: the wire to a machine that
-   * lost its power takes messages for a quarter of an hour, and the machine may be back by then.
+   * Returns the stream, or closes it and returns null if the peer has been silent for too long. A
+   * connection to a machine that lost power accepts writes for about 15 minutes, and the machine
+   * may be back long before that.
    */
   #heardStream(): PeerStream | null {
     const stream = this.#stream
@@ -193,14 +196,13 @@ export class Channel {
     return null
   }
 
-  /** Asks the peer to wake up: an empty batch, by the pipeline. */
+  /** Wakes the peer by sending an empty batch over the pipeline. */
   ping(): void {
     if (!this.isUnknown && !this.#inFlight && this.#outbox.length === 0) this.#request([])
   }
 
   /**
-   * Asks something beside Raft's messages, by the pipeline; `done` hears the answer, or why there
-   * is none.
+   * Sends a non-Raft request. `done` receives the response, or a string that describes the failure.
    */
   ask(ask: PeerBatch, timeoutMs: number, done: (response: PeerResponse | string) => void): void {
     const host = this.#host
@@ -249,9 +251,7 @@ export class Channel {
     })
   }
 
-  /**
-   * Counts a request that leaves. The function returned is to be called with the request's result.
-   */
+  /** Counts an outgoing request. Call the returned function with the request's result. */
   #countRequest(body: Uint8Array): (result: TransportResult) => void {
     const { counts } = this
     const { clock } = this.#host
@@ -293,7 +293,10 @@ export class Channel {
     })
   }
 
-  /** Whether it was just now. A clock that is put back must not make that last. */
+  /**
+   * Reports whether `at` is within `ms` of now. The absolute value keeps this from staying true
+   * after the clock is set back.
+   */
   #isWithin(ms: number, at: number): boolean {
     return Math.abs(this.#host.clock.now() - at) < ms
   }
@@ -305,9 +308,9 @@ export class Channel {
   }
 
   /**
-   * The peer opened a stream. It does so only where it has none: the one that is known here is
-   * dead. Or both have just opened one: then both use that of the lower id, so that silence on a
-   * stream says that it is dead.
+   * Adopts a stream opened by the peer. A peer opens one only if it has none, so the existing
+   * stream is dead. If both sides have just opened one, both keep the stream of the member with the
+   * lower ID. Sharing one stream is what allows silence to be treated as failure.
    */
   #onAccepted(stream: PeerStream): void {
     const old = this.#stream
@@ -338,14 +341,14 @@ export class Channel {
     this.#stream?.close(reason)
   }
 
-  /** Forgets the stream, which the caller closes. */
+  /** Drops the reference to the stream. The caller closes it. */
   forgetStream(): void {
     this.#stream = null
   }
 
   /**
-   * The accepting end of a stream. Its first batch says which peer opened it: `channelOf` finds
-   * that peer's channel.
+   * Returns the handlers for an inbound stream. The first batch identifies the peer, and
+   * `channelOf` looks up its channel.
    */
   static accept(
     host: ChannelHost,

@@ -1,7 +1,7 @@
 /**
- * Proposals on their way from a member to the leader. They are numbered: the leader drops a
- * proposal that a later one has overtaken, or that is of another term. So a first try that was held
- * up between members can't be appended after its own second try.
+ * Sequence numbers for proposals that are forwarded to the leader. The leader drops a proposal that
+ * arrives after a later one or belongs to another term, so a delayed first attempt can never be
+ * appended after its own retry.
  */
 import { ELECTION_TICKS } from '../../limits.ts'
 import { EntryType, type Message, MessageType } from '../../raft/index.ts'
@@ -15,16 +15,18 @@ import {
 } from '../../types.ts'
 import { message } from '../storage/peer-codec.ts'
 
-/** Term, boot and sequence, 8 bytes each. */
+/** The term, boot ID and sequence number, 8 bytes each. */
 const CONTEXT_BYTES = 24
 
-/** Guards the numbers given out and the numbers taken. */
+/** Assigns sequence numbers to outgoing proposals and checks them on incoming ones. */
 export class Forwards {
   readonly #boot: BootId
   #sequence = 0n
-  /** The last number taken from each sender's life: older proposals arrive too late to count. */
+  /**
+   * The last sequence number accepted from each sender's incarnation. Older proposals are dropped.
+   */
   readonly #last = new Map<MemberId, { boot: bigint; sequence: bigint }>()
-  /** Tick at which each member last forwarded a write or a read: callers may be waiting there. */
+  /** The tick at which each member last forwarded a write or read. Clients may be waiting there. */
   readonly #requestedAt = new Map<MemberId, number>()
 
   constructor(boot: BootId) {
@@ -60,8 +62,8 @@ export class Forwards {
   }
 
   /**
-   * Whether the leader of the term `at`, or a candidate, may take a proposal. Its number is
-   * remembered: the same proposal, or an older one, is not taken after it.
+   * Reports whether the leader or candidate of the term `at` may accept a proposal. If so, records
+   * its sequence number, so that duplicates and older proposals are rejected from then on.
    */
   accept(m: Message, at: Term): boolean {
     if (m.context.length !== CONTEXT_BYTES) return false
@@ -79,7 +81,7 @@ export class Forwards {
     this.#requestedAt.set(from, tick)
   }
 
-  /** Callers may be waiting at this member. */
+  /** Reports whether clients may be waiting on the member `id`. */
   inHurry(id: MemberId, tick: number): boolean {
     return tick - (this.#requestedAt.get(id) ?? -ELECTION_TICKS) < ELECTION_TICKS
   }

@@ -1,17 +1,19 @@
 import { ELECTION_TICKS } from '../../limits.ts'
 import type { MemberId } from '../../types.ts'
 
-/** A member that was heard of within this many ticks is alive. */
+/** A member counts as alive for this many ticks after its last message. */
 export const ALIVE_TICKS = 2 * ELECTION_TICKS
 
-/** Guards when each member was last heard of, in ticks of this life. */
+/** Tracks the last contact with each member, in ticks of this incarnation. */
 export class Liveness {
   readonly #host: { readonly ticks: number }
   readonly #heardAt = new Map<MemberId, number>()
-  /** Since when each has been heard of without a gap. */
+  /** The start of each member's current period of uninterrupted contact. */
   readonly #steadySince = new Map<MemberId, number>()
   #listeningSince = 0
-  /** Since when this member had been in touch with another, when it began to listen. */
+  /**
+   * The start of this member's longest uninterrupted contact with any peer, as of the last reset.
+   */
   #inTouchSince = 0
 
   constructor(host: { readonly ticks: number }) {
@@ -23,19 +25,22 @@ export class Liveness {
     this.#heardAt.set(id, this.#host.ticks)
   }
 
-  /** This member woke, or another member leads: who lives has yet to say so. */
+  /**
+   * Starts a new observation period after a wake or a leader change. Each peer must make contact
+   * again to count as alive.
+   */
   listenAnew(): void {
     const { ticks } = this.#host
     this.#listeningSince = ticks
     this.#inTouchSince = ticks
     for (const [id, since] of this.#steadySince) {
-      // An election may have passed since the last leader was heard of.
+      // Allow for an election since the last contact with the previous leader.
       const isRecent = ticks - (this.#heardAt.get(id) ?? 0) < 2 * ALIVE_TICKS
       if (isRecent) this.#inTouchSince = Math.min(this.#inTouchSince, since)
     }
   }
 
-  /** It has listened for long enough to have heard of every member that lives. */
+  /** Whether the observation period is long enough for every live member to have made contact. */
   get hasListened(): boolean {
     return this.#host.ticks - this.#listeningSince > ALIVE_TICKS
   }
@@ -46,8 +51,9 @@ export class Liveness {
   }
 
   /**
-   * For how many ticks the member has been heard of without a gap. Followers do not hear of each
-   * other: who answers a new leader at once counts as there for as long as that one was.
+   * Returns the number of ticks of uninterrupted contact with a member. Followers do not talk to
+   * each other, so a member that responds promptly to a new leader is credited with the time for
+   * which that leader was connected.
    */
   steadyTicks(id: MemberId): number {
     if (!this.isHeardLately(id)) return 0
@@ -56,7 +62,9 @@ export class Liveness {
     return this.#host.ticks - (isPrompt ? Math.min(since, this.#inTouchSince) : since)
   }
 
-  /** The member was heard of lately, and since this one began to listen. */
+  /**
+   * Reports whether the member has made contact recently and within the current observation period.
+   */
   isAlive(id: MemberId): boolean {
     return this.isHeardLately(id) && (this.#heardAt.get(id) ?? 0) >= this.#listeningSince
   }

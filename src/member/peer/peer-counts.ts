@@ -1,26 +1,22 @@
-/** Counts of what went to one peer and came from it, in one life of this member. */
+/** Traffic counters for one peer, covering one incarnation of this member. */
 import { exponential, Histogram } from '../../base/exposition.ts'
 
-const ROUND_TRIP_SECONDS = exponential(0.0001, 2, 16) // etcd's
+const ROUND_TRIP_SECONDS = exponential(0.0001, 2, 16) // etcd's buckets
 
-/** Guards numbers that only grow, and whether the peer was there when it was last called. */
+/** Monotonic counters for one peer, and whether it is reachable. */
 export class PeerCounts {
   sentBytes = 0
   receivedBytes = 0
   failures = 0
-  /** Streams that broke. */
+  /** The number of broken streams. */
   disconnects = 0
-  /**
-   * The last call to the peer broke or was not answered, and nothing has been heard of it since.
-   */
+  /** True if the last request failed or timed out and the peer has not made contact since. */
   down = false
-  /**
-   * Requests, from their leaving to their answers: the peer's own turn and its commit are in them.
-   */
+  /** Request round-trip times, including the peer's turn and its storage commit. */
   readonly roundTrip = new Histogram(ROUND_TRIP_SECONDS)
   /**
-   * Milliseconds that the fastest request took: how far the peer is. Others may have waited for
-   * calls to other members. Infinity: none was answered.
+   * The fastest round trip in milliseconds, which estimates the distance to the peer. Slower
+   * requests may have queued behind calls to other members. Infinity before the first response.
    */
   shortestRoundTripMs = Number.POSITIVE_INFINITY
 

@@ -1,6 +1,6 @@
 /**
- * The channels to the other members. What a turn sends is gathered and leaves after the turn's
- * transaction (member/peer/channel.ts says by which way).
+ * The channels to all peers. Messages sent during a turn are batched and go out after its
+ * transaction. See member/peer/channel.ts for the transports.
  */
 
 import type { MemberInfo } from '../../cluster/membership.ts'
@@ -13,43 +13,43 @@ import type { Part } from '../turn/part.ts'
 import { ASLEEP, Channel, type ChannelHost, type SentCounts } from './channel.ts'
 import type { PeerCounts } from './peer-counts.ts'
 
-/** What the peers need of the member they are part of. */
+/** The parts of the member that peer messaging depends on. */
 export interface PeersOwner {
   readonly cluster: ClusterId
   readonly id: MemberId
   readonly boot: BootId
-  /** This member has no whole state, and asks the leader for one. */
+  /** True if this member's state is incomplete and it is requesting a snapshot from the leader. */
   readonly wantsSnapshot: boolean
   readonly noState: boolean
-  /** A pipeline request was answered; runs as an event of its own. */
+  /** Handles the response to a pipeline request, as a separate event. */
   onResponse(from: MemberId, response: PeerResponse): void
-  /** A stream brought a batch. */
+  /** Handles a batch received on a stream. */
   onBatch(batch: PeerBatch): void
   readonly asleep: boolean
-  /** The colo that this member is in; empty: not known. */
+  /** This member's data center, or empty if it is unknown. */
   readonly colo: string
-  /** The cluster's format, and the highest that this code knows. */
+  /** Returns the cluster's format and the highest format that this code supports. */
   formats(): { readonly version: number; readonly maxFormat: number }
-  /** The message about leases, if there is one. */
+  /** Returns the pending lease message, if any. */
   leaseMessage(to: MemberId): PeerBatch['lease']
-  /** Whether callers may wait at this peer for a commit. */
+  /** Reports whether clients may be waiting on this peer for a commit. */
   inHurry(id: MemberId): boolean
-  /** Runs a turn, so that what waits leaves. */
+  /** Runs a turn so that queued messages are sent. */
   wake(): void
-  /** Something did not arrive, or may not have. */
+  /** Called when a message to the peer was lost or may have been. */
   onUnreachable(id: MemberId): void
 }
 
-/** One peer, as metrics see it. */
+/** The state of one peer, for metrics. */
 export interface PeerCensus {
   readonly info: MemberInfo
   readonly counts: PeerCounts
   readonly streaming: boolean
-  /** Bytes that wait to be sent. */
+  /** The bytes queued for sending. */
   readonly waiting: number
 }
 
-/** The info of a peer that is not known here as a member. */
+/** Placeholder details for a peer that is not in this member's membership. */
 const UNKNOWN_PEER: Omit<MemberInfo, 'id'> = {
   name: '',
   object: '',
@@ -61,14 +61,14 @@ const UNKNOWN_PEER: Omit<MemberInfo, 'id'> = {
   incarnation: 0n,
 }
 
-/** Guards which channels there are, and which of them have something to send. */
+/** Owns the channels and tracks which of them have something to send. */
 export class Peers implements Part {
   readonly #clock: Clock
   readonly #owner: PeersOwner
   readonly #host: ChannelHost
   readonly #channels = new Map<MemberId, Channel>()
   readonly #dirty = new Set<Channel>()
-  /** Streams opened or accepted, and not closed: they keep an object in memory. */
+  /** All open streams, inbound and outbound. They keep the object in memory. */
   readonly #streams = new Set<PeerStream>()
   #commitTimer = false
   #isStopped = false
@@ -100,7 +100,7 @@ export class Peers implements Part {
     }
   }
 
-  /** The members are these from now on. */
+  /** Adds and removes channels to match the membership. */
   update(members: readonly MemberInfo[]): void {
     const present = new Set<MemberId>()
     for (const info of members) {
@@ -118,14 +118,14 @@ export class Peers implements Part {
     }
   }
 
-  /** Bytes that wait to be sent to any peer. */
+  /** The bytes queued for all peers. */
   get heldBytes(): number {
     let bytes = 0
     for (const channel of this.#channels.values()) bytes += channel.waitingBytes
     return bytes
   }
 
-  /** Counts of what went to and came from each peer, for metrics. */
+  /** Yields the traffic counters of each peer, for metrics. */
   *census(): Iterable<PeerCensus> {
     for (const channel of this.#channels.values()) {
       const { info, counts, isStreaming, waitingBytes } = channel
@@ -133,14 +133,14 @@ export class Peers implements Part {
     }
   }
 
-  /** The counts of one peer; null: it is no peer. */
+  /** Returns a peer's counters, or null if there is no such peer. */
   countsOf(id: MemberId): PeerCounts | null {
     return this.#channels.get(id)?.counts ?? null
   }
 
   /**
-   * A peer that speaks may be a member that this one has yet to hear of, and even lead: its own
-   * requests are answered.
+   * Adds a channel for an unrecognized sender so that its requests get responses. It may be a
+   * recently added member, or even the leader.
    */
   addUnknown(id: MemberId): void {
     if (id === this.#owner.id || this.#channels.has(id)) return
@@ -151,7 +151,7 @@ export class Peers implements Part {
     return this.#known(id)?.info
   }
 
-  /** The other members. */
+  /** Returns the IDs of the other members. */
   ids(): MemberId[] {
     return [...this.#channels].filter(([, channel]) => !channel.isUnknown).map(([id]) => id)
   }
@@ -162,20 +162,20 @@ export class Peers implements Part {
   }
 
   /**
-   * Queues a message for the end of the turn. Beyond the limit appends are dropped: Raft sends them
-   * again.
+   * Queues a message for the end of the turn. Appends are dropped if the outbox is full, and Raft
+   * retries them.
    */
   send(m: Message): void {
     const channel = this.#channels.get(m.to)
     if (channel === undefined || !channel.add(m)) return
-    // The news of a commit rides with the next append, if that comes soon and no caller waits for
-    // it. Under load that saves every follower a turn, and a commit to disk, per batch.
+    // If no client is waiting, briefly delay a commit index update so that it can go out with the
+    // next append. Under load this saves each follower one turn and one disk commit per batch.
     if (m.type === MessageType.App && m.entries.length === 0 && !this.#owner.inHurry(m.to))
       this.#flushLater()
     else this.#dirty.add(channel)
   }
 
-  /** Has a batch leave at the end of the turn, though there may be no message for it. */
+  /** Sends a batch at the end of the turn even if there are no messages. */
   touch(id: MemberId): void {
     const channel = this.#channels.get(id)
     if (channel === undefined) return
@@ -194,12 +194,15 @@ export class Peers implements Part {
     })
   }
 
-  /** Asks a peer to wake up: an empty batch, by the pipeline. */
+  /** Wakes a peer by sending an empty batch over the pipeline. */
   ping(id: MemberId): void {
     this.#known(id)?.ping()
   }
 
-  /** Takes the messages that wait for `to`, to ride back in the answer to its own request. */
+  /**
+   * Removes and returns the messages queued for `to`, to piggyback them on the response to its
+   * request.
+   */
   take(to: MemberId): Message[] {
     const channel = this.#channels.get(to)
     if (channel === undefined) return []
@@ -207,7 +210,7 @@ export class Peers implements Part {
     return channel.take()
   }
 
-  /** Sends everything that can leave. Called after the turn's transaction. */
+  /** Sends everything that is ready. Called after the turn's transaction. */
   flush(): void {
     if (this.#dirty.size === 0) return
     for (const channel of this.#dirty) channel.deliver()
@@ -219,7 +222,7 @@ export class Peers implements Part {
     this.closeAll(reason)
   }
 
-  /** Closes all streams: this member falls asleep, or ends. */
+  /** Closes all streams when this member sleeps or stops. */
   closeAll(reason: string = ASLEEP): void {
     for (const channel of this.#channels.values()) channel.forgetStream()
     const streams = [...this.#streams]
@@ -228,8 +231,8 @@ export class Peers implements Part {
   }
 
   /**
-   * Asks a peer something beside Raft's messages, by the pipeline; `done` hears its answer, or why
-   * there is none.
+   * Sends a non-Raft request to a peer. `done` receives the response, or a string that describes
+   * the failure.
    */
   ask(
     id: MemberId,
@@ -238,11 +241,11 @@ export class Peers implements Part {
     done: (response: PeerResponse | string) => void,
   ): void {
     const channel = this.#known(id)
-    if (channel === undefined) done('no member')
+    if (channel === undefined) done('not a member')
     else channel.ask(ask, timeoutMs, done)
   }
 
-  /** The fields that every batch carries. */
+  /** Returns the fields that every batch carries. */
   envelope(to: MemberId): PeerBatch {
     const { colo } = this.#owner
     return {
@@ -257,7 +260,7 @@ export class Peers implements Part {
     }
   }
 
-  /** A stream that a peer opened to this member. Its first batch says which peer that is. */
+  /** Returns the handlers for an inbound stream. The first batch identifies the peer. */
   accept(): StreamEvents {
     return Channel.accept(this.#host, (batch) => {
       const from = String(batch.from)

@@ -1,8 +1,8 @@
 /**
- * How the state goes to a member that is behind the log: an offer, then pieces, each of which the
- * receiver asks for. They go by requests like the pipeline's, but beside it, so that appends and
- * heartbeats never wait behind a piece. A receiver that restarts goes on where its store says. A
- * sender that restarts begins a new transfer, with only what the receiver lacks.
+ * The snapshot transfer protocol: an offer, followed by chunks that the receiver requests one at a
+ * time. The transfer uses its own requests rather than the pipeline, so appends and heartbeats
+ * never wait behind a chunk. A receiver that restarts resumes from the cursor in its store. A
+ * sender that restarts starts a new transfer with only the data that the receiver is missing.
  */
 
 import { hexOf } from '../../base/hex.ts'
@@ -30,23 +30,23 @@ import { logIndex, type MemberId, revision } from '../../types.ts'
 import { messageFromWire, messageToWire, PeerBatch, peerResponse } from '../storage/peer-codec.ts'
 import type { Peers } from './peers.ts'
 
-/** How long, in milliseconds, a receiver may be away while its transfer can still go on. */
+/** How long a receiver can be unreachable and still resume its transfer, in milliseconds. */
 const SENT_HOLD_MS = 10 * PIN_MS
 
 type Step = quorate.member.ISnapshotStep
 type Progress = quorate.member.ISnapshotProgress
 
-/** What travels with a snapshot beside keys and membership. */
+/** The state that a snapshot carries in addition to keys and membership. */
 export interface SharedState {
   readonly flags: quorate.member.IFlags
-  /** null: there never was another cluster, or this one does not keep the list. */
+  /** Null if no other cluster was ever created, or if this cluster does not store the list. */
   readonly clusters: quorate.member.IClusters | null
 }
 
 export interface SenderOwner {
   /** Runs `fn` as one turn. */
   turn(fn: () => void): void
-  /** What a snapshot's last message says of the state as of now. */
+  /** Returns the current metadata for the snapshot's final message. */
   meta(): { meta: SnapshotMeta; membership: Membership } & SharedState
   onBegin(to: MemberId): void
   onEnd(to: MemberId, ok: boolean): void
@@ -63,7 +63,7 @@ interface Transfer {
   failures: number
 }
 
-/** Guards the transfers that this member sends, at most one for each peer. */
+/** Sends snapshots, with at most one transfer per peer. */
 export class SnapshotSender {
   readonly #store: Store
   readonly #transport: Transport
@@ -95,7 +95,7 @@ export class SnapshotSender {
     return this.#transfers.has(id)
   }
 
-  /** Takes Raft's Snap message to a peer: starts the transfer unless one is under way. */
+  /** Handles Raft's Snap message for a peer. Starts a transfer unless one is in progress. */
   start(m: Message): void {
     if (this.#transfers.has(m.to)) return
     const transfer: Transfer = {
@@ -113,7 +113,7 @@ export class SnapshotSender {
     this.#ask(transfer, {})
   }
 
-  /** Ends all transfers: this member is no longer leader, and another will send what is missing. */
+  /** Aborts all transfers after losing leadership. The next leader sends whatever is missing. */
   stop(): void {
     for (const transfer of this.#transfers.values()) transfer.state?.close()
     this.#transfers.clear()
@@ -151,7 +151,7 @@ export class SnapshotSender {
     )
   }
 
-  /** Sends a piece after a pause; without one, asks again how far the receiver is. */
+  /** Sends a chunk after a pause. Without a chunk, it polls the receiver's progress. */
   #later(transfer: Transfer, pauseMs = SNAPSHOT_RETRY_MS, chunk: Step = {}): void {
     this.#clock.setTimer(pauseMs, () =>
       this.#owner.turn(() => {
@@ -191,8 +191,8 @@ export class SnapshotSender {
       this.#ask(transfer, this.#envelope(transfer))
       return
     }
-    // The state is held as long as the receiver asks for it, however large it is and however slow
-    // the receiver.
+    // Keep the export pinned for as long as the receiver keeps requesting chunks, regardless of
+    // size or speed.
     transfer.state.renew(this.#clock.now() + SENT_HOLD_MS)
     if (progress.clearing) {
       this.#later(transfer)
@@ -201,7 +201,8 @@ export class SnapshotSender {
     const cursor = progress.cursor ?? new Uint8Array(0)
     try {
       const { data } = transfer.state.chunk(cursor, APPLY_SLICE_ROWS, SNAPSHOT_CHUNK_BYTES)
-      // Where members share a thread, two of them would else talk alone to the end.
+      // Yield between chunks. If members share a thread, these two would otherwise monopolize it
+      // until the transfer ends.
       this.#later(transfer, 0, { cursor, data })
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
@@ -217,21 +218,22 @@ export class SnapshotSender {
 }
 
 export interface ReceiverOwner {
-  /** The first piece is asked for. */
+  /** Called when a new import starts. */
   onBegin(from: MemberId): void
-  /** The state is there, up to the message's snapshot: the log and the core have to follow. */
+  /**
+   * Called when the store holds the complete snapshot. The log and Raft must be updated to match.
+   */
   onReceived(message: Message, membership: Membership, shared: SharedState): void
 }
 
-/**
- * Guards what arrives of a snapshot. The store keeps how far it is, so that it survives a restart.
- */
+/** Receives a snapshot. Progress is kept in the store so that it survives a restart. */
 export class SnapshotReceiver {
   readonly #store: Store
   readonly #owner: ReceiverOwner
   #last: { id: string; done: boolean } | null = null
   /**
-   * A step came since the last tick: a transfer that stands still is given up or asked for again.
+   * True if a step has arrived since the last tick. A stalled transfer is aborted or requested
+   * again.
    */
   heard = false
 
@@ -240,7 +242,7 @@ export class SnapshotReceiver {
     this.#owner = owner
   }
 
-  /** One step of a transfer, in the caller's turn. */
+  /** Handles one step of a transfer in the caller's turn. */
   step(step: Step): Progress {
     this.heard = true
     const store = this.#store
@@ -253,22 +255,23 @@ export class SnapshotReceiver {
     }
     if (this.#last?.id === name && this.#last.done) return { done: true }
     const header = decodeSnapshotHeader(step.header)
-    // The log may have been faster than the snapshot, which is given up when nothing more comes.
+    // Log replication may have overtaken the snapshot. The partial import is aborted once it
+    // stalls.
     if (!store.restoring && header.index <= store.appliedIndex) return { done: true }
     if (store.importing === null || hexOf(store.importing.id) !== name) {
       if (
         header.fromRevision > 0 &&
         (header.fromRevision !== store.revision || header.fromIndex !== store.appliedIndex)
       ) {
-        // The log went on meanwhile, or another transfer was under way: what is sent no longer
-        // fits.
-        throw new RefusedError('the transfer does not start from this member’s state')
+        // The state has changed since the offer, through the log or another transfer, so the delta
+        // no longer applies.
+        throw new RefusedError("the snapshot delta does not match this member's state")
       }
       store.beginImport(id, header)
       this.#owner.onBegin(messageFromWire(step.message).from)
     }
     const importing = store.importing
-    if (importing === null) throw new RefusedError('no transfer is under way')
+    if (importing === null) throw new RefusedError('no snapshot transfer is in progress')
     if (importing.clearing && !store.importSlice(APPLY_SLICE_ROWS)) return { clearing: true }
     const data = step.data
     if (
@@ -293,5 +296,5 @@ export class SnapshotReceiver {
   }
 }
 
-/** A step that makes no sense here: the sender begins anew. */
+/** Thrown for a step that does not match the receiver's state. The sender starts over. */
 export class RefusedError extends Error {}

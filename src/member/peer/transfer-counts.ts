@@ -1,11 +1,11 @@
-/** Counts of snapshots sent to other members and received from them, in one life. */
+/** Counters for the snapshots sent and received during one incarnation. */
 import { exponential, Histogram } from '../../base/exposition.ts'
 import type { Clock, Host } from '../../ports.ts'
 import type { MemberId } from '../../types.ts'
 
-const SECONDS = exponential(0.1, 2, 10) // etcd's
+const SECONDS = exponential(0.1, 2, 10) // etcd's buckets
 
-/** Counts of one way, for one peer. */
+/** The counters for one peer in one direction. */
 export interface TransferCount {
   successes: number
   failures: number
@@ -13,7 +13,7 @@ export interface TransferCount {
   readonly seconds: Histogram
 }
 
-/** Guards the transfers of one way: at most one is under way with each peer. */
+/** Tracks transfers in one direction. At most one is in progress per peer. */
 class OneWay {
   readonly #what: string
   readonly #ports: { readonly clock: Clock; readonly host: Host }
@@ -32,7 +32,7 @@ class OneWay {
   }
 
   onBegin(id: MemberId): void {
-    // A new transfer takes the place of one that was not finished.
+    // A new transfer replaces an unfinished one.
     if (this.#since.has(id)) this.onEnd(id, false)
     this.#since.set(id, this.#ports.clock.now())
     this.#countOf(id).inFlight = 1
@@ -55,7 +55,7 @@ class OneWay {
     })
   }
 
-  /** Counts the transfers under way as failed: nobody goes on with them. */
+  /** Counts all transfers in progress as failed. */
   gaveUp(): void {
     for (const id of [...this.#since.keys()]) this.onEnd(id, false)
   }
@@ -70,7 +70,7 @@ class OneWay {
   }
 }
 
-/** Guards the counts of both ways. */
+/** The counters for both directions. */
 export class TransferCounts {
   readonly sends: OneWay
   readonly receives: OneWay

@@ -1,7 +1,8 @@
 /**
- * A member that can't be reached while the others write and fall asleep would hear nothing more
- * until the next write: its watches would be silent, and its serializable reads old. So a leader
- * that sleeps before all have its log looks for them later, less and less often.
+ * Probes for lagging members after the cluster has gone to sleep. A member that was unreachable
+ * while the others wrote and went to sleep would receive nothing until the next write, so its
+ * watches would be silent and its serializable reads stale. A leader that sleeps before every
+ * member has its log therefore wakes up to probe them, with exponential backoff.
  */
 import { FIRST_PROBE_MS, MAX_PROBE_INTERVAL_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
@@ -12,7 +13,7 @@ import { type AbsenceState, loadAbsence, saveAbsence } from '../storage/member-t
 import type { WakeReason } from '../turn/awake-reason.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
 
-/** What it needs of the member it is part of. */
+/** The parts of the member that probing depends on. */
 export interface AbsentMembersHost {
   readonly identity: { readonly id: MemberId }
   readonly role: Role
@@ -24,12 +25,12 @@ export interface AbsentMembersHost {
   readonly ticks: number
 }
 
-/** Guards when the next look is due. */
+/** Schedules the next probe. */
 export class AbsentMembers {
   readonly #host: AbsentMembersHost
   readonly #ports: Pick<Ports, 'sql' | 'clock'>
   #state: AbsenceState
-  /** The look under way began at this tick; null: there is none. */
+  /** The tick at which the current probe started, or null if there is none. */
   #lookingSince: number | null = null
 
   constructor(host: AbsentMembersHost, ports: Pick<Ports, 'sql' | 'clock'>) {
@@ -42,7 +43,10 @@ export class AbsentMembers {
     if (this.#state.due > 0) host.deadlines.set('absence', this.#state.due)
   }
 
-  /** Awake is all that it has to be: a leader speaks to every member then. */
+  /**
+   * Staying awake is all that a probe requires, since an awake leader sends heartbeats to every
+   * member.
+   */
   wakeReason(): WakeReason | null {
     return this.#lookingSince === null ? null : 'absentMember'
   }
@@ -52,7 +56,10 @@ export class AbsentMembers {
     if (since !== null && this.#host.ticks - since > ALIVE_TICKS) this.#lookingSince = null
   }
 
-  /** Writes a row where a member is absent that was not, or has come back, and after each look. */
+  /**
+   * Schedules the next probe. It writes a row when a member becomes absent or returns, and after
+   * each probe.
+   */
   beforeSleep(): void {
     const { deadlines, leader } = this.#host
     const now = this.#ports.clock.now()
@@ -61,11 +68,11 @@ export class AbsentMembers {
       if (wait > 0) this.#set({ due: 0, wait: 0 })
       return
     }
-    // One further away than it can have been set means that the clock went back.
+    // A due time further away than its own interval means that the clock was set back.
     if (deadlines.get('absence') !== null && due <= now + wait) return
     const isAlone = leader === NO_MEMBER
     if (isAlone && wait >= MAX_PROBE_INTERVAL_MS) {
-      // What has lost its majority is quiet in the end.
+      // A member without a quorum eventually stops probing.
       if (due > 0) this.#set({ due: 0, wait })
       return
     }
@@ -74,10 +81,13 @@ export class AbsentMembers {
     this.#set({ due: now + next, wait: next })
   }
 
-  /** Who was not heard of may have the whole log, and not know that its end is committed. */
+  /**
+   * An unresponsive member counts as behind. It may have the whole log without knowing that the
+   * last entries are committed.
+   */
   #isAnyBehind(): boolean {
     const { role, leader, raft, log, liveness, identity } = this.#host
-    // Without a leader nobody knows.
+    // Without a leader, assume that some member is behind.
     if (role !== Role.Leader) return leader === NO_MEMBER
     const last = log.lastIndex()
     for (const [id, { match }] of raft.status().progress)

@@ -6,23 +6,23 @@ import {
   type WakeReason,
 } from '../turn/awake-reason.ts'
 
-/** What has gone to other members in this life. */
+/** The traffic sent to peers during this incarnation. */
 interface Sent {
   readonly requests: number
   readonly streamMessages: number
 }
 
-/** Guards what each time awake costs. The log says it when the member falls asleep. */
+/** Measures the cost of each awake period, and logs it when the member goes to sleep. */
 export class AwakeMeter {
   readonly #ports: Pick<Ports, 'sql' | 'clock' | 'host'>
   readonly #sent: Sent
-  /** Wakes of this life, also by what woke the member, and sleeps. */
+  /** Counts of this incarnation's wakes, in total and by reason, and of its sleeps. */
   wakes = 0
   readonly wakesBy = new Map<WakeReason, number>()
   sleeps = 0
-  /** What this life had cost when the member woke. */
+  /** The counter values at the last wake. */
   #woke = { at: 0, text: '', read: 0, written: 0, requests: 0, streamMessages: 0 }
-  /** Milliseconds awake, up to the last sleep. */
+  /** The total time awake up to the last sleep, in milliseconds. */
   #awakeMs = 0
 
   constructor(ports: Pick<Ports, 'sql' | 'clock' | 'host'>, sent: Sent) {
@@ -30,16 +30,16 @@ export class AwakeMeter {
     this.#sent = sent
   }
 
-  /** Milliseconds awake in this life, up to now. */
+  /** Returns this incarnation's total time awake, in milliseconds. */
   awakeMs(now: number): number {
     return this.#awakeMs + (this.wakes > this.sleeps ? now - this.#woke.at : 0)
   }
 
-  /** `peer`: name of the member that woke this one, if one did. */
+  /** `peer` is the name of the member that caused the wake, if any. */
   onWake(why: WakeReason, peer: string | null): void {
     this.wakes++
     this.wakesBy.set(why, (this.wakesBy.get(why) ?? 0) + 1)
-    const text = peer === null ? WAKE_LABELS[why] : `${peer} speaks`
+    const text = peer === null ? WAKE_LABELS[why] : `message from ${peer}`
     const { requests, streamMessages } = this.#sent
     const { read, written } = this.#ports.sql.rows
     this.#woke = { at: this.#ports.clock.now(), text, read, written, requests, streamMessages }

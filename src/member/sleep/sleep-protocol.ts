@@ -1,13 +1,12 @@
 /**
- * Whether this member is awake. Awake, it ticks: heartbeats, elections, deadlines of callers.
- * Asleep, it has no timer, sends nothing and holds no stream, so that the platform may take its
- * memory and nobody pays for it.
+ * The sleep protocol. An awake member ticks, which drives heartbeats, elections and request
+ * deadlines. A sleeping member has no timers, sends nothing and holds no streams, so the platform
+ * can hibernate it and it is not billed.
  *
- * A leader that has had nothing to do for a while falls silent, and asks every member that lives to
- * sleep. A member that has nothing to do either, and holds the same log, applied, says yes and
- * sleeps at once. When all have said yes, the leader sleeps too; if one has not, the leader speaks
- * up again before any member misses it. Work that needs another member wakes this one, and its
- * messages wake the others.
+ * A leader that has been idle for a while goes silent and then sends a sleep request to every live
+ * member. A member that is also idle and has applied the same log agrees and sleeps immediately. If
+ * all agree, the leader sleeps too. Otherwise it resumes heartbeats before any election timeout
+ * expires. Work that needs a peer wakes a member, and its messages wake the others.
  */
 
 import { invariant } from '../../base/invariant.ts'
@@ -29,40 +28,43 @@ export interface LogEnd {
 }
 
 export interface SleepOwner {
-  /** Something keeps this member awake. */
+  /** Reports whether anything is keeping this member awake. */
   isBusy(): boolean
-  /** What waits here and needs the other members, so that this one must wake; null: nothing. */
+  /**
+   * Returns the pending work that needs the peers and must wake this member, or null if there is
+   * none.
+   */
   wakeReason(): WakeReason | null
   /**
-   * At a leader: where its log ends, if every member that lives is known to hold all of it; null
-   * otherwise.
+   * On the leader, returns the end of the log if every live member is known to have all of it.
+   * Otherwise returns null.
    */
   prepareSleep(): LogEnd | null
-  /** Members heard of lately, without this one, in the order in which they are to be asked. */
+  /** Returns the recently responsive peers, in the order in which to send sleep requests. */
   alivePeers(): readonly MemberId[]
-  /** Whether these members and this one are a quorum of every set of voters. */
+  /** Reports whether these members and this one form a quorum of every voter set. */
   isQuorum(asleep: ReadonlySet<MemberId>): boolean
-  /** Ticks since the leader was heard of; 0 for a leader. */
+  /** Ticks since the last contact with the leader. 0 on the leader. */
   readonly silence: number
   turn(fn: () => void): void
   tick(): void
-  /** Asks a member to sleep. `done` is called once, in a turn. */
+  /** Sends a sleep request. `done` is called once, in a turn. */
   ask(
     peer: MemberId,
     logEnd: LogEnd,
     timeoutMs: number,
     done: (response: 'asleep' | 'awake' | 'gone') => void,
   ): void
-  /** Called last before silence: closes streams, writes what only memory knows. */
+  /** Called just before sleeping, to close streams and persist in-memory state. */
   beforeSleep(why: SleepReason): void
   /**
-   * Called first after silence. `why` is null if the member was only silent; `peer` names the
-   * member that woke it, if one did.
+   * Called first on waking. `reason` is null if the member was only silent. `peer` is the name of
+   * the member that caused the wake, if any.
    */
   onWake(why: WakeReason | null, peer: string | null): void
 }
 
-/** Guards the ticker, which runs if and only if the member is not asleep. */
+/** The sleep state machine. Its ticker runs if and only if the member is not asleep. */
 export class Sleep {
   readonly #owner: SleepOwner
   readonly #clock: Clock
@@ -70,14 +72,16 @@ export class Sleep {
   readonly #afterTicks: number
   #state: 'awake' | 'silent' | 'asleep' = 'asleep'
   #ticker: Timer | null = null
-  /** Ticks in a row in which nothing happened. */
+  /** The number of consecutive idle ticks. */
   #quiet = 0
   #silentTicks = 0
   #unanswered = new Set<MemberId>()
   #asleep = new Set<MemberId>()
-  /** Failed attempts since the last sleep: each makes the next attempt come later. */
+  /**
+   * The number of failed attempts since the last sleep. Each one delays the next attempt further.
+   */
   #failedAttempts = 0
-  /** Tells the answers of one attempt from those of another. */
+  /** Identifies the current attempt, so that late responses to an earlier one are ignored. */
   #attempt = 0
 
   constructor(
@@ -99,12 +103,12 @@ export class Sleep {
     return this.#state === 'awake'
   }
 
-  /** Something happened that does not happen in a quiet cluster. */
+  /** Restarts the idle period after non-routine activity. */
   resetIdle(): void {
     this.#quiet = 0
   }
 
-  /** Wakes the member, in a turn: it is awake from here on. */
+  /** Wakes the member. Must be called in a turn. */
   wake(why: WakeReason, peer: string | null = null): void {
     this.#wake(why, peer)
   }
@@ -119,21 +123,24 @@ export class Sleep {
     this.#owner.onWake(slept ? why : null, peer)
   }
 
-  /** At the end of every turn: wakes the member, if something needs it. */
+  /** Wakes the member if there is work for it. Runs at the end of every turn. */
   wakeIfNeeded(): void {
     if (this.#state === 'awake') return
     const why = this.#owner.wakeReason()
     if (why !== null) this.wake(why)
   }
 
-  /** Ends the ticks, whatever the state and though one is under way: this life is over. */
+  /** Stops the ticker in any state, even during a tick. Used when the incarnation ends. */
   stop(): void {
     this.#state = 'asleep'
     if (this.#ticker !== null) this.#clock.clearTimer(this.#ticker)
     this.#ticker = null
   }
 
-  /** The leader asks this member to sleep, and their logs end at the same entry. False: not now. */
+  /**
+   * Handles a sleep request from a leader whose log ends at the same entry. Returns false if this
+   * member is busy.
+   */
   onSleepRequest(): boolean {
     if (this.#state === 'asleep') return true
     if (this.#owner.isBusy()) {
@@ -154,7 +161,7 @@ export class Sleep {
 
   #tick(): void {
     if (this.#state === 'silent') {
-      // The leader is silent, but never long enough for the other members to miss it.
+      // The leader's silence always ends before the followers' election timeout.
       this.#silentTicks++
       if (this.#silentTicks === SLEEP_QUIET_TICKS) this.#ask()
       else if (this.#silentTicks > SLEEP_OFFER_TICKS) this.#giveUp()
@@ -166,8 +173,8 @@ export class Sleep {
       this.#quiet >= this.#afterTicks * Math.min(2 ** this.#failedAttempts, SLEEP_BACKOFF_MAX) &&
       this.#owner.prepareSleep() !== null
     ) {
-      // Messages that were sent last are still on their way: they would wake the members that are
-      // asked at once.
+      // Wait for the messages in flight to arrive. They would otherwise wake members that had just
+      // agreed to sleep.
       this.#state = 'silent'
       this.#silentTicks = 0
       this.#attempt++
@@ -207,14 +214,14 @@ export class Sleep {
     else this.#giveUp()
   }
 
-  /** A member has something to do: this leader speaks again before any member misses it. */
+  /** Abandons this attempt and resumes heartbeats before any follower times out. */
   #giveUp(): void {
     this.#failedAttempts++
     this.#wake(null, null)
   }
 
   #sleep(why: SleepReason): void {
-    invariant(this.#state !== 'asleep', 'who sleeps does not fall asleep')
+    invariant(this.#state !== 'asleep', 'the member must not already be asleep')
     this.stop()
     this.#owner.beforeSleep(why)
   }
